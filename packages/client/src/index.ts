@@ -2,9 +2,10 @@ export { RaftdbClient } from './client.js';
 export type { Backup, ClientOptions, ListOptions, ReadOptions } from './client.js';
 export { hasCode, RaftdbError } from './errors.js';
 export type { ErrorCode } from './errors.js';
+export type { ElectionOptions, LockOptions } from './locking/acquire.js';
 export { HeldLease } from './locking/held-lease.js';
 export { HeldLock } from './locking/lock.js';
-export type { ElectionOptions, LockOptions, LockWork } from './locking/lock.js';
+export type { LockWork } from './locking/lock.js';
 export type { JsonFormat } from './json-format.js';
 export type { AttemptReport, CallOptions, Method } from './requester.js';
 export type {

@@ -22,6 +22,7 @@ export class HeldLease {
   private readonly lost = new AbortController();
   private readonly stopping = new AbortController();
   private timer: ReturnType<typeof setTimeout> | undefined;
+  private safeUntilMs = 0;
   readonly id: string;
   readonly ttlMs: number;
 
@@ -52,6 +53,11 @@ export class HeldLease {
     return this.stopping.signal;
   }
 
+  /** How long the lease is still safely held without another renewal, in milliseconds. 0 once it is lost, revoked or stopped. */
+  get remainingMs(): number {
+    return this.ended.aborted ? 0 : Math.max(0, this.safeUntilMs - performance.now());
+  }
+
   /** Ends the lease now, with all keys that were written with it. */
   async revoke(): Promise<void> {
     this.stop();
@@ -70,10 +76,10 @@ export class HeldLease {
       // It was given back while a node renewed it.
       return;
     }
-    const leftMs = sinceMs + this.ttlMs * (1 - marginPart) - performance.now();
+    this.safeUntilMs = sinceMs + this.ttlMs * (1 - marginPart);
     this.timer = startTimer(() => {
       this.lose('The lease was not renewed in time.');
-    }, leftMs);
+    }, this.remainingMs);
   }
 
   private lose(reason: string): void {

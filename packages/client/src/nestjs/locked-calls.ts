@@ -1,7 +1,8 @@
 import type { RaftdbClient } from '../client.js';
 import { durationMs } from '../duration.js';
 import { hasCode } from '../errors.js';
-import type { HeldLock, LockOptions } from '../locking/lock.js';
+import type { LockOptions } from '../locking/acquire.js';
+import type { HeldLock } from '../locking/lock.js';
 import { Running } from '../running.js';
 import type { Call } from './call.js';
 import { lockOfCaller, runHolding } from './held-lock.js';
