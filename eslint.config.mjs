@@ -45,6 +45,20 @@ export default defineConfig(
     },
   },
   {
+    files: ['src/**/*.ts'],
+    ignores: ['src/auth/{client,own}-commands.ts'],
+    rules: {
+      'no-restricted-syntax': [
+        'error',
+        {
+          selector:
+            "MemberExpression[property.name=/^propose(Own)?$/]:matches([object.name='raft'], [object.property.name='raft'])",
+          message: 'Use ClientCommands or proposeOwn(): they require a handler for every result.',
+        },
+      ],
+    },
+  },
+  {
     files: ['src/lib/**/*.ts', 'src/raft/**/*.ts', 'src/state-machine/**/*.ts'],
     rules: {
       'max-params': ['error', 3],

@@ -21,8 +21,6 @@ export function describeCommand(command: Command): Pick<AuditEntry, 'action' | '
       return { action: 'delete', on: { prefix: command.prefix } };
     case 'transaction':
       return { action: 'txn', on: { writes: writesOf(command).slice(0, keysMax) } };
-    case 'restore':
-      return command.step === 'commit' ? { action: 'restore', on: { keys: command.keyCount } } : null;
     case 'lease':
     case 'lock':
       return describeLease(command);

@@ -1,9 +1,10 @@
 import { Injectable } from '@nestjs/common';
 import { RaftService } from '../consensus/raft.service.js';
 import type { RequestOptions } from '../consensus/raft.service.js';
+import { Problem } from '../http/index.js';
 import type { ApiRequest } from '../http/index.js';
-import { encodeCommand, needsOf } from '../state-machine/index.js';
-import type { CommandEnvelope, CommandResult } from '../state-machine/index.js';
+import { encodeCommand, handleResult, needsOf } from '../state-machine/index.js';
+import type { Command, CommandEnvelope, CommandResult, ResultHandlers, ResultKindOf } from '../state-machine/index.js';
 import { Access, accessProblem } from './access.js';
 import { describeCommand, endOf } from './audit-entry.js';
 import { AuditLog } from './audit-log.js';
@@ -11,7 +12,9 @@ import { AuditLog } from './audit-log.js';
 type Asking = Pick<ApiRequest, 'client' | 'from' | 'method' | 'target'>;
 
 /** A command, without who asks for it. */
-export type ClientCommand = Omit<CommandEnvelope, 'actor'>;
+export type ClientCommand<C extends Command = Command> = Omit<CommandEnvelope, 'actor' | 'command'> & {
+  readonly command: C;
+};
 
 /** Replicates what clients ask for, in the name of their tokens. */
 @Injectable()
@@ -22,20 +25,26 @@ export class ClientCommands {
     private readonly audit: AuditLog,
   ) {}
 
-  /** @throws Problem UNAUTHENTICATED, FORBIDDEN; ConsensusError. */
-  async propose(request: Asking, command: ClientCommand, options: RequestOptions): Promise<CommandResult> {
+  /**
+   * @returns What the handler of the command's result returns.
+   * @throws Problem UNAUTHENTICATED, FORBIDDEN, IDEMPOTENCY_KEY_REUSED, OVERLOADED; ConsensusError.
+   */
+  async propose<C extends Command, T>(
+    request: Asking,
+    command: ClientCommand<C>,
+    options: RequestOptions,
+    handlers: ResultHandlers<ResultKindOf<C>, T>,
+  ): Promise<T> {
     const { client } = request;
     let result = await this.replicate(request, command, options);
     if (isNowKnown(request, client, result)) {
       result = await this.replicate(request, command, options);
     }
-    if (result.kind === 'unauthenticated' || result.kind === 'forbidden') {
-      throw accessProblem(result);
-    }
+    throwSharedRefusal(result);
     if (this.access.isAnnounced) {
       this.access.refusal(request, needsOf(command) ?? []);
     }
-    return result;
+    return handleResult(result, handlers);
   }
 
   /** The state machine answers each command with a `CommandResult`. */
@@ -47,11 +56,31 @@ export class ClientCommands {
   }
 }
 
+/** A handler that fails the request. */
+export function refuseWith<R>(problemOf: (result: R) => Problem): (result: R) => never {
+  return (result) => {
+    throw problemOf(result);
+  };
+}
+
+/** Translates the refusals that every command of a client can get. */
+function throwSharedRefusal(result: CommandResult): void {
+  if (result.kind === 'unauthenticated' || result.kind === 'forbidden') {
+    throw accessProblem(result);
+  }
+  if (result.kind === 'idempotencyKeyReused') {
+    throw new Problem('IDEMPOTENCY_KEY_REUSED', 'Nothing was changed. Use a new Idempotency-Key for a new request.');
+  }
+  if (result.kind === 'idempotencyTableFull') {
+    throw new Problem('OVERLOADED', 'No more answers can be remembered; nothing was changed. Retry later.');
+  }
+}
+
 /**
  * Whether a command was refused since this node did not know the token of the request yet. It has applied the refusal, so it has
  * caught up, and nothing was changed.
  */
-export function isNowKnown(
+function isNowKnown(
   request: Pick<ApiRequest, 'client'>,
   sentFor: ApiRequest['client'],
   result: CommandResult,

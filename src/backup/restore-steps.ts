@@ -1,6 +1,9 @@
 import type { RestoreCommand, RestoreRefusal } from '../state-machine/index.js';
 import { BackupReader } from './backup-file.js';
 
+/** A step that leaves the active keys unchanged. */
+export type StagingStep = Exclude<RestoreCommand, { step: 'commit' }>;
+
 /** Bytes of keys in one step; a larger block goes alone. Applying them takes a few milliseconds. */
 const stepBytes = 256 * 1024;
 
@@ -56,7 +59,7 @@ export class RestoreSteps {
   }
 
   /** @returns The steps that a piece completes. */
-  *add(piece: Uint8Array): Generator<RestoreCommand, void> {
+  *add(piece: Uint8Array): Generator<StagingStep, void> {
     for (const block of this.reader.add(piece)) {
       if (this.bytes > 0 && this.bytes + block.length > stepBytes) {
         yield* this.begin();
@@ -77,7 +80,7 @@ export class RestoreSteps {
     yield { kind: 'restore', id: this.id, step: 'commit', chunkCount: this.chunks, keyCount: this.keyCount };
   }
 
-  private *begin(): Generator<RestoreCommand, void> {
+  private *begin(): Generator<StagingStep, void> {
     if (!this.begun) {
       this.begun = true;
       const backupRevision = this.reader.header?.revision ?? 0;
@@ -85,7 +88,7 @@ export class RestoreSteps {
     }
   }
 
-  private chunk(): RestoreCommand {
+  private chunk(): StagingStep {
     const records = Buffer.concat(this.blocks);
     const chunk = this.chunks;
     this.blocks = [];

@@ -3,18 +3,19 @@ import type { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import { AuditLog } from '../auth/audit-log.js';
-import { accessProblem } from '../auth/access.js';
-import { encodeFor, isNowKnown } from '../auth/client-commands.js';
+import { ClientCommands, encodeFor, refuseWith } from '../auth/client-commands.js';
+import type { ClientCommand } from '../auth/client-commands.js';
 import { ConsensusError, OutcomeUnknownError } from '../consensus/callers/consensus.errors.js';
 import { withinTime } from '../consensus/callers/within-time.js';
 import { RaftService } from '../consensus/raft.service.js';
 import { Problem, SETTINGS, jsonAnswer } from '../http/index.js';
 import type { Answer, ApiRequest, Settings } from '../http/index.js';
-import { idempotencyOf, idempotencyProblem } from '../key/idempotency.js';
+import { idempotencyOf } from '../key/idempotency.js';
 import { MalformedBytesError } from '../lib/bytes.js';
 import { revisionBump } from '../lib/revision-bump.js';
-import type { CommandResult, Idempotency, RestoreCommand } from '../state-machine/index.js';
+import type { Idempotency, RestoreCommand, Result, ResultHandlers, ResultKindOf } from '../state-machine/index.js';
 import { leftOutText, refusalTexts, RestoreSteps } from './restore-steps.js';
+import type { StagingStep } from './restore-steps.js';
 
 /** A step is tried again while the cluster has no leader or is overloaded, for so long, in milliseconds. */
 const leaderlessMsMax = 30_000;
@@ -35,6 +36,7 @@ export class RestoreService {
 
   constructor(
     private readonly raft: RaftService,
+    private readonly commands: ClientCommands,
     private readonly audit: AuditLog,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
@@ -75,7 +77,7 @@ export class RestoreService {
     for await (const piece of bodyPieces(body, this.settings.httpRequestTimeoutMs)) {
       for (const step of steps.add(piece)) {
         this.requireLevel(steps);
-        requireStaged(await this.send(request, step));
+        await this.stage(request, step);
       }
       if (performance.now() - shownMs > progressMs) {
         shownMs = performance.now();
@@ -85,9 +87,10 @@ export class RestoreService {
     for (const step of steps.end()) {
       this.requireLevel(steps);
       if (step.step === 'commit') {
-        return written(await this.send(request, step, this.idempotency(request, step.id, steps.digest)));
+        const commit = { command: step, idempotency: this.idempotency(request, step.id, steps.digest) };
+        return this.send(request, commit, { written: ({ revision }) => revision, restoreRefused: refuseWith(refusal) });
       }
-      requireStaged(await this.send(request, step));
+      await this.stage(request, step);
     }
     throw new Error('a restore ends with its commit');
   }
@@ -110,30 +113,29 @@ export class RestoreService {
     return idempotencyOf({ ...request, body: digest }, wanted) ?? { key: `restore-${id}`, fingerprint, retentionMs };
   }
 
+  private async stage(request: ApiRequest, command: StagingStep): Promise<void> {
+    const handlers = { staged: () => undefined, restoreRefused: refuseWith(refusal) };
+    await this.send(request, { idempotency: null, command }, handlers);
+  }
+
   /**
    * Proposes a step until it is taken or refused.
    *
    * @throws OutcomeUnknownError if an earlier attempt at the last step may have taken effect, even if later ones failed for certain.
    */
-  private async send(
+  private async send<C extends RestoreCommand, T>(
     request: ApiRequest,
-    command: RestoreCommand,
-    idempotency: Idempotency | null = null,
-  ): Promise<CommandResult> {
-    const { client } = request;
-    const data = encodeFor(client, { idempotency, command });
-    this.requireSendable(data.length);
+    step: ClientCommand<C>,
+    handlers: ResultHandlers<ResultKindOf<C>, T>,
+  ): Promise<T> {
+    this.requireSendable(encodeFor(request.client, step).length);
     const endMs = performance.now() + leaderlessMsMax;
     let unknown: ConsensusError | null = null;
     for (;;) {
       try {
-        // The state machine answers each command with a `CommandResult`.
-        const result = (await this.raft.propose(data, {
-          timeoutMs: this.settings.requestTimeoutMs,
-        })) as CommandResult;
-        return isNowKnown(request, client, result) ? await this.send(request, command, idempotency) : result;
+        return await this.commands.propose(request, step, { timeoutMs: this.settings.requestTimeoutMs }, handlers);
       } catch (error) {
-        if (command.step === 'commit' && error instanceof OutcomeUnknownError) {
+        if (step.command.step === 'commit' && error instanceof OutcomeUnknownError) {
           unknown = error;
         }
         const isPassing = error instanceof ConsensusError && passingCodes.includes(error.code);
@@ -158,41 +160,16 @@ export class RestoreService {
   }
 
   /** Drops the staged keys. If that fails, the state machine drops them after a while. */
-  private async giveUp({ client }: ApiRequest, id: string): Promise<void> {
-    const data = encodeFor(client, { idempotency: null, command: { kind: 'restore', id, step: 'abort' } });
-    await this.raft.propose(data, { timeoutMs: this.settings.requestTimeoutMs }).catch(() => undefined);
+  private async giveUp(request: ApiRequest, id: string): Promise<void> {
+    const abort = { idempotency: null, command: { kind: 'restore', id, step: 'abort' } } as const;
+    const options = { timeoutMs: this.settings.requestTimeoutMs };
+    await this.commands.propose(request, abort, options, { staged: () => undefined }).catch(() => undefined);
   }
-}
-
-function requireStaged(result: CommandResult): void {
-  if (result.kind !== 'staged') {
-    throw refusal(result);
-  }
-}
-
-function written(result: CommandResult): number {
-  if (result.kind !== 'written') {
-    throw refusal(result);
-  }
-  return result.revision;
 }
 
 /** Why a step was refused. The keys stay as they were. */
-function refusal(result: CommandResult): Error {
-  switch (result.kind) {
-    case 'restoreRefused': {
-      const code = result.reason === 'unknown' ? 'RESTORE_SUPERSEDED' : 'INVALID_BACKUP';
-      return new Problem(code, sentence(refusalTexts[result.reason]));
-    }
-    case 'unauthenticated':
-    case 'forbidden':
-      return accessProblem(result);
-    case 'idempotencyKeyReused':
-    case 'idempotencyTableFull':
-      return idempotencyProblem(result.kind);
-    default:
-      return new Error(`a step of a restore ended as ${result.kind}`);
-  }
+function refusal({ reason }: Result<'restoreRefused'>): Problem {
+  return new Problem(reason === 'unknown' ? 'RESTORE_SUPERSEDED' : 'INVALID_BACKUP', sentence(refusalTexts[reason]));
 }
 
 function sentence(text: string): string {

@@ -11,8 +11,8 @@ import type { SnapshotPlan } from '../consensus/contract/loop-effects.js';
 import { writeSnapshot } from '../consensus/snapshots/write-snapshot.js';
 import { runOffline, withStores } from './offline.js';
 import type { StoredLog } from '../ports/log-store.port.js';
-import { encodeCommand, KeyValueStore, levelMax, rootTokenId } from '../state-machine/index.js';
-import type { Command, CommandResult, RestoreCommand } from '../state-machine/index.js';
+import { encodeCommand, handleResult, KeyValueStore, levelMax, rootTokenId } from '../state-machine/index.js';
+import type { Command, RestoreCommand, ResultHandlers, ResultKindOf } from '../state-machine/index.js';
 import { StorageError } from '../storage/errors/storage.errors.js';
 
 /** Milliseconds between two log lines about the progress of a long restore. */
@@ -57,19 +57,22 @@ async function readBackup({ file, bump }: RestoreRequest): Promise<{ store: KeyV
   const steps = new RestoreSteps('restore', bump);
   const progress = startProgress(size);
   let index = 0;
-  const apply = (command: Command): CommandResult => {
+  const apply = <C extends Command>(command: C, handlers: ResultHandlers<ResultKindOf<C>, void>): void => {
     index += 1;
-    return store.apply({ index, timeMs: 0, data: encodeCommand({ idempotency: null, command }) });
+    handleResult(store.apply({ index, timeMs: 0, data: encodeCommand({ idempotency: null, command }) }), handlers);
   };
   const applyAll = (commands: Iterable<RestoreCommand>): void => {
     for (const command of commands) {
       if (store.level < steps.level) {
-        apply({ kind: 'level', level: steps.level, revisionBump: 0 });
+        apply({ kind: 'level', level: steps.level, revisionBump: 0 }, { levelRaised: () => undefined });
       }
-      const result = apply(command);
-      if (result.kind === 'restoreRefused') {
-        throw new StorageError('CORRUPT', refusalTexts[result.reason]);
-      }
+      apply(command, {
+        staged: () => undefined,
+        written: () => undefined,
+        restoreRefused: ({ reason }) => {
+          throw new StorageError('CORRUPT', refusalTexts[reason]);
+        },
+      });
     }
   };
   try {

@@ -39,13 +39,6 @@ function wantedRetentionMs({ headers }: ApiRequest): number | null {
   return retentionMs;
 }
 
-/** The problem of a write that was refused because of its Idempotency-Key. */
-export function idempotencyProblem(kind: 'idempotencyKeyReused' | 'idempotencyTableFull'): Problem {
-  return kind === 'idempotencyKeyReused'
-    ? new Problem('IDEMPOTENCY_KEY_REUSED', 'Nothing was changed. Use a new Idempotency-Key for a new request.')
-    : new Problem('OVERLOADED', 'No more answers can be remembered; nothing was changed. Retry later.');
-}
-
 /** The same on every node and for every host name. JSON has no bare newline, so the body cannot imitate the first line. */
 function fingerprint(request: ApiRequest, resource: string, condition: object | null): string {
   const head = JSON.stringify([request.method, resource, request.query.canonical(), condition]);

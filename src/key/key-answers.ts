@@ -1,12 +1,12 @@
+import { refuseWith } from '../auth/client-commands.js';
 import { Answer, joinBody, jsonAnswer, JSON_CONTENT_TYPE } from '../http/index.js';
 import type { BodyText, HeaderList } from '../http/index.js';
 import { decodeText } from '../lib/bytes.js';
 import { itemJson, leaseText } from '../state-machine/index.js';
-import type { CommandResult, Lifetime, RangeResult, StoredValue } from '../state-machine/index.js';
+import type { Lifetime, RangeResult, Result, ResultHandlers, StoredValue } from '../state-machine/index.js';
 import { entityTag } from './conditions.js';
 import type { Preconditions } from './conditions.js';
 import { lockLostProblem } from './fence.js';
-import { idempotencyProblem } from './idempotency.js';
 import { leaseProblem } from './lifetime.js';
 
 /** How one key is shown. */
@@ -84,14 +84,23 @@ export function countAnswer(count: number, revision: number, headers: HeaderList
   return new Answer(200, [...contentHeaders, ...headers], `${JSON.stringify({ count, revision })}\n`);
 }
 
+/** Refusals of a write because of its lock or its lease. */
+export const writeRefusals: ResultHandlers<'lockLost' | 'leaseNotFound' | 'leaseFull', never> = {
+  lockLost: refuseWith(lockLostProblem),
+  leaseNotFound: refuseWith(() => leaseProblem('leaseNotFound')),
+  leaseFull: refuseWith(() => leaseProblem('leaseFull')),
+};
+
+export type WriteResult = Result<'written' | 'deleted' | 'conditionFailed'>;
+
 /**
  * The answer to a write.
  *
  * @param write - `isOneKey`: whether the answer names the revision of one key; `preconditions`: those that it had.
- * @throws Problem CONDITION_FAILED, IDEMPOTENCY_KEY_REUSED, OVERLOADED.
+ * @throws Problem CONDITION_FAILED.
  */
 export function resultAnswer(
-  result: CommandResult,
+  result: WriteResult,
   write: { readonly isOneKey: boolean; readonly preconditions: Preconditions | null },
 ): Answer {
   switch (result.kind) {
@@ -101,18 +110,6 @@ export function resultAnswer(
       return jsonAnswer({ revision: result.revision, deleted: result.deleted });
     case 'conditionFailed':
       throw write.preconditions?.failure(result.modRevision) ?? new Error('a write without a condition failed by one');
-    case 'idempotencyKeyReused':
-    case 'idempotencyTableFull':
-      throw idempotencyProblem(result.kind);
-    case 'lockLost':
-      throw lockLostProblem();
-    case 'leaseNotFound':
-    case 'leaseFull':
-      throw leaseProblem(result.kind);
-    case 'malformed':
-      throw new Error('the state machine does not know a command of this program');
-    default:
-      throw new Error('a write of keys was taken for another command');
   }
 }
 

@@ -7,12 +7,21 @@ import type { ReadLevel } from '../consensus/raft.service.js';
 import { Answer, LeaderRouting, LevelGate, Problem, SETTINGS } from '../http/index.js';
 import type { ApiRequest, Deadline, HeaderList, Settings } from '../http/index.js';
 import { historyLevel, KeyValueStore, leaseLevel } from '../state-machine/index.js';
-import type { Command, CommandResult, Condition, Lifetime, PutCommand } from '../state-machine/index.js';
+import type {
+  Condition,
+  DeleteCommand,
+  DeletePrefixCommand,
+  Lifetime,
+  PutCommand,
+  ResultHandlers,
+  ResultKindOf,
+} from '../state-machine/index.js';
 import { Preconditions, refuseCondition } from './conditions.js';
 import { fenceOf } from './fence.js';
 import { historyAnswer } from './history-answer.js';
 import { idempotencyOf } from './idempotency.js';
-import { conditionalAnswer, countAnswer, rangeAnswer, resultAnswer } from './key-answers.js';
+import { conditionalAnswer, countAnswer, rangeAnswer, resultAnswer, writeRefusals } from './key-answers.js';
+import type { WriteResult } from './key-answers.js';
 import { membersOf, valueOf } from './key-body.js';
 import { lifetimeOf } from './lifetime.js';
 import { checkedPrefix, historyOptions, keyForm, listOptions, revisionGone } from './read-options.js';
@@ -20,12 +29,21 @@ import { checkedPrefix, historyOptions, keyForm, listOptions, revisionGone } fro
 /** Ends a page before the keys and values in it are longer than this, in bytes: an answer is made in memory. */
 const PAGE_BYTES_MAX = 8 * 1024 * 1024;
 
+type WriteCommand = PutCommand | DeleteCommand | DeletePrefixCommand;
+
+const writeHandlers: ResultHandlers<ResultKindOf<WriteCommand>, WriteResult> = {
+  ...writeRefusals,
+  written: (result) => result,
+  deleted: (result) => result,
+  conditionFailed: (result) => result,
+};
+
 /** A write of one key, or with `key` null of several. */
 interface KeyWrite {
   readonly key: string | null;
   /** Conditions of a write to one key; null: none. */
   readonly preconditions?: Preconditions | null;
-  readonly commandOf: (condition: Condition | null) => Command;
+  readonly commandOf: (condition: Condition | null) => WriteCommand;
 }
 
 /** Reads and writes keys. Every method throws `Problem` or `ConsensusError` if it cannot answer. */
@@ -151,7 +169,12 @@ export class KeyService {
     }
     const result =
       key === null || preconditions === null || condition !== null
-        ? await this.commands.propose(request, { idempotency, command: commandOf(condition), ...fence }, deadline)
+        ? await this.commands.propose(
+            request,
+            { idempotency, command: commandOf(condition), ...fence },
+            deadline,
+            writeHandlers,
+          )
         : await this.writeIfAllowed(request, { key, preconditions, commandOf }, { idempotency, ...fence }, deadline);
     return resultAnswer(result, { isOneKey: key !== null, preconditions });
   }
@@ -175,12 +198,12 @@ export class KeyService {
     { key, preconditions, commandOf }: Required<KeyWrite> & { key: string; preconditions: Preconditions },
     envelope: Omit<ClientCommand, 'command'>,
     deadline: Deadline,
-  ): Promise<CommandResult> {
+  ): Promise<WriteResult> {
     await this.raft.read('consistent', deadline);
     let modRevision = this.store.get(key)?.modRevision ?? null;
     for (;;) {
       const command = commandOf(preconditions.conditionAt(modRevision));
-      const result = await this.commands.propose(request, { ...envelope, command }, deadline);
+      const result = await this.commands.propose(request, { ...envelope, command }, deadline, writeHandlers);
       if (
         result.kind !== 'conditionFailed' ||
         envelope.idempotency !== null ||

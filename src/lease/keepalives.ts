@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { encodeFor } from '../auth/client-commands.js';
+import { proposeOwn } from '../auth/own-commands.js';
 import type { RaftService, RequestOptions } from '../consensus/raft.service.js';
 import type { ApiRequest } from '../http/index.js';
-import type { CommandResult, LeaseId } from '../state-machine/index.js';
+import type { LeaseId } from '../state-machine/index.js';
 
 /**
  * Shortest time between the entries of a node, in milliseconds. A keepalive after a pause does not wait. An entry costs all nodes
@@ -46,8 +46,12 @@ export class Keepalives {
     if (this.open?.ids === ids) {
       this.open = null;
     }
-    const command = encodeFor(this.client, { idempotency: null, command: { kind: 'lease', step: 'keepAlive', ids } });
-    const result = (await this.raft.proposeOwn(command, { timeoutMs })) as CommandResult;
-    return result.kind === 'keptAlive' ? result.ttlsMs : [];
+    const own = { client: this.client, command: { kind: 'lease', step: 'keepAlive', ids } } as const;
+    return proposeOwn(
+      this.raft,
+      own,
+      { timeoutMs },
+      { keptAlive: ({ ttlsMs }) => ttlsMs, unauthenticated: () => [], forbidden: () => [] },
+    );
   }
 }

@@ -1,13 +1,13 @@
 import { Injectable } from '@nestjs/common';
 import { z } from 'zod';
 import { Access } from '../auth/access.js';
+import { refuseWith } from '../auth/client-commands.js';
 import { RaftService } from '../consensus/raft.service.js';
 import { Answer, jsonAnswer, LeaderRouting, readJsonBody } from '../http/index.js';
 import type { ApiRequest } from '../http/index.js';
-import { idempotencyProblem } from '../key/idempotency.js';
 import { leaseProblem, parseLease, parseTtl } from '../key/lifetime.js';
 import { KeyValueStore, leaseText } from '../state-machine/index.js';
-import type { CommandResult, Lease } from '../state-machine/index.js';
+import type { Lease } from '../state-machine/index.js';
 import { Keepalives } from './keepalives.js';
 import { LeaseCommands } from './lease-commands.js';
 import { randomLease } from './random-lease.js';
@@ -42,16 +42,12 @@ export class LeaseService {
 
   async grant(request: ApiRequest): Promise<Answer> {
     const ttlMs = parseTtl(readJsonBody(request.body, { schema: leaseBodySchema, hint: 'such as {"ttl": "30s"}' }).ttl);
-    const result = await this.commands.propose(request, '/lease', {
-      kind: 'lease',
-      step: 'grant',
-      id: randomLease(),
-      ttlMs,
+    const command = { kind: 'lease', step: 'grant', id: randomLease(), ttlMs } as const;
+    return this.commands.propose(request, '/lease', command, {
+      leased: (granted) => jsonAnswer({ lease: leaseText(granted.lease), ttlMs: granted.ttlMs }),
+      leaseNotFound: refuseWith(({ kind }) => leaseProblem(kind)),
+      leaseTableFull: refuseWith(({ kind }) => leaseProblem(kind)),
     });
-    if (result.kind !== 'leased') {
-      throw refusalOf(result);
-    }
-    return jsonAnswer({ lease: leaseText(result.lease), ttlMs: result.ttlMs });
   }
 
   async keepAlive(lease: string, request: ApiRequest): Promise<Answer> {
@@ -75,11 +71,11 @@ export class LeaseService {
 
   async revoke(lease: string, request: ApiRequest): Promise<Answer> {
     const id = parseLease(lease);
-    const result = await this.commands.propose(request, `/lease/${id}`, { kind: 'lease', step: 'revoke', id });
-    if (result.kind !== 'deleted') {
-      throw refusalOf(result);
-    }
-    return jsonAnswer({ revision: result.revision, deleted: result.deleted });
+    const command = { kind: 'lease', step: 'revoke', id } as const;
+    return this.commands.propose(request, `/lease/${id}`, command, {
+      deleted: ({ revision, deleted }) => jsonAnswer({ revision, deleted }),
+      leaseNotFound: refuseWith(({ kind }) => leaseProblem(kind)),
+    });
   }
 
   async show(lease: string, request: ApiRequest): Promise<Answer> {
@@ -123,18 +119,5 @@ export class LeaseService {
   /** What is left is counted from the latest entry that this node has applied: a moment more than there is. */
   private shown({ id, ttlMs, endsMs }: Lease): object {
     return { lease: leaseText(id), ttlMs, remainingMs: endsMs - this.store.timeMs };
-  }
-}
-
-function refusalOf(result: CommandResult): Error {
-  switch (result.kind) {
-    case 'leaseNotFound':
-    case 'leaseTableFull':
-      return leaseProblem(result.kind);
-    case 'idempotencyKeyReused':
-    case 'idempotencyTableFull':
-      return idempotencyProblem(result.kind);
-    default:
-      return new Error('a step of a lease was taken for another command');
   }
 }

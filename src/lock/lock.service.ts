@@ -3,18 +3,18 @@ import { Injectable } from '@nestjs/common';
 import type { OnModuleDestroy } from '@nestjs/common';
 import { ShuttingDownError } from '../consensus/callers/consensus.errors.js';
 import { Access, accessProblem } from '../auth/access.js';
-import { encodeFor } from '../auth/client-commands.js';
+import { refuseWith } from '../auth/client-commands.js';
+import { proposeOwn } from '../auth/own-commands.js';
 import { RaftService } from '../consensus/raft.service.js';
 import { Answer, jsonAnswer, LeaderRouting, Problem } from '../http/index.js';
 import type { ApiRequest } from '../http/index.js';
 import { checkedLockName, holderJson, lockLostProblem } from '../key/fence.js';
-import { idempotencyProblem } from '../key/idempotency.js';
 import { contentHeaders } from '../key/key-answers.js';
 import { leaseProblem } from '../key/lifetime.js';
 import { LeaseCommands } from '../lease/lease-commands.js';
 import { randomLease } from '../lease/random-lease.js';
 import { KeyValueStore, leaseText, lockNeed } from '../state-machine/index.js';
-import type { CommandResult, LockCommand } from '../state-machine/index.js';
+import type { CommandResult, LockCommand, Result } from '../state-machine/index.js';
 import { lockBodyOf } from './lock-body.js';
 import { WaitingRequests } from './waiting-requests.js';
 import type { AcquireCommand, HeldSince, WaitingOutcome } from './waiting-requests.js';
@@ -86,10 +86,20 @@ export class LockService implements OnModuleDestroy {
       waits: waitMs > 0,
       asker: randomInt(ASKERS),
     } as const;
-    const result = await this.propose(request, command);
-    if (result.kind !== 'locked' && result.kind !== 'lockHeld') {
-      throw refusalOf(result);
-    }
+    const result = await this.commands.propose<AcquireCommand, Result<'locked' | 'lockHeld'>>(
+      request,
+      `/lock/${name}`,
+      command,
+      {
+        locked: (locked) => locked,
+        lockHeld: (held) => held,
+        lockLost: refuseWith(lockLostProblem),
+        lockTableFull: refuseWith(
+          () => new Problem('OVERLOADED', 'Too many requests wait for locks. Nothing was changed.'),
+        ),
+        leaseNotFound: refuseWith(({ kind }) => leaseProblem(kind)),
+      },
+    );
     const held =
       result.kind === 'locked'
         ? { ...result, sinceMs }
@@ -118,11 +128,11 @@ export class LockService implements OnModuleDestroy {
     if (fence === null) {
       throw new Problem('INVALID_PARAMETER', 'Give the fence that came with the lock.');
     }
-    const result = await this.propose(request, { kind: 'lock', step: 'release', name, fence });
-    if (result.kind !== 'deleted') {
-      throw refusalOf(result);
-    }
-    return jsonAnswer({ revision: result.revision });
+    const command = { kind: 'lock', step: 'release', name, fence } as const;
+    return this.commands.propose(request, `/lock/${name}`, command, {
+      deleted: ({ revision }) => jsonAnswer({ revision }),
+      lockLost: refuseWith(lockLostProblem),
+    });
   }
 
   /** @returns Null if the request did not get the lock in time. @throws Problem LEASE_NOT_FOUND. */
@@ -182,28 +192,23 @@ export class LockService implements OnModuleDestroy {
 
   /** @returns Null if it is not known to be applied. */
   private async proposeOwn(command: LockCommand, client: ApiRequest['client']): Promise<CommandResult | null> {
-    const data = encodeFor(client, { idempotency: null, command });
-    const result = this.raft.proposeOwn(data, { timeoutMs: STEP_TIMEOUT_MS }) as Promise<CommandResult>;
-    return result.catch(() => null);
-  }
-
-  private propose(request: ApiRequest, command: LockCommand): Promise<CommandResult> {
-    return this.commands.propose(request, `/lock/${request.rest}`, command);
-  }
-}
-
-function refusalOf(result: CommandResult): Error {
-  switch (result.kind) {
-    case 'lockLost':
-      return lockLostProblem();
-    case 'leaseNotFound':
-      return leaseProblem(result.kind);
-    case 'lockTableFull':
-      return new Problem('OVERLOADED', 'Too many requests wait for locks. Nothing was changed.');
-    case 'idempotencyKeyReused':
-    case 'idempotencyTableFull':
-      return idempotencyProblem(result.kind);
-    default:
-      return new Error('a step at a lock was taken for another command');
+    const pass = (result: CommandResult): CommandResult => result;
+    return proposeOwn<LockCommand, CommandResult>(
+      this.raft,
+      { command, client },
+      { timeoutMs: STEP_TIMEOUT_MS },
+      {
+        locked: pass,
+        lockHeld: pass,
+        lockLost: pass,
+        lockTableFull: pass,
+        leaseNotFound: pass,
+        renewed: pass,
+        noted: pass,
+        deleted: pass,
+        unauthenticated: pass,
+        forbidden: pass,
+      },
+    ).catch(() => null);
   }
 }

@@ -2,13 +2,14 @@ import type { RestoreCommand } from './commands/commands.js';
 import { stagingPatienceMs } from './commands/commands.js';
 import { LeaseTable } from './leases/lease-table.js';
 import { RestoreStaging } from './state/restore-staging.js';
-import type { CommandResult, RestoreRefusal } from './commands/results.js';
+import type { ResultOf } from './commands/result-handlers.js';
+import type { RestoreRefusal } from './commands/results.js';
 import type { StoreState } from './state/store-state.js';
 
 type Step<Name extends RestoreCommand['step']> = Extract<RestoreCommand, { step: Name }>;
 
 /** Applies one step of a restore. The result `written` means that the restored keys are active. */
-export function applyRestore(state: StoreState, command: RestoreCommand): CommandResult {
+export function applyRestore(state: StoreState, command: RestoreCommand): ResultOf<RestoreCommand> {
   switch (command.step) {
     case 'begin':
       return begin(state, command);
@@ -29,7 +30,7 @@ export function expireStaging(state: StoreState): void {
 }
 
 /** Discards the staging area if it belongs to restore `id`. */
-export function forgetStaging(state: StoreState, id: string): CommandResult {
+export function forgetStaging(state: StoreState, id: string): ResultOf<RestoreCommand> {
   if (state.staging?.position.id === id) {
     state.staging = null;
   }
@@ -37,7 +38,7 @@ export function forgetStaging(state: StoreState, id: string): CommandResult {
 }
 
 /** A repeated `begin` keeps the staging area: a sender that got no answer repeats the step. */
-function begin(state: StoreState, { id, backupRevision, bump }: Step<'begin'>): CommandResult {
+function begin(state: StoreState, { id, backupRevision, bump }: Step<'begin'>): ResultOf<RestoreCommand> {
   if (state.staging?.position.id === id) {
     return { kind: 'staged' };
   }
@@ -50,7 +51,7 @@ function begin(state: StoreState, { id, backupRevision, bump }: Step<'begin'>): 
   return { kind: 'staged' };
 }
 
-function addChunk(state: StoreState, step: Step<'chunk'>): CommandResult {
+function addChunk(state: StoreState, step: Step<'chunk'>): ResultOf<RestoreCommand> {
   const { staging, level } = state;
   if (staging?.position.id !== step.id) {
     return refused('unknown');
@@ -63,7 +64,7 @@ function addChunk(state: StoreState, step: Step<'chunk'>): CommandResult {
   return refused(refusal);
 }
 
-function commit(state: StoreState, { id, chunkCount, keyCount }: Step<'commit'>): CommandResult {
+function commit(state: StoreState, { id, chunkCount, keyCount }: Step<'commit'>): ResultOf<RestoreCommand> {
   const { staging } = state;
   if (staging?.position.id !== id) {
     return refused('unknown');
@@ -84,6 +85,6 @@ function commit(state: StoreState, { id, chunkCount, keyCount }: Step<'commit'>)
   return { kind: 'written', revision: targetRevision };
 }
 
-function refused(reason: RestoreRefusal): CommandResult {
+function refused(reason: RestoreRefusal): ResultOf<RestoreCommand> {
   return { kind: 'restoreRefused', reason };
 }

@@ -2,6 +2,7 @@ import type { Actor, CommandEnvelope } from './commands/commands.js';
 import { needsOf } from './commands/needs.js';
 import { rootTokenId, tokensMax } from './commands/rights.js';
 import type { Need, RightsCommand, Token } from './commands/rights.js';
+import type { ResultOf } from './commands/result-handlers.js';
 import type { CommandResult } from './commands/results.js';
 import { fromOrderedForm } from './records/key-order.js';
 import { allows } from './rights/rights.js';
@@ -55,7 +56,7 @@ export function mayUse(owner: string, tokenName: string): boolean {
 }
 
 /** Applies one change of tokens and rights. The store has no revision for them. */
-export function applyRights(state: StoreState, command: RightsCommand): CommandResult {
+export function applyRights(state: StoreState, command: RightsCommand): ResultOf<RightsCommand> {
   const { rights } = state;
   switch (command.step) {
     case 'root':
@@ -74,7 +75,10 @@ export function applyRights(state: StoreState, command: RightsCommand): CommandR
   }
 }
 
-function changeToken(state: StoreState, command: Extract<RightsCommand, { step: 'change' | 'remove' }>): CommandResult {
+function changeToken(
+  state: StoreState,
+  command: Extract<RightsCommand, { step: 'change' | 'remove' }>,
+): ResultOf<RightsCommand> {
   const { rights } = state;
   const token = rights.find(command.id);
   if (token === undefined || command.id === rootTokenId) {
@@ -84,7 +88,10 @@ function changeToken(state: StoreState, command: Extract<RightsCommand, { step: 
   return changed(state, isChange ? rights.with({ ...token, rules: command.rules }) : rights.without(command.id));
 }
 
-function setRoot(state: StoreState, { digest, replaces }: Extract<RightsCommand, { step: 'root' }>): CommandResult {
+function setRoot(
+  state: StoreState,
+  { digest, replaces }: Extract<RightsCommand, { step: 'root' }>,
+): ResultOf<RightsCommand> {
   const { rights } = state;
   if (rights.hasRoot && !replaces) {
     return { kind: 'noted' };
@@ -95,7 +102,7 @@ function setRoot(state: StoreState, { digest, replaces }: Extract<RightsCommand,
   return changed(state, rights.with(root).requiring(rights.required || isNew));
 }
 
-function create(state: StoreState, token: Token): CommandResult {
+function create(state: StoreState, token: Token): ResultOf<RightsCommand> {
   const { rights } = state;
   if (rights.size >= tokensMax) {
     return refused('full');
@@ -103,7 +110,7 @@ function create(state: StoreState, token: Token): CommandResult {
   return rights.find(token.id) === undefined ? changed(state, rights.with(token)) : refused('taken');
 }
 
-function expire(state: StoreState, nowMs: number): CommandResult {
+function expire(state: StoreState, nowMs: number): ResultOf<RightsCommand> {
   const { rights } = state;
   return changed(
     state,
@@ -111,11 +118,11 @@ function expire(state: StoreState, nowMs: number): CommandResult {
   );
 }
 
-function changed(state: StoreState, rights: Rights): CommandResult {
+function changed(state: StoreState, rights: Rights): ResultOf<RightsCommand> {
   state.rights = rights;
   return { kind: 'noted' };
 }
 
-function refused(reason: Extract<CommandResult, { kind: 'rightsRefused' }>['reason']): CommandResult {
+function refused(reason: Extract<CommandResult, { kind: 'rightsRefused' }>['reason']): ResultOf<RightsCommand> {
   return { kind: 'rightsRefused', reason };
 }

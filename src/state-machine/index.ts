@@ -47,6 +47,8 @@ export type {
   RangeResult,
   StoredValue,
 } from './commands/results.js';
+export { handleResult } from './commands/result-handlers.js';
+export type { Result, ResultHandlers, ResultKindOf, ResultOf } from './commands/result-handlers.js';
 export { decodeCommand, encodeCommand } from './commands/command-codec.js';
 export type { FollowedChange } from './state/past.js';
 export type { Lease } from './leases/lease-table.js';

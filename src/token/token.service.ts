@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { Injectable } from '@nestjs/common';
-import { ClientCommands } from '../auth/client-commands.js';
+import { ClientCommands, refuseWith } from '../auth/client-commands.js';
 import { digestOf, sessionCookie } from '../auth/credentials.js';
 import { Answer, jsonAnswer, LeaderRouting, LevelGate, Problem, readJsonBody } from '../http/index.js';
 import type { ApiRequest } from '../http/index.js';
@@ -80,10 +80,10 @@ export class TokenService {
     if (!this.store.rights.hasRoot) {
       throw refusal('noRoot');
     }
-    const result = await this.commands.propose(request, { idempotency: null, command }, deadline);
-    if (result.kind === 'rightsRefused') {
-      throw refusal(result.reason);
-    }
+    await this.commands.propose(request, { idempotency: null, command }, deadline, {
+      noted: () => undefined,
+      rightsRefused: refuseWith(({ reason }) => refusal(reason)),
+    });
   }
 }
 

@@ -1,14 +1,13 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { ClientCommands } from '../auth/client-commands.js';
+import { ClientCommands, refuseWith } from '../auth/client-commands.js';
 import { Answer, joinBody, LeaderRouting, LevelGate, Problem, SETTINGS } from '../http/index.js';
 import type { ApiRequest, Settings } from '../http/index.js';
 import { refuseCondition } from '../key/conditions.js';
-import { idempotencyOf, idempotencyProblem } from '../key/idempotency.js';
-import { fenceOf, lockLostProblem } from '../key/fence.js';
-import { leaseProblem } from '../key/lifetime.js';
-import { contentHeaders } from '../key/key-answers.js';
+import { idempotencyOf } from '../key/idempotency.js';
+import { fenceOf } from '../key/fence.js';
+import { contentHeaders, writeRefusals } from '../key/key-answers.js';
 import { historyLevel, leaseLevel, needsLeases, transactionReadBytesMax } from '../state-machine/index.js';
-import type { CommandResult } from '../state-machine/index.js';
+import type { Result } from '../state-machine/index.js';
 import { transactionOf } from './txn-body.js';
 
 /** Runs transactions. */
@@ -37,32 +36,22 @@ export class TxnService {
     await this.levels.require(isLeased ? leaseLevel : historyLevel, deadline);
     const envelope = { idempotency, command: { kind: 'transaction' as const, ...transaction } };
     const command = fence === undefined ? envelope : { ...envelope, fence };
-    return resultAnswer(await this.commands.propose(request, command, deadline));
+    return this.commands.propose(request, command, deadline, {
+      ...writeRefusals,
+      transaction: resultAnswer,
+      transactionTooLarge: refuseWith(tooLargeProblem),
+    });
   }
 }
 
-/** @throws Problem RESULT_TOO_LARGE, IDEMPOTENCY_KEY_REUSED, OVERLOADED. */
-function resultAnswer(result: CommandResult): Answer {
-  switch (result.kind) {
-    case 'transaction': {
-      const { succeeded, revision, results } = result;
-      const head = `{"succeeded":${succeeded},"revision":${revision},"results":`;
-      return new Answer(200, contentHeaders, joinBody([head, results ?? 'null', '}\n']));
-    }
-    case 'transactionTooLarge':
-      throw new Problem(
-        'RESULT_TOO_LARGE',
-        `What get and list return takes at most ${transactionReadBytesMax} bytes together; nothing was changed. Read less, or list with keysOnly.`,
-      );
-    case 'lockLost':
-      throw lockLostProblem();
-    case 'leaseNotFound':
-    case 'leaseFull':
-      throw leaseProblem(result.kind);
-    case 'idempotencyKeyReused':
-    case 'idempotencyTableFull':
-      throw idempotencyProblem(result.kind);
-    default:
-      throw new Error('the state machine took a transaction for another command');
-  }
+function resultAnswer({ succeeded, revision, results }: Result<'transaction'>): Answer {
+  const head = `{"succeeded":${succeeded},"revision":${revision},"results":`;
+  return new Answer(200, contentHeaders, joinBody([head, results ?? 'null', '}\n']));
+}
+
+function tooLargeProblem(): Problem {
+  return new Problem(
+    'RESULT_TOO_LARGE',
+    `What get and list return takes at most ${transactionReadBytesMax} bytes together; nothing was changed. Read less, or list with keysOnly.`,
+  );
 }

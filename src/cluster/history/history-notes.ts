@@ -1,8 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common';
+import { proposeOwn } from '../../auth/own-commands.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { SETTINGS } from '../../http/index.js';
 import type { Settings } from '../../http/index.js';
-import { encodeCommand, historyLevel, KeyValueStore } from '../../state-machine/index.js';
+import { historyLevel, KeyValueStore } from '../../state-machine/index.js';
 import { Watch } from '../asking/watch.js';
 
 /** Pause between two looks, in milliseconds. */
@@ -51,11 +52,9 @@ export class HistoryNotes extends Watch {
     if (noted.bytesMax === bytesMax && (isRight || revision === sinceRevision)) {
       return;
     }
-    const command = encodeCommand({
-      idempotency: null,
-      command: { kind: 'history', bytesMax, sinceRevision, epochMs },
-    });
-    await this.raft.proposeOwn(command, { timeoutMs: 2 * electionTimeoutMs }).catch(() => {
+    const command = { kind: 'history', bytesMax, sinceRevision, epochMs } as const;
+    const options = { timeoutMs: 2 * electionTimeoutMs };
+    await proposeOwn(this.raft, { command }, options, { noted: () => undefined }).catch(() => {
       // The next look tries again, if this node still leads.
     });
   }

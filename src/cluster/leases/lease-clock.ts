@@ -1,13 +1,13 @@
 import { Injectable } from '@nestjs/common';
+import { proposeOwn } from '../../auth/own-commands.js';
 import { RaftService } from '../../consensus/raft.service.js';
-import { encodeCommand, KeyValueStore } from '../../state-machine/index.js';
-import type { CommandResult } from '../../state-machine/index.js';
+import { KeyValueStore } from '../../state-machine/index.js';
 import { Watch } from '../asking/watch.js';
 import { lookIntervalMs, TimeToNote } from './time-to-note.js';
 
 const proposalTimeoutMs = 2000;
 
-const expire = encodeCommand({ idempotency: null, command: { kind: 'lease', step: 'expire' } });
+const expire = { command: { kind: 'lease', step: 'expire' } } as const;
 
 /** Lets the leader end leases, keys and locks whose time is over. A cluster without them writes nothing. */
 @Injectable()
@@ -38,8 +38,12 @@ export class LeaseClock extends Watch {
   /** @returns Whether there may be more that has ended. */
   private async expire(): Promise<boolean> {
     try {
-      const result = (await this.raft.proposeOwn(expire, { timeoutMs: proposalTimeoutMs })) as CommandResult;
-      return result.kind === 'expired' && result.hasMore;
+      return await proposeOwn(
+        this.raft,
+        expire,
+        { timeoutMs: proposalTimeoutMs },
+        { expired: ({ hasMore }) => hasMore },
+      );
     } catch {
       // The next look tries again, if this node still leads.
       return false;

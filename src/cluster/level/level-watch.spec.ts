@@ -33,7 +33,7 @@ beforeEach(() => {
     proposeOwn: (data: Uint8Array) => {
       const { command } = decodeCommand(data);
       status = { ...status, level: command.kind === 'level' ? command.level : NaN };
-      return Promise.resolve();
+      return Promise.resolve({ kind: 'levelRaised', level: status.level, revision: 0 });
     },
     noteEvent: () => undefined,
   };

@@ -1,11 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { Inject, Injectable } from '@nestjs/common';
+import { proposeOwn } from '../../auth/own-commands.js';
 import { NodeLifecycle } from '../../consensus/node-lifecycle.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { RequestOptions } from '../../consensus/raft.service.js';
 import { SETTINGS } from '../../http/index.js';
 import type { Settings } from '../../http/index.js';
-import { encodeCommand, levelMax } from '../../state-machine/index.js';
+import { levelMax } from '../../state-machine/index.js';
 import { Watch } from '../asking/watch.js';
 import { membersBelow } from './held-back.js';
 
@@ -52,9 +53,8 @@ export class LevelWatch extends Watch {
 
   /** Raises the level to the highest that this program knows. @returns The level of the cluster. @throws ConsensusError. */
   async raise(options: RequestOptions): Promise<number> {
-    const command = encodeCommand({ idempotency: null, command: { kind: 'level', level: levelMax, revisionBump: 0 } });
-    await this.raft.proposeOwn(command, options);
-    const { level } = this.raft.status();
+    const command = { kind: 'level', level: levelMax, revisionBump: 0 } as const;
+    const level: number = await proposeOwn(this.raft, { command }, options, { levelRaised: (raised) => raised.level });
     this.raft.noteEvent(`the cluster is at level ${level}`);
     return level;
   }

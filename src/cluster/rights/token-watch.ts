@@ -1,9 +1,10 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import { NodeSecrets } from '../../auth/node-secrets.js';
+import { proposeOwn } from '../../auth/own-commands.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { SETTINGS } from '../../http/index.js';
 import type { Settings } from '../../http/index.js';
-import { encodeCommand, KeyValueStore, rightsLevel, rootTokenId } from '../../state-machine/index.js';
+import { KeyValueStore, rightsLevel, rootTokenId } from '../../state-machine/index.js';
 import type { RightsCommand } from '../../state-machine/index.js';
 import { Watch } from '../asking/watch.js';
 
@@ -76,10 +77,9 @@ export class TokenWatch extends Watch {
   }
 
   /** @returns Whether it was applied. Otherwise the next look tries again. */
-  private async propose(command: RightsCommand): Promise<boolean> {
-    const data = encodeCommand({ idempotency: null, command });
-    return this.raft.proposeOwn(data, { timeoutMs: proposalTimeoutMs }).then(
-      () => true,
+  private propose(command: Extract<RightsCommand, { step: 'root' | 'expire' }>): Promise<boolean> {
+    const options = { timeoutMs: proposalTimeoutMs };
+    return proposeOwn<typeof command, boolean>(this.raft, { command }, options, { noted: () => true }).catch(
       () => false,
     );
   }
