@@ -1,67 +1,80 @@
 import type { Operation, Transaction } from './transactions.js';
 
-/** Keys and prefixes that operations write. */
-interface Written {
-  readonly keys: Set<string>;
-  readonly prefixes: string[];
+/** A key or prefix that one operation writes. */
+interface Write {
+  readonly target: string;
+  readonly isPrefix: boolean;
+  /** Counts the writes of the whole transaction from 0, those of `then` before those of `else`. */
+  readonly position: number;
+  /** For each `else` around the write, the positions of its `then`. At most one for each level of nesting. */
+  readonly alternatives: readonly { readonly from: number; readonly until: number }[];
 }
 
 /**
- * A key or prefix that two operations of a transaction could write in one run; null if there is none.
+ * The key or prefix of the first operation that writes what an earlier one could write in the same run; null if there is
+ * none.
  *
  * Only the two branches of one transaction may share keys, since one of them runs. So each key changes once at most, and
  * the order of the operations does not matter for what is stored.
+ *
+ * Sorting puts each write behind those that cover it, so only writes that overlap are paired.
  */
 export function conflictOf(transaction: Transaction): string | null {
-  return addBranches({ keys: new Set(), prefixes: [] }, transaction);
-}
-
-/** Adds what both branches write. @returns The first conflict. */
-function addBranches(written: Written, { then, else: otherwise }: Transaction): string | null {
-  if (otherwise.length === 0) {
-    return addAll(written, then);
-  }
-  const before: Written = { keys: new Set(written.keys), prefixes: [...written.prefixes] };
-  const conflict = addAll(written, then) ?? addAll(before, otherwise);
-  before.keys.forEach((key) => written.keys.add(key));
-  written.prefixes.push(...before.prefixes);
-  return conflict;
-}
-
-function addAll(written: Written, operations: readonly Operation[]): string | null {
-  for (const operation of operations) {
-    const conflict = add(written, operation);
-    if (conflict !== null) {
-      return conflict;
-    }
-  }
-  return null;
-}
-
-function add(written: Written, operation: Operation): string | null {
-  const { keys, prefixes } = written;
-  switch (operation.op) {
-    case 'put':
-    case 'delete': {
-      const { key } = operation;
-      if (keys.has(key) || prefixes.some((prefix) => key.startsWith(prefix))) {
-        return key;
+  const writes: Write[] = [];
+  addBranches(writes, transaction, []);
+  // Each of these covers all that follow it.
+  const covering: Write[] = [];
+  let first = writes.length;
+  for (const write of writes.toSorted(compareWrites)) {
+    covering.length = covering.findLastIndex((other) => covers(other, write)) + 1;
+    for (const other of covering) {
+      if (!excludes(write, other) && !excludes(other, write)) {
+        first = Math.min(first, Math.max(write.position, other.position));
       }
-      keys.add(key);
-      return null;
     }
-    case 'deletePrefix': {
-      const { prefix } = operation;
-      const isShared =
-        prefixes.some((other) => prefix.startsWith(other) || other.startsWith(prefix)) ||
-        [...keys].some((key) => key.startsWith(prefix));
-      prefixes.push(prefix);
-      return isShared ? prefix : null;
-    }
-    case 'txn':
-      return addBranches(written, operation);
-    case 'get':
-    case 'list':
-      return null;
+    covering.push(write);
   }
+  return writes[first]?.target ?? null;
+}
+
+function addBranches(writes: Write[], transaction: Transaction, alternatives: Write['alternatives']): void {
+  const from = writes.length;
+  addOperations(writes, transaction.then, alternatives);
+  addOperations(writes, transaction.else, [...alternatives, { from, until: writes.length }]);
+}
+
+function addOperations(writes: Write[], operations: readonly Operation[], alternatives: Write['alternatives']): void {
+  for (const operation of operations) {
+    switch (operation.op) {
+      case 'put':
+      case 'delete':
+        writes.push({ target: operation.key, isPrefix: false, position: writes.length, alternatives });
+        break;
+      case 'deletePrefix':
+        writes.push({ target: operation.prefix, isPrefix: true, position: writes.length, alternatives });
+        break;
+      case 'txn':
+        addBranches(writes, operation, alternatives);
+        break;
+      case 'get':
+      case 'list':
+        break;
+    }
+  }
+}
+
+/** By target, and a prefix before the key that equals it. */
+function compareWrites(left: Write, right: Write): number {
+  if (left.target === right.target) {
+    return Number(right.isPrefix) - Number(left.isPrefix);
+  }
+  return left.target < right.target ? -1 : 1;
+}
+
+function covers(outer: Write, { target }: Write): boolean {
+  return outer.isPrefix ? target.startsWith(outer.target) : target === outer.target;
+}
+
+function excludes({ alternatives }: Write, { position }: Write): boolean {
+  return alternatives.some(({ from, until }) => from <= position && position < until);
 }
