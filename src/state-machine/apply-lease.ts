@@ -43,10 +43,7 @@ export function lifetimeRefusal(
   if (leases.find(lifetime.lease, lastTimeMs) === undefined) {
     return { kind: 'leaseNotFound' };
   }
-  const forms = keys.lifetimes.withLease(lifetime.lease);
-  const isNear = forms.size + written.length > keysPerLeaseMax;
-  const isFull =
-    isNear && forms.size + written.filter((key) => !forms.has(toOrderedForm(key))).length > keysPerLeaseMax;
+  const isFull = keys.lifetimes.countWith(lifetime.lease, written.map(toOrderedForm)) > keysPerLeaseMax;
   return isFull ? { kind: 'leaseFull' } : null;
 }
 
@@ -135,5 +132,5 @@ function expire(state: StoreState): CommandResult {
  */
 export function endLease({ leases, keys }: StoreState, id: LeaseId, kept?: string): number {
   leases.delete(id);
-  return keys.deleteForms([...keys.lifetimes.withLease(id)].filter((form) => form !== kept));
+  return keys.deleteForms(keys.lifetimes.withLease(id).filter((form) => form !== kept));
 }

@@ -208,11 +208,11 @@ export class KeyValueStore {
     return this.state.leases.size;
   }
 
-  /** A lease that has not ended, with the time that is left and its keys in the order in which they got it. */
+  /** A lease that has not ended, with the time that is left and its keys in byte order. */
   lease(id: LeaseId): (Lease & { readonly keys: readonly string[] }) | undefined {
     const { leases, keys, lastTimeMs } = this.state;
     const lease = leases.find(id, lastTimeMs);
-    return lease && { ...lease, keys: [...keys.lifetimes.withLease(id)].map(fromOrderedForm) };
+    return lease && { ...lease, keys: keys.lifetimes.withLease(id).map(fromOrderedForm) };
   }
 
   /** When a key goes by itself: with its lease, or after so many milliseconds. Null: it stays for good. */

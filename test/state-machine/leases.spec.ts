@@ -75,6 +75,19 @@ describe('a lease', () => {
     ]);
   });
 
+  test.each([0, 2, 4])('lists and deletes its keys in byte order, with a snapshot loaded after %i of them', (count) => {
+    const node = new Timed();
+    const lease = node.grant(5000);
+    const written = ['\u{10000}', 'b', '\uffff', 'a'];
+    written.slice(0, count).forEach((key) => node.put(key, { lease }));
+    node.reload();
+    written.slice(count).forEach((key) => node.put(key, { lease }));
+    const sorted = ['a', 'b', '\uffff', '\u{10000}'];
+    expect(node.store.lease(lease)?.keys).toEqual(sorted);
+    node.apply({ kind: 'lease', step: 'revoke', id: lease });
+    expect([...node.store.past.changesAfter(written.length, 0)].map(({ key }) => key)).toEqual(sorted);
+  });
+
   test('has ended when its time is over, before its keys are gone', () => {
     const node = new Timed();
     const lease = node.grant(1000);

@@ -42,9 +42,15 @@ export class KeyLifetimes {
     }
   }
 
-  /** The forms of the keys with a lease, in the order in which they got it. */
-  withLease(lease: number): ReadonlySet<string> {
-    return this.byLease.get(lease) ?? none;
+  /** The forms of the keys with a lease, sorted: a node that loaded a snapshot has added them in another order. */
+  withLease(lease: number): readonly string[] {
+    return [...(this.byLease.get(lease) ?? none)].sort(compareUnits);
+  }
+
+  /** How many keys a lease would have with these distinct forms added. */
+  countWith(lease: number, added: readonly string[]): number {
+    const forms = this.byLease.get(lease) ?? none;
+    return forms.size + added.filter((form) => !forms.has(form)).length;
   }
 
   /** When the next key expires, in milliseconds of the log; null if none does. */
