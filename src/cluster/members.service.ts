@@ -183,7 +183,7 @@ export class MembersService {
   }
 
   /**
-   * Raises the level of the cluster at once, if all members can read it.
+   * Raises the level of the cluster at once, to the highest that all members can read.
    *
    * @throws Problem UPGRADE_PENDING; ConsensusError.
    */
@@ -195,13 +195,16 @@ export class MembersService {
     }
     // From here on this node knows the members and the level as the leader does.
     await this.requireAdmin(request, deadline);
+    const next = this.level.nextLevel();
+    if (next !== null) {
+      return jsonAnswer({ level: await this.level.raise(next, deadline) });
+    }
     const older = this.level.heldBackBy();
     if (older.length > 0) {
       const detail = `${older.join(', ')} cannot read level ${levelMax}, or this node is not connected to it; nothing was changed. Every member needs raftdb ${versionOfLevel(levelMax)} or later. Upgrade the members that are named, or remove those that are gone.`;
       throw new Problem('UPGRADE_PENDING', detail);
     }
-    const { level } = this.raft.status();
-    return jsonAnswer({ level: level < levelMax ? await this.level.raise(deadline) : level });
+    return jsonAnswer({ level: this.raft.status().level });
   }
 
   /** Changes of the members never reach the state machine, which decides other changes. This node may lag. */

@@ -10,7 +10,7 @@ import type { Stores } from '../consensus/start/load-state.js';
 import { rescue } from '../consensus/start/rescue.js';
 import { nextEpoch } from '../lib/cluster-epoch.js';
 import { runOffline, withStores } from './offline.js';
-import { encodeCommand, KeyValueStore, levelMax } from '../state-machine/index.js';
+import { encodeCommand, KeyValueStore, rightsLevel } from '../state-machine/index.js';
 import { logFile } from '../storage/sqlite/data-files.js';
 import type { StorageOptions } from '../storage/storage.module.js';
 
@@ -58,7 +58,8 @@ async function rewrite(
     throw new RescueRefusedError(`the data of ${self.id} belong to no cluster: there is nothing to recover`);
   }
   // Whoever read a revision that the survivor does not know must not find it again on another write.
-  const command = encodeCommand({ idempotency: null, command: { kind: 'level', level: levelMax, revisionBump } });
+  // A higher level stays. Raising it further would lock out members of version 0.2.0 in the middle of an upgrade.
+  const command = encodeCommand({ idempotency: null, command: { kind: 'level', level: rightsLevel, revisionBump } });
   const { write, uncommittedCount } = rescue(found, keep, command);
   const next = nextEpoch(clusterId, newClusterId());
   await stores.log.setClusterId(next, write);

@@ -11,7 +11,7 @@ import type { SnapshotPlan } from '../consensus/contract/loop-effects.js';
 import { writeSnapshot } from '../consensus/snapshots/write-snapshot.js';
 import { runOffline, withStores } from './offline.js';
 import type { StoredLog } from '../ports/log-store.port.js';
-import { encodeCommand, handleResult, KeyValueStore, levelMax, rootTokenId } from '../state-machine/index.js';
+import { encodeCommand, handleResult, KeyValueStore, rightsLevel, rootTokenId } from '../state-machine/index.js';
 import type { Command, RestoreCommand, ResultHandlers, ResultKindOf } from '../state-machine/index.js';
 import { StorageError } from '../storage/errors/storage.errors.js';
 
@@ -42,7 +42,7 @@ export async function restoreData(request: RestoreRequest, settings: Settings): 
 function requireTokens(store: KeyValueStore, secret: string): void {
   const actor = { tokenId: rootTokenId, tokenName: rootTokenId };
   for (const command of [
-    { kind: 'level', level: levelMax, revisionBump: 0 },
+    { kind: 'level', level: rightsLevel, revisionBump: 0 },
     { kind: 'rights', step: 'root', digest: digestOf(secret), replaces: false },
     { kind: 'rights', step: 'require', required: true },
   ] as const) {

@@ -23,7 +23,7 @@ function rendered(part: string): Manifest[] {
 describeWithHelm('the commands of helm/README.md', () => {
   it('install the image that was built and pushed', () => {
     const [container] = one(rendered('--create-namespace'), 'StatefulSet').spec.template.spec.containers;
-    expect(lines).toContain(`docker build --build-arg VERSION=0.2.0 --tag ${container.image} .`);
+    expect(lines).toContain(`docker build --build-arg VERSION=0.3.0 --tag ${container.image} .`);
     expect(lines).toContain(`docker push ${container.image}`);
   });
 

@@ -44,12 +44,12 @@ describeWithHelm('the section about Kubernetes of docs/operations.md', () => {
   it('installs the image that it has built and pushed', () => {
     const { image } = nodes(render({ set: valuesUpTo(0) }));
     const built = lines.filter((line) => programOf(line) === 'docker');
-    expect(built).toEqual([`docker build --build-arg VERSION=0.2.0 --tag ${image} .`, `docker push ${image}`]);
+    expect(built).toEqual([`docker build --build-arg VERSION=0.3.0 --tag ${image} .`, `docker push ${image}`]);
   });
 
   it('ends with another image, backups, the alerts and the dashboard', () => {
     const objects = render({ set: valuesUpTo(upgrades.length - 1) });
-    expect(nodes(objects).image).toBe('registry.example.com/raftdb:0.3.0');
+    expect(nodes(objects).image).toBe('registry.example.com/raftdb:0.4.0');
     const made = ['ServiceMonitor', 'PrometheusRule'].filter((kind) => objects.some((each) => each.kind === kind));
     expect(made).toEqual(['ServiceMonitor', 'PrometheusRule']);
     expect(one(objects, 'ConfigMap', 'raftdb-dashboard')).toBeDefined();

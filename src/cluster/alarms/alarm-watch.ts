@@ -95,7 +95,7 @@ export class AlarmWatch extends Watch {
     return this.members.find(look).map((member) => {
       const instanceId = configuration.member(member.id)?.instanceId ?? '';
       const readable = this.raft.readableLevel(member.id, instanceId);
-      return { ...member, isTooOld: readable !== null && readable < level };
+      return readable !== null && readable < level ? { ...member, unreadableLevel: level } : member;
     });
   }
 

@@ -1,4 +1,3 @@
-import { levelMax } from '../../state-machine/index.js';
 import { versionOfLevel } from '../level/held-back.js';
 import { unknownInstance } from '../../consensus/reports/raft-status.js';
 import type { MemberProgress, RaftStatus } from '../../consensus/reports/raft-status.js';
@@ -22,8 +21,8 @@ export interface MissingMember {
   readonly isVoter: boolean;
   /** It answers but has lost data that it had acknowledged: it counts in no majority until it is replaced. */
   readonly hasLostData: boolean;
-  /** Its program cannot read what the cluster stores. */
-  readonly isTooOld?: boolean;
+  /** The level of the cluster, if the member's program cannot read it. */
+  readonly unreadableLevel?: number;
 }
 
 /** A member that the leader has no contact with, or that counts in no majority. */
@@ -89,11 +88,13 @@ export function missingAlarm(voters: number, missing: readonly MissingMember[]):
   return { code: 'QUORUM_LOST', members, detail };
 }
 
-function nameOf({ id, isVoter, hasLostData, isTooOld = false }: MissingMember): string {
+function nameOf({ id, isVoter, hasLostData, unreadableLevel }: MissingMember): string {
   const remarks = [
     ...(isVoter ? [] : ['a learner']),
     ...(hasLostData ? ['lost its data: replace it'] : []),
-    ...(isTooOld ? [`runs a program that is too old: start raftdb ${versionOfLevel(levelMax)} or later`] : []),
+    ...(unreadableLevel === undefined
+      ? []
+      : [`runs a program that is too old: start raftdb ${versionOfLevel(unreadableLevel)} or later`]),
   ];
   return remarks.length === 0 ? id : `${id} (${remarks.join(', ')})`;
 }

@@ -1,5 +1,5 @@
 import type { RaftStatus } from '../../consensus/reports/raft-status.js';
-import { levelMax } from '../../state-machine/index.js';
+import { levelMax, rightsLevel } from '../../state-machine/index.js';
 
 /** What a node knows of the programs of the members. */
 export interface ProgramLook {
@@ -8,17 +8,29 @@ export interface ProgramLook {
   readonly readableLevel: (id: string, instanceId: string) => number | null;
 }
 
-/**
- * The members that keep the cluster from {@link levelMax}: their programs cannot read it, or this node is not connected to them and
- * cannot tell. Learners count too, since they apply the same commands.
- */
-export function membersBelow({ status, readableLevel }: ProgramLook): string[] {
-  return status.configuration.members
-    .filter(({ id, instanceId }) => id !== status.nodeId && (readableLevel(id, instanceId) ?? 0) < levelMax)
+/** The members that keep the cluster from {@link levelMax}. */
+export function membersBelow(look: ProgramLook): string[] {
+  return peerLevels(look)
+    .filter(({ level }) => level < levelMax)
     .map(({ id }) => id);
+}
+
+/** The highest level that every member is known to read. */
+export function commonLevel(look: ProgramLook): number {
+  return Math.min(levelMax, ...peerLevels(look).map(({ level }) => level));
 }
 
 /** The first release of raftdb that reads a level: for people who have to upgrade. */
 export function versionOfLevel(level: number): string {
-  return level === 0 ? '0.1.0' : '0.2.0';
+  if (level === 0) {
+    return '0.1.0';
+  }
+  return level <= rightsLevel ? '0.2.0' : '0.3.0';
+}
+
+/** A member that is not connected counts as level 0. Learners count too, since they apply the same commands. */
+function peerLevels({ status, readableLevel }: ProgramLook): { readonly id: string; readonly level: number }[] {
+  return status.configuration.members
+    .filter(({ id }) => id !== status.nodeId)
+    .map(({ id, instanceId }) => ({ id, level: readableLevel(id, instanceId) ?? 0 }));
 }

@@ -5,7 +5,8 @@ import type { RaftStatus } from '../../consensus/reports/raft-status.js';
 import type { Settings } from '../../http/index.js';
 import { Configuration } from '../../raft/index.js';
 import type { Member } from '../../raft/index.js';
-import { decodeCommand, levelMax } from '../../state-machine/index.js';
+import { decodeCommand, levelMax, rightsLevel } from '../../state-machine/index.js';
+import { versionOfLevel } from './held-back.js';
 import { LevelWatch } from './level-watch.js';
 
 const hourMs = 3_600_000;
@@ -96,4 +97,31 @@ test('those that hold it back are named', () => {
   expect(watch.heldBackBy()).toEqual(['b', 'c']);
   status = { ...status, level: levelMax };
   expect(watch.heldBackBy()).toEqual([]);
+});
+
+test('a new cluster of mixed versions gets their common level at once, and the next one an hour after its upgrade', async () => {
+  hasFounded = true;
+  readable.b = rightsLevel;
+  expect(await levelAfter(0)).toBe(rightsLevel);
+  expect(await levelAfter(2 * hourMs)).toBe(rightsLevel);
+  expect(watch.heldBackBy()).toEqual(['b']);
+  readable.b = levelMax;
+  expect(await levelAfter(hourMs - 1)).toBe(rightsLevel);
+  expect(await levelAfter(1)).toBe(levelMax);
+});
+
+test('time spent waiting for one level does not count for a higher one', async () => {
+  readable.b = rightsLevel;
+  await levelAfter(hourMs - 1);
+  readable.b = levelMax;
+  expect(await levelAfter(hourMs - 1)).toBe(0);
+});
+
+test('the level never exceeds what the leader itself reads', async () => {
+  readable = { b: levelMax + 1, c: levelMax + 1 };
+  expect(await levelAfter(hourMs)).toBe(levelMax);
+});
+
+test('each level names the first release that reads it', () => {
+  expect([0, 1, 4, 5].map(versionOfLevel)).toEqual(['0.1.0', '0.2.0', '0.2.0', '0.3.0']);
 });

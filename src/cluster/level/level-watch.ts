@@ -8,7 +8,8 @@ import { SETTINGS } from '../../http/index.js';
 import type { Settings } from '../../http/index.js';
 import { levelMax } from '../../state-machine/index.js';
 import { Watch } from '../asking/watch.js';
-import { membersBelow } from './held-back.js';
+import { commonLevel, membersBelow } from './held-back.js';
+import type { ProgramLook } from './held-back.js';
 
 /** Longest pause between two looks, in milliseconds. */
 const intervalMsMax = 1000;
@@ -23,8 +24,8 @@ const patienceMs = 3_600_000;
 /** Raises the level of the replicated state: by itself on the leader, and at once on request. */
 @Injectable()
 export class LevelWatch extends Watch {
-  /** Since when all members could read the next level while this node led; null: they cannot, or it does not lead. */
-  private readySinceMs: number | null = null;
+  /** The higher level that all members can read, and since when while this node led; null: there is none, or it does not lead. */
+  private pending: { readonly level: number; readonly sinceMs: number } | null = null;
 
   constructor(
     private readonly raft: RaftService,
@@ -43,17 +44,20 @@ export class LevelWatch extends Watch {
     }
   }
 
-  /** The members that keep the cluster at its level, as far as this node knows; empty if nobody does. */
+  /** The members that keep the cluster from the highest level, as far as this node knows; empty if nobody does. */
   heldBackBy(): string[] {
-    const status = this.raft.status();
-    return status.level >= levelMax
-      ? []
-      : membersBelow({ status, readableLevel: (id, instanceId) => this.raft.readableLevel(id, instanceId) });
+    return this.raft.status().level >= levelMax ? [] : membersBelow(this.programs());
   }
 
-  /** Raises the level to the highest that this program knows. @returns The level of the cluster. @throws ConsensusError. */
-  async raise(options: RequestOptions): Promise<number> {
-    const command = { kind: 'level', level: levelMax, revisionBump: 0 } as const;
+  /** The highest level that all members can read; null if the cluster has it already. */
+  nextLevel(): number | null {
+    const level = commonLevel(this.programs());
+    return level > this.raft.status().level ? level : null;
+  }
+
+  /** @param target - From {@link nextLevel}. @returns The level of the cluster. @throws ConsensusError. */
+  async raise(target: number, options: RequestOptions): Promise<number> {
+    const command = { kind: 'level', level: target, revisionBump: 0 } as const;
     const level: number = await proposeOwn(this.raft, { command }, options, { levelRaised: (raised) => raised.level });
     this.raft.noteEvent(`the cluster is at level ${level}`);
     return level;
@@ -62,32 +66,39 @@ export class LevelWatch extends Watch {
   /** Raises the level of a new cluster as soon as its nodes have found each other. */
   private async lookOften(): Promise<void> {
     const untilMs = performance.now() + foundingMs;
-    while (this.raft.level < levelMax && performance.now() < untilMs && !this.stopping.signal.aborted) {
+    while (this.raft.level === 0 && performance.now() < untilMs && !this.stopping.signal.aborted) {
       await pause(foundingLookMs);
       await this.look();
     }
   }
 
   protected override async lookOnce(): Promise<void> {
-    if (!this.isReady()) {
-      this.readySinceMs = null;
+    const level = this.mayRaise() ? this.nextLevel() : null;
+    if (level === null) {
+      this.pending = null;
       return;
     }
     const nowMs = performance.now();
-    this.readySinceMs ??= nowMs;
-    // Nobody can have run a new cluster with an older program.
-    if (!this.lifecycle.hasFounded && nowMs - this.readySinceMs < patienceMs) {
+    if (this.pending?.level !== level) {
+      this.pending = { level, sinceMs: nowMs };
+    }
+    // A new cluster has no version to roll back to. Any later level follows an upgrade.
+    const isNew = this.lifecycle.hasFounded && this.raft.status().level === 0;
+    if (!isNew && nowMs - this.pending.sinceMs < patienceMs) {
       return;
     }
-    await this.raise({ timeoutMs: 2 * this.settings.electionTimeoutMs }).catch(() => {
+    await this.raise(level, { timeoutMs: 2 * this.settings.electionTimeoutMs }).catch(() => {
       // The next look tries again, if this node still leads.
     });
   }
 
-  /** Whether this node leads, all members can read the next level, and no change of them is in progress. */
-  private isReady(): boolean {
-    const { phase, leaderId, nodeId, level, configurationIndex, commitIndex } = this.raft.status();
-    const isLeading = phase === 'running' && leaderId === nodeId;
-    return isLeading && level < levelMax && configurationIndex <= commitIndex && this.heldBackBy().length === 0;
+  /** Whether this node leads and no membership change is in progress. */
+  private mayRaise(): boolean {
+    const { phase, leaderId, nodeId, configurationIndex, commitIndex } = this.raft.status();
+    return phase === 'running' && leaderId === nodeId && configurationIndex <= commitIndex;
+  }
+
+  private programs(): ProgramLook {
+    return { status: this.raft.status(), readableLevel: (id, instanceId) => this.raft.readableLevel(id, instanceId) };
   }
 }

@@ -87,7 +87,7 @@ export const restoreIdLengthMax = 64;
  * - 3: leases, and keys with a {@link Lifetime}.
  * - 4: tokens and rights.
  */
-export const levelMax = 4;
+export const levelMax = 5;
 
 /** The level from which on the state has a history and takes transactions. */
 export const historyLevel = 2;
