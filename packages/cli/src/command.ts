@@ -11,7 +11,7 @@ export interface Context<Options> {
   readonly output: Output;
   readonly options: Options;
   /**
-   * Aborts by Ctrl-C, SIGTERM and the loss of the terminal, so that locks are given back. They end a command at once that has not
+   * Aborts by Ctrl-C, SIGTERM, SIGQUIT and the loss of the terminal, so that locks are given back. They end a command at once that has not
    * called this.
    */
   readonly interruption: () => AbortSignal;
@@ -19,7 +19,8 @@ export interface Context<Options> {
 
 type Run<Options> = (context: Context<Options>, ...operands: (string | undefined)[]) => Promise<void>;
 
-const endings = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+/** The signals that ask a command to end. */
+export const endings = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
 
 /** The exit code of a program that a signal has ended, as a shell has it. */
 export function exitCodeAfter(signal: NodeJS.Signals): number {

@@ -9,6 +9,8 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   // The reader has left, such as `head`.
   process.exit(error.code === 'EPIPE' ? exitCodes.done : exitCodes.failed);
 });
+// A note that nobody reads is no reason to abandon a lock or a job.
+process.stderr.on('error', () => undefined);
 
 const { version } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')) as {
   readonly version: string;
