@@ -1,4 +1,5 @@
 import { RaftdbError } from './errors.js';
+import type { TlsOptions } from './transport/transport.js';
 
 /** Of nodes that are told nothing else. */
 const defaultPort = 8091;
@@ -8,13 +9,20 @@ export class Endpoints {
   private readonly urls: readonly URL[];
   private place: number;
 
-  /** @throws RaftdbError if one is not an address with http: or https:. */
-  constructor(endpoints: string | readonly string[] | undefined) {
+  /**
+   * An address without a scheme uses HTTPS if a TLS option is set or another address uses it: a token must not travel in clear text
+   * because a scheme was left out.
+   *
+   * @throws RaftdbError if one is not an address with http: or https:.
+   */
+  constructor(endpoints: string | readonly string[] | undefined, tls?: TlsOptions) {
     const listed = [endpoints ?? []]
       .flat()
       .flatMap((each) => each.split(','))
       .map((each) => each.trim());
-    this.urls = listed.filter((each) => each !== '').map(parse);
+    const hasTls = Object.values(tls ?? {}).some((option) => option !== undefined);
+    const scheme = hasTls || listed.some((each) => /^https:\/\//i.test(each)) ? 'https' : 'http';
+    this.urls = listed.filter((each) => each !== '').map((each) => parse(each, scheme));
     if (this.urls.length === 0) {
       throw noEndpoint('The client needs `endpoints`');
     }
@@ -42,10 +50,10 @@ export class Endpoints {
   }
 }
 
-/** An address without a scheme is one of plain HTTP, by default at the port of a node. */
-function parse(text: string): URL {
+/** An address without a scheme gets `scheme`, and by default the port of a node. */
+function parse(text: string, scheme: 'http' | 'https'): URL {
   const hasScheme = /^[a-z]+:\/\//i.test(text);
-  const full = hasScheme ? text : `http://${text}`;
+  const full = hasScheme ? text : `${scheme}://${text}`;
   // The URL standard takes a number for an address: 8091 would be 0.0.31.155.
   const isNumber = /^(?:[a-z]+:\/\/)?\d+(?:[:/]|$)/i.test(text);
   if (isNumber || !URL.canParse(full) || !/^https?:$/.test(new URL(full).protocol)) {
