@@ -7,7 +7,8 @@ import type { JsonFormat } from './json-format.js';
 import { isDots, pathOf, queryOf } from './keys.js';
 import { lockPath } from './locking/acquire.js';
 import type { ElectionOptions, LockOptions } from './locking/acquire.js';
-import { elect, runWithLock } from './locking/lock.js';
+import { elect } from './locking/election.js';
+import { runWithLock } from './locking/lock.js';
 import type { LockWork } from './locking/lock.js';
 import { openLease } from './locking/held-lease.js';
 import type { HeldLease } from './locking/held-lease.js';
@@ -26,7 +27,7 @@ export interface ClientOptions {
   readonly endpoints: string | readonly string[];
   /** What the nodes ask for where they require tokens: `ID.SECRET`. */
   readonly token?: string | undefined;
-  /** Certificates, where the authority of the nodes is a private one. */
+  /** Certificates, where the authority of the nodes is a private one. With any of them, endpoints without a scheme use HTTPS. */
   readonly tls?: TlsOptions | undefined;
   /** How long a call may take by default, with all attempts, in milliseconds. Default: 15,000. */
   readonly timeoutMs?: number | undefined;
@@ -93,7 +94,7 @@ export class RaftdbClient extends Writer {
       json = JSON,
       transport = defaultTransport(tls),
     } = given;
-    const endpoints = new Endpoints(given.endpoints);
+    const endpoints = new Endpoints(given.endpoints, tls);
     const headers: Record<string, string> = token === undefined ? {} : { authorization: `Bearer ${token.trim()}` };
     super(new Requester({ endpoints, transport, headers, timeoutMs, attemptMs, onAttempt, json }));
   }
@@ -214,7 +215,8 @@ export class RaftdbClient extends Writer {
 
   /**
    * Runs `work` whenever this client leads, until `signal` aborts or the client is closed. The work should last as long as it leads: until
-   * `held.signal` aborts. Rejects with what `work` throws, and if no node answers at first.
+   * `held.signal` aborts. Rejects if no node answers at first, and with what `work` throws while it leads, except for an outage of the
+   * store.
    */
   elect(name: string, work: LockWork<unknown>): Promise<void>;
   elect(name: string, options: ElectionOptions, work: LockWork<unknown>): Promise<void>;

@@ -1,5 +1,6 @@
 import { problemStatuses } from '../../../src/api/problems.js';
 import type { ProblemCode } from '../../../src/api/problems.js';
+import { suspendedMs } from './clock.js';
 import type { Endpoints } from './endpoints.js';
 import { RaftdbError } from './errors.js';
 import type { ErrorCode } from './errors.js';
@@ -53,7 +54,7 @@ export interface Call extends CallOptions {
   readonly isOpen?: boolean;
 }
 
-/** The body of an answer, and when the attempt that got it was sent, by `performance.now()`. */
+/** The body of an answer, and when the attempt that got it was sent at the earliest, by `leaseClockMs()`. */
 export interface Answered<Body> {
   readonly body: Body;
   readonly sentMs: number;
@@ -131,18 +132,25 @@ export class Requester {
 
   /** Gets an answer in JSON. @throws RaftdbError; the reason of the signal. */
   async json<Body>(call: Call): Promise<Body> {
-    return (await this.timed<Body>(call)).body;
+    return (await this.parsed<Body>(call)).body;
   }
 
   /** As {@link json}, with the time of the attempt. */
-  timed<Body>(call: Call): Promise<Answered<Body>> {
-    return this.untilAnswered(call, async (answer) => this.format.parse(await answer.text()) as Body);
+  async timed<Body>(call: Call): Promise<Answered<Body>> {
+    const aheadMs = suspendedMs();
+    const answered = await this.parsed<Body>(call);
+    return { ...answered, sentMs: answered.sentMs + aheadMs };
   }
 
   /** Gets an answer that goes on for as long as the caller reads it. */
   async open(call: Call): Promise<HttpAnswer> {
     const { body } = await this.untilAnswered({ ...call, isOpen: true }, (answer) => answer);
     return body;
+  }
+
+  /** Its `sentMs` is still by `performance.now()`. */
+  private parsed<Body>(call: Call): Promise<Answered<Body>> {
+    return this.untilAnswered(call, async (answer) => this.format.parse(await answer.text()) as Body);
   }
 
   private async untilAnswered<Body>(call: Call, read: Reading<Body>): Promise<Answered<Body>> {
@@ -265,6 +273,11 @@ export class Requester {
 
 function canRepeat({ method, idempotencyKey, isRepeatable = false }: Call): boolean {
   return (method !== 'POST' && method !== 'PATCH') || idempotencyKey !== undefined || isRepeatable;
+}
+
+/** Whether the store could not answer, and will by itself. */
+export function isOutage(error: unknown): error is RaftdbError {
+  return error instanceof RaftdbError && isPassing(error);
 }
 
 /** Whether another node, or the same one a moment later, may answer. */

@@ -48,14 +48,10 @@ const putNames = [...lifetimeNames, ...conditionNames, ...callNames];
 
 /** Writes keys. Each write takes effect once, however often it has to be sent. */
 export class Writer {
-  /**
-   * @param under - Null: the writes need no lock.
-   * @param signal - Ends all writes when it aborts.
-   */
+  /** @param under - Null: the writes need no lock. */
   constructor(
     protected readonly requester: Requester,
     private readonly under: Fence | null = null,
-    private readonly signalOfAll?: AbortSignal,
   ) {}
 
   /** Writes one key. @throws RaftdbError `CONDITION_FAILED`. */
@@ -121,6 +117,11 @@ export class Writer {
     });
   }
 
+  /** Every write passes through here. */
+  protected sendWrite<Body>(call: Call): Promise<Body> {
+    return this.requester.json<Body>(call);
+  }
+
   /** Writes a key that cannot stand in a path. @throws RaftdbError `CONDITION_FAILED`. */
   private async byTransaction(
     options: CallOptions & Condition,
@@ -136,11 +137,11 @@ export class Writer {
   }
 
   private write<Body>(
-    { signal = this.signalOfAll, timeoutMs }: CallOptions,
+    { signal, timeoutMs }: CallOptions,
     { method, path, body, headers }: Pick<Call, 'method' | 'path' | 'body' | 'headers'>,
   ): Promise<Body> {
     const idempotencyKey = newIdempotencyKey();
-    return this.requester.json<Body>({ method, path, body, headers, signal, timeoutMs, idempotencyKey });
+    return this.sendWrite<Body>({ method, path, body, headers, signal, timeoutMs, idempotencyKey });
   }
 
   private jsonOf(value: unknown): string {

@@ -1,15 +1,22 @@
 import type { Lease } from '../../../../src/api/answers.js';
+import { leaseClockMs } from '../clock.js';
 import { hasCode, RaftdbError } from '../errors.js';
-import { pause, startTimer } from '../pause.js';
+import { pause } from '../pause.js';
 import type { CallOptions, Requester } from '../requester.js';
 import { newIdempotencyKey } from '../writer.js';
 
 /** A lease counts as lost this part of its time before its end: the clocks of the nodes and of this program run at other speeds. */
 const marginPart = 1 / 20;
 
-/** It is renewed after this part of its time, and at least once a day: timers cannot wait for a month. */
+/** It is renewed after this part of its time, and at least once a day. */
 const renewalPart = 1 / 3;
 const renewalMsMax = 24 * 3_600_000;
+
+/** A grant that arrives after this part of its time is renewed before anybody relies on it. */
+const stalePart = 1 / 2;
+
+/** Timers stop while the machine is suspended, so the clock is read at least this often, in milliseconds. */
+const checkMsMax = 250;
 
 /** A node may take this part of the time for an answer. So there is time to ask two others. */
 const answerPart = 1 / 4;
@@ -22,29 +29,28 @@ export class HeldLease {
   private readonly lost = new AbortController();
   private readonly stopping = new AbortController();
   private timer: ReturnType<typeof setTimeout> | undefined;
-  private safeUntilMs = 0;
+  private isRenewing = false;
   readonly id: string;
   readonly ttlMs: number;
 
   /**
-   * @param sinceMs - From when its time counts at the latest, by `performance.now()`.
+   * @param sinceMs - From when its time counts at the latest, by `leaseClockMs()`.
    * @param isKept - Asked after each renewal: whether what the lease is for is still there.
    */
   constructor(
     private readonly requester: Requester,
     { lease, ttlMs }: Lease,
-    sinceMs: number,
+    private sinceMs: number,
     private readonly isKept: (limits: CallOptions) => Promise<boolean> = () => Promise.resolve(true),
   ) {
     this.id = lease;
     this.ttlMs = ttlMs;
-    this.holdFrom(sinceMs);
-    // It ends with the lease.
-    this.renew().catch(() => undefined);
+    this.tick();
   }
 
-  /** Aborts before the lease may have ended. What goes on after that may meet another holder. */
+  /** Aborts before the lease may have ended. What goes on after that may meet another holder. Reading it checks the clock. */
   get signal(): AbortSignal {
+    this.checkClock();
     return this.lost.signal;
   }
 
@@ -55,7 +61,7 @@ export class HeldLease {
 
   /** How long the lease is still safely held without another renewal, in milliseconds. 0 once it is lost, revoked or stopped. */
   get remainingMs(): number {
-    return this.ended.aborted ? 0 : Math.max(0, this.safeUntilMs - performance.now());
+    return this.checkClock();
   }
 
   /** Ends the lease now, with all keys that were written with it. */
@@ -70,39 +76,55 @@ export class HeldLease {
     clearTimeout(this.timer);
   }
 
-  private holdFrom(sinceMs: number): void {
+  /** Tells the holder to stop, unless the lease was given up before. @internal */
+  lose(reason: string): void {
+    if (!this.ended.aborted) {
+      this.stop();
+      this.lost.abort(lostError(`${reason} Stop the work: somebody else may do it now.`));
+    }
+  }
+
+  /** Loses the lease if its time is over. No timer fires while the program blocks. @returns The time that is left. @internal */
+  checkClock(): number {
+    const leftMs = this.sinceMs + this.ttlMs * (1 - marginPart) - leaseClockMs();
+    if (leftMs <= 0) {
+      this.lose('The lease was not renewed in time.');
+    }
+    return this.ended.aborted ? 0 : leftMs;
+  }
+
+  /** Does what is due by the clock, and sets the timer for the next time. */
+  private tick(): void {
     clearTimeout(this.timer);
-    if (this.stopping.signal.aborted) {
-      // It was given back while a node renewed it.
+    const leftMs = this.checkClock();
+    if (leftMs === 0) {
       return;
     }
-    this.safeUntilMs = sinceMs + this.ttlMs * (1 - marginPart);
-    this.timer = startTimer(() => {
-      this.lose('The lease was not renewed in time.');
-    }, this.remainingMs);
-  }
-
-  private lose(reason: string): void {
-    this.stop();
-    this.lost.abort(
-      new RaftdbError(`${reason} Stop the work: somebody else may do it now.`, { code: 'LOCK_LOST', status: null }),
-    );
-  }
-
-  /** Renews until the lease is stopped or lost. @throws The reason of the signal then. */
-  private async renew(): Promise<never> {
-    const { signal } = this.stopping;
-    const pauseMs = Math.min(this.ttlMs * renewalPart, renewalMsMax);
-    for (let isRenewed = true; ; isRenewed = await this.renewOnce(signal)) {
-      await pause(isRenewed ? pauseMs : retryMs, signal);
+    const renewInMs = this.sinceMs + Math.min(this.ttlMs * renewalPart, renewalMsMax) - leaseClockMs();
+    const nextMs = Math.min(checkMsMax, renewInMs > 0 ? renewInMs : leftMs);
+    this.timer = setTimeout(() => {
+      this.tick();
+    }, nextMs);
+    if (renewInMs <= 0 && !this.isRenewing) {
+      this.renew().catch(() => undefined);
     }
+  }
+
+  /** Tries until a node renews the lease. @throws If the lease is stopped or lost first. */
+  private async renew(): Promise<void> {
+    this.isRenewing = true;
+    while (!(await this.renewOnce(this.ended))) {
+      await pause(retryMs, this.ended);
+    }
+    this.isRenewing = false;
+    this.tick();
   }
 
   /** @returns Whether a node has answered. */
   private async renewOnce(signal: AbortSignal): Promise<boolean> {
     const limits = { signal, timeoutMs: this.ttlMs * answerPart };
     try {
-      this.holdFrom(await keepAlive(this.requester, this.id, limits));
+      this.sinceMs = await keepAlive(this.requester, this.id, limits);
       if (!(await this.isKept(limits))) {
         this.lose('The lock was taken away.');
       }
@@ -116,8 +138,18 @@ export class HeldLease {
   }
 }
 
-/** Begins the time of a lease anew. @returns From when it counts, by `performance.now()`. */
-async function keepAlive(requester: Requester, id: string, limits: CallOptions): Promise<number> {
+/** The error of a lock or lease that this client can no longer rely on. */
+export function lostError(message: string): RaftdbError {
+  return new RaftdbError(message, { code: 'LOCK_LOST', status: null });
+}
+
+/** Whether a lease whose time counts from `sinceMs` has too little of it left to start work. */
+export function isStale({ ttlMs }: Lease, sinceMs: number): boolean {
+  return leaseClockMs() - sinceMs >= ttlMs * stalePart;
+}
+
+/** Begins the time of a lease anew. @returns From when it counts, by `leaseClockMs()`. */
+export async function keepAlive(requester: Requester, id: string, limits: CallOptions): Promise<number> {
   const call = { method: 'POST', path: `/lease/${id}/keepalive`, isRepeatable: true } as const;
   return (await requester.timed({ ...call, ...limits })).sentMs;
 }
@@ -140,6 +172,9 @@ export async function openLease(
   const call = { method: 'POST', path: '/lease', body: JSON.stringify({ ttl }), ...limits } as const;
   const { body, sentMs, isRepeated } = await requester.timed<Lease>({ ...call, idempotencyKey: newIdempotencyKey() });
   // The time of a lease begins with the first attempt that a node has taken.
-  const sinceMs = isRepeated ? await keepAlive(requester, body.lease, limits) : sentMs;
-  return new HeldLease(requester, body, sinceMs);
+  const sinceMs = isRepeated || isStale(body, sentMs) ? await keepAlive(requester, body.lease, limits) : sentMs;
+  const lease = new HeldLease(requester, body, sinceMs);
+  // A listener would not hear of a loss that came before.
+  lease.signal.throwIfAborted();
+  return lease;
 }

@@ -7,8 +7,8 @@ export interface Call {
   readonly args: readonly unknown[];
   /** A timer of `@nestjs/schedule` calls, and nobody waits for the result. */
   readonly isTimed: boolean;
-  /** When it was due, by `performance.now()`, if an outage has delayed it. */
-  readonly dueMs?: number;
+  /** When the method was called, by `Date.now()`. */
+  readonly dueMs: number;
   /** What the method does. */
   readonly work: () => unknown;
 }

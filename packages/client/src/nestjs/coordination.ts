@@ -5,6 +5,7 @@ import { RaftdbClient } from '../client.js';
 import { RaftdbError } from '../errors.js';
 import { messageOf } from '../message-of.js';
 import { pause } from '../pause.js';
+import { isOutage } from '../requester.js';
 import { Running } from '../running.js';
 import { KeyCopy } from '../watching/key-copy.js';
 import { tellTimersApart } from './call.js';
@@ -13,7 +14,7 @@ import { failurePauseMs, followKeys } from './followed-keys.js';
 import { Leadership } from './leadership.js';
 import { LockedCalls } from './locked-calls.js';
 import { metadata } from './metadata.js';
-import { isOutage, Outage } from './outage.js';
+import { Outage } from './outage.js';
 
 /** What has become of a key. */
 export interface KeyChange<Value = unknown> {

@@ -1,12 +1,21 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { RaftdbClient } from '../client.js';
 import type { HeldLock } from '../locking/lock.js';
+import type { CallQueue } from './call-queue.js';
 
-/** Work that runs under a lock. */
-interface Holding {
+/** The lock of a running method. */
+export interface LockScope {
   readonly held: HeldLock;
   /** Several applications can run in one process, as tests have them. */
   readonly client: RaftdbClient;
+  /** The calls that the method starts under the same lock. The lock is kept until they have ended. */
+  readonly nested: CallQueue;
+  /** False for the methods of a leader, which run side by side and share one queue. */
+  readonly isExclusive: boolean;
+}
+
+/** Work that runs under a lock. */
+interface Holding extends LockScope {
   /** The work that has called this one. */
   readonly outer: Holding | undefined;
   /** A timer that the work has left behind does not hold the lock. */
@@ -30,17 +39,20 @@ export function heldLock(): HeldLock {
 }
 
 /** The lock of this name, if the running method or one of its callers has it. */
-export function lockOfCaller(client: RaftdbClient, name: string): HeldLock | undefined {
-  let holding = current.getStore();
-  while (holding !== undefined && (holding.isOver || holding.client !== client || holding.held.name !== name)) {
-    holding = holding.outer;
+export function scopeOfCaller(client: RaftdbClient, name: string): LockScope | undefined {
+  const scopes: LockScope[] = [];
+  for (let holding = current.getStore(); holding !== undefined; holding = holding.outer) {
+    if (!holding.isOver && holding.client === client && holding.held.name === name) {
+      scopes.push(holding);
+    }
   }
-  return holding?.held;
+  // In the queue of a leader, a call would wait for its own exclusive caller.
+  return scopes.find(({ isExclusive }) => isExclusive) ?? scopes[0];
 }
 
 /** Runs `work` so that {@link heldLock} finds the lock. */
-export async function runHolding(client: RaftdbClient, held: HeldLock, work: () => unknown): Promise<unknown> {
-  const holding: Holding = { held, client, outer: current.getStore(), isOver: false };
+export async function runHolding(scope: LockScope, work: () => unknown): Promise<unknown> {
+  const holding: Holding = { ...scope, outer: current.getStore(), isOver: false };
   try {
     return await current.run(holding, work);
   } finally {

@@ -3,12 +3,14 @@ import type { RaftdbClient } from '../client.js';
 import type { HeldLock } from '../locking/lock.js';
 import { untilAborted } from '../pause.js';
 import { Running } from '../running.js';
+import { CallQueue } from './call-queue.js';
 import { runHolding } from './held-lock.js';
 
 /** Takes part in one election for as long as the application runs. */
 export class Leadership {
   private held: HeldLock | null = null;
   private readonly running = new Running();
+  private readonly nested = new CallQueue();
 
   constructor(
     private readonly client: RaftdbClient,
@@ -23,11 +25,11 @@ export class Leadership {
 
   /** Runs `work` if this application leads. @returns Its result; undefined if another one leads. */
   async run(work: () => unknown): Promise<unknown> {
-    const { held } = this;
-    if (held === null) {
+    const { held, client, nested } = this;
+    if (held === null || held.signal.aborted) {
       return undefined;
     }
-    return this.running.add(runHolding(this.client, held, work));
+    return this.running.add(runHolding({ held, client, nested, isExclusive: false }, work));
   }
 
   /** Leads until the lock is lost or the application ends. Nobody else leads before the work has ended. */
@@ -36,5 +38,6 @@ export class Leadership {
     await untilAborted(held.signal);
     this.held = null;
     await this.running.ended();
+    await this.nested.drained();
   }
 }

@@ -3,33 +3,34 @@ import { durationMs } from '../duration.js';
 import { hasCode } from '../errors.js';
 import type { LockOptions } from '../locking/acquire.js';
 import type { HeldLock } from '../locking/lock.js';
+import { pause } from '../pause.js';
+import { isOutage } from '../requester.js';
 import { Running } from '../running.js';
+import { CallQueue } from './call-queue.js';
 import type { Call } from './call.js';
-import { lockOfCaller, runHolding } from './held-lock.js';
-import { isOutage } from './outage.js';
+import { runHolding, scopeOfCaller } from './held-lock.js';
+import type { LockScope } from './held-lock.js';
 import type { Outage } from './outage.js';
+import { PeriodMark } from './period-mark.js';
 
 export interface WithLockOptions extends Pick<LockOptions, 'ttl' | 'waitMs'> {
   /** What happens while somebody else holds the lock. Default: the call waits. `skip`: it returns undefined. */
   readonly ifTaken?: 'wait' | 'skip';
   /**
    * The method succeeds once in this time, in all applications together: `24h` for a job of each night. Other calls return undefined. To
-   * run it again earlier, delete its key: `locks/nightly.done/Reports.send` for this method under the lock `locks/nightly`.
+   * run it again earlier, delete its key: `locks/nightly.done/Reports.send` for this method under the lock `locks/nightly`, or
+   * `locks/nightly/done/Reports.send` if the token covers only the lock.
    */
   readonly oncePer?: string;
 }
 
-/** The mark of a job ends so much before its time: a schedule is not exact, and the next run must not meet the mark of the last one. */
-const markPart = 0.9;
-const markMsMin = 1000;
-
-/** A job that is late has a mark as if it had run at most this part of its time ago: other applications find the store later, and look for it. */
-const latePartMax = 0.8;
+/** Pause before a step that failed is tried again, in milliseconds. */
+const retryPauseMs = 100;
 
 /** Runs methods under locks. */
 export class LockedCalls {
   private readonly running = new Running();
-  /** Jobs whose time came while the store was away, and when it last did, by `performance.now()`. */
+  /** Jobs whose time came while the store was away, and when it last did, by `Date.now()`. */
   private readonly owed = new Map<string, number>();
 
   /** @param ending - Aborts when the application ends. Then no call waits for its lock any more. */
@@ -46,77 +47,106 @@ export class LockedCalls {
 
   /** See `WithLock`. */
   run(name: string, options: WithLockOptions, call: Call): Promise<unknown> {
-    const held = lockOfCaller(this.client, name);
-    // Whoever holds it already would wait for itself.
-    return held === undefined
-      ? this.running.add(this.lockAndRun(name, options, call))
-      : this.runUnder(held, options.oncePer, call);
+    return this.running.add(this.runOrSkip(name, options, call));
   }
 
-  private async lockAndRun(name: string, options: WithLockOptions, call: Call): Promise<unknown> {
+  private async runOrSkip(name: string, options: WithLockOptions, call: Call): Promise<unknown> {
     const { oncePer, ifTaken, ...lock } = options;
     const waiting = ifTaken === 'skip' ? { waitMs: 0 } : {};
-    const progress = { hasBegun: false, sinceMs: performance.now() };
+    const progress = { hasBegun: false };
     const work = (): unknown => {
       progress.hasBegun = true;
       return call.work();
     };
     try {
-      return await this.client.lock(name, { ...lock, ...waiting, signal: this.ending }, (held) =>
-        this.runUnder(held, oncePer, { ...call, work }),
+      return await this.runExclusively(name, { ...lock, ...waiting }, (scope) =>
+        oncePer === undefined ? work() : this.runOnce(scope, oncePer, { ...call, work }),
       );
     } catch (error) {
       if (!progress.hasBegun && ifTaken === 'skip' && hasCode(error, 'LOCKED')) {
         return undefined;
       }
-      if (progress.hasBegun || !call.isTimed || !isOutage(error)) {
+      const isLost = oncePer !== undefined && hasCode(error, 'LOCK_LOST');
+      if (progress.hasBegun || !call.isTimed || !(isLost || isOutage(error))) {
         throw error;
       }
-      const isBack = this.outage.over(error);
-      return oncePer === undefined
-        ? undefined
-        : this.runLate({ dueMs: progress.sinceMs, ...call }, isBack, (late) => this.lockAndRun(name, options, late));
+      const isBack = isOutage(error) ? this.outage.over(error) : pause(retryPauseMs);
+      // A late job waits for its lock in any case: the holder may be a leftover of the outage that does no work.
+      return oncePer === undefined ? undefined : this.runLate(name, { ttl: lock.ttl, oncePer }, call, isBack);
     }
+  }
+
+  /** Runs `work` under the lock. Nested calls that it does not await keep the lock, but do not delay the result. */
+  private runExclusively(name: string, options: LockOptions, work: (scope: LockScope) => unknown): Promise<unknown> {
+    const { client } = this;
+    return new Promise((resolve, reject) => {
+      const hold = async (held: HeldLock): Promise<unknown> => {
+        const scope: LockScope = { held, client, nested: new CallQueue(), isExclusive: true };
+        const outcome = runHolding(scope, async () => {
+          held.throwIfLost();
+          const result = await work(scope);
+          held.throwIfLost();
+          return result;
+        });
+        await Promise.allSettled([outcome]);
+        if (!scope.nested.isEmpty) {
+          resolve(outcome);
+          await scope.nested.drained();
+        }
+        return outcome;
+      };
+      const caller = scopeOfCaller(client, name);
+      // Whoever holds the lock already would wait for itself at the store.
+      const released =
+        caller === undefined
+          ? client.lock(name, { ...options, signal: this.ending }, hold)
+          : caller.nested.run(() => hold(caller.held), options.waitMs);
+      this.running.add(released).then(resolve, reject);
+    });
   }
 
   /** A job of each night has to be done, also if its time came while the store was away. */
-  private async runLate(
-    call: Call & { readonly dueMs: number },
-    isBack: Promise<void>,
-    run: (call: Call) => Promise<unknown>,
-  ): Promise<unknown> {
-    const { method } = call;
-    const isOwed = this.owed.has(method);
-    this.owed.set(method, call.dueMs);
-    if (isOwed) {
+  private async runLate(name: string, options: WithLockOptions, call: Call, isBack: Promise<void>): Promise<unknown> {
+    const job = `${name}/${call.method}`;
+    const owedMs = this.owed.get(job);
+    this.owed.set(job, Math.max(owedMs ?? 0, call.dueMs));
+    if (owedMs !== undefined) {
       return undefined;
     }
     await isBack;
-    const dueMs = this.owed.get(method) ?? call.dueMs;
-    this.owed.delete(method);
-    return this.ending.aborted ? undefined : run({ ...call, dueMs });
+    const dueMs = this.owed.get(job) ?? call.dueMs;
+    this.owed.delete(job);
+    return this.ending.aborted ? undefined : this.runOrSkip(name, options, { ...call, dueMs });
   }
 
-  private runUnder(held: HeldLock, oncePer: string | undefined, call: Call): Promise<unknown> {
-    const run = oncePer === undefined ? call.work : () => this.runOnce(held, oncePer, call);
-    return runHolding(this.client, held, run);
-  }
-
-  /**
-   * Does the work unless another application has done it in this time, which counts from the beginning of the work. After an outage it
-   * counts from when the job was due: the next run comes at its usual time.
-   */
-  private async runOnce(held: HeldLock, oncePer: string, { method, work, dueMs }: Call): Promise<unknown> {
-    const mark = `${held.name}.done/${method}`;
-    if ((await this.client.get(mark, { level: 'consistent' })) !== undefined) {
+  /** Does the work unless a replica has done it for the period of this call. */
+  private async runOnce({ held, nested }: LockScope, oncePer: string, { method, work, dueMs }: Call): Promise<unknown> {
+    const mark = new PeriodMark(this.client, held, { method, dueMs, periodMs: durationMs('oncePer', oncePer) });
+    if (await mark.isDone()) {
       return undefined;
     }
-    const periodMs = durationMs('oncePer', oncePer);
-    const beginMs = performance.now();
-    const sinceMs = Math.max(dueMs ?? beginMs, beginMs - latePartMax * periodMs);
+    held.throwIfLost();
+    const startedMs = Date.now();
     const result = await work();
-    const leftMs = markPart * periodMs - (performance.now() - sinceMs);
-    await held.put(mark, new Date().toISOString(), { ttl: `${Math.max(markMsMin, Math.round(leftMs))}ms` });
+    // Work that lost its lock may have returned early.
+    held.throwIfLost();
+    try {
+      await mark.write(startedMs);
+    } catch (error) {
+      if (!isOutage(error) || this.ending.aborted) {
+        throw error;
+      }
+      void this.outage.over(error);
+      // The lock does not expire while the store is down. Released before the mark is stored, it would let the next holder repeat the run.
+      void nested.run(() => this.retryDuringOutage(() => mark.write(startedMs)));
+    }
     return result;
+  }
+
+  /** Ends with the application, and at any other error, which the next call of the method meets and reports. */
+  private async retryDuringOutage(write: () => Promise<void>): Promise<void> {
+    while (!this.ending.aborted && (await write().then(() => false, isOutage))) {
+      await pause(retryPauseMs);
+    }
   }
 }

@@ -1,16 +1,10 @@
 import type { Logger } from '@nestjs/common';
 import type { RaftdbClient } from '../client.js';
-import { RaftdbError } from '../errors.js';
+import type { RaftdbError } from '../errors.js';
 import { pause } from '../pause.js';
-import { isPassing } from '../requester.js';
 
 /** Pause between two looks whether the store is back, in milliseconds. */
 const retryPauseMs = 1000;
-
-/** Whether the store could not answer, and will by itself. */
-export function isOutage(error: unknown): error is RaftdbError {
-  return error instanceof RaftdbError && isPassing(error);
-}
 
 /** Times without the store. The log has one line when such a time begins, and one when it is over. */
 export class Outage {

@@ -4,10 +4,10 @@ import { RaftdbClient } from '../client.js';
 import type { ClientOptions } from '../client.js';
 import { messageOf } from '../message-of.js';
 import { pause } from '../pause.js';
+import { isOutage } from '../requester.js';
 import { checked } from './config-options.js';
 import type { StoredConfigOptions } from './config-options.js';
 import { treeBelow } from './config-tree.js';
-import { isOutage } from './outage.js';
 
 const defaultTimeoutMs = 10_000;
 

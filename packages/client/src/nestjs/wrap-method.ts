@@ -28,7 +28,13 @@ export function wrapMethod(around: (coordination: Coordination, call: Call) => P
         );
       }
       const work = (): unknown => method.apply(instance, [...args]);
-      return around(coordination, { method: `${instance.constructor.name}.${String(name)}`, args, isTimed, work });
+      return around(coordination, {
+        method: `${instance.constructor.name}.${String(name)}`,
+        args,
+        isTimed,
+        dueMs: Date.now(),
+        work,
+      });
     };
     function direct(this: Instance, ...args: unknown[]): Promise<unknown> {
       return run(this, args, false);
