@@ -1,24 +1,22 @@
 import { endLease, renewLease } from './apply-lease.js';
-import type { Fence, LockCommand, PlaceName } from './commands/commands.js';
+import type { AccessRefusal } from './apply-rights.js';
+import { lockReleaseLevel } from './commands/commands.js';
+import type { Actor, Fence, LockCommand, PlaceName } from './commands/commands.js';
 import type { LeaseId } from './commands/lifetimes.js';
-import type { CommandResult } from './commands/results.js';
+import type { Result, ResultOf } from './commands/result-handlers.js';
 import { changeKinds } from './history/change-format.js';
 import { toOrderedForm } from './records/key-order.js';
+import type { LockHolder } from './records/lock-holders.js';
+import { attemptsBefore, withoutAttempt } from './leases/lock-attempts.js';
 import { placeKeptMs, placesMax } from './leases/lock-places.js';
 import type { Place } from './leases/lock-places.js';
+import { isLeaseBorrowed, releaseRefusal } from './lock-release.js';
 import type { StoreState } from './state/store-state.js';
 
 type Step<Name extends LockCommand['step']> = Extract<LockCommand, { step: Name }>;
 
 /** Digits of a lease: 53 bits. */
 const leaseDigits = 14;
-
-/** Who holds a lock. */
-export interface LockHolder {
-  readonly key: string;
-  readonly lease: LeaseId;
-  readonly fence: number;
-}
 
 /** A lease as it stands in the keys of holders, and as clients see it. */
 export function leaseText(id: LeaseId): string {
@@ -41,14 +39,18 @@ export function isHeld(state: StoreState, { lock, fence }: Fence): boolean {
 }
 
 /** A repeated request for a lock goes on with the lease of the first one, if that holds it or has its place. */
-export function goOnAtLock(state: StoreState, command: Step<'acquire'>, lease: LeaseId): CommandResult {
+export function goOnAtLock(state: StoreState, command: Step<'acquire'>, lease: LeaseId): ResultOf<Step<'acquire'>> {
   const { name } = command;
   const isKnown = holderOf(state, name)?.lease === lease || placeOf(state, { name, lease }) !== undefined;
   return isKnown ? acquire(state, { ...command, lease }) : { kind: 'lockLost' };
 }
 
 /** Applies one step at a lock. */
-export function applyLock(state: StoreState, command: LockCommand): CommandResult {
+export function applyLock(
+  state: StoreState,
+  command: LockCommand,
+  actor: Actor | undefined,
+): ResultOf<LockCommand> | AccessRefusal {
   switch (command.step) {
     case 'acquire':
       return acquire(state, command);
@@ -57,7 +59,7 @@ export function applyLock(state: StoreState, command: LockCommand): CommandResul
     case 'leave':
       return leave(state, command);
     case 'release':
-      return release(state, command);
+      return release(state, command, actor);
   }
 }
 
@@ -79,19 +81,22 @@ function placeOf(state: StoreState, name: PlaceName): Place | undefined {
   return undefined;
 }
 
-function acquire(state: StoreState, command: Step<'acquire'>): CommandResult {
+function acquire(state: StoreState, command: Step<'acquire'>): ResultOf<Step<'acquire'>> {
   const { name, lease, ttlMs, waits } = command;
   if (ttlMs === 0 && state.leases.find(lease, state.lastTimeMs) === undefined) {
     return { kind: 'leaseNotFound' };
   }
   const known = placeOf(state, command);
   if (known !== undefined) {
-    const phase = known.phase === 'granted' ? 'granted' : 'waiting';
-    setPlace(state, command, { number: known.number, phase, requestKey: state.requestKey || known.requestKey });
+    joinPlace(state, command, known);
   }
   grantNext(state, name);
   if (holderOf(state, name) === null) {
     grant(state, { ...command, owner: state.tokenName });
+    if (state.hasLockAttempts && state.places.size < placesMax) {
+      // The place lets the node withdraw the grant if its client has disconnected.
+      addPlace(state, command, 'granted');
+    }
   }
   const holder = holderOf(state, name);
   if (holder?.lease === lease) {
@@ -102,42 +107,70 @@ function acquire(state: StoreState, command: Step<'acquire'>): CommandResult {
   return waits ? wait(state, command) : stopWaiting(state, command);
 }
 
-function wait(state: StoreState, command: Step<'acquire'>): CommandResult {
-  if (state.places.find(command) === undefined) {
-    if (state.places.size >= placesMax) {
+/** Makes the command the latest attempt at the place of its request. */
+function joinPlace(state: StoreState, command: Step<'acquire'>, place: Place): void {
+  const { hasLockAttempts, lastTimeMs, places, requestKey } = state;
+  if (hasLockAttempts && place.phase === 'granted' && place.asker !== command.asker) {
+    // Either attempt may deliver the grant to the client. Without a place, neither can withdraw it.
+    places.delete(place);
+    return;
+  }
+  setPlace(state, command, {
+    number: place.number,
+    earlier: hasLockAttempts ? attemptsBefore(command.asker, place, lastTimeMs) : [],
+    phase: place.phase === 'granted' ? 'granted' : 'waiting',
+    requestKey: requestKey || place.requestKey,
+  });
+}
+
+function wait(state: StoreState, command: Step<'acquire'>): ResultOf<Step<'acquire'>> {
+  const { places, hasLockAttempts } = state;
+  if (places.find(command) === undefined) {
+    if ((hasLockAttempts ? places.queuedCount : places.size) >= placesMax) {
       return { kind: 'lockTableFull' };
     }
-    const { entryIndex: number, requestKey } = state;
-    setPlace(state, command, { number, phase: 'waiting', requestKey });
+    addPlace(state, command, 'waiting');
   }
   return { kind: 'lockHeld', lease: command.lease, isWaiting: true };
 }
 
-function stopWaiting(state: StoreState, command: Step<'acquire'>): CommandResult {
-  suspend(state, command);
+function stopWaiting(state: StoreState, command: Step<'acquire'>): ResultOf<Step<'acquire'>> {
+  endAttempt(state, command);
   return { kind: 'lockHeld', lease: command.lease, isWaiting: false };
+}
+
+function addPlace(state: StoreState, command: Step<'acquire'>, phase: Place['phase']): void {
+  setPlace(state, command, { number: state.entryIndex, earlier: [], phase, requestKey: state.requestKey });
 }
 
 function setPlace(
   state: StoreState,
   command: Step<'acquire'>,
-  place: Pick<Place, 'number' | 'phase' | 'requestKey'>,
+  place: Pick<Place, 'number' | 'earlier' | 'phase' | 'requestKey'>,
 ): void {
   const { name, lease, ttlMs, value, asker } = command;
   const { lastTimeMs: renewedMs, tokenName: owner } = state;
   state.places.set({ name, lease, ttlMs, value: value.slice(), asker, renewedMs, owner, ...place });
 }
 
-/** A place at which nobody waits gets no lock, and keeps its turn for a while. */
-function suspend({ places, lastTimeMs }: StoreState, name: PlaceName): void {
-  const place = places.find(name);
-  if (place !== undefined) {
-    places.set({ ...place, phase: 'left', renewedMs: lastTimeMs });
+/**
+ * Removes an attempt from its place. A place at which nobody waits gets no lock, and keeps its turn for a while.
+ *
+ * @returns Whether it was the last attempt there.
+ */
+function endAttempt(state: StoreState, attempt: Step<'acquire' | 'leave'>): boolean {
+  const { places, lastTimeMs } = state;
+  const place = placeOf(state, attempt);
+  if (place === undefined) {
+    return false;
   }
+  const remaining = withoutAttempt(attempt.asker, place, lastTimeMs);
+  places.set(remaining ?? { ...place, earlier: [], phase: 'left', renewedMs: lastTimeMs });
+  return remaining === null;
 }
 
 /** Renews all places before a lock is given away, so that their order counts and not that of the renewals. */
-function renew(state: StoreState, { places: renewed }: Step<'renew'>): CommandResult {
+function renew(state: StoreState, { places: renewed }: Step<'renew'>): ResultOf<Step<'renew'>> {
   const lost = renewed.filter((name) => !renewPlace(state, name));
   for (const name of new Set(renewed.map((place) => place.name))) {
     grantNext(state, name);
@@ -164,25 +197,31 @@ function renewPlace(state: StoreState, name: PlaceName): boolean {
   return true;
 }
 
-/** A later request for the same place goes on there: then nothing is taken from it. */
-function leave(state: StoreState, { name, lease, asker }: Step<'leave'>): CommandResult {
-  if (placeOf(state, { name, lease })?.asker !== asker) {
-    return { kind: 'noted' };
-  }
-  suspend(state, { name, lease });
-  const holder = holderOf(state, name);
-  return holder?.lease === lease ? free(state, holder) : { kind: 'noted' };
+/** The last attempt that leaves a place withdraws its grant, which no client has received (ADR 24). */
+function leave(state: StoreState, command: Step<'leave'>): ResultOf<Step<'leave'>> {
+  const holder = endAttempt(state, command) ? holderOf(state, command.name) : null;
+  return holder?.lease === command.lease ? free(state, holder) : { kind: 'noted' };
 }
 
-function release(state: StoreState, { name, fence }: Step<'release'>): CommandResult {
+function release(
+  state: StoreState,
+  { name, fence }: Step<'release'>,
+  actor: Actor | undefined,
+): ResultOf<Step<'release'>> | AccessRefusal {
   const holder = holderOf(state, name);
-  return holder?.fence === fence ? free(state, holder) : { kind: 'lockLost' };
+  if (holder?.fence !== fence) {
+    return { kind: 'lockLost' };
+  }
+  const refusal = state.level >= lockReleaseLevel ? releaseRefusal(state, holder, actor) : null;
+  return refusal ?? free(state, holder);
 }
 
 /** A lease that was made with its lock ends with it. */
-function free(state: StoreState, { key, lease }: LockHolder): CommandResult {
+function free(state: StoreState, holder: LockHolder): Result<'deleted'> {
+  const { key, lease } = holder;
+  const isKept = state.level >= lockReleaseLevel && isLeaseBorrowed(state, holder);
   const deleted =
-    state.leases.find(lease, state.lastTimeMs)?.isForLock === true
+    !isKept && state.leases.find(lease, state.lastTimeMs)?.isForLock === true
       ? endLease(state, lease)
       : state.keys.deleteForms([toOrderedForm(key)]);
   state.noteChange(deleted);

@@ -1,7 +1,16 @@
 /** Everything that the shell may import from the state machine. */
 export { backupBlockBytesMax, restorableOf } from './snapshot/backup-blocks.js';
 export type { BackupContents } from './snapshot/backup-blocks.js';
-export { historyLevel, leaseLevel, levelMax, rightsLevel, valueBytesMax, valueDepthMax } from './commands/commands.js';
+export {
+  historyLevel,
+  leaseLevel,
+  levelMax,
+  lockAttemptsLevel,
+  lockReleaseLevel,
+  rightsLevel,
+  valueBytesMax,
+  valueDepthMax,
+} from './commands/commands.js';
 export { rootTokenId, rulesPerTokenMax, tokensMax } from './commands/rights.js';
 export type { Need, RightsCommand, RightsRefusal, Rule, Token } from './commands/rights.js';
 export { lockNeed, needsOf } from './commands/needs.js';
@@ -54,7 +63,7 @@ export type { FollowedChange } from './state/past.js';
 export type { Lease } from './leases/lease-table.js';
 export { placeKeptMs } from './leases/lock-places.js';
 export { leaseText } from './apply-lock.js';
-export type { LockHolder } from './apply-lock.js';
+export type { LockHolder } from './records/lock-holders.js';
 export { KeyValueStore } from './key-value-store.js';
 export { fingerprintLengthMax, idempotencyKeyLengthMax, isIdempotencyKey } from './commands/visible-ascii.js';
 export { keyBytesMax, validateKey, validateLockName, validatePrefix } from './commands/keys.js';

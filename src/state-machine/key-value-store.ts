@@ -1,7 +1,7 @@
 import { MalformedBytesError, NewerFormatError } from '../lib/bytes.js';
 import { applyLease, extraOf, grantedBefore, lifetimeRefusal } from './apply-lease.js';
 import { applyLock, goOnAtLock, grantFreed, holderOf, isHeld } from './apply-lock.js';
-import type { LockHolder } from './apply-lock.js';
+import type { LockHolder } from './records/lock-holders.js';
 import { accessRefusal, applyRights, commandRefusal } from './apply-rights.js';
 import type { AccessRefusal } from './apply-rights.js';
 import { applyRestore, expireStaging, forgetStaging } from './apply-restore.js';
@@ -18,6 +18,7 @@ import type {
   HistoryCommand,
   Idempotency,
   LevelCommand,
+  PlaceName,
   PutCommand,
   TransactionCommand,
 } from './commands/commands.js';
@@ -30,6 +31,8 @@ import type { IdempotencyEntry, IdempotencyLimits } from './state/idempotency-ta
 import type { CommandResult, RangeRequest, RangeResult, RememberedResult, StoredValue } from './commands/results.js';
 import type { Lease } from './leases/lease-table.js';
 import { placeKeptMs } from './leases/lock-places.js';
+import type { Place } from './leases/lock-places.js';
+import { isLeaseBorrowed, releaseRefusal } from './lock-release.js';
 import type { Rights } from './rights/rights.js';
 import { fromOrderedForm } from './records/key-order.js';
 import { SnapshotReader } from './snapshot/snapshot-reader.js';
@@ -241,6 +244,19 @@ export class KeyValueStore {
     return holder === null || stored === undefined ? null : { ...holder, value: stored.value };
   }
 
+  /** The place of a request at a lock; undefined if it has none. */
+  lockPlace(name: PlaceName): Pick<Place, 'asker' | 'phase'> | undefined {
+    return this.state.places.find(name);
+  }
+
+  /** What `lockReleaseLevel` decides about the release of a lock, for the requests of a cluster below that level. */
+  checkRelease(
+    holder: LockHolder,
+    actor: Actor | undefined,
+  ): { refusal: AccessRefusal | null; isLeaseBorrowed: boolean } {
+    return { refusal: releaseRefusal(this.state, holder, actor), isLeaseBorrowed: isLeaseBorrowed(this.state, holder) };
+  }
+
   /** The leases that have not ended, by id, from the one after `after` on. */
   *leases(after: LeaseId): Generator<Lease, void> {
     const { leases, lastTimeMs } = this.state;
@@ -336,7 +352,7 @@ export class KeyValueStore {
       case 'lease':
         return applyLease(this.state, command, actor);
       case 'lock':
-        return applyLock(this.state, command);
+        return applyLock(this.state, command, actor);
       case 'rights':
         return applyRights(this.state, command);
     }

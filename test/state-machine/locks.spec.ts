@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { at } from '../../src/lib/assert.js';
 import { encodeText } from '../../src/lib/bytes.js';
 import { Random } from '../../src/lib/random.js';
-import { encodeCommand, KeyValueStore, leaseLevel } from '../../src/state-machine/index.js';
+import { encodeCommand, KeyValueStore, leaseLevel, lockAttemptsLevel } from '../../src/state-machine/index.js';
 import type { Command, CommandEnvelope, CommandResult, Idempotency } from '../../src/state-machine/index.js';
 
 interface Asking {
@@ -18,8 +18,8 @@ class Locked {
   timeMs = 0;
   index = 0;
 
-  constructor() {
-    this.apply({ kind: 'level', level: leaseLevel, revisionBump: 0 });
+  constructor(level = leaseLevel) {
+    this.apply({ kind: 'level', level, revisionBump: 0 });
   }
 
   apply(command: Command, more: Partial<Pick<CommandEnvelope, 'fence' | 'idempotency'>> = {}): CommandResult {
@@ -198,6 +198,88 @@ describe('a lock', () => {
     expect(node.acquire(9, { ttlMs: 0 })).toMatchObject({ kind: 'locked', ttlMs: 60_000 });
     node.apply({ kind: 'lock', step: 'release', name: 'job', fence: node.fence });
     expect([node.holder, node.store.lease(9)?.id]).toEqual([null, 9]);
+  });
+});
+
+describe('attempts of one request', () => {
+  /** Lease 1 holds the lock. Lease 2 waits with the attempts 20 and 21, and lease 3 behind it. */
+  function queued(level = lockAttemptsLevel) {
+    const node = new Locked(level);
+    node.acquire(1);
+    node.acquire(2, { asker: 20 });
+    node.acquire(3);
+    node.acquire(2, { asker: 21 });
+    node.reload();
+    return { node, release: () => node.apply({ kind: 'lock', step: 'release', name: 'job', fence: node.fence }) };
+  }
+
+  test.each([20, 21])('keep their turn when attempt %d leaves', (asker) => {
+    const { node, release } = queued();
+    node.leave(2, asker);
+    release();
+    expect(node.holder).toBe(2);
+  });
+
+  test('keep their turn when one arrives that does not wait', () => {
+    const { node, release } = queued();
+    node.acquire(2, { asker: 22, waits: false });
+    release();
+    expect(node.holder).toBe(2);
+  });
+
+  test.each([
+    [20, 21],
+    [21, 20],
+  ])('keep their grant when %d leaves, even twice, until %d leaves too', (first, second) => {
+    const { node, release } = queued();
+    release();
+    node.leave(2, first);
+    node.leave(2, first);
+    expect(node.holder).toBe(2);
+    node.leave(2, second);
+    expect(node.holder).toBe(3);
+  });
+
+  test('cannot withdraw a grant that was there before them', () => {
+    const { node, release } = queued();
+    release();
+    node.timeMs = 4000;
+    expect(node.acquire(2, { asker: 22 })).toMatchObject({ kind: 'locked' });
+    node.leave(2, 22);
+    expect(node.holder).toBe(2);
+  });
+
+  test('do not count once their node has fallen silent', () => {
+    const { node, release } = queued();
+    node.timeMs = 2001;
+    node.renew(2, 3);
+    node.leave(2, 21);
+    release();
+    expect(node.holder).toBe(3);
+  });
+
+  test('can withdraw a grant for which they did not wait', () => {
+    const node = new Locked(lockAttemptsLevel);
+    node.acquire(1, { asker: 10, waits: false });
+    node.leave(1, 10);
+    expect([node.holder, node.store.leaseCount]).toEqual([null, 0]);
+  });
+
+  test('fit into a snapshot however many there are', () => {
+    const { node } = queued();
+    for (let asker = 100; asker < 400; asker += 1) {
+      node.acquire(2, { asker });
+    }
+    const checksum = node.store.checksum();
+    node.reload();
+    expect(node.store.checksum()).toBe(checksum);
+  });
+
+  test('replay below their level as version 0.2.0 applied them', () => {
+    const { node, release } = queued(lockAttemptsLevel - 1);
+    release();
+    node.leave(2, 21);
+    expect(node.holder).toBe(3);
   });
 });
 

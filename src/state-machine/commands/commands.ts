@@ -86,6 +86,7 @@ export const restoreIdLengthMax = 64;
  * - 2: the history with its command, and transactions.
  * - 3: leases, and keys with a {@link Lifetime}.
  * - 4: tokens and rights.
+ * - 5: several attempts of a lock request, and checked releases.
  */
 export const levelMax = 5;
 
@@ -97,6 +98,12 @@ export const leaseLevel = 3;
 
 /** The level from which on the state has tokens. */
 export const rightsLevel = 4;
+
+/** The level from which on a place tracks several attempts of its request, see ADR 24. */
+export const lockAttemptsLevel = 5;
+
+/** The level from which on a release ends only the lease of its own lock, and needs permission for its keys. */
+export const lockReleaseLevel = 5;
 
 /**
  * Raises the level of the replicated state, which never falls, and its revision.
@@ -158,7 +165,7 @@ export type LeaseCommand = { readonly kind: 'lease' } & (
  *   place behind the others, or renews the one that it has.
  * - `renew`: these requests still wait.
  * - `leave`: the request does not wait any more, and gives back what it got meanwhile. Its lease can go on at its place for a
- *   while.
+ *   while. From {@link lockAttemptsLevel} on, it ends one attempt and takes nothing from the others.
  * - `release`: the holder with this fence gives the lock back.
  */
 export type LockCommand = { readonly kind: 'lock' } & (

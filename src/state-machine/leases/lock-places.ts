@@ -15,7 +15,7 @@ const placeOutlivesMs = 10_000;
 /** A place that was not renewed for this long is given up. */
 export const placeKeptMs = placeFreshMs + placeOutlivesMs;
 
-/** Most places of a cluster. */
+/** Most places of a cluster. From `lockAttemptsLevel` on, granted places take no room from waiters. */
 export const placesMax = 100_000;
 
 /** A request that waits for a lock, or got it a moment ago. */
@@ -30,12 +30,17 @@ export interface Place extends PlaceName {
   readonly number: number;
   /** Number of the latest request for this place. */
   readonly asker: number;
+  /** Other attempts that may still wait here, oldest first. Empty below `lockAttemptsLevel`. */
+  readonly earlier: readonly EarlierAttempt[];
   readonly phase: PlacePhase;
   /** The idempotency key of the request; empty if it had none. */
   readonly requestKey: string;
   /** Name of the token of the request; empty if it had none. */
   readonly owner: string;
 }
+
+/** An attempt that a later one of the same request has displaced. It counts for {@link placeFreshMs} after `renewedMs`. */
+export type EarlierAttempt = Pick<Place, 'asker' | 'renewedMs'>;
 
 /**
  * - `waiting`: a request waits here.
@@ -53,9 +58,15 @@ export class LockPlaces {
   private readonly byName = new Map<string, Map<LeaseId, Place>>();
   private sum = new Checksum();
   private count = 0;
+  private grantedCount = 0;
 
   get size(): number {
     return this.count;
+  }
+
+  /** The number of places whose request has not got its lock. */
+  get queuedCount(): number {
+    return this.count - this.grantedCount;
   }
 
   /** Covers all places with every field. */
@@ -77,6 +88,7 @@ export class LockPlaces {
     } else {
       this.sum.subtract(hashPlace(known));
     }
+    this.grantedCount += Number(place.phase === 'granted') - Number(known?.phase === 'granted');
     places.set(place.lease, place);
     this.sum.add(hashPlace(place));
   }
@@ -89,6 +101,7 @@ export class LockPlaces {
     }
     places.delete(lease);
     this.count -= 1;
+    this.grantedCount -= Number(place.phase === 'granted');
     this.sum.subtract(hashPlace(place));
     if (places.size === 0) {
       this.byName.delete(name);
@@ -122,9 +135,11 @@ export class LockPlaces {
   }
 }
 
-function hashPlace({ name, lease, ttlMs, value, renewedMs, number, asker, phase, requestKey, owner }: Place): Hash64 {
+function hashPlace(place: Place): Hash64 {
+  const { name, lease, ttlMs, value, renewedMs, number, asker, earlier, phase, requestKey, owner } = place;
   const hasher = new EntryHasher(hashDomain).text(name).number(lease).number(ttlMs).raw(value, 0, value.length);
   hasher.number(renewedMs).number(number).number(asker).number(placePhases.indexOf(phase)).text(requestKey);
+  earlier.forEach((attempt) => hasher.number(attempt.asker).number(attempt.renewedMs));
   // Programs that know no tokens compute the same hash where there are none.
   return (owner === '' ? hasher : hasher.text(owner)).finish();
 }

@@ -1,6 +1,14 @@
 import type { PlaceName } from '../commands/commands.js';
+import type { LeaseId } from '../commands/lifetimes.js';
 import type { RecordExtra } from './key-record.js';
 import { fromOrderedForm, toOrderedForm } from './key-order.js';
+
+/** Who holds a lock. */
+export interface LockHolder {
+  readonly key: string;
+  readonly lease: LeaseId;
+  readonly fence: number;
+}
 
 /**
  * Which key holds which lock. The key of a holder is the name of the lock, a slash and the lease. It follows from the records of

@@ -26,7 +26,8 @@ import { keyBytesMax } from '../commands/keys.js';
  *   change        see change-format.ts; oldest first
  *   lease         from level 3 on: id u53, ttlMs u53, end u53, owner text, isForLock u8; by id
  *   place         from level 3 on: name text, lease u53, ttlMs u53, value text, time of the renewal u53, number u53, asker
- *                 u53, phase u8, idempotency key text, and from level 4 on the name of the token text
+ *                 u53, phase u8, idempotency key text, and from level 4 on the name of the token text; from level 5 on
+ *                 the number of earlier attempts u8, and for each asker u53 and time of the renewal u53
  *   rights        from level 4 on: required u8, number of tokens u53
  *   token         from level 4 on: see rights-codec.ts; by id
  *

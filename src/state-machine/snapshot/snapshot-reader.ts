@@ -242,7 +242,9 @@ export class SnapshotReader {
     const phase = placePhases[page.u8()];
     requireThat(phase !== undefined, 'a place has no known phase');
     const [requestKey, owner] = [page.text(), this.state.hasRights ? page.text() : ''];
-    this.state.places.set({ name, lease, ttlMs, value, renewedMs, number, asker, phase, requestKey, owner });
+    const length = this.state.hasLockAttempts ? page.u8() : 0;
+    const earlier = Array.from({ length }, () => ({ asker: page.u53(), renewedMs: page.u53() }));
+    this.state.places.set({ name, lease, ttlMs, value, renewedMs, number, asker, earlier, phase, requestKey, owner });
   }
 
   private readRights(page: ByteReader): void {

@@ -1,4 +1,5 @@
 import { ByteWriter } from '../../lib/bytes.js';
+import { lockAttemptsLevel, rightsLevel } from '../commands/commands.js';
 import { changeAt } from '../history/change-format.js';
 import type { Place } from '../history/change-memory.js';
 import type { FrozenHistory } from '../history/history.js';
@@ -61,7 +62,9 @@ function* parts(state: FrozenState): Generator<Uint8Array, void> {
   }
   if (state.leases !== null) {
     yield* pages(page, { kind: pageKinds.leases, items: state.leases.entries(), write: writeLease });
-    const write = state.rights === null ? writePlace : writeOwnedPlace;
+    const write = (writer: ByteWriter, place: LockPlace): void => {
+      writePlace(writer, place, state.level);
+    };
     yield* pages(page, { kind: pageKinds.places, items: state.places, write });
   }
   if (state.rights !== null) {
@@ -141,14 +144,16 @@ function writeLease(writer: ByteWriter, { id, ttlMs, endsMs, owner, isForLock }:
     .u8(isForLock ? 1 : 0);
 }
 
-function writePlace(writer: ByteWriter, place: LockPlace): void {
+function writePlace(writer: ByteWriter, place: LockPlace, level: number): void {
   writer.text(place.name).u53(place.lease).u53(place.ttlMs).block(place.value).u53(place.renewedMs);
   writer.u53(place.number).u53(place.asker).u8(placePhases.indexOf(place.phase)).text(place.requestKey);
-}
-
-function writeOwnedPlace(writer: ByteWriter, place: LockPlace): void {
-  writePlace(writer, place);
-  writer.text(place.owner);
+  if (level >= rightsLevel) {
+    writer.text(place.owner);
+  }
+  if (level >= lockAttemptsLevel) {
+    writer.u8(place.earlier.length);
+    place.earlier.forEach(({ asker, renewedMs }) => writer.u53(asker).u53(renewedMs));
+  }
 }
 
 function writeRights(writer: ByteWriter, { required, size }: Rights): void {

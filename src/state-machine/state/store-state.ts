@@ -1,7 +1,7 @@
 import { IdempotencyTable } from './idempotency-table.js';
 import type { IdempotencyLimits } from './idempotency-table.js';
 import type { RestoreStaging, StagingPosition } from './restore-staging.js';
-import { historyLevel, leaseLevel, rightsLevel } from '../commands/commands.js';
+import { historyLevel, leaseLevel, lockAttemptsLevel, rightsLevel } from '../commands/commands.js';
 import { History } from '../history/history.js';
 import type { FrozenHistory } from '../history/history.js';
 import { LeaseTable } from '../leases/lease-table.js';
@@ -75,6 +75,10 @@ export class StoreState {
 
   get hasRights(): boolean {
     return this.level >= rightsLevel;
+  }
+
+  get hasLockAttempts(): boolean {
+    return this.level >= lockAttemptsLevel;
   }
 
   /** The present command has changed so many keys. */

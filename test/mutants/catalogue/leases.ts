@@ -38,8 +38,8 @@ export const leaseMutants: readonly Mutant[] = [
     edits: [
       {
         file: lock,
-        before: "places.set({ ...place, phase: 'left', renewedMs: lastTimeMs });",
-        after: 'places.set({ ...place, renewedMs: lastTimeMs });',
+        before: "earlier: [], phase: 'left', renewedMs",
+        after: 'earlier: [], renewedMs',
       },
     ],
     killers: bySimulator,
