@@ -1,5 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { proposeOwn } from '../auth/own-commands.js';
+import { OutcomeUnknownError } from '../consensus/callers/consensus.errors.js';
+import { withinTime } from '../consensus/callers/within-time.js';
 import type { RaftService, RequestOptions } from '../consensus/raft.service.js';
 import type { ApiRequest } from '../http/index.js';
 import type { LeaseId } from '../state-machine/index.js';
@@ -13,8 +15,16 @@ const intervalMs = 50;
 /** Most keepalives in one entry. */
 const idsMax = 1000;
 
+/** A keepalive waits this much longer than its timeout, so that those with the same timeout get the error of their entry. */
+const slackMs = 2 * intervalMs;
+
+interface Keepalive {
+  readonly id: LeaseId;
+  readonly options: RequestOptions;
+}
+
 interface Gathered {
-  readonly ids: LeaseId[];
+  readonly keepalives: Keepalive[];
   readonly ttlsMs: Promise<readonly (number | null)[]>;
 }
 
@@ -31,21 +41,27 @@ export class Keepalives {
 
   /** @returns The whole time of the lease, null if it has ended, or the client may not renew it. @throws ConsensusError. */
   async renew(id: LeaseId, options: RequestOptions): Promise<number | null> {
-    if (this.open === null || this.open.ids.length >= idsMax) {
-      const ids: LeaseId[] = [];
-      this.open = { ids, ttlsMs: this.propose(ids, options) };
+    if (this.open === null || this.open.keepalives.length >= idsMax) {
+      const keepalives: Keepalive[] = [];
+      this.open = { keepalives, ttlsMs: this.propose(keepalives) };
     }
-    const { ids, ttlsMs } = this.open;
-    const place = ids.push(id) - 1;
-    return (await ttlsMs)[place] ?? null;
+    const place = this.open.keepalives.push({ id, options }) - 1;
+    const ttlsMs = await withinTime(this.open.ttlsMs, options.timeoutMs + slackMs);
+    if (ttlsMs === null) {
+      throw new OutcomeUnknownError('the keepalive was not applied within its timeout; send it again');
+    }
+    return ttlsMs[place] ?? null;
   }
 
-  private async propose(ids: readonly LeaseId[], { timeoutMs }: RequestOptions): Promise<readonly (number | null)[]> {
+  /** The entry has the longest timeout of its keepalives. */
+  private async propose(keepalives: readonly Keepalive[]): Promise<readonly (number | null)[]> {
     await pause(Math.max(0, this.nextMs - performance.now()));
     this.nextMs = performance.now() + intervalMs;
-    if (this.open?.ids === ids) {
+    if (this.open?.keepalives === keepalives) {
       this.open = null;
     }
+    const ids = keepalives.map(({ id }) => id);
+    const timeoutMs = keepalives.reduce((longest, { options }) => Math.max(longest, options.timeoutMs), 0);
     const own = { client: this.client, command: { kind: 'lease', step: 'keepAlive', ids } } as const;
     return proposeOwn(
       this.raft,
