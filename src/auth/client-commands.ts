@@ -64,7 +64,7 @@ export function refuseWith<R>(problemOf: (result: R) => Problem): (result: R) =>
 }
 
 /** Translates the refusals that every command of a client can get. */
-function throwSharedRefusal(result: CommandResult): void {
+export function throwSharedRefusal(result: CommandResult): void {
   if (result.kind === 'unauthenticated' || result.kind === 'forbidden') {
     throw accessProblem(result);
   }

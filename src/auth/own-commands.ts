@@ -1,7 +1,14 @@
 import type { RaftService, RequestOptions } from '../consensus/raft.service.js';
 import type { Client } from '../http/index.js';
 import { handleResult } from '../state-machine/index.js';
-import type { AccessRefusal, Command, CommandResult, ResultHandlers, ResultKindOf } from '../state-machine/index.js';
+import type {
+  AccessRefusal,
+  Command,
+  CommandResult,
+  Idempotency,
+  ResultHandlers,
+  ResultKindOf,
+} from '../state-machine/index.js';
 import { encodeFor } from './client-commands.js';
 
 /** The commands that need no permission, see `needsOf`. */
@@ -16,12 +23,16 @@ export type OwnResultKind<C extends Command> =
  * @returns What the handler of its result returns.
  * @throws ConsensusError.
  */
-export async function proposeOwn<C extends Command, T>(
+export async function proposeOwn<C extends Command, T, I extends Idempotency | null = null>(
   raft: Pick<RaftService, 'proposeOwn'>,
-  { command, client = null }: { readonly command: C; readonly client?: Client | null },
+  own: { readonly command: C; readonly client?: Client | null; readonly idempotency?: I },
   options: RequestOptions,
-  handlers: ResultHandlers<OwnResultKind<C>, T>,
+  handlers: ResultHandlers<
+    OwnResultKind<C> | (I extends null ? never : 'idempotencyKeyReused' | 'idempotencyTableFull'),
+    T
+  >,
 ): Promise<T> {
-  const result = await raft.proposeOwn(encodeFor(client, { idempotency: null, command }), options);
+  const { command, client = null, idempotency = null } = own;
+  const result = await raft.proposeOwn(encodeFor(client, { idempotency, command }), options);
   return handleResult(result as CommandResult, handlers);
 }

@@ -4,7 +4,7 @@ import { LeaderRouting, LevelGate, SETTINGS } from '../http/index.js';
 import type { ApiRequest, Deadline, Settings } from '../http/index.js';
 import { idempotencyOf } from '../key/idempotency.js';
 import { leaseLevel } from '../state-machine/index.js';
-import type { LeaseCommand, LockCommand, ResultHandlers, ResultKindOf } from '../state-machine/index.js';
+import type { Idempotency, LeaseCommand, ResultHandlers, ResultKindOf } from '../state-machine/index.js';
 
 /** Begins requests about leases and locks, and replicates what they change. */
 @Injectable()
@@ -24,14 +24,17 @@ export class LeaseCommands {
   }
 
   /** @param resource - What the request is about: an Idempotency-Key counts for that alone. */
-  async propose<C extends LeaseCommand | LockCommand, T>(
+  idempotencyOf(request: ApiRequest, resource: string): Idempotency | null {
+    return idempotencyOf(request, { resource, condition: null, retentionMs: this.settings.idempotencyRetentionMs });
+  }
+
+  async propose<C extends LeaseCommand, T>(
     request: ApiRequest,
     resource: string,
     command: C,
     handlers: ResultHandlers<ResultKindOf<C>, T>,
   ): Promise<T> {
-    const retentionMs = this.settings.idempotencyRetentionMs;
-    const idempotency = idempotencyOf(request, { resource, condition: null, retentionMs });
+    const idempotency = this.idempotencyOf(request, resource);
     const deadline = await this.start(request);
     return this.commands.propose(request, { idempotency, command }, deadline, handlers);
   }

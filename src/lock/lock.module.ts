@@ -2,11 +2,12 @@ import { Module } from '@nestjs/common';
 import { HttpModule } from '../http/http.module.js';
 import { LeaseModule } from '../lease/lease.module.js';
 import { Metrics } from '../metrics/metrics.js';
+import { LockWaits } from './lock-waits.js';
 import { LockController } from './lock.controller.js';
 import { LockService } from './lock.service.js';
 
 /** `/lock`. The application provides RaftService and KeyValueStore globally. */
-@Module({ imports: [HttpModule, LeaseModule], controllers: [LockController], providers: [LockService] })
+@Module({ imports: [HttpModule, LeaseModule], controllers: [LockController], providers: [LockWaits, LockService] })
 export class LockModule {
   constructor(metrics: Metrics, service: LockService) {
     metrics.onScrape(() => {

@@ -1,74 +1,51 @@
 import { randomInt } from 'node:crypto';
 import { Injectable } from '@nestjs/common';
-import type { OnModuleDestroy } from '@nestjs/common';
-import { ShuttingDownError } from '../consensus/callers/consensus.errors.js';
 import { Access, accessProblem } from '../auth/access.js';
-import { refuseWith } from '../auth/client-commands.js';
-import { proposeOwn } from '../auth/own-commands.js';
+import { AuditLog } from '../auth/audit-log.js';
+import { ClientCommands, refuseWith, throwSharedRefusal } from '../auth/client-commands.js';
+import type { ClientCommand } from '../auth/client-commands.js';
 import { RaftService } from '../consensus/raft.service.js';
 import { Answer, jsonAnswer, LeaderRouting, Problem } from '../http/index.js';
-import type { ApiRequest } from '../http/index.js';
+import type { ApiRequest, Deadline } from '../http/index.js';
 import { checkedLockName, holderJson, lockLostProblem } from '../key/fence.js';
 import { contentHeaders } from '../key/key-answers.js';
 import { leaseProblem } from '../key/lifetime.js';
 import { LeaseCommands } from '../lease/lease-commands.js';
 import { randomLease } from '../lease/random-lease.js';
-import { KeyValueStore, leaseText, lockNeed } from '../state-machine/index.js';
-import type { CommandResult, LockCommand, Result } from '../state-machine/index.js';
+import { handleResult, KeyValueStore, leaseText, lockNeed, lockReleaseLevel } from '../state-machine/index.js';
+import type { Command, Fence, Result } from '../state-machine/index.js';
 import { lockBodyOf } from './lock-body.js';
-import { WaitingRequests } from './waiting-requests.js';
+import { LockWaits } from './lock-waits.js';
 import type { AcquireCommand, HeldSince, WaitingOutcome } from './waiting-requests.js';
-
-/** Pause between two renewals of the places of waiting requests, in milliseconds. */
-const RENEWAL_MS = 1000;
-
-/** Time for a step that no client asked for, in milliseconds. */
-const STEP_TIMEOUT_MS = 2000;
 
 /** Requests that ask with one lease are told apart by a number below this. */
 const ASKERS = 2 ** 47;
 
+const acquireRefusals = {
+  lockLost: refuseWith(lockLostProblem),
+  lockTableFull: refuseWith(() => new Problem('OVERLOADED', 'Too many requests wait for locks. Nothing was changed.')),
+  leaseNotFound: refuseWith(() => leaseProblem('leaseNotFound')),
+};
+
+type Admitted = Result<'locked' | 'lockHeld'>;
+type Release = Omit<ClientCommand<Extract<Command, { kind: 'delete' } | { step: 'release' }>>, 'idempotency'>;
+
 /** Gives locks to one client at a time. Every method throws `Problem` or `ConsensusError` if it cannot answer. */
 @Injectable()
-export class LockService implements OnModuleDestroy {
-  private readonly requests: WaitingRequests;
-  private readonly timer: NodeJS.Timeout;
-  /** Whether consensus was told that requests wait. */
-  private isWaitingNoted = false;
-  private isStopping = false;
-
+export class LockService {
   constructor(
     private readonly raft: RaftService,
     private readonly store: KeyValueStore,
     private readonly routing: LeaderRouting,
-    private readonly commands: LeaseCommands,
+    private readonly leases: LeaseCommands,
+    private readonly commands: ClientCommands,
+    private readonly waits: LockWaits,
     private readonly access: Access,
-  ) {
-    this.requests = new WaitingRequests({
-      propose: (command, onEnd, client = null) => {
-        void this.proposeOwn(command, client).then(onEnd);
-      },
-      store,
-      nowMs: () => performance.now(),
-    });
-    raft.onApplied(() => {
-      this.requests.look();
-    });
-    this.timer = setInterval(() => {
-      this.requests.renew();
-      this.noteWaiting();
-    }, RENEWAL_MS).unref();
-  }
+    private readonly audit: AuditLog,
+  ) {}
 
   get waitingCount(): number {
-    return this.requests.size;
-  }
-
-  /** An open request would keep the server from closing. */
-  onModuleDestroy(): void {
-    this.isStopping = true;
-    clearInterval(this.timer);
-    this.requests.stopAll();
+    return this.waits.requests.size;
   }
 
   async acquire(request: ApiRequest): Promise<Answer> {
@@ -86,34 +63,14 @@ export class LockService implements OnModuleDestroy {
       waits: waitMs > 0,
       asker: randomInt(ASKERS),
     } as const;
-    const result = await this.commands.propose<AcquireCommand, Result<'locked' | 'lockHeld'>>(
-      request,
-      `/lock/${name}`,
-      command,
-      {
-        locked: (locked) => locked,
-        lockHeld: (held) => held,
-        lockLost: refuseWith(lockLostProblem),
-        lockTableFull: refuseWith(
-          () => new Problem('OVERLOADED', 'Too many requests wait for locks. Nothing was changed.'),
-        ),
-        leaseNotFound: refuseWith(({ kind }) => leaseProblem(kind)),
-      },
-    );
-    const held =
-      result.kind === 'locked'
-        ? { ...result, sinceMs }
-        : await this.wait({ ...command, lease: result.lease }, { sinceMs, waitMs, request });
-    if (held === null) {
-      throw new Problem('LOCKED', 'Somebody else holds the lock.', { members: { holder: this.holderFor(name) } });
-    }
+    const held = this.requireHeld(request, name, await this.attempt(request, command, { sinceMs, waitMs }));
     const waitedMs = Math.floor(held.sinceMs - sinceMs);
     return jsonAnswer({ name, fence: held.fence, lease: leaseText(held.lease), ttlMs: held.ttlMs, waitedMs });
   }
 
   async show(request: ApiRequest): Promise<Answer> {
     const name = checkedLockName(request.rest);
-    await this.routing.startReadHere(request, await this.commands.start(request));
+    await this.routing.startReadHere(request, await this.leases.start(request));
     this.access.require(request, [lockNeed(name, 'read')]);
     const holder = this.store.lockHolder(name);
     if (holder === null) {
@@ -128,87 +85,82 @@ export class LockService implements OnModuleDestroy {
     if (fence === null) {
       throw new Problem('INVALID_PARAMETER', 'Give the fence that came with the lock.');
     }
-    const command = { kind: 'lock', step: 'release', name, fence } as const;
-    return this.commands.propose(request, `/lock/${name}`, command, {
+    const idempotency = this.leases.idempotencyOf(request, `/lock/${name}`);
+    const deadline = await this.leases.start(request);
+    const release = await this.releaseOf(request, { lock: name, fence }, deadline);
+    return this.commands.propose(request, { ...release, idempotency }, deadline, {
       deleted: ({ revision }) => jsonAnswer({ revision }),
       lockLost: refuseWith(lockLostProblem),
+      conditionFailed: refuseWith(lockLostProblem),
     });
   }
 
-  /** @returns Null if the request did not get the lock in time. @throws Problem LEASE_NOT_FOUND. */
-  private async wait(
-    command: AcquireCommand,
-    { sinceMs, waitMs, request }: { readonly sinceMs: number; readonly waitMs: number; readonly request: ApiRequest },
-  ): Promise<HeldSince | null> {
-    if (waitMs === 0) {
-      return null;
+  private async attempt(
+    request: ApiRequest,
+    asked: AcquireCommand,
+    { sinceMs, waitMs }: { readonly sinceMs: number; readonly waitMs: number },
+  ): Promise<WaitingOutcome> {
+    const idempotency = this.leases.idempotencyOf(request, `/lock/${asked.name}`);
+    const deadline = await this.leases.start(request);
+    const { canWithdraw } = this.waits.requests;
+    const pass = (result: Admitted): Admitted => result;
+    const handlers = { ...acquireRefusals, locked: pass, lockHeld: pass };
+    const result: Admitted = await this.commands.propose(request, { idempotency, command: asked }, deadline, handlers);
+    const command = { ...asked, lease: result.lease };
+    const isGone = (): boolean => request.isGone() || this.hasLostAccess(request, command.name);
+    if (result.kind === 'locked' && canWithdraw && isGone()) {
+      this.waits.requests.leave(command);
+      return 'over';
     }
-    let stop = (): void => undefined;
-    const timer = setTimeout(() => {
-      stop();
-    }, waitMs);
-    const ended = await new Promise<WaitingOutcome>((resolve) => {
-      const { client, isGone } = request;
-      stop = this.requests.add({ command, client, sinceMs, isGone, onEnd: resolve });
-      if (!this.isWaitingNoted) {
-        this.noteWaiting();
-      }
-    });
-    clearTimeout(timer);
-    this.requireAccess(command, ended, request);
-    if (ended === 'leaseNotFound') {
-      throw leaseProblem(ended);
+    if (result.kind === 'locked') {
+      return { lease: result.lease, fence: result.fence, ttlMs: result.ttlMs, sinceMs };
     }
-    if (ended === 'over' && this.isStopping) {
-      throw new ShuttingDownError('the node is stopping; ask for the lock at another one');
+    if (!result.isWaiting) {
+      return 'over';
     }
-    return ended === 'over' || ended === 'refused' ? null : ended;
+    const outcome = await this.waits.wait({ command, idempotency, client: request.client, sinceMs, isGone }, waitMs);
+    if (outcome !== 'over' && 'fence' in outcome) {
+      const on = { lock: command.name };
+      this.audit.note(request, { action: 'lock acquire', on, outcome: 'done', revision: outcome.fence });
+    }
+    return outcome;
   }
 
-  /** The lock does not wait for somebody who does not know of it, or lost the right to it. @throws Problem UNAUTHENTICATED, FORBIDDEN. */
-  private requireAccess(command: AcquireCommand, ended: WaitingOutcome, request: ApiRequest): void {
-    const refusal = this.access.refusal(request, [lockNeed(command.name, 'write')]);
-    if (ended === 'refused' || refusal !== null || (typeof ended === 'object' && request.isGone())) {
-      this.requests.leave(command);
-    }
-    if (ended === 'refused' || refusal !== null) {
-      throw accessProblem(refusal ?? { kind: 'unauthenticated' });
-    }
+  private hasLostAccess(request: ApiRequest, name: string): boolean {
+    return this.store.rights.required && this.access.refusal(request, [lockNeed(name, 'write')]) !== null;
   }
 
-  /** A lock that is freed at another node is passed on at once. Repeated, since a node that loaded its data again has forgotten it. */
-  private noteWaiting(): void {
-    const isWaiting = this.requests.size > 0;
-    if (isWaiting || this.isWaitingNoted) {
-      this.raft.noteWatched('locks', isWaiting);
+  /** @throws Problem LOCKED, or the refusal that ended the wait. */
+  private requireHeld(request: ApiRequest, name: string, outcome: WaitingOutcome): HeldSince {
+    if (outcome === 'over') {
+      this.access.require(request, [lockNeed(name, 'write')]);
+      const found = this.store.lockHolder(name);
+      const holder = found && (JSON.parse(holderJson(name, found)) as object);
+      throw new Problem('LOCKED', 'Somebody else holds the lock.', { members: { holder } });
     }
-    this.isWaitingNoted = isWaiting;
+    if ('kind' in outcome) {
+      throwSharedRefusal(outcome);
+      return handleResult<keyof typeof acquireRefusals, never>(outcome, acquireRefusals);
+    }
+    return outcome;
   }
 
-  private holderFor(name: string): object | null {
-    const holder = this.store.lockHolder(name);
-    return holder && (JSON.parse(holderJson(name, holder)) as object);
-  }
-
-  /** @returns Null if it is not known to be applied. */
-  private async proposeOwn(command: LockCommand, client: ApiRequest['client']): Promise<CommandResult | null> {
-    const pass = (result: CommandResult): CommandResult => result;
-    return proposeOwn<LockCommand, CommandResult>(
-      this.raft,
-      { command, client },
-      { timeoutMs: STEP_TIMEOUT_MS },
-      {
-        locked: pass,
-        lockHeld: pass,
-        lockLost: pass,
-        lockTableFull: pass,
-        leaseNotFound: pass,
-        renewed: pass,
-        noted: pass,
-        deleted: pass,
-        unauthenticated: pass,
-        forbidden: pass,
-      },
-    ).catch(() => null);
+  /** Below `lockReleaseLevel` a release ends its lease unchecked, so the node checks before it proposes one. */
+  private async releaseOf(request: ApiRequest, fence: Fence, deadline: Deadline): Promise<Release> {
+    const release = { command: { kind: 'lock', step: 'release', name: fence.lock, fence: fence.fence } } as const;
+    if (this.store.level >= lockReleaseLevel) {
+      return release;
+    }
+    await this.raft.read('consistent', deadline);
+    const holder = this.store.lockHolder(fence.lock);
+    if (holder?.fence !== fence.fence || this.hasLostAccess(request, fence.lock)) {
+      return release;
+    }
+    const { refusal, isLeaseBorrowed } = this.store.checkRelease(holder, request.client ?? undefined);
+    if (refusal !== null) {
+      this.audit.note(request, { action: 'lock release', on: { lock: fence.lock }, outcome: 'FORBIDDEN' });
+      throw accessProblem(refusal);
+    }
+    return isLeaseBorrowed ? { fence, command: { kind: 'delete', key: holder.key, condition: null } } : release;
   }
 }

@@ -1,6 +1,6 @@
 import type { Client } from '../http/index.js';
-import { placeKeptMs } from '../state-machine/index.js';
-import type { CommandResult, KeyValueStore, LeaseId, LockCommand } from '../state-machine/index.js';
+import { lockAttemptsLevel, lockReleaseLevel, placeKeptMs } from '../state-machine/index.js';
+import type { CommandResult, Idempotency, KeyValueStore, LeaseId, LockCommand } from '../state-machine/index.js';
 
 export type AcquireCommand = Extract<LockCommand, { step: 'acquire' }>;
 
@@ -12,31 +12,44 @@ export interface HeldSince {
   readonly sinceMs: number;
 }
 
-/**
- * How waiting ended: with the lock, without it in time, without the lease that the request brought, or since the client may not have
- * the lock any more.
- */
-export type WaitingOutcome = HeldSince | 'over' | 'leaseNotFound' | 'refused';
+/** Why the cluster refused to register a waiter again. */
+export type AcquireRefusal = Exclude<CommandResult, { kind: 'locked' | 'lockHeld' }>;
 
-export interface WaitingRequest {
-  readonly command: AcquireCommand;
-  /** Who asks; missing or null: a client without a token. */
+/** How waiting ended: with the lock, by a refusal, or `over`: it was stopped, or its client is gone. */
+export type WaitingOutcome = HeldSince | AcquireRefusal | 'over';
+
+/** On whose behalf a command is proposed. Missing or null: without a token, without an idempotency key. */
+export interface Origin {
   readonly client?: Client | null;
+  readonly idempotency?: Idempotency | null;
+}
+
+/** One attempt to acquire a lock. Attempts of the same request may wait at other nodes too. */
+export interface WaitingRequest extends Origin {
+  readonly command: AcquireCommand;
   /** When the command was proposed, at the earliest. */
   readonly sinceMs: number;
-  /** Whether the client has closed its connection. */
+  /** Whether the client can no longer receive the lock: it has disconnected, or lost its permission. */
   readonly isGone: () => boolean;
-  /** Called once. Whoever stops gets no lock: the outcome is `over` once the cluster knows. */
+  /** Called once. */
   readonly onEnd: (outcome: WaitingOutcome) => void;
 }
 
 interface Waiting extends WaitingRequest {
+  command: AcquireCommand;
   /** A command was proposed then after which the request still had no lock. */
   lockedAfterMs: number;
   isStopped: boolean;
   /** Whether its command is proposed once more at present. */
   isAsking: boolean;
+  /** Whether the latest such proposal failed. The next renewal repeats it. */
+  hasFailed: boolean;
+  /** False once it may have displaced an attempt that delivered the lock, see {@link WaitingRequests.canWithdraw}. */
+  mayLeave: boolean;
 }
+
+/** Most places that one entry renews. */
+const renewedPlacesMax = 1000;
 
 /**
  * A request that can have got its lock so long ago asks once more, which begins the time of its lease anew: as a part of that time.
@@ -46,17 +59,15 @@ const unknownPart = 1 / 10;
 
 export interface WaitingRequestsOptions {
   /** Replicates a step, for a client where it asks for a lock. `onEnd` gets null if it is not known to be applied: a later renewal repeats it, or the lease ends. */
-  readonly propose: (
-    command: LockCommand,
-    onEnd: (result: CommandResult | null) => void,
-    client?: Client | null,
-  ) => void;
-  readonly store: Pick<KeyValueStore, 'lockHolder'>;
+  readonly propose: (command: LockCommand, onEnd: (result: CommandResult | null) => void, origin?: Origin) => void;
+  readonly store: Pick<KeyValueStore, 'level' | 'lease' | 'lockHolder' | 'lockPlace'>;
   readonly nowMs: () => number;
 }
 
 /**
  * The requests on this node that wait for locks. It says for them that they still wait, and notices when they have one.
+ *
+ * An attempt either delivers a grant or leaves, never both, and it delivers only a grant that no other attempt can withdraw (ADR 24).
  *
  * The caller calls `look` whenever the state has changed, and `renew` once a second: twice as often as a place needs it. There are
  * no promises here, so that the simulator can run it.
@@ -72,14 +83,36 @@ export class WaitingRequests {
     return this.waiting.size;
   }
 
+  /**
+   * Whether an `acquire` that is proposed now may be followed by `leave`, whatever its result. Below `lockAttemptsLevel` it
+   * takes over the grant of another attempt, and its `leave` would free a lock that a client holds.
+   */
+  get canWithdraw(): boolean {
+    return this.options.store.level >= lockAttemptsLevel;
+  }
+
   /** Adds a request that has a place. @returns How to stop. */
   add(request: WaitingRequest): () => void {
-    const waiting = { ...request, lockedAfterMs: request.sinceMs, isStopped: false, isAsking: false };
+    const flags = { isStopped: false, isAsking: false, hasFailed: false, mayLeave: true };
+    const waiting = { ...request, ...flags, lockedAfterMs: request.sinceMs };
     this.waiting.add(waiting);
-    this.look();
+    if (request.isGone()) {
+      this.stop(waiting);
+    } else {
+      this.check(waiting);
+    }
     return () => {
       this.stop(waiting);
     };
+  }
+
+  /** Stops the requests whose client can no longer receive the lock. */
+  stopGone(): void {
+    for (const waiting of this.waiting) {
+      if (waiting.isGone()) {
+        this.stop(waiting);
+      }
+    }
   }
 
   stopAll(): void {
@@ -102,26 +135,12 @@ export class WaitingRequests {
 
   look(): void {
     for (const waiting of this.waiting) {
-      const { lockedAfterMs: sinceMs, command } = waiting;
-      const { name, lease, ttlMs } = command;
-      const holder = this.options.store.lockHolder(name);
-      if (holder?.lease !== lease) {
-        continue;
-      }
-      if (this.options.nowMs() - sinceMs <= ttlMs * unknownPart) {
-        this.end(waiting, { lease, fence: holder.fence, ttlMs, sinceMs });
-      } else {
-        this.askAgain(waiting);
-      }
+      this.check(waiting);
     }
   }
 
   renew(): void {
-    for (const waiting of this.waiting) {
-      if (waiting.isGone()) {
-        this.stop(waiting);
-      }
-    }
+    this.stopGone();
     for (const [command, sinceMs] of this.leaving) {
       if (this.options.nowMs() - sinceMs > placeKeptMs) {
         // The place has gone by itself.
@@ -130,68 +149,114 @@ export class WaitingRequests {
         this.leave(command);
       }
     }
-    if (this.waiting.size > 0) {
-      this.renewAll();
+    const all = [...this.waiting];
+    for (let from = 0; from < all.length; from += renewedPlacesMax) {
+      this.renewPlaces(all.slice(from, from + renewedPlacesMax));
     }
   }
 
-  private renewAll(): void {
-    const renewed = [...this.waiting];
-    const sinceMs = this.options.nowMs();
+  private check(waiting: Waiting): void {
+    const { store, nowMs } = this.options;
+    const { lockedAfterMs: sinceMs, command } = waiting;
+    const place = store.lockPlace(command);
+    if (place?.phase === 'waiting' || waiting.isAsking) {
+      return;
+    }
+    const { name, lease, ttlMs, asker } = command;
+    const holder = store.lockHolder(name);
+    const isGranted = holder?.lease === lease;
+    if (waiting.isGone()) {
+      this.stop(waiting);
+    } else if (isGranted && place?.asker === asker && nowMs() - sinceMs <= ttlMs * unknownPart) {
+      this.end(waiting, { lease, fence: holder.fence, ttlMs, sinceMs });
+    } else if (isGranted || !waiting.hasFailed) {
+      this.askAgain(waiting);
+    }
+  }
+
+  private renewPlaces(renewed: readonly Waiting[]): void {
+    const { store, nowMs, propose } = this.options;
+    const sinceMs = nowMs();
     const places = renewed.map(({ command: { name, lease } }) => ({ name, lease }));
-    this.options.propose({ kind: 'lock', step: 'renew', places }, (result) => {
+    propose({ kind: 'lock', step: 'renew', places }, (result) => {
       if (result?.kind !== 'renewed') {
         return;
       }
       for (const waiting of renewed) {
-        const { name, lease } = waiting.command;
-        if (this.options.store.lockHolder(name)?.lease !== lease) {
+        const place = store.lockPlace(waiting.command);
+        if (place?.phase === 'waiting' && place.asker === waiting.command.asker) {
           waiting.lockedAfterMs = Math.max(waiting.lockedAfterMs, sinceMs);
-        }
-      }
-      for (const { name, lease } of result.lost) {
-        for (const waiting of renewed.filter(({ command }) => command.name === name && command.lease === lease)) {
+        } else {
           this.askAgain(waiting);
         }
       }
     });
   }
 
-  /** For a request that lost its place, since the node could not renew that for too long; and for one that may have its lock for long. */
+  /** Registers an attempt again that lost its place or was displaced, or confirms its grant and restarts the lease. */
   private askAgain(waiting: Waiting): void {
     if (waiting.isAsking || !this.waiting.has(waiting)) {
       return;
     }
     waiting.isAsking = true;
+    const { canWithdraw } = this;
     const sinceMs = this.options.nowMs();
     const onEnd = (result: CommandResult | null): void => {
       waiting.isAsking = false;
+      waiting.hasFailed = result === null;
+      waiting.mayLeave &&= canWithdraw || (result !== null && result.kind !== 'locked');
+      if (result !== null) {
+        this.handleResult(waiting, result, sinceMs);
+      }
       if (waiting.isStopped) {
-        // The cluster may have heard that before it heard this.
-        this.leave(waiting.command);
-      } else if (result?.kind === 'locked') {
-        const { lease, fence, ttlMs } = result;
-        this.end(waiting, { lease, fence, ttlMs, sinceMs });
-      } else if (result?.kind === 'leaseNotFound') {
-        this.end(waiting, result.kind);
-      } else if (result?.kind === 'forbidden' || result?.kind === 'unauthenticated') {
-        this.end(waiting, 'refused');
+        this.stop(waiting);
       }
     };
-    this.options.propose(waiting.command, onEnd, waiting.client);
+    this.options.propose(waiting.command, onEnd, waiting);
   }
 
-  private stop(waiting: Waiting): void {
-    if (this.waiting.delete(waiting)) {
-      waiting.isStopped = true;
-      this.leave(waiting.command, () => {
-        waiting.onEnd('over');
-      });
+  private handleResult(waiting: Waiting, result: CommandResult, sinceMs: number): void {
+    if (result.kind !== 'locked' && result.kind !== 'lockHeld') {
+      this.stop(waiting, result);
+      return;
+    }
+    // After its place expired, another attempt may have given the request a new lease.
+    waiting.command = { ...waiting.command, lease: result.lease };
+    if (waiting.isGone()) {
+      this.stop(waiting);
+    } else if (result.kind === 'locked') {
+      const { lease, fence, ttlMs } = result;
+      this.end(waiting, { lease, fence, ttlMs, sinceMs });
+    } else if (!waiting.isStopped) {
+      // Later entries may have been applied before this result arrived.
+      this.check(waiting);
     }
   }
 
-  private end(waiting: Waiting, outcome: WaitingOutcome): void {
+  /** Waits for a proposal in flight, which may still bring the lock. A place that cannot be left goes stale by itself. */
+  private stop(waiting: Waiting, outcome: AcquireRefusal | 'over' = 'over'): void {
+    waiting.isStopped = true;
+    if (waiting.isAsking || !this.waiting.delete(waiting)) {
+      return;
+    }
+    const end = (): void => {
+      waiting.onEnd(outcome);
+    };
+    if (waiting.mayLeave && !this.wouldEndOtherLock(waiting.command)) {
+      this.leave(waiting.command, end);
+    } else {
+      end();
+    }
+  }
+
+  /** Below `lockReleaseLevel`, withdrawing a grant ends its lease even if another lock created that. */
+  private wouldEndOtherLock({ lease, ttlMs }: AcquireCommand): boolean {
+    const { store } = this.options;
+    return store.level < lockReleaseLevel && ttlMs === 0 && store.lease(lease)?.isForLock === true;
+  }
+
+  private end(waiting: Waiting, held: HeldSince): void {
     this.waiting.delete(waiting);
-    waiting.onEnd(outcome);
+    waiting.onEnd(held);
   }
 }

@@ -64,3 +64,18 @@ it('a file that was moved away is followed by a new one', async () => {
   await http.app.inject({ method: 'PUT', url: '/key/z', payload: '1' });
   expect(await lines(auditFile, 1)).toMatchObject([{ on: { key: 'z' } }]);
 });
+
+it('a waiter has a second line once it gets the lock', async () => {
+  const lock = () => http.app.inject({ method: 'POST', url: '/lock/job?wait=1m', payload: { ttl: '1m' } });
+  const before = (await lines(auditFile, 0)).length;
+  const first = (await lock()).json<{ fence: number }>();
+  const waiting = lock().then((response) => response.json<{ fence: number }>());
+  await lines(auditFile, before + 2);
+  await http.app.inject({ method: 'DELETE', url: `/lock/job?fence=${first.fence}` });
+  const found = (await lines(auditFile, before + 4)).filter(({ action }) => action === 'lock acquire');
+  expect(found.map(({ outcome, revision }) => [outcome, revision])).toEqual([
+    ['done', first.fence],
+    ['LOCKED', undefined],
+    ['done', (await waiting).fence],
+  ]);
+});

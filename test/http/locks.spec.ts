@@ -113,7 +113,7 @@ test('a transaction can ask for a lock and for leases, and write with them', asy
     { op: 'txn', then: [{ op: 'put', key: 'short', value: 2, ttl: '30s' }] },
   ];
   expect(await run({ if: [{ lock: 'txn', fence }], then: write })).toMatchObject({ body: { succeeded: true } });
-  expect((await ask('GET', `/lease/${String(lease)}`)).body.keys).toEqual([`txn/${String(lease)}`, 'leased']);
+  expect((await ask('GET', `/lease/${String(lease)}`)).body.keys).toEqual(['leased', `txn/${String(lease)}`]);
   const bound = { key: 'leased', lease };
   const free = [
     { key: 'short', lease: null },

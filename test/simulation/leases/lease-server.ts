@@ -37,8 +37,8 @@ export class LeaseServer {
     const { store } = process.stateMachine;
     this.time = new TimeToNote(store, this.nowMs());
     this.requests = new WaitingRequests({
-      propose: (command, onEnd) => {
-        this.proposeOwn(command, onEnd);
+      propose: (command, onEnd, { idempotency = null } = {}) => {
+        this.propose({ idempotency, command }, stepTimeoutMs, onEnd);
       },
       store,
       nowMs: () => this.nowMs(),
@@ -76,20 +76,20 @@ export class LeaseServer {
     onEnd: (held: Held | null) => void,
   ): void {
     const sinceMs = this.nowMs();
+    const { canWithdraw } = this.requests;
     this.run(envelope, (result) => {
+      if (result?.kind === 'locked' && canWithdraw && isGone()) {
+        this.requests.leave({ ...envelope.command, lease: result.lease });
+      }
       if (result?.kind !== 'lockHeld' || !result.isWaiting) {
         onEnd(result?.kind === 'locked' ? result : null);
         return;
       }
       const command = { ...envelope.command, lease: result.lease };
       const end = (outcome: WaitingOutcome): void => {
-        const held = typeof outcome === 'string' ? null : outcome;
-        if (held !== null && isGone()) {
-          this.requests.leave(command);
-        }
-        onEnd(held);
+        onEnd(outcome === 'over' || 'kind' in outcome ? null : outcome);
       };
-      this.after(waitMs, this.requests.add({ command, sinceMs, isGone, onEnd: end }));
+      this.after(waitMs, this.requests.add({ ...envelope, command, sinceMs, isGone, onEnd: end }));
     });
   }
 
