@@ -68,6 +68,7 @@ export const situations = [
   'fencedWrite',
   'fenceRefused',
   'lockAskedAgain',
+  'lateLockAttempt',
   'endedAfterElection',
 ] as const;
 

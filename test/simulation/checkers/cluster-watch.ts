@@ -19,6 +19,8 @@ import type { Step, Witness } from './step.js';
 /** Everything that is known about a run from outside, and all checkers that look at each step of each node. */
 export class ClusterWatch {
   readonly committed: CommittedLog;
+  /** Null in runs without leases. */
+  readonly leases: LeaseWatch | null;
   readonly reference: ReferenceState;
   readonly clients: ClientHistory;
   private readonly checkers: readonly { readonly check: (step: Step) => void }[];
@@ -38,7 +40,8 @@ export class ClusterWatch {
     const onEffect = (id: string, effect: Effect): void => {
       this.clients.noteEffect(id, effect);
     };
-    this.reference = new ReferenceState(limits, { coverage, onEffect, leases: leases && new LeaseWatch(leases) });
+    this.leases = leases && new LeaseWatch(leases);
+    this.reference = new ReferenceState(limits, { coverage, onEffect, leases: this.leases });
     this.committed = new CommittedLog((entry) => {
       if (entry.kind === 'configuration' && entry.index > 1) {
         coverage.add('membershipCommitted');

@@ -2,6 +2,7 @@ import type { CommandEnvelope, DeletionReason, KeyValueStore } from '../../../sr
 import type { Model } from '../../state-machine/model.js';
 import { kept } from '../../support/kept.js';
 import type { LeaseParameters } from '../parameters.js';
+import { AcknowledgedLocks } from './acknowledged-locks.js';
 import { LeaseTimes } from './lease-times.js';
 import type { Executed } from './lease-times.js';
 import { LockOrder } from './lock-order.js';
@@ -14,6 +15,7 @@ export function lockNames({ locks }: LeaseParameters): string[] {
 
 /** Follows leases and locks over all committed commands, and tells the plain model of the keys what it does not know of them. */
 export class LeaseWatch {
+  readonly acknowledged: AcknowledgedLocks;
   private readonly names: readonly string[];
   private readonly times: LeaseTimes;
   private readonly order: LockOrder;
@@ -22,6 +24,7 @@ export class LeaseWatch {
 
   constructor(parameters: LeaseParameters) {
     this.names = lockNames(parameters);
+    this.acknowledged = new AcknowledgedLocks(this.names);
     this.times = new LeaseTimes(this.names);
     this.order = new LockOrder(this.names);
   }
@@ -39,6 +42,7 @@ export class LeaseWatch {
    */
   note(executed: Executed, leadersMs: number): boolean {
     this.times.note(executed, leadersMs);
+    this.acknowledged.note(executed);
     this.order.note(executed);
     const { envelope, result } = executed;
     const isRefused = result.kind === 'lockLost' || result.kind === 'leaseNotFound';

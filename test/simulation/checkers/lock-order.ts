@@ -1,3 +1,4 @@
+import { lockAttemptsLevel } from '../../../src/state-machine/index.js';
 import type { KeyValueStore, LeaseId, LockCommand } from '../../../src/state-machine/index.js';
 import type { Executed } from './lease-times.js';
 import { holds } from './violation.js';
@@ -14,7 +15,8 @@ interface Request {
   renewedMs: number;
   /** It brought a lease of its own, and waits only while that lives. */
   readonly hasLease: boolean;
-  readonly asker: number;
+  /** Its attempts that have not left, oldest first, each with the time until which it counts. */
+  readonly attempts: Map<number, number>;
 }
 
 type Holder = { readonly lease: LeaseId; readonly fence: number } | null;
@@ -78,7 +80,7 @@ class Lock {
         }
         return;
       case 'leave':
-        this.leave(command);
+        this.leave(command, executed);
         return;
       case 'release':
         return;
@@ -91,14 +93,16 @@ class Lock {
     }
     const known = this.requests.get(result.lease);
     const isFresh = known !== undefined && known.renewedMs + freshMs >= store.timeMs;
-    const isWaiting = result.kind === 'locked' || result.isWaiting;
     this.requests.set(result.lease, {
       firstIndex: known?.firstIndex ?? entry.index,
-      waitsSince: isWaiting ? ((isFresh ? known.waitsSince : null) ?? entry.index) : null,
+      waitsSince: (isFresh ? known.waitsSince : null) ?? entry.index,
       renewedMs: store.timeMs,
       hasLease: command.ttlMs === 0,
-      asker: command.asker,
+      attempts: attemptsWith(command.asker, known, store),
     });
+    if (result.kind === 'lockHeld' && !result.isWaiting) {
+      this.leave({ ...command, lease: result.lease }, { store });
+    }
   }
 
   private renew(lease: LeaseId, { entry, store }: Executed): void {
@@ -110,10 +114,19 @@ class Lock {
     }
   }
 
-  private leave({ name, lease, asker }: Extract<LockCommand, { step: 'leave' }>): void {
+  private leave(
+    { name, lease, asker }: Extract<LockCommand, { asker: number }>,
+    { store }: Pick<Executed, 'store'>,
+  ): void {
     const request = this.requests.get(lease);
-    if (name === this.name && request?.asker === asker) {
+    if (name !== this.name || request?.attempts.delete(asker) !== true) {
+      return;
+    }
+    const [latest] = [...request.attempts].findLast(([, untilMs]) => untilMs >= store.timeMs) ?? [];
+    if (latest === undefined) {
       request.waitsSince = null;
+    } else {
+      request.attempts.set(latest, Infinity);
     }
   }
 
@@ -160,6 +173,16 @@ class Lock {
       return isWaiting && waitsSince !== null ? [[lease, { waitsSince }]] : [];
     });
   }
+}
+
+/** The latest attempt counts for as long as its request is renewed, and those before it for `freshMs` more. */
+function attemptsWith(asker: number, known: Request | undefined, store: KeyValueStore): Map<number, number> {
+  const attempts = new Map<number, number>();
+  if (known !== undefined && store.level >= lockAttemptsLevel) {
+    known.attempts.forEach((untilMs, each) => attempts.set(each, Math.min(untilMs, known.renewedMs + freshMs)));
+    attempts.delete(asker);
+  }
+  return attempts.set(asker, Infinity);
 }
 
 /** I36 and I38 for all locks: who gets them, and whose writes take effect. */

@@ -24,6 +24,13 @@ const waitRate = 0.7;
 const repeatRate = 0.5;
 const stubbornRate = 0.7;
 
+/** How often a request has an abandoned attempt that arrives late, and that one another. */
+const lateRate = 0.5;
+
+/** Mean delay of such an attempt, and mean time until its node sees the closed connection, in milliseconds. */
+const lateMs = 1000;
+const closeMs = 500;
+
 type Acquire = CommandEnvelope & { readonly command: AcquireCommand };
 
 /** A client that takes locks and writes under their fences. It may stand still at any moment, and forget what it has. */
@@ -100,9 +107,11 @@ export class Worker {
       if (held === null) {
         this.run();
       } else {
+        client.world.watch.leases?.acknowledged.acknowledge(request.command.name, held.fence);
         this.use(request.command, held);
       }
     });
+    this.maybeDeliverLate(request, wait);
     client.after(uniform(random, { from: 0.5, until: 2 }) * (wait + patienceMs), () => {
       if (isOver) {
         return;
@@ -115,6 +124,24 @@ export class Worker {
         this.run();
       }
     });
+  }
+
+  /** Delivers another attempt of the same request, whose response nobody reads. */
+  private maybeDeliverLate(request: Acquire, wait: number): void {
+    const { client } = this;
+    if (!client.random.chance(lateRate)) {
+      return;
+    }
+    client.later(lateMs, () => {
+      let isClosed = false;
+      client.later(closeMs, () => {
+        isClosed = true;
+      });
+      client.world.coverage.add('lateLockAttempt');
+      const attempt = { ...request, command: { ...request.command, asker: client.drawNumber() } };
+      client.pickServer()?.acquire(attempt, { waitMs: wait, isGone: () => isClosed }, () => undefined);
+    });
+    this.maybeDeliverLate(request, wait);
   }
 
   private use({ name, ttlMs: ownMs }: AcquireCommand, held: Held): void {
