@@ -74,3 +74,9 @@ describe('ForwardedReads', () => {
     expect(reads.takeBatch('contact', now)).toBeNull();
   });
 });
+
+it('a follower forwards more reads at once than a call can have arguments', () => {
+  const reads = new ForwardedReads(1);
+  reads.add([...Array(200_000).keys()], 'quorum');
+  expect(reads.takeAll()).toHaveLength(200_000);
+});

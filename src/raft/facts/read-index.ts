@@ -83,7 +83,9 @@ export class ForwardedReads {
   }
 
   add(ids: readonly number[], confirmation: ReadConfirmation): void {
-    this.unsent[confirmation].push(...ids);
+    for (const id of ids) {
+      this.unsent[confirmation].push(id);
+    }
   }
 
   /**
