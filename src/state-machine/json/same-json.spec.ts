@@ -24,6 +24,7 @@ describe('two JSON texts are the same', () => {
     ['{"a":1,"b":2}', '{"b":2,"a":1}'],
     ['"\\\\u0061"', '"a"'],
     ['[]', '[[]]'],
+    ['"a"', '"\\x'],
   ])('but not %s and %s', (left, right) => {
     expect([same(left, right), same(right, left)]).toEqual([false, false]);
   });

@@ -1,4 +1,4 @@
-import { equalBytes } from '../../lib/bytes.js';
+import { equalBytes, MalformedBytesError } from '../../lib/bytes.js';
 import { JsonCursor } from './json-cursor.js';
 import { decodeString } from './json-scanner.js';
 
@@ -8,7 +8,7 @@ const quote = 0x22;
  * Whether two JSON texts have the same tokens: white space between tokens and the way in which strings are escaped do not
  * count. Numbers are compared as texts, so no digit is lost, and 1.0 is not 1.
  *
- * @param left - A valid JSON text in UTF-8, as is `right`.
+ * Never throws on invalid JSON: it runs in apply, and the command codec does not scan values.
  */
 export function sameJson(left: Uint8Array, right: Uint8Array): boolean {
   if (equalBytes(left, right)) {
@@ -39,5 +39,12 @@ function takeString(cursor: JsonCursor, text: Uint8Array): Uint8Array {
 }
 
 function sameString(left: Uint8Array, right: Uint8Array): boolean {
-  return equalBytes(left, right) || decodeString(left) === decodeString(right);
+  try {
+    return equalBytes(left, right) || decodeString(left) === decodeString(right);
+  } catch (error) {
+    if (error instanceof SyntaxError || error instanceof MalformedBytesError) {
+      return false;
+    }
+    throw error;
+  }
 }
