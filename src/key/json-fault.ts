@@ -32,11 +32,12 @@ export function describeFault(body: Uint8Array, offset: number): string {
   if (/^%(7B|5B|22)/i.test(Buffer.from(body.subarray(0, 3)).toString('latin1'))) {
     return 'The body is percent-encoded. Send it as it is: curl takes -d or --data-binary, not --data-urlencode.';
   }
-  const place = placeOf(body, offset);
+  const before = decodeText(body.subarray(0, startOfCharacter(body, offset)));
+  const place = placeAfter(before);
   if (offset >= body.length) {
     return `The body ends too early, ${place}: a quote or a bracket that closes is missing.`;
   }
-  const escape = /\\u[dD][89a-fA-F][0-9a-fA-F]{2}$/.exec(decodeText(body.subarray(Math.max(0, offset - 6), offset)));
+  const escape = /\\u[dD][89a-fA-F][0-9a-fA-F]{2}$/.exec(before.slice(-6));
   if (escape !== null) {
     return `The body has half of a character ${place}: ${escape[0]} is a surrogate without its other half. The text was cut within a character.`;
   }
@@ -52,8 +53,8 @@ function isSpace(byte: number): boolean {
 }
 
 /** As editors count: lines and characters from 1. */
-function placeOf(body: Uint8Array, offset: number): string {
-  const lines = decodeText(body.subarray(0, startOfCharacter(body, offset))).split('\n');
+function placeAfter(text: string): string {
+  const lines = text.split('\n');
   return `at line ${lines.length}, character ${(lines.at(-1) ?? '').length + 1}`;
 }
 
