@@ -1,3 +1,4 @@
+import { MalformedBytesError } from '../lib/bytes.js';
 import type { RestoreCommand, RestoreRefusal } from '../state-machine/index.js';
 import { BackupReader } from './backup-file.js';
 
@@ -6,6 +7,9 @@ export type StagingStep = Exclude<RestoreCommand, { step: 'commit' }>;
 
 /** Bytes of keys in one step; a larger block goes alone. Applying them takes a few milliseconds. */
 const stepBytes = 256 * 1024;
+
+/** Leaves room for 10^15 later writes: a snapshot with a revision above 2^53 - 1 cannot be loaded. */
+const restoredRevisionMax = 8e15;
 
 /**
  * Turns a backup into the commands that restore it, piece by piece.
@@ -82,8 +86,11 @@ export class RestoreSteps {
 
   private *begin(): Generator<StagingStep, void> {
     if (!this.begun) {
-      this.begun = true;
       const backupRevision = this.reader.header?.revision ?? 0;
+      if (backupRevision + this.bump > restoredRevisionMax) {
+        throw new MalformedBytesError(refusalTexts.outrun);
+      }
+      this.begun = true;
       yield { kind: 'restore', id: this.id, step: 'begin', backupRevision, bump: this.bump };
     }
   }

@@ -47,7 +47,8 @@ export interface RestorableBlock {
 }
 
 /**
- * Reads a block and verifies each key: its format, its revisions, and that its value is a JSON text unless it is marked as bytes.
+ * Reads a block and verifies each key: its format, its revisions, and that its value is a JSON text. That holds for
+ * values marked as bytes too: no request writes them, and responses embed every value as JSON.
  *
  * @param store - Revision and level of the store that the block was written from.
  * @throws MalformedBytesError if the block holds anything else.
@@ -61,8 +62,10 @@ export function restorableOf(
   let [keyCount, leftOut] = [0, 0];
   while (!reader.isAtEnd) {
     reader.next();
-    if (reader.extra?.isBytes !== true) {
-      requireJson(reader.value);
+    requireJson(reader.value);
+    if (reader.extra?.isHolder === true && reader.extra.lease === null) {
+      // It would outlive the next grant, and could replace the real holder when a snapshot is loaded.
+      throw new MalformedBytesError('a lock holder has no lease');
     }
     keyCount += 1;
     if (isForGood(reader.extra)) {
