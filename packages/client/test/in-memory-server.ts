@@ -1,3 +1,4 @@
+import { FetchTransport } from '../src/index.js';
 import type { ClientOptions, HttpAnswer, HttpRequest } from '../src/index.js';
 import type { TestServer } from '../src/testing/test-server.js';
 
@@ -24,4 +25,11 @@ export function optionsThrough(
       },
     },
   };
+}
+
+/** Options of a client for which the store has no leader, for longer than a call tries, whenever `isDown` says so. */
+export function optionsWithOutage(server: TestServer, isDown: (request: HttpRequest) => boolean): ClientOptions {
+  const init = { status: 503, headers: { 'retry-after': '60' } };
+  const down = new FetchTransport(() => Promise.resolve(Response.json({ code: 'NO_LEADER' }, init)));
+  return optionsThrough(server, (request, send) => (isDown(request) ? down.send(request) : send()));
 }

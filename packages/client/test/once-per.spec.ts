@@ -1,0 +1,173 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { Injectable } from '@nestjs/common';
+import { Cron } from '@nestjs/schedule';
+import { startNode } from '../../../src/index.js';
+import type { RunningNode } from '../../../src/index.js';
+import { RaftdbClient } from '../src/index.js';
+import type { HttpRequest } from '../src/index.js';
+import { WithLock } from '../src/nestjs/index.js';
+import type { TestServer } from '../src/testing/test-server.js';
+import { optionsThrough, optionsWithOutage, startTestServer } from './in-memory-server.js';
+import { closeReplicas, startReplica } from './replicas.js';
+import { shiftWallClock } from './wall-clock.js';
+
+const periodMs = 3_600_000;
+const alias = 'l.done/Job.run';
+
+@Injectable()
+class Job {
+  @WithLock('l', { oncePer: '1h', ttl: '1d' })
+  async run(work?: () => unknown): Promise<string> {
+    await work?.();
+    return 'ran';
+  }
+
+  @Cron('0 * * * *')
+  @WithLock('l', { oncePer: '1h', ifTaken: 'skip' })
+  scheduled(): Promise<string> {
+    return Promise.resolve('ran');
+  }
+}
+
+jest.setTimeout(60_000);
+
+describe('periods', () => {
+  let server: TestServer;
+  let store: RaftdbClient;
+  let job: Job;
+
+  beforeEach(async () => {
+    server = await startTestServer();
+    store = new RaftdbClient(server.options());
+    job = await startReplica(Job, server.options());
+  });
+
+  afterEach(async () => {
+    jest.restoreAllMocks();
+    await closeReplicas();
+    await store.close();
+    await server.stop();
+  });
+
+  async function pass(periods: number): Promise<void> {
+    shiftWallClock(periods * periodMs);
+    await server.skip(periods * periodMs);
+  }
+
+  /** A replica whose first request to `prefix` waits for `before`. */
+  function replicaDelayedAt(prefix: string, before: () => Promise<void>): Promise<Job> {
+    let delayed: Promise<void> | undefined;
+    const options = optionsThrough(server, async ({ path }, send) => {
+      await (path.startsWith(prefix) ? (delayed ??= before()) : undefined);
+      return send();
+    });
+    return startReplica(Job, options);
+  }
+
+  it('runs the next period although the clock of the store stood still', async () => {
+    await job.run();
+    shiftWallClock(0.8 * periodMs);
+    expect(await job.run()).toBeUndefined();
+    shiftWallClock(0.2 * periodMs);
+    expect([await job.run(), await job.run()]).toEqual(['ran', undefined]);
+  });
+
+  it.each(['/lock', '/txn'])('runs the next period after a delay at %s', async (prefix) => {
+    const late = await replicaDelayedAt(prefix, () => pass(0.5));
+    expect([await late.run(), await job.run()]).toEqual(['ran', undefined]);
+    await pass(0.5);
+    expect(await job.run()).toBe('ran');
+  });
+
+  it('does not repeat a period for a call that reaches the store at its end', async () => {
+    const late = await replicaDelayedAt('/lock', () => pass(0.95));
+    expect([await job.run(), await late.run()]).toEqual(['ran', undefined]);
+  });
+
+  it('counts a run that is whole periods late for the period in which it starts', async () => {
+    const late = await replicaDelayedAt('/lock', () => pass(2.5));
+    expect([await late.run(), await job.run()]).toEqual(['ran', undefined]);
+    await pass(0.5);
+    expect(await job.run()).toBe('ran');
+  });
+
+  it('runs the next period right after a run that took all of its own', async () => {
+    await job.run(() => pass(1));
+    expect(await job.run()).toBe('ran');
+  });
+
+  it('records a run after an outage, before the next holder looks', async () => {
+    let writes = 0;
+    const isDown = ({ path }: HttpRequest): boolean => path.startsWith('/txn') && (writes += 1) <= 2;
+    const cutOff = await startReplica(Job, optionsWithOutage(server, isDown));
+    expect([await cutOff.run(), await job.run(), writes]).toEqual(['ran', undefined, 3]);
+  });
+
+  it('records a run whose lock is lost after its end', async () => {
+    const unlucky = await replicaDelayedAt('/txn', async () => {
+      await store.deletePrefix('l/');
+    });
+    expect([await unlucky.run(), await job.run()]).toEqual(['ran', undefined]);
+  });
+
+  it('does not skip a scheduled run whose lock is lost before its start', async () => {
+    const late = await replicaDelayedAt('/key', () => pass(0.1));
+    // The scheduler calls the method of the class.
+    expect([await Job.prototype.scheduled.call(late), await job.scheduled()]).toEqual(['ran', undefined]);
+  });
+
+  it('honors the mark of an earlier client for one period, and leaves one for it', async () => {
+    await store.put(alias, new Date().toISOString(), { ttl: '54m' });
+    expect(await job.run()).toBeUndefined();
+    shiftWallClock(periodMs);
+    expect(await job.run()).toBe('ran');
+    await pass(0.8);
+    expect(await store.get(alias)).toEqual(expect.any(String));
+    await pass(0.2);
+    expect(await store.get(alias)).toBeUndefined();
+  });
+});
+
+describe('tokens', () => {
+  let folder: string;
+  let node: RunningNode;
+  let admin: RaftdbClient;
+
+  beforeEach(async () => {
+    const secret = 'ab'.repeat(32);
+    folder = mkdtempSync(join(tmpdir(), 'raftdb-once-per-'));
+    const rootTokenFile = join(folder, 'root-token');
+    writeFileSync(rootTokenFile, secret);
+    node = await startNode({ rootTokenFile });
+    admin = new RaftdbClient({ endpoints: node.url, token: `root.${secret}` });
+  });
+
+  afterEach(async () => {
+    await closeReplicas();
+    await admin.close();
+    await node.stop();
+    rmSync(folder, { recursive: true });
+  });
+
+  async function replicaWith(name: string, ...extra: readonly object[]): Promise<Job> {
+    const body = { name, rules: [{ access: 'write', prefix: 'l/' }, ...extra] };
+    const { token } = await admin.request<{ token: string }>('POST', '/token', { body });
+    return startReplica(Job, { endpoints: node.url, token });
+  }
+
+  it('needs only the rule of the lock, and replicas with different rules see the runs of each other', async () => {
+    const jobs = [
+      await replicaWith('narrow'),
+      await replicaWith('reader', { access: 'read', prefix: 'l.done/' }),
+      await replicaWith('writer', { access: 'write', prefix: 'l.done/' }),
+    ];
+    for (const first of jobs) {
+      expect(await first.run()).toBe('ran');
+      expect(await Promise.all(jobs.map((each) => each.run()))).toEqual([undefined, undefined, undefined]);
+      await admin.delete('l/done/Job.run');
+    }
+  });
+});
