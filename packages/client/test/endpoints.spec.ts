@@ -6,7 +6,7 @@ import type { ClientOptions } from '../src/index.js';
 async function originsOf(options: ClientOptions): Promise<string[]> {
   const origins: string[] = [];
   const transport = new FetchTransport((url) => {
-    origins.push(new URL(url as string).origin);
+    origins.push(new URL(url).origin);
     return Promise.resolve(origins.length === 1 ? Response.redirect('http://127.0.0.9', 307) : Response.json({ a: 1 }));
   });
   await new RaftdbClient({ ...options, transport }).get('a');

@@ -34,11 +34,11 @@ export interface Waiting extends LockOptions {
  * The first request does not wait. Its response tells a store that is reachable from a wrong address, so every waiter outlasts an outage.
  */
 export async function acquire(requester: Requester, name: string, options: Waiting): Promise<Answered<Lock>> {
-  const { waitMs = Infinity, signal, isKnown = false } = options;
+  const { waitMs = Infinity, signal } = options;
   const endMs = performance.now() + waitMs;
   const body = bodyOf(options, requester.format);
   let idempotencyKey = newIdempotencyKey();
-  let hasAnswered = isKnown;
+  let hasAnswered = options.isKnown === true;
   for (;;) {
     const pieceMs = hasAnswered ? pieceUntil(endMs) : 0;
     const path = lockPath(name) + queryOf(waitFor(pieceMs));

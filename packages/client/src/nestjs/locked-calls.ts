@@ -63,11 +63,13 @@ export class LockedCalls {
         oncePer === undefined ? work() : this.runOnce(scope, oncePer, { ...call, work }),
       );
     } catch (error) {
-      if (!progress.hasBegun && ifTaken === 'skip' && hasCode(error, 'LOCKED')) {
+      if (progress.hasBegun) {
+        throw error;
+      }
+      if (ifTaken === 'skip' && hasCode(error, 'LOCKED')) {
         return undefined;
       }
-      const isLost = oncePer !== undefined && hasCode(error, 'LOCK_LOST');
-      if (progress.hasBegun || !call.isTimed || !(isLost || isOutage(error))) {
+      if (!call.isTimed || !isTransient(error, options)) {
         throw error;
       }
       const isBack = isOutage(error) ? this.outage.over(error) : pause(retryPauseMs);
@@ -149,4 +151,9 @@ export class LockedCalls {
       await pause(retryPauseMs);
     }
   }
+}
+
+/** Whether an error that kept a scheduled call from starting passes by itself. Only a job with `oncePer` asks again for a lost lock. */
+function isTransient(error: unknown, { oncePer }: WithLockOptions): boolean {
+  return isOutage(error) || (oncePer !== undefined && hasCode(error, 'LOCK_LOST'));
 }
