@@ -5,7 +5,7 @@ import { hasCode, RaftdbError } from './errors.js';
 import { FollowingController } from './following-controller.js';
 import type { JsonFormat } from './json-format.js';
 import { isDots, pathOf, queryOf } from './keys.js';
-import { lockPath } from './locking/acquire.js';
+import { lockPath } from './locking/lock-request.js';
 import type { ElectionOptions, LockOptions } from './locking/acquire.js';
 import { elect } from './locking/election.js';
 import { runWithLock } from './locking/lock.js';
@@ -294,7 +294,7 @@ export class RaftdbClient extends Writer {
     const reason = new RaftdbError('The client was closed.', { code: 'SHUTTING_DOWN', status: null });
     this.closing.abort(reason);
     await Promise.allSettled([this.held.ended(), ...[...this.leases].map((lease) => lease.revoke())]);
-    this.requester.end(reason);
+    await this.requester.close(reason);
   }
 
   /** Ends the events with the signal of the caller, and without an error when the client is closed. */

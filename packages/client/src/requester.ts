@@ -7,6 +7,7 @@ import type { ErrorCode } from './errors.js';
 import type { JsonFormat } from './json-format.js';
 import { messageOf } from './message-of.js';
 import { pause } from './pause.js';
+import { Running } from './running.js';
 import type { HttpAnswer, Transport } from './transport/transport.js';
 
 /** What happened to one attempt of a request, for logs and metrics. */
@@ -50,6 +51,8 @@ export interface Call extends CallOptions {
   readonly waitMs?: number;
   /** An attempt that a node has begun may take so long, also beyond `timeoutMs`. */
   readonly patienceMs?: number;
+  /** Called for each failed attempt that may have taken effect, or may still do so. */
+  readonly onUnclear?: () => void;
   /** The answer has no end. */
   readonly isOpen?: boolean;
 }
@@ -99,6 +102,9 @@ const decided: readonly ErrorCode[] = ['CONDITION_FAILED', 'LOCKED', 'LOCK_LOST'
 /** Members of each error that have a place of their own in a `RaftdbError`, or say nothing more. */
 const described = ['type', 'title', 'status', 'detail', 'code', 'requestId'];
 
+/** How long closing waits for requests that clean up, in milliseconds. An outage must not hold up a shutdown. */
+const cleanUpMsMax = 2000;
+
 const firstPauseMs = 25;
 const pauseMsMax = 1000;
 
@@ -112,6 +118,7 @@ const retentionMsMax = 24 * 3_600_000;
 export class Requester {
   /** Why nothing is sent any more; null: requests are sent. */
   private ended: RaftdbError | null = null;
+  private readonly cleanUps = new Running();
 
   constructor(private readonly options: RequesterOptions) {}
 
@@ -124,8 +131,16 @@ export class Requester {
     return this.options.json;
   }
 
+  /** Lets requests that no caller awaits finish before {@link close}. Their errors are ignored. */
+  cleanUp(requests: Promise<void>): void {
+    this.cleanUps.add(requests).catch(() => undefined);
+  }
+
   /** Ends all calls, those that are under way too. */
-  end(reason: RaftdbError): void {
+  async close(reason: RaftdbError): Promise<void> {
+    const waiting = new AbortController();
+    await Promise.race([this.cleanUps.ended(), pause(cleanUpMsMax, waiting.signal)]);
+    waiting.abort();
     this.ended = reason;
     this.options.transport.close();
   }
@@ -247,6 +262,9 @@ export class Requester {
       error = unreachable(endpoint, cause, method !== 'GET');
     }
     report(status, error.code);
+    if (error.mayHaveHappened) {
+      call.onUnclear?.();
+    }
     this.leaveAfter(error, endpoint, attempt === 1 || leftMs >= this.options.attemptMs);
     return error;
   }

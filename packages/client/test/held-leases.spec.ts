@@ -119,10 +119,10 @@ it('does not count the time of a lease that was given back while a node renewed 
 
 it('waits no longer for a lock when the client is closed', async () => {
   const asksAgain = new AbortController();
-  let count = 0;
+  const sent: string[] = [];
   const store = new RaftdbClient(
     optionsThrough(server, async (request) => {
-      count += request.method === 'POST' ? 1 : 0;
+      const count = sent.push(`${request.method} ${request.path}`);
       if (count === 1) {
         // Somebody else still holds the lock.
         return answerOf(409, '{"code":"LOCKED"}');
@@ -138,5 +138,6 @@ it('waits no longer for a lock when the client is closed', async () => {
   await once(asksAgain.signal, 'abort');
   await store.close();
   expect(await failure).toMatchObject({ code: 'SHUTTING_DOWN' });
-  expect(count).toBe(2);
+  // After the wait it only withdraws the attempt that it aborted.
+  expect(sent).toEqual(['POST /lock/l', 'POST /lock/l?wait=20000ms', 'POST /lock/l', 'DELETE /lock/l?fence=1']);
 });

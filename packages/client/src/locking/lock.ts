@@ -1,12 +1,12 @@
 import type { Holder, Lock } from '../../../../src/api/answers.js';
 import { hasCode } from '../errors.js';
 import { FollowingController } from '../following-controller.js';
-import { queryOf } from '../keys.js';
 import type { Call, CallOptions, Requester } from '../requester.js';
 import { Writer } from '../writer.js';
-import { acquire, lockPath } from './acquire.js';
+import { acquire } from './acquire.js';
 import type { Waiting } from './acquire.js';
-import { giveBack, HeldLease, isStale, keepAlive, lostError } from './held-lease.js';
+import { HeldLease, isStale, keepAlive, lostError } from './held-lease.js';
+import { lockPath, release } from './lock-request.js';
 
 /** A lock that this client holds. What is written through it counts only while it does. */
 export class HeldLock extends Writer {
@@ -128,8 +128,4 @@ async function isKept(requester: Requester, { name, fence }: Lock, limits: CallO
     .json<Holder>({ method: 'GET', path: lockPath(name), ...limits })
     .catch((error: unknown) => (hasCode(error, 'NOT_LOCKED') ? null : undefined));
   return holder === undefined || holder?.fence === fence;
-}
-
-function release(requester: Requester, { name, fence, ttlMs }: Lock): Promise<void> {
-  return giveBack(requester, ttlMs, lockPath(name) + queryOf({ fence }));
 }

@@ -1,0 +1,70 @@
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { RaftdbClient } from '../src/index.js';
+import type { TestServer } from '../src/testing/test-server.js';
+import { optionsThrough, startTestServer } from './in-memory-server.js';
+
+let server: TestServer;
+let other: RaftdbClient;
+
+beforeEach(async () => {
+  server = await startTestServer();
+  other = new RaftdbClient(server.options());
+});
+
+afterEach(async () => {
+  await other.close();
+  await server.stop();
+});
+
+it('releases a lock that was granted while the caller gave up', async () => {
+  const caller = new AbortController();
+  const store = new RaftdbClient(
+    optionsThrough(server, async (_request, send) => {
+      const response = await send();
+      if (caller.signal.aborted) {
+        return response;
+      }
+      await response.text();
+      caller.abort(new Error('gave up'));
+      throw new Error('the connection was closed');
+    }),
+  );
+  await expect(store.lock('job', { ttl: '1h', signal: caller.signal }, () => 'ran')).rejects.toThrow('gave up');
+  await store.close();
+  expect(await other.lock('job', { waitMs: 0 }, () => 'free')).toBe('free');
+});
+
+it('sends nothing more after a plain refusal', async () => {
+  const codes: (string | null)[] = [];
+  const store = new RaftdbClient({ ...server.options(), onAttempt: ({ code }) => codes.push(code) });
+  await other.lock('job', async () => {
+    await expect(store.lock('job', { waitMs: 0 }, () => 'ran')).rejects.toMatchObject({ code: 'LOCKED' });
+    await store.close();
+  });
+  expect(codes).toEqual(['LOCKED']);
+});
+
+it('does not work on a grant that an abandoned attempt has withdrawn', async () => {
+  const holder = () => other.request<{ fence: number }>('GET', '/lock/job');
+  const release = async () => other.request('DELETE', `/lock/job?fence=${(await holder()).fence}`);
+  await other.request('POST', '/lock/job', { body: { ttl: '1h' } });
+  let waits = 0;
+  const store = new RaftdbClient(
+    optionsThrough(server, async ({ path }, send) => {
+      const attempt = path.includes('wait=') ? (waits += 1) : 0;
+      if (attempt === 1) {
+        await release();
+        throw new Error('no response');
+      }
+      const response = await send();
+      if (attempt === 2) {
+        await release();
+      }
+      return response;
+    }),
+  );
+  await store.lock('job', async ({ fence }) => {
+    expect(await holder()).toMatchObject({ fence });
+  });
+  await store.close();
+});
