@@ -1,5 +1,8 @@
+import { once } from 'node:events';
+import { request } from 'node:http';
+import type { Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { eventually } from '../../scripts/cluster/eventually.js';
 import { encodeCommand } from '../../src/state-machine/index.js';
 import { asking, passTime, raiseLevel, startHttp } from '../support/http-harness.js';
@@ -162,4 +165,23 @@ test('a node that stops refuses the requests that wait, and takes their places b
   const release = { kind: 'lock', step: 'release', name: 'a', fence } as const;
   stopped.store.apply({ index: 9, timeMs: 0, data: encodeCommand({ idempotency: null, command: release }) });
   expect(stopped.store.lockHolder('a')).toBeNull();
+});
+
+test('a lock that is granted after its client has disconnected is released', async () => {
+  await http.app.listen(0, '127.0.0.1');
+  const server = http.app.getHttpServer();
+  const connected = once(server, 'connection') as Promise<[Socket]>;
+  const client = request(`${await http.app.getUrl()}/lock/gone`, { method: 'POST' }).on('error', () => undefined);
+  const propose = http.raft.propose.bind(http.raft);
+  jest.spyOn(http.raft, 'propose').mockImplementationOnce(async (command, options) => {
+    const [socket] = await connected;
+    client.destroy();
+    await once(socket, 'close');
+    return propose(command, options);
+  });
+  const before = http.store.revision();
+  client.end('{"ttl": "1h"}');
+  const isGranted = () => Promise.resolve(http.store.revision() > before ? true : null);
+  await eventually(isGranted, { timeoutMs: 90_000, failure: () => 'the lock was never granted' });
+  expect(await ask('GET', '/lock/gone')).toMatchObject({ body: { code: 'NOT_LOCKED' } });
 });
