@@ -3,11 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { at } from '../../src/lib/assert.js';
-import { namedNodes } from '../storage/golden/named-nodes.js';
+import { namedNodes, nameOf, rootTokenEnv } from '../storage/golden/named-nodes.js';
 import type { NamedNode } from '../storage/golden/named-nodes.js';
 import { goldenData } from '../storage/golden/golden-files.js';
 import type { GoldenCluster } from '../storage/golden/read-back.js';
 import { ask } from '../storage/golden/story.js';
+import { raftd } from '../support/node-process.js';
 
 /** Processes start slowly on a busy machine. */
 jest.setTimeout(120_000);
@@ -19,6 +20,7 @@ interface Page {
 describe.each(goldenData())(
   'nodes on copies of the data that version $expected.version left',
   ({ folder, expected }) => {
+    const hasLeasesAndTokens = expected.level !== undefined;
     let root: string;
     let nodes: NamedNode[];
 
@@ -36,7 +38,11 @@ describe.each(goldenData())(
       const cluster = expected[part];
       const ids = cluster.nodes.map(({ id }) => id);
       cpSync(join(folder, part), root, { recursive: true });
-      nodes = await namedNodes(ids, { folder: root, strangers: ['node04'] });
+      nodes = await namedNodes(ids, {
+        folder: root,
+        env: hasLeasesAndTokens ? rootTokenEnv(root) : {},
+        strangers: ['node04'],
+      });
       nodes.forEach((node) => {
         node.start();
       });
@@ -58,7 +64,9 @@ describe.each(goldenData())(
           const places = ({ items }: Page) =>
             items.map(({ key, modRevision, version }) => ({ key, modRevision, version }));
           expect(places(body as Page)).toEqual(places({ items: state.keys }));
-          expect(await stateOf(node)).toEqual({ revision: state.revision, checksum: state.checksum });
+          // With leases the leader writes the time every second, which changes the checksum. The storage spec pins it.
+          const checksum = hasLeasesAndTokens ? expect.any(String) : state.checksum;
+          expect(await stateOf(node)).toEqual({ revision: state.revision, checksum });
         }
 
         for (const request of requests) {
@@ -78,5 +86,31 @@ describe.each(goldenData())(
         }
       },
     );
+
+    if (hasLeasesAndTokens) {
+      it('restore its backup at the same level, and take writes over a restart', async () => {
+        const env = rootTokenEnv(root);
+        nodes = await namedNodes(['restored'], { folder: root, env });
+        const node = at(nodes, 0);
+        const { httpAddr, raftAddr } = nameOf(node.id);
+        const flags = ['-id', node.id, '-haddr', httpAddr, '-raddr', raftAddr, node.dataDir];
+        expect(await raftd(['restore', join(folder, 'alone.backup'), ...flags], env)).toMatchObject({ code: 0 });
+        node.start();
+        await node.ready();
+
+        // A restore leaves out keys with a lease or a time to live.
+        const items = expected.alone.state.keys
+          .filter(({ key }) => !/^(leased|locks)\//.test(key))
+          .map(({ key, value }) => ({ key, value: JSON.parse(value) as unknown }));
+        expect((await node.json('/key?limit=1000')).body).toMatchObject({ items });
+        expect((await node.json('/cluster')).body).toMatchObject({ level: expected.level });
+
+        await node.json('/key/new', { method: 'PUT', body: '"new"' });
+        await node.stop('SIGTERM');
+        node.start();
+        await node.ready();
+        expect((await node.json('/key/new?level=consistent')).body).toEqual({ new: 'new' });
+      });
+    }
   },
 );

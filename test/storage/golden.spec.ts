@@ -4,10 +4,11 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { encodeText } from '../../src/lib/bytes.js';
 import { PostgresServer } from '../../scripts/cluster/postgres-server.js';
+import { loadState } from '../../src/consensus/start/load-state.js';
 import type { Stores } from '../../src/consensus/start/load-state.js';
-import { encodeCommand } from '../../src/state-machine/index.js';
+import { decodeCommand, encodeCommand, KeyValueStore, rootTokenId } from '../../src/state-machine/index.js';
 import { describeWithPostgres } from '../support/postgres.js';
-import { goldenData } from './golden/golden-files.js';
+import { goldenData, goldenFolder } from './golden/golden-files.js';
 import { readBack } from './golden/read-back.js';
 import type { GoldenCluster, GoldenNode } from './golden/read-back.js';
 import { LocalSqliteStores } from './local-sqlite-stores.js';
@@ -22,20 +23,21 @@ type Start = () => Stores;
 const all = goldenData();
 
 /** The data are what they were, can be written, and can be opened once more. */
-async function isUsable(start: Start, { state }: GoldenCluster, node: GoldenNode): Promise<void> {
+async function isUsable(start: Start, { state }: GoldenCluster, node: GoldenNode, hasTokens: boolean): Promise<void> {
   const first = start();
   const found = await readBack(first, node.id);
   expect(found).toEqual({ state, node: { ...node, bootNumber: node.bootNumber + 1 } });
 
   const index = node.lastIndex + 1;
   const command = { kind: 'put', entries: [{ key: 'new', value: encodeText('"new"') }], condition: null } as const;
+  const actor = { tokenId: rootTokenId, tokenName: rootTokenId };
   const entry = {
     index,
     term: node.currentTerm,
     kind: 'command',
     timeMs: Number.MAX_SAFE_INTEGER,
     proposal: null,
-    data: encodeCommand({ idempotency: null, command }),
+    data: encodeCommand({ idempotency: null, command, ...(hasTokens ? { actor } : {}) }),
   } as const;
   const { currentTerm, votedFor } = node;
   await first.log.write({ reset: null, entries: [entry], hardState: { currentTerm, votedFor, commitIndex: index } });
@@ -56,6 +58,7 @@ it('there are data of every version that is named in a folder', () => {
 
 describe.each(all)('data that version $expected.version left', ({ folder, expected }) => {
   const { sqlite, alone, postgres } = expected;
+  const hasTokens = expected.level !== undefined;
 
   it('hold what is easily lost: odd keys, remembered answers, a learner, a log behind a snapshot', () => {
     for (const { state, nodes } of [sqlite, alone, postgres]) {
@@ -79,7 +82,7 @@ describe.each(all)('data that version $expected.version left', ({ folder, expect
     cpSync(join(folder, part, node.id), copy, { recursive: true });
     const warnings: string[] = [];
     try {
-      await isUsable(() => new LocalSqliteStores(copy, (warning) => warnings.push(warning)), cluster, node);
+      await isUsable(() => new LocalSqliteStores(copy, (warning) => warnings.push(warning)), cluster, node, hasTokens);
     } finally {
       rmSync(root, { recursive: true, force: true });
     }
@@ -102,11 +105,37 @@ describe.each(all)('data that version $expected.version left', ({ folder, expect
       const text = readFileSync(join(folder, 'postgres', `${node.id}.sql`), 'utf8');
       await server.query(`CREATE SCHEMA ${fixture.schema}; SET search_path TO ${fixture.schema};\n${text}`);
       try {
-        await isUsable(() => fixture.start(), postgres, node);
+        await isUsable(() => fixture.start(), postgres, node, hasTokens);
       } finally {
         await fixture.remove();
       }
       expect(fixture.warnings).toEqual([]);
     });
   });
+});
+
+it('the log of version 0.2.0 replays with its own results where level 5 has others', async () => {
+  const copy = mkdtempSync(join(tmpdir(), 'raftdb-golden-'));
+  cpSync(join(goldenFolder, '0.2.0/alone/alone'), copy, { recursive: true });
+  const stores = new LocalSqliteStores(copy, () => undefined);
+  try {
+    const store = new KeyValueStore();
+    // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- the port is met by structure
+    const { snapshot, entries } = (await loadState(stores, store, 'alone')).durable;
+    expect([store.level, store.leaseCount, store.rights.required]).toEqual([4, 2, true]);
+
+    const replayed = entries
+      .filter(({ kind, index }) => kind === 'command' && index > (snapshot?.lastIncludedIndex ?? 0))
+      .map((entry) => ({ ...decodeCommand(entry.data), result: store.apply(entry) }));
+
+    expect(replayed.filter(({ command, result }) => 'step' in command && result.kind === 'deleted')).toMatchObject([
+      { command: { step: 'release', name: 'locks/twice' } },
+      { command: { step: 'leave', name: 'locks/twice' }, result: { deleted: 1 } },
+      { command: { step: 'release', name: 'locks/foreign' }, actor: { tokenName: 'other' }, result: { deleted: 2 } },
+      { command: { step: 'revoke' }, result: { deleted: 3 } },
+    ]);
+  } finally {
+    await stores.log.close();
+    rmSync(copy, { recursive: true, force: true });
+  }
 });

@@ -9,7 +9,7 @@ const dials = JSON.parse(process.env.GOLDEN_DIALS ?? '{}');
 const { connect } = net.Socket.prototype;
 
 net.Socket.prototype.connect = function (port, host, ...rest) {
-  const target = dials[`${host}:${port}`];
+  const target = typeof host === 'string' ? dials[`${host}:${port}`] : undefined;
   if (target === undefined) {
     return connect.call(this, port, host, ...rest);
   }

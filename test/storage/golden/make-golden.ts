@@ -24,10 +24,12 @@ import { Logger } from '@nestjs/common';
 import { PostgresServer } from '../../../scripts/cluster/postgres-server.js';
 import { assert, at } from '../../../src/lib/assert.js';
 import type { Stores } from '../../../src/consensus/start/load-state.js';
+import { levelMax } from '../../../src/state-machine/index.js';
 import { LocalSqliteStores } from '../local-sqlite-stores.js';
 import { PostgresFixture } from '../postgres-fixture.js';
+import { Coordination } from './coordination.js';
 import { goldenFolder } from './golden-files.js';
-import { namedNodes, nameOf } from './named-nodes.js';
+import { namedNodes, nameOf, rootTokenEnv } from './named-nodes.js';
 import type { NamedNode } from './named-nodes.js';
 import { readBack } from './read-back.js';
 import type { GoldenCluster, GoldenNode, GoldenState, GoldenVersion } from './read-back.js';
@@ -37,7 +39,7 @@ import type { AnsweredRequest, Texts } from './story.js';
 
 const ids = ['node01', 'node02', 'node03'] as const;
 const learner = 'node04';
-const args = ['--snapshot-entries', '100', '--log-keep-entries', '5'];
+const args = ['--snapshot-entries', '160', '--log-keep-entries', '5'];
 /** More than enough entries for a snapshot. */
 const fillsMax = 300;
 
@@ -46,6 +48,9 @@ interface Told {
   readonly texts: Texts;
   readonly requests: readonly AnsweredRequest[];
   readonly checksum: string;
+  readonly backup: Buffer;
+  /** Later entries must not be in a snapshot. */
+  readonly tailAfterIndex: number;
 }
 
 interface Status {
@@ -68,6 +73,7 @@ async function main(): Promise<void> {
   try {
     const expected: GoldenVersion = {
       version,
+      level: levelMax,
       sqlite: await makeCluster(ids, { scratch: join(scratch, 'cluster'), to: join(made, 'sqlite') }),
       alone: await makeCluster(['alone'], { scratch: join(scratch, 'alone'), to: join(made, 'alone') }),
       postgres: await makePostgres({ scratch: join(scratch, 'postgres'), to: join(made, 'postgres') }),
@@ -86,10 +92,14 @@ async function makeCluster(
   { scratch, to }: { readonly scratch: string; readonly to: string },
 ): Promise<GoldenCluster> {
   mkdirSync(scratch, { recursive: true });
-  const nodes = await namedNodes(names, { folder: scratch, args, strangers: [learner] });
-  const told = await tellAndStop(nodes, true);
+  const nodes = await namedNodes(names, { folder: scratch, args, env: rootTokenEnv(scratch), strangers: [learner] });
+  const told = await tellAndStop(nodes);
   const found: { node: GoldenNode; state: GoldenState }[] = [];
   for (const node of nodes) {
+    // One node of the cluster keeps the files that its crash left.
+    if (node.id !== ids[2]) {
+      await readAndClose(new LocalSqliteStores(node.dataDir, () => undefined), node.id);
+    }
     const target = join(to, node.id);
     mkdirSync(target, { recursive: true });
     for (const file of readdirSync(node.dataDir).filter((each) => statSync(join(node.dataDir, each)).size > 0)) {
@@ -97,6 +107,9 @@ async function makeCluster(
     }
     const stores = new LocalSqliteStores(node.dataDir, () => undefined);
     found.push(await readAndClose(stores, node.id));
+  }
+  if (nodes.length === 1) {
+    writeFileSync(`${to}.backup`, told.backup);
   }
   return clusterOf(found, told);
 }
@@ -112,9 +125,9 @@ async function makePostgres({
   mkdirSync(to, { recursive: true });
   const server = await PostgresServer.start();
   try {
-    const env = { RAFTDB_STORAGE: 'postgres', RAFTDB_POSTGRES_URL: server.url };
+    const env = { ...rootTokenEnv(scratch), RAFTDB_STORAGE: 'postgres', RAFTDB_POSTGRES_URL: server.url };
     const nodes = await namedNodes(ids, { folder: scratch, args, env, strangers: [learner] });
-    const told = await tellAndStop(nodes, false);
+    const told = await tellAndStop(nodes);
     const found: { node: GoldenNode; state: GoldenState }[] = [];
     for (const { id } of nodes) {
       writeFileSync(join(to, `${id}.sql`), await schemaText(server, `raftdb_${id}`));
@@ -128,8 +141,11 @@ async function makePostgres({
   }
 }
 
-/** Lets the nodes form a cluster, tells them the story and stops them. @param crash - The last one without a warning. */
-async function tellAndStop(nodes: readonly NamedNode[], crash: boolean): Promise<Told> {
+/**
+ * Lets the nodes form a cluster, tells them the story and kills them all at once: a graceful shutdown would remove the waiters, and
+ * a leader with leases writes every second.
+ */
+async function tellAndStop(nodes: readonly NamedNode[]): Promise<Told> {
   const first = at(nodes, 0);
   const last = at(nodes, nodes.length - 1);
   const texts: Texts = new Map();
@@ -140,28 +156,33 @@ async function tellAndStop(nodes: readonly NamedNode[], crash: boolean): Promise
     }
     await first.json('/join', { method: 'POST', body: JSON.stringify({ id: learner, ...nameOf(learner) }) });
     const beginning = await tellBeginning(first, texts);
-    for (let number = 0; !(await haveSnapshots(nodes)); number += 1) {
+    const coordination = new Coordination(first, texts);
+    await coordination.writeAll('snapshot');
+    const { appliedIndex } = (await statusOf(first)).raft;
+    for (let number = 0; !(await haveSnapshots(nodes, appliedIndex)); number += 1) {
       assert(number < fillsMax, 'a snapshot comes in time');
       await fill(first, texts, number);
     }
-    await settled(nodes);
-    await last.stop('SIGTERM');
-    last.start();
-    await last.ready();
-    const end = await tellEnd(first, texts);
-    const checksum = await settled(nodes);
-    for (const node of [...nodes].reverse()) {
-      await node.stop(crash && node === last && nodes.length > 1 ? 'SIGKILL' : 'SIGTERM');
+    const tailAfterIndex = (await statusOf(first)).raft.appliedIndex;
+    await coordination.writeLevelDependent();
+    await coordination.writeAll('tail');
+    if (last !== first) {
+      // The restart keeps its write-ahead log short.
+      await last.stop('SIGTERM');
+      last.start();
+      await last.ready();
     }
-    return { texts, requests: [...beginning, ...end], checksum };
+    const requests = [...beginning, ...coordination.requests, ...(await tellEnd(first, texts))];
+    const backup = await first.download('/backup');
+    return { texts, requests, backup, tailAfterIndex, checksum: await settled(nodes) };
   } finally {
     await Promise.all(nodes.map((node) => node.stop('SIGKILL')));
   }
 }
 
-async function haveSnapshots(nodes: readonly NamedNode[]): Promise<boolean> {
+async function haveSnapshots(nodes: readonly NamedNode[], index: number): Promise<boolean> {
   const states = await Promise.all(nodes.map(statusOf));
-  return states.every(({ log }) => log.snapshotIndex > 0);
+  return states.every(({ log }) => log.snapshotIndex >= index);
 }
 
 /** Waits until all have applied the same. @returns The checksum of their state. */
@@ -198,7 +219,10 @@ function clusterOf(found: readonly { node: GoldenNode; state: GoldenState }[], t
   const sorted = (map: Texts): unknown => [...map].sort(([left], [right]) => (left < right ? -1 : 1));
   assert(isDeepStrictEqual(sorted(texts), sorted(told.texts)), 'the data hold what was written');
   assert(
-    found.every(({ node }) => node.snapshotIndex > 0 && node.firstIndex > 1 && node.lastIndex > node.snapshotIndex),
+    found.every(
+      ({ node }) =>
+        node.snapshotIndex <= told.tailAfterIndex && node.firstIndex > 1 && node.lastIndex > node.snapshotIndex,
+    ),
     'every log was compacted and goes on behind a snapshot',
   );
   return { state, nodes: found.map(({ node }) => node), requests: told.requests };

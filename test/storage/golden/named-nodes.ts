@@ -1,7 +1,12 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { assert } from '../../../src/lib/assert.js';
 import { freePorts } from '../../../scripts/cluster/ports.js';
-import { NodeProcess } from '../../support/node-process.js';
+import { NodeProcess, patienceMs } from '../../support/node-process.js';
 
 const preload = new URL('./dial-names.mjs', import.meta.url);
+
+const rootSecret = 'root-secret-of-the-golden-test-data';
 
 /** Addresses of a member: names of no network, so that stored members do not depend on the ports that were free. */
 export function nameOf(id: string): { readonly httpAddr: string; readonly raftAddr: string } {
@@ -19,13 +24,39 @@ export class NamedNode extends NodeProcess {
     const binds = ['--http-bind', place.httpBind, '--raft-bind', place.raftBind];
     super({ id: place.id, folder: place.folder, http, raft }, [...binds, ...args], [], env);
     this.httpBind = place.httpBind;
+    this.rootHeaders = 'RAFTDB_ROOT_TOKEN_FILE' in env ? { authorization: `Bearer root.${rootSecret}` } : {};
   }
 
   readonly httpBind: string;
+  private readonly rootHeaders: Readonly<Record<string, string>>;
 
   override get url(): string {
     return `http://${this.httpBind}`;
   }
+
+  /** Sends the root token, if the node has one and the request has no other. */
+  override json(path: string, init?: RequestInit): ReturnType<NodeProcess['json']> {
+    return super.json(path, {
+      ...init,
+      headers: { ...this.rootHeaders, ...Object.fromEntries(new Headers(init?.headers)) },
+    });
+  }
+
+  async download(path: string): Promise<Buffer> {
+    const response = await fetch(`${this.url}${path}`, {
+      headers: this.rootHeaders,
+      signal: AbortSignal.timeout(patienceMs),
+    });
+    assert(response.ok, `GET ${path} succeeds`);
+    return Buffer.from(await response.arrayBuffer());
+  }
+}
+
+/** Writes the root token of the golden data into `folder`. @returns The variable that gives it to a node. */
+export function rootTokenEnv(folder: string): Record<string, string> {
+  const file = join(folder, 'root-token');
+  writeFileSync(file, rootSecret, { mode: 0o600 });
+  return { RAFTDB_ROOT_TOKEN_FILE: file };
 }
 
 /**

@@ -43,6 +43,8 @@ export interface GoldenCluster {
 /** What was made by one version: `expected.json` beside the data. */
 export interface GoldenVersion {
   readonly version: string;
+  /** Missing for level 0. Data with a level have tokens, leases and locks, and `alone.backup` beside them. */
+  readonly level?: number;
   readonly sqlite: GoldenCluster;
   readonly alone: GoldenCluster;
   readonly postgres: GoldenCluster;
