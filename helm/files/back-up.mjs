@@ -2,7 +2,7 @@
 // backup of that folder, or is `latest`, all keys are replaced by those of it.
 import { createHash } from 'node:crypto';
 import { createReadStream, createWriteStream, openAsBlob } from 'node:fs';
-import { readdir, rename, rm, stat } from 'node:fs/promises';
+import { open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -38,6 +38,20 @@ async function isWhole(file) {
   return Buffer.concat(end).equals(hash.digest());
 }
 
+async function syncFolder() {
+  const folder = await open(BACKUPS, 'r');
+  try {
+    await folder.sync();
+  } catch (error) {
+    // Some network file systems cannot sync a directory.
+    if (error.code !== 'EINVAL' && error.code !== 'ENOTSUP') {
+      throw error;
+    }
+  } finally {
+    await folder.close();
+  }
+}
+
 async function backUp() {
   const name = `raftdb-${new Date().toISOString().replaceAll(':', '-')}.backup`;
   const part = join(BACKUPS, 'unfinished');
@@ -47,6 +61,8 @@ async function backUp() {
     throw new Error('the backup did not arrive whole');
   }
   await rename(part, join(BACKUPS, name));
+  // The new name must be on the disk before older backups are deleted.
+  await syncFolder();
   const surplus = (await stored()).slice(0, -Number(KEEP));
   await Promise.all(surplus.map((each) => rm(join(BACKUPS, each))));
   console.log(`${name} has all keys at revision ${headers.get('raftdb-revision')}`);

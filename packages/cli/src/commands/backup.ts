@@ -1,7 +1,6 @@
 import { once } from 'node:events';
-import { createReadStream, createWriteStream } from 'node:fs';
-import { rename, rm, stat } from 'node:fs/promises';
-import { pipeline } from 'node:stream/promises';
+import { createReadStream } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import { createInterface } from 'node:readline/promises';
 import type { Command } from 'commander';
 import type { ReadOptions } from '../../../client/src/index.js';
@@ -12,6 +11,7 @@ import { levelOption } from '../input.js';
 import { write } from '../output/output.js';
 import { showProgress } from '../output/progress.js';
 import type { Progress } from '../output/progress.js';
+import { replaceFile } from '../output/replace-file.js';
 
 export function addBackupCommands(program: Command): void {
   program
@@ -30,13 +30,9 @@ export function addBackupCommands(program: Command): void {
           progress.stop();
           return;
         }
-        // An older backup stays as it was until the new one is complete.
-        const draft = `${file}.new`;
         try {
-          await pipeline(counted, createWriteStream(draft, { mode: 0o600 }));
-          await rename(draft, file);
+          await replaceFile(file, counted);
         } catch (error) {
-          await rm(draft, { force: true });
           const reason = messageOf(error);
           throw new CommandFailure(`${file} was not written: ${reason}`);
         } finally {

@@ -1,0 +1,52 @@
+import { execFile, spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { patienceMs } from '../support/node-process.js';
+import { ProcessCluster } from '../support/process-cluster.js';
+
+const withStrace = spawnSync('strace', ['-f', 'true'], { stdio: 'ignore' }).status === 0 ? describe : describe.skip;
+
+let cluster: ProcessCluster;
+let folder: string;
+
+/** The syncs, renames and deletions of a Node program, each with the name of its first file. */
+async function traced(args: readonly string[], variables: NodeJS.ProcessEnv): Promise<string[]> {
+  const log = join(folder, 'trace');
+  const env = { PATH: process.env.PATH, UV_USE_IO_URING: '0', ...variables };
+  const flags = ['-f', '-y', '-o', log, '-e', 'trace=/^(fsync|rename|unlink)'];
+  await promisify(execFile)('strace', [...flags, process.execPath, ...args], { env, timeout: patienceMs });
+  const calls = readFileSync(log, 'utf8').matchAll(/(fsync|rename|unlink)\w*\((?:\d+<|[^"]*")([^">]+)/g);
+  return [...calls].map(([, call = '', path = '']) => `${call} ${path === folder ? '.' : basename(path)}`);
+}
+
+withStrace('a backup is on the disk before an older one is gone', () => {
+  beforeAll(async () => {
+    cluster = await ProcessCluster.start(1);
+    folder = realpathSync(mkdtempSync(join(tmpdir(), 'raftdb-backup-files-')));
+  });
+
+  afterAll(async () => {
+    await cluster.destroy();
+    rmSync(folder, { recursive: true });
+  });
+
+  it('with raftctl', async () => {
+    const calls = await traced(['packages/cli/dist/raftctl.js', 'backup', join(folder, 'a')], {
+      RAFTDB_ENDPOINTS: cluster.node('node01').url,
+    });
+    expect(calls).toEqual(['fsync a.new', 'rename a.new', 'fsync .']);
+  });
+
+  it('with the CronJob of the chart', async () => {
+    writeFileSync(join(folder, 'raftdb-0.backup'), '');
+    const calls = await traced(['helm/files/back-up.mjs'], {
+      BASE_URL: cluster.node('node01').url,
+      BACKUPS: folder,
+      KEEP: '1',
+    });
+    expect(calls).toEqual(['fsync unfinished', 'rename unfinished', 'fsync .', 'unlink raftdb-0.backup']);
+  });
+});
