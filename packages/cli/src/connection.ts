@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { RaftdbClient } from '../../client/src/index.js';
+import type { ClientOptions } from '../../client/src/index.js';
 import { durationMs } from '../../client/src/duration.js';
 import { messageOf } from '../../client/src/message-of.js';
 import { CommandFailure, exitCodes } from './exit-codes.js';
@@ -33,17 +34,25 @@ export const variables: Readonly<Record<keyof ConnectionOptions, string>> = {
 };
 
 export function openClient(flags: ConnectionOptions): RaftdbClient {
+  return new RaftdbClient(clientOptions(flags));
+}
+
+/** With `tls`, the client uses HTTPS for every endpoint without a scheme, the default included. */
+export function clientOptions(flags: ConnectionOptions): ClientOptions {
   const options = completed(flags);
   const { endpoints = 'localhost:8091', cacert, cert, key, timeout } = options;
   const token = options.token ?? (options.tokenFile === undefined ? undefined : tokenIn(options.tokenFile));
-  const hasTls = cacert !== undefined || cert !== undefined;
+  const hasTls = [cacert, cert, key].some((file) => file !== undefined);
   const tls = {
     ...(cacert === undefined ? {} : { ca: read('--cacert', cacert) }),
     ...(cert === undefined ? {} : { cert: read('--cert', cert) }),
     ...(key === undefined ? {} : { key: read('--key', key) }),
   };
+  if (hasTls && token !== undefined) {
+    refusePlainHttp(endpoints);
+  }
   const failed = new Set<string>();
-  return new RaftdbClient({
+  return {
     endpoints,
     json: exactJson,
     onAttempt: ({ endpoint, status }) => {
@@ -58,7 +67,17 @@ export function openClient(flags: ConnectionOptions): RaftdbClient {
     token,
     tls: hasTls ? tls : undefined,
     timeoutMs: timeout === undefined ? undefined : durationMs('--timeout', timeout),
-  });
+  };
+}
+
+function refusePlainHttp(endpoints: string): void {
+  const plain = endpoints.split(',').find((endpoint) => /^\s*http:\/\//i.test(endpoint));
+  if (plain !== undefined) {
+    throw new CommandFailure(
+      `${plain.trim()} would get the token in clear text although TLS is configured. Use https://, or remove --cacert, --cert and --key from flags, variables and profile.`,
+      exitCodes.wrongUse,
+    );
+  }
 }
 
 /** Flags count more than variables, and these more than a profile. */

@@ -61,7 +61,7 @@ function tlsRemedy(message: string): string | null {
     return 'Name the authority of the nodes by --cacert or RAFTDB_CACERT.';
   }
   return /wrong version number|packet length/i.test(message)
-    ? 'This port speaks plain HTTP: leave https:// out.'
+    ? 'This port speaks plain HTTP: leave https:// out, and also --cacert, --cert and --key.'
     : null;
 }
 

@@ -1,17 +1,23 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, expect, it } from '@jest/globals';
-import { completed } from '../src/connection.js';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import { RaftdbClient } from '../../client/src/index.js';
+import type { ConnectionOptions } from '../src/connection.js';
+import { clientOptions, completed, variables as variableNames } from '../src/connection.js';
 
 const before = { ...process.env };
+const tlsOptions = ['cacert', 'cert', 'key'] as const;
+/** Stands in for a certificate or key: no connection is made. */
+const anyFile = 'package.json';
 let folder: string;
 
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'raftctl-profiles-'));
   mkdirSync(join(folder, 'raftctl'));
   const profiles = { one: { endpoints: 'host-01', 'token-file': 'of-profile' }, wrong: { tokenfile: 'x' } };
-  writeFileSync(join(folder, 'raftctl', 'profiles.json'), JSON.stringify(profiles));
+  const withTls = Object.fromEntries(tlsOptions.map((option) => [option, { [option]: anyFile }]));
+  writeFileSync(join(folder, 'raftctl', 'profiles.json'), JSON.stringify({ ...profiles, ...withTls }));
 });
 
 afterEach(() => {
@@ -40,4 +46,31 @@ it('a flag that is empty leaves the variable as it is', () => {
 it('refuses a profile with something that is no flag', () => {
   set({});
   expect(() => completed({ profile: 'wrong' })).toThrow('tokenfile');
+});
+
+/** Where a request would go. */
+async function targetOf(flags: ConnectionOptions): Promise<string> {
+  const seen = new AbortController();
+  const send = ({ base }: { readonly base: URL }): Promise<never> => {
+    seen.abort(base.origin);
+    return Promise.reject(new Error('not sent'));
+  };
+  const transport = { send, close: (): void => undefined };
+  const client = new RaftdbClient({ ...clientOptions(flags), transport, onAttempt: undefined });
+  await client.get('a', { signal: seen.signal }).catch(() => undefined);
+  await client.close();
+  return seen.signal.reason as string;
+}
+
+describe.each(tlsOptions)('with %s', (option) => {
+  it.each<[string, ConnectionOptions, Record<string, string>]>([
+    ['flag', { [option]: anyFile }, {}],
+    ['variable', {}, { [variableNames[option]]: anyFile }],
+    ['profile', { profile: option }, {}],
+  ])('from a %s, no token goes over plain HTTP', async (_source, flags, variables) => {
+    set({ ...variables, RAFTDB_TOKEN: 'a.b', RAFTDB_ENDPOINTS: '' });
+    expect(await targetOf(flags)).toBe('https://localhost:8091');
+    expect(await targetOf({ ...flags, endpoints: 'one.test:81' })).toBe('https://one.test:81');
+    expect(() => clientOptions({ ...flags, endpoints: 'one.test, HTTP://two.test' })).toThrow('clear text');
+  });
 });
