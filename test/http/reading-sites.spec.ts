@@ -76,6 +76,14 @@ describe('a page of a named site', () => {
     expect(permissionsOf(answer)).toEqual({});
   });
 
+  test('cannot write over plain HTTP with the headers that a preflight allows for reads', async () => {
+    const { headers: granted } = await preflight(http, { origin: app, method: 'GET' });
+    const names = String(granted['access-control-allow-headers']).split(', ');
+    const headers = { origin: app, ...Object.fromEntries(names.map((name) => [name, 'Bearer a.b'])) };
+    const answer = await http.app.inject({ method: 'POST', url: '/key', payload: '{"a":2}', headers });
+    expect(answer.json()).toMatchObject({ status: 403, code: 'CROSS_SITE' });
+  });
+
   test.each(['cross-site', 'same-site'])('cannot write without a question, being %s', async (site) => {
     const headers = { origin: app, 'sec-fetch-site': site, 'content-type': 'text/plain' };
     for (const harness of [http, open]) {

@@ -25,7 +25,7 @@ export class FreshBrowser {
     private readonly folder: string,
   ) {}
 
-  static async start(): Promise<FreshBrowser> {
+  static async start(flags: readonly string[] = []): Promise<FreshBrowser> {
     const folder = mkdtempSync(join(tmpdir(), 'raftdb-browser-'));
     const context = await chromium.launchPersistentContext(folder, {
       executablePath: program,
@@ -39,6 +39,7 @@ export class FreshBrowser {
         '--disable-background-networking',
         '--disable-component-update',
         '--disable-sync',
+        ...flags,
       ],
     });
     context.setDefaultTimeout(patienceMs);

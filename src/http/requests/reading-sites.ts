@@ -3,7 +3,7 @@ import { EVERY_SITE } from '../../config/values/origins.js';
 import { Answer } from '../answers/answer.js';
 import type { HeaderList } from '../answers/answer.js';
 import type { AnswerSender } from '../answers/send-answer.js';
-import { crossSiteProblem, isWrite } from './request-guards.js';
+import { isWrite, refuseCrossSiteWrite } from './request-guards.js';
 
 const READS = ['GET', 'HEAD'];
 
@@ -68,10 +68,10 @@ export class ReadingSites {
     );
   }
 
-  /** Sites of one domain are not `cross-site` to each other, and such writes are refused on every node. */
-  private refuseWrite({ method, headers }: FastifyRequest): void {
-    if (isWrite(method) && headers['sec-fetch-site'] === 'same-site' && this.isNamed(headers.origin)) {
-      throw crossSiteProblem();
+  /** A browser reuses the preflight of a read for a POST to the same URL, so `Authorization` does not prove the origin of these pages. */
+  private refuseWrite({ method, url, headers }: FastifyRequest): void {
+    if (isWrite(method) && headers.origin !== undefined && this.isNamed(headers.origin)) {
+      refuseCrossSiteWrite({ method, url, headers: { ...headers, authorization: undefined } });
     }
   }
 

@@ -1,32 +1,33 @@
-import type { IncomingHttpHeaders } from 'node:http';
 import { Problem } from '../answers/problem.js';
+import { isFromForeignPage } from './foreign-pages.js';
+import type { RequestHead } from './foreign-pages.js';
 
 const SAFE_METHODS = ['GET', 'HEAD', 'OPTIONS'];
 const CHARSET = /;\s*charset\s*=\s*"?([^";\s]*)/gi;
 const UTF_8 = /^utf-?8$/i;
-
-interface GuardedRequest {
-  readonly method: string;
-  readonly headers: IncomingHttpHeaders;
-}
 
 /**
  * Checks the headers of every request before its body is read.
  *
  * @throws Problem CROSS_SITE, UNSUPPORTED_MEDIA_TYPE, EXPECTATION_FAILED.
  */
-export function guardRequest(request: GuardedRequest): void {
+export function guardRequest(request: RequestHead): void {
   refuseCrossSiteWrite(request);
   requirePlainUtf8(request);
   requireKnownExpectation(request);
 }
 
 /**
- * Refuses a write that a page of another site makes through the user's browser: it can reach the node, but the user did not ask for it.
+ * Refuses a write that a page of another origin makes through the user's browser: it can reach the node, but the user did not ask for it.
+ *
+ * @throws Problem CROSS_SITE.
  */
-function refuseCrossSiteWrite({ method, headers }: GuardedRequest): void {
-  if (headers['sec-fetch-site'] === 'cross-site' && isWrite(method)) {
-    throw crossSiteProblem();
+export function refuseCrossSiteWrite(request: RequestHead): void {
+  if (isWrite(request.method) && isFromForeignPage(request)) {
+    throw new Problem(
+      'CROSS_SITE',
+      'A page of another origin asked the browser for this write. If the page and the node are behind one proxy, have the proxy send X-Forwarded-Host with the port.',
+    );
   }
 }
 
@@ -34,16 +35,8 @@ export function isWrite(method: string): boolean {
   return !SAFE_METHODS.includes(method);
 }
 
-/** The problem of a write that a page of another site asked for. */
-export function crossSiteProblem(): Problem {
-  return new Problem(
-    'CROSS_SITE',
-    'A page of another site asked the browser for this write. Use a client of your own.',
-  );
-}
-
 /** Refuses compressed bodies and charsets other than UTF-8. */
-function requirePlainUtf8({ headers }: GuardedRequest): void {
+function requirePlainUtf8({ headers }: RequestHead): void {
   const encoding = headers['content-encoding']?.trim().toLowerCase() ?? 'identity';
   if (encoding !== 'identity' && encoding !== '') {
     throw new Problem('UNSUPPORTED_MEDIA_TYPE', 'Send the body as it is, without a Content-Encoding.');
@@ -59,7 +52,7 @@ function requirePlainUtf8({ headers }: GuardedRequest): void {
   }
 }
 
-function requireKnownExpectation({ headers: { expect } }: GuardedRequest): void {
+function requireKnownExpectation({ headers: { expect } }: RequestHead): void {
   if (expect !== undefined && !isContinueExpected(expect)) {
     throw new Problem('EXPECTATION_FAILED', 'Only Expect: 100-continue is understood.');
   }

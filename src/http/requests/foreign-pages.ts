@@ -1,0 +1,70 @@
+import type { IncomingHttpHeaders } from 'node:http';
+
+/** An allow-list, because browsers send more types without a preflight than those of forms, such as `text/ping`. */
+const PREFLIGHTED_TYPE = /^application\/(?:json|octet-stream)\s*(?:;[^,]*)?$/i;
+const FORWARDED_HOST = /(?:^|;)\s*host="?([^";\s]+)/i;
+const LEASE_RENEWAL = /^\/lease\/[\da-f]+\/keepalive(?:\?|$)/i;
+
+export interface RequestHead {
+  readonly method: string;
+  readonly url: string;
+  readonly headers: IncomingHttpHeaders;
+}
+
+/**
+ * Whether a write may come from a web page of another origin than the one it was sent to.
+ *
+ * Browsers send `Sec-Fetch-Site` only to HTTPS and localhost, but `Origin` with every write. Other programs send neither.
+ */
+export function isFromForeignPage(request: RequestHead): boolean {
+  const { origin, 'sec-fetch-site': site } = request.headers;
+  if (site !== undefined) {
+    return site !== 'same-origin' && site !== 'none';
+  }
+  if (origin === undefined) {
+    return false;
+  }
+  // Sandboxed frames and files send `null`.
+  if (!URL.canParse(origin)) {
+    return true;
+  }
+  return !(isSentTo(new URL(origin), request.headers) || needsPreflight(request) || isRenewalThroughProxy(request));
+}
+
+/** The scheme is not compared, because a proxy may terminate TLS. */
+function isSentTo(origin: URL, headers: IncomingHttpHeaders): boolean {
+  return [headers.host, forwardedHost(headers)].some((host = '') => {
+    const target = `${origin.protocol}//${host}`;
+    return URL.canParse(target) && new URL(target).host === origin.host;
+  });
+}
+
+/** The `Host` that the first proxy saw. A foreign page cannot set these headers without a preflight. */
+function forwardedHost(headers: IncomingHttpHeaders): string | undefined {
+  const first = (name: string): string | undefined => headers[name]?.toString().split(',')[0]?.trim();
+  return first('x-forwarded-host') ?? FORWARDED_HOST.exec(first('forwarded') ?? '')?.[1];
+}
+
+/**
+ * A browser sends these to another origin only after a CORS preflight, which a node grants for no write. So they come from a page of the
+ * same origin, even if a proxy has rewritten `Host`.
+ */
+function needsPreflight({ method, headers }: RequestHead): boolean {
+  return (
+    method !== 'POST' ||
+    headers['idempotency-key'] !== undefined ||
+    PREFLIGHTED_TYPE.test(headers['content-type'] ?? '') ||
+    // Browsers add other schemes, such as Basic, by themselves.
+    /^bearer /i.test(headers.authorization ?? '')
+  );
+}
+
+/**
+ * The client and the explorer renew a lease by a bare POST. Behind a proxy that hides the host, refusing it would cost their pages every
+ * lock. A browser that connects directly always sends `Connection: keep-alive`; nginx does not.
+ */
+function isRenewalThroughProxy({ url, headers }: RequestHead): boolean {
+  return (
+    LEASE_RENEWAL.test(url) && forwardedHost(headers) === undefined && !/keep-alive/i.test(headers.connection ?? '')
+  );
+}
