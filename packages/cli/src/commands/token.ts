@@ -49,9 +49,10 @@ export function addTokenCommands(program: Command): void {
       }),
     );
   addRules(token.command('allow <id>').description('replace what a token allows')).action(
-    withClient<RuleFlags>(async ({ client, output, options }, id = '') => {
+    withClient<RuleFlags>(async ({ client, output, options }, given = '') => {
+      const id = idOf(given);
       const body = { rules: rulesOf(options) };
-      const changed = await client.request<Token>('PATCH', `/token/${encodeURIComponent(id)}`, { body });
+      const changed = await client.request<Token>('PATCH', `/token/${id}`, { body });
       await output.result(changed, () => `${id} may now: ${body.rules.map(textOf).join(', ')}`);
     }),
   );
@@ -60,8 +61,9 @@ export function addTokenCommands(program: Command): void {
     .aliases(['delete', 'rm'])
     .description('end a token')
     .action(
-      withClient(async ({ client, output }, id = '') => {
-        const ended = await client.request('DELETE', `/token/${encodeURIComponent(id)}`);
+      withClient(async ({ client, output }, given = '') => {
+        const id = idOf(given);
+        const ended = await client.request('DELETE', `/token/${id}`);
         await output.result(ended, () => `${id} has ended`);
       }),
     );
@@ -85,6 +87,15 @@ export function addTokenCommands(program: Command): void {
         await output.result(rights, () => (required ? 'Tokens are required.' : 'Everybody is let in.'));
       }),
     );
+}
+
+/** The id in `ID` or `ID.SECRET`. A secret is neither sent nor printed; a bare one has at least 32 characters. */
+function idOf(given: string): string {
+  const [id = ''] = given.trim().split('.');
+  if (!/^[\w-]{1,31}$/.test(id)) {
+    throw new CommandFailure('That is not the id of a token. `raftctl token list` shows the ids.', exitCodes.notFound);
+  }
+  return id;
 }
 
 function addRules(command: Command): Command {
