@@ -1,11 +1,11 @@
 import { Injectable } from '@nestjs/common';
 import { Problem } from '../http/index.js';
-import type { ApiRequest } from '../http/index.js';
+import type { ApiRequest, Client } from '../http/index.js';
 import { KeyValueStore, leaseText } from '../state-machine/index.js';
 import type { AccessRefusal, Need } from '../state-machine/index.js';
 import { Visitors } from './visitors.js';
 
-type Asking = Pick<ApiRequest, 'client' | 'from' | 'method' | 'target'>;
+export type Asking = Pick<ApiRequest, 'client' | 'from' | 'method' | 'target'>;
 
 /** Decides what a client may read, by the state that the answer is taken from. What it writes is decided where that is applied. */
 @Injectable()
@@ -39,20 +39,28 @@ export class Access {
     if (!rights.hasRoot) {
       return null;
     }
-    const refusal = this.store.refusalOf(
-      this.isOver(request.client) ? undefined : (request.client ?? undefined),
-      needs,
-    );
+    const refusal = this.strictRefusal(request, needs);
     if (refusal !== null && !rights.required) {
       this.visitors.note(visitorOf(request));
     }
     return rights.required ? refusal : null;
   }
 
-  /** A token ends by the clock of the node that is asked: the time of the log stands still while nothing is written. */
-  private isOver(client: Asking['client']): boolean {
-    const endsMs = client && this.store.rights.find(client.tokenId)?.endsMs;
-    return endsMs !== null && endsMs !== undefined && endsMs <= Date.now();
+  /** As {@link refusal}, for what needs a token even while tokens are not required. */
+  strictRefusal(request: Pick<Asking, 'client'>, needs: readonly Need[]): AccessRefusal | null {
+    return this.store.refusalOf(this.validClient(request) ?? undefined, needs);
+  }
+
+  /**
+   * The client of a request; null if it has no token, or one that has expired, was revoked or was replaced. A token expires by the
+   * clock of this node: the time of the log stands still while nothing is written.
+   */
+  validClient({ client }: Pick<Asking, 'client'>): Client | null {
+    if (client === null) {
+      return null;
+    }
+    const token = this.store.rights.find(client.tokenId);
+    return token?.digest === client.digest && (token.endsMs === null || token.endsMs > Date.now()) ? client : null;
   }
 }
 

@@ -5,6 +5,7 @@ import { AuditLog } from './audit-log.js';
 import { ClientCommands } from './client-commands.js';
 import { HostNames } from './host-names.js';
 import { NodeSecrets } from './node-secrets.js';
+import { OpenRequests } from './open-requests.js';
 import { TokenGuard } from './token-guard.js';
 import { Visitors } from './visitors.js';
 
@@ -17,9 +18,10 @@ import { Visitors } from './visitors.js';
     ClientCommands,
     HostNames,
     NodeSecrets,
+    OpenRequests,
     Visitors,
     { provide: APP_GUARD, useClass: TokenGuard },
   ],
-  exports: [Access, AuditLog, ClientCommands, NodeSecrets, Visitors],
+  exports: [Access, AuditLog, ClientCommands, NodeSecrets, OpenRequests, Visitors],
 })
 export class AuthModule {}

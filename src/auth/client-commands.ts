@@ -1,15 +1,15 @@
 import { Injectable } from '@nestjs/common';
+import { ReadTimeoutError, StartingError } from '../consensus/callers/consensus.errors.js';
 import { RaftService } from '../consensus/raft.service.js';
 import type { RequestOptions } from '../consensus/raft.service.js';
 import { Problem } from '../http/index.js';
 import type { ApiRequest } from '../http/index.js';
-import { encodeCommand, handleResult, needsOf } from '../state-machine/index.js';
+import { encodeCommand, handleResult, needsOf, rootTokenId } from '../state-machine/index.js';
 import type { Command, CommandEnvelope, CommandResult, ResultHandlers, ResultKindOf } from '../state-machine/index.js';
 import { Access, accessProblem } from './access.js';
+import type { Asking } from './access.js';
 import { describeCommand, endOf } from './audit-entry.js';
 import { AuditLog } from './audit-log.js';
-
-type Asking = Pick<ApiRequest, 'client' | 'from' | 'method' | 'target'>;
 
 /** A command, without who asks for it. */
 export type ClientCommand<C extends Command = Command> = Omit<CommandEnvelope, 'actor' | 'command'> & {
@@ -35,10 +35,16 @@ export class ClientCommands {
     options: RequestOptions,
     handlers: ResultHandlers<ResultKindOf<C>, T>,
   ): Promise<T> {
-    const { client } = request;
-    let result = await this.replicate(request, command, options);
-    if (isNowKnown(request, client, result)) {
-      result = await this.replicate(request, command, options);
+    if (request.client?.actorId === rootTokenId) {
+      // Below `credentialsLevel` the state machine cannot tell a replaced root token from the current one, and this node may lag.
+      await this.catchUp(options);
+    }
+    const client = this.access.validClient(request);
+    let result = await this.replicate(request, client, command, options);
+    if (result.kind === 'unauthenticated' && client === null) {
+      // This node has caught up by applying the refusal, and may know the token now.
+      const known = this.access.validClient(request);
+      result = known === null ? result : await this.replicate(request, known, command, options);
     }
     throwSharedRefusal(result);
     if (this.access.isAnnounced) {
@@ -47,10 +53,22 @@ export class ClientCommands {
     return handleResult(result, handlers);
   }
 
+  private async catchUp(options: RequestOptions): Promise<void> {
+    await this.raft.read('consistent', options).catch((error: unknown) => {
+      // After a timeout a client has to assume that its write may have happened, and this one has not begun.
+      throw error instanceof ReadTimeoutError ? new StartingError('this node has not caught up yet') : error;
+    });
+  }
+
   /** The state machine answers each command with a `CommandResult`. */
-  private replicate(request: Asking, command: ClientCommand, options: RequestOptions): Promise<CommandResult> {
+  private replicate(
+    request: Asking,
+    client: Asking['client'],
+    command: ClientCommand,
+    options: RequestOptions,
+  ): Promise<CommandResult> {
     const replicate = (): Promise<CommandResult> =>
-      this.raft.propose(encodeFor(request.client, command), options) as Promise<CommandResult>;
+      this.raft.propose(encodeFor(client, command), options) as Promise<CommandResult>;
     const did = this.audit.isOn ? describeCommand(command.command) : null;
     return did === null ? replicate() : this.audit.during(request, { ...did, endOf }, replicate);
   }
@@ -76,19 +94,9 @@ export function throwSharedRefusal(result: CommandResult): void {
   }
 }
 
-/**
- * Whether a command was refused since this node did not know the token of the request yet. It has applied the refusal, so it has
- * caught up, and nothing was changed.
- */
-function isNowKnown(
-  request: Pick<ApiRequest, 'client'>,
-  sentFor: ApiRequest['client'],
-  result: CommandResult,
-): boolean {
-  return result.kind === 'unauthenticated' && sentFor === null && request.client !== null;
-}
-
 /** The bytes of a command in the name of a client. */
 export function encodeFor(client: ApiRequest['client'], command: ClientCommand): Uint8Array {
-  return encodeCommand(client === null ? command : { ...command, actor: client });
+  return encodeCommand(
+    client === null ? command : { ...command, actor: { tokenId: client.actorId, tokenName: client.tokenName } },
+  );
 }

@@ -5,9 +5,11 @@ import type { IncomingHttpHeaders } from 'node:http';
 export interface Credentials {
   readonly id: string;
   readonly secret: string;
+  /** Whether they come from the session cookie. */
+  readonly isCookie: boolean;
 }
 
-/** Where a browser keeps a token: an `EventSource` sends no headers of its own. */
+/** Where a browser keeps its session: an `EventSource` sends no headers of its own. */
 export const sessionCookie = 'raftdb-session';
 
 /** The id that nodes use among themselves. No token has it. */
@@ -28,7 +30,7 @@ export function credentialsOf(request: {
   }
   const found = authorization === undefined ? inCookie.exec(cookie ?? '') : bearer.exec(authorization.trim());
   const [, id, secret] = found ?? [];
-  return id === undefined || secret === undefined ? null : { id, secret };
+  return id === undefined || secret === undefined ? null : { id, secret, isCookie: authorization === undefined };
 }
 
 /** SHA-256 in hexadecimal digits: what the cluster keeps of a secret. */
@@ -39,6 +41,16 @@ export function digestOf(secret: string): string {
 /** Compares in constant time. */
 export function isSecretOf(digest: string, secret: string): boolean {
   return timingSafeEqual(Buffer.from(digest, 'latin1'), Buffer.from(digestOf(secret), 'latin1'));
+}
+
+/** Whether the credentials belong to the token with this digest. A cookie that an older node has set holds the secret itself. */
+export function provesToken({ secret, isCookie }: Credentials, digest: string): boolean {
+  return isSecretOf(digest, secret) || (isCookie && isSecretOf(digestOf(sessionSecretOf(digest)), secret));
+}
+
+/** Stands in for a token's secret in the session cookie. Every node can verify it, and it does not reveal the secret (ADR 23). */
+export function sessionSecretOf(digest: string): string {
+  return createHmac('sha256', digest).update('raftdb session').digest('base64url');
 }
 
 /** The secret that nodes show each other if they were given a root token and no join token. */

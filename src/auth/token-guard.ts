@@ -5,10 +5,10 @@ import { StartingError } from '../consensus/callers/consensus.errors.js';
 import { RaftService } from '../consensus/raft.service.js';
 import { isWrite, Problem, SETTINGS } from '../http/index.js';
 import type { Client, RouteAccess, Settings } from '../http/index.js';
-import { KeyValueStore, rootTokenId } from '../state-machine/index.js';
+import { credentialsLevel, KeyValueStore, rootActorId, rootTokenId } from '../state-machine/index.js';
 import { Access, accessProblem, routeOf } from './access.js';
 import { AuditLog } from './audit-log.js';
-import { credentialsOf, isSecretOf, joinId } from './credentials.js';
+import { credentialsOf, isSecretOf, joinId, provesToken } from './credentials.js';
 import type { Credentials } from './credentials.js';
 import { FailedAttempts } from './failed-attempts.js';
 import { HostNames } from './host-names.js';
@@ -110,7 +110,7 @@ export class TokenGuard implements CanActivate {
     const needs = access === 'token' || access === 'self' ? [] : [{ access: 'admin' } as const];
     const asking = { client, method, target, from: () => ip };
     const isAlways = access === 'rights' || access === 'self';
-    const refusal = isAlways ? this.store.refusalOf(client ?? undefined, needs) : this.access.refusal(asking, needs);
+    const refusal = isAlways ? this.access.strictRefusal(asking, needs) : this.access.refusal(asking, needs);
     if (refusal === null) {
       return;
     }
@@ -132,12 +132,14 @@ export class TokenGuard implements CanActivate {
   }
 
   /** Compares the secret once. What the token allows, and whether it still counts, is decided each time. */
-  private identifier({ id, secret }: Credentials): () => Client | null {
+  private identifier(credentials: Credentials): () => Client | null {
     let client: Client | null = null;
     return () => {
-      const token = client === null ? this.store.rights.find(id) : undefined;
-      if (token !== undefined && isSecretOf(token.digest, secret)) {
-        client = { tokenId: token.id, tokenName: token.name };
+      const token = client === null ? this.store.rights.find(credentials.id) : undefined;
+      if (token !== undefined && provesToken(credentials, token.digest)) {
+        const { id, name, digest } = token;
+        const actorId = id === rootTokenId && this.store.level >= credentialsLevel ? rootActorId(digest) : id;
+        client = { tokenId: id, tokenName: name, digest, actorId };
       }
       return client;
     };

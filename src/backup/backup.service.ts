@@ -1,6 +1,7 @@
 import { Readable } from 'node:stream';
 import { Inject, Injectable } from '@nestjs/common';
-import { Access } from '../auth/access.js';
+import { Access, accessProblem } from '../auth/access.js';
+import { OpenRequests } from '../auth/open-requests.js';
 import { RaftService } from '../consensus/raft.service.js';
 import { Answer, LeaderRouting, Problem, SETTINGS } from '../http/index.js';
 import type { ApiRequest, Settings } from '../http/index.js';
@@ -23,6 +24,7 @@ export class BackupService {
     private readonly store: KeyValueStore,
     private readonly routing: LeaderRouting,
     private readonly access: Access,
+    private readonly open: OpenRequests,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
@@ -55,7 +57,10 @@ export class BackupService {
     if (request.method === 'HEAD') {
       return new Answer(200, headers, null);
     }
-    return new Answer(200, headers, this.stream(backupPieces({ clusterId, createdMs: Date.now() }, contents)));
+    const body = this.stream(backupPieces({ clusterId, createdMs: Date.now() }, contents));
+    const close = this.open.add(request, [{ access: 'admin' }], (refusal) => body.destroy(accessProblem(refusal)));
+    body.once('close', close);
+    return new Answer(200, headers, body);
   }
 
   /** Counts as in progress until all was sent, or the client stops reading. */

@@ -5,6 +5,7 @@ import { Inject, Injectable, Logger } from '@nestjs/common';
 import { AuditLog } from '../auth/audit-log.js';
 import { ClientCommands, encodeFor, refuseWith } from '../auth/client-commands.js';
 import type { ClientCommand } from '../auth/client-commands.js';
+import { OpenRequests } from '../auth/open-requests.js';
 import { ConsensusError, OutcomeUnknownError } from '../consensus/callers/consensus.errors.js';
 import { withinTime } from '../consensus/callers/within-time.js';
 import { RaftService } from '../consensus/raft.service.js';
@@ -38,6 +39,7 @@ export class RestoreService {
     private readonly raft: RaftService,
     private readonly commands: ClientCommands,
     private readonly audit: AuditLog,
+    private readonly open: OpenRequests,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
@@ -74,7 +76,7 @@ export class RestoreService {
   /** @returns The revision with the restored keys. */
   private async run(request: ApiRequest, steps: RestoreSteps, body: Readable): Promise<number> {
     let shownMs = performance.now();
-    for await (const piece of bodyPieces(body, this.settings.httpRequestTimeoutMs)) {
+    for await (const piece of this.bodyPieces(request, body)) {
       for (const step of steps.add(piece)) {
         this.requireLevel(steps);
         await this.stage(request, step);
@@ -93,6 +95,23 @@ export class RestoreService {
       await this.stage(request, step);
     }
     throw new Error('a restore ends with its commit');
+  }
+
+  /**
+   * The pieces of a body as they arrive. To stop early does not close the connection, so that an answer can still be sent.
+   *
+   * @throws Problem REQUEST_TIMEOUT, UNAUTHENTICATED, FORBIDDEN, or BAD_REQUEST if the client closed the connection.
+   */
+  private async *bodyPieces(request: ApiRequest, body: Readable): AsyncGenerator<Uint8Array, void> {
+    const pieces = body.iterator({ destroyOnReturn: false });
+    for (;;) {
+      const arrival = nextWithin(pieces, this.settings.httpRequestTimeoutMs);
+      const next = await this.open.during(request, [{ access: 'admin' }], arrival);
+      if (next.done === true) {
+        return;
+      }
+      yield next.value as Uint8Array;
+    }
   }
 
   /** Members of a cluster below the level of the backup cannot read it. */
@@ -176,23 +195,7 @@ function sentence(text: string): string {
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}; nothing was changed.`;
 }
 
-/**
- * The pieces of a body as they arrive. To stop early does not close the connection, so that an answer can still be sent.
- *
- * @param pauseMs - Milliseconds that a client may send nothing.
- * @throws Problem REQUEST_TIMEOUT, or BAD_REQUEST if the client closed the connection.
- */
-async function* bodyPieces(body: Readable, pauseMs: number): AsyncGenerator<Uint8Array, void> {
-  const pieces = body.iterator({ destroyOnReturn: false });
-  for (;;) {
-    const next = await nextWithin(pieces, pauseMs);
-    if (next.done === true) {
-      return;
-    }
-    yield next.value as Uint8Array;
-  }
-}
-
+/** @param pauseMs - Milliseconds that a client may send nothing. */
 async function nextWithin(pieces: AsyncIterator<unknown>, pauseMs: number): Promise<IteratorResult<unknown, unknown>> {
   const next = await withinTime(pieces.next(), pauseMs).catch(() => {
     throw new Problem('BAD_REQUEST', 'The body ended early. Send it whole.');

@@ -56,11 +56,12 @@ export class LeaseService {
       readJsonBody(request.body, { schema: noBodySchema, hint: 'without members: a lease keeps its ttl' });
     }
     const deadline = await this.commands.start(request);
-    const { client } = request;
+    const client = this.access.validClient(request);
     let ttlMs = await this.keepalivesOf(client).renew(id, deadline);
-    if (ttlMs === null && client === null && request.client !== null) {
+    const known = this.access.validClient(request);
+    if (ttlMs === null && client === null && known !== null) {
       // This node has learned of the token meanwhile.
-      ttlMs = await this.keepalivesOf(request.client).renew(id, deadline);
+      ttlMs = await this.keepalivesOf(known).renew(id, deadline);
     }
     if (ttlMs === null) {
       this.access.require(request, [{ lease: id }]);
@@ -110,7 +111,7 @@ export class LeaseService {
   }
 
   private keepalivesOf(client: ApiRequest['client']): Keepalives {
-    const token = client?.tokenId ?? '';
+    const token = client?.actorId ?? '';
     const keepalives = this.keepalives.get(token) ?? new Keepalives(this.raft, client);
     this.keepalives.set(token, keepalives);
     return keepalives;

@@ -1,6 +1,6 @@
 import type { Actor, CommandEnvelope } from './commands/commands.js';
 import { needsOf } from './commands/needs.js';
-import { rootTokenId, tokensMax } from './commands/rights.js';
+import { credentialsLevel, rootTokenId, tokensMax } from './commands/rights.js';
 import type { Need, RightsCommand, Token } from './commands/rights.js';
 import type { ResultOf } from './commands/result-handlers.js';
 import type { CommandResult } from './commands/results.js';
@@ -40,7 +40,7 @@ export function accessRefusal(
   actor: Actor | undefined,
   needs: readonly Need[],
 ): AccessRefusal | null {
-  const token = actor && rights.find(actor.tokenId);
+  const token = actor && rights.findActor(actor.tokenId);
   if (token === undefined) {
     return { kind: 'unauthenticated' };
   }
@@ -120,7 +120,9 @@ function expire(state: StoreState, nowMs: number): ResultOf<RightsCommand> {
 
 function changed(state: StoreState, rights: Rights): ResultOf<RightsCommand> {
   state.rights = rights;
-  return { kind: 'noted' };
+  // Unlike `noted`, the result `written` is remembered for retries.
+  const isRemembered = state.requestKey !== '' && state.level >= credentialsLevel;
+  return isRemembered ? { kind: 'written', revision: state.revision } : { kind: 'noted' };
 }
 
 function refused(reason: Extract<CommandResult, { kind: 'rightsRefused' }>['reason']): ResultOf<RightsCommand> {

@@ -11,7 +11,7 @@ export {
   valueBytesMax,
   valueDepthMax,
 } from './commands/commands.js';
-export { rootTokenId, rulesPerTokenMax, tokensMax } from './commands/rights.js';
+export { credentialsLevel, rootActorId, rootTokenId, rulesPerTokenMax, tokensMax } from './commands/rights.js';
 export type { Need, RightsCommand, RightsRefusal, Rule, Token } from './commands/rights.js';
 export { lockNeed, needsOf } from './commands/needs.js';
 export type { AccessRefusal } from './apply-rights.js';

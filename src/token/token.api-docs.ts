@@ -2,6 +2,7 @@ import { applyDecorators } from '@nestjs/common';
 import { ApiBody, ApiOperation, ApiParam, ApiResponse } from '@nestjs/swagger';
 import type { z } from 'zod';
 import {
+  ApiIdempotency,
   ApiProblems,
   ApiReadLevel,
   ApiTimeout,
@@ -19,6 +20,7 @@ const changeProblems: readonly ProblemCode[] = [
   'OUTCOME_UNKNOWN',
   'STORAGE_FULL',
   'NO_ROOT_TOKEN',
+  'IDEMPOTENCY_KEY_REUSED',
 ];
 
 interface RouteText {
@@ -35,6 +37,7 @@ export function ApiRightsChange({ answer, ...text }: RouteText, body?: z.ZodType
     ApiOperation(text),
     ...ofBody,
     ApiTimeout(),
+    ApiIdempotency('a retry with the same key is applied once and gets the same response. Use a random key.'),
     ApiResponse({ status: 200, description: 'Done.', headers: requestIdHeader, standardSchema: answer }),
     ApiProblems([...changeProblems, 'NOT_FOUND', ...(body === undefined ? [] : bodyProblems)]),
   );
@@ -61,5 +64,9 @@ export function ApiSession(summary: string, description: string): MethodDecorato
 
 /** `{id}` of a token. */
 export function ApiTokenId(): MethodDecorator {
-  return ApiParam({ name: 'id', description: 'The token, without its secret.', schema: { type: 'string' } });
+  return ApiParam({
+    name: 'id',
+    description: 'The id of the token: the part before the dot.',
+    schema: { type: 'string' },
+  });
 }

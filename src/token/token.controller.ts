@@ -30,7 +30,8 @@ export class TokenController {
   @ApiRightsChange(
     {
       summary: 'Create a token',
-      description: 'The answer has its secret, which nobody can show again. A repeated request makes another token.',
+      description:
+        'The response contains its secret, which is not stored. Without an Idempotency-Key a repeated request creates another token.',
       answer: createdTokenSchema,
     },
     newTokenSchema,
@@ -105,7 +106,7 @@ export class TokenController {
 
   @ApiSession(
     'Log a browser in',
-    'Puts the token of this request into a cookie that counts for reads alone. An `EventSource` sends no headers.',
+    'Sets a read-only session cookie, which is valid as long as the token of this request. An `EventSource` sends no headers.',
   )
   @Post('session')
   @HttpCode(204)

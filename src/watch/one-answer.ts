@@ -16,6 +16,8 @@ export interface OneAnswerOptions {
   readonly whenGone: () => Problem;
   /** What the events go through first. */
   readonly through: (outlet: Outlet) => Outlet;
+  /** Called if the response is so long that it stays open while the client reads it. */
+  readonly onStreamed: (response: ServerResponse) => void;
 }
 
 /** One JSON answer for a client that wants no stream: `{"revision": CURSOR, "events": [...]}`, as soon as there is a change. */
@@ -51,6 +53,7 @@ export class OneAnswer implements Outlet {
     } else if (lastId === null) {
       // More than one batch: it is read again and sent as the client reads, so that memory stays bounded.
       this.resolve((response) => {
+        this.options.onStreamed(response);
         new LongAnswer(this.hub, this.options, response);
       });
     } else {

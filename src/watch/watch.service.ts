@@ -1,11 +1,11 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { OnModuleDestroy } from '@nestjs/common';
 import { Access, accessProblem } from '../auth/access.js';
+import { OpenRequests } from '../auth/open-requests.js';
 import { RaftService } from '../consensus/raft.service.js';
 import { Answer, SETTINGS } from '../http/index.js';
 import type { ApiRequest, HeaderList, Settings } from '../http/index.js';
 import { KeyValueStore } from '../state-machine/index.js';
-import type { AccessRefusal } from '../state-machine/index.js';
 import { HolderEvents } from './holder-events.js';
 import { WatchHub } from './hub/hub.js';
 import type { Begin } from './hub/hub.js';
@@ -25,12 +25,6 @@ const turnMs = 1;
 /** Proxies must neither keep events back nor store them. */
 const streamHeaders: HeaderList = ['cache-control', 'no-store', 'x-accel-buffering', 'no'];
 
-/** An open watch, which ends when its client may not read that any more. */
-interface OpenWatch {
-  readonly refusal: () => AccessRefusal | null;
-  readonly end: (refusal: AccessRefusal) => void;
-}
-
 /** Lets clients follow the changes of keys. */
 @Injectable()
 export class WatchService implements OnModuleDestroy {
@@ -39,17 +33,15 @@ export class WatchService implements OnModuleDestroy {
   private leaderlessSinceMs: number | null = null;
   /** Requests for one answer. A server does not notice by itself that their clients have gone. */
   private readonly waiting = new Map<OneAnswer, ApiRequest>();
-  private readonly open = new Set<OpenWatch>();
-  private rights: KeyValueStore['rights'];
 
   constructor(
     private readonly raft: RaftService,
     private readonly store: KeyValueStore,
     private readonly begin: WatchBegin,
     private readonly access: Access,
+    private readonly open: OpenRequests,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {
-    this.rights = store.rights;
     this.hub = new WatchHub({
       store,
       nowMs: () => performance.now(),
@@ -65,9 +57,6 @@ export class WatchService implements OnModuleDestroy {
       },
     });
     raft.onApplied(() => {
-      if (store.rights !== this.rights) {
-        this.endRefused();
-      }
       this.hub.wake();
     });
     this.timer = setInterval(() => {
@@ -101,7 +90,7 @@ export class WatchService implements OnModuleDestroy {
     return new Answer(200, ['content-type', type, ...streamHeaders], (response) => {
       const outlet = new StreamOutlet(response);
       const reader = outlet.follow(this.hub, { subscription, begin }, this.through(options, outlet));
-      const close = this.endWhenRefused(request, options, ({ kind }) => {
+      const close = this.open.add(request, needsOfWatch(options), ({ kind }) => {
         this.hub.endOne(reader, kind.toUpperCase());
       });
       response.once('close', close);
@@ -125,9 +114,15 @@ export class WatchService implements OnModuleDestroy {
       waitMs,
       whenGone: () => this.begin.gone(),
       through: (outlet) => this.through(options, outlet),
+      onStreamed: (response) => {
+        response.once(
+          'close',
+          this.open.add(request, needsOfWatch(options), () => response.destroy()),
+        );
+      },
     });
     this.waiting.set(one, request);
-    const close = this.endWhenRefused(request, options, (refusal) => {
+    const close = this.open.add(request, needsOfWatch(options), (refusal) => {
       one.refuse(accessProblem(refusal));
     });
     return one.answer.finally(() => {
@@ -136,34 +131,9 @@ export class WatchService implements OnModuleDestroy {
     });
   }
 
-  /** @returns What to call when the watch has ended by itself. */
-  private endWhenRefused(request: ApiRequest, options: WatchOptions, end: OpenWatch['end']): () => void {
-    const needs = needsOfWatch(options);
-    const watch = { refusal: () => this.access.refusal(request, needs), end };
-    this.open.add(watch);
-    return () => {
-      this.open.delete(watch);
-    };
-  }
-
-  private endRefused(): void {
-    this.rights = this.store.rights;
-    for (const watch of this.open) {
-      const refusal = watch.refusal();
-      if (refusal !== null) {
-        this.open.delete(watch);
-        watch.end(refusal);
-      }
-    }
-  }
-
   /** Ends the watches of a node that hears of no changes any more: its clients go on at another one. */
   private tick(): void {
     this.hub.tick();
-    if (this.rights.required) {
-      // A token ends at a time of day.
-      this.endRefused();
-    }
     this.waiting.forEach((request, one) => {
       if (request.isGone()) {
         one.end();

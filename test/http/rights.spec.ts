@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { digestOf, joinSecretFrom } from '../../src/auth/credentials.js';
-import { makeDocument } from '../../src/http/openapi/openapi.js';
 import { encodeCommand } from '../../src/state-machine/index.js';
 import type { Command, CommandEnvelope, Rule } from '../../src/state-machine/index.js';
+import { operations, requestOf } from '../support/api-operations.js';
 import { raiseLevel, startHttp } from '../support/http-harness.js';
 import type { HttpHarness } from '../support/http-harness.js';
 
@@ -67,43 +67,9 @@ describe('every operation of the API document', () => {
   /** A token that has rules for other keys gets in, and reaches nothing. */
   const forAnyToken = ['GET /token/self', 'POST /session'];
 
-  function operations(): (readonly [string, string])[] {
-    return Object.entries(makeDocument(http.app).paths).flatMap(([path, item]) =>
-      ['get', 'head', 'put', 'post', 'delete', 'patch']
-        .filter((method) => method in item)
-        .map((method) => [method.toUpperCase(), path] as const),
-    );
-  }
-
-  /** A request that is complete, so that only the rights can refuse it. */
-  function requestOf(method: string, path: string): { url: string; body?: unknown } {
-    const url = path
-      .replace('/key/{path}', '/key/other')
-      .replace('/lock/{path}', '/lock/other')
-      .replace('{id}', path.startsWith('/lease') ? '1f' : 'some');
-    const bodies: Readonly<Record<string, unknown>> = {
-      'POST /key': { other: 1 },
-      'PUT /key/{path}': 1,
-      'POST /txn': { then: [{ op: 'get', key: 'other' }] },
-      'POST /lease': { ttl: '30s' },
-      'POST /lock/{path}': { ttl: '30s' },
-      'PUT /rights': { required: true },
-      'POST /token': { name: 'n', rules: [{ access: 'admin' }] },
-      'PATCH /token/{id}': { rules: [{ access: 'admin' }] },
-      'POST /join': { id: 'n9', httpAddr: 'nine.test:1', raftAddr: 'nine.test:2' },
-    };
-    const query: Readonly<Record<string, string>> = {
-      'DELETE /key': '?prefix=other',
-      'DELETE /lock/{path}': '?fence=1',
-      'GET /watch': '?prefix=other&wait=1ms',
-    };
-    const name = `${method} ${path}`;
-    return { url: `${url}${query[name] ?? ''}`, ...(name in bodies ? { body: bodies[name] } : {}) };
-  }
-
   test('needs a token, but for those that are open', async () => {
     const refused: string[] = [];
-    for (const [method, path] of operations()) {
+    for (const [method, path] of operations(http)) {
       const { url, body } = requestOf(method, path);
       for (const token of [undefined, 'root.wrong', `join.${joinSecretFrom('x')}`]) {
         const { status } = await ask(method, url, { token, body });
@@ -118,7 +84,7 @@ describe('every operation of the API document', () => {
   test('gives nothing to a token that has no rule for it', async () => {
     const token = await tokenFor('elsewhere', { access: 'write', prefix: 'elsewhere/' });
     const letIn: string[] = [];
-    for (const [method, path] of operations()) {
+    for (const [method, path] of operations(http)) {
       const { url, body } = requestOf(method, path);
       const { status } = await ask(method, url, { token, body });
       if (status !== 403) {
@@ -140,7 +106,7 @@ describe('every operation of the API document', () => {
 
   test('lets an admin in', async () => {
     const token = await tokenFor('admin', { access: 'admin' });
-    for (const [method, path] of operations().filter(([, each]) => !/restore|cluster\/members|join/.test(each))) {
+    for (const [method, path] of operations(http).filter(([, each]) => !/restore|cluster\/members|join/.test(each))) {
       const { url, body } = requestOf(method, path);
       const { status } = await ask(method, url, { token, body });
       expect([method, path, status]).toEqual([method, path, expect.not.stringMatching(/^40[13]$/)]);

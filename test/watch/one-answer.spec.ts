@@ -37,7 +37,14 @@ afterEach(() => {
 async function answerAfter(turns: number, { withPresent }: { readonly withPresent: boolean }): Promise<unknown> {
   const begin = { revision: watched.store.revision(), withPresent };
   const whenGone = () => new Problem('REVISION_GONE', '');
-  const answer = new OneAnswer(hub, { subscription, begin, waitMs, whenGone, through: (outlet) => outlet });
+  const answer = new OneAnswer(hub, {
+    subscription,
+    begin,
+    waitMs,
+    whenGone,
+    through: (outlet) => outlet,
+    onStreamed: () => undefined,
+  });
   if (!withPresent) {
     // It waits for a change.
     while (tasks.length > 0) {

@@ -5,10 +5,14 @@ import type { ExecutionContext } from '@nestjs/common';
 import type { FastifyRequest } from 'fastify';
 import { QueryParameters } from './query-parameters.js';
 
-/** The token of a request. */
+/** The token that a request has proven to have. It may have ended since: `Access` decides whether it is valid. */
 export interface Client {
   readonly tokenId: string;
   readonly tokenName: string;
+  /** Digest of its secret. */
+  readonly digest: string;
+  /** The token id that its commands carry. */
+  readonly actorId: string;
 }
 
 declare module 'fastify' {

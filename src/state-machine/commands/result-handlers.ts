@@ -25,10 +25,10 @@ interface ResultKinds {
   'lock leave': 'noted' | 'deleted';
   'lock release': 'deleted' | 'lockLost';
   'rights root': 'noted';
-  'rights create': 'noted' | 'rightsRefused';
-  'rights change': 'noted' | 'rightsRefused';
-  'rights remove': 'noted' | 'rightsRefused';
-  'rights require': 'noted' | 'rightsRefused';
+  'rights create': 'noted' | 'written' | 'rightsRefused';
+  'rights change': 'noted' | 'written' | 'rightsRefused';
+  'rights remove': 'noted' | 'written' | 'rightsRefused';
+  'rights require': 'noted' | 'written' | 'rightsRefused';
   'rights expire': 'noted';
 }
 

@@ -39,6 +39,17 @@ export const rulesPerTokenMax = 100;
 /** Id and name of the token that allows everything and is given to the nodes as a file. */
 export const rootTokenId = 'root';
 
+/** The level from which commands name the root token by {@link rootActorId}, and changes of tokens honor an idempotency key. */
+export const credentialsLevel = 5;
+
+/**
+ * Identifies one particular root token as the actor of a command. Its plain id survives a reset, so a lagging node could
+ * otherwise write for the former one. No token id contains a dot.
+ */
+export function rootActorId(digest: string): string {
+  return `${rootTokenId}.${digest.slice(0, 16)}`;
+}
+
 /** A token stays for this long after its end, so that the wrong clock of one leader removes none. In milliseconds. */
 export const endedTokenKeptMs = 24 * 3_600_000;
 

@@ -1,4 +1,4 @@
-import { endedTokenKeptMs, rootTokenId } from '../commands/rights.js';
+import { endedTokenKeptMs, rootActorId, rootTokenId } from '../commands/rights.js';
 import type { Need, Rule, Token } from '../commands/rights.js';
 import { Checksum, EntryHasher } from '../records/state-checksum.js';
 import type { Hash64 } from '../records/state-checksum.js';
@@ -38,6 +38,16 @@ export class Rights {
 
   find(id: string): Token | undefined {
     return this.byId.get(id);
+  }
+
+  /** The token that the actor of a command names, by its id or by {@link rootActorId}. */
+  findActor(actorId: string): Token | undefined {
+    const token = this.byId.get(actorId);
+    if (token !== undefined) {
+      return token;
+    }
+    const root = this.byId.get(rootTokenId);
+    return root !== undefined && actorId === rootActorId(root.digest) ? root : undefined;
   }
 
   /** All tokens, by id. */
