@@ -51,8 +51,8 @@ export interface Call extends CallOptions {
   readonly waitMs?: number;
   /** An attempt that a node has begun may take so long, also beyond `timeoutMs`. */
   readonly patienceMs?: number;
-  /** Called for each failed attempt that may have taken effect, or may still do so. */
-  readonly onUnclear?: () => void;
+  /** Called for each failed attempt, also one that the signal aborted. */
+  readonly onFailure?: (error: RaftdbError) => void;
   /** The answer has no end. */
   readonly isOpen?: boolean;
 }
@@ -262,9 +262,7 @@ export class Requester {
       error = unreachable(endpoint, cause, method !== 'GET');
     }
     report(status, error.code);
-    if (error.mayHaveHappened) {
-      call.onUnclear?.();
-    }
+    call.onFailure?.(error);
     this.leaveAfter(error, endpoint, attempt === 1 || leftMs >= this.options.attemptMs);
     return error;
   }

@@ -1,5 +1,6 @@
 import type { Lock } from '../../../../src/api/answers.js';
 import { hasCode } from '../errors.js';
+import type { RaftdbError } from '../errors.js';
 import { pathOf, queryOf } from '../keys.js';
 import type { Answered, Requester } from '../requester.js';
 import { newIdempotencyKey } from '../writer.js';
@@ -43,10 +44,10 @@ export class LockRequest {
   private send(waitMs: number, signal?: AbortSignal): Promise<Answered<Lock>> {
     const { body, idempotencyKey } = this;
     const path = lockPath(this.name) + queryOf(waitMs === 0 ? {} : { wait: `${waitMs}ms` });
-    const onUnclear = (): void => {
-      this.isUnclear = true;
+    const onFailure = ({ mayHaveHappened }: RaftdbError): void => {
+      this.isUnclear ||= mayHaveHappened;
     };
-    return this.requester.timed<Lock>({ method: 'POST', path, body, idempotencyKey, signal, waitMs, onUnclear });
+    return this.requester.timed<Lock>({ method: 'POST', path, body, idempotencyKey, signal, waitMs, onFailure });
   }
 }
 
