@@ -24,8 +24,8 @@ function byId(id: string) {
 }
 
 describe('the mutants', () => {
-  test('are 80, each with a number and a sentence of its own', () => {
-    const ids = Array.from({ length: 80 }, (_, position) => `M${String(position + 1).padStart(2, '0')}`);
+  test('are 81, each with a number and a sentence of its own', () => {
+    const ids = Array.from({ length: 81 }, (_, position) => `M${String(position + 1).padStart(2, '0')}`);
     expect(mutants.map((mutant) => mutant.id)).toEqual(ids);
     expect(new Set(mutants.map((mutant) => mutant.bug)).size).toBe(ids.length);
   });

@@ -130,4 +130,16 @@ export const leaseMutants: readonly Mutant[] = [
     ],
     killers: bySimulator,
   },
+  {
+    id: 'M81',
+    bug: 'An attempt delivers a grant that a later attempt of its request can withdraw.',
+    edits: [
+      {
+        file: 'src/lock/waiting-requests.ts',
+        before: 'isGranted && place?.asker === asker && nowMs() - sinceMs <= ttlMs * unknownPart',
+        after: 'isGranted && nowMs() >= sinceMs',
+      },
+    ],
+    killers: bySimulator,
+  },
 ];
