@@ -1,4 +1,4 @@
-import { cpSync, existsSync, rmSync, statSync, truncateSync } from 'node:fs';
+import { cpSync, existsSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { SqliteDamageFixture } from './damage-fixture.js';
 import { append, entries, entry, hardState, places, takeSnapshot } from './samples.js';
@@ -47,8 +47,21 @@ describe('a log whose write-ahead log is missing after a crash', () => {
   const empty = (file: string): void => {
     truncateSync(file);
   };
+  const cutTo =
+    (bytes: number) =>
+    (file: string): void => {
+      truncateSync(file, bytes);
+    };
+  const zero = (file: string): void => {
+    writeFileSync(file, Buffer.alloc(statSync(file).size));
+  };
 
   it.each([
+    ['cut to one byte', 2, cutTo(1)],
+    ['cut within its header', 2, cutTo(20)],
+    ['cut after its header', 2, cutTo(32)],
+    ['cut one byte before the end of its first frame', manyWrites, cutTo(32 + 24 + 4096 - 1)],
+    ['allocated by a copy that wrote nothing', 2, zero],
     ['removed', 2, remove],
     ['emptied', 2, empty],
     ['removed after some of it was copied', manyWrites, remove],
@@ -100,6 +113,25 @@ describe('a log is whole', () => {
 
     expect(existsSync(fixture.path('log.db-wal'))).toBe(false);
     expect(await found()).toEqual([written, 2]);
+  });
+
+  it('after a crash while the first header of a new write-ahead log was written', async () => {
+    await crashAfter(manyWrites);
+    await found();
+    await fixture.stop();
+    writeFileSync(fixture.path('log.db-wal'), Buffer.alloc(20));
+
+    expect(await found()).toEqual([written, 3]);
+  });
+
+  it('after a power cut that lost the first frame of a restarted write-ahead log', async () => {
+    await crashAfter(manyWrites);
+    await found();
+    await fixture.crash();
+    const wal = fixture.path('log.db-wal');
+    writeFileSync(wal, readFileSync(wal).fill(0, 32));
+
+    expect(await found()).toEqual([written, 3]);
   });
 
   it('up to a cut of its write-ahead log, which looks like the end of a crash', async () => {
@@ -160,7 +192,11 @@ describe('a crash at any statement of a start or of a copy into the file', () =>
   });
 });
 
-describe('snapshots whose write-ahead log is missing after a crash', () => {
+describe.each([
+  ['missing', null],
+  ['cut within its header', 20],
+  ['cut within its first frame', 2000],
+])('snapshots whose write-ahead log is %s after a crash', (_how, bytes) => {
   async function crashWithSnapshots(compactUpTo: number): Promise<void> {
     const { log, snapshots } = fixture.start();
     await log.open('n1');
@@ -170,7 +206,12 @@ describe('snapshots whose write-ahead log is missing after a crash', () => {
     await takeSnapshot(snapshots, 5);
     await log.compact(compactUpTo);
     await fixture.crash();
-    rmSync(fixture.path('snapshot.db-wal'));
+    const wal = fixture.path('snapshot.db-wal');
+    if (bytes === null) {
+      rmSync(wal);
+    } else {
+      truncateSync(wal, bytes);
+    }
   }
 
   it('are refused where the log has freed what they held', async () => {
@@ -184,4 +225,26 @@ describe('snapshots whose write-ahead log is missing after a crash', () => {
 
     expect(await found()).toEqual([places(entries({ first: 1, last: 6 })), 2]);
   });
+});
+
+describe.each(['log.db', 'snapshot.db'])('%s cut within its first page', (file) => {
+  it.each([1, 20, 100, 2000])('to %i bytes is refused, and its write-ahead log is kept', async (bytes) => {
+    await crashAfter(2);
+    truncateSync(fixture.path(file), bytes);
+    const wal = readFileSync(fixture.path(`${file}-wal`));
+
+    await expect(found()).rejects.toMatchObject({ code: 'CORRUPT' });
+
+    expect(readFileSync(fixture.path(`${file}-wal`)).equals(wal)).toBe(true);
+  });
+});
+
+it.each([1, 20, 4096, 10_000])('log.db cut to %i bytes after a clean stop is refused', async (bytes) => {
+  await crashAfter(2);
+  await found();
+  await fixture.stop();
+  truncateSync(fixture.path('log.db'), bytes);
+
+  await expect(found()).rejects.toMatchObject({ code: 'CORRUPT' });
+  expect(statSync(fixture.path('log.db')).size).toBe(bytes);
 });

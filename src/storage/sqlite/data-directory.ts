@@ -23,6 +23,9 @@ const writableByAll = 0o002;
 /** The start of a SQLite file, and the offset of its write version: 1 for a rollback journal, 2 for a WAL. */
 const sqliteHeader = { length: 20, magic: 'SQLite format 3\0', formAt: 18, formMax: 2 };
 
+/** SQLite's default page size. The first page is durable before a database gets a WAL. */
+const firstPageBytes = 4096;
+
 /**
  * Creates the directory and the database files in it if they are missing, accessible to their owner alone.
  *
@@ -88,19 +91,21 @@ function requireWritable(directory: string, warn: (message: string) => void): vo
 }
 
 /**
- * Refuses what SQLite would accept: it would delete the WAL of an empty database, which may be the only copy of the
+ * Refuses what SQLite would accept: it would delete the WAL of an empty or truncated database, which may be the only copy of the
  * log, and create a new database in place of a lost one.
  */
 function requireWholeDatabase(path: string, later: readonly string[]): void {
-  if (sizeOf(path) > 0) {
+  const bytes = sizeOf(path);
+  if (bytes >= firstPageBytes) {
     return;
   }
+  const fault = bytes === 0 ? 'missing or empty' : 'truncated (not a database)';
   if (sizeOf(`${path}-wal`) > 0) {
-    throw corrupt(`${path} is missing or empty, but its write-ahead log is not`);
+    throw corrupt(`${path} is ${fault}, but its write-ahead log is not`);
   }
   const other = later.find((each) => sizeOf(each) > 0);
   if (other !== undefined) {
-    throw corrupt(`${path} is missing or empty, but ${other} is not`);
+    throw corrupt(`${path} is ${fault}, but ${other} is not`);
   }
 }
 

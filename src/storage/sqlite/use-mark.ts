@@ -1,10 +1,16 @@
 import { corrupt } from '../errors/storage.errors.js';
-import { readHeader, sizeOf } from './data-directory.js';
+import { readHeader } from './data-directory.js';
 import { readValue } from './sqlite-connection.js';
 import type { SqliteConnection } from './sqlite-connection.js';
 
 /** Offset of SQLite's `user_version` in the header of a database file. It has four bytes. */
 const markAt = 60;
+
+/** Offset of the page size in that header. It has two bytes. */
+const pageSizeAt = 16;
+
+/** The format of SQLite's write-ahead log: a header that starts with a magic number, then frames of a header and a page each. */
+const walFormat = { magics: [0x377f0682, 0x377f0683], headerBytes: 32, frameHeaderBytes: 24 };
 
 /**
  * Copies the write-ahead log into the database file, and leaves the file marked as one whose latest writes are in the
@@ -39,15 +45,26 @@ export function clearMark(connection: SqliteConnection): void {
 }
 
 /**
- * The mark of a database file whose write-ahead log is missing or empty. Must be read before SQLite opens the file: it
+ * The mark of a database file whose write-ahead log is lost. Must be read before SQLite opens the file: it
  * creates a new log.
  *
  * @returns Null if there is no mark, or if there is a write-ahead log.
  */
 export function markWithoutWal(path: string): number | null {
-  const header = sizeOf(`${path}-wal`) > 0 ? null : readHeader(path, markAt + 4);
+  const header = readHeader(path, markAt + 4);
   const mark = header?.readInt32BE(markAt) ?? 0;
-  return mark === 0 ? null : mark;
+  return header === null || mark === 0 || hasFirstFrame(`${path}-wal`, header.readUInt16BE(pageSizeAt)) ? null : mark;
+}
+
+/**
+ * Whether a file is a write-ahead log with room for a frame. SQLite silently treats any other file as an empty log.
+ *
+ * No crash leaves less beside a marked database: the frame with the mark was synced before the checkpoint, and the log never shrinks
+ * while it is open. The frame need not be valid, because a crash may interrupt the restart of the log.
+ */
+function hasFirstFrame(walPath: string, pageBytes: number): boolean {
+  const start = readHeader(walPath, walFormat.headerBytes + walFormat.frameHeaderBytes + pageBytes);
+  return start !== null && walFormat.magics.includes(start.readUInt32BE(0));
 }
 
 /**
@@ -60,8 +77,8 @@ export function requireLaterStart(connection: SqliteConnection, mark: number, pa
   const starts = Number(readValue(connection, 'SELECT boot_number FROM node_identity WHERE id = 1'));
   if (!(starts > mark)) {
     throw corrupt(
-      `the node did not stop cleanly, and ${path}-wal, which held its latest writes, is missing or empty (put it back ` +
-        'if you have it)',
+      `the node did not stop cleanly, and ${path}-wal, which held its latest writes, is missing or empty, or its ` +
+        'beginning is truncated or damaged (put the whole file back if you have it)',
     );
   }
 }
