@@ -60,6 +60,7 @@ export class NodeLifecycle {
   private currentClusterId: string | null = null;
   private failureText: string | null = null;
   private isFounder = false;
+  private isConfirmed = false;
   /** Called when the state of this node has changed by entries or a snapshot. */
   readonly onApplied: (() => void)[] = [];
   private shownBefore: Shown = { clusterId: null, revision: 0 };
@@ -97,6 +98,17 @@ export class NodeLifecycle {
   /** Whether this process founded the cluster, alone or with others. */
   get hasFounded(): boolean {
     return this.isFounder;
+  }
+
+  /** See `RaftStatus.isMembershipConfirmed`. Once true it stays so: a broken connection disproves nothing. */
+  isMembershipConfirmed(): boolean {
+    const leaderId = this.currentNode?.core.state.leaderId ?? null;
+    this.isConfirmed ||= leaderId !== null && (leaderId === this.settings.id || this.transport.isDialledBy(leaderId));
+    return this.isConfirmed;
+  }
+
+  confirmMembership(): void {
+    this.isConfirmed = true;
   }
 
   /** Why the storage is unavailable or failed; null if it is neither. */

@@ -2,7 +2,8 @@ import type { StateMachine } from '../ports/state-machine.port.js';
 import type { RaftNode } from './raft-node.js';
 import type { RaftStatus } from './reports/raft-status.js';
 
-type NodeStatus = Omit<RaftStatus, 'phase' | 'clusterId' | 'failure' | 'exclusion'>;
+/** The part of the status that does not come from the lifecycle. */
+export type NodeStatus = Omit<RaftStatus, 'phase' | 'clusterId' | 'failure' | 'exclusion' | 'isMembershipConfirmed'>;
 
 /** The present state of a node. */
 export function nodeStatus({ core, loop }: RaftNode, stateMachine: StateMachine): NodeStatus {

@@ -22,6 +22,7 @@ import { EventLog } from './reports/event-log.js';
 import type { ClusterEvent } from './reports/event-log.js';
 import { NodeLifecycle } from './node-lifecycle.js';
 import { lastContactMs, nodeStatus } from './node-status.js';
+import type { NodeStatus } from './node-status.js';
 import type { Caller, Content } from './callers/pending-proposals.js';
 import type { RaftNode } from './raft-node.js';
 import { exclusionWords } from './reports/raft-status.js';
@@ -188,11 +189,23 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
     this.eventLog.note(exclusion === null ? `${id} is a member again` : `${id} was ${exclusionWords[exclusion]}`);
   }
 
+  /** The leader has said that this instance is a member. */
+  confirmMembership(): void {
+    this.lifecycle.confirmMembership();
+  }
+
   /** The present status of this node; computed on each call and cheap. */
   status(): RaftStatus {
     const { node, identity, phase, clusterId, failure } = this.lifecycle;
     const { exclusion } = this.lifecycle;
-    const shell = { phase, clusterId: clusterId ?? identity?.clusterId ?? null, failure, exclusion };
+    const isMembershipConfirmed = this.lifecycle.isMembershipConfirmed();
+    const shell = {
+      phase,
+      clusterId: clusterId ?? identity?.clusterId ?? null,
+      failure,
+      exclusion,
+      isMembershipConfirmed,
+    };
     if (node !== null) {
       return { ...nodeStatus(node, this.stateMachine), ...shell };
     }
@@ -350,7 +363,7 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
     return node;
   }
 
-  private idleStatus(): Omit<RaftStatus, 'phase' | 'clusterId' | 'failure' | 'exclusion'> {
+  private idleStatus(): NodeStatus {
     return {
       nodeId: this.settings.id,
       instanceId: this.lifecycle.identity?.instanceId ?? '',

@@ -85,6 +85,9 @@ function membershipCheck(status: RaftStatus): HealthCheck {
   if (member === undefined) {
     return check('membership', false, { ok: '', failed: 'not a member' });
   }
+  if (!status.isMembershipConfirmed) {
+    return check('membership', false, { ok: '', failed: 'not confirmed by a leader yet' });
+  }
   const isWaiting = member.role === 'learner' && member.promote;
   return check('membership', !isWaiting, { ok: member.role, failed: 'learner that waits for its promotion' });
 }

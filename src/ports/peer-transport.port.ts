@@ -33,6 +33,9 @@ export abstract class PeerTransport {
    */
   abstract readableLevel(nodeId: NodeId, instanceId: InstanceId): number | null;
 
+  /** Whether a peer has dialled this very instance, which shows that its configuration lists it. */
+  abstract isDialledBy(nodeId: NodeId): boolean;
+
   /** Sends the message or drops it. Never blocks and never throws. */
   abstract send(message: PeerMessage): void;
 

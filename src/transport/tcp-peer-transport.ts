@@ -84,6 +84,11 @@ export class TcpPeerTransport extends PeerTransport implements OnApplicationShut
     return peer?.instanceId === instanceId ? levelOf(peer.versions) : null;
   }
 
+  override isDialledBy(nodeId: NodeId): boolean {
+    const peer = this.links.find(nodeId, null)?.peer ?? null;
+    return peer !== null && peer.toInstanceId === this.links.identity?.instanceId;
+  }
+
   override send(message: PeerMessage): void {
     const kind = channelOf(message);
     const client = this.clients.get(message.to);

@@ -1,9 +1,13 @@
+import { once } from 'node:events';
 import { cp, mkdir, rm } from 'node:fs/promises';
+import { createServer } from 'node:net';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { at } from '../../src/lib/assert.js';
 import { NodeProcess } from '../support/node-process.js';
 import { ProcessCluster } from '../support/process-cluster.js';
+import { startExcluded } from '../support/excluded-node.js';
 
 let cluster: ProcessCluster;
 let former: NodeProcess;
@@ -28,7 +32,14 @@ async function look(node: NodeProcess): Promise<Seen> {
   return { isReady, exclusion };
 }
 
-it('a replaced instance that comes back in the place of its successor finds out, though it hears the leader', async () => {
+function hearsLeader(node: NodeProcess): Promise<void> {
+  return node.until(
+    async () => ((await node.json('/status')).body as { raft: { leaderId: string | null } }).raft.leaderId !== null,
+    'hearing the leader',
+  );
+}
+
+it('a replaced instance that comes back in the place of its successor is never ready, though it hears the leader', async () => {
   const successor = cluster.node('node03');
   await successor.stop('SIGTERM');
   const { http, raft } = successor.addresses;
@@ -41,14 +52,31 @@ it('a replaced instance that comes back in the place of its successor finds out,
   await successor.ready();
   await successor.stop('SIGKILL');
 
-  former.start();
-  await former.until(async () => (await look(former)).exclusion === 'replaced', 'aware that it was replaced');
+  await startExcluded(former, 'replaced');
   // What the leader says to its successor reaches it, and is no proof.
-  await former.until(
-    async () => ((await former.json('/status')).body as { raft: { leaderId: string | null } }).raft.leaderId !== null,
-    'hearing the leader',
-  );
+  await hearsLeader(former);
   expect(await look(former)).toEqual({ isReady: false, exclusion: 'replaced' });
+});
+
+it('nor is it ready while its question about the members is pending', async () => {
+  const silent = createServer((socket) => socket.on('error', () => undefined).resume()).listen(0, '127.0.0.1');
+  await once(silent, 'listening');
+  try {
+    await former.stop('SIGKILL');
+    // It waits an election timeout for all whom it asks.
+    former.start('-join', `127.0.0.1:${(silent.address() as AddressInfo).port}`, '--election-timeout-ms', '30000');
+    await hearsLeader(former);
+    expect(await look(former)).toMatchObject({ isReady: false });
+  } finally {
+    await former.stop('SIGKILL');
+    silent.close();
+  }
+});
+
+it('a removed member that starts on its old data is never ready', async () => {
+  const removal = await cluster.node('node01').json('/cluster/members/node03', { method: 'DELETE' });
+  expect(removal.status).toBe(200);
+  await startExcluded(cluster.node('node03'), 'removed');
 });
 
 it('a member can be asked itself for its replacement, the leader too', async () => {

@@ -5,6 +5,7 @@ import { at } from '../../src/lib/assert.js';
 import { read, tryPut } from '../support/http-client.js';
 import { NodeProcess, raftd } from '../support/node-process.js';
 import { ProcessCluster } from '../support/process-cluster.js';
+import { startExcluded } from '../support/excluded-node.js';
 
 const keys = Array.from({ length: 40 }, (_, n) => `k${n}`);
 
@@ -109,12 +110,7 @@ describe('a cluster that lost its majority', () => {
   it('refuses a member that comes back with the data of the former epoch, which says so', async () => {
     const [first, third] = [cluster.node(one), cluster.node(three)];
     const { term } = await cluster.view(first);
-    third.start();
-    await third.until(
-      async () =>
-        ((await third.json('/status')).body as { node: { exclusion: string } }).node.exclusion === 'leftBehind',
-      'aware of the rescue',
-    );
+    await startExcluded(third, 'leftBehind');
     expect((await third.json('/readyz')).status).toBe(503);
     expect(await recovery(third)).toMatchObject({ isQuorumLost: false, choose: null });
     expect(await read(third, 'k1', 'stale')).toBe('value 1');

@@ -338,6 +338,7 @@ describe('health', () => {
       },
       ['process'],
     ],
+    ['was not confirmed by a leader', () => (http.raft.isMembershipConfirmed = false), ['membership']],
     ['was removed', () => (http.raft.exclusion = 'removed'), ['membership']],
     ['was replaced', () => (http.raft.exclusion = 'replaced'), ['membership']],
     ['was left behind by a rescue', () => (http.raft.exclusion = 'leftBehind'), ['membership']],

@@ -49,6 +49,7 @@ export class SingleNodeRaft implements Pick<
   failure: string | null = null;
   isStorageStalled = false;
   exclusion: Exclusion | null = null;
+  isMembershipConfirmed = true;
   lagEntries = 0;
   sizes: StorageSizes = { usedBytes: 4096, freeBytes: 1_000_000 };
   leaderId: string | null;
@@ -258,6 +259,7 @@ export class SingleNodeRaft implements Pick<
       configuration: this.configuration,
       configurationIndex: this.configurationIndex,
       exclusion: this.exclusion,
+      isMembershipConfirmed: this.isMembershipConfirmed,
       isStorageStalled: this.isStorageStalled,
       isStorageFull: false,
       failure: this.failure,

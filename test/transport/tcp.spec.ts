@@ -307,6 +307,10 @@ describe('who is listened to', () => {
     a.knows(a.member, { ...b.member, instanceId: '' });
 
     await a.sees('b', 'up');
+    expect(b.transport.isDialledBy('a')).toBe(false);
+
+    a.knows(a.member, b.member);
+    await eventually(() => b.transport.isDialledBy('a'), 'a dials the instance of b');
   });
 
   it('a joiner without a cluster refuses and reports, then hears its leader and answers it without an address', async () => {

@@ -20,6 +20,7 @@ let watch: MembershipWatch;
 /** What the leader knows of the instance that has the id of this node. */
 let instanceAtLeader: string;
 let questions: number;
+let isMembershipConfirmed: boolean;
 /** What this node says of itself. */
 let status: { leaderId: string | null; exclusion: Exclusion | null; configuration: Configuration };
 /** Called for every exclusion that is noted, null for its end. */
@@ -44,6 +45,7 @@ async function asked(count: number): Promise<void> {
 beforeEach(async () => {
   Logger.overrideLogger(false);
   questions = 0;
+  isMembershipConfirmed = false;
   instanceAtLeader = 'own';
   onNote = () => undefined;
   leader = createServer((_request, response) => {
@@ -62,7 +64,11 @@ beforeEach(async () => {
     status: () => ({
       ...{ phase: 'running', clusterId: 'c', nodeId: 'n2', instanceId: 'own', configurationIndex: 3 },
       ...status,
+      isMembershipConfirmed,
     }),
+    confirmMembership: () => {
+      isMembershipConfirmed = true;
+    },
     noteExclusion: (exclusion: Exclusion | null) => {
       status.exclusion = exclusion;
       onNote(exclusion);
@@ -118,4 +124,18 @@ test('whoever leads is a member and asks nobody', async () => {
   watch.start();
   expect(await back).toBeNull();
   expect(questions).toBe(0);
+});
+
+test('only the leader confirms the membership', async () => {
+  status = { ...status, leaderId: null, exclusion: 'removed' };
+  const back = noted();
+  watch.start();
+  await back;
+  expect(isMembershipConfirmed).toBe(false);
+
+  status = { ...status, leaderId: 'n1' };
+  for (let looks = 0; looks < 1000 && !isMembershipConfirmed; looks += 1) {
+    await asked(1);
+  }
+  expect(isMembershipConfirmed).toBe(true);
 });

@@ -64,7 +64,7 @@ export class MembershipWatch extends Watch {
       this.note(null, status);
       return;
     }
-    this.provenLooks = hasLeader ? this.provenLooks - 1 : 0;
+    this.provenLooks = hasLeader && status.isMembershipConfirmed ? this.provenLooks - 1 : 0;
     if (status.phase === 'running' && this.provenLooks <= 0) {
       await this.findOut(status);
     }
@@ -73,6 +73,10 @@ export class MembershipWatch extends Watch {
   private async findOut(status: RaftStatus): Promise<void> {
     const found = await this.ask(status);
     if (found !== null && !this.stopping.signal.aborted) {
+      if (found === 'member' && leaderToAsk(status) !== undefined) {
+        // For a node that the leader cannot dial. A follower's response does not count, since it may lag.
+        this.raft.confirmMembership();
+      }
       this.provenLooks = found === 'member' ? provenLooksMax : 0;
       this.note(found === 'member' ? null : found, this.raft.status());
     }
@@ -88,7 +92,7 @@ export class MembershipWatch extends Watch {
       return null;
     }
     const others = configuration.members.filter(({ id }) => id !== nodeId).map(({ httpAddr }) => httpAddr);
-    const leader = status.exclusion === null ? configuration.member(status.leaderId ?? '')?.httpAddr : undefined;
+    const leader = leaderToAsk(status);
     const known = leader === undefined ? [...others, ...this.settings.join] : [leader];
     const targets = [...new Set(known)].filter((addr) => addr !== this.settings.haddr);
     const asker = { clusterId, nodeId, instanceId, configurationIndex };
@@ -126,6 +130,10 @@ export class MembershipWatch extends Watch {
   private isKeptOut({ nodeId }: RaftStatus): boolean {
     return this.membersFile.hasNoPlaceFor(nodeId);
   }
+}
+
+function leaderToAsk({ exclusion, configuration, leaderId }: RaftStatus): string | undefined {
+  return exclusion === null ? configuration.member(leaderId ?? '')?.httpAddr : undefined;
 }
 
 const keptOutText = (nodeId: string): string =>

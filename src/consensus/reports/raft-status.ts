@@ -66,6 +66,11 @@ export interface RaftStatus {
   readonly configurationIndex: LogIndex;
   /** Null: a member, as far as this node knows. */
   readonly exclusion: Exclusion | null;
+  /**
+   * Whether a leader has listed this instance as a member since the node started. Its stored configuration may be outdated, and
+   * heartbeats prove nothing: they name a node id, so they also reach an instance that was replaced.
+   */
+  readonly isMembershipConfirmed: boolean;
   /** A write takes longer than an election timeout. */
   readonly isStorageStalled: boolean;
   /** Less than the reserve is free. */
