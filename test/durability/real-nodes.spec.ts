@@ -2,10 +2,11 @@ import { spawnSync } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { ProcessCluster } from '../support/process-cluster.js';
 import { checkOrder } from './durability-order.js';
 import { readSystemCalls, straceArguments } from './system-calls.js';
+import { describeIf } from '../support/optional.js';
 
 const writes = 1_000;
 const writers = 8;
@@ -31,7 +32,7 @@ async function writeAll(cluster: ProcessCluster): Promise<void> {
   await Promise.all(Array.from({ length: writers }, (_, writer) => write(writer)));
 }
 
-(hasStrace ? describe : describe.skip)('real nodes', () => {
+describeIf(hasStrace)('real nodes', () => {
   test('sync their logs before they acknowledge, and a quorum before a client is answered', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'raftdb-strace-'));
     const cluster = await ProcessCluster.start(3, [], {

@@ -3,6 +3,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { read } from '../support/http-client.js';
 import { ProcessCluster } from '../support/process-cluster.js';
+import { describeIf, hasProgram } from '../support/optional.js';
 
 const run = promisify(execFile);
 
@@ -22,7 +23,7 @@ afterAll(async () => {
   await cluster.destroy();
 });
 
-describe('the commands that users rely on', () => {
+describeIf(hasProgram('curl'))('the commands that users rely on', () => {
   it.each(['node01', 'node02', 'node03'])('work as typed against %s', async (id) => {
     const { http } = cluster.node(id).addresses;
     expect(await curl('-X', 'POST', `${http}/key`, '-d', '{"foo": "bar"}', '-L')).toMatch(/^\{"revision":\d+\}$/);

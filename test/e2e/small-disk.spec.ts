@@ -1,13 +1,14 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { freePorts } from '../../scripts/cluster/ports.js';
 import { Failpoints } from '../support/failpoints.js';
 import { read } from '../support/http-client.js';
 import { NodeProcess } from '../support/node-process.js';
 import { ProcessCluster } from '../support/process-cluster.js';
 import { SmallDisks } from '../support/small-disks.js';
+import { describeIf } from '../support/optional.js';
 
 const MIB = 2 ** 20;
 
@@ -23,7 +24,7 @@ function showsFullDisk(node: NodeProcess): Promise<void> {
 const disks = new SmallDisks();
 let cluster: ProcessCluster;
 
-const describeWhereAllowed = (await SmallDisks.areAllowed()) ? describe : describe.skip;
+const describeWhereAllowed = describeIf(await SmallDisks.areAllowed());
 
 describeWhereAllowed('nodes on small disks', () => {
   beforeAll(async () => {

@@ -1,9 +1,9 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { describe } from '@jest/globals';
 import { parseAllDocuments } from 'yaml';
 import type { Manifest } from './manifests.js';
+import { describeIf } from '../support/optional.js';
 
 /** Folder of the chart. */
 export const chart = fileURLToPath(new URL('../../helm', import.meta.url));
@@ -17,7 +17,7 @@ if (helm === null) {
 }
 
 /** `describe` where the chart can be rendered. */
-export const describeWithHelm = helm === null ? describe.skip : describe;
+export const describeWithHelm = describeIf(helm !== null);
 
 /** Names of the sets of values in helm/ci, without their ending. */
 export const variants = readdirSync(`${chart}/ci`).map((file) => file.replace(/-values\.yaml$/, ''));

@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { PostgresServer } from '../../scripts/cluster/postgres-server.js';
 import { RetryingWriters } from '../../scripts/cluster/retrying-writers.js';
 import { at } from '../../src/lib/assert.js';
@@ -11,6 +11,7 @@ import { describeWithHelm, render } from './helm.js';
 import type { Values } from './helm.js';
 import { PodProcesses, valuesHere, view } from './pod-processes.js';
 import type { Secrets } from './pod-processes.js';
+import { describeIf } from '../support/optional.js';
 
 /** Tells the pods of these tests from other processes on the loopback network. */
 const network = '127.91.4';
@@ -20,7 +21,7 @@ let server: PostgresServer;
 let here: NonNullable<Values['set']>;
 let cluster: PodProcesses;
 
-const describePods = hasPostgres ? describeWithHelm : describe.skip;
+const describePods = hasPostgres ? describeWithHelm : describeIf(false);
 
 /** What the variants name: one secret holds a URL with its password, the other one each for itself. */
 function secretsOf({ url }: PostgresServer): Secrets {

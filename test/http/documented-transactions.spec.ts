@@ -10,7 +10,9 @@ import { raiseLevel, startHttp } from '../support/http-harness.js';
 import type { HttpHarness } from '../support/http-harness.js';
 import { kept } from '../support/kept.js';
 import { listenOnLoopback } from '../support/raw-http.js';
+import { itWith } from '../support/optional.js';
 
+const itWithCurl = itWith('curl');
 const run = promisify(execFile);
 const commands = commandsOf('docs/api.md', 'Transactions');
 
@@ -31,7 +33,7 @@ afterAll(async () => {
   rmSync(home, { recursive: true, force: true });
 });
 
-test('the transactions of docs/api.md run one after the other, each with the effect that is said', async () => {
+itWithCurl('the transactions of docs/api.md run one after the other, each with the effect that is said', async () => {
   const answers: unknown[] = [];
   for (const command of commands) {
     const { stdout } = await run('sh', ['-c', command], { env: { ...process.env, HOME: home } });

@@ -4,16 +4,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { MachineCopy } from './machine-copy.js';
 import { blocks, programOf, runOnCopy, turnsOf } from './page.js';
+import { describeIf } from '../support/optional.js';
 
 const run = promisify(execFile);
 const makeArchive = fileURLToPath(new URL('../../scripts/make-archive.mjs', import.meta.url));
 
 const folder = mkdtempSync(join(tmpdir(), 'raftdb-machine-'));
 const copied = mkdtempSync(join(tmpdir(), 'raftdb-copied-'));
-const describeWhereAllowed = MachineCopy.isAllowed(folder, copied) ? describe : describe.skip;
+const describeWhereAllowed = describeIf(MachineCopy.isAllowed(folder, copied));
 const unit = blocks.find(({ language }) => language === 'ini')?.lines ?? [];
 
 /** Makes the archives that the page names of one of this checkout: they differ in their versions alone. */

@@ -10,6 +10,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { blocksOf, commandsOf } from '../support/documented-commands.js';
 import { Hosts, hostsEnvironment } from '../support/named-cluster.js';
 import { environmentWithoutSettings, program } from '../support/node-process.js';
+import { itWith } from '../support/optional.js';
 
 const run = promisify(execFile);
 const names = ['host-01', 'host-02', 'host-03'];
@@ -60,7 +61,10 @@ it.each(['README.md', 'docs/api.md'])('%s: every shell takes the commands as the
   expect(unquoted.filter((each) => /[?*[\]#]/.test(each))).toEqual([]);
 });
 
-it('README.md: three machines form a cluster by the same lines, and serve what it says', async () => {
+/** The second of these tests uses the cluster of the first. */
+const itWithCurl = itWith('curl');
+
+itWithCurl('README.md: three machines form a cluster by the same lines, and serve what it says', async () => {
   const [start = '', write = ''] = commandsOf('README.md', 'Three machines');
   for (const name of names) {
     started.push(spawn('sh', ['-c', start], { ...machine(name), detached: true, stdio: 'ignore' }));
@@ -78,7 +82,7 @@ it('README.md: three machines form a cluster by the same lines, and serve what i
   expect(answers).toEqual([{ revision: 2 }, { foo: 'bar' }, { foo: 'bar' }]);
 });
 
-it('README.md: the programs write, watch and lock', async () => {
+itWithCurl('README.md: the programs write, watch and lock', async () => {
   const documented = 'localhost:8091,localhost:8092,localhost:8093';
   const real = names.map((name) => `${addressOf(name)}:8091`).join();
   const programs = blocksOf('README.md', { language: 'js', heading: 'Try it' }).map((code) => {

@@ -2,11 +2,12 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, copyFileSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { PostgresServer } from '../../scripts/cluster/postgres-server.js';
 import { describeWithPostgres } from '../support/postgres.js';
 import { PostgresFixture } from './postgres-fixture.js';
 import { append, entry, hardState } from './samples.js';
+import { describeIf } from '../support/optional.js';
 
 /** A server takes its time to start. */
 jest.setTimeout(120_000);
@@ -21,7 +22,7 @@ function hasOpenssl(): boolean {
   }
 }
 
-const describeWhereOpenssl = hasOpenssl() ? describeWithPostgres : describe.skip;
+const describeWhereOpenssl = hasOpenssl() ? describeWithPostgres : describeIf(false);
 
 describeWhereOpenssl('a Postgres server with TLS', () => {
   let folder: string;

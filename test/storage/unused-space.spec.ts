@@ -1,14 +1,15 @@
 import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { SmallDisks } from '../support/small-disks.js';
 import { LocalSqliteStores } from './local-sqlite-stores.js';
 import { append, chunksAt, entry, hardState, places, takeSnapshot } from './samples.js';
+import { describeIf } from '../support/optional.js';
 
 const MIB = 2 ** 20;
 
-const describeWhereAllowed = (await SmallDisks.areAllowed()) ? describe : describe.skip;
+const describeWhereAllowed = describeIf(await SmallDisks.areAllowed());
 
 describeWhereAllowed('files on a volume that is short of space', () => {
   let folder: string;

@@ -1,10 +1,10 @@
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe } from '@jest/globals';
 import { chromium } from 'playwright-core';
 import type { BrowserContext } from 'playwright-core';
 import { patienceMs } from './node-process.js';
+import { describeIf } from './optional.js';
 
 /** CHROMIUM, or where Debian puts it. */
 const program = process.env.CHROMIUM ?? '/usr/bin/chromium';
@@ -16,7 +16,7 @@ if (!hasChromium) {
 }
 
 /** `describe` where there is a browser. */
-export const describeWithBrowser = hasChromium ? describe : describe.skip;
+export const describeWithBrowser = describeIf(hasChromium);
 
 /** A browser that nobody used before and that asks nothing of anybody but for its pages. */
 export class FreshBrowser {

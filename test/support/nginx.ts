@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe } from '@jest/globals';
 import { at } from '../../src/lib/assert.js';
 import { freePorts } from '../../scripts/cluster/ports.js';
+import { describeIf } from './optional.js';
 
 /** What NGINX names, else the one on the PATH, else Debian's, which only root has on the PATH. */
 const candidates = process.env.NGINX === undefined ? ['nginx', '/usr/sbin/nginx'] : [process.env.NGINX];
@@ -18,7 +18,7 @@ if (program === undefined) {
 }
 
 /** `describe` where nginx can be started. */
-export const describeWithNginx = program === undefined ? describe.skip : describe;
+export const describeWithNginx = describeIf(program !== undefined);
 
 /** An nginx of its own that passes requests on to a node. What is not said here is as nginx has it by default. */
 export class Nginx {

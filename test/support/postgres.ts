@@ -1,5 +1,5 @@
-import { describe } from '@jest/globals';
 import { POSTGRES_MISSING, postgresFolder } from '../../scripts/cluster/postgres-program.js';
+import { describeIf } from './optional.js';
 
 /** Whether a server can be started, or is named. */
 export const hasPostgres = process.env.RAFTDB_TEST_POSTGRES_URL !== undefined || postgresFolder() !== null;
@@ -10,4 +10,4 @@ if (!hasPostgres) {
 }
 
 /** `describe` where a server can be started. */
-export const describeWithPostgres = hasPostgres ? describe : describe.skip;
+export const describeWithPostgres = describeIf(hasPostgres);
