@@ -65,8 +65,8 @@ describe.each(goldenData())(
             items.map(({ key, modRevision, version }) => ({ key, modRevision, version }));
           expect(places(body as Page)).toEqual(places({ items: state.keys }));
           // With leases the leader writes the time every second, which changes the checksum. The storage spec pins it.
-          const checksum = hasLeasesAndTokens ? expect.any(String) : state.checksum;
-          expect(await stateOf(node)).toEqual({ revision: state.revision, checksum });
+          const pinned = hasLeasesAndTokens ? {} : { checksum: state.checksum };
+          expect(await stateOf(node)).toEqual({ revision: state.revision, checksum: expect.any(String), ...pinned });
         }
 
         for (const request of requests) {

@@ -8,10 +8,11 @@ type Suite = (name: string, body: () => void) => void;
  * `describe.skip` would run the body to collect the tests.
  */
 export function describeIf(isAvailable: boolean): Suite {
+  const { skip } = it;
   return isAvailable
     ? describe
     : (name) => {
-        it.skip(name, () => undefined);
+        skip(name, () => undefined);
       };
 }
 
