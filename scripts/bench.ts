@@ -45,7 +45,7 @@ Flags are shown with their defaults.
              --tokens 1000 --rounds 11
   tls        requests on kept connections with TLS, beside those without
              --blocks 5 --seconds 3
-  upgrade    a rolling upgrade from the build in --from FOLDER, under writers and readers; --kill ends nodes by kill -9
+  upgrade    a rolling upgrade from the build in --from FOLDER, under writers, readers and lock holders; --kill ends nodes by kill -9
              --order 1,2,3 --writes 2000`;
 
 const commands: Readonly<Record<string, Command>> = {

@@ -2,16 +2,19 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { levelMax } from '../../src/state-machine/index.js';
-import { mainFile } from '../cluster/build.js';
+import { mainFile, projectFolder } from '../cluster/build.js';
 import { RetryingWriters } from '../cluster/retrying-writers.js';
 import { askEverything } from './ask-everything.js';
 import { command, readNames, UsageError } from './command.js';
 import { verifyWrites } from './kills.js';
+import { builtClient, LockLoad } from './lock-load.js';
 import { raiseLevel } from './raise-level.js';
 import { withRaftdb } from './systems/raftdb.js';
 
 const WRITERS = 4;
 const PAUSE_AFTER_FAILURE_MS = 10;
+/** The first level with locks. */
+const LOCKS_LEVEL = 3;
 const PLACES = ['1', '2', '3'] as const;
 /** Frequent snapshots and a short log: a node that was down is sent a snapshot. Checksums are compared all the time. */
 const FLAGS = ['--snapshot-entries', '500', '--log-keep-entries', '200', '--checksum-interval-ms', '250'];
@@ -19,9 +22,10 @@ const FLAGS = ['--snapshot-entries', '500', '--log-keep-entries', '200', '--chec
 const defaults = { from: '', order: PLACES.join(), kill: false, writes: 2000 };
 
 /**
- * Upgrades three nodes of another build to this one, one after the other, while clients write and read. Each is put back and
- * upgraded again before the next. After each step every node leads in turn, and all nodes are sent every kind of request. At
- * last the level rises if this build has a higher one, which ends the way back.
+ * Upgrades three nodes of another build to this one, one after the other, while clients write and read, and the client
+ * packages of both builds hold locks and wait for them. Each node is put back and upgraded again before the next. After each
+ * step every node leads in turn, and all nodes are sent every kind of request. At last the level rises if this build has a higher
+ * one, which ends the way back. If the other build has no locks, they begin then.
  */
 export const upgrade = command(defaults, async ({ from, order, kill, writes }) => {
   const other = resolve(from, 'dist', 'main.js');
@@ -32,6 +36,7 @@ export const upgrade = command(defaults, async ({ from, order, kill, writes }) =
   if (new Set(places).size < PLACES.length) {
     throw new UsageError(`--order names each of ${PLACES.join()} once`);
   }
+  const current = await builtClient(projectFolder);
   await withRaftdb({ flags: FLAGS, program: other }, async (cluster) => {
     const urls = await cluster.urls();
     const writers = new RetryingWriters(urls, WRITERS);
@@ -41,6 +46,7 @@ export const upgrade = command(defaults, async ({ from, order, kill, writes }) =
     // A read that is wrong shows at the end.
     reads.catch(() => undefined);
     const level = await cluster.level();
+    let locks = level < LOCKS_LEVEL ? null : new LockLoad(urls, { old: await builtClient(from), new: current });
     const step = async (what: string, change: () => Promise<void>): Promise<void> => {
       await writers.successes(writes);
       const fromMs = performance.now();
@@ -48,6 +54,7 @@ export const upgrade = command(defaults, async ({ from, order, kill, writes }) =
       await writers.successes(WRITERS);
       const pauseMs = Math.round(writers.longestPauseMs({ fromMs, untilMs: performance.now() }));
       const answered = await askEverything(cluster);
+      await locks?.progress();
       console.log(`${what}: ${pauseMs} ms without a write at most, ${answered} requests answered as they should be`);
     };
     await step('no node upgraded', () => Promise.resolve());
@@ -69,8 +76,13 @@ export const upgrade = command(defaults, async ({ from, order, kill, writes }) =
       }
     }
     if (level < levelMax) {
-      await step('level raised', () => raiseLevel(cluster, other));
+      await step(`level raised from ${level} to ${levelMax}`, () => raiseLevel(cluster, other));
     }
+    if (locks === null) {
+      locks = new LockLoad(urls, { new: current });
+      await step('first locks taken', () => Promise.resolve());
+    }
+    console.log(await locks.finish());
     end.abort();
     console.log(`${await reads} reads answered, none without the latest write`);
     await verifyWrites(cluster, writers);
