@@ -1,17 +1,21 @@
 import { Random } from '../../src/lib/random.js';
 import { pick } from '../simulation/draw.js';
 import { abortAfter } from '../../src/cluster/asking/abort-after.js';
+import type { TimedAbort } from '../../src/cluster/asking/abort-after.js';
 import { ChaosStage } from './chaos-stage.js';
 import { checkProgress } from './checks/check-run.js';
 import type { Patch } from './cluster/build.js';
-import { faultKinds, possibleKinds } from './fault-kinds.js';
+import { faultKinds, holderFaultKinds, possibleKinds } from './fault-kinds.js';
+import type { FaultKind } from './fault-kinds.js';
+import { LockHolders } from './holders/lock-holders.js';
+import { outageMs } from './holders/settings.js';
 import type { ChaosOptions } from './options.js';
 import type { Crew } from './locks/crew.js';
 import { Locks } from './locks/locks.js';
 import { recoveriesOf } from './recovery-times.js';
 import type { Recovery } from './recovery-times.js';
 import { interruptibleSleep, runSchedule } from './schedule.js';
-import type { PastFault } from './schedule.js';
+import type { PastFault, SchedulePlan } from './schedule.js';
 import { Transfers } from './transfers/transfers.js';
 import { readerNames, Watches } from './watches/watches.js';
 import type { WatchCounts } from './watches/watches.js';
@@ -29,7 +33,7 @@ export interface ChaosResult {
   readonly tally: ReadonlyMap<string, number>;
   /** What the workload counts beside them. */
   readonly notes: ReadonlyMap<string, number>;
-  /** Null: the run ended before anybody followed changes. */
+  /** Null: nobody followed changes. */
   readonly watches: WatchCounts | null;
   /** It was ended from outside: nothing was judged. */
   readonly isInterrupted: boolean;
@@ -54,7 +58,7 @@ const holdMsMax = 20_000;
 /** Mean time between two faults of a lane, in milliseconds. */
 const pauseMs = 700;
 
-const workloads = { registers: RegisterWorkload, transfers: Transfers, locks: Locks } as const;
+const workloads = { registers: RegisterWorkload, transfers: Transfers, locks: Locks, holders: LockHolders } as const;
 
 /** Clients go on this long after everything is healed, in milliseconds. */
 const afterHealMs = 2000;
@@ -67,9 +71,11 @@ export async function runChaos(parts: ChaosRunParts): Promise<ChaosResult> {
   const { options, patches, print, signal } = parts;
   const clients = Array.from({ length: options.clientCount }, (_, number) => `c${number}`);
   const { flags, smallDisks } = drawSettings(options);
+  // Watches are judged by recorded writes, and the packages do not record theirs.
+  const hasWatches = options.workload !== 'holders';
   const stage = await ChaosStage.build({
     ...options,
-    clients: [...clients, ...readerNames],
+    clients: hasWatches ? [...clients, ...readerNames] : clients,
     flags,
     smallDisks,
     patches,
@@ -90,7 +96,7 @@ export async function runChaos(parts: ChaosRunParts): Promise<ChaosResult> {
     stage.print(`the cluster is up${cannotMount ? '; disks cannot be filled here: mounting is not allowed' : ''}`);
     const of = (): ClientParts => ({ cluster: stage.cluster, recorder: stage.recorder, random: stage.random.fork() });
     const workload = new workloads[options.workload](clients, of());
-    watches = new Watches(of());
+    watches = hasWatches ? new Watches(of()) : null;
     findings = await play(stage, { ...parts, workload, watches }, past);
   } catch (error) {
     findings = [{ check: 'the run', text: error instanceof Error ? (error.stack ?? error.message) : String(error) }];
@@ -113,13 +119,19 @@ export async function runChaos(parts: ChaosRunParts): Promise<ChaosResult> {
 /** The run itself; whatever it throws is a finding. Once something was found, only what is needed to tell it is done. */
 async function play(
   stage: ChaosStage,
-  { options, signal, workload, watches }: ChaosRunParts & { readonly workload: Workload; readonly watches: Watches },
+  {
+    options,
+    signal,
+    workload,
+    watches,
+  }: ChaosRunParts & { readonly workload: Workload; readonly watches: Watches | null },
   past: PastFault[],
 ): Promise<Finding[]> {
-  workload.start();
-  watches.start();
-  const ending = abortAfter(options.seconds * 1000, [signal, stage.found.signal]);
+  let ending: TimedAbort | undefined;
   try {
+    await workload.start();
+    watches?.start();
+    ending = abortAfter(options.seconds * 1000, [signal, stage.found.signal]);
     const [, ofRun] = await Promise.all([
       watchProgress(stage, ending.signal),
       runFaults(stage, { options, crew: workload.crew ?? null }, ending.signal),
@@ -130,14 +142,14 @@ async function play(
       await stage.cluster.heal();
       await interruptibleSleep(afterHealMs, signal);
       await workload.finish();
-      await watches.finish(signal);
+      await watches?.finish(signal);
     }
   } finally {
-    ending.stop();
-    await Promise.all([workload.stop(), watches.stop()]);
+    ending?.stop();
+    await Promise.all([workload.stop(), watches?.stop()]);
     workload.close();
   }
-  return signal.aborted ? [] : stage.verdict((states) => [...workload.judge(states), ...watches.judge()]);
+  return signal.aborted ? [] : stage.verdict((states) => [...workload.judge(states), ...(watches?.judge() ?? [])]);
 }
 
 function runFaults(
@@ -149,15 +161,25 @@ function runFaults(
     cluster: stage.cluster,
     crew,
     random: stage.random.fork(),
-    wanted: possibleKinds(options.faults ?? faultKinds, options.storage),
-    holdMsMax: Math.min(holdMsMax, options.seconds * 1000 * holdPart),
-    pauseMs,
+    wanted: possibleKinds(wantedKinds(options), options.storage),
+    ...paceOf(options),
     recovered: (since, waiting) => stage.recorder.writeAcknowledged(since, waiting),
     signal,
     print: (line) => {
       stage.print(line);
     },
   });
+}
+
+/** Holders need faults that outlast a lock, in a short run too, and time between them in which locks change hands. */
+function paceOf({ workload, seconds }: ChaosOptions): Pick<SchedulePlan, 'holdMsMax' | 'pauseMs'> {
+  return workload === 'holders'
+    ? { holdMsMax: outageMs, pauseMs: 3 * pauseMs }
+    : { holdMsMax: Math.min(holdMsMax, seconds * 1000 * holdPart), pauseMs };
+}
+
+function wantedKinds({ faults, workload }: ChaosOptions): readonly FaultKind[] {
+  return faults ?? (workload === 'holders' ? holderFaultKinds : faultKinds);
 }
 
 /** Judges what was seen so far again and again: a run that has failed ends early. */
@@ -188,6 +210,6 @@ function drawSettings(options: ChaosOptions): { readonly flags: readonly string[
     '-history-bytes-max',
     String(pick(random, options.workload === 'locks' ? [1024 * 1024] : [16 * 1024, 1024 * 1024, 64 * 1024 * 1024])),
   ];
-  const wantsDisks = options.faults === null || options.faults.includes('fill-disk');
+  const wantsDisks = wantedKinds(options).includes('fill-disk');
   return { flags: options.flags.length > 0 ? options.flags : drawn, smallDisks: wantsDisks && random.chance(0.5) };
 }

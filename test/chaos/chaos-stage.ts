@@ -23,6 +23,8 @@ export interface StagePlan {
   readonly smallDisks: boolean;
   readonly storage: 'sqlite' | 'postgres';
   readonly patches: readonly Patch[];
+  /** The built checkout under test; default: this one. */
+  readonly checkout?: string;
   readonly print: (line: string) => void;
 }
 
@@ -82,7 +84,7 @@ export class ChaosStage {
   static async build(plan: StagePlan): Promise<ChaosStage> {
     const folder = await mkdtemp(join(tmpdir(), 'raftdb-chaos-'));
     try {
-      const program = await copyBuild(join(folder, 'build'), plan.patches);
+      const program = await copyBuild(join(folder, 'build'), plan.patches, plan.checkout);
       // A server of the run's own: it is stopped and started.
       const server = plan.storage === 'postgres' ? await PostgresServer.start({ settings: [] }) : null;
       return new ChaosStage(plan, folder, program, server);

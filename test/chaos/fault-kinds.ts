@@ -64,3 +64,8 @@ export function possibleKinds(kinds: readonly FaultKind[], storage: 'sqlite' | '
 export const faultKinds = [processFaults, networkFaults, workerFaults].flatMap((kinds) =>
   Object.keys(kinds),
 ) as readonly FaultKind[];
+
+/** What lock holders can notice: nodes that are killed, paused, restarted or cut off. */
+export const holderFaultKinds: readonly FaultKind[] = faultKinds.filter(
+  (kind) => kind in networkFaults || (kind in processFaults && /^(kill|pause|rolling|server)-/.test(kind)),
+);

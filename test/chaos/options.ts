@@ -1,12 +1,16 @@
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { projectFolder } from '../../scripts/cluster/build.js';
 import { faultKinds } from './fault-kinds.js';
 import type { FaultKind } from './fault-kinds.js';
+import { holderClientsMin } from './holders/lock-holders.js';
 
 /**
  * What the clients do: write and read a few keys in every way; transfer units between accounts by transactions and read
- * their past; or add to one counter under a lock, each in a process of its own.
+ * their past; add to one counter under a lock, each in a process of its own; or hold locks through the built packages.
  */
-export type WorkloadKind = 'registers' | 'transfers' | 'locks';
+export type WorkloadKind = 'registers' | 'transfers' | 'locks' | 'holders';
 
 /** What a run of faults is made of. */
 export interface ChaosOptions {
@@ -18,10 +22,12 @@ export interface ChaosOptions {
   readonly workload: WorkloadKind;
   /** Where the nodes keep their data. */
   readonly storage: 'sqlite' | 'postgres';
-  /** The kinds of fault to draw from; null: all. */
+  /** The kinds of fault to draw from; null: all that suit the workload. */
   readonly faults: readonly FaultKind[] | null;
   /** Flags of the nodes that replace those drawn from the seed. */
   readonly flags: readonly string[];
+  /** The built checkout whose server and packages are tested; default: this one. */
+  readonly checkout?: string;
 }
 
 /** What the command line asks for. */
@@ -37,7 +43,10 @@ export const usage = `npm run chaos -- [options]
   --workload NAME    registers: clients write and read a few keys in every way (default)
                      transfers: they move units between accounts by transactions, and read the past
                      locks: they add to one counter under a lock, and are killed, paused and cut off like the nodes
-  --clients N        1 to 32 (default 6, with transfers 16, with locks 20)
+                     holders: they use lock(), elect(), @WithLock, oncePer and raftctl lock of the built packages,
+                     and their attempts arrive late, twice and out of order
+  --clients N        1 to 32 (default 6, with transfers 16, with locks 20; holders needs ${holderClientsMin})
+  --from FOLDER      tests the server and the packages of another built checkout
   --storage KIND     sqlite or postgres (default sqlite)
   --faults A,B       these kinds alone: ${faultKinds.join(', ')}
   --scenario NAME    a directed scenario instead: deposed-leader, membership-race, reused-batch
@@ -51,6 +60,7 @@ const flags = {
   nodes: { type: 'string' },
   workload: { type: 'string' },
   clients: { type: 'string' },
+  from: { type: 'string' },
   storage: { type: 'string' },
   faults: { type: 'string' },
   scenario: { type: 'string' },
@@ -69,16 +79,22 @@ export function readOptions(args: readonly string[]): ChaosRequest {
     if (values.scenario !== undefined) {
       return { kind: 'scenario', name: values.scenario, seed };
     }
-    const workload = oneOf('workload', values.workload ?? 'registers', ['registers', 'transfers', 'locks']);
+    const workload = oneOf('workload', values.workload ?? 'registers', ['registers', 'transfers', 'locks', 'holders']);
     const options: ChaosOptions = {
       seconds: 60 * numberOf(values.minutes, { name: 'minutes', fallback: 10, min: 0.1, max: 1440 }),
       seed,
       nodeCount: numberOf(values.nodes, { name: 'nodes', fallback: 3, min: 1, max: 5 }),
       workload,
-      clientCount: numberOf(values.clients, { name: 'clients', fallback: clientCounts[workload], min: 1, max: 32 }),
+      clientCount: numberOf(values.clients, {
+        name: 'clients',
+        fallback: clientCounts[workload],
+        min: workload === 'holders' ? holderClientsMin : 1,
+        max: 32,
+      }),
       storage: oneOf('storage', values.storage ?? 'sqlite', ['sqlite', 'postgres']),
       faults: values.faults === undefined ? null : values.faults.split(',').map(faultKind),
       flags: [],
+      checkout: builtCheckout(values.from ?? projectFolder, workload),
     };
     return { kind: 'run', options, weakened: values.weakened ?? null };
   } catch (error) {
@@ -87,7 +103,7 @@ export function readOptions(args: readonly string[]): ChaosRequest {
 }
 
 /** Clients of a run that is given no number. */
-const clientCounts: Readonly<Record<WorkloadKind, number>> = { registers: 6, transfers: 16, locks: 20 };
+const clientCounts: Readonly<Record<WorkloadKind, number>> = { registers: 6, transfers: 16, locks: 20, holders: 6 };
 
 /** A seed for a run that is given none. */
 export function drawnSeed(): number {
@@ -111,6 +127,15 @@ function oneOf<Name extends string>(flag: string, text: string, names: readonly 
     throw new RangeError(`--${flag} is ${names.join(' or ')}`);
   }
   return found;
+}
+
+function builtCheckout(folder: string, workload: WorkloadKind): string {
+  const packages = workload === 'holders' ? ['packages/client/dist', 'packages/cli/dist'] : [];
+  const missing = ['dist', ...packages].find((path) => !existsSync(resolve(folder, path)));
+  if (missing !== undefined) {
+    throw new RangeError(`${folder} has no ${missing}: run npm run build && npm run build:packages there`);
+  }
+  return resolve(folder);
 }
 
 function faultKind(text: string): FaultKind {

@@ -19,20 +19,26 @@ export interface Patch {
  * Copies the compiled program into `folder`, so that a build of the project meanwhile changes nothing for a run, and
  * changes it in the places of `patches`: in its modules, which are bundled anew.
  *
+ * @param checkout - Where the build is. Its packages are linked, not copied.
  * @returns Path of the program.
  * @throws Error when a patch does not fit: the program has changed, and the patch must follow.
  */
-export async function copyBuild(folder: string, patches: readonly Patch[] = []): Promise<string> {
+export async function copyBuild(
+  folder: string,
+  patches: readonly Patch[] = [],
+  checkout: string = project,
+): Promise<string> {
   await mkdir(folder, { recursive: true });
-  await cp(join(project, 'dist'), join(folder, 'dist'), { recursive: true });
-  await cp(join(project, 'package.json'), join(folder, 'package.json'));
-  await symlink(join(project, 'node_modules'), join(folder, 'node_modules'));
+  await cp(join(checkout, 'dist'), join(folder, 'dist'), { recursive: true });
+  await cp(join(checkout, 'package.json'), join(folder, 'package.json'));
+  await symlink(join(checkout, 'node_modules'), join(folder, 'node_modules'));
+  await symlink(join(checkout, 'packages'), join(folder, 'packages'));
   if (patches.length > 0) {
-    await cp(join(project, 'build'), join(folder, 'build'), { recursive: true });
+    await cp(join(checkout, 'build'), join(folder, 'build'), { recursive: true });
     for (const patch of patches) {
       await apply(join(folder, 'build', patch.file), patch);
     }
-    await promisify(execFile)(process.execPath, [join(project, 'scripts', 'bundle.mjs')], { cwd: folder });
+    await promisify(execFile)(process.execPath, [join(checkout, 'scripts', 'bundle.mjs')], { cwd: folder });
   }
   return join(folder, 'dist', 'main.js');
 }

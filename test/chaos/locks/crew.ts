@@ -1,17 +1,13 @@
-import { execFile } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
 import { pick, shuffled } from '../../simulation/draw.js';
 import { abortAfter } from '../../../src/cluster/asking/abort-after.js';
+import { bundleProgram } from '../cluster/bundle-program.js';
 import type { ClientParts } from '../workload/client.js';
 import type { Holders } from './holders.js';
 import type { Renewals } from './renewals.js';
 import type { Granted } from './worker-messages.js';
 import { WorkerProcess } from './worker-process.js';
-
-const project = fileURLToPath(new URL('../../../', import.meta.url));
 
 /** How long a fault waits for the next holder, in milliseconds: without a leader there is none. */
 const holderWithinMs = 5000;
@@ -55,15 +51,9 @@ export class Crew {
     });
   }
 
-  /** Makes one file of the program, which starts faster than its sources, and starts all workers. */
+  /** Starts all workers. */
   async start(): Promise<void> {
-    const source = fileURLToPath(new URL('worker.ts', import.meta.url));
-    const flags = ['--bundle', '--platform=node', '--format=esm', `--outfile=${this.program}`];
-    await promisify(execFile)(join(project, 'node_modules', '.bin', 'esbuild'), [
-      source,
-      ...flags,
-      '--log-level=error',
-    ]);
+    await bundleProgram(new URL('worker.ts', import.meta.url), this.program);
     // A paused worker would outlive the run.
     process.once('exit', this.killNow);
     for (const worker of this.workers) {

@@ -11,6 +11,8 @@ export interface HttpRequest {
   readonly body?: string;
   /** How long the whole answer may take, in milliseconds. */
   readonly timeoutMs: number;
+  /** Closes the connection. */
+  readonly signal?: AbortSignal;
 }
 
 export interface HttpAnswer {
@@ -47,6 +49,7 @@ export function send(agent: Agent | false, options: HttpRequest): Promise<HttpAn
       port: options.port,
       method: options.method,
       path: options.path,
+      signal: options.signal,
       headers: { ...options.headers, ...length },
     };
     const sent = request(details);

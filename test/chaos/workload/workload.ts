@@ -21,7 +21,8 @@ const thinkMs = 40;
 export interface Workload {
   /** Clients that faults can happen to; left out: they are part of the run itself. */
   readonly crew?: Crew;
-  start(): void;
+  /** Faults begin when it has resolved. */
+  start(): Promise<void> | void;
   /** Lets every client end what it is about, once everything is healed, and looks at the outcome through each. */
   finish(): Promise<void>;
   /** Resolves when no request is under way. */
