@@ -41,6 +41,9 @@ import { Past } from './state/past.js';
 import { StoreState } from './state/store-state.js';
 import { runTransaction } from './transactions/run-transaction.js';
 
+/** Below this level, a lock that the grant of another one frees is passed on by the next command. */
+const chainedGrantsLevel = 5;
+
 /**
  * The replicated key-value data of one node, in memory.
  *
@@ -78,7 +81,10 @@ export class KeyValueStore {
     this.beginChange();
     const result =
       envelope.idempotency === null ? this.execute(envelope) : this.executeOnce(envelope, envelope.idempotency);
-    grantFreed(this.state);
+    // A grant can free further locks. No snapshot lists freed locks, so none may be left for the next command.
+    do {
+      grantFreed(this.state);
+    } while (this.state.keys.holders.hasFreed && this.state.level >= chainedGrantsLevel);
     return result;
   }
 

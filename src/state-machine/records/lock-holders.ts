@@ -39,6 +39,10 @@ export class LockHolders {
     return form === undefined ? undefined : fromOrderedForm(form);
   }
 
+  get hasFreed(): boolean {
+    return this.freed.length > 0;
+  }
+
   takeFreed(): readonly PlaceName[] {
     if (this.freed.length === 0) {
       return none;

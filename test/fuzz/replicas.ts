@@ -1,0 +1,73 @@
+import { deepStrictEqual, notStrictEqual, ok, strictEqual } from 'node:assert';
+import { KeyValueStore } from '../../src/state-machine/index.js';
+import type { CommandResult } from '../../src/state-machine/index.js';
+import { withLittleStack } from './little-stack.js';
+
+/** Repeats each command of a store on a replica with little stack and on one that loads snapshots. */
+export class Replicas {
+  /** The time of the log that the next command gets. */
+  timeMs = 0;
+  /** Every command so far. */
+  readonly log: Uint8Array[] = [];
+  private readonly cramped = new KeyValueStore();
+  /** Kept, because the HTTP layer catches what `apply` throws. */
+  private readonly failures: unknown[] = [];
+
+  /** Both stores must be empty. Replaces `apply` of the first. */
+  constructor(
+    private readonly primary: KeyValueStore,
+    private readonly reloaded: KeyValueStore,
+  ) {
+    const apply = primary.apply.bind(primary);
+    primary.apply = ({ data }): CommandResult => {
+      const entry = { index: this.log.push(data), timeMs: this.timeMs, data };
+      try {
+        const result = apply(entry);
+        notStrictEqual(result.kind, 'malformed', 'an admitted command is malformed');
+        deepStrictEqual(
+          withLittleStack(() => this.cramped.apply(entry)),
+          result,
+        );
+        deepStrictEqual(reloaded.apply(entry), result);
+        strictEqual(this.cramped.checksum(), primary.checksum(), 'the checksum differs with little stack');
+        strictEqual(reloaded.checksum(), primary.checksum(), 'the checksum differs after a snapshot');
+        return result;
+      } catch (error) {
+        this.failures.push(error);
+        throw error;
+      }
+    };
+  }
+
+  /** @throws The first failure of a command. */
+  verify(): void {
+    if (this.failures.length > 0) {
+      throw this.failures[0];
+    }
+  }
+
+  /** Compares the snapshots, which also show the order that a checksum ignores, and has one replica load its own. */
+  reload(): void {
+    const expected = snapshotOf(this.primary);
+    ok(expected.equals(withLittleStack(() => snapshotOf(this.cramped))), 'the state differs with little stack');
+    const pieces = [...this.reloaded.snapshot()];
+    ok(expected.equals(Buffer.concat(pieces)), 'the state differs after a snapshot');
+    loadSnapshot(pieces, this.reloaded);
+  }
+}
+
+export function snapshotOf(store: KeyValueStore): Buffer {
+  return Buffer.concat([...store.snapshot()]);
+}
+
+/** Replaces the state of `store`, with little stack. @throws MalformedBytesError. */
+export function loadSnapshot(pieces: Iterable<Uint8Array>, store: KeyValueStore = new KeyValueStore()): KeyValueStore {
+  return withLittleStack(() => {
+    const reader = store.startRestore();
+    for (const piece of pieces) {
+      reader.add(piece);
+    }
+    reader.finish();
+    return store;
+  });
+}
