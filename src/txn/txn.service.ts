@@ -6,8 +6,9 @@ import { refuseCondition } from '../key/conditions.js';
 import { idempotencyOf } from '../key/idempotency.js';
 import { fenceOf } from '../key/fence.js';
 import { contentHeaders, writeRefusals } from '../key/key-answers.js';
-import { historyLevel, leaseLevel, needsLeases, transactionReadBytesMax } from '../state-machine/index.js';
+import { transactionReadBytesMax } from '../state-machine/index.js';
 import type { Result } from '../state-machine/index.js';
+import { requiredLevel } from './required-level.js';
 import { transactionOf } from './txn-body.js';
 
 /** Runs transactions. */
@@ -32,8 +33,7 @@ export class TxnService {
       return redirect;
     }
     const fence = fenceOf(request);
-    const isLeased = fence !== undefined || needsLeases(transaction);
-    await this.levels.require(isLeased ? leaseLevel : historyLevel, deadline);
+    await this.levels.require(requiredLevel(transaction, fence), deadline);
     const envelope = { idempotency, command: { kind: 'transaction' as const, ...transaction } };
     const command = fence === undefined ? envelope : { ...envelope, fence };
     return this.commands.propose(request, command, deadline, {
