@@ -100,7 +100,7 @@ function exitCodeAt(node: ts.Node): number | null {
     }
     if (ts.isVariableDeclaration(parent) || ts.isFunctionDeclaration(parent)) {
       const name = parent.name?.getText() ?? '';
-      const users = all(node.getSourceFile(), ts.isNewExpression).filter((error) => mentions(error, name));
+      const users = all(node.getSourceFile(), ts.isNewExpression).filter((error) => mentions(error, name, node));
       return users.map(exitCodeOfNew).find((code) => code !== null) ?? null;
     }
   }
@@ -134,5 +134,11 @@ const isByStorageCode = ({ parent }: ts.PropertyAssignment): boolean =>
   ts.isVariableDeclaration(parent.parent) &&
   parent.parent.type?.getText().includes('Record<StorageErrorCode, string>') === true;
 
-const mentions = (error: ts.NewExpression, name: string): boolean =>
-  error.arguments?.some((argument) => all(argument, ts.isIdentifier).some(({ text }) => text === name)) === true;
+/** Whether the error uses the variable `name` that holds `text`. `name.key` uses only the text under that key. */
+function mentions(error: ts.NewExpression, name: string, text: ts.Node): boolean {
+  const key = ts.isPropertyAssignment(text.parent) ? text.parent.name.getText() : null;
+  return (error.arguments ?? [])
+    .flatMap((argument) => all(argument, ts.isIdentifier))
+    .filter((identifier) => identifier.text === name)
+    .some(({ parent }) => key === null || !ts.isPropertyAccessExpression(parent) || parent.name.text === key);
+}
