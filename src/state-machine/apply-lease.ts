@@ -2,7 +2,7 @@ import { accessRefusal } from './apply-rights.js';
 import { keysPerLeaseMax } from './commands/lifetimes.js';
 import type { Actor, LeaseCommand } from './commands/commands.js';
 import type { LeaseId, Lifetime } from './commands/lifetimes.js';
-import type { CommandResult } from './commands/results.js';
+import type { Result, ResultOf } from './commands/result-handlers.js';
 import { changeKinds } from './history/change-format.js';
 import { leasesMax } from './leases/lease-table.js';
 import { toOrderedForm } from './records/key-order.js';
@@ -15,7 +15,7 @@ type Step<Name extends LeaseCommand['step']> = Extract<LeaseCommand, { step: Nam
 const expiredKeysMax = 2000;
 
 /** Applies one step in the life of leases. The time of the log is that of its entry. */
-export function applyLease(state: StoreState, command: LeaseCommand, actor: Actor | undefined): CommandResult {
+export function applyLease(state: StoreState, command: LeaseCommand, actor: Actor | undefined): ResultOf<LeaseCommand> {
   switch (command.step) {
     case 'grant':
       return grant(state, command, actor?.tokenName ?? '');
@@ -36,7 +36,7 @@ export function lifetimeRefusal(
   { leases, keys, lastTimeMs }: StoreState,
   lifetime: Lifetime,
   written: readonly string[],
-): CommandResult | null {
+): Result<'leaseNotFound' | 'leaseFull'> | null {
   if ('ttlMs' in lifetime) {
     return null;
   }
@@ -58,14 +58,14 @@ export function extraOf({ lastTimeMs }: StoreState, lifetime: Lifetime | undefin
 }
 
 /** What a repeated `grant` gets: the lease of the first one, if it has not ended. */
-export function grantedBefore(state: StoreState, lease: LeaseId): CommandResult {
+export function grantedBefore(state: StoreState, lease: LeaseId): ResultOf<Step<'grant'>> {
   const found = state.leases.find(lease, state.lastTimeMs);
   return found === undefined
     ? { kind: 'leaseNotFound' }
     : { kind: 'leased', revision: state.revision, lease, ttlMs: found.ttlMs };
 }
 
-function grant(state: StoreState, { id, ttlMs }: Step<'grant'>, owner: string): CommandResult {
+function grant(state: StoreState, { id, ttlMs }: Step<'grant'>, owner: string): ResultOf<Step<'grant'>> {
   const { leases, lastTimeMs, revision } = state;
   if (leases.size >= leasesMax) {
     return { kind: 'leaseTableFull' };
@@ -97,7 +97,7 @@ export function renewLease({ leases, lastTimeMs, tokenName }: StoreState, id: Le
   return lease.ttlMs;
 }
 
-function revoke(state: StoreState, id: LeaseId): CommandResult {
+function revoke(state: StoreState, id: LeaseId): ResultOf<Step<'revoke'>> {
   if (state.leases.find(id, state.lastTimeMs) === undefined) {
     return { kind: 'leaseNotFound' };
   }
@@ -107,7 +107,7 @@ function revoke(state: StoreState, id: LeaseId): CommandResult {
   return { kind: 'deleted', revision: state.revision, deleted };
 }
 
-function expire(state: StoreState): CommandResult {
+function expire(state: StoreState): ResultOf<Step<'expire'>> {
   const { leases, keys, places, lastTimeMs } = state;
   for (const place of places.expired(lastTimeMs)) {
     state.giveUpPlace(place);

@@ -28,6 +28,7 @@ import { rememberedKey } from './commands/visible-ascii.js';
 import { rememberedResultsBytesMax } from './commands/transactions.js';
 import { idempotencyLimits } from './state/idempotency-table.js';
 import type { IdempotencyEntry, IdempotencyLimits } from './state/idempotency-table.js';
+import type { Result, ResultOf } from './commands/result-handlers.js';
 import type { CommandResult, RangeRequest, RangeResult, RememberedResult, StoredValue } from './commands/results.js';
 import type { Lease } from './leases/lease-table.js';
 import { placeKeptMs } from './leases/lock-places.js';
@@ -364,7 +365,7 @@ export class KeyValueStore {
     }
   }
 
-  private put({ entries, condition, lifetime }: PutCommand): CommandResult {
+  private put({ entries, condition, lifetime }: PutCommand): ResultOf<PutCommand> {
     const { keys } = this.state;
     for (const { key } of condition === null ? [] : entries) {
       const modRevision = keys.modRevision(key);
@@ -390,7 +391,7 @@ export class KeyValueStore {
     return { kind: 'written', revision: this.state.revision };
   }
 
-  private delete({ key, condition }: DeleteCommand): RememberedResult {
+  private delete({ key, condition }: DeleteCommand): ResultOf<DeleteCommand> {
     const { keys } = this.state;
     const modRevision = keys.modRevision(key);
     if (!holds(condition, modRevision)) {
@@ -399,7 +400,7 @@ export class KeyValueStore {
     return this.deleted(keys.delete(key) ? 1 : 0);
   }
 
-  private transact(transaction: TransactionCommand): CommandResult {
+  private transact(transaction: TransactionCommand): ResultOf<TransactionCommand> {
     const { state } = this;
     const ground = {
       keys: state.keys,
@@ -415,7 +416,7 @@ export class KeyValueStore {
     return result;
   }
 
-  private noteHistory({ bytesMax, sinceRevision, epochMs }: HistoryCommand): CommandResult {
+  private noteHistory({ bytesMax, sinceRevision, epochMs }: HistoryCommand): ResultOf<HistoryCommand> {
     const { history } = this.state;
     history.setBytesMax(bytesMax);
     history.clock.set({ sinceRevision, epochMs });
@@ -429,7 +430,7 @@ export class KeyValueStore {
     history.begin({ revision: revision + 1, timeMs: lastTimeMs, tokenName });
   }
 
-  private raiseLevel({ level, revisionBump }: LevelCommand): CommandResult {
+  private raiseLevel({ level, revisionBump }: LevelCommand): ResultOf<LevelCommand> {
     const { state } = this;
     const hadHistory = state.hasHistory;
     state.level = Math.max(state.level, level);
@@ -440,7 +441,7 @@ export class KeyValueStore {
     return { kind: 'levelRaised', level: state.level, revision: state.revision };
   }
 
-  private deleted(count: number): RememberedResult {
+  private deleted(count: number): Result<'deleted'> {
     if (count > 0) {
       this.state.revision += 1;
     }

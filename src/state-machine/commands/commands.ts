@@ -86,7 +86,7 @@ export const restoreIdLengthMax = 64;
  * - 2: the history with its command, and transactions.
  * - 3: leases, and keys with a {@link Lifetime}.
  * - 4: tokens and rights.
- * - 5: several attempts of a lock request, and checked releases.
+ * - 5: the lock rules of ADR 24, the credential rules of ADR 23, and transactions that older programs cannot apply.
  */
 export const levelMax = 5;
 

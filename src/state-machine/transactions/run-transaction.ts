@@ -1,7 +1,8 @@
 import { ByteWriter, encodeText } from '../../lib/bytes.js';
 import type { Fence } from '../commands/commands.js';
 import type { LeaseId, Lifetime } from '../commands/lifetimes.js';
-import type { CommandResult, RangeItem } from '../commands/results.js';
+import type { Result } from '../commands/result-handlers.js';
+import type { RangeItem } from '../commands/results.js';
 import { transactionReadBytesMax } from '../commands/transactions.js';
 import type { NumberCondition, Operation, Transaction, TransactionCondition } from '../commands/transactions.js';
 import { itemJson } from '../json/item-json.js';
@@ -23,13 +24,16 @@ export interface TransactionGround {
   readonly revision: number;
   readonly isHeld: (fence: Fence) => boolean;
   /** Why these keys cannot be written with this lifetime; null: they can. */
-  readonly refusalOf: (lifetime: Lifetime, keys: readonly string[]) => CommandResult | null;
+  readonly refusalOf: (lifetime: Lifetime, keys: readonly string[]) => Result<'leaseNotFound' | 'leaseFull'> | null;
   /** What a key has besides its value if it is written with this lifetime. */
   readonly extraOf: (lifetime: Lifetime | undefined) => RecordExtra | null;
 }
 
 /** Runs a transaction. The keys change only if the result is `transaction`, and then by writes of one revision. */
-export function runTransaction(ground: TransactionGround, transaction: Transaction): CommandResult {
+export function runTransaction(
+  ground: TransactionGround,
+  transaction: Transaction,
+): Result<'transaction' | 'transactionTooLarge' | 'leaseNotFound' | 'leaseFull'> {
   const { keys, revision } = ground;
   const decided = decide(ground, transaction);
   for (const [lease, written] of leasedKeys(decided.operations)) {
