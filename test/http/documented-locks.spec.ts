@@ -10,6 +10,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { at } from '../../src/lib/assert.js';
 import { raiseLevel, startHttp } from '../support/http-harness.js';
 import type { HttpHarness } from '../support/http-harness.js';
+import { itWith } from '../support/optional.js';
 
 let http: HttpHarness;
 let origin: string;
@@ -56,7 +57,7 @@ test('the program for Node writes under its lock, and gives it back', async () =
   expect(http.store.lockHolder('locks/report')).toBeNull();
 });
 
-test('the script runs the job once a day', async () => {
+itWith('curl')('the script runs the job once a day', async () => {
   const script = codeUnder('A job with curl alone', 'sh').replace('localhost:8091', new URL(origin).host);
   await writeFile(join(folder, 'nightly'), '#!/bin/sh\necho done >> log\n', { mode: 0o755 });
   for (let run = 0; run < 2; run += 1) {
