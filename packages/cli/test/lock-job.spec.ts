@@ -108,6 +108,25 @@ onLinux('a job under a lock', () => {
     expect([await exit(), isAlive(pid)]).toEqual([7, false]);
   });
 
+  it('gets SIGTERM only from the innermost raftctl under nested locks', async () => {
+    const inner = `'${process.execPath}' '${program}' lock ${name}-inner --grace 1h -- sh nested`;
+    writeFileSync(join(folder, 'nested'), `echo "inner $PPID."; trap 'echo got-probe' WINCH; . ./worker`);
+    // The last process to start is the last to be signaled.
+    lock(`${inner} & trap : TERM; read line; sh -c 'echo ready; exec sleep 300'; echo signaled; wait`, '--grace 1h');
+    const pid = await workerPid();
+    const innerPid = Number((await prints(/inner (\d+)\./))[1]);
+    child.stdin.write('\n');
+    await prints(/ready/);
+    process.kill(innerPid, 'SIGSTOP');
+    child.kill('SIGTERM');
+    await prints(/signaled/);
+    process.kill(pid, 'SIGWINCH');
+    await prints(/got-probe/);
+    expect(printed).not.toContain('got-TERM');
+    process.kill(innerPid, 'SIGCONT');
+    await prints(/got-TERM/);
+  });
+
   it('keeps the lock for background processes', async () => {
     lock('sh worker & exit 7');
     await prints(/until the background processes/);

@@ -1,5 +1,8 @@
-import { hasVariable, listProcesses } from './process-table.js';
+import { environmentOf, hasVariable, listProcesses } from './process-table.js';
 import type { ProcessEntry } from './process-table.js';
+
+/** Starts the name of each marker. Its value is the pid of the raftctl that supervises the job. */
+export const markerPrefix = 'RAFTCTL_JOB_';
 
 /** What identifies the processes of a job. Plain data, because the watchdog gets a copy. */
 export interface JobProcesses {
@@ -39,7 +42,9 @@ export function findProcesses(job: JobProcesses): readonly ProcessEntry[] {
 
 /** Signals parents before their children, so that a script does not go on to its next line. */
 export function signalProcesses(job: JobProcesses, signal: 'SIGTERM' | 'SIGKILL'): void {
-  const pids = findProcesses(job).map(({ pid }) => pid);
+  const all = findProcesses(job).map(({ pid }) => pid);
+  // A nested raftctl passes SIGTERM on, and a second one would kill a job that handles only the first.
+  const pids = signal === 'SIGKILL' ? all : all.filter((pid) => !supervisorsOf(pid).some((each) => all.includes(each)));
   // No fork escapes a signal to the group. SIGTERM would arrive twice that way.
   const group = signal === 'SIGKILL' && job.session !== undefined ? -job.session : undefined;
   for (const pid of new Set([group, job.command, ...pids].filter((each) => each !== undefined))) {
@@ -49,4 +54,12 @@ export function signalProcesses(job: JobProcesses, signal: 'SIGTERM' | 'SIGKILL'
       // It has exited, or belongs to another user and can only be waited for.
     }
   }
+}
+
+/** The pids in the markers of a process, except those that this raftctl inherited: they may have been reused. */
+function supervisorsOf(pid: number): number[] {
+  return environmentOf(pid).flatMap((entry) => {
+    const [name = '', value] = entry.split('=');
+    return name.startsWith(markerPrefix) && !(name in process.env) ? [Number(value)] : [];
+  });
 }

@@ -4,7 +4,7 @@ import { closeSync, constants, openSync } from 'node:fs';
 import { messageOf } from '../../../client/src/message-of.js';
 import { exitCodeAfter } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
-import { findProcesses } from './job-processes.js';
+import { findProcesses, markerPrefix } from './job-processes.js';
 import type { JobProcesses } from './job-processes.js';
 import { listProcesses } from './process-table.js';
 
@@ -23,7 +23,7 @@ export class Job {
   constructor() {
     const self = listProcesses().find(({ pid }) => pid === process.pid);
     // The id is in the name, so that a job under nested locks has the marker of each.
-    const marker = `RAFTCTL_JOB_${crypto.randomUUID().replaceAll('-', '')}`;
+    const marker = `${markerPrefix}${crypto.randomUUID().replaceAll('-', '')}`;
     this.processes = { marker, startTime: self?.startTime ?? 0, known: [] };
     this.session = self?.session;
   }
@@ -34,7 +34,7 @@ export class Job {
     variables: NodeJS.ProcessEnv,
     onExit: () => void,
   ): Promise<void> {
-    const env = { ...process.env, ...variables, [this.processes.marker]: '1' };
+    const env = { ...process.env, ...variables, [this.processes.marker]: String(process.pid) };
     const child = spawn(program, args, { stdio: 'inherit', env, detached: this.hasOwnSession });
     this.processes.command = child.pid;
     if (this.hasOwnSession) {

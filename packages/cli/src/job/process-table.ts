@@ -18,9 +18,13 @@ export function listProcesses(platform: NodeJS.Platform = process.platform): Pro
   return platform === 'linux' ? listFromProc() : listFromPs();
 }
 
-/** Whether a process was started with this environment variable. Known only on Linux, for processes of the same user. */
+/** The `NAME=value` entries that a process was started with. Known only on Linux, for processes of the same user. */
+export function environmentOf(pid: number): string[] {
+  return readProc(pid, 'environ').split('\0');
+}
+
 export function hasVariable(pid: number, name: string): boolean {
-  return `\0${readProc(pid, 'environ')}`.includes(`\0${name}=`);
+  return environmentOf(pid).some((entry) => entry.startsWith(`${name}=`));
 }
 
 /** @see proc_pid_stat(5), whose field numbers are used here. */
