@@ -1,12 +1,14 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, expect, it, jest } from '@jest/globals';
 import { makeCertificates } from '../../../src/commands/make-certificates.js';
 import { startNode } from '../../../src/index.js';
 import type { RunningNode } from '../../../src/index.js';
 import { freePort } from '../../../src/embedded/free-port.js';
 import { RaftdbClient } from '../src/index.js';
+import { untilAborted } from '../src/pause.js';
+import { shiftWallClock } from './wall-clock.js';
 
 const secret = '0123456789abcdef'.repeat(4);
 
@@ -23,6 +25,10 @@ beforeAll(async () => {
   writeFileSync(rootTokenFile, secret);
   const haddr = `localhost:${await freePort()}`;
   node = await startNode({ haddr, tlsDir: join(certificates, 'localhost'), rootTokenFile });
+});
+
+afterEach(() => {
+  jest.restoreAllMocks();
 });
 
 afterAll(async () => {
@@ -43,4 +49,19 @@ it('speaks to nodes with a private authority, and shows its token', async () => 
   const stranger = new RaftdbClient({ endpoints: node.url, timeoutMs: 1000, token });
   await expect(stranger.get('billing/7')).rejects.toThrow(/certificate/);
   await Promise.all([admin, reader, nobody, stranger].map((client) => client.close()));
+});
+
+it('names a revoked token as the cause of a lost lock', async () => {
+  const admin = new RaftdbClient({ endpoints: node.url, tls: { ca }, token: `root.${secret}` });
+  const body = { name: 'holder', rules: [{ access: 'write', prefix: 'l/' }] };
+  const { id, token } = await admin.request<{ id: string; token: string }>('POST', '/token', { body });
+  const holder = new RaftdbClient({ endpoints: node.url, tls: { ca }, token });
+  const locked = holder.lock('l', { ttl: '10m' }, async ({ signal }) => {
+    await admin.request('DELETE', `/token/${id}`);
+    shiftWallClock(300_000);
+    await untilAborted(signal);
+  });
+  const error = await locked.catch((reason: unknown) => reason);
+  await Promise.all([admin.close(), holder.close()]);
+  expect(error).toMatchObject({ code: 'LOCK_LOST', message: expect.stringMatching(/token.*revoked/) });
 });

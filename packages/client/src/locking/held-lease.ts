@@ -130,8 +130,12 @@ export class HeldLease {
       }
       return true;
     } catch (error) {
-      if (hasCode(error, 'LEASE_NOT_FOUND', 'FORBIDDEN', 'UNAUTHENTICATED')) {
+      if (hasCode(error, 'LEASE_NOT_FOUND')) {
         this.lose('The lease has ended.');
+      } else if (hasCode(error, 'UNAUTHENTICATED')) {
+        this.lose('The lease cannot be renewed: the token or client certificate has expired or was revoked.');
+      } else if (hasCode(error, 'FORBIDDEN')) {
+        this.lose('The lease cannot be renewed: the token lacks the permission.');
       }
       return false;
     }
