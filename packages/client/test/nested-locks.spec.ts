@@ -4,6 +4,7 @@ import { Injectable } from '@nestjs/common';
 import { Deferred } from '../../../src/lib/deferred.js';
 import { RaftdbClient } from '../src/index.js';
 import { heldLock, LeaderOnly, WithLock } from '../src/nestjs/index.js';
+import { untilAborted } from '../src/pause.js';
 import type { TestServer } from '../src/testing/test-server.js';
 import { startTestServer } from './in-memory-server.js';
 import { closeReplicas, startReplica } from './replicas.js';
@@ -13,6 +14,11 @@ import { shiftWallClock } from './wall-clock.js';
 class Service {
   @WithLock('l')
   async locked<Result>(work: () => Result): Promise<Awaited<Result>> {
+    return await work();
+  }
+
+  @WithLock('m')
+  async underOther(work: () => unknown): Promise<unknown> {
     return await work();
   }
 
@@ -123,6 +129,52 @@ it('starts no nested call after the lock is lost', async () => {
   });
   await expect(outer).rejects.toMatchObject({ code: 'LOCK_LOST' });
   expect(work).not.toHaveBeenCalled();
+});
+
+it('rejects a queued call as soon as the lock is lost', async () => {
+  const service = await startReplica(Service, server.options());
+  let seen: unknown;
+  const outer = service.locked(async () => {
+    const { signal } = heldLock();
+    const first = service.locked(() => untilAborted(signal).then(() => nextTurn()));
+    const queued = service.locked(() => 'ran');
+    shiftWallClock(60_000);
+    seen = await Promise.race([first.catch(() => 'the first call ended'), queued.catch((error: unknown) => error)]);
+  });
+  await expect(outer).rejects.toMatchObject({ code: 'LOCK_LOST' });
+  expect(seen).toMatchObject({ code: 'LOCK_LOST' });
+});
+
+it('completes queued calls under a single lock during shutdown', async () => {
+  const service = await startReplica(Service, server.options());
+  const started = new Deferred<null>();
+  const order = service.locked(async () => {
+    started.resolve(null);
+    await untilAborted(heldLock().signal);
+    return orderOf((work) => service.locked(work));
+  });
+  await started.promise;
+  await closeReplicas();
+  expect(await order).toBe('aabbcc');
+});
+
+it.each(['one lock', 'both locks'])('shuts down despite a lock-order inversion under %s', async (held) => {
+  const service = await startReplica(Service, server.options());
+  const hasOther = new Deferred<null>();
+  const invert = (): Promise<unknown> =>
+    Promise.all([
+      service.locked(() => hasOther.promise.then(() => service.underOther(() => 'ran'))),
+      service.underOther(() => {
+        hasOther.resolve(null);
+        return service.locked(() => 'ran');
+      }),
+    ]);
+  const outcome = Promise.allSettled([service.locked(held === 'one lock' ? invert : () => service.underOther(invert))]);
+  await hasOther.promise;
+  await nextTurn();
+  await closeReplicas();
+  expect(await outcome).toMatchObject([{ reason: { code: 'SHUTTING_DOWN' } }]);
+  expect([await store.holder('l'), await store.holder('m')]).toEqual([null, null]);
 });
 
 it('runs the methods of a leader side by side, and their locked calls one at a time', async () => {

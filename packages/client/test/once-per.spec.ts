@@ -8,7 +8,8 @@ import { startNode } from '../../../src/index.js';
 import type { RunningNode } from '../../../src/index.js';
 import { RaftdbClient } from '../src/index.js';
 import type { HttpRequest } from '../src/index.js';
-import { WithLock } from '../src/nestjs/index.js';
+import { heldLock, WithLock } from '../src/nestjs/index.js';
+import { untilAborted } from '../src/pause.js';
 import type { TestServer } from '../src/testing/test-server.js';
 import { optionsThrough, optionsWithOutage, startTestServer } from './in-memory-server.js';
 import { closeReplicas, startReplica } from './replicas.js';
@@ -97,6 +98,25 @@ describe('periods', () => {
   it('runs the next period right after a run that took all of its own', async () => {
     await job.run(() => pass(1));
     expect(await job.run()).toBe('ran');
+  });
+
+  it.each([
+    ['throws', 'ran'],
+    ['returns', undefined],
+  ])('after a run that %s during shutdown, the call of the next replica gives %s', async (how, expected) => {
+    let closed: Promise<void> | undefined;
+    const run = job.run(async () => {
+      const { signal } = heldLock();
+      closed = closeReplicas();
+      await untilAborted(signal);
+      if (how === 'throws') {
+        signal.throwIfAborted();
+      }
+    });
+    await Promise.allSettled([run]);
+    await closed;
+    const next = await startReplica(Job, server.options());
+    expect(await next.run()).toBe(expected);
   });
 
   it('records a run after an outage, before the next holder looks', async () => {

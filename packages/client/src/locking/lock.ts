@@ -37,6 +37,11 @@ export class HeldLock extends Writer {
     return this.lease.remainingMs;
   }
 
+  /** Unlike `signal`, this aborts only if the lock may be lost. @internal */
+  get lost(): AbortSignal {
+    return this.lease.signal;
+  }
+
   /** @throws RaftdbError `LOCK_LOST` if the lock may be lost. @internal */
   throwIfLost(): void {
     this.lease.signal.throwIfAborted();

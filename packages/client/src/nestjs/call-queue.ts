@@ -1,4 +1,5 @@
 import { RaftdbError } from '../errors.js';
+import { FollowingController } from '../following-controller.js';
 import { startTimer } from '../pause.js';
 
 /** Calls that share the lock of their caller. They run one at a time, in the order of their arrival. */
@@ -10,19 +11,28 @@ export class CallQueue {
     return this.calls.size === 0;
   }
 
-  /** Runs `work` after all earlier calls. @throws RaftdbError `LOCKED` if they take longer than `waitMs`. */
-  async run<Result>(work: () => Promise<Result> | Result, waitMs = Infinity): Promise<Result> {
+  /**
+   * Runs `work` after all earlier calls.
+   *
+   * @throws RaftdbError `LOCKED` if they take longer than `waitMs`; the reason of `signal` if it ends the wait for them.
+   */
+  async run<Result>(work: () => Promise<Result> | Result, waitMs = Infinity, signal?: AbortSignal): Promise<Result> {
     let start = (): void => undefined;
     let timer: ReturnType<typeof setTimeout> | undefined;
+    const waiting = new FollowingController(signal);
     try {
       if (this.isEmpty) {
         this.calls.add(start);
       } else if (waitMs === 0) {
         throw lockedError();
       } else {
+        signal?.throwIfAborted();
         await new Promise<void>((resolve, reject) => {
           start = resolve;
           this.calls.add(start);
+          waiting.signal.addEventListener('abort', () => {
+            reject(waiting.signal.reason as Error);
+          });
           if (waitMs !== Infinity) {
             timer = startTimer(() => {
               reject(lockedError());
@@ -32,6 +42,7 @@ export class CallQueue {
       }
       return await work();
     } finally {
+      waiting.unfollow();
       clearTimeout(timer);
       this.calls.delete(start);
       const [first] = this.calls;

@@ -38,14 +38,20 @@ export function heldLock(): HeldLock {
   return holding.held;
 }
 
-/** The lock of this name, if the running method or one of its callers has it. */
-export function scopeOfCaller(client: RaftdbClient, name: string): LockScope | undefined {
+/** The locks that the running method and its callers hold, innermost first. */
+export function scopesOfCallers(client: RaftdbClient): LockScope[] {
   const scopes: LockScope[] = [];
   for (let holding = current.getStore(); holding !== undefined; holding = holding.outer) {
-    if (!holding.isOver && holding.client === client && holding.held.name === name) {
+    if (!holding.isOver && holding.client === client) {
       scopes.push(holding);
     }
   }
+  return scopes;
+}
+
+/** The lock of this name, if the running method or one of its callers has it. */
+export function scopeOfCaller(client: RaftdbClient, name: string): LockScope | undefined {
+  const scopes = scopesOfCallers(client).filter(({ held }) => held.name === name);
   // In the queue of a leader, a call would wait for its own exclusive caller.
   return scopes.find(({ isExclusive }) => isExclusive) ?? scopes[0];
 }

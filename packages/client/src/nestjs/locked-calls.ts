@@ -8,7 +8,7 @@ import { isOutage } from '../requester.js';
 import { Running } from '../running.js';
 import { CallQueue } from './call-queue.js';
 import type { Call } from './call.js';
-import { runHolding, scopeOfCaller } from './held-lock.js';
+import { runHolding, scopeOfCaller, scopesOfCallers } from './held-lock.js';
 import type { LockScope } from './held-lock.js';
 import type { Outage } from './outage.js';
 import { PeriodMark } from './period-mark.js';
@@ -17,8 +17,12 @@ export interface WithLockOptions extends Pick<LockOptions, 'ttl' | 'waitMs'> {
   /** What happens while somebody else holds the lock. Default: the call waits. `skip`: it returns undefined. */
   readonly ifTaken?: 'wait' | 'skip';
   /**
-   * The method succeeds once in this time, in all applications together: `24h` for a job of each night. Other calls return undefined. To
-   * run it again earlier, delete its key: `locks/nightly.done/Reports.send` for this method under the lock `locks/nightly`, or
+   * The time between two runs, in all applications together: `24h` for a nightly job. A successful run covers the calls made within 90%
+   * of this time after its own call; they return undefined. So the next run can follow right after one that had to wait.
+   *
+   * A method that returns has succeeded, also during shutdown. Interrupted work must throw: `heldLock().signal.throwIfAborted()`.
+   *
+   * To run it again earlier, delete its key: `locks/nightly.done/Reports.send` for this method under the lock `locks/nightly`, or
    * `locks/nightly/done/Reports.send` if the token covers only the lock.
    */
   readonly oncePer?: string;
@@ -33,7 +37,7 @@ export class LockedCalls {
   /** Jobs whose time came while the store was away, and when it last did, by `Date.now()`. */
   private readonly owed = new Map<string, number>();
 
-  /** @param ending - Aborts when the application ends. Then no call waits for its lock any more. */
+  /** @param ending - Aborts when the application ends. Then no call waits for a lock at the store any more. */
   constructor(
     private readonly client: RaftdbClient,
     private readonly outage: Outage,
@@ -102,9 +106,17 @@ export class LockedCalls {
       const released =
         caller === undefined
           ? client.lock(name, { ...options, signal: this.ending }, hold)
-          : caller.nested.run(() => hold(caller.held), options.waitMs);
+          : caller.nested.run(() => hold(caller.held), options.waitMs, this.endOfNestedWait(caller));
       this.running.add(released).then(resolve, reject);
     });
+  }
+
+  /**
+   * A nested call stops waiting when its lock is lost. If its callers hold another lock too, it may be part of a deadlock, so shutdown
+   * also ends its wait. Work under a single lock is left to complete.
+   */
+  private endOfNestedWait({ held }: LockScope): AbortSignal {
+    return scopesOfCallers(this.client).some((scope) => scope.held !== held) ? held.signal : held.lost;
   }
 
   /** A job of each night has to be done, also if its time came while the store was away. */

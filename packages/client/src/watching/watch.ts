@@ -89,6 +89,7 @@ async function* eventsFrom<Value>(
     const { revision } = line;
     switch (line.event) {
       case 'change':
+        // The server splits events at 1 MiB, which keeps their changes below the limit on arguments.
         parts.push(...line.changes);
         if (line.more !== true) {
           cursor = revision;
