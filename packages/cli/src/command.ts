@@ -37,7 +37,7 @@ export function withClient<Options = unknown>(run: Run<Options>): (...given: unk
     const end = (name: NodeJS.Signals): void => {
       ending.abort(name);
     };
-    const client = openClient(options);
+    const client = openClient(options, ending.signal);
     try {
       const context = {
         client,

@@ -33,12 +33,13 @@ export const variables: Readonly<Record<keyof ConnectionOptions, string>> = {
   timeout: 'RAFTDB_TIMEOUT',
 };
 
-export function openClient(flags: ConnectionOptions): RaftdbClient {
-  return new RaftdbClient(clientOptions(flags));
+/** @param interrupted - Once it has aborted, no retry is announced: raftctl is about to exit. */
+export function openClient(flags: ConnectionOptions, interrupted?: AbortSignal): RaftdbClient {
+  return new RaftdbClient(clientOptions(flags, interrupted));
 }
 
 /** With `tls`, the client uses HTTPS for every endpoint without a scheme, the default included. */
-export function clientOptions(flags: ConnectionOptions): ClientOptions {
+export function clientOptions(flags: ConnectionOptions, interrupted?: AbortSignal): ClientOptions {
   const options = completed(flags);
   const { endpoints = 'localhost:8091', cacert, cert, key, timeout } = options;
   const token = options.token ?? (options.tokenFile === undefined ? undefined : tokenIn(options.tokenFile));
@@ -57,7 +58,7 @@ export function clientOptions(flags: ConnectionOptions): ClientOptions {
     json: exactJson,
     onAttempt: ({ endpoint, status }) => {
       // A single node that is down is no news: another one answers.
-      if (status === null && !failed.has(endpoint)) {
+      if (status === null && !failed.has(endpoint) && interrupted?.aborted !== true) {
         failed.add(endpoint);
         if (failed.size === endpoints.split(',').length) {
           process.stderr.write(`No node answers yet: ${[...failed].join(', ')}. Trying again.\n`);

@@ -148,7 +148,8 @@ it('writes nothing after Ctrl-C', async () => {
 it('ends with the code of the signal if the command under a lock did not run', async () => {
   let child: ChildProcessWithoutNullStreams | undefined;
   await withServer(
-    () => child?.kill('SIGTERM'),
+    // One signal only: raftctl sends another request to withdraw the first, and a second signal would kill it.
+    () => child?.killed === false && child.kill('SIGTERM'),
     async (endpoint) => {
       child = start(['lock', 'locks/waiting', '--endpoints', endpoint, '--', 'echo', 'done']);
       expect(await endOf(child)).toEqual({ code: 143, out: '', errors: '' });
