@@ -1,4 +1,4 @@
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import type { Operation } from '../state-machine/index.js';
 import { requiredLevel } from './required-level.js';
 
@@ -25,6 +25,24 @@ test.each<[string, number, Operation[]]>([
   ['63 branches without an else after a deletePrefix', 2, [deletion, ...Array<Operation>(63).fill(inner([get], []))]],
 ])('a transaction with %s needs level %i', (_shape, level, then) => {
   expect(requiredLevel({ if: [], then, else: [] }, undefined)).toBe(level);
+});
+
+describe.each<[string, (key: string) => Operation]>([
+  ['put', (key) => ({ op: 'put', key, value: Uint8Array.of(0x31) })],
+  ['delete', (key) => ({ op: 'delete', key })],
+  ['deletePrefix', (prefix) => ({ op: 'deletePrefix', prefix })],
+])('95 %s operations after a long deletePrefix', (_op, write) => {
+  test.each([
+    [14, 1000, 5],
+    [8, 1000, 5],
+    [5, 1000, 2],
+    [14, 1, 2],
+  ])('and %i else branches, sharing %i characters with it, need level %i', (branches, shared, level) => {
+    const long: Operation = { op: 'deletePrefix', prefix: `${'p'.repeat(1000)}/` };
+    const writes = Array.from({ length: 95 }, (_, index) => write(`${'p'.repeat(shared)}${index}`.padEnd(1003, '/')));
+    expect(requiredLevel({ if: [], then: [long, ...elses(branches), ...writes], else: [] }, undefined)).toBe(level);
+    expect(requiredLevel({ if: [], then: [...elses(branches), ...writes, long], else: [] }, undefined)).toBe(2);
+  });
 });
 
 test('a fence or a lease needs level 3', () => {
