@@ -14,6 +14,9 @@ type Step<Name extends LeaseCommand['step']> = Extract<LeaseCommand, { step: Nam
 /** Keys after which one `expire` leaves the rest to the next one. A lease loses all its keys at once. */
 const expiredKeysMax = 2000;
 
+/** Below this level the keys of a lease are deleted in insertion order, as older members do. It orders events and lock grants. */
+const sortedDeletionLevel = 5;
+
 /** Applies one step in the life of leases. The time of the log is that of its entry. */
 export function applyLease(state: StoreState, command: LeaseCommand, actor: Actor | undefined): ResultOf<LeaseCommand> {
   switch (command.step) {
@@ -130,7 +133,8 @@ function expire(state: StoreState): ResultOf<Step<'expire'>> {
  * @param kept - The form of a key that is written anew by the same command.
  * @returns The number of keys that went with the lease.
  */
-export function endLease({ leases, keys }: StoreState, id: LeaseId, kept?: string): number {
+export function endLease({ leases, keys, level }: StoreState, id: LeaseId, kept?: string): number {
   leases.delete(id);
-  return keys.deleteForms(keys.lifetimes.withLease(id).filter((form) => form !== kept));
+  const forms = level >= sortedDeletionLevel ? keys.lifetimes.withLease(id) : keys.lifetimes.inInsertionOrder(id);
+  return keys.deleteForms(forms.filter((form) => form !== kept));
 }

@@ -38,7 +38,8 @@ test('a lock that the grant of another one frees is passed on before a snapshot 
 });
 
 test('at level 4 it is passed on by the next command, as older members do', () => {
-  const { store, apply } = freeLockByGrant(4);
+  const { store, replicas, apply } = freeLockByGrant(4);
+  replicas.reload();
   expect(store.lockHolder('b')).toBeNull();
   apply(expire);
   expect(store.lockHolder('b')?.lease).toBe(3);

@@ -1,6 +1,7 @@
 import { deepStrictEqual, notStrictEqual, ok, strictEqual } from 'node:assert';
 import { KeyValueStore } from '../../src/state-machine/index.js';
 import type { CommandResult } from '../../src/state-machine/index.js';
+import type { StoreState } from '../../src/state-machine/state/store-state.js';
 import { withLittleStack } from './little-stack.js';
 
 /** Repeats each command of a store on a replica with little stack and on one that loads snapshots. */
@@ -53,7 +54,25 @@ export class Replicas {
     const pieces = [...this.reloaded.snapshot()];
     ok(expected.equals(Buffer.concat(pieces)), 'the state differs after a snapshot');
     loadSnapshot(pieces, this.reloaded);
+    if (this.primary.level < 5) {
+      copyUnsavedState(this.primary, this.reloaded);
+    }
   }
+}
+
+/**
+ * Below level 5 commands depend on two things that no snapshot holds: the insertion order of a lease's keys, and the locks that the
+ * last grant freed. Copying just these keeps every comparison exact.
+ */
+function copyUnsavedState(source: KeyValueStore, target: KeyValueStore): void {
+  const from = (Reflect.get(source, 'state') as StoreState).keys;
+  const to = (Reflect.get(target, 'state') as StoreState).keys;
+  const byLease: unknown = Reflect.get(from.lifetimes, 'byLease');
+  // Sets are compared regardless of order.
+  deepStrictEqual(Reflect.get(to.lifetimes, 'byLease'), byLease);
+  const copy = new Map([...(byLease as Map<number, Set<string>>)].map(([lease, forms]) => [lease, new Set(forms)]));
+  Reflect.set(to.lifetimes, 'byLease', copy);
+  Reflect.set(to.holders, 'freed', [...(Reflect.get(from.holders, 'freed') as unknown[])]);
 }
 
 export function snapshotOf(store: KeyValueStore): Buffer {

@@ -44,7 +44,12 @@ export class KeyLifetimes {
 
   /** The forms of the keys with a lease, sorted: a node that loaded a snapshot has added them in another order. */
   withLease(lease: number): readonly string[] {
-    return [...(this.byLease.get(lease) ?? none)].sort(compareUnits);
+    return this.inInsertionOrder(lease).sort(compareUnits);
+  }
+
+  /** The forms of the keys with a lease, in the order in which this node added them. */
+  inInsertionOrder(lease: number): string[] {
+    return [...(this.byLease.get(lease) ?? none)];
   }
 
   /** How many keys a lease would have with these distinct forms added. */
