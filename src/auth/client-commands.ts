@@ -11,6 +11,9 @@ import type { Asking } from './access.js';
 import { describeCommand, endOf } from './audit-entry.js';
 import { AuditLog } from './audit-log.js';
 
+/** No token has this id. */
+const endedActorId = 'ended';
+
 /** A command, without who asks for it. */
 export type ClientCommand<C extends Command = Command> = Omit<CommandEnvelope, 'actor' | 'command'> & {
   readonly command: C;
@@ -36,11 +39,10 @@ export class ClientCommands {
     handlers: ResultHandlers<ResultKindOf<C>, T>,
   ): Promise<T> {
     if (request.client?.actorId === rootTokenId) {
-      // Below `credentialsLevel` the state machine cannot tell a replaced root token from the current one, and this node may lag.
       await this.catchUp(options);
     }
     const client = this.access.validClient(request);
-    let result = await this.replicate(request, client, command, options);
+    let result = await this.replicate(request, client ?? nameOnly(request.client), command, options);
     if (result.kind === 'unauthenticated' && client === null) {
       // This node has caught up by applying the refusal, and may know the token now.
       const known = this.access.validClient(request);
@@ -53,7 +55,13 @@ export class ClientCommands {
     return handleResult(result, handlers);
   }
 
-  private async catchUp(options: RequestOptions): Promise<void> {
+  /**
+   * Call it before the token of an actor `rootTokenId` is validated. Below `credentialsLevel` the state machine cannot tell a
+   * replaced root token from the current one, and this node may lag.
+   *
+   * @throws ConsensusError.
+   */
+  async catchUp(options: RequestOptions): Promise<void> {
     await this.raft.read('consistent', options).catch((error: unknown) => {
       // After a timeout a client has to assume that its write may have happened, and this one has not begun.
       throw error instanceof ReadTimeoutError ? new StartingError('this node has not caught up yet') : error;
@@ -72,6 +80,11 @@ export class ClientCommands {
     const did = this.audit.isOn ? describeCommand(command.command) : null;
     return did === null ? replicate() : this.audit.during(request, { ...did, endOf }, replicate);
   }
+}
+
+/** An ended token has no permission, but keeps its name: the results of its earlier attempts are remembered under it. */
+function nameOnly(client: Asking['client']): Asking['client'] {
+  return client === null ? null : { ...client, actorId: endedActorId };
 }
 
 /** A handler that fails the request. */

@@ -1,12 +1,12 @@
 import { Injectable } from '@nestjs/common';
 import { z } from 'zod';
 import { Access } from '../auth/access.js';
-import { refuseWith } from '../auth/client-commands.js';
+import { ClientCommands, refuseWith } from '../auth/client-commands.js';
 import { RaftService } from '../consensus/raft.service.js';
 import { Answer, jsonAnswer, LeaderRouting, readJsonBody } from '../http/index.js';
 import type { ApiRequest } from '../http/index.js';
 import { leaseProblem, parseLease, parseTtl } from '../key/lifetime.js';
-import { KeyValueStore, leaseText } from '../state-machine/index.js';
+import { KeyValueStore, leaseText, rootTokenId } from '../state-machine/index.js';
 import type { Lease } from '../state-machine/index.js';
 import { Keepalives } from './keepalives.js';
 import { LeaseCommands } from './lease-commands.js';
@@ -38,6 +38,7 @@ export class LeaseService {
     private readonly routing: LeaderRouting,
     private readonly commands: LeaseCommands,
     private readonly access: Access,
+    private readonly clientCommands: ClientCommands,
   ) {}
 
   async grant(request: ApiRequest): Promise<Answer> {
@@ -56,6 +57,9 @@ export class LeaseService {
       readJsonBody(request.body, { schema: noBodySchema, hint: 'without members: a lease keeps its ttl' });
     }
     const deadline = await this.commands.start(request);
+    if (request.client?.actorId === rootTokenId) {
+      await this.clientCommands.catchUp(deadline);
+    }
     const client = this.access.validClient(request);
     let ttlMs = await this.keepalivesOf(client).renew(id, deadline);
     const known = this.access.validClient(request);
@@ -112,9 +116,21 @@ export class LeaseService {
 
   private keepalivesOf(client: ApiRequest['client']): Keepalives {
     const token = client?.actorId ?? '';
-    const keepalives = this.keepalives.get(token) ?? new Keepalives(this.raft, client);
-    this.keepalives.set(token, keepalives);
+    let keepalives = this.keepalives.get(token);
+    if (keepalives === undefined) {
+      this.forgetRemovedTokens();
+      keepalives = new Keepalives(this.raft, client);
+      this.keepalives.set(token, keepalives);
+    }
     return keepalives;
+  }
+
+  private forgetRemovedTokens(): void {
+    for (const token of this.keepalives.keys()) {
+      if (token !== '' && this.store.rights.findActor(token) === undefined) {
+        this.keepalives.delete(token);
+      }
+    }
   }
 
   /** What is left is counted from the latest entry that this node has applied: a moment more than there is. */
