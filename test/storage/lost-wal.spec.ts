@@ -1,4 +1,4 @@
-import { cpSync, existsSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { SqliteDamageFixture } from './damage-fixture.js';
 import { append, entries, entry, hardState, places, takeSnapshot } from './samples.js';
@@ -40,6 +40,10 @@ async function runEarlierRelease(): Promise<void> {
   await fixture.change('log', 'UPDATE node_identity SET boot_number = boot_number + 1, checksum = NULL');
 }
 
+function damageMagic(file: string): void {
+  writeFileSync(file, readFileSync(file).fill(0, 0, 1));
+}
+
 describe('a log whose write-ahead log is missing after a crash', () => {
   const remove = (file: string): void => {
     rmSync(file);
@@ -77,6 +81,25 @@ describe('a log whose write-ahead log is missing after a crash', () => {
     }
 
     expect(await fixture.content()).toEqual(before);
+  });
+
+  it.each([
+    ['has a wrong magic number', damageMagic],
+    ['is cut within its header', cutTo(20)],
+    ['is cut within its first frame', cutTo(2000)],
+  ])('keeps every byte if it %s, and starts once the whole file is back', async (_how, damage) => {
+    await crashAfter(2);
+    const wal = fixture.path('log.db-wal');
+    const whole = readFileSync(wal);
+    damage(wal);
+    const bytes = (): Buffer => Buffer.concat([readFileSync(fixture.path('log.db')), readFileSync(wal)]);
+    const before = bytes();
+
+    await expect(found()).rejects.toThrow(/which held its latest writes/);
+
+    expect(bytes().equals(before)).toBe(true);
+    writeFileSync(wal, whole);
+    expect(await found()).toEqual(['1@1 2@1', 2]);
   });
 
   it('is refused too where an earlier release was there between two crashes, and wrote nothing into the file', async () => {
@@ -247,4 +270,15 @@ it.each([1, 20, 4096, 10_000])('log.db cut to %i bytes after a clean stop is ref
 
   await expect(found()).rejects.toMatchObject({ code: 'CORRUPT' });
   expect(statSync(fixture.path('log.db')).size).toBe(bytes);
+});
+
+it('a write-ahead log of the snapshots with a wrong magic number is kept under another name', async () => {
+  await crashAfter(2);
+  damageMagic(fixture.path('snapshot.db-wal'));
+  const damaged = readFileSync(fixture.path('snapshot.db-wal'));
+
+  await found();
+
+  const kept = readdirSync(fixture.dataDir).filter((name) => name.startsWith('snapshot.db-wal.damaged-'));
+  expect(kept.map((name) => readFileSync(fixture.path(name)).equals(damaged))).toEqual([true]);
 });

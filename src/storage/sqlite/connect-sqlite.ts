@@ -10,12 +10,12 @@ import { LogTables, logEntities } from '../sql/log-tables.js';
 import { migrate } from '../sql/migrate.js';
 import { NodeTables } from '../sql/node-tables.js';
 import { SnapshotTables, snapshotEntities } from '../sql/snapshot-tables.js';
-import { prepareDataDirectory } from './data-directory.js';
+import { prepareDataDirectory, sizeOf } from './data-directory.js';
 import { logFile, snapshotFile } from './data-files.js';
 import { finishSettingAside } from './set-files-aside.js';
 import { SqliteSession, prepareSqlite } from './sqlite-session.js';
 import type { SqliteConnection } from './sqlite-connection.js';
-import { markWithoutWal, requireLaterStart } from './use-mark.js';
+import { markWithoutWal, requireLaterStart, setDamagedWalAside } from './use-mark.js';
 
 /** A held lock is reported after this many milliseconds: long enough for a process that is just exiting. */
 const lockTimeoutMs = 250;
@@ -32,17 +32,36 @@ export async function connectSqlite(dataDir: string, warn: (message: string) => 
   prepareDataDirectory(dataDir, [logFile, snapshotFile], warn);
   const logPath = resolve(dataDir, logFile);
   const mark = markWithoutWal(logPath);
+  if (mark !== null && sizeOf(`${logPath}-wal`) > 0) {
+    await checkMarkReadOnly(logPath, mark);
+  }
   const log = await openSession(sqliteLogOptions(dataDir), ({ connection }) => {
     if (mark !== null) {
       requireLaterStart(connection, mark, logPath);
     }
   });
   try {
+    setDamagedWalAside(resolve(dataDir, snapshotFile), warn);
     const snapshots = await openSession(sqliteSnapshotOptions(dataDir));
     return new NodeTables(new LogTables(log), new SnapshotTables(snapshots, warn));
   } catch (error) {
     await log.dataSource.destroy();
-    throw error;
+    throw toStorageError(error);
+  }
+}
+
+/** A connection that may write deletes an unreadable write-ahead log when it closes. */
+async function checkMarkReadOnly(database: string, mark: number): Promise<void> {
+  const dataSource = new DataSource({ type: 'better-sqlite3', database, timeout: lockTimeoutMs, readonly: true });
+  try {
+    await dataSource.initialize();
+    requireLaterStart((await dataSource.createQueryRunner().connect()) as SqliteConnection, mark, database);
+  } catch (error) {
+    throw toStorageError(error);
+  } finally {
+    if (dataSource.isInitialized) {
+      await dataSource.destroy();
+    }
   }
 }
 

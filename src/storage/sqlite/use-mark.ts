@@ -1,3 +1,4 @@
+import { renameSync } from 'node:fs';
 import { corrupt } from '../errors/storage.errors.js';
 import { readHeader } from './data-directory.js';
 import { readValue } from './sqlite-connection.js';
@@ -65,6 +66,20 @@ export function markWithoutWal(path: string): number | null {
 function hasFirstFrame(walPath: string, pageBytes: number): boolean {
   const start = readHeader(walPath, walFormat.headerBytes + walFormat.frameHeaderBytes + pageBytes);
   return start !== null && walFormat.magics.includes(start.readUInt32BE(0));
+}
+
+/**
+ * Renames a write-ahead log that has frames but a wrong magic number, which SQLite would overwrite. It is for a database without a
+ * mark, whose loss shows only later in the start. The caller must hold the lock of the directory.
+ */
+export function setDamagedWalAside(path: string, warn: (message: string) => void): void {
+  const walPath = `${path}-wal`;
+  const start = readHeader(walPath, walFormat.headerBytes + walFormat.frameHeaderBytes);
+  if (start !== null && !walFormat.magics.includes(start.readUInt32BE(0))) {
+    const kept = `${walPath}.damaged-${Date.now()}`;
+    renameSync(walPath, kept);
+    warn(`${walPath} is damaged and was renamed to ${kept}; delete it once the node is ready`);
+  }
 }
 
 /**
