@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { startHttp } from '../support/http-harness.js';
 import type { HttpHarness } from '../support/http-harness.js';
+import { bearer, TokenNode } from '../support/token-node.js';
 
 const app = 'https://app.test';
 const evil = 'https://evil.test';
@@ -146,3 +147,14 @@ function preflight(
     headers: { origin, 'access-control-request-method': method, 'access-control-request-headers': 'last-event-id' },
   });
 }
+
+test('a page behind a proxy that rewrites Host logs in although every site may read', async () => {
+  const node = await TokenNode.start({ corsOrigins: ['*'] });
+  const headers = { ...bearer(node.root), origin: 'http://app.test' };
+  const own = await node.send('POST', '/session', headers);
+  const foreign = await node.send('POST', '/session', { ...headers, 'sec-fetch-site': 'cross-site' });
+  const granted = await preflight(node.http, { origin: app, method: 'GET' });
+  await node.http.close();
+  expect([own.statusCode, foreign.statusCode]).toEqual([204, 403]);
+  expect(granted.headers).not.toHaveProperty('access-control-allow-credentials');
+});

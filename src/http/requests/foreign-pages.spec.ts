@@ -42,10 +42,12 @@ it.each<IncomingHttpHeaders>([
   expect(isForeign(headers)).toBe(false);
 });
 
-it('a lease renewal of another origin passes only through a proxy that hides the host', () => {
+it('a lease renewal passes through any proxy, unless the browser marks it as foreign', () => {
   const url = '/lease/1f/keepalive';
   expect(isForeign({ origin, connection: 'close' }, url)).toBe(false);
-  expect(isForeign({ origin, connection: 'keep-alive' }, url)).toBe(true);
-  expect(isForeign({ origin, 'x-forwarded-host': 'proxy.test' }, url)).toBe(true);
+  expect(isForeign({ origin, connection: 'keep-alive' }, url)).toBe(false);
+  expect(isForeign({ origin, host: 'app.test', 'x-forwarded-host': 'app.test' }, url)).toBe(false);
+  expect(isForeign({ origin, 'sec-fetch-site': 'same-site' }, url)).toBe(true);
+  expect(isForeign({ origin: 'null' }, url)).toBe(true);
   expect(isForeign({ origin }, `/lock${url}`)).toBe(true);
 });

@@ -28,7 +28,7 @@ export function isFromForeignPage(request: RequestHead): boolean {
   if (!URL.canParse(origin)) {
     return true;
   }
-  return !(isSentTo(new URL(origin), request.headers) || needsPreflight(request) || isRenewalThroughProxy(request));
+  return !(isSentTo(new URL(origin), request.headers) || needsPreflight(request) || isLeaseRenewal(request));
 }
 
 /** The scheme is not compared, because a proxy may terminate TLS. */
@@ -60,11 +60,9 @@ function needsPreflight({ method, headers }: RequestHead): boolean {
 }
 
 /**
- * The client and the explorer renew a lease by a bare POST. Behind a proxy that hides the host, refusing it would cost their pages every
- * lock. A browser that connects directly always sends `Connection: keep-alive`; nginx does not.
+ * The client and the explorer renew a lease by a bare POST. Behind a proxy that hides the host or its port, refusing it would cost
+ * their pages every lock. A foreign page would have to know the random id of the lease.
  */
-function isRenewalThroughProxy({ url, headers }: RequestHead): boolean {
-  return (
-    LEASE_RENEWAL.test(url) && forwardedHost(headers) === undefined && !/keep-alive/i.test(headers.connection ?? '')
-  );
+function isLeaseRenewal({ url }: RequestHead): boolean {
+  return LEASE_RENEWAL.test(url);
 }

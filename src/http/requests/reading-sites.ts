@@ -7,6 +7,9 @@ import { isWrite, refuseCrossSiteWrite } from './request-guards.js';
 
 const READS = ['GET', 'HEAD'];
 
+/** A login only sets a cookie. A browser drops it for another origin, because no preflight allows credentials. */
+const LOGIN = /^\/session(?:\?|$)/;
+
 /** What a read can have besides the headers that a browser sends without asking. */
 const preflightHeaders: HeaderList = [
   'access-control-allow-methods',
@@ -70,7 +73,7 @@ export class ReadingSites {
 
   /** A browser reuses the preflight of a read for a POST to the same URL, so `Authorization` does not prove the origin of these pages. */
   private refuseWrite({ method, url, headers }: FastifyRequest): void {
-    if (isWrite(method) && headers.origin !== undefined && this.isNamed(headers.origin)) {
+    if (isWrite(method) && headers.origin !== undefined && this.isNamed(headers.origin) && !LOGIN.test(url)) {
       refuseCrossSiteWrite({ method, url, headers: { ...headers, authorization: undefined } });
     }
   }
