@@ -105,7 +105,8 @@ export class TokenService {
 
   /** @returns `token`, or the one that an earlier attempt has created. */
   private async createOnce(request: ApiRequest, token: Token, retries: TokenRetries): Promise<Token> {
-    if (this.store.level < credentialsLevel) {
+    // An attempt below `credentialsLevel` left no remembered result. A node at that level has applied all such attempts.
+    if (this.store.level < credentialsLevel || retries.created(this.store.rights, token.name).length > 0) {
       await this.raft.read('consistent', this.routing.deadlineOf(request));
       this.requireAdmin(request);
       const [earlier] = retries.created(this.store.rights, token.name);

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import type { LightMyRequestResponse } from 'fastify';
 import { AuditLog } from '../../src/auth/audit-log.js';
-import { passTime } from '../support/http-harness.js';
+import { passTime, raiseLevel } from '../support/http-harness.js';
 import { bearer, TokenNode } from '../support/token-node.js';
 
 const admin = [{ access: 'admin' }];
@@ -100,6 +100,14 @@ describe.each([4, 5])('POST /token with an Idempotency-Key at level %i', (level)
     await node.end(node.root, 'replaced root');
     expect((await send('POST', '/token', newToken)).body).not.toContain(token);
   });
+});
+
+test('a retry at level 5 gets the token that was created at level 4', async () => {
+  node = await TokenNode.start({}, 4);
+  const first = await create();
+  raiseLevel(node.http.store);
+  expect(await create()).toEqual(first);
+  expect(node.http.store.rights.size).toBe(2);
 });
 
 test('concurrent attempts create one token', async () => {
