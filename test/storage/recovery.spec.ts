@@ -32,8 +32,15 @@ describe('a snapshot that cannot be loaded', () => {
     expect(await refusalOf(snapshotOf())).toBeNull();
   });
 
+  it('of a later form ends the node with the advice to start the newer version', async () => {
+    const { exitCode, line } = exitCodeOf(await refusalOf([Buffer.concat(snapshotOf()).fill(3, 7, 8)]));
+
+    expect(exitCode).toBe(exitCodes.dataRefused);
+    expect(line).toContain('a snapshot has format 3, this program reads up to 2');
+    expect(line).toMatch(/^the snapshot at entry 3 was written by a newer version .*: start that version again/);
+  });
+
   it.each<[string, (bytes: Uint8Array) => Uint8Array, string]>([
-    ['of a later form', (bytes) => bytes.with(7, 3), 'a snapshot has format 3, this program reads up to 2'],
     ['that is something else', (bytes) => bytes.with(0, 0), 'not a snapshot'],
     ['whose checksum is another one', (bytes) => bytes.with(-1, 0), 'the checksum is another one'],
     ['that is cut', (bytes) => bytes.slice(0, -1), 'the header is missing'],

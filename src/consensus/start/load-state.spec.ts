@@ -1,12 +1,12 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { encodeText } from '../../lib/bytes.js';
+import { encodeText, NewerFormatError } from '../../lib/bytes.js';
 import { InMemoryDisk } from '../../../test/support/in-memory-stores.js';
 import { assert, at } from '../../lib/assert.js';
 import { SnapshotStore } from '../../ports/snapshot-store.port.js';
 import type { VerificationStep } from '../../ports/snapshot-store.port.js';
 import { Configuration } from '../../raft/index.js';
 import type { LogIndex, SnapshotMetadata } from '../../raft/index.js';
-import { encodeCommand, KeyValueStore } from '../../state-machine/index.js';
+import { encodeCommand, KeyValueStore, levelMax } from '../../state-machine/index.js';
 import { CorruptStateError } from '../callers/consensus.errors.js';
 import { loadState } from './load-state.js';
 
@@ -157,6 +157,15 @@ describe('a start', () => {
     snapshots.stored.push({ ...whole, chunks: whole.chunks.slice(0, -1) });
 
     await expect(start()).rejects.toThrow(CorruptStateError);
+  });
+
+  it('advises the newer version for a snapshot of a higher level', async () => {
+    Object.assign(Reflect.get(source, 'state') as object, { level: levelMax + 1 });
+    snapshots.take(32, source);
+
+    const refusal = start();
+    await expect(refusal).rejects.toThrow(NewerFormatError);
+    await expect(refusal).rejects.toThrow(/start that version again; nothing was changed here$/);
   });
 
   it('does not fall back to a snapshot that ends before the log begins', async () => {

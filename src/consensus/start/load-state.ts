@@ -1,4 +1,4 @@
-import { MalformedBytesError } from '../../lib/bytes.js';
+import { MalformedBytesError, NewerFormatError } from '../../lib/bytes.js';
 import type { LogStore, StoredIdentity } from '../../ports/log-store.port.js';
 import { ignoreVerification } from '../../ports/snapshot-store.port.js';
 import type { SnapshotStore } from '../../ports/snapshot-store.port.js';
@@ -26,7 +26,7 @@ export interface LoadedState {
 /**
  * Reads log, hard state and snapshot, and installs the snapshot in the state machine.
  *
- * @throws StorageError or CorruptStateError if the data cannot be used; nothing was changed then.
+ * @throws StorageError, NewerFormatError or CorruptStateError if the data cannot be used; nothing was changed then.
  */
 export async function loadState(stores: Stores, stateMachine: StateMachine, nodeId: NodeId): Promise<LoadedState> {
   const ahead = new RestoreAhead(stateMachine);
@@ -113,6 +113,12 @@ async function installSnapshot(
     }
     reader.finish();
   } catch (error) {
+    if (error instanceof NewerFormatError) {
+      throw new NewerFormatError(
+        `the snapshot at entry ${metadata.lastIncludedIndex} was written by a newer version (${error.message}): ` +
+          'start that version again; nothing was changed here',
+      );
+    }
     if (error instanceof MalformedBytesError) {
       const what = `the snapshot at entry ${metadata.lastIncludedIndex} cannot be loaded (${error.message})`;
       throw new CorruptStateError(what, { cause: error });
