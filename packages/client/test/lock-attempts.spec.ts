@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { RaftdbClient } from '../src/index.js';
 import type { TestServer } from '../src/testing/test-server.js';
-import { optionsThrough, startTestServer } from './in-memory-server.js';
+import { optionsThrough, optionsWithOutage, startTestServer } from './in-memory-server.js';
 
 let server: TestServer;
 let other: RaftdbClient;
@@ -32,6 +32,37 @@ it('releases a lock that was granted while the caller gave up', async () => {
   await expect(store.lock('job', { ttl: '1h', signal: caller.signal }, () => 'ran')).rejects.toThrow('gave up');
   await store.close();
   expect(await other.lock('job', { waitMs: 0 }, () => 'free')).toBe('free');
+});
+
+it('cancels a wait whose node does not see the connection close', async () => {
+  const caller = new AbortController();
+  let abandoned: Promise<{ status: number }> | undefined;
+  const direct = server.options().transport;
+  const store = new RaftdbClient(
+    optionsThrough(server, async (request, send) => {
+      if (!request.path.includes('wait=')) {
+        return send();
+      }
+      abandoned = direct.send({ ...request, signal: null });
+      caller.abort(new Error('gave up'));
+      throw new Error('the connection was closed');
+    }),
+  );
+  await other.lock('job', async () => {
+    await expect(store.lock('job', { signal: caller.signal }, () => 'ran')).rejects.toThrow('gave up');
+    await store.close();
+  });
+  expect((await abandoned)?.status).toBe(412);
+  direct.close();
+});
+
+it('asks again after a pause when the store has no leader at first', async () => {
+  const sentMs: number[] = [];
+  const store = new RaftdbClient(optionsWithOutage(server, () => sentMs.push(performance.now()) === 1));
+  expect(await store.lock('job', () => 'ran')).toBe('ran');
+  const [first = 0, second = 0] = sentMs;
+  expect(second - first).toBeGreaterThan(250);
+  await store.close();
 });
 
 it('sends nothing more after a plain refusal', async () => {

@@ -1,7 +1,9 @@
 import type { Lock } from '../../../../src/api/answers.js';
 import { hasCode } from '../errors.js';
+import type { RaftdbError } from '../errors.js';
 import { jsonOf } from '../json-format.js';
 import type { JsonFormat } from '../json-format.js';
+import { pause } from '../pause.js';
 import { isOutage } from '../requester.js';
 import type { Answered, Requester } from '../requester.js';
 import { LockRequest } from './lock-request.js';
@@ -21,6 +23,9 @@ export interface LockOptions extends ElectionOptions {
 
 /** Longest wait of one request: proxies cut longer ones. */
 const waitPieceMs = 20_000;
+
+/** Pause after an outage, in milliseconds. A call fails without any pause if `Retry-After` exceeds its timeout. */
+const outagePauseMs = 500;
 
 export interface Waiting extends LockOptions {
   /** Whether the store has answered before, so that an outage is waited for like another holder. */
@@ -45,19 +50,32 @@ export async function acquire(requester: Requester, name: string, options: Waiti
 
 async function untilGranted(request: LockRequest, options: Waiting): Promise<Answered<Lock>> {
   const { waitMs = Infinity, signal } = options;
-  const endMs = performance.now() + waitMs;
-  for (let hasAnswered = options.isKnown === true; ; hasAnswered = true) {
+  const startMs = performance.now();
+  const endMs = startMs + waitMs;
+  let hasAnswered = options.isKnown === true;
+  for (;;) {
     try {
       return await request.ask(hasAnswered ? pieceUntil(endMs) : 0, signal);
     } catch (error) {
       // The reason of a signal can look like an outage.
       signal?.throwIfAborted();
-      const mayPass = hasCode(error, 'LOCKED', 'LOCK_LOST') || (hasAnswered && isOutage(error));
-      if (!mayPass || performance.now() >= endMs) {
+      if (performance.now() >= endMs) {
+        throw error;
+      }
+      if (hasCode(error, 'LOCKED', 'LOCK_LOST')) {
+        hasAnswered = true;
+      } else if (isOutage(error) && (hasAnswered || mayRecover(error, startMs))) {
+        await pause(Math.min(outagePauseMs, endMs - performance.now()), signal);
+      } else {
         throw error;
       }
     }
   }
+}
+
+/** A call that starts during an outage allows a store that responds the time of one wait to recover. */
+function mayRecover({ status, code }: RaftdbError, startMs: number): boolean {
+  return status !== null && code !== 'UNEXPECTED_ANSWER' && performance.now() - startMs < waitPieceMs;
 }
 
 function pieceUntil(endMs: number): number {
