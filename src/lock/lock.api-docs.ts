@@ -3,6 +3,7 @@ import { ApiBody, ApiOperation, ApiParam, ApiResponse } from '@nestjs/swagger';
 import { z } from 'zod';
 import {
   ApiOption,
+  ApiOptionalHeader,
   ApiIdempotency,
   ApiProblems,
   ApiReadLevel,
@@ -63,6 +64,11 @@ export function ApiAcquireLock(): MethodDecorator {
       pattern: '^\\d{1,6}(ms|s|m)$',
     }),
     ApiIdempotency('the same request with the same key goes on with the same lease, and keeps its place.'),
+    ApiOptionalHeader(
+      'Raftdb-Last-Attempt',
+      'Cancels the request with this `Idempotency-Key`, unless the response is the lock. Not with `wait`.',
+      { type: 'string', enum: ['true', 'false'] },
+    ),
     ApiTimeout(),
     ApiResponse({ status: 200, description: 'The lock.', headers: requestIdHeader, standardSchema: lockedSchema }),
     ApiProblems([...writeProblems, ...bodyProblems, 'LOCKED', 'LEASE_NOT_FOUND']),
@@ -93,7 +99,7 @@ export function ApiReleaseLock(): MethodDecorator {
       headers: requestIdHeader,
       standardSchema: z.object({ revision: z.number().int() }),
     }),
-    ApiProblems(writeProblems),
+    ApiProblems([...writeProblems, 'TIMEOUT']),
   );
 }
 

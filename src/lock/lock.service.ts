@@ -12,7 +12,14 @@ import { contentHeaders } from '../key/key-answers.js';
 import { leaseProblem } from '../key/lifetime.js';
 import { LeaseCommands } from '../lease/lease-commands.js';
 import { randomLease } from '../lease/random-lease.js';
-import { handleResult, KeyValueStore, leaseText, lockNeed, lockReleaseLevel } from '../state-machine/index.js';
+import {
+  handleResult,
+  KeyValueStore,
+  leaseText,
+  lockAttemptsLevel,
+  lockNeed,
+  lockReleaseLevel,
+} from '../state-machine/index.js';
 import type { Command, Fence, Result } from '../state-machine/index.js';
 import { lockBodyOf } from './lock-body.js';
 import { LockWaits } from './lock-waits.js';
@@ -62,6 +69,7 @@ export class LockService {
       value,
       waits: waitMs > 0,
       asker: randomInt(ASKERS),
+      ...(isLastAttempt(request, waitMs) && this.store.level >= lockAttemptsLevel && { isLast: true as const }),
     } as const;
     const held = this.requireHeld(request, name, await this.attempt(request, command, { sinceMs, waitMs }));
     const waitedMs = Math.floor(held.sinceMs - sinceMs);
@@ -163,4 +171,13 @@ export class LockService {
     }
     return isLeaseBorrowed ? { fence, command: { kind: 'delete', key: holder.key, condition: null } } : release;
   }
+}
+
+/** It is a header because older nodes ignore those, and refuse unknown parameters. @throws Problem INVALID_PARAMETER. */
+function isLastAttempt({ headers }: ApiRequest, waitMs: number): boolean {
+  const value = String(headers['raftdb-last-attempt'] ?? 'false').toLowerCase();
+  if (value !== 'false' && (value !== 'true' || waitMs > 0)) {
+    throw new Problem('INVALID_PARAMETER', 'Raftdb-Last-Attempt is true or false. Send a last attempt without wait.');
+  }
+  return value === 'true';
 }

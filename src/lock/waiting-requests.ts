@@ -233,19 +233,24 @@ export class WaitingRequests {
     }
   }
 
-  /** Waits for a proposal in flight, which may still bring the lock. A place that cannot be left goes stale by itself. */
+  /** Waits for a proposal in flight, which may still bring the lock. */
   private stop(waiting: Waiting, outcome: AcquireRefusal | 'over' = 'over'): void {
     waiting.isStopped = true;
-    if (waiting.isAsking || !this.waiting.delete(waiting)) {
+    if (waiting.isAsking || !this.waiting.has(waiting)) {
       return;
     }
-    const end = (): void => {
-      waiting.onEnd(outcome);
-    };
-    if (waiting.mayLeave && !this.wouldEndOtherLock(waiting.command)) {
-      this.leave(waiting.command, end);
+    const { command } = waiting;
+    if (waiting.mayLeave && !this.wouldEndOtherLock(command)) {
+      this.waiting.delete(waiting);
+      this.leave(command, () => {
+        waiting.onEnd(outcome);
+      });
+    } else if (command.waits && this.options.store.lockPlace(command)?.phase === 'waiting') {
+      // An attempt that does not wait suspends the place too, and frees no lock.
+      waiting.command = { ...command, waits: false };
+      this.askAgain(waiting);
     } else {
-      end();
+      this.end(waiting, outcome);
     }
   }
 
@@ -255,8 +260,8 @@ export class WaitingRequests {
     return store.level < lockReleaseLevel && ttlMs === 0 && store.lease(lease)?.isForLock === true;
   }
 
-  private end(waiting: Waiting, held: HeldSince): void {
+  private end(waiting: Waiting, outcome: WaitingOutcome): void {
     this.waiting.delete(waiting);
-    waiting.onEnd(held);
+    waiting.onEnd(outcome);
   }
 }

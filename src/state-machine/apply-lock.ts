@@ -18,6 +18,9 @@ type Step<Name extends LockCommand['step']> = Extract<LockCommand, { step: Name 
 /** Digits of a lease: 53 bits. */
 const leaseDigits = 14;
 
+/** A waiter's idempotency key is remembered at least this long after its wait ends, in milliseconds of the log. */
+const retryWindowMs = 40_000;
+
 /** A lease as it stands in the keys of holders, and as clients see it. */
 export function leaseText(id: LeaseId): string {
   return id.toString(16).padStart(leaseDigits, '0');
@@ -36,6 +39,15 @@ export function holderOf({ keys, leases, lastTimeMs }: StoreState, name: string)
 /** Whether a command with this fence counts. */
 export function isHeld(state: StoreState, { lock, fence }: Fence): boolean {
   return holderOf(state, lock)?.fence === fence;
+}
+
+/** What later attempts of a request find; null: it was refused at once, and they start anew. */
+export function rememberedRequest(
+  { lease, ttlMs, isLast }: Step<'acquire'>,
+  result: Result<'locked' | 'lockHeld'>,
+  revision: number,
+): Result<'leased'> | null {
+  return result.kind === 'locked' || result.isWaiting || isLast ? { kind: 'leased', revision, lease, ttlMs } : null;
 }
 
 /** A repeated request for a lock goes on with the lease of the first one, if that holds it or has its place. */
@@ -135,7 +147,13 @@ function wait(state: StoreState, command: Step<'acquire'>): ResultOf<Step<'acqui
 }
 
 function stopWaiting(state: StoreState, command: Step<'acquire'>): ResultOf<Step<'acquire'>> {
-  endAttempt(state, command);
+  if (command.isLast) {
+    // A remembered request without a place gets `lockLost`.
+    state.places.delete(command);
+    state.idempotency.keepUntil(state.requestKey, state.lastTimeMs + retryWindowMs);
+  } else {
+    endAttempt(state, command);
+  }
   return { kind: 'lockHeld', lease: command.lease, isWaiting: false };
 }
 
@@ -237,6 +255,10 @@ function grantNext(state: StoreState, name: string): void {
   for (let place = places.next(name, lastTimeMs); place !== undefined; place = places.next(name, lastTimeMs)) {
     if (grant(state, place)) {
       places.set({ ...place, phase: 'granted', renewedMs: lastTimeMs });
+      if (state.hasLockAttempts) {
+        // If the response is lost, the retry must find this grant rather than queue behind it.
+        state.idempotency.keepUntil(place.requestKey, lastTimeMs + retryWindowMs);
+      }
       return;
     }
     state.giveUpPlace(place);

@@ -1,6 +1,6 @@
 import { MalformedBytesError, NewerFormatError } from '../lib/bytes.js';
 import { applyLease, extraOf, grantedBefore, lifetimeRefusal } from './apply-lease.js';
-import { applyLock, goOnAtLock, grantFreed, holderOf, isHeld } from './apply-lock.js';
+import { applyLock, goOnAtLock, grantFreed, holderOf, isHeld, rememberedRequest } from './apply-lock.js';
 import type { LockHolder } from './records/lock-holders.js';
 import { accessRefusal, applyRights, commandRefusal } from './apply-rights.js';
 import type { AccessRefusal } from './apply-rights.js';
@@ -452,10 +452,7 @@ export class KeyValueStore {
 /** What a repetition of the command gets; null: it is executed anew. */
 function rememberedOf(command: Command, result: CommandResult, revision: number): RememberedResult | null {
   if (result.kind === 'locked' || result.kind === 'lockHeld') {
-    const isKept = result.kind === 'locked' || result.isWaiting;
-    return isKept && command.kind === 'lock' && command.step === 'acquire'
-      ? { kind: 'leased', revision, lease: command.lease, ttlMs: command.ttlMs }
-      : null;
+    return command.kind === 'lock' && command.step === 'acquire' ? rememberedRequest(command, result, revision) : null;
   }
   switch (result.kind) {
     case 'written':

@@ -62,6 +62,13 @@ describe.each([lockReleaseLevel - 1, lockReleaseLevel])('a release at level %d',
     expect(await statusOf(`/lease/${lease}`)).toBe(404);
   });
 
+  test('does not grant the lock to the lease of another lock that has stopped waiting', async () => {
+    const { body } = await ask('POST', '/lock/locks/inner', { ttl: '1m' }, root);
+    expect((await ask('POST', '/lock/locks/inner?wait=1ms', { lease }, owner)).status).toBe(409);
+    await ask('DELETE', `/lock/locks/inner?fence=${String(body.fence)}`, undefined, root);
+    expect([await statusOf('/lock/locks/inner'), await statusOf('/lock/locks/job')]).toEqual([404, 200]);
+  });
+
   test('of a second lock on the same lease keeps the first one', async () => {
     const { body } = await ask('POST', '/lock/locks/inner', { lease }, owner);
     expect((await ask('DELETE', `/lock/locks/inner?fence=${String(body.fence)}`, undefined, owner)).status).toBe(200);

@@ -93,6 +93,31 @@ test('a repeated request that never had the lock asks anew once its turn is over
   expect(await lock('late', '?wait=1ms', headers)).toMatchObject({ status: 200 });
 });
 
+test('a last attempt ends an attempt that still waits', async () => {
+  const headers = { 'idempotency-key': 'cancelled' };
+  await lock('cancelled');
+  await untilWatched(false);
+  const waiting = lock('cancelled', '?wait=1m', headers);
+  await untilWatched(true);
+  expect(await lock('cancelled', '', { ...headers, 'raftdb-last-attempt': 'True' })).toMatchObject({ status: 409 });
+  expect(await waiting).toMatchObject({ status: 412, body: { code: 'LOCK_LOST' } });
+});
+
+test('an attempt that arrives after the last one gets no lock', async () => {
+  const headers = { 'idempotency-key': 'overtaken' };
+  const { body } = await lock('overtaken');
+  await lock('overtaken', '', { ...headers, 'raftdb-last-attempt': 'true' });
+  await ask('DELETE', `/lock/overtaken?fence=${String(body.fence)}`);
+  expect(await lock('overtaken', '', headers)).toMatchObject({ status: 412, body: { code: 'LOCK_LOST' } });
+});
+
+test.each([
+  ['yes', ''],
+  ['true', '?wait=1s'],
+])('Raftdb-Last-Attempt: %s with the query "%s" is refused', async (value, query) => {
+  expect(await lock('unused', query, { 'raftdb-last-attempt': value })).toMatchObject({ status: 400 });
+});
+
 test('a keepalive takes no other ttl', async () => {
   const { body } = await ask('POST', '/lease', { ttl: '1m' });
   const path = `/lease/${String(body.lease)}/keepalive`;

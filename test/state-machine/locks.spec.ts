@@ -258,6 +258,27 @@ describe('attempts of one request', () => {
     expect(node.holder).toBe(3);
   });
 
+  test('are not kept alive by attempts that do not wait', () => {
+    const { node, release } = queued();
+    for (node.timeMs = 1000; node.timeMs < 4000; node.timeMs += 1000) {
+      node.acquire(2, { asker: node.timeMs, waits: false });
+      node.renew(3);
+    }
+    release();
+    expect(node.holder).toBe(3);
+  });
+
+  test('find a grant whose response was lost shortly before their key would have expired', () => {
+    const node = new Locked(lockAttemptsLevel);
+    const asking = { ttlMs: 600_000, idempotency: { key: 'k', fingerprint: 'job', retentionMs: 45_000 } };
+    node.acquire(1, { ttlMs: 23_000 });
+    node.acquire(2, asking);
+    node.timeMs = 23_000;
+    node.renew(2);
+    node.timeMs = 46_000;
+    expect(node.acquire(3, { ...asking, asker: 1 })).toMatchObject({ kind: 'locked', lease: 2 });
+  });
+
   test('can withdraw a grant for which they did not wait', () => {
     const node = new Locked(lockAttemptsLevel);
     node.acquire(1, { asker: 10, waits: false });

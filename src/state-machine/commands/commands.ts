@@ -179,6 +179,8 @@ export type LockCommand = { readonly kind: 'lock' } & (
       readonly waits: boolean;
       /** Chosen at random for each request: several may ask with one lease. */
       readonly asker: number;
+      /** Ends the request unless it has the lock: no other attempt gets it later. Not with `waits`. Needs {@link lockAttemptsLevel}. */
+      readonly isLast?: true;
     }
   | { readonly step: 'renew'; readonly places: readonly PlaceName[] }
   | ({ readonly step: 'leave'; readonly asker: number } & PlaceName)

@@ -5,18 +5,19 @@ import { checkedTtl, readLeaseId } from './lease-codec.js';
 import { validateLockName } from './keys.js';
 import { readValue, requireValid } from './value-codec.js';
 
-export const lockStepBytes = { acquire: 1, renew: 2, leave: 3, release: 4 } as const;
+export const lockStepBytes = { acquire: 1, renew: 2, leave: 3, release: 4, lastAcquire: 5 } as const;
 
 /**
  * Encodes its step u8, then
  *
  * - acquire: name text, lease u53, ttlMs u53, value text, waits u8, asker u53;
+ * - lastAcquire, an acquire with `isLast`: the same;
  * - renew: a count u32, and for each place name text and lease u53;
  * - leave: name text, lease u53, asker u53;
  * - release: name text, fence u53.
  */
 export function writeLockCommand(writer: ByteWriter, command: LockCommand): void {
-  writer.u8(lockStepBytes[command.step]);
+  writer.u8(lockStepBytes[command.step === 'acquire' && command.isLast ? 'lastAcquire' : command.step]);
   switch (command.step) {
     case 'acquire':
       writer
@@ -43,11 +44,13 @@ export function writeLockCommand(writer: ByteWriter, command: LockCommand): void
 export function readLockCommand(reader: ByteReader): LockCommand {
   const step = reader.u8();
   switch (step) {
-    case lockStepBytes.acquire: {
+    case lockStepBytes.acquire:
+    case lockStepBytes.lastAcquire: {
       const place = readPlace(reader);
       const ttlMs = readTtlOrNone(reader);
       const [value, waits, asker] = [readValue(reader), reader.flag(), reader.u53()];
-      return { kind: 'lock', step: 'acquire', ...place, ttlMs, value, waits, asker };
+      const command = { kind: 'lock', step: 'acquire', ...place, ttlMs, value, waits, asker } as const;
+      return step === lockStepBytes.acquire ? command : { ...command, isLast: true };
     }
     case lockStepBytes.renew: {
       const count = reader.u32();

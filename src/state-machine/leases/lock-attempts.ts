@@ -17,7 +17,7 @@ export function attemptsBefore(asker: number, place: Place, nowMs: number): read
 export function withoutAttempt(asker: number, place: Place, nowMs: number): Place | null {
   const earlier = freshExcept(asker, place.earlier, nowMs);
   const latest = place.asker === asker ? earlier.pop() : place;
-  return latest === undefined ? null : { ...place, asker: latest.asker, earlier };
+  return latest === undefined ? null : { ...place, asker: latest.asker, renewedMs: latest.renewedMs, earlier };
 }
 
 function freshExcept(asker: number, attempts: readonly EarlierAttempt[], nowMs: number): EarlierAttempt[] {

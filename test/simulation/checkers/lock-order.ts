@@ -98,7 +98,7 @@ class Lock {
       waitsSince: (isFresh ? known.waitsSince : null) ?? entry.index,
       renewedMs: store.timeMs,
       hasLease: command.ttlMs === 0,
-      attempts: attemptsWith(command.asker, known, store),
+      attempts: attemptsWith(command, known, store),
     });
     if (result.kind === 'lockHeld' && !result.isWaiting) {
       this.leave({ ...command, lease: result.lease }, { store });
@@ -122,10 +122,11 @@ class Lock {
     if (name !== this.name || request?.attempts.delete(asker) !== true) {
       return;
     }
-    const [latest] = [...request.attempts].findLast(([, untilMs]) => untilMs >= store.timeMs) ?? [];
+    const [latest, latestUntilMs = 0] = [...request.attempts].findLast(([, untilMs]) => untilMs >= store.timeMs) ?? [];
     if (latest === undefined) {
       request.waitsSince = null;
     } else {
+      request.renewedMs = Math.min(request.renewedMs, latestUntilMs - freshMs);
       request.attempts.set(latest, Infinity);
     }
   }
@@ -176,9 +177,13 @@ class Lock {
 }
 
 /** The latest attempt counts for as long as its request is renewed, and those before it for `freshMs` more. */
-function attemptsWith(asker: number, known: Request | undefined, store: KeyValueStore): Map<number, number> {
+function attemptsWith(
+  { asker, isLast }: Extract<LockCommand, { step: 'acquire' }>,
+  known: Request | undefined,
+  store: KeyValueStore,
+): Map<number, number> {
   const attempts = new Map<number, number>();
-  if (known !== undefined && store.level >= lockAttemptsLevel) {
+  if (known !== undefined && !isLast && store.level >= lockAttemptsLevel) {
     known.attempts.forEach((untilMs, each) => attempts.set(each, Math.min(untilMs, known.renewedMs + freshMs)));
     attempts.delete(asker);
   }

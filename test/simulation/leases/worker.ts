@@ -1,5 +1,6 @@
 import { encodeText } from '../../../src/lib/bytes.js';
 import type { AcquireCommand } from '../../../src/lock/waiting-requests.js';
+import { lockAttemptsLevel } from '../../../src/state-machine/index.js';
 import type { CommandEnvelope } from '../../../src/state-machine/index.js';
 import { exponential, pick, pickWeighted, uniform } from '../draw.js';
 import type { LeaseClient } from './lease-client.js';
@@ -121,6 +122,12 @@ export class Worker {
         client.world.coverage.add('lockAskedAgain');
         this.acquire({ ...request, command: { ...request.command, asker: client.drawNumber() } });
       } else {
+        if (server.process.stateMachine.level >= lockAttemptsLevel) {
+          client.ask({
+            ...request,
+            command: { ...request.command, waits: false, isLast: true, asker: client.drawNumber() },
+          });
+        }
         this.run();
       }
     });
@@ -129,7 +136,8 @@ export class Worker {
   /** Delivers another attempt of the same request, whose response nobody reads. */
   private maybeDeliverLate(request: Acquire, wait: number): void {
     const { client } = this;
-    if (!client.random.chance(lateRate)) {
+    const isSameRequest = request.idempotency !== null || request.command.ttlMs === 0;
+    if (!isSameRequest || !request.command.waits || !client.random.chance(lateRate)) {
       return;
     }
     client.later(lateMs, () => {
