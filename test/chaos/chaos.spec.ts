@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { POSTGRES_MISSING, postgresFolder } from '../../scripts/cluster/postgres-program.js';
 import { runChaos } from './chaos-run.js';
 import { drawnSeed } from './options.js';
 import { summaryOf } from './summary.js';
@@ -17,12 +18,19 @@ afterEach(() => {
 /** Long enough for a machine on which every start of a node takes many seconds. */
 const patienceMs = 900_000;
 
-it.each([
+const runs = [
   ['nodes, disks and links fail for a minute', 'sqlite', 60, 'registers', 6],
   ['nodes, their Postgres server and links fail for half a minute', 'postgres', 30, 'registers', 6],
   ['they transfer units between accounts through 20 seconds of faults', 'sqlite', 20, 'transfers', 16],
   ['they add to a counter under a lock, and fail themselves, for 20 seconds', 'sqlite', 20, 'locks', 20],
-] as const)(
+] as const;
+
+const hasPostgres = postgresFolder() !== null;
+if (!hasPostgres) {
+  process.stderr.write(`the fault run with Postgres is skipped. ${POSTGRES_MISSING}\n`);
+}
+
+it.each(runs.filter(([, storage]) => hasPostgres || storage !== 'postgres'))(
   'clients see one history, and nothing is lost or done twice, while %s',
   async (_what, storage, seconds, workload, clientCount) => {
     lines.splice(0);
