@@ -126,6 +126,15 @@ describe('periods', () => {
     expect([await cutOff.run(), await job.run(), writes]).toEqual(['ran', undefined, 3]);
   });
 
+  it('does not report success for a run that it could not record while it held the lock', async () => {
+    const isDown = ({ path }: HttpRequest): boolean => {
+      shiftWallClock(path.startsWith('/txn') ? 24 * periodMs : 0);
+      return path.startsWith('/txn');
+    };
+    const cutOff = await startReplica(Job, optionsWithOutage(server, isDown));
+    await expect(cutOff.run()).rejects.toMatchObject({ code: 'NO_LEADER' });
+  });
+
   it('records a run whose lock is lost after its end', async () => {
     const unlucky = await replicaDelayedAt('/txn', async () => {
       await store.deletePrefix('l/');

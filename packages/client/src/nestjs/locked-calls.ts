@@ -151,18 +151,32 @@ export class LockedCalls {
         throw error;
       }
       void this.outage.over(error);
-      // The lock does not expire while the store is down. Released before the mark is stored, it would let the next holder repeat the run.
-      void nested.run(() => this.retryDuringOutage(() => mark.write(startedMs)));
+      const write = (): Promise<void> => mark.write(startedMs);
+      if (!(await retryDuringOutage(write, held.signal))) {
+        // The lock does not expire while the store is down. Released before the mark is stored, it would let the next holder repeat the run.
+        void nested.run(() => retryDuringOutage(write, this.ending));
+        // If only this replica is cut off, another one repeats the run, and only one call of a period may succeed.
+        throw error;
+      }
     }
     return result;
   }
+}
 
-  /** Ends with the application, and at any other error, which the next call of the method meets and reports. */
-  private async retryDuringOutage(write: () => Promise<void>): Promise<void> {
-    while (!this.ending.aborted && (await write().then(() => false, isOutage))) {
-      await pause(retryPauseMs);
+/** @returns Whether the write succeeded before the signal aborted or an error other than an outage occurred. */
+async function retryDuringOutage(write: () => Promise<void>, signal: AbortSignal): Promise<boolean> {
+  while (!signal.aborted) {
+    try {
+      await write();
+      return true;
+    } catch (error) {
+      if (!isOutage(error)) {
+        return false;
+      }
     }
+    await pause(retryPauseMs);
   }
+  return false;
 }
 
 /** Whether an error that kept a scheduled call from starting passes by itself. Only a job with `oncePer` asks again for a lost lock. */
