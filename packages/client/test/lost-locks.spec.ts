@@ -16,8 +16,6 @@ let server: TestServer;
 let store: RaftdbClient;
 let clients: RaftdbClient[];
 
-jest.setTimeout(60_000);
-
 beforeEach(async () => {
   server = await startTestServer();
   store = new RaftdbClient(server.options());

@@ -44,8 +44,6 @@ class Leader extends Service {
 let server: TestServer;
 let store: RaftdbClient;
 
-jest.setTimeout(60_000);
-
 beforeAll(async () => {
   server = await startTestServer();
   store = new RaftdbClient(server.options());

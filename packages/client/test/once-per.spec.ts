@@ -33,8 +33,6 @@ class Job {
   }
 }
 
-jest.setTimeout(60_000);
-
 describe('periods', () => {
   let server: TestServer;
   let store: RaftdbClient;
