@@ -1,7 +1,9 @@
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { RaftdbClient } from '../src/index.js';
+import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { FetchTransport, RaftdbClient } from '../src/index.js';
 import type { TestServer } from '../src/testing/test-server.js';
 import { optionsThrough, optionsWithOutage, startTestServer } from './in-memory-server.js';
+
+const unavailable = { status: 503 };
 
 let server: TestServer;
 let other: RaftdbClient;
@@ -12,6 +14,7 @@ beforeEach(async () => {
 });
 
 afterEach(async () => {
+  jest.restoreAllMocks();
   await other.close();
   await server.stop();
 });
@@ -62,6 +65,27 @@ it('asks again after a pause when the store has no leader at first', async () =>
   expect(await store.lock('job', () => 'ran')).toBe('ran');
   const [first = 0, second = 0] = sentMs;
   expect(second - first).toBeGreaterThan(250);
+  await store.close();
+});
+
+it('keeps a candidate when a store without a leader becomes unreachable', async () => {
+  const ending = new AbortController();
+  const responses = [Response.json({ code: 'NO_LEADER' }, unavailable), new Response('a proxy', unavailable)];
+  const options = optionsThrough(server, async (request, send) => {
+    const response = responses.shift();
+    if (response === undefined) {
+      return send();
+    }
+    // Each failure uses up the time of its call.
+    const later = performance.now() + 16_000;
+    jest.spyOn(performance, 'now').mockReturnValue(later);
+    return new FetchTransport(() => Promise.resolve(response)).send(request);
+  });
+  const store = new RaftdbClient(options);
+  await store.elect('job', { signal: ending.signal }, () => {
+    ending.abort();
+  });
+  expect(ending.signal.aborted).toBe(true);
   await store.close();
 });
 

@@ -50,8 +50,8 @@ export async function acquire(requester: Requester, name: string, options: Waiti
 
 async function untilGranted(request: LockRequest, options: Waiting): Promise<Answered<Lock>> {
   const { waitMs = Infinity, signal } = options;
-  const startMs = performance.now();
-  const endMs = startMs + waitMs;
+  const endMs = performance.now() + waitMs;
+  const initialOutage = new InitialOutage();
   let hasAnswered = options.isKnown === true;
   for (;;) {
     try {
@@ -64,18 +64,38 @@ async function untilGranted(request: LockRequest, options: Waiting): Promise<Ans
       }
       if (hasCode(error, 'LOCKED', 'LOCK_LOST')) {
         hasAnswered = true;
-      } else if (isOutage(error) && (hasAnswered || mayRecover(error, startMs))) {
-        await pause(Math.min(outagePauseMs, endMs - performance.now()), signal);
-      } else {
+        continue;
+      }
+      if (!isOutage(error)) {
         throw error;
       }
+      if (!hasAnswered) {
+        initialOutage.tolerate(error);
+      }
+      await pause(Math.min(outagePauseMs, endMs - performance.now()), signal);
     }
   }
 }
 
-/** A call that starts during an outage allows a store that responds the time of one wait to recover. */
-function mayRecover({ status, code }: RaftdbError, startMs: number): boolean {
-  return status !== null && code !== 'UNEXPECTED_ANSWER' && performance.now() - startMs < waitPieceMs;
+/** A call that starts during an outage allows a store that has responded the time of one wait to recover. */
+class InitialOutage {
+  private readonly untilMs = performance.now() + waitPieceMs;
+  private response: RaftdbError | null = null;
+
+  /** @throws The latest response of a node, if there was one: it tells an election that the address is right. */
+  tolerate(error: RaftdbError): void {
+    if (isFromNode(error)) {
+      this.response = error;
+    }
+    if (this.response === null || performance.now() >= this.untilMs) {
+      throw this.response ?? error;
+    }
+  }
+}
+
+/** Whether a node sent the error, rather than the network or a proxy. */
+export function isFromNode({ status, code }: RaftdbError): boolean {
+  return status !== null && code !== 'UNEXPECTED_ANSWER';
 }
 
 function pieceUntil(endMs: number): number {

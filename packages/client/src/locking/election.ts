@@ -2,6 +2,7 @@ import { hasCode } from '../errors.js';
 import { pause } from '../pause.js';
 import { isOutage } from '../requester.js';
 import type { Requester } from '../requester.js';
+import { isFromNode } from './acquire.js';
 import type { ElectionOptions } from './acquire.js';
 import { runWithLock } from './lock.js';
 import type { HeldLock, LockWork } from './lock.js';
@@ -46,7 +47,6 @@ function isTransient(error: unknown, isKnown: boolean): boolean {
   if (!isOutage(error)) {
     return hasCode(error, 'LOCK_LOST');
   }
-  const isFromNode = error.status !== null && error.code !== 'UNEXPECTED_ANSWER';
   // A client that was closed stays closed.
-  return isFromNode || (isKnown && error.code !== 'SHUTTING_DOWN');
+  return isFromNode(error) || (isKnown && error.code !== 'SHUTTING_DOWN');
 }
