@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { assert, at } from '../../src/lib/assert.js';
 import { encodeText } from '../../src/lib/bytes.js';
 import { Random } from '../../src/lib/random.js';
-import { encodeCommand, KeyValueStore, leaseLevel } from '../../src/state-machine/index.js';
+import { encodeCommand, KeyValueStore, leaseLevel, levelMax } from '../../src/state-machine/index.js';
 import type { Command, CommandResult, Idempotency, Lifetime } from '../../src/state-machine/index.js';
 
 const limits = { entriesMax: 100, bytesMax: 1_000_000 };
@@ -77,6 +77,7 @@ describe('a lease', () => {
 
   test.each([0, 2, 4])('lists and deletes its keys in byte order, with a snapshot loaded after %i of them', (count) => {
     const node = new Timed();
+    node.apply({ kind: 'level', level: levelMax, revisionBump: 0 });
     const lease = node.grant(5000);
     const written = ['\u{10000}', 'b', '\uffff', 'a'];
     written.slice(0, count).forEach((key) => node.put(key, { lease }));
