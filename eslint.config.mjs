@@ -46,7 +46,7 @@ export default defineConfig(
   },
   {
     files: ['src/**/*.ts'],
-    ignores: ['src/auth/{client,own}-commands.ts'],
+    ignores: ['src/services/gateway/{client,own}-commands.ts'],
     rules: {
       'no-restricted-syntax': [
         'error',

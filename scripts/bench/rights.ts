@@ -1,4 +1,4 @@
-import { digestOf, isSecretOf } from '../../src/auth/credentials.js';
+import { digestOf, isSecretOf } from '../../src/services/auth/credentials.js';
 import { encodeCommand, KeyValueStore, rightsLevel, rootTokenId } from '../../src/state-machine/index.js';
 import type { Command } from '../../src/state-machine/index.js';
 import { command } from './command.js';

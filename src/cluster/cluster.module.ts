@@ -3,17 +3,17 @@ import { HttpModule } from '../http/http.module.js';
 import { MemberClient } from './asking/member-client.js';
 import { Admission } from './admission.js';
 import { AlarmWatch } from './alarms/alarm-watch.js';
-import { ClusterController } from './cluster.controller.js';
+import { ClusterController } from '../http/routes/cluster/cluster.controller.js';
 import { ClusterService } from './cluster.service.js';
 import { Bootstrap } from './founding/bootstrap.js';
-import { HistoryNotes } from './history/history-notes.js';
-import { LeaseClock } from './leases/lease-clock.js';
+import { HistoryNotes } from '../services/kv/history-notes.js';
+import { LeaseClock } from '../services/lease/lease-clock.js';
 import { LevelWatch } from './level/level-watch.js';
-import { MembersService } from './members.service.js';
+import { MembersService } from '../http/routes/cluster/members.service.js';
 import { MemberRemoval } from './removal/member-removal.js';
 import { MembersFile } from './removal/members-file.js';
 import { MembershipWatch } from './removal/membership-watch.js';
-import { TokenWatch } from './rights/token-watch.js';
+import { TokenWatch } from '../services/token/token-watch.js';
 import { RescueService } from './rescue/rescue.service.js';
 
 /** `/cluster`, `/join`, `/status`. The application provides SETTINGS and RaftService globally. */

@@ -1,8 +1,8 @@
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { Logger } from '@nestjs/common';
-import { digestOf } from '../auth/credentials.js';
-import { leftOutText, refusalTexts, RestoreSteps } from '../backup/restore-steps.js';
+import { digestOf } from '../services/auth/credentials.js';
+import { leftOutText, refusalTexts, RestoreSteps } from '../services/backup/restore-steps.js';
 import type { RestoreRequest } from '../config/reading/offline-commands.js';
 import type { Settings } from '../config/table/settings.js';
 import { foundingHardState, foundingMembers, foundingPosition, newClusterId } from '../consensus/start/founding.js';

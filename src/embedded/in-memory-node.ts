@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Admission } from '../cluster/admission.js';
-import { LeaseClock } from '../cluster/leases/lease-clock.js';
+import { LeaseClock } from '../services/lease/lease-clock.js';
 import { createNode, untilServing } from '../commands/create-node.js';
 import { MonotonicClock } from '../consensus/loop/monotonic-clock.js';
 import { NodeLifecycle } from '../consensus/node-lifecycle.js';

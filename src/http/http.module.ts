@@ -1,7 +1,7 @@
 import { Module } from '@nestjs/common';
 import { FrontPageController } from './openapi/front-page.controller.js';
 import { LeaderRouting } from './requests/leader-routing.js';
-import { LevelGate } from './requests/level-gate.js';
+import { LevelGate } from '../services/gateway/level-gate.js';
 
 /** What handlers of requests share. The application provides SETTINGS and RaftService globally. */
 @Module({

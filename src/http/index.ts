@@ -11,7 +11,7 @@ export { jsonSchema } from './openapi/openapi.js';
 export { ParsedRequest } from './requests/api-request.js';
 export type { ApiRequest, Client } from './requests/api-request.js';
 export { readJsonBody } from './requests/json-body.js';
-export { LevelGate } from './requests/level-gate.js';
+export { LevelGate } from '../services/gateway/level-gate.js';
 export { LeaderRouting } from './requests/leader-routing.js';
 export type { Deadline } from './requests/leader-routing.js';
 export type { QueryParameters } from './requests/query-parameters.js';

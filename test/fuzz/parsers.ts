@@ -1,11 +1,11 @@
 import { deepStrictEqual, notStrictEqual, ok, strictEqual } from 'node:assert';
-import { RestoreSteps } from '../../src/backup/restore-steps.js';
+import { RestoreSteps } from '../../src/services/backup/restore-steps.js';
 import { Problem } from '../../src/http/index.js';
-import { membersOf, valueOf } from '../../src/key/key-body.js';
+import { membersOf, valueOf } from '../../src/http/routes/shared/key-body.js';
 import { decodeText, encodeText, MalformedBytesError } from '../../src/lib/bytes.js';
 import type { Random } from '../../src/lib/random.js';
 import { revisionBump } from '../../src/lib/revision-bump.js';
-import { lockBodyOf } from '../../src/lock/lock-body.js';
+import { lockBodyOf } from '../../src/http/routes/lock/lock-body.js';
 import {
   decodeCommand,
   encodeCommand,
@@ -16,7 +16,7 @@ import {
 } from '../../src/state-machine/index.js';
 import type { Command } from '../../src/state-machine/index.js';
 import { sameJson } from '../../src/state-machine/json/same-json.js';
-import { transactionOf } from '../../src/txn/txn-body.js';
+import { transactionOf } from '../../src/http/routes/kv/txn-body.js';
 import { alteredBackup, backupFile } from './backups.js';
 import { withValue } from './inputs.js';
 import type { Inputs } from './inputs.js';

@@ -1,7 +1,7 @@
-import { LIST_LIMIT_MAX } from '../../src/key/read-options.js';
+import { LIST_LIMIT_MAX } from '../../src/http/routes/shared/read-options.js';
 import { idempotencyKeyLengthMax, keysPerLeaseMax, rulesPerTokenMax } from '../../src/state-machine/index.js';
 import type { KeyValueStore } from '../../src/state-machine/index.js';
-import { WATCHED_PARTS_MAX } from '../../src/watch/watch-options.js';
+import { WATCHED_PARTS_MAX } from '../../src/http/routes/watch/watch-options.js';
 import { pickWeighted } from '../simulation/draw.js';
 import { alteredBackup, backupFile } from './backups.js';
 import { withValue } from './inputs.js';

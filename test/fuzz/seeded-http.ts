@@ -4,7 +4,7 @@ import { Random } from '../../src/lib/random.js';
 let leaseIds = new Random(0);
 
 // Lease ids decide the order of keys and of expiries, so a replay needs the same ones.
-jest.unstable_mockModule('../../src/lease/random-lease.js', () => ({
+jest.unstable_mockModule('../../src/services/lease/random-lease.js', () => ({
   randomLease: (): number => leaseIds.between({ from: 1, until: Number.MAX_SAFE_INTEGER }),
 }));
 

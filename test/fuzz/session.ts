@@ -2,7 +2,7 @@ import { notStrictEqual, ok } from 'node:assert';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ConsoleLogger } from '@nestjs/common';
 import type { LightMyRequestResponse as Response } from 'fastify';
-import { digestOf } from '../../src/auth/credentials.js';
+import { digestOf } from '../../src/services/auth/credentials.js';
 import { withinTime } from '../../src/consensus/callers/within-time.js';
 import { NodeLifecycle } from '../../src/consensus/node-lifecycle.js';
 import { decodeText } from '../../src/lib/bytes.js';

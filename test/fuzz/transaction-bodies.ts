@@ -1,4 +1,4 @@
-import { LIST_LIMIT_MAX } from '../../src/key/read-options.js';
+import { LIST_LIMIT_MAX } from '../../src/http/routes/shared/read-options.js';
 import {
   keyBytesMax,
   transactionConditionsMax,

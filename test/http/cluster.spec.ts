@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { MembershipConflictError, RemovalRefusedError } from '../../src/consensus/callers/consensus.errors.js';
-import { Readiness } from '../../src/health/readiness.js';
+import { Readiness } from '../../src/http/routes/health/readiness.js';
 import { Configuration } from '../../src/raft/index.js';
 import type { Member } from '../../src/raft/index.js';
 import { startHttp } from '../support/http-harness.js';

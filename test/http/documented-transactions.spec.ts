@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { transactionExamples } from '../../src/txn/dto/txn-examples.js';
+import { transactionExamples } from '../../src/http/routes/kv/txn-examples.js';
 import { commandsOf } from '../support/documented-commands.js';
 import { raiseLevel, startHttp } from '../support/http-harness.js';
 import type { HttpHarness } from '../support/http-harness.js';

@@ -1,5 +1,5 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { LeaseService } from '../../src/lease/lease.service.js';
+import { LeaseService } from '../../src/services/lease/lease.service.js';
 import { bearer, TokenNode } from '../support/token-node.js';
 
 let node: TokenNode;

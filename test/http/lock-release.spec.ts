@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { digestOf } from '../../src/auth/credentials.js';
+import { digestOf } from '../../src/services/auth/credentials.js';
 import { encodeCommand, lockReleaseLevel } from '../../src/state-machine/index.js';
 import type { Command } from '../../src/state-machine/index.js';
 import { asking, startHttp } from '../support/http-harness.js';

@@ -5,11 +5,11 @@ import { text } from 'node:stream/consumers';
 import { finished } from 'node:stream/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { RestoreService } from '../../src/backup/restore.service.js';
-import { LeaseCommands } from '../../src/lease/lease-commands.js';
+import { RestoreService } from '../../src/http/routes/backup/restore.service.js';
+import { LeaseCommands } from '../../src/services/lease/lease-commands.js';
 import { Deferred } from '../../src/lib/deferred.js';
-import { LockService } from '../../src/lock/lock.service.js';
-import { WatchService } from '../../src/watch/watch.service.js';
+import { LockService } from '../../src/services/lock/lock.service.js';
+import { WatchService } from '../../src/services/watch/watch.service.js';
 import { bearer, endings, joinToken, TokenNode } from '../support/token-node.js';
 import type { Ending, Headers } from '../support/token-node.js';
 

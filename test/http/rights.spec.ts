@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
-import { digestOf, joinSecretFrom } from '../../src/auth/credentials.js';
+import { digestOf, joinSecretFrom } from '../../src/services/auth/credentials.js';
 import { encodeCommand } from '../../src/state-machine/index.js';
 import type { Command, CommandEnvelope, Rule } from '../../src/state-machine/index.js';
 import { operations, requestOf } from '../support/api-operations.js';

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import type { LightMyRequestResponse } from 'fastify';
-import { AuditLog } from '../../src/auth/audit-log.js';
+import { AuditLog } from '../../src/services/auth/audit-log.js';
 import { passTime, raiseLevel } from '../support/http-harness.js';
 import { bearer, TokenNode } from '../support/token-node.js';
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { Configuration } from '../../src/raft/index.js';
 import { encodeCommand } from '../../src/state-machine/index.js';
-import { transactionExamples } from '../../src/txn/dto/txn-examples.js';
+import { transactionExamples } from '../../src/http/routes/kv/txn-examples.js';
 import { raiseLevel, startHttp } from '../support/http-harness.js';
 import type { HttpHarness } from '../support/http-harness.js';
 import { kept } from '../support/kept.js';

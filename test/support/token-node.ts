@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { jest } from '@jest/globals';
 import type { LightMyRequestResponse } from 'fastify';
-import { digestOf, joinSecretFrom } from '../../src/auth/credentials.js';
+import { digestOf, joinSecretFrom } from '../../src/services/auth/credentials.js';
 import type { Settings } from '../../src/config/table/settings.js';
 import { encodeCommand, levelMax } from '../../src/state-machine/index.js';
 import type { Command, Rule } from '../../src/state-machine/index.js';

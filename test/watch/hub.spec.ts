@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { decodeText } from '../../src/lib/bytes.js';
 import { Random } from '../../src/lib/random.js';
-import { WatchHub } from '../../src/watch/hub/hub.js';
-import type { Reader } from '../../src/watch/hub/reader.js';
+import { WatchHub } from '../../src/services/watch/hub/hub.js';
+import type { Reader } from '../../src/services/watch/hub/reader.js';
 import { pick } from '../simulation/draw.js';
 import { EventReader } from './events.js';
 import { ReaderCheck } from './reader-check.js';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { Problem } from '../../src/http/index.js';
-import { WatchHub } from '../../src/watch/hub/hub.js';
-import { OneAnswer } from '../../src/watch/one-answer.js';
+import { WatchHub } from '../../src/services/watch/hub/hub.js';
+import { OneAnswer } from '../../src/http/routes/watch/one-answer.js';
 import { WatchedStore } from './watched-store.js';
 
 const subscription = { keys: ['a'], prefixes: [], hasPrevious: false, keysOnly: false, form: 'lines' as const };

@@ -3,7 +3,7 @@ import { RaftService } from '../../consensus/raft.service.js';
 import type { MemberProgress, RaftStatus } from '../../consensus/reports/raft-status.js';
 import { SETTINGS } from '../../http/index.js';
 import type { Settings } from '../../http/index.js';
-import { Watch } from '../asking/watch.js';
+import { Watch } from '../../services/call/watch.js';
 import type { ClusterView } from '../dto/cluster.dto.js';
 import type { RescueView } from '../rescue/rescue.dto.js';
 import { RescueService } from '../rescue/rescue.service.js';

@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { NodeSecrets } from '../../auth/node-secrets.js';
+import { NodeSecrets } from '../../services/auth/node-secrets.js';
 import { NodeTls } from '../../tls/node-tls.js';
 
 /** How this node shows itself to other members at their HTTP ports. */

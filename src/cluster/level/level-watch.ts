@@ -1,13 +1,13 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { Inject, Injectable } from '@nestjs/common';
-import { proposeOwn } from '../../auth/own-commands.js';
+import { proposeOwn } from '../../services/gateway/own-commands.js';
 import { NodeLifecycle } from '../../consensus/node-lifecycle.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { RequestOptions } from '../../consensus/raft.service.js';
 import { SETTINGS } from '../../http/index.js';
 import type { Settings } from '../../http/index.js';
 import { levelMax } from '../../state-machine/index.js';
-import { Watch } from '../asking/watch.js';
+import { Watch } from '../../services/call/watch.js';
 import { commonLevel, membersBelow } from './held-back.js';
 import type { ProgramLook } from './held-back.js';
 

@@ -5,7 +5,7 @@ import { SETTINGS } from '../../http/index.js';
 import type { Settings } from '../../http/index.js';
 import { oneLine } from '../../lib/one-line.js';
 import { QuietLog } from '../../lib/quiet-log.js';
-import { Watch } from '../asking/watch.js';
+import { Watch } from '../../services/call/watch.js';
 import { DeadMembers } from './dead-members.js';
 import { MembersFile } from './members-file.js';
 import { removalProblem } from './refused-change.js';

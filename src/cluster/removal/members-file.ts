@@ -5,7 +5,7 @@ import type { Settings } from '../../http/index.js';
 import { oneLine } from '../../lib/one-line.js';
 import { parseOrdinalName } from '../../lib/ordinal-name.js';
 import { QuietLog } from '../../lib/quiet-log.js';
-import { Watch } from '../asking/watch.js';
+import { Watch } from '../../services/call/watch.js';
 import { isSurplus, parseMemberCount } from './surplus-members.js';
 
 /** Milliseconds between two reads of the file: there is no event when a mounted ConfigMap is replaced. */

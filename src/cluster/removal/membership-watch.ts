@@ -5,7 +5,7 @@ import { SETTINGS } from '../../http/index.js';
 import type { Settings } from '../../http/index.js';
 import { Deferred } from '../../lib/deferred.js';
 import { textOf } from '../asking/ask-member.js';
-import { Watch } from '../asking/watch.js';
+import { Watch } from '../../services/call/watch.js';
 import { exclusionIn } from './exclusion.js';
 import { MembersFile } from './members-file.js';
 import { MemberClient } from '../asking/member-client.js';

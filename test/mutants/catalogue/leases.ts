@@ -123,7 +123,7 @@ export const leaseMutants: readonly Mutant[] = [
     bug: 'The leader notes the time only when something ends, and the next one begins where nobody knows.',
     edits: [
       {
-        file: 'src/cluster/leases/time-to-note.ts',
+        file: 'src/services/lease/time-to-note.ts',
         before: '(nextEndMs <= logMs || logMs - timeMs >= noteMs)',
         after: 'nextEndMs <= logMs',
       },
@@ -135,7 +135,7 @@ export const leaseMutants: readonly Mutant[] = [
     bug: 'An attempt delivers a grant that a later attempt of its request can withdraw.',
     edits: [
       {
-        file: 'src/lock/waiting-requests.ts',
+        file: 'src/services/lock/waiting-requests.ts',
         before: 'isGranted && place?.asker === asker && nowMs() - sinceMs <= ttlMs * unknownPart',
         after: 'isGranted && nowMs() >= sinceMs',
       },

@@ -1,8 +1,8 @@
 import type { Mutant } from '../mutant.js';
 import { bySimulator, byTest } from '../mutant.js';
 
-const hub = 'src/watch/hub/hub.ts';
-const stream = 'src/watch/hub/stream.ts';
+const hub = 'src/services/watch/hub/hub.ts';
+const stream = 'src/services/watch/hub/stream.ts';
 
 /** For moments that are too short, or too rare, for the runs of a cluster. */
 const byHubSpec = [byTest('test/watch/hub.spec.ts', 'whatever happens to its connection (seed 3)')];
@@ -82,7 +82,7 @@ export const watchMutants: readonly Mutant[] = [
     bug: 'Present keys have an id before all of them were sent.',
     edits: [
       {
-        file: 'src/watch/hub/event-writer.ts',
+        file: 'src/http/routes/watch/event-writer.ts',
         before: 'this.writeRevision(revision, { hasMore: true, bytes: this.changes.size });',
         after: 'this.writeRevision(revision, { hasMore: false, bytes: this.changes.size });',
       },

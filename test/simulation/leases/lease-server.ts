@@ -1,7 +1,7 @@
-import { lookIntervalMs, TimeToNote } from '../../../src/cluster/leases/time-to-note.js';
-import { WaitingRequests } from '../../../src/lock/waiting-requests.js';
-import type { WaitingOutcome } from '../../../src/lock/waiting-requests.js';
-import type { AcquireCommand } from '../../../src/lock/waiting-requests.js';
+import { lookIntervalMs, TimeToNote } from '../../../src/services/lease/time-to-note.js';
+import { WaitingRequests } from '../../../src/services/lock/waiting-requests.js';
+import type { WaitingOutcome } from '../../../src/services/lock/waiting-requests.js';
+import type { AcquireCommand } from '../../../src/services/lock/waiting-requests.js';
 import { encodeCommand, leaseLevel } from '../../../src/state-machine/index.js';
 import type { Command, CommandEnvelope, CommandResult, LeaseId } from '../../../src/state-machine/index.js';
 import type { SimProcess } from '../sim-process.js';

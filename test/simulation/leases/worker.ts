@@ -1,5 +1,5 @@
 import { encodeText } from '../../../src/lib/bytes.js';
-import type { AcquireCommand } from '../../../src/lock/waiting-requests.js';
+import type { AcquireCommand } from '../../../src/services/lock/waiting-requests.js';
 import { lockAttemptsLevel } from '../../../src/state-machine/index.js';
 import type { CommandEnvelope } from '../../../src/state-machine/index.js';
 import { exponential, pick, pickWeighted, uniform } from '../draw.js';

@@ -1,5 +1,5 @@
 import type { Random } from '../../../src/lib/random.js';
-import type { Reader } from '../../../src/watch/hub/reader.js';
+import type { Reader } from '../../../src/services/watch/hub/reader.js';
 import { EventReader } from '../../watch/events.js';
 import type { WatchedEvent } from '../../watch/events.js';
 import { ReaderCheck } from '../../watch/reader-check.js';

@@ -1,6 +1,6 @@
 import { decodeText } from '../../../src/lib/bytes.js';
 import type { Random } from '../../../src/lib/random.js';
-import type { Outlet } from '../../../src/watch/hub/reader.js';
+import type { Outlet } from '../../../src/services/watch/hub/reader.js';
 import { uniform } from '../draw.js';
 
 /** The connection of a reader to a node, with what was written to it and not read yet. */

@@ -1,9 +1,9 @@
 import { historyLevel } from '../../../src/state-machine/index.js';
 import type { ReadConfirmation } from '../../../src/raft/index.js';
-import { WatchHub } from '../../../src/watch/hub/hub.js';
-import type { Begin } from '../../../src/watch/hub/hub.js';
-import type { Reader } from '../../../src/watch/hub/reader.js';
-import type { Subscription } from '../../../src/watch/hub/subscription.js';
+import { WatchHub } from '../../../src/services/watch/hub/hub.js';
+import type { Begin } from '../../../src/services/watch/hub/hub.js';
+import type { Reader } from '../../../src/services/watch/hub/reader.js';
+import type { Subscription } from '../../../src/services/watch/hub/subscription.js';
 import { holds } from '../checkers/violation.js';
 import type { WatchParameters } from '../parameters.js';
 import type { SimProcess } from '../sim-process.js';

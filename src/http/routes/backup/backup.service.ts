@@ -1,0 +1,85 @@
+import { Readable } from 'node:stream';
+import { Inject, Injectable } from '@nestjs/common';
+import { Access, accessProblem } from '../../../services/auth/access.js';
+import { OpenRequests } from '../../../services/auth/open-requests.js';
+import { RaftService } from '../../../consensus/raft.service.js';
+import { Answer, LeaderRouting, Problem, SETTINGS } from '../../index.js';
+import type { ApiRequest, Settings } from '../../index.js';
+import { KeyValueStore } from '../../../state-machine/index.js';
+import { backupPieces } from '../../../services/backup/backup-file.js';
+
+/** Each backup keeps the state of its revision in memory. */
+const backupsMax = 2;
+
+/** A client that takes nothing for so long is gone, in milliseconds. */
+const idleMsMax = 60_000;
+
+/** Makes backups of all keys as they are at one moment, while others write. */
+@Injectable()
+export class BackupService {
+  private underWay = 0;
+
+  constructor(
+    private readonly raft: RaftService,
+    private readonly store: KeyValueStore,
+    private readonly routing: LeaderRouting,
+    private readonly access: Access,
+    private readonly open: OpenRequests,
+    @Inject(SETTINGS) private readonly settings: Settings,
+  ) {}
+
+  /** All keys, linearizable unless another level is asked for. @throws Problem, ConsensusError. */
+  async backup(request: ApiRequest): Promise<Answer> {
+    const level = await this.routing.startRead(request, 'consistent');
+    if (level instanceof Answer) {
+      return level;
+    }
+    this.access.require(request, [{ access: 'admin' }]);
+    if (this.underWay >= backupsMax) {
+      throw new Problem('OVERLOADED', `${backupsMax} backups are in progress on this node. Retry later.`);
+    }
+    const contents = this.store.backup();
+    const clusterId = this.raft.status().clusterId ?? '';
+    const headers = [
+      'content-type',
+      'application/octet-stream',
+      'content-disposition',
+      `attachment; filename="raftdb-${contents.revision}.backup"`,
+      'raftdb-consistency',
+      level,
+      'raftdb-revision',
+      String(contents.revision),
+      'raftdb-served-by',
+      this.settings.id,
+      'raftdb-cluster-id',
+      clusterId,
+    ];
+    if (request.method === 'HEAD') {
+      return new Answer(200, headers, null);
+    }
+    const body = this.stream(backupPieces({ clusterId, createdMs: Date.now() }, contents));
+    const close = this.open.add(request, [{ access: 'admin' }], (refusal) => body.destroy(accessProblem(refusal)));
+    body.once('close', close);
+    return new Answer(200, headers, body);
+  }
+
+  /** Counts as in progress until all was sent, or the client stops reading. */
+  private stream(pieces: AsyncIterable<Uint8Array>): Readable {
+    this.underWay += 1;
+    const timer = setTimeout(() => {
+      body.destroy(new Error('the client does not read the backup'));
+    }, idleMsMax);
+    async function* watched(): AsyncGenerator<Uint8Array, void> {
+      for await (const piece of pieces) {
+        timer.refresh();
+        yield piece;
+      }
+    }
+    const body = Readable.from(watched(), { objectMode: false });
+    body.once('close', () => {
+      clearTimeout(timer);
+      this.underWay -= 1;
+    });
+    return body;
+  }
+}

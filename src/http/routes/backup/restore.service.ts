@@ -1,0 +1,213 @@
+import { randomUUID } from 'node:crypto';
+import type { Readable } from 'node:stream';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Inject, Injectable, Logger } from '@nestjs/common';
+import { AuditLog } from '../../../services/auth/audit-log.js';
+import { ClientCommands, encodeFor, refuseWith } from '../../../services/gateway/client-commands.js';
+import type { ClientCommand } from '../../../services/gateway/client-commands.js';
+import { OpenRequests } from '../../../services/auth/open-requests.js';
+import { ConsensusError, OutcomeUnknownError } from '../../../consensus/callers/consensus.errors.js';
+import { withinTime } from '../../../consensus/callers/within-time.js';
+import { RaftService } from '../../../consensus/raft.service.js';
+import { Problem, SETTINGS, jsonAnswer } from '../../index.js';
+import type { Answer, ApiRequest, Settings } from '../../index.js';
+import { idempotencyOf } from '../shared/idempotency.js';
+import { MalformedBytesError } from '../../../lib/bytes.js';
+import { revisionBump } from '../../../lib/revision-bump.js';
+import type {
+  Idempotency,
+  RestoreCommand,
+  Result,
+  ResultHandlers,
+  ResultKindOf,
+} from '../../../state-machine/index.js';
+import { leftOutText, refusalTexts, RestoreSteps } from '../../../services/backup/restore-steps.js';
+import type { StagingStep } from '../../../services/backup/restore-steps.js';
+
+/** A step is tried again while the cluster has no leader or is overloaded, for so long, in milliseconds. */
+const leaderlessMsMax = 30_000;
+const pauseMs = 200;
+
+/** Interval at which a restore logs its progress, in milliseconds. */
+const progressMs = 5000;
+
+/** Errors of consensus after which the same step is sent again: none of them takes effect twice. */
+const passingCodes = ['NO_LEADER', 'OVERLOADED', 'OUTCOME_UNKNOWN', 'STARTING'];
+
+/** Replaces all keys of the running cluster by those of a backup. */
+@Injectable()
+export class RestoreService {
+  private readonly logger = new Logger('Restore');
+  /** Only one restore at a time, since each keeps a part of its backup in memory. */
+  private isBusy = false;
+
+  constructor(
+    private readonly raft: RaftService,
+    private readonly commands: ClientCommands,
+    private readonly audit: AuditLog,
+    private readonly open: OpenRequests,
+    @Inject(SETTINGS) private readonly settings: Settings,
+  ) {}
+
+  /**
+   * Stages the keys of the backup in `body` through the log and activates them with one command, so that no read sees a part of them. A
+   * damaged backup changes nothing.
+   *
+   * @throws Problem, ConsensusError.
+   */
+  async restore(request: ApiRequest, body: Readable): Promise<Answer> {
+    if (this.isBusy) {
+      throw new Problem('OVERLOADED', 'A restore is in progress on this node. Retry later.');
+    }
+    const id = randomUUID();
+    // Checks the headers before the body is read.
+    this.idempotency(request, id, new Uint8Array(0));
+    const steps = new RestoreSteps(id, revisionBump);
+    this.isBusy = true;
+    try {
+      const did = { action: 'restore', on: {} };
+      const revision = await this.audit.during(request, did, () => this.run(request, steps, body));
+      this.logger.log(`${steps.keyCount} keys were restored, the revision is ${revision}${leftOutText(steps.leftOut)}`);
+      return jsonAnswer({ revision, keys: steps.keyCount, leftOut: steps.leftOut });
+    } catch (error) {
+      if (steps.hasBegun) {
+        await this.giveUp(request, id);
+      }
+      throw error instanceof MalformedBytesError ? new Problem('INVALID_BACKUP', sentence(error.message)) : error;
+    } finally {
+      this.isBusy = false;
+    }
+  }
+
+  /** @returns The revision with the restored keys. */
+  private async run(request: ApiRequest, steps: RestoreSteps, body: Readable): Promise<number> {
+    let shownMs = performance.now();
+    for await (const piece of this.bodyPieces(request, body)) {
+      for (const step of steps.add(piece)) {
+        this.requireLevel(steps);
+        await this.stage(request, step);
+      }
+      if (performance.now() - shownMs > progressMs) {
+        shownMs = performance.now();
+        this.logger.log(`restoring: ${steps.keyCount} of ${steps.keyTotal ?? 0} keys`);
+      }
+    }
+    for (const step of steps.end()) {
+      this.requireLevel(steps);
+      if (step.step === 'commit') {
+        const commit = { command: step, idempotency: this.idempotency(request, step.id, steps.digest) };
+        return this.send(request, commit, { written: ({ revision }) => revision, restoreRefused: refuseWith(refusal) });
+      }
+      await this.stage(request, step);
+    }
+    throw new Error('a restore ends with its commit');
+  }
+
+  /**
+   * The pieces of a body as they arrive. To stop early does not close the connection, so that an answer can still be sent.
+   *
+   * @throws Problem REQUEST_TIMEOUT, UNAUTHENTICATED, FORBIDDEN, or BAD_REQUEST if the client closed the connection.
+   */
+  private async *bodyPieces(request: ApiRequest, body: Readable): AsyncGenerator<Uint8Array, void> {
+    const pieces = body.iterator({ destroyOnReturn: false });
+    for (;;) {
+      const arrival = nextWithin(pieces, this.settings.httpRequestTimeoutMs);
+      const next = await this.open.during(request, [{ access: 'admin' }], arrival);
+      if (next.done === true) {
+        return;
+      }
+      yield next.value as Uint8Array;
+    }
+  }
+
+  /** Members of a cluster below the level of the backup cannot read it. */
+  private requireLevel({ level }: RestoreSteps): void {
+    if (level > this.raft.level) {
+      throw new Problem(
+        'UPGRADE_PENDING',
+        `The backup is of a cluster at level ${level}, this one is at level ${this.raft.level}; nothing was changed. POST /cluster/level raises it once all members run the same program.`,
+      );
+    }
+  }
+
+  /** From the client's key, or one of this request: the last step may be sent more than once. */
+  private idempotency(request: ApiRequest, id: string, digest: Uint8Array): Idempotency {
+    const retentionMs = this.settings.idempotencyRetentionMs;
+    const wanted = { resource: '/restore', condition: null, retentionMs };
+    const fingerprint = Buffer.from(digest).toString('base64url');
+    return idempotencyOf({ ...request, body: digest }, wanted) ?? { key: `restore-${id}`, fingerprint, retentionMs };
+  }
+
+  private async stage(request: ApiRequest, command: StagingStep): Promise<void> {
+    const handlers = { staged: () => undefined, restoreRefused: refuseWith(refusal) };
+    await this.send(request, { idempotency: null, command }, handlers);
+  }
+
+  /**
+   * Proposes a step until it is taken or refused.
+   *
+   * @throws OutcomeUnknownError if an earlier attempt at the last step may have taken effect, even if later ones failed for certain.
+   */
+  private async send<C extends RestoreCommand, T>(
+    request: ApiRequest,
+    step: ClientCommand<C>,
+    handlers: ResultHandlers<ResultKindOf<C>, T>,
+  ): Promise<T> {
+    this.requireSendable(encodeFor(request.client, step).length);
+    const endMs = performance.now() + leaderlessMsMax;
+    let unknown: ConsensusError | null = null;
+    for (;;) {
+      try {
+        return await this.commands.propose(request, step, { timeoutMs: this.settings.requestTimeoutMs }, handlers);
+      } catch (error) {
+        if (step.command.step === 'commit' && error instanceof OutcomeUnknownError) {
+          unknown = error;
+        }
+        const isPassing = error instanceof ConsensusError && passingCodes.includes(error.code);
+        if (!isPassing || performance.now() > endMs) {
+          throw unknown ?? error;
+        }
+      }
+      await sleep(pauseMs);
+    }
+  }
+
+  /** A command that is too long for a message to a peer would block the log for good. */
+  private requireSendable(bytes: number): void {
+    const { frameBytesMax, proposalsPendingBytesMax } = this.settings;
+    const commandBytesMax = Math.floor((Math.min(frameBytesMax, proposalsPendingBytesMax) * 3) / 4);
+    if (bytes > commandBytesMax) {
+      throw new Problem(
+        'VALUE_TOO_LARGE',
+        `A part of the backup has ${bytes} bytes, this cluster carries ${commandBytesMax}: raise frame-bytes-max and proposals-pending-bytes-max on every node. Nothing was changed.`,
+      );
+    }
+  }
+
+  /** Drops the staged keys. If that fails, the state machine drops them after a while. */
+  private async giveUp(request: ApiRequest, id: string): Promise<void> {
+    const abort = { idempotency: null, command: { kind: 'restore', id, step: 'abort' } } as const;
+    const options = { timeoutMs: this.settings.requestTimeoutMs };
+    await this.commands.propose(request, abort, options, { staged: () => undefined }).catch(() => undefined);
+  }
+}
+
+/** Why a step was refused. The keys stay as they were. */
+function refusal({ reason }: Result<'restoreRefused'>): Problem {
+  return new Problem(reason === 'unknown' ? 'RESTORE_SUPERSEDED' : 'INVALID_BACKUP', sentence(refusalTexts[reason]));
+}
+
+function sentence(text: string): string {
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}; nothing was changed.`;
+}
+
+/** @param pauseMs - Milliseconds that a client may send nothing. */
+async function nextWithin(pieces: AsyncIterator<unknown>, pauseMs: number): Promise<IteratorResult<unknown, unknown>> {
+  const next = await withinTime(pieces.next(), pauseMs).catch(() => {
+    throw new Problem('BAD_REQUEST', 'The body ended early. Send it whole.');
+  });
+  if (next === null) {
+    throw new Problem('REQUEST_TIMEOUT', 'No more of the body arrived for too long; nothing was changed.');
+  }
+  return next;
+}

@@ -1,0 +1,97 @@
+import { Inject, Injectable } from '@nestjs/common';
+import type { OnModuleDestroy } from '@nestjs/common';
+import { z } from 'zod';
+import { NodeSecrets } from '../../../services/auth/node-secrets.js';
+import { RaftService } from '../../../consensus/raft.service.js';
+import { exclusionWords, shownPhase } from '../../../consensus/reports/raft-status.js';
+import type { RaftStatus } from '../../../consensus/reports/raft-status.js';
+import { SETTINGS } from '../../index.js';
+import type { Settings } from '../../index.js';
+import { KeyValueStore } from '../../../state-machine/index.js';
+
+export const healthCheckSchema = z.object({ name: z.string(), ok: z.boolean(), detail: z.string() });
+
+type HealthCheck = z.infer<typeof healthCheckSchema>;
+
+/** Whether this node should be sent requests. */
+@Injectable()
+export class Readiness implements OnModuleDestroy {
+  private isOff = false;
+
+  constructor(
+    private readonly raft: RaftService,
+    @Inject(SETTINGS) private readonly settings: Settings,
+    private readonly store: KeyValueStore,
+    private readonly secrets: NodeSecrets,
+  ) {}
+
+  /** From here on the node is not ready, for good. */
+  turnOff(): void {
+    this.isOff = true;
+  }
+
+  /** The first step of a shutdown, so that load balancers stop sending requests before leadership is transferred. */
+  onModuleDestroy(): void {
+    this.turnOff();
+  }
+
+  /** All checks, whether they hold or not. Their texts name no node and no address. */
+  async checks(): Promise<HealthCheck[]> {
+    const { usedBytes } = await this.raft.storageSizes();
+    const status = this.raft.status();
+    return [
+      check('process', !this.isOff && status.phase !== 'stopping', { ok: 'serving', failed: 'shutting down' }),
+      storageCheck(status, usedBytes !== null),
+      check('phase', status.phase === 'running', { ok: 'running', failed: shownPhase(status.phase) }),
+      check('leader', status.leaderId !== null, { ok: 'known', failed: 'unknown' }),
+      lagCheck(status, this.settings.readyLagEntriesMax),
+      membershipCheck(status),
+      ...(this.secrets.rootDigest === null ? [] : [this.tokenCheck()]),
+    ];
+  }
+
+  private tokenCheck(): HealthCheck {
+    return check('tokens', !this.secrets.isRootAwaited(this.store), {
+      ok: 'known',
+      failed: 'the root token is not stored yet',
+    });
+  }
+}
+
+/** Asks the storage only if it has not failed and no write is late. At a start it is not open yet. */
+function storageCheck({ failure, phase, isStorageStalled }: RaftStatus, doesAnswer: boolean): HealthCheck {
+  if (failure !== null || phase === 'failed') {
+    return check('storage', false, { ok: '', failed: 'failed' });
+  }
+  if (isStorageStalled) {
+    return check('storage', false, { ok: '', failed: 'stalled' });
+  }
+  return check('storage', doesAnswer || phase === 'starting', { ok: 'works', failed: 'does not answer' });
+}
+
+/** A node that does not know of any committed entry does not know how far it lags. */
+function lagCheck({ commitIndex, lagEntries }: RaftStatus, lagEntriesMax: number): HealthCheck {
+  const hasCaughtUp = commitIndex > 0 && lagEntries <= lagEntriesMax;
+  const failed = commitIndex === 0 ? 'nothing was received yet' : `${lagEntries} entries are not applied yet`;
+  return check('lag', hasCaughtUp, { ok: `${lagEntries} entries`, failed });
+}
+
+function membershipCheck(status: RaftStatus): HealthCheck {
+  const { nodeId, instanceId, configuration, exclusion } = status;
+  if (exclusion !== null) {
+    return check('membership', false, { ok: '', failed: exclusionWords[exclusion] });
+  }
+  const member = configuration.knows(nodeId, instanceId) ? configuration.member(nodeId) : undefined;
+  if (member === undefined) {
+    return check('membership', false, { ok: '', failed: 'not a member' });
+  }
+  if (!status.isMembershipConfirmed) {
+    return check('membership', false, { ok: '', failed: 'not confirmed by a leader yet' });
+  }
+  const isWaiting = member.role === 'learner' && member.promote;
+  return check('membership', !isWaiting, { ok: member.role, failed: 'learner that waits for its promotion' });
+}
+
+function check(name: string, ok: boolean, texts: { readonly ok: string; readonly failed: string }): HealthCheck {
+  return { name, ok, detail: ok ? texts.ok : texts.failed };
+}

@@ -1,0 +1,29 @@
+import { Answer, joinBody } from '../../index.js';
+import type { BodyText, HeaderList } from '../../index.js';
+import { revisionsJson } from '../../../state-machine/index.js';
+import type { KeyChange, KeyChanges } from '../../../state-machine/index.js';
+import { contentHeaders } from './key-answers.js';
+
+/** 200 with the changes of one key, newest first. */
+export function historyAnswer(read: {
+  readonly key: string;
+  readonly changes: KeyChanges;
+  readonly revision: number;
+  readonly headers: HeaderList;
+}): Answer {
+  const parts: BodyText[] = [`{"key":${JSON.stringify(read.key)},"changes":[`];
+  for (const [place, change] of read.changes.changes.entries()) {
+    parts.push(place === 0 ? '' : ',', ...changeParts(change));
+  }
+  parts.push(`],"next":${JSON.stringify(read.changes.next)},"revision":${read.revision}}\n`);
+  return new Answer(200, [...contentHeaders, ...read.headers], joinBody(parts));
+}
+
+function changeParts({ revision, stored, reason, timeMs, tokenName }: KeyChange): BodyText[] {
+  const time = timeMs === null ? null : new Date(timeMs).toISOString();
+  const who = `"time":${JSON.stringify(time)},"token":${JSON.stringify(tokenName === '' ? null : tokenName)}}`;
+  if (stored === null) {
+    return [`{"revision":${revision},"type":"delete","reason":"${reason ?? 'deleted'}",${who}`];
+  }
+  return [`{"revision":${revision},"type":"put","value":`, stored.value, `,${revisionsJson(stored)},${who}`];
+}

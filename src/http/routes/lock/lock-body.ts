@@ -1,0 +1,38 @@
+import { Fields, problemAt, rootOf, textOf, textOrEmpty, valueOf } from '../shared/fields.js';
+import { requireSize } from '../shared/key-body.js';
+import { parseLease, parseTtl } from '../shared/lifetime.js';
+import { encodeText } from '../../../lib/bytes.js';
+import { valueDepthMax } from '../../../state-machine/index.js';
+import type { LeaseId } from '../../../state-machine/index.js';
+
+/** Longest value of a lock, in bytes: it stands in the state twice while its request waits. */
+const VALUE_BYTES_MAX = 4096;
+
+const outline = { depthMax: valueDepthMax, lists: [], listDepthMax: 0, elementsMax: 0 };
+const noValue = encodeText('null');
+
+/** What a request for a lock brings: the time of a new lease, or a lease of its own. */
+export interface LockBody {
+  readonly lease: LeaseId | null;
+  /** 0 if there is a lease. */
+  readonly ttlMs: number;
+  /** A JSON text in UTF-8, as it was given. */
+  readonly value: Uint8Array;
+}
+
+/** @throws Problem INVALID_JSON, INVALID_PARAMETER, VALUE_TOO_LARGE. */
+export function lockBodyOf(body: Uint8Array): LockBody {
+  const fields = Fields.of(rootOf(body, outline));
+  fields.requireOnly(['ttl', 'lease', 'value']);
+  if (fields.has('ttl') === fields.has('lease')) {
+    throw problemAt('', 'Send ttl such as {"ttl": "30s"}, or a lease that you have.');
+  }
+  const value = fields.optional('value', valueOf, noValue);
+  requireSize(value, VALUE_BYTES_MAX);
+  return {
+    lease: fields.optional('lease', (part) => parseLease(textOf(part)), null),
+    ttlMs: fields.optional('ttl', (part) => parseTtl(textOrEmpty(part)), 0),
+    // A view would keep the body for as long as the request waits.
+    value: value.slice(),
+  };
+}

@@ -1,0 +1,36 @@
+import { Problem } from '../../index.js';
+import type { ApiRequest } from '../../index.js';
+import { decodeText } from '../../../lib/bytes.js';
+import { validateLockName } from '../../../state-machine/index.js';
+import type { Fence, LockHolder } from '../../../state-machine/index.js';
+
+/** The lock under which a write counts; undefined: it needs none. @throws Problem INVALID_PARAMETER, INVALID_KEY. */
+export function fenceOf({ query }: Pick<ApiRequest, 'query'>): Fence | undefined {
+  const [lock, fence] = [query.text('lock'), query.revision('fence')];
+  if (lock === null && fence === null) {
+    return undefined;
+  }
+  if (lock === null || fence === null) {
+    throw new Problem('INVALID_PARAMETER', 'A write under a lock names both: lock, and the fence that came with it.');
+  }
+  return { lock: checkedLockName(lock), fence };
+}
+
+/** @throws Problem INVALID_KEY. */
+export function checkedLockName(name: string): string {
+  const check = validateLockName(name);
+  if (check.kind === 'invalid') {
+    throw new Problem('INVALID_KEY', check.reason);
+  }
+  return name;
+}
+
+/** Who holds a lock, as JSON. The value is the text that was given. */
+export function holderJson(name: string, { fence, value }: LockHolder & { readonly value: Uint8Array }): string {
+  return `{"name":${JSON.stringify(name)},"fence":${fence},"value":${decodeText(value)}}`;
+}
+
+/** The refusal of a command whose lock was lost. */
+export function lockLostProblem(): Problem {
+  return new Problem('LOCK_LOST', 'The lock is not held with this fence any more. Nothing was changed: stop the work.');
+}

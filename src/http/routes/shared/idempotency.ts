@@ -1,0 +1,46 @@
+import { createHash } from 'node:crypto';
+import { Problem } from '../../index.js';
+import type { ApiRequest } from '../../index.js';
+import { durationMs } from '../../../lib/duration.js';
+import { isIdempotencyKey } from '../../../state-machine/index.js';
+import type { Idempotency } from '../../../state-machine/index.js';
+
+const retentionHeader = 'idempotency-retention';
+
+/**
+ * Identifies retries of this write; null if the client sent no Idempotency-Key.
+ *
+ * @param write - `resource` names what is written, decoded: the same for every spelling of its path. `condition`: under what, where the
+ *   client named something. `retentionMs`: how long the answer is remembered, unless the client asks for less.
+ * @throws Problem INVALID_PARAMETER.
+ */
+export function idempotencyOf(
+  request: ApiRequest,
+  write: { readonly resource: string; readonly condition: object | null; readonly retentionMs: number },
+): Idempotency | null {
+  const key = request.headers['idempotency-key'];
+  if (key === undefined) {
+    return null;
+  }
+  if (typeof key !== 'string' || !isIdempotencyKey(key)) {
+    throw new Problem('INVALID_PARAMETER', 'Idempotency-Key is 1 to 255 visible ASCII characters.');
+  }
+  const retentionMs = Math.min(write.retentionMs, wantedRetentionMs(request) ?? Infinity);
+  return { key, fingerprint: fingerprint(request, write.resource, write.condition), retentionMs };
+}
+
+/** A program that sends a key with every write would fill the memory for answers in minutes. @throws Problem INVALID_PARAMETER. */
+function wantedRetentionMs({ headers }: ApiRequest): number | null {
+  const text = headers[retentionHeader];
+  const retentionMs = typeof text === 'string' ? durationMs(text.trim()) : null;
+  if (text !== undefined && (retentionMs === null || retentionMs === 0)) {
+    throw new Problem('INVALID_PARAMETER', 'Idempotency-Retention is a time with its unit, such as 30s.');
+  }
+  return retentionMs;
+}
+
+/** The same on every node and for every host name. JSON has no bare newline, so the body cannot imitate the first line. */
+function fingerprint(request: ApiRequest, resource: string, condition: object | null): string {
+  const head = JSON.stringify([request.method, resource, request.query.canonical(), condition]);
+  return createHash('sha256').update(`${head}\n`).update(request.body).digest('base64url');
+}

@@ -1,0 +1,68 @@
+import { isUtf8 } from 'node:buffer';
+import { decodeText } from '../../../lib/bytes.js';
+
+/** Common mistakes in JSON, by the text at which it becomes invalid. */
+const causes: readonly (readonly [begins: RegExp, cause: string])[] = [
+  [/^[\u201c-\u201f\u2018-\u201b\u00ab\u00bb]/, 'a typographic quote. JSON takes the straight quote "'],
+  [/^'/, 'a single quote. JSON takes the double quote "'],
+  [/^[}\]]/, 'a bracket that closes too early: a value is missing, or a comma stands before it'],
+  [/^(\/[/*]|#)/, 'a comment. JSON has none'],
+  [/^(NaN|[+-]?Infinity|undefined|None)\b/, 'a word that JSON does not know. Send null, or a text in quotes'],
+  [/^(True|False)\b/, 'a word that JSON writes in lower case'],
+  [/^[+.0-9]/, 'a number in a form that JSON does not know: 0.5 and 5, not .5, +5 or 05'],
+  [/^[\p{L}_$]/u, 'a text without quotes. A text needs quotes of its own, inside those of the shell: -d \'"hello"\''],
+  [/^"/, 'a quote that JSON does not expect: a comma or a colon is missing, or a line break stands in a text'],
+];
+
+/**
+ * Explains why a body is not one JSON text in UTF-8, for the person who wrote it.
+ *
+ * @param offset - The first byte that is wrong.
+ */
+export function describeFault(body: Uint8Array, offset: number): string {
+  if (body.every(isSpace)) {
+    return 'The request has no body, or an empty one. Send a JSON text.';
+  }
+  if (body.subarray(0, 4).some((byte) => byte === 0 || byte >= 0xfe)) {
+    return 'The body is in UTF-16. Save it as UTF-8.';
+  }
+  if (!isUtf8(body)) {
+    return `At byte ${offset} the body is not in UTF-8: it may be saved in a code page of Windows, such as 1252. Save it as UTF-8.`;
+  }
+  if (/^%(7B|5B|22)/i.test(Buffer.from(body.subarray(0, 3)).toString('latin1'))) {
+    return 'The body is percent-encoded. Send it as it is: curl takes -d or --data-binary, not --data-urlencode.';
+  }
+  const before = decodeText(body.subarray(0, startOfCharacter(body, offset)));
+  const place = placeAfter(before);
+  if (offset >= body.length) {
+    return `The body ends too early, ${place}: a quote or a bracket that closes is missing.`;
+  }
+  const escape = /\\u[dD][89a-fA-F][0-9a-fA-F]{2}$/.exec(before.slice(-6));
+  if (escape !== null) {
+    return `The body has half of a character ${place}: ${escape[0]} is a surrogate without its other half. The text was cut within a character.`;
+  }
+  const rest = decodeText(body.subarray(startOfCharacter(body, offset))).slice(0, 16);
+  const cause = causes.find(([begins]) => begins.test(rest))?.[1];
+  return cause === undefined
+    ? `The body is no longer JSON ${place}. Send one JSON text.`
+    : `The body is no longer JSON ${place}: there is ${cause}.`;
+}
+
+function isSpace(byte: number): boolean {
+  return byte === 0x20 || (byte >= 0x09 && byte <= 0x0d);
+}
+
+/** As editors count: lines and characters from 1. */
+function placeAfter(text: string): string {
+  const lines = text.split('\n');
+  return `at line ${lines.length}, character ${(lines.at(-1) ?? '').length + 1}`;
+}
+
+/** Offset of the first byte of the character to which a byte belongs. */
+function startOfCharacter(body: Uint8Array, offset: number): number {
+  let start = offset;
+  while (((body[start] ?? 0) & 0xc0) === 0x80) {
+    start -= 1;
+  }
+  return start;
+}

@@ -1,0 +1,94 @@
+import { Problem } from '../../index.js';
+import type { ProblemCode } from '../../index.js';
+import { oneLine } from '../../../lib/one-line.js';
+import {
+  scanMembers,
+  scanValue,
+  validateKey,
+  valueBytesMax as storableBytesMax,
+  valueDepthMax,
+} from '../../../state-machine/index.js';
+import type { JsonFault, JsonMember } from '../../../state-machine/index.js';
+import { describeFault } from './json-fault.js';
+
+/** Characters of a key that a refusal shows. */
+const SHOWN_KEY_MAX = 64;
+
+/**
+ * The keys and values of a JSON object. Each value is a view of its text in the body. A problem names the key that is wrong.
+ *
+ * @param valueBytesMax - Limit of each value in bytes.
+ * @throws Problem INVALID_JSON, EMPTY_WRITE, INVALID_KEY, VALUE_TOO_LARGE.
+ */
+export function membersOf(body: Uint8Array, valueBytesMax: number): readonly JsonMember[] {
+  const scanned = scanMembers(body, { depthMax: valueDepthMax });
+  switch (scanned.kind) {
+    case 'members':
+      for (const { key, value } of scanned.members) {
+        const check = validateKey(key);
+        if (check.kind === 'invalid') {
+          throw ofKey(key, 'INVALID_KEY', check.reason);
+        }
+        if (isTooLarge(value, valueBytesMax)) {
+          throw ofKey(key, 'VALUE_TOO_LARGE', tooLargeText(valueBytesMax));
+        }
+      }
+      return scanned.members;
+    case 'emptyObject':
+      throw new Problem('EMPTY_WRITE', 'The object has no members. Send at least one key with its value.');
+    case 'notAnObject':
+      throw new Problem(
+        'INVALID_JSON',
+        'Send an object of keys with their values; PUT /key/{path} takes a bare value.',
+      );
+    case 'duplicateKey':
+      throw ofKey(scanned.key, 'INVALID_JSON', 'The object has it twice. Send each key once.');
+    default:
+      throw scanned.key === undefined
+        ? new Problem('INVALID_JSON', faultText(body, scanned))
+        : ofKey(scanned.key, 'INVALID_JSON', faultText(body, scanned));
+  }
+}
+
+/**
+ * The JSON value in the body, as a view of its text.
+ *
+ * @param valueBytesMax - Its limit in bytes.
+ * @throws Problem INVALID_JSON, VALUE_TOO_LARGE.
+ */
+export function valueOf(body: Uint8Array, valueBytesMax: number): Uint8Array {
+  const scanned = scanValue(body, { depthMax: valueDepthMax });
+  if (scanned.kind !== 'value') {
+    throw new Problem('INVALID_JSON', faultText(body, scanned));
+  }
+  requireSize(scanned.value, valueBytesMax);
+  return scanned.value;
+}
+
+/** @throws Problem VALUE_TOO_LARGE. */
+export function requireSize(value: Uint8Array, valueBytesMax: number): void {
+  if (isTooLarge(value, valueBytesMax)) {
+    throw new Problem('VALUE_TOO_LARGE', tooLargeText(valueBytesMax));
+  }
+}
+
+/** A problem that names the key, since a body can have many. */
+export function ofKey(key: string, code: ProblemCode, detail: string): Problem {
+  const shown = oneLine(key, SHOWN_KEY_MAX);
+  return new Problem(code, `Key '${shown}${key.length > SHOWN_KEY_MAX ? '...' : ''}': ${detail}`);
+}
+
+function isTooLarge(value: Uint8Array, valueBytesMax: number): boolean {
+  return value.length > Math.min(valueBytesMax, storableBytesMax);
+}
+
+function tooLargeText(valueBytesMax: number): string {
+  return `A value takes at most ${Math.min(valueBytesMax, storableBytesMax)} bytes. Split it over several keys.`;
+}
+
+/** What is wrong with a body that {@link valueDepthMax} applies to. */
+export function faultText(body: Uint8Array, { kind, offset }: JsonFault): string {
+  return kind === 'tooDeep'
+    ? `At byte ${offset} the value is nested deeper than ${valueDepthMax} levels. Flatten it.`
+    : describeFault(body, offset);
+}

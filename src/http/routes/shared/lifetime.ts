@@ -1,0 +1,52 @@
+import { Problem } from '../../index.js';
+import type { ApiRequest } from '../../index.js';
+import { durationMs } from '../../../lib/duration.js';
+import { keysPerLeaseMax, ttlMsMax, ttlMsMin } from '../../../state-machine/index.js';
+import type { LeaseId, Lifetime } from '../../../state-machine/index.js';
+
+/** How long written keys stay, by `ttl` or `lease`; undefined: for good. @throws Problem INVALID_PARAMETER. */
+export function lifetimeOf({ query }: Pick<ApiRequest, 'query'>): Lifetime | undefined {
+  const [ttl, lease] = [query.text('ttl'), query.text('lease')];
+  if (ttl !== null && lease !== null) {
+    throw new Problem('INVALID_PARAMETER', 'A key goes with its lease or after its ttl: send one of them.');
+  }
+  return ttl === null ? (lease === null ? undefined : { lease: parseLease(lease) }) : { ttlMs: parseTtl(ttl) };
+}
+
+/**
+ * Milliseconds of a lifetime such as `30s`. A number without a unit is refused: nobody loses a key since 30 was taken for
+ * milliseconds.
+ *
+ * @throws Problem INVALID_PARAMETER.
+ */
+export function parseTtl(text: string): number {
+  const ttlMs = durationMs(text);
+  if (ttlMs === null || ttlMs < ttlMsMin || ttlMs > ttlMsMax) {
+    throw new Problem('INVALID_PARAMETER', 'Give ttl with its unit as 30s, 5m, 12h or 7d, from 1s to 365d.');
+  }
+  return ttlMs;
+}
+
+/** @throws Problem INVALID_PARAMETER. */
+export function parseLease(text: string): LeaseId {
+  const id = /^[0-9a-f]{1,14}$/i.test(text) ? parseInt(text, 16) : 0;
+  if (id === 0 || !Number.isSafeInteger(id)) {
+    throw new Problem('INVALID_PARAMETER', 'A lease is what POST /lease has answered: up to 14 hexadecimal digits.');
+  }
+  return id;
+}
+
+/** The refusal of a command that concerns a lease. */
+export function leaseProblem(kind: 'leaseNotFound' | 'leaseFull' | 'leaseTableFull'): Problem {
+  switch (kind) {
+    case 'leaseNotFound':
+      return new Problem(
+        'LEASE_NOT_FOUND',
+        'The lease has ended, or never was. Nothing was changed; ask for a new one.',
+      );
+    case 'leaseFull':
+      return new Problem('INVALID_PARAMETER', `A lease has ${keysPerLeaseMax} keys at most. Nothing was changed.`);
+    case 'leaseTableFull':
+      return new Problem('OVERLOADED', 'There are too many leases. Nothing was changed.');
+  }
+}

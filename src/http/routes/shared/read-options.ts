@@ -1,0 +1,91 @@
+import { Problem } from '../../index.js';
+import type { QueryParameters } from '../../index.js';
+import { validateKey, validatePrefix } from '../../../state-machine/index.js';
+import type { KeyCheck, KeyValueStore } from '../../../state-machine/index.js';
+import type { KeyForm } from '../kv/key-answers.js';
+
+export const LIST_LIMIT_DEFAULT = 1000;
+export const LIST_LIMIT_MAX = 10_000;
+
+export interface ListOptions {
+  readonly prefix: string;
+  readonly after: string | null;
+  readonly limit: number;
+  readonly keysOnly: boolean;
+  readonly countOnly: boolean;
+}
+
+/** @throws Problem INVALID_PARAMETER. */
+export function keyForm(query: QueryParameters): KeyForm {
+  const meta = query.flag('meta');
+  const raw = query.flag('raw');
+  if (meta && raw) {
+    throw new Problem('INVALID_PARAMETER', 'Ask for meta or for raw: a raw answer is the value alone.');
+  }
+  return meta ? 'meta' : raw ? 'raw' : 'plain';
+}
+
+/** @throws Problem INVALID_PARAMETER, INVALID_KEY. */
+export function listOptions(query: QueryParameters): ListOptions {
+  const after = query.text('after');
+  const countOnly = query.flag('countOnly');
+  if (countOnly && ['limit', 'after', 'keysOnly'].some((name) => query.has(name))) {
+    throw new Problem(
+      'INVALID_PARAMETER',
+      'countOnly counts all keys of the prefix: leave limit, after and keysOnly out.',
+    );
+  }
+  return {
+    prefix: checkedPrefix(query.text('prefix') ?? ''),
+    after: after === null ? null : checkedPrefix(after),
+    limit: query.integer('limit', { min: 1, max: LIST_LIMIT_MAX }) ?? LIST_LIMIT_DEFAULT,
+    keysOnly: query.flag('keysOnly'),
+    countOnly,
+  };
+}
+
+/** Which changes of a key to list. */
+export interface HistoryOptions {
+  /** Only changes before this revision; null: all. */
+  readonly before: number | null;
+  readonly limit: number;
+}
+
+/** Null if the request asks for a value. @throws Problem INVALID_PARAMETER. */
+export function historyOptions(query: QueryParameters): HistoryOptions | null {
+  const isWanted = query.flag('history');
+  const others = isWanted ? ['meta', 'raw', 'revision'] : ['before', 'limit'];
+  const wrong = others.find((name) => query.has(name));
+  if (wrong !== undefined) {
+    const detail = isWanted
+      ? `history lists changes with all that is known of them: leave ${wrong} out.`
+      : `${wrong} belongs to history=true.`;
+    throw new Problem('INVALID_PARAMETER', detail);
+  }
+  const limit = query.integer('limit', { min: 1, max: LIST_LIMIT_MAX }) ?? LIST_LIMIT_DEFAULT;
+  return isWanted ? { before: query.revision('before'), limit } : null;
+}
+
+/** @throws Problem INVALID_KEY. */
+export function checkedKey(key: string): string {
+  return checked(key, validateKey(key));
+}
+
+/** @throws Problem INVALID_KEY. */
+export function checkedPrefix(prefix: string): string {
+  return checked(prefix, validatePrefix(prefix));
+}
+
+function checked(text: string, check: KeyCheck): string {
+  if (check.kind === 'invalid') {
+    throw new Problem('INVALID_KEY', check.reason);
+  }
+  return text;
+}
+
+/** The refusal of a revision before the history. @param advice - What to do, a sentence. */
+export function revisionGone(store: Pick<KeyValueStore, 'revision' | 'oldestRevision'>, advice: string): Problem {
+  const [revision, oldest] = [store.revision(), store.oldestRevision];
+  const detail = `The history of the store begins at revision ${oldest}. ${advice}`;
+  return new Problem('REVISION_GONE', detail, { members: { revision, oldest } });
+}

@@ -1,0 +1,43 @@
+import { Inject, Injectable } from '@nestjs/common';
+import { Visitors } from '../../../services/auth/visitors.js';
+import { parseAnswer, textOf } from '../../../cluster/asking/ask-member.js';
+import { MemberClient } from '../../../cluster/asking/member-client.js';
+import { RaftService } from '../../../consensus/raft.service.js';
+import { jsonAnswer, SETTINGS } from '../../index.js';
+import type { Answer, ApiRequest, Settings } from '../../index.js';
+import { KeyValueStore } from '../../../state-machine/index.js';
+import { visitorsSchema } from './token.dto.js';
+
+/** How long another node may take to say who came to it, in milliseconds. */
+const answerMs = 2000;
+
+/** Shows whether tokens can be required already: who would be refused, at each node. */
+@Injectable()
+export class RightsService {
+  constructor(
+    private readonly store: KeyValueStore,
+    private readonly raft: RaftService,
+    private readonly visitors: Visitors,
+    private readonly members: MemberClient,
+    @Inject(SETTINGS) private readonly settings: Settings,
+  ) {}
+
+  async show(request: ApiRequest): Promise<Answer> {
+    const { required, hasRoot } = this.store.rights;
+    const { configuration } = this.raft.status();
+    const nodes = configuration.members.map(async ({ id, httpAddr }) => ({
+      id,
+      refused: id === this.settings.id ? this.visitors.all : await this.ask(httpAddr, request),
+    }));
+    return jsonAnswer({ required, hasRootToken: hasRoot, nodes: await Promise.all(nodes) });
+  }
+
+  showVisitors(): Answer {
+    return jsonAnswer(this.visitors.all);
+  }
+
+  private async ask(httpAddr: string, { headers: { authorization } }: ApiRequest): Promise<unknown> {
+    const question = { timeoutMs: answerMs, client: this.members, authorization };
+    return parseAnswer(visitorsSchema, await textOf(httpAddr, '/rights/visitors', question));
+  }
+}

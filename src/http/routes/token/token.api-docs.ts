@@ -1,0 +1,72 @@
+import { applyDecorators } from '@nestjs/common';
+import { ApiBody, ApiOperation, ApiParam, ApiResponse } from '@nestjs/swagger';
+import type { z } from 'zod';
+import {
+  ApiIdempotency,
+  ApiProblems,
+  ApiReadLevel,
+  ApiTimeout,
+  bodyProblems,
+  jsonSchema,
+  requestIdHeader,
+  waitingProblems,
+} from '../../index.js';
+import type { ProblemCode } from '../../index.js';
+
+const changeProblems: readonly ProblemCode[] = [
+  ...waitingProblems,
+  'UPGRADE_PENDING',
+  'CROSS_SITE',
+  'OUTCOME_UNKNOWN',
+  'STORAGE_FULL',
+  'NO_ROOT_TOKEN',
+  'IDEMPOTENCY_KEY_REUSED',
+];
+
+interface RouteText {
+  readonly summary: string;
+  readonly description?: string;
+  /** What a 200 has in its body. */
+  readonly answer: z.ZodType;
+}
+
+/** A request that changes tokens or rights. @param body - Missing: it has none. */
+export function ApiRightsChange({ answer, ...text }: RouteText, body?: z.ZodType): MethodDecorator {
+  const ofBody = body === undefined ? [] : [ApiBody({ required: true, schema: jsonSchema(body, 'input') })];
+  return applyDecorators(
+    ApiOperation(text),
+    ...ofBody,
+    ApiTimeout(),
+    ApiIdempotency('a retry with the same key is applied once and gets the same response. Use a random key.'),
+    ApiResponse({ status: 200, description: 'Done.', headers: requestIdHeader, standardSchema: answer }),
+    ApiProblems([...changeProblems, 'NOT_FOUND', ...(body === undefined ? [] : bodyProblems)]),
+  );
+}
+
+/** A request that shows tokens or rights. */
+export function ApiRightsView({ answer, ...text }: RouteText, hasLevel = false): MethodDecorator {
+  return applyDecorators(
+    ApiOperation(text),
+    ...(hasLevel ? [ApiReadLevel()] : []),
+    ApiResponse({ status: 200, description: 'As it is now.', headers: requestIdHeader, standardSchema: answer }),
+    ApiProblems(hasLevel ? [...waitingProblems, 'INVALID_LEVEL', 'TIMEOUT'] : []),
+  );
+}
+
+/** A request about the cookie of a browser. */
+export function ApiSession(summary: string, description: string): MethodDecorator {
+  return applyDecorators(
+    ApiOperation({ summary, description }),
+    ApiResponse({ status: 204, description: 'Done.', headers: requestIdHeader }),
+    ApiProblems(['CROSS_SITE']),
+  );
+}
+
+/** `{id}` of a token. */
+export function ApiTokenId(): MethodDecorator {
+  return ApiParam({
+    name: 'id',
+    description: 'The id of the token: the part before the dot.',
+    schema: { type: 'string' },
+  });
+}

@@ -1,0 +1,208 @@
+import { ByteWriter, encodeText } from '../../../lib/bytes.js';
+import { revisionsJson } from '../../../state-machine/index.js';
+import type { DeletionReason, RangeItem, StoredValue } from '../../../state-machine/index.js';
+import type { EventForm, Subscription } from '../../../services/watch/hub/subscription.js';
+
+/** A change of one key. */
+export interface EventChange {
+  readonly key: string;
+  /** Null: it was deleted. */
+  readonly stored: StoredValue | null;
+  /** Why it was deleted; null if it was not. Missing for keys that are shown as they are. */
+  readonly reason?: DeletionReason | null;
+  /** Null: it was new. Missing for keys that are shown as they are. */
+  readonly former?: StoredValue | null;
+}
+
+const nothing = encodeText('null');
+
+/**
+ * Size of the events of a revision that does not fit into one, as a part of the largest event: each reader that does not read keeps one
+ * of them in memory.
+ */
+const longPart = 1 / 4;
+
+const newline = 0x0a;
+const carriageReturn = 0x0d;
+const space = 0x20;
+
+/** Writes events as the subscription wants them, one for each revision. */
+export class EventWriter {
+  private events = new ByteWriter(1024);
+  /** Changes of the revision that is being written, as the elements of a JSON array. */
+  private changes = new ByteWriter(1024);
+  /** The revision that is being written; null: none. */
+  private open: number | null = null;
+  /** The id of the last event that has one. */
+  lastId: number | null = null;
+
+  /** Whether the open revision has several events. */
+  private isLong = false;
+  /** Size of the changes that the first of them will have; null: not known yet. */
+  private markedBytes: number | null = null;
+
+  /** @param partBytesMax - A revision with more bytes than this is cut into several events. */
+  constructor(
+    private readonly subscription: Pick<Subscription, 'form' | 'hasPrevious' | 'keysOnly'>,
+    private readonly partBytesMax: number,
+  ) {}
+
+  /** The revision of which parts were written, but not the last one; null: none. */
+  get openRevision(): number | null {
+    return this.open;
+  }
+
+  /** Bytes of the events so far. */
+  get size(): number {
+    return this.events.size;
+  }
+
+  /** Whether everything that was added has been taken. */
+  get isEmpty(): boolean {
+    return this.events.size === 0 && this.changes.size === 0;
+  }
+
+  /** Continues a revision of which another writer has written parts. */
+  reopen(revision: number | null): void {
+    this.open = revision;
+    this.isLong = true;
+    this.markedBytes = null;
+  }
+
+  /**
+   * Adds a change of the open revision, or opens one.
+   *
+   * @returns `marked`: if the revision becomes long, its first event ends here. `full`: an event ends here, or with the marked
+   *   change, and whatever came after that one has to be added again.
+   */
+  add(revision: number, change: EventChange): 'fits' | 'marked' | 'full' {
+    if (this.open !== revision) {
+      this.open = revision;
+      this.isLong = false;
+      this.markedBytes = null;
+    }
+    this.change(change, this.changes.size === 0 ? '' : ',');
+    const { size } = this.changes;
+    if (size >= (this.isLong ? this.partBytesMax * longPart : this.partBytesMax)) {
+      this.writeRevision(revision, { hasMore: true, bytes: this.markedBytes ?? size });
+      this.reopen(revision);
+      return 'full';
+    }
+    if (!this.isLong && this.markedBytes === null && size >= this.partBytesMax * longPart) {
+      this.markedBytes = size;
+      return 'marked';
+    }
+    return 'fits';
+  }
+
+  /** Ends the open revision, if there is one. */
+  close(): void {
+    if (this.open !== null) {
+      this.writeRevision(this.open, { hasMore: false, bytes: this.changes.size });
+      this.open = null;
+    }
+  }
+
+  /** Forgets the open revision, and all events that were not taken. */
+  discard(): void {
+    this.events = new ByteWriter(256);
+    this.changes = new ByteWriter(256);
+    this.open = null;
+  }
+
+  /** Writes present keys. Their events have no id, since the rest is still to come. */
+  present(revision: number, items: readonly RangeItem[]): void {
+    this.reopen(revision);
+    for (const { key, ...stored } of items) {
+      this.add(revision, { key, stored });
+    }
+    if (this.changes.size > 0) {
+      this.writeRevision(revision, { hasMore: true, bytes: this.changes.size });
+    }
+    this.open = null;
+  }
+
+  /** @param id - Null: the event is no place from which a reader can go on. @param data - A JSON object. */
+  event(name: string, id: number | null, data: string): void {
+    this.write(name, id, [encodeText(data)]);
+  }
+
+  /** All events so far. */
+  take(): Uint8Array {
+    const bytes = this.events.take();
+    this.events = new ByteWriter(256);
+    return bytes;
+  }
+
+  /** Makes an event of the first `bytes` of the changes, and forgets the others. */
+  private writeRevision(
+    revision: number,
+    { hasMore, bytes }: { readonly hasMore: boolean; readonly bytes: number },
+  ): void {
+    const head = encodeText(`{"revision":${revision},${hasMore ? '"more":true,' : ''}"changes":[`);
+    this.write('change', hasMore ? null : revision, [head, this.changes.finish().subarray(0, bytes), encodeText(']}')]);
+    this.changes = new ByteWriter(256);
+  }
+
+  private write(name: string, id: number | null, data: readonly Uint8Array[]): void {
+    const { form } = this.subscription;
+    this.lastId = id ?? this.lastId;
+    const head = encodeText(headOf(form, name, id));
+    const end = encodeText(form === 'sse' ? '\n\n' : '\n');
+    if (this.events.size === 0) {
+      // A large event takes no more memory than it needs, since slow readers keep it for long.
+      const bytes = data.reduce((sum, part) => sum + part.length, head.length + end.length);
+      this.events = new ByteWriter(Math.max(256, bytes));
+    }
+    this.events.raw(head);
+    for (const [place, part] of data.entries()) {
+      // A line begins with the name instead of the brace of the data.
+      this.events.raw(place === 0 && form === 'lines' ? part.subarray(1) : part);
+    }
+    this.events.raw(end);
+  }
+
+  /** Texts are joined before they are encoded, since each call of native code takes longer than the rest. */
+  private change({ key, stored, reason, former }: EventChange, separator: string): void {
+    const name = JSON.stringify(key);
+    let text: string;
+    if (stored === null) {
+      text = `${separator}{"type":"delete","key":${name},"reason":"${reason ?? 'deleted'}"`;
+    } else {
+      text = `${separator}{"type":"put","key":${name},`;
+      if (!this.subscription.keysOnly) {
+        this.text(`${text}"value":`).json(stored.value);
+        text = ',';
+      }
+      text += revisionsJson(stored);
+    }
+    if (this.subscription.hasPrevious && former !== undefined) {
+      this.text(`${text},"previous":`).json(former?.value ?? nothing);
+      text = '';
+    }
+    this.text(`${text}}`);
+  }
+
+  private json(json: Uint8Array): void {
+    this.changes.raw(onOneLine(json));
+  }
+
+  private text(text: string): this {
+    this.changes.raw(encodeText(text));
+    return this;
+  }
+}
+
+function headOf(form: EventForm, name: string, id: number | null): string {
+  if (form === 'lines') {
+    return `{"event":"${name}",`;
+  }
+  return `${id === null ? '' : `id: ${id}\n`}event: ${name}\ndata: `;
+}
+
+/** A JSON text without line breaks, which it can only have between its tokens: an event ends at one. */
+function onOneLine(json: Uint8Array): Uint8Array {
+  return json.includes(newline) || json.includes(carriageReturn)
+    ? json.map((byte) => (byte === newline || byte === carriageReturn ? space : byte))
+    : json;
+}

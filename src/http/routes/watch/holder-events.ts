@@ -1,0 +1,55 @@
+import { holderJson } from '../shared/fence.js';
+import type { KeyValueStore } from '../../../state-machine/index.js';
+import { EventWriter } from './event-writer.js';
+import type { EventsInfo, Outlet } from '../../../services/watch/hub/reader.js';
+import type { EventForm, Subscription } from '../../../services/watch/hub/subscription.js';
+
+export interface HolderEventsOptions {
+  readonly store: Pick<KeyValueStore, 'lockHolder' | 'revision'>;
+  readonly lock: string;
+  readonly form: EventForm;
+  /** Whether the client knows the present holder: it hears of the next one. */
+  readonly isKnown: boolean;
+}
+
+/** The keys that change with the holder of a lock. */
+export function holderSubscription(lock: string, form: EventForm): Subscription {
+  return { keys: [], prefixes: [`${lock}/`], hasPrevious: false, keysOnly: true, form };
+}
+
+/**
+ * Tells who holds a lock: the present holder first, then each that a change brings, or null. Holders that followed each other between
+ * two events are left out.
+ */
+export class HolderEvents implements Outlet {
+  /** Fence of the holder that was told of; 0: nobody. */
+  private toldFence: number | null = null;
+
+  constructor(
+    private readonly inner: Outlet,
+    private readonly options: HolderEventsOptions,
+  ) {}
+
+  write(bytes: Uint8Array, info: EventsInfo): boolean {
+    if (info.kind === 'end' || (info.kind === 'progress' && (this.options.isKnown || this.toldFence !== null))) {
+      return this.inner.write(bytes, info);
+    }
+    const { store, lock, form } = this.options;
+    const holder = store.lockHolder(lock);
+    const fence = holder?.fence ?? 0;
+    if (fence === this.toldFence) {
+      return true;
+    }
+    this.toldFence = fence;
+    const revision = store.revision();
+    const writer = new EventWriter({ form, hasPrevious: false, keysOnly: true }, Infinity);
+    // An event ends at a line break, which a value can only have between its tokens.
+    const text = holder === null ? 'null' : holderJson(lock, holder).replace(/[\r\n]/g, ' ');
+    writer.event('holder', revision, `{"revision":${revision},"holder":${text}}`);
+    return this.inner.write(writer.take(), { kind: 'changes', lastId: revision });
+  }
+
+  end(): void {
+    this.inner.end();
+  }
+}

@@ -1,0 +1,99 @@
+import { Problem } from '../../index.js';
+import type { ApiRequest } from '../../index.js';
+import { checkedLockName } from '../shared/fence.js';
+import { checkedKey, checkedPrefix } from '../shared/read-options.js';
+import { lockNeed } from '../../../state-machine/index.js';
+import type { Need } from '../../../state-machine/index.js';
+import { holderSubscription } from './holder-events.js';
+import type { EventForm, Subscription } from '../../../services/watch/hub/subscription.js';
+
+/** Most keys and prefixes of one watch. */
+export const WATCHED_PARTS_MAX = 1000;
+
+const REVISION = /^\d{1,16}$/;
+
+/** How a client wants to follow the changes. */
+export interface WatchOptions {
+  readonly subscription: Subscription;
+  /** The lock whose holder is followed, instead of keys; null: none. */
+  readonly lock: string | null;
+  /** The client has everything up to this revision; null: it begins now. */
+  readonly cursor: number | null;
+  /** Whether the present keys come first. */
+  readonly isInitial: boolean;
+  /** Milliseconds that one answer waits for a change; null: the answer is a stream. */
+  readonly waitMs: number | null;
+  /** Whether refusals are events: an `EventSource` gives up for good at any status but 200. */
+  readonly isEventSource: boolean;
+}
+
+/** @throws Problem INVALID_PARAMETER, INVALID_KEY. */
+export function watchOptions({ query, headers }: ApiRequest): WatchOptions {
+  const lock = lockOf(query);
+  const waitMs = query.waitMs();
+  const accept = headers.accept?.toLowerCase() ?? '';
+  // Server-sent events are the default: only a client that asks for lines gets those.
+  const form = waitMs !== null || accept.includes('application/x-ndjson') ? 'lines' : 'sse';
+  const given = lastEventId(headers['last-event-id']) ?? query.revision('since');
+  // A stream of holders begins with the present one, whatever its reader knows.
+  const cursor = lock !== null && waitMs === null ? null : given;
+  return {
+    subscription: lock === null ? keySubscription(query, form) : holderSubscription(lock, form),
+    lock,
+    cursor,
+    isInitial: cursor === null && query.flag('initial'),
+    waitMs,
+    isEventSource: form === 'sse' && accept.includes('text/event-stream'),
+  };
+}
+
+/** What a client must be allowed to read for this. */
+export function needsOfWatch({ lock, subscription: { keys, prefixes } }: WatchOptions): readonly Need[] {
+  return lock === null
+    ? [
+        ...keys.map((key) => ({ access: 'read', key }) as const),
+        ...prefixes.map((prefix) => ({ access: 'read', prefix }) as const),
+      ]
+    : [lockNeed(lock, 'read')];
+}
+
+function keySubscription(query: ApiRequest['query'], form: EventForm): Subscription {
+  const keys = query.all('key').map(checkedKey);
+  const prefixes = query.all('prefix').map(checkedPrefix);
+  if (keys.length + prefixes.length > WATCHED_PARTS_MAX) {
+    throw invalid(`A watch takes ${WATCHED_PARTS_MAX} keys and prefixes at most. Watch a common prefix.`);
+  }
+  const [hasPrevious, keysOnly] = [query.flag('previous'), query.flag('keysOnly')];
+  if (hasPrevious && keysOnly) {
+    throw invalid('previous adds former values, and keysOnly leaves all values out: send one of them.');
+  }
+  return { keys, prefixes: keys.length + prefixes.length === 0 ? [''] : prefixes, hasPrevious, keysOnly, form };
+}
+
+/** @throws Problem INVALID_PARAMETER if the watch asks for keys too; INVALID_KEY. */
+function lockOf(query: ApiRequest['query']): string | null {
+  const lock = query.text('lock');
+  if (lock === null) {
+    return null;
+  }
+  const isForKeys = query.all('key').length + query.all('prefix').length > 0;
+  if (isForKeys || ['initial', 'previous', 'keysOnly'].some((name) => query.has(name))) {
+    throw invalid('A watch follows the holder of a lock, or keys. Open one for each.');
+  }
+  return checkedLockName(lock);
+}
+
+/** What a browser sends when it connects again. An empty one says that it had no event with an id. */
+function lastEventId(header: string | string[] | undefined): number | null {
+  if (header === undefined || header === '') {
+    return null;
+  }
+  if (typeof header !== 'string' || !REVISION.test(header) || !Number.isSafeInteger(Number(header))) {
+    throw invalid('Last-Event-ID is the id of an event that this store has sent. Leave it out to begin now.');
+  }
+  return Number(header);
+}
+
+function invalid(detail: string): Problem {
+  return new Problem('INVALID_PARAMETER', detail);
+}

@@ -1,0 +1,92 @@
+import { Injectable } from '@nestjs/common';
+import { Problem } from '../../http/index.js';
+import type { ApiRequest, Client } from '../../http/index.js';
+import { KeyValueStore, leaseText } from '../../state-machine/index.js';
+import type { AccessRefusal, Need } from '../../state-machine/index.js';
+import { Visitors } from './visitors.js';
+
+export type Asking = Pick<ApiRequest, 'client' | 'from' | 'method' | 'target'>;
+
+/** Decides what a client may read, by the state that the answer is taken from. What it writes is decided where that is applied. */
+@Injectable()
+export class Access {
+  constructor(
+    private readonly store: KeyValueStore,
+    private readonly visitors: Visitors,
+  ) {}
+
+  /** Whether there are tokens, but none is required yet: who would be refused is noted. */
+  get isAnnounced(): boolean {
+    const { hasRoot, required } = this.store.rights;
+    return hasRoot && !required;
+  }
+
+  /**
+   * Call it in the turn of the event loop in which the store is read.
+   *
+   * @throws Problem UNAUTHENTICATED, FORBIDDEN.
+   */
+  require(request: Asking, needs: readonly Need[]): void {
+    const refusal = this.refusal(request, needs);
+    if (refusal !== null) {
+      throw accessProblem(refusal);
+    }
+  }
+
+  /** Why the client may not do this now; null: he may. */
+  refusal(request: Asking, needs: readonly Need[]): AccessRefusal | null {
+    const { rights } = this.store;
+    if (!rights.hasRoot) {
+      return null;
+    }
+    const refusal = this.strictRefusal(request, needs);
+    if (refusal !== null && !rights.required) {
+      this.visitors.note(visitorOf(request));
+    }
+    return rights.required ? refusal : null;
+  }
+
+  /** As {@link refusal}, for what needs a token even while tokens are not required. */
+  strictRefusal(request: Pick<Asking, 'client'>, needs: readonly Need[]): AccessRefusal | null {
+    return this.store.refusalOf(this.validClient(request) ?? undefined, needs);
+  }
+
+  /**
+   * The client of a request; null if it has no token, or one that has expired, was revoked or was replaced. A token expires by the
+   * clock of this node: the time of the log stands still while nothing is written.
+   */
+  validClient({ client }: Pick<Asking, 'client'>): Client | null {
+    if (client === null) {
+      return null;
+    }
+    const token = this.store.rights.find(client.tokenId);
+    return token?.digest === client.digest && (token.endsMs === null || token.endsMs > Date.now()) ? client : null;
+  }
+}
+
+/** The first part of a path: what follows can be a key. */
+export function routeOf(target: string): string {
+  return `/${target.split(/[/?]/, 2)[1] ?? ''}`;
+}
+
+function visitorOf({ client, from, method, target }: Asking): Parameters<Visitors['note']>[0] {
+  return { from: from(), request: `${method} ${routeOf(target)}`, token: client?.tokenName ?? null };
+}
+
+/** The refusal of somebody who has not the rights. */
+export function accessProblem(refusal: AccessRefusal): Problem {
+  if (refusal.kind === 'unauthenticated') {
+    return new Problem(
+      'UNAUTHENTICATED',
+      'Send a token that is valid, as "Authorization: Bearer ID.SECRET". Nothing was changed.',
+      { headers: ['www-authenticate', 'Bearer'] },
+    );
+  }
+  const { need } = refusal;
+  if ('lease' in need) {
+    const detail = `The lease ${leaseText(need.lease)} belongs to a token of another name. Nothing was changed.`;
+    return new Problem('FORBIDDEN', detail);
+  }
+  const detail = `The token does not allow this; nothing was changed. This rule would: ${JSON.stringify(need)}`;
+  return new Problem('FORBIDDEN', detail, { members: { rule: need } });
+}

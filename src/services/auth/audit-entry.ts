@@ -1,0 +1,105 @@
+import { leaseText } from '../../state-machine/index.js';
+import type { Command, CommandResult, Operation, Transaction } from '../../state-machine/index.js';
+import type { AuditEntry } from './audit-log.js';
+
+/** Most keys that one line names. */
+const keysMax = 100;
+
+/** How a command ended. */
+export function endOf(result: CommandResult): Pick<AuditEntry, 'outcome' | 'revision'> {
+  return { outcome: outcomeOf(result), ...('revision' in result ? { revision: result.revision } : {}) };
+}
+
+/** What a command does, without values; null: it is a part of a change that has a line of its own. */
+export function describeCommand(command: Command): Pick<AuditEntry, 'action' | 'on'> | null {
+  switch (command.kind) {
+    case 'put':
+      return { action: 'put', on: keysOf(command.entries.map(({ key }) => key)) };
+    case 'delete':
+      return { action: 'delete', on: { key: command.key } };
+    case 'deletePrefix':
+      return { action: 'delete', on: { prefix: command.prefix } };
+    case 'transaction':
+      return { action: 'txn', on: { writes: writesOf(command).slice(0, keysMax) } };
+    case 'lease':
+    case 'lock':
+      return describeLease(command);
+    case 'rights':
+      return describeRights(command);
+    default:
+      return null;
+  }
+}
+
+/** Renewals are no changes. */
+function describeLease(
+  command: Extract<Command, { kind: 'lease' | 'lock' }>,
+): Pick<AuditEntry, 'action' | 'on'> | null {
+  const action = `${command.kind} ${command.step}`;
+  if (command.kind === 'lease') {
+    return command.step === 'keepAlive'
+      ? null
+      : { action, on: command.step === 'revoke' ? { lease: leaseText(command.id) } : {} };
+  }
+  return 'name' in command ? { action, on: { lock: command.name } } : null;
+}
+
+function describeRights(command: Extract<Command, { kind: 'rights' }>): Pick<AuditEntry, 'action' | 'on'> | null {
+  switch (command.step) {
+    case 'create': {
+      const { id, name, rules } = command.token;
+      return { action: 'token create', on: { id, name, rules } };
+    }
+    case 'change':
+      return { action: 'token change', on: { id: command.id, rules: command.rules } };
+    case 'remove':
+      return { action: 'token revoke', on: { id: command.id } };
+    case 'require':
+      return { action: 'rights', on: { required: command.required } };
+    case 'root':
+    case 'expire':
+      return null;
+  }
+}
+
+function keysOf(keys: readonly string[]): AuditEntry['on'] {
+  const [key] = keys;
+  return keys.length === 1 ? { key } : { keys: keys.slice(0, keysMax), count: keys.length };
+}
+
+/** Both branches: the line also says what the transaction could have written. */
+function writesOf({ then, else: otherwise }: Transaction): string[] {
+  return [...then, ...otherwise].flatMap((operation: Operation) => {
+    switch (operation.op) {
+      case 'put':
+      case 'delete':
+        return [operation.key];
+      case 'deletePrefix':
+        return [`${operation.prefix}*`];
+      case 'txn':
+        return writesOf(operation);
+      case 'get':
+      case 'list':
+        return [];
+    }
+  });
+}
+
+/** Names of results that change nothing, as clients see them. */
+function outcomeOf(result: CommandResult): string {
+  switch (result.kind) {
+    case 'written':
+    case 'deleted':
+    case 'transaction':
+    case 'leased':
+    case 'locked':
+    case 'noted':
+      return 'done';
+    case 'lockHeld':
+      return 'LOCKED';
+    case 'rightsRefused':
+      return result.reason === 'unknown' ? 'NOT_FOUND' : 'FORBIDDEN';
+    default:
+      return result.kind.replace(/[A-Z]/g, (letter) => `_${letter}`).toUpperCase();
+  }
+}

@@ -1,0 +1,94 @@
+import { Injectable } from '@nestjs/common';
+import type { OnModuleDestroy } from '@nestjs/common';
+import { RaftService } from '../../consensus/raft.service.js';
+import { KeyValueStore } from '../../state-machine/index.js';
+import type { AccessRefusal, Need, Rights } from '../../state-machine/index.js';
+import { Access, accessProblem } from './access.js';
+import type { Asking } from './access.js';
+
+/** How often an idle node checks for expired tokens, in milliseconds. */
+const intervalMs = 250;
+
+interface OpenRequest {
+  readonly request: Asking;
+  readonly needs: readonly Need[];
+  readonly end: (refusal: AccessRefusal) => void;
+}
+
+/** Ends long-running requests when their credentials no longer permit them. */
+@Injectable()
+export class OpenRequests implements OnModuleDestroy {
+  private readonly checked = new Set<OpenRequest>();
+  private readonly unchecked = new Set<OpenRequest>();
+  private readonly timer: NodeJS.Timeout;
+  /** All checked requests stay permitted while the store has these rights, until `nextExpiryMs`. */
+  private rights: Rights;
+  private nextExpiryMs = Infinity;
+
+  constructor(
+    raft: RaftService,
+    private readonly store: KeyValueStore,
+    private readonly access: Access,
+  ) {
+    this.rights = store.rights;
+    // Services that inject this class subscribe later, so a request ends before they hand it the new changes.
+    raft.onApplied(() => {
+      this.check();
+    });
+    this.timer = setInterval(() => {
+      this.check();
+    }, intervalMs).unref();
+  }
+
+  onModuleDestroy(): void {
+    clearInterval(this.timer);
+  }
+
+  /** Calls `end` once if the request loses a permission that it needs. @returns What to call when it has finished. */
+  add(request: Asking, needs: readonly Need[], end: OpenRequest['end']): () => void {
+    const open = { request, needs, end };
+    this.unchecked.add(open);
+    return () => {
+      this.unchecked.delete(open);
+      this.checked.delete(open);
+    };
+  }
+
+  /** Waits for `work` while the request is permitted. @throws Problem UNAUTHENTICATED, FORBIDDEN. */
+  during<T>(request: Asking, needs: readonly Need[], work: Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const remove = this.add(request, needs, (refusal) => {
+        reject(accessProblem(refusal));
+      });
+      void work.finally(remove).then(resolve, reject);
+    });
+  }
+
+  private check(): void {
+    const { rights } = this.store;
+    if (!rights.required || this.checked.size + this.unchecked.size === 0) {
+      return;
+    }
+    if (rights !== this.rights || Date.now() >= this.nextExpiryMs) {
+      this.rights = rights;
+      this.nextExpiryMs = Infinity;
+      this.checked.forEach((open) => this.unchecked.add(open));
+      this.checked.clear();
+    }
+    for (const open of this.unchecked) {
+      this.unchecked.delete(open);
+      this.checkOne(open);
+    }
+  }
+
+  private checkOne(open: OpenRequest): void {
+    const refusal = this.access.refusal(open.request, open.needs);
+    if (refusal !== null) {
+      open.end(refusal);
+      return;
+    }
+    const endsMs = this.rights.find(open.request.client?.tokenId ?? '')?.endsMs;
+    this.nextExpiryMs = Math.min(this.nextExpiryMs, endsMs ?? Infinity);
+    this.checked.add(open);
+  }
+}

@@ -1,0 +1,119 @@
+import { MalformedBytesError } from '../../lib/bytes.js';
+import type { RestoreCommand, RestoreRefusal } from '../../state-machine/index.js';
+import { BackupReader } from './backup-file.js';
+
+/** A step that leaves the active keys unchanged. */
+export type StagingStep = Exclude<RestoreCommand, { step: 'commit' }>;
+
+/** Bytes of keys in one step; a larger block goes alone. Applying them takes a few milliseconds. */
+const stepBytes = 256 * 1024;
+
+/** Leaves room for 10^15 later writes: a snapshot with a revision above 2^53 - 1 cannot be loaded. */
+const restoredRevisionMax = 8e15;
+
+/**
+ * Turns a backup into the commands that restore it, piece by piece.
+ *
+ * Every method throws MalformedBytesError if the backup is damaged or incomplete.
+ */
+export class RestoreSteps {
+  private readonly reader = new BackupReader();
+  private blocks: Uint8Array[] = [];
+  private bytes = 0;
+  private chunks = 0;
+  private begun = false;
+
+  /**
+   * @param id - Names the restore.
+   * @param bump - The revision goes up by this, above the backup's and the store's.
+   */
+  constructor(
+    private readonly id: string,
+    private readonly bump: number,
+  ) {}
+
+  /** Keys to restore so far. */
+  get keyCount(): number {
+    return this.reader.keyCount - this.reader.leftOut;
+  }
+
+  /** Keys so far that are not restored: they had a lease or a time to live. */
+  get leftOut(): number {
+    return this.reader.leftOut;
+  }
+
+  /** Of how many; null before the header was read. */
+  get keyTotal(): number | null {
+    return this.reader.header?.keyCount ?? null;
+  }
+
+  /** Level of the store that the backup was made from; 0 before the header was read. */
+  get level(): number {
+    return this.reader.header?.level ?? 0;
+  }
+
+  /** Whether any step was given out. */
+  get hasBegun(): boolean {
+    return this.begun;
+  }
+
+  /** SHA-256 of the whole backup, once the last step was taken. */
+  get digest(): Uint8Array {
+    return this.reader.digest;
+  }
+
+  /** @returns The steps that a piece completes. */
+  *add(piece: Uint8Array): Generator<StagingStep, void> {
+    for (const block of this.reader.add(piece)) {
+      if (this.bytes > 0 && this.bytes + block.length > stepBytes) {
+        yield* this.begin();
+        yield this.chunk();
+      }
+      this.blocks.push(block);
+      this.bytes += block.length;
+    }
+  }
+
+  /** Call it at the end of the backup. @returns The last steps; the very last one activates the keys. */
+  *end(): Generator<RestoreCommand, void> {
+    this.reader.end();
+    yield* this.begin();
+    if (this.blocks.length > 0) {
+      yield this.chunk();
+    }
+    yield { kind: 'restore', id: this.id, step: 'commit', chunkCount: this.chunks, keyCount: this.keyCount };
+  }
+
+  private *begin(): Generator<StagingStep, void> {
+    if (!this.begun) {
+      const backupRevision = this.reader.header?.revision ?? 0;
+      if (backupRevision + this.bump > restoredRevisionMax) {
+        throw new MalformedBytesError(refusalTexts.outrun);
+      }
+      this.begun = true;
+      yield { kind: 'restore', id: this.id, step: 'begin', backupRevision, bump: this.bump };
+    }
+  }
+
+  private chunk(): StagingStep {
+    const records = Buffer.concat(this.blocks);
+    const chunk = this.chunks;
+    this.blocks = [];
+    this.bytes = 0;
+    this.chunks += 1;
+    return { kind: 'restore', id: this.id, step: 'chunk', chunk, records };
+  }
+}
+
+/** For logs: how many keys a restore left out; empty if none. */
+export function leftOutText(count: number): string {
+  return count === 0 ? '' : `; ${count} keys with a lease or a time to live were left out`;
+}
+
+/** Why a step of a restore was refused. The keys stay as they were. */
+export const refusalTexts: Readonly<Record<RestoreRefusal, string>> = {
+  unknown: 'another restore has begun since, or this one made no progress for ten minutes',
+  outOfOrder: 'the backup cannot be used: a part of it is missing',
+  damaged: 'the backup cannot be used: its keys are not in order',
+  outrun: 'the backup cannot be used: its revision is too high for a store',
+};

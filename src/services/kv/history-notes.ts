@@ -1,0 +1,61 @@
+import { Inject, Injectable } from '@nestjs/common';
+import { proposeOwn } from '../gateway/own-commands.js';
+import { RaftService } from '../../consensus/raft.service.js';
+import { SETTINGS } from '../../http/index.js';
+import type { Settings } from '../../http/index.js';
+import { historyLevel, KeyValueStore } from '../../state-machine/index.js';
+import { Watch } from '../call/watch.js';
+
+/** Pause between two looks, in milliseconds. */
+const intervalMs = 1000;
+
+/** Smallest difference between clocks that is noted, in milliseconds. */
+const toleranceMs = 1000;
+
+/**
+ * Lets the leader write into the log how much history is kept, and what time of day it is.
+ *
+ * The time is written only after another write, so that an idle cluster writes nothing. It holds for all writes since the term began, or
+ * since the clock was right last.
+ */
+@Injectable()
+export class HistoryNotes extends Watch {
+  /** The last revision at which the noted time was right. */
+  private rightRevision = 0;
+
+  constructor(
+    private readonly raft: RaftService,
+    private readonly store: KeyValueStore,
+    @Inject(SETTINGS) private readonly settings: Settings,
+  ) {
+    super();
+  }
+
+  start(): void {
+    this.lookEvery(intervalMs);
+  }
+
+  protected override async lookOnce(): Promise<void> {
+    const time = this.raft.leaderTime;
+    if (time === null || this.store.level < historyLevel) {
+      return;
+    }
+    const { historyBytesMax: bytesMax, electionTimeoutMs } = this.settings;
+    const noted = this.store.historyNotes;
+    const epochMs = Math.max(0, Math.round(Date.now() - time.logMs));
+    const revision = this.store.revision();
+    const isRight = noted.epochMs !== null && Math.abs(noted.epochMs - epochMs) <= toleranceMs;
+    const sinceRevision = Math.max(time.sinceRevision, this.rightRevision);
+    if (isRight) {
+      this.rightRevision = revision;
+    }
+    if (noted.bytesMax === bytesMax && (isRight || revision === sinceRevision)) {
+      return;
+    }
+    const command = { kind: 'history', bytesMax, sinceRevision, epochMs } as const;
+    const options = { timeoutMs: 2 * electionTimeoutMs };
+    await proposeOwn(this.raft, { command }, options, { noted: () => undefined }).catch(() => {
+      // The next look tries again, if this node still leads.
+    });
+  }
+}

@@ -1,0 +1,107 @@
+import { Injectable } from '@nestjs/common';
+import type { OnModuleDestroy } from '@nestjs/common';
+import { proposeOwn } from '../gateway/own-commands.js';
+import { ShuttingDownError } from '../../consensus/callers/consensus.errors.js';
+import { RaftService } from '../../consensus/raft.service.js';
+import { KeyValueStore } from '../../state-machine/index.js';
+import type { CommandResult, LockCommand } from '../../state-machine/index.js';
+import { WaitingRequests } from './waiting-requests.js';
+import type { Origin, WaitingOutcome, WaitingRequest } from './waiting-requests.js';
+
+/** Pause between two renewals of the places of waiting requests, in milliseconds. */
+const RENEWAL_MS = 1000;
+
+/** Time for a step that no client asked for, in milliseconds. */
+const STEP_TIMEOUT_MS = 2000;
+
+/** Connects the waiters of this node to its timers and to consensus. */
+@Injectable()
+export class LockWaits implements OnModuleDestroy {
+  readonly requests: WaitingRequests;
+  private readonly timer: NodeJS.Timeout;
+  /** Whether consensus was told that requests wait. */
+  private isWaitingNoted = false;
+  private isStopping = false;
+
+  constructor(
+    private readonly raft: RaftService,
+    store: KeyValueStore,
+  ) {
+    this.requests = new WaitingRequests({
+      propose: (command, onEnd, origin = {}) => {
+        void this.propose(command, origin).then(onEnd);
+      },
+      store,
+      nowMs: () => performance.now(),
+    });
+    let { rights } = store;
+    raft.onApplied(() => {
+      if (store.rights !== rights) {
+        ({ rights } = store);
+        this.requests.stopGone();
+      }
+      this.requests.look();
+    });
+    this.timer = setInterval(() => {
+      this.requests.renew();
+      this.noteWaiting();
+    }, RENEWAL_MS).unref();
+  }
+
+  /** An open request would keep the server from closing. */
+  onModuleDestroy(): void {
+    this.isStopping = true;
+    clearInterval(this.timer);
+    this.requests.stopAll();
+  }
+
+  /** Waits at a place for at most `waitMs`. @throws ShuttingDownError. */
+  async wait(request: Omit<WaitingRequest, 'onEnd'>, waitMs: number): Promise<WaitingOutcome> {
+    let timer: NodeJS.Timeout | undefined;
+    const outcome = await new Promise<WaitingOutcome>((onEnd) => {
+      timer = setTimeout(this.requests.add({ ...request, onEnd }), this.isStopping ? 0 : waitMs);
+      if (!this.isWaitingNoted) {
+        this.noteWaiting();
+      }
+    });
+    clearTimeout(timer);
+    if (outcome === 'over' && this.isStopping) {
+      throw new ShuttingDownError('the node is stopping; ask for the lock at another one');
+    }
+    return outcome;
+  }
+
+  /** A lock that is freed at another node is passed on at once. Repeated, since a node that loaded its data again has forgotten it. */
+  private noteWaiting(): void {
+    const isWaiting = this.requests.size > 0;
+    if (isWaiting || this.isWaitingNoted) {
+      this.raft.noteWatched('locks', isWaiting);
+    }
+    this.isWaitingNoted = isWaiting;
+  }
+
+  /** @returns Null if it is not known to be applied. */
+  private propose(command: LockCommand, { client = null, idempotency = null }: Origin): Promise<CommandResult | null> {
+    const pass = (result: CommandResult): CommandResult => result;
+    const own = { command, client, idempotency };
+    return proposeOwn<LockCommand, CommandResult, typeof idempotency>(
+      this.raft,
+      own,
+      { timeoutMs: STEP_TIMEOUT_MS },
+      {
+        locked: pass,
+        lockHeld: pass,
+        lockLost: pass,
+        lockTableFull: pass,
+        leaseNotFound: pass,
+        renewed: pass,
+        noted: pass,
+        deleted: pass,
+        unauthenticated: pass,
+        forbidden: pass,
+        idempotencyKeyReused: pass,
+        idempotencyTableFull: pass,
+      },
+    ).catch(() => null);
+  }
+}

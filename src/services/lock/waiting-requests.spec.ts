@@ -1,0 +1,114 @@
+import { describe, expect, test } from '@jest/globals';
+import { encodeText } from '../../lib/bytes.js';
+import { encodeCommand, KeyValueStore, leaseLevel, lockAttemptsLevel } from '../../state-machine/index.js';
+import type { Command, CommandResult } from '../../state-machine/index.js';
+import { WaitingRequests } from './waiting-requests.js';
+import type { AcquireCommand, WaitingOutcome } from './waiting-requests.js';
+
+const request: AcquireCommand = {
+  kind: 'lock',
+  step: 'acquire',
+  name: 'job',
+  lease: 2,
+  ttlMs: 5000,
+  value: encodeText('1'),
+  waits: true,
+  asker: 0,
+};
+
+/** A cluster whose changes reach this node only when the test says so. */
+class LateNode {
+  readonly store = new KeyValueStore({ entriesMax: 100, bytesMax: 1_000_000 });
+  timeMs = 0;
+  index = 0;
+  isConnected = true;
+  readonly requests = new WaitingRequests({
+    propose: (command, onEnd) => {
+      onEnd(this.isConnected ? this.change(command) : null);
+    },
+    store: this.store,
+    nowMs: () => this.timeMs,
+  });
+
+  change(command: Command): CommandResult {
+    this.index += 1;
+    const data = encodeCommand({ idempotency: null, command });
+    return this.store.apply({ index: this.index, timeMs: this.timeMs, data });
+  }
+}
+
+/** A node where a request waits for a lock that another one holds. */
+function waitingNode(level = leaseLevel): { readonly node: LateNode; readonly outcomes: readonly WaitingOutcome[] } {
+  const node = new LateNode();
+  node.change({ kind: 'level', level, revisionBump: 0 });
+  node.change({ ...request, lease: 1, ttlMs: 60_000 });
+  node.change(request);
+  const outcomes: WaitingOutcome[] = [];
+  node.requests.add({ command: request, sinceMs: 0, isGone: () => false, onEnd: (outcome) => outcomes.push(outcome) });
+  return { node, outcomes };
+}
+
+const release: Command = { kind: 'lock', step: 'release', name: 'job', fence: 1 };
+
+test('a request that learns late of its lock has the whole time of the lease from then on', () => {
+  const { node, outcomes } = waitingNode();
+  node.change(release);
+  node.isConnected = false;
+  node.timeMs = 4000;
+  node.requests.look();
+  expect(outcomes).toEqual([]);
+  node.isConnected = true;
+  node.timeMs = 4500;
+  node.requests.look();
+  expect(outcomes).toEqual([{ lease: 2, fence: 2, ttlMs: 5000, sinceMs: 4500 }]);
+  node.timeMs = 9499;
+  expect(node.store.lockHolder('job')?.lease).toBe(2);
+});
+
+test('a request that had no lock a moment ago need not ask again', () => {
+  const { node, outcomes } = waitingNode();
+  node.timeMs = 1000;
+  node.requests.renew();
+  node.timeMs = 1400;
+  node.change(release);
+  node.isConnected = false;
+  node.requests.look();
+  expect(outcomes).toEqual([{ lease: 2, fence: 2, ttlMs: 5000, sinceMs: 1000 }]);
+});
+
+describe.each([lockAttemptsLevel - 1, lockAttemptsLevel])('at level %d', (level) => {
+  const late = { ...request, asker: 1 };
+  const lateLeave: Command = { kind: 'lock', step: 'leave', name: 'job', lease: 2, asker: 1 };
+
+  test('a late attempt cannot withdraw a grant that was delivered', () => {
+    const { node, outcomes } = waitingNode(level);
+    node.change(late);
+    node.change(release);
+    node.requests.look();
+    node.change(lateLeave);
+    expect(outcomes).toMatchObject([{ fence: 2 }]);
+    expect(node.store.lockHolder('job')?.fence).toBe(2);
+  });
+
+  test('a waiter keeps its turn when a late attempt leaves', () => {
+    const { node } = waitingNode(level);
+    node.change({ ...request, lease: 3 });
+    node.change(late);
+    node.change(lateLeave);
+    node.requests.look();
+    node.change(release);
+    expect(node.store.lockHolder('job')?.lease).toBe(2);
+  });
+
+  test('an attempt whose client disconnects while it confirms a grant leaves the grant to the other attempt', () => {
+    const { node, outcomes } = waitingNode(level);
+    node.change(late);
+    node.change(request);
+    node.change(release);
+    node.requests.look();
+    const { index } = node;
+    node.requests.add({ command: late, sinceMs: 0, isGone: () => node.index > index, onEnd: () => undefined });
+    expect(outcomes).toMatchObject([{ fence: 2 }]);
+    expect([node.requests.size, node.store.lockHolder('job')?.fence]).toEqual([0, 2]);
+  });
+});

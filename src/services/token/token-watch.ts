@@ -1,0 +1,86 @@
+import { Inject, Injectable, Logger } from '@nestjs/common';
+import { NodeSecrets } from '../auth/node-secrets.js';
+import { proposeOwn } from '../gateway/own-commands.js';
+import { RaftService } from '../../consensus/raft.service.js';
+import { SETTINGS } from '../../http/index.js';
+import type { Settings } from '../../http/index.js';
+import { KeyValueStore, rightsLevel, rootTokenId } from '../../state-machine/index.js';
+import type { RightsCommand } from '../../state-machine/index.js';
+import { Watch } from '../call/watch.js';
+
+/** Pause between two looks, in milliseconds. While the root token is missing, nobody can come in. */
+const intervalMs = 250;
+
+const proposalTimeoutMs = 2000;
+
+/** Gives the cluster the root token that this node was started with, and lets the leader delete tokens that ended long ago. */
+@Injectable()
+export class TokenWatch extends Watch {
+  private readonly logger = new Logger('Node');
+  /** A reset happens once in the life of the process, so that a later one at another node holds. */
+  private mustReset: boolean;
+  private isCompared = false;
+
+  constructor(
+    private readonly raft: RaftService,
+    private readonly store: KeyValueStore,
+    private readonly secrets: NodeSecrets,
+    @Inject(SETTINGS) { rootTokenReset }: Settings,
+  ) {
+    super();
+    this.mustReset = rootTokenReset;
+  }
+
+  /** Resolves after the first look: a node that founded a cluster alone has its root token then. */
+  async start(): Promise<void> {
+    await this.look();
+    this.lookEvery(intervalMs);
+  }
+
+  protected override async lookOnce(): Promise<void> {
+    const { rights, level } = this.store;
+    const { rootDigest } = this.secrets;
+    if (level < rightsLevel) {
+      return;
+    }
+    if (rootDigest !== null && (this.mustReset || !rights.hasRoot)) {
+      await this.giveRoot(rootDigest);
+    }
+    this.compareRoot();
+    const nowMs = Date.now();
+    if (rights.longEnded(nowMs).length > 0 && this.raft.leaderTime !== null) {
+      await this.propose({ kind: 'rights', step: 'expire', nowMs });
+    }
+  }
+
+  private async giveRoot(digest: string): Promise<void> {
+    const isReset = this.mustReset;
+    if (!(await this.propose({ kind: 'rights', step: 'root', digest, replaces: isReset }))) {
+      return;
+    }
+    this.mustReset = false;
+    if (isReset) {
+      this.logger.warn('the root token was replaced by that of --root-token-file');
+    }
+  }
+
+  /** Says once that this node was started with another root token than the cluster has. */
+  private compareRoot(): void {
+    const { rootDigest } = this.secrets;
+    const digest = this.store.rights.find(rootTokenId)?.digest;
+    if (rootDigest !== null && digest !== undefined && !this.isCompared) {
+      this.isCompared = true;
+      if (digest !== rootDigest) {
+        this.logger.warn('the cluster has another root token than --root-token-file: --root-token-reset replaces it');
+      }
+    }
+  }
+
+  /** @returns Whether it was applied. Otherwise the next look tries again. */
+  private propose(command: Extract<RightsCommand, { step: 'root' | 'expire' }>): Promise<boolean> {
+    const options = { timeoutMs: proposalTimeoutMs };
+    return proposeOwn<typeof command, boolean>(this.raft, { command }, options, { noted: () => true }).catch(
+      () => false,
+    );
+  }
+}

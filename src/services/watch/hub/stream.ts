@@ -1,0 +1,230 @@
+import type { KeyValueStore } from '../../../state-machine/index.js';
+import { EventWriter } from '../../../http/routes/watch/event-writer.js';
+import type { Position } from './position.js';
+import type { EventsInfo, Reader } from './reader.js';
+import { matches } from './subscription.js';
+import type { Subscription } from './subscription.js';
+
+/** What the hub reads of the store. */
+export type FollowedStore = Pick<
+  KeyValueStore,
+  'past' | 'revision' | 'oldestRevision' | 'historyWritten' | 'historyNotes'
+>;
+
+/** How events are joined and cut, in bytes. */
+export interface EventSizes {
+  /** Events are sent once they have this many. */
+  readonly batch: number;
+  /** A revision with more is cut into several events. */
+  readonly part: number;
+}
+
+/** Changes between two looks at the clock. */
+const changesPerLook = 64;
+
+/** Largest number of present keys that are read at a time. */
+const keysPerPage = 500;
+
+/** The present keys, which some readers get first. */
+interface PresentKeys {
+  readonly revision: number;
+  /** Keys and prefixes that are still to be read. */
+  readonly parts: { readonly prefix: string; readonly isKey: boolean }[];
+  after: string | null;
+}
+
+/**
+ * The changes after a position. To find them takes time in proportion to the changes of the same revision before it, so they
+ * are kept from one turn to the next while the store does not change.
+ */
+interface Unread {
+  readonly changes: ReturnType<FollowedStore['past']['changesAfter']>;
+  readonly revision: number;
+  readonly written: number;
+}
+
+/** Bytes on their way to the readers. */
+export interface Batch {
+  readonly bytes: Uint8Array;
+  readonly info: EventsInfo;
+  readonly waiting: Reader[];
+}
+
+/** Readers with the same subscription at the same place in the history. */
+export class Stream {
+  readonly readers = new Set<Reader>();
+  readonly writer: EventWriter;
+  private present: PresentKeys | null = null;
+  private unread: Unread | null = null;
+  /** The number of changes up to where the first event of a long revision ends: see `EventWriter.add`. */
+  private marked: number | null = null;
+  batch: Batch | null = null;
+
+  constructor(
+    readonly subscription: Subscription,
+    readonly signature: string,
+    public position: Position,
+    private readonly sizes: EventSizes,
+  ) {
+    this.writer = new EventWriter(subscription, sizes.part);
+  }
+
+  /** A stream at the same place, for readers that cannot keep up. */
+  fork(): Stream {
+    const fork = new Stream(this.subscription, this.signature, this.position.copy(), this.sizes);
+    fork.writer.reopen(this.writer.openRevision);
+    return fork;
+  }
+
+  get isSending(): boolean {
+    return this.batch !== null;
+  }
+
+  /** Whether everything that was read is in events that were sent or are on their way. */
+  get isIdle(): boolean {
+    return this.present === null && this.writer.isEmpty;
+  }
+
+  /** Whether readers that have everything of this stream go on like those of another one with the same subscription. */
+  isAtPlaceOf(other: Stream): boolean {
+    return (
+      this.batch === null &&
+      this.isIdle &&
+      other.isIdle &&
+      this.writer.openRevision === other.writer.openRevision &&
+      this.position.revision === other.position.revision &&
+      this.position.skipped === other.position.skipped
+    );
+  }
+
+  /** Lets the stream begin with the keys as they are at its position. */
+  beginWithPresent(): void {
+    const { keys, prefixes } = this.subscription;
+    const parts = [
+      ...prefixes.map((prefix) => ({ prefix, isKey: false })),
+      ...keys.map((prefix) => ({ prefix, isKey: true })),
+    ];
+    this.present = { revision: this.position.revision, parts, after: null };
+  }
+
+  /**
+   * Reads on, and prepares a batch if there is something to send. The store has everything that was read before.
+   *
+   * @param isOver - Whether other work has to have its turn.
+   * @param until - The last revision to read.
+   * @returns Whether it has read everything up to that.
+   */
+  read(store: FollowedStore, isOver: () => boolean, until = store.revision()): boolean {
+    if (this.position.revision < store.oldestRevision) {
+      this.loseTrack(store);
+      return true;
+    }
+    const isAtEnd =
+      this.present === null
+        ? this.readChanges(store, { until, isOver })
+        : this.readPresent(store, { present: this.present, until });
+    // In the middle of a revision nothing is sent: readers are always at a place from which they can go on.
+    if (isAtEnd || this.writer.size >= this.sizes.batch) {
+      this.prepare('changes');
+    }
+    return isAtEnd;
+  }
+
+  /** Tells readers that they have everything up to the position. */
+  progress(readers: Iterable<Reader> = this.readers): void {
+    const { revision } = this.position;
+    this.writer.event('progress', revision, `{"revision":${revision}}`);
+    this.prepare('progress', readers);
+  }
+
+  private prepare(kind: EventsInfo['kind'], readers: Iterable<Reader> = this.readers): void {
+    if (this.writer.size > 0) {
+      const isWhole = this.present === null && this.writer.openRevision === null;
+      const info = { kind, lastId: isWhole ? this.writer.lastId : null };
+      this.batch = { bytes: this.writer.take(), info, waiting: [...readers] };
+    }
+  }
+
+  /** The history does not reach back to the position: the readers have to read the keys anew. */
+  private loseTrack(store: FollowedStore): void {
+    const revision = store.revision();
+    this.present = null;
+    this.writer.discard();
+    this.writer.event('gone', revision, `{"revision":${revision},"oldest":${store.oldestRevision}}`);
+    this.position.finish(revision);
+    this.prepare('gone');
+  }
+
+  private readChanges(
+    store: FollowedStore,
+    { until, isOver }: { readonly until: number; readonly isOver: () => boolean },
+  ): boolean {
+    const unread = this.unreadOf(store);
+    this.unread = null;
+    let count = 0;
+    for (let next = unread.changes.next(); next.done !== true; next = unread.changes.next()) {
+      const { revision, key } = next.value;
+      if (revision > until) {
+        break;
+      }
+      if (this.position.reach(revision)) {
+        this.marked = null;
+        this.writer.close();
+        if (this.writer.size >= this.sizes.batch) {
+          return false;
+        }
+      }
+      this.position.take(revision);
+      const fill = matches(this.subscription, key) ? this.writer.add(revision, next.value) : 'fits';
+      if (fill === 'marked') {
+        this.marked = this.position.skipped;
+      } else if (fill === 'full' && this.marked !== null) {
+        this.position.skipped = this.marked;
+        this.marked = null;
+        return false;
+      }
+      count += 1;
+      if (fill === 'full' || (count % changesPerLook === 0 && isOver())) {
+        this.unread = unread;
+        return false;
+      }
+    }
+    this.writer.close();
+    this.position.finish(until);
+    return true;
+  }
+
+  private unreadOf(store: FollowedStore): Unread {
+    const [revision, written] = [store.revision(), store.historyWritten];
+    return this.unread?.revision === revision && this.unread.written === written
+      ? this.unread
+      : { changes: store.past.changesAfter(this.position.revision, this.position.skipped), revision, written };
+  }
+
+  private readPresent(
+    store: FollowedStore,
+    { present, until }: { readonly present: PresentKeys; readonly until: number },
+  ): boolean {
+    const { revision, parts, after } = present;
+    const [part] = parts;
+    if (part === undefined) {
+      this.present = null;
+      this.writer.event('synced', revision, `{"revision":${revision}}`);
+      return this.position.revision === until;
+    }
+    if (part.isKey) {
+      const stored = store.past.get(part.prefix, revision);
+      this.writer.present(revision, stored === undefined ? [] : [{ key: part.prefix, ...stored }]);
+      parts.shift();
+      return false;
+    }
+    const page = { prefix: part.prefix, after, limit: keysPerPage, bytesMax: this.sizes.batch };
+    const { items, next } = store.past.range(page, revision);
+    this.writer.present(revision, items);
+    present.after = next;
+    if (next === null) {
+      parts.shift();
+    }
+    return false;
+  }
+}
