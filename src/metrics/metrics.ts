@@ -126,6 +126,10 @@ export class Metrics {
 
   readonly revision = this.gauge('store_revision', 'Revision of the store as this node has it.');
   readonly keys = this.gauge('store_keys', 'Keys in the store as this node has it.');
+  readonly storeUsedBytes = this.gauge('store_used_bytes', 'Bytes that count towards the quota.');
+  readonly storeLimitBytes = this.gauge('store_limit_bytes', 'The quota: the lowest store-bytes-max of all members.');
+  readonly idempotencyBytes = this.gauge('idempotency_bytes', 'Memory of the remembered responses.');
+  readonly memoryLimitBytes = this.gauge('memory_limit_bytes', 'Memory that this node may use.');
   readonly watches = this.gauge('watches', 'Clients that follow changes at this node.');
   readonly leases = this.gauge('leases', 'Leases as this node has them, those of locks included.');
   readonly lockWaits = this.gauge('lock_waits', 'Requests that wait for locks at this node.');

@@ -1,7 +1,9 @@
 import { hostname } from 'node:os';
+import { getHeapStatistics } from 'node:v8';
+import { defaultStoreBytes, withMemoryBudget } from '../table/memory-budget.js';
 import { checkSettingRelations, withFollowing } from '../table/setting-relations.js';
 import { isSecret, settingTable } from '../table/settings.js';
-import type { Setting, Settings } from '../table/settings.js';
+import type { Setting, SettingName, Settings } from '../table/settings.js';
 import { remedyFor } from '../typed/remedy.js';
 import { dataUnder, requireNoneLeftBehind } from '../values/data-directory.js';
 import { SettingsError, quote } from '../values/messages.js';
@@ -9,6 +11,7 @@ import type { SettingsNote } from '../values/messages.js';
 import { parsePath } from '../values/path-value.js';
 import { acceptedValues, parseSettingValue } from '../values/setting-value.js';
 import type { SettingValue } from '../values/setting-value.js';
+import { availableMemoryBytes } from './available-memory.js';
 import { readArguments } from './read-arguments.js';
 import type { AllGiven, Given, Question } from './read-arguments.js';
 import { notesOfNearVariables, readVariables } from './read-variables.js';
@@ -39,7 +42,7 @@ export function loadSettings(args: readonly string[], env: Environment): Command
   const given = withoutUnused(new Map([...variables, ...line.given]));
   const values = settingTable.map((setting) => [setting.name, valueOf(setting, given.get(setting.name))]);
   const read = Object.fromEntries(values) as unknown as Settings;
-  const settings = withFollowing({ ...read, postgresSchema: read.postgresSchema ?? `raftdb_${read.id}` }, (name) =>
+  const settings = withDerived({ ...read, postgresSchema: read.postgresSchema ?? `raftdb_${read.id}` }, (name) =>
     given.has(name),
   );
   checkSettingRelations(settings);
@@ -50,6 +53,15 @@ export function loadSettings(args: readonly string[], env: Environment): Command
   }
   const notes = [...line.notes, ...notesOfNearVariables(env), ...notesOfStorage(settings, { given, variables })];
   return { kind: 'run', settings, notes };
+}
+
+/** Replaces the defaults that depend on the memory or on other settings. */
+function withDerived(read: Settings, isGiven: (name: SettingName) => boolean): Settings {
+  const memoryBytes = isGiven('memoryBytes') ? read.memoryBytes : Math.min(read.memoryBytes, availableMemoryBytes());
+  const settings = withFollowing(withMemoryBudget({ ...read, memoryBytes }, isGiven), isGiven);
+  return isGiven('storeBytesMax')
+    ? settings
+    : { ...settings, storeBytesMax: defaultStoreBytes(settings, getHeapStatistics().heap_size_limit) };
 }
 
 /** The container image always sets a data directory. With Postgres it is not used and may be anything. */

@@ -141,7 +141,7 @@ export const furtherSettings = {
       help: 'Writes that may wait for their result on this node. Further writes are refused as overloaded.',
     },
     proposalsPendingBytesMax: {
-      ...integer({ unit: 'bytes', min: 64 * KIB, max: GIB, default: 16 * MIB }),
+      ...integer({ unit: 'bytes', min: 64 * KIB, max: GIB, default: 16 * MIB, withMemory: 'shrinks' }),
       help: 'Total size of the writes that may wait for their result on this node. Further writes are refused as overloaded.',
     },
     readsPendingMax: {
@@ -169,17 +169,39 @@ export const furtherSettings = {
       help: 'How long an idle client connection stays open. Keep it longer than the idle timeout of any proxy in front of the node (usually 60 s). Otherwise a request can arrive just as the node closes the connection, and gets no answer.',
     },
   },
+  Memory: {
+    memoryBytes: {
+      ...integer({ unit: 'bytes', min: 64 * MIB, max: 1024 * GIB, default: 1024 * GIB, withMemory: 'detected' }),
+      help: 'Memory that this node may use. The defaults of the quota and of all buffers follow from it. Set it if the node shares its machine or container with other programs.',
+    },
+    storeBytesMax: {
+      ...integer({ unit: 'bytes', min: KIB, max: 1024 * GIB, default: 1024 * GIB, withMemory: 'follows' }),
+      help: 'Quota for keys, values, leases and lock waiters. Writes that would exceed it get status 507, while reads and deletes continue. The lowest value among the members applies to the cluster.',
+    },
+    idempotencyReserveBytes: {
+      ...integer({ unit: 'bytes', min: 64 * KIB, max: GIB, default: 512 * MIB, withMemory: 'shrinks' }),
+      help: 'Memory for the remembered responses to writes with an Idempotency-Key. What they take beyond it counts towards --store-bytes-max. The lowest value among the members applies to the cluster.',
+    },
+    httpRequestBytesMax: {
+      ...integer({ unit: 'bytes', min: KIB, max: 64 * GIB, default: 256 * MIB, withMemory: 'shrinks' }),
+      help: 'Total size of the request bodies that this node holds at one time.',
+    },
+    httpResponseBytesMax: {
+      ...integer({ unit: 'bytes', min: KIB, max: 64 * GIB, default: 128 * MIB, withMemory: 'shrinks' }),
+      help: 'Total size of the responses that clients have not read yet.',
+    },
+  },
   'Log storage and snapshots': {
     snapshotEntries: {
       ...integer({ unit: 'entries', min: 100, max: 100_000_000, default: 50_000 }),
       help: 'Entries applied since the last snapshot that start the next one, or an eighth of the number of keys if that is more. If the history is larger than an eighth of --snapshot-bytes, the entries must also be twice as long as it. Lower it for faster restarts of a small store. Each node subtracts a random part, up to a quarter, so that members do not take their snapshots at the same time.',
     },
     snapshotBytes: {
-      ...integer({ unit: 'bytes', min: 64 * KIB, max: 16 * GIB, default: 64 * MIB }),
+      ...integer({ unit: 'bytes', min: 64 * KIB, max: 16 * GIB, default: 64 * MIB, withMemory: 'shrinks' }),
       help: 'Bytes of entries since the last snapshot that start the next one, or an eighth of the size of all keys if that is more.',
     },
     historyBytesMax: {
-      ...integer({ unit: 'bytes', min: 0, max: 16 * GIB, default: 64 * MIB }),
+      ...integer({ unit: 'bytes', min: 0, max: 16 * GIB, default: 64 * MIB, withMemory: 'shrinks' }),
       help: 'Memory for replaced and deleted values, which clients can still read by their revision. The setting of the leader holds for the cluster: use the same value on every member, because a smaller one discards history for good. Snapshots contain the history.',
     },
     logKeepEntries: {
@@ -187,7 +209,7 @@ export const furtherSettings = {
       help: 'Entries kept after a snapshot, so that a follower that is only slightly behind does not need the snapshot.',
     },
     logBytesMax: {
-      ...integer({ unit: 'bytes', min: MIB, max: 64 * GIB, default: 256 * MIB }),
+      ...integer({ unit: 'bytes', min: MIB, max: 64 * GIB, default: 256 * MIB, withMemory: 'shrinks' }),
       help: 'Bytes of the log held in memory. A log that is half full starts a snapshot, and a full one refuses writes as overloaded.',
     },
     storageReserveBytes: {
@@ -225,7 +247,7 @@ export const furtherSettings = {
       help: 'Largest message that another member may send. A larger one closes the connection. Use the same value on every member.',
     },
     outboxBytesMax: {
-      ...integer({ unit: 'bytes', min: MIB, max: 16 * GIB, default: 64 * MIB }),
+      ...integer({ unit: 'bytes', min: MIB, max: 16 * GIB, default: 64 * MIB, withMemory: 'shrinks' }),
       help: 'Bytes that may wait to be sent to one member. Further messages are dropped, and Raft sends them again.',
     },
     dialTimeoutMs: {

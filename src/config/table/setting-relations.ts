@@ -27,6 +27,7 @@ export const settingRelations: readonly Relation[] = [
   { larger: 'frameBytesMax', times: 2, smaller: 'bodyBytesMax', reason: 'a write travels in one message' },
   { larger: 'frameBytesMax', times: 2, smaller: 'appendBytesMax', reason: 'entries travel in one message' },
   { larger: 'proposalsPendingBytesMax', times: 2, smaller: 'bodyBytesMax', reason: 'one write must fit' },
+  { larger: 'httpRequestBytesMax', times: 1, smaller: 'bodyBytesMax', reason: 'one body must fit' },
   { larger: 'outboxBytesMax', times: 1, smaller: 'frameBytesMax', reason: 'one message must fit' },
   { larger: 'logBytesMax', times: 2, smaller: 'proposalsPendingBytesMax', reason: 'waiting writes are in the log' },
   { larger: 'logBytesMax', times: 2, smaller: 'snapshotBytes', reason: 'a log that is half full starts a snapshot' },

@@ -37,6 +37,11 @@ export interface IntegerRow {
    * The default keeps its proportion to the election timeout: it `scales` up and down with it, or only `grows` with it.
    */
   readonly withElectionTimeout?: 'scales' | 'grows';
+  /**
+   * The default is the `detected` memory, `follows` it, or `shrinks` on a node with little of it. `default` is the upper bound.
+   * See `table/memory-budget.ts`.
+   */
+  readonly withMemory?: 'detected' | 'follows' | 'shrinks';
 }
 
 /** What a setting accepts, and its default. */

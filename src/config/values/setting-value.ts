@@ -70,12 +70,26 @@ export function describeDefault(row: SettingRow): string {
     case 'text':
       return row.form === 'schema' ? '"raftdb_" and the id of the node' : 'none';
     case 'integer':
-      return `${amount(row.default, row.unit)} ${row.unit}${describeScaling(row)}`;
+      return describeNumber(row);
     case 'flag':
       return 'off';
     case 'address':
     case 'choice':
       return row.default;
+  }
+}
+
+function describeNumber(row: IntegerRow): string {
+  const fixed = `${amount(row.default, row.unit)} ${row.unit}`;
+  switch (row.withMemory) {
+    case undefined:
+      return `${fixed}${describeScaling(row)}`;
+    case 'detected':
+      return 'the limit of the container, else the memory of the machine';
+    case 'follows':
+      return 'what --memory-bytes can hold';
+    case 'shrinks':
+      return `${fixed}, less if --memory-bytes is low`;
   }
 }
 

@@ -148,6 +148,11 @@ export class RecordMemory {
     return this.slabOf(address).recordAt(offsetOf(address));
   }
 
+  /** What the record counts towards the quota. */
+  cost(address: RecordAddress): number {
+    return this.slabOf(address).costAt(offsetOf(address));
+  }
+
   hash(address: RecordAddress): Hash64 {
     return this.slabOf(address).hashAt(offsetOf(address));
   }

@@ -1,4 +1,5 @@
 import { readU53, putAscii, textEncoder, writeU53 } from '../../lib/bytes.js';
+import { keyCost } from './key-cost.js';
 import { extraBytesOf, hasExtra, keyHeadOf, keyLengthOf, readExtra, writeExtra } from './key-record.js';
 import type { KeyRecord, RecordExtra, RecordReader } from './key-record.js';
 import type { Hash64 } from './state-checksum.js';
@@ -83,6 +84,12 @@ export class RecordSlab {
   /** Bytes that the record at `offset` takes in the slab. */
   lengthAt(offset: number): number {
     return bytesOf(this.keyHead(offset), this.valueLength(offset));
+  }
+
+  /** What the record at `offset` counts towards the quota. */
+  costAt(offset: number): number {
+    const keyHead = this.keyHead(offset);
+    return keyCost(keyLengthOf(keyHead), this.valueLength(offset), hasExtra(keyHead));
   }
 
   slotAt(offset: number): Slot {
