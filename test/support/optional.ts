@@ -16,16 +16,47 @@ export function describeIf(isAvailable: boolean): Suite {
       };
 }
 
-/** Whether `program --version` runs from the PATH. Reports a missing program. */
-export function hasProgram(program: string): boolean {
-  const isFound = spawnSync(program, ['--version'], { stdio: 'ignore' }).status === 0;
+/**
+ * Reports a missing program, and returns `isFound`.
+ *
+ * @param remedy - How to get the program.
+ * @throws if it is missing in CI, where a skipped test would go unnoticed.
+ */
+export function checkProgram(program: string, isFound: boolean, remedy = 'install it'): boolean {
   if (!isFound) {
-    process.stderr.write(`${program} is missing: the tests that need it are skipped\n`);
+    if (!/^(?:|0|false)$/i.test(process.env.CI ?? '')) {
+      throw new Error(`${program} is missing, and CI skips no test for that: ${remedy}`);
+    }
+    process.stderr.write(`SKIPPED: the tests that need ${program}, which is missing: ${remedy}\n`);
   }
   return isFound;
+}
+
+/** Reports the lack of what cannot be installed, such as a kernel privilege, and returns `isAvailable`. Also CI may lack it. */
+export function checkCapability(capability: string, isAvailable: boolean): boolean {
+  if (!isAvailable) {
+    process.stderr.write(`SKIPPED: the tests that need ${capability}\n`);
+  }
+  return isAvailable;
+}
+
+/** Whether a program, given by name or path, succeeds with these arguments. @throws as {@link checkProgram} does. */
+export function hasProgram(program: string, args: readonly string[] = ['--version']): boolean {
+  return checkProgram(program, succeeds(program, args));
+}
+
+/** Whether the system permits this use of a program. @throws as {@link checkProgram} does. */
+export function mayRun(program: string, args: readonly string[]): boolean {
+  return (
+    hasProgram(program) && checkCapability(`permission to run ${[program, ...args].join(' ')}`, succeeds(program, args))
+  );
 }
 
 /** `it` for a test that runs an optional program. */
 export function itWith(program: string): typeof it.skip {
   return hasProgram(program) ? it : it.skip;
+}
+
+function succeeds(program: string, args: readonly string[]): boolean {
+  return spawnSync(program, args, { stdio: 'ignore' }).status === 0;
 }
