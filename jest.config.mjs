@@ -6,11 +6,27 @@ const { $schema: _schema, ...swc } = JSON.parse(readFileSync(new URL('./.swcrc',
 // CommonJS packages require() these ES modules. Node >= 20.19 can do that by itself; under Jest they are compiled.
 const requiredByCommonJs = ['content-disposition', 'cookie'].join('|');
 
-/** @type {import('jest').Config} */
-export default {
+/** The fast tier, `npm test`, needs no build and no program but Node. Every other spec belongs to `npm run test:e2e`. */
+const fastFolders = [
+  'src',
+  'test/(config|founding|http|linearizability|raft|services|state-machine|support|tls|transport|watch|workflows)',
+];
+
+/** Specs in those folders that belong to the e2e tier. A new one opts out by the name `*.e2e.spec.ts`. */
+const optedOut = [
+  '.*[.]e2e[.]spec',
+  'src/index',
+  'test/config/(data-directory|folder-in-log)',
+  'test/http/documented-',
+];
+
+const fastSpec = `(?!${optedOut.join('|')})(${fastFolders.join('|')})/`;
+// Jest would insert <rootDir> without escaping it.
+const root = import.meta.dirname.replace(/\W/g, '.');
+
+const common = {
   testEnvironment: 'node',
   roots: ['<rootDir>/src', '<rootDir>/test', '<rootDir>/packages', '<rootDir>/examples'],
-  testMatch: ['**/*.spec.ts'],
   extensionsToTreatAsEsm: ['.ts'],
   moduleNameMapper: { '^(\\.{1,2}/.*)\\.js$': '$1' },
   transform: {
@@ -18,6 +34,14 @@ export default {
     [`/node_modules/(${requiredByCommonJs})/.+\\.js$`]: ['@swc/jest', { swcrc: false, jsc: { target: 'es2022' } }],
   },
   transformIgnorePatterns: [`/node_modules/(?!(${requiredByCommonJs})/)`],
+};
+
+/** @type {import('jest').Config} */
+export default {
+  projects: [
+    { ...common, displayName: 'fast', testRegex: `^${root}/(?=${fastSpec}).*[.]spec[.]ts$` },
+    { ...common, displayName: 'e2e', testRegex: `^${root}/(?!${fastSpec}).*[.]spec[.]ts$` },
+  ],
   coverageProvider: 'v8',
   // Ends what hangs. A busy machine takes ten times as long as an idle one, so that no limit of a test says more.
   testTimeout: 300_000,

@@ -1,6 +1,6 @@
 /**
  * Bundles the modules that the compiler left in build/, with the packages that they use, into the few files of dist/:
- * opening two thousand files was most of a start, and who installs the program needs no package that is in there.
+ * opening two thousand files was most of a start, and the image and the archive need no package that is in there.
  *
  *   node scripts/bundle.mjs [--from build] [--to dist] [--with FILE]...
  *
@@ -12,7 +12,7 @@ import { basename, dirname, extname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { build } from 'esbuild';
 import { bundledPackages, licencesOf, materialsOf } from './bundled-packages.mjs';
-import { leaveOptional, nameClassesAlone } from './bundling.mjs';
+import { leaveOptional, nameClassesAlone, unbundled } from './bundling.mjs';
 
 const { values } = parseArgs({
   options: {
@@ -21,16 +21,6 @@ const { values } = parseArgs({
     with: { type: 'string', multiple: true, default: [] },
   },
 });
-
-/** Stay packages, each for a reason: they are the `dependencies` of package.json, all others are `devDependencies`. */
-const external = [
-  // Native.
-  'better-sqlite3',
-  // TypeORM requires it by a name that it is given, and must get the same one.
-  'pg',
-  // Must come before what is decorated: a CommonJS package in the bundle runs only where it is first used.
-  'reflect-metadata',
-];
 
 /** Files for browsers, which the explorer of the API reads from a folder of their own. */
 const explorer = {
@@ -85,7 +75,7 @@ const { outputFiles, metafile } = await build({
   format: 'esm',
   platform: 'node',
   target: 'node20.19',
-  external,
+  external: unbundled,
   plugins: [leaveOptional, rewrite],
   keepNames: true,
   write: false,

@@ -1,5 +1,15 @@
 /** What each bundle with Nest in it needs of esbuild. */
 
+/** The `dependencies` that dist/ loads from node_modules. All others are bundled. */
+export const unbundled = [
+  // Native.
+  'better-sqlite3',
+  // TypeORM requires it by a name that it is given, and must get the same one.
+  'pg',
+  // Must come before what is decorated: a CommonJS package in the bundle runs only where it is first used.
+  'reflect-metadata',
+];
+
 /** Optional packages of other packages, which ask for them where they are used. What is not there stays an import. */
 export const leaveOptional = {
   name: 'leave-optional',

@@ -9,7 +9,7 @@ import { createHash } from 'node:crypto';
 import { createReadStream, existsSync } from 'node:fs';
 import { copyFile, cp, mkdir, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { basename, dirname, join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs, promisify } from 'node:util';
@@ -17,13 +17,6 @@ import { parseArgs, promisify } from 'node:util';
 const run = promisify(execFile);
 const root = fileURLToPath(new URL('..', import.meta.url));
 const client = join(root, 'packages', 'cli');
-
-/** Of this package the sources and what the compiler left are not needed, nor what downloads its module when it is installed. */
-const sqlite = {
-  package: 'node_modules/better-sqlite3',
-  module: 'node_modules/better-sqlite3/build/Release/better_sqlite3.node',
-  installer: 'prebuild-install',
-};
 
 const { values } = parseArgs({
   options: { to: { type: 'string', default: '.' }, 'without-raftctl': { type: 'boolean', default: false } },
@@ -73,8 +66,8 @@ async function fill(folder) {
   await copyFile(join(root, 'LICENSE'), join(folder, 'LICENSE'));
   await copyFile(licenceOfNode(), join(folder, 'LICENSE.node'));
   await copyNode(join(lib, 'node'));
-  await copyPackages(lib);
-  // As `npm start` does.
+  await run(process.execPath, [join(root, 'scripts', 'copy-unbundled.mjs'), lib]);
+  // As `npm run start:prod` does.
   await writeProgram(join(folder, 'bin', 'raftd'), '--v8-pool-size=1 "$lib/dist/main.js"');
   if (!values['without-raftctl']) {
     // It reads its version beside its folder, as it does in its own package.
@@ -104,39 +97,6 @@ async function copyNode(to) {
     }
     await copyFile(process.execPath, to);
   }
-}
-
-/** A package inside another one is copied by itself. */
-async function copyPackages(lib) {
-  const unneeded = ['binding.gyp', 'build', 'deps', 'src'].map((each) => join(root, sqlite.package, each));
-  const filter = (path) => basename(path) !== 'node_modules' && !unneeded.includes(path);
-  for (const path of await runtimePackages()) {
-    await cp(join(root, path), join(lib, path), { recursive: true, filter });
-  }
-  await cp(join(root, sqlite.module), join(lib, sqlite.module));
-}
-
-/** Paths below the root, such as node_modules/pg, of the `dependencies` and of all that these depend on. */
-async function runtimePackages() {
-  const { packages } = await readJson(join(root, 'package-lock.json'));
-  const found = new Set(['']);
-  for (const path of found) {
-    for (const dependency of Object.keys(packages[path].dependencies ?? {})) {
-      if (dependency !== sqlite.installer) {
-        found.add(placeOf(dependency, path, packages));
-      }
-    }
-  }
-  found.delete('');
-  return found;
-}
-
-/** Where Node finds a package for the one at `path`: inside of it, or of the nearest folder around it. */
-function placeOf(dependency, path, packages) {
-  const place = join(path, 'node_modules', dependency);
-  return place in packages
-    ? place
-    : placeOf(dependency, path.replace(/(^|\/)node_modules\/(@[^/]+\/)?[^/]+$/, ''), packages);
 }
 
 /** Finds its files through links to it, and becomes Node, so that signals reach that. */

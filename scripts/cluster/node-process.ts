@@ -8,8 +8,8 @@ import { mainFile } from './build.js';
 /** Bytes of a log that are read to show its last lines. */
 const TAIL_BYTES_MAX = 65_536;
 
-/** Options of Node.js with which `npm start` and the image start a node: `node OPTIONS dist/main.js`. */
-const nodeOptions = packageJson.scripts.start.split(' ').slice(1, -1);
+/** Options of Node.js with which `npm run start:prod` and the image start a node: `node OPTIONS dist/main.js`. */
+const nodeOptions = packageJson.scripts['start:prod'].split(' ').slice(1, -1);
 
 /** How one node is started. */
 export interface NodePlan {
