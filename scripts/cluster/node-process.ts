@@ -28,6 +28,8 @@ export interface NodePlan {
   readonly caFile?: string;
   /** The program of another build; that of this checkout where none is named. */
   readonly program?: string;
+  /** The command that runs Node.js, with its first arguments. Default: the Node.js of this process. */
+  readonly launcher?: readonly string[];
   /** Variables of its own. */
   readonly env?: Readonly<Record<string, string>>;
 }
@@ -46,7 +48,8 @@ export class NodeProcess {
   private constructor(readonly plan: NodePlan) {
     this.logStart = existsSync(plan.logFile) ? statSync(plan.logFile).size : 0;
     const log = openSync(plan.logFile, 'a');
-    this.child = spawn(process.execPath, [...nodeOptions, plan.program ?? mainFile, ...argumentsOf(plan)], {
+    const [command = process.execPath, ...first] = plan.launcher ?? [];
+    this.child = spawn(command, [...first, ...nodeOptions, plan.program ?? mainFile, ...argumentsOf(plan)], {
       stdio: ['ignore', log, log],
       env: { ...environment(), ...plan.env },
       // In a group of its own a node does not get the terminal's Ctrl-C: its end is ordered by stop(). Windows would
