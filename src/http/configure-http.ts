@@ -35,7 +35,10 @@ export function configureHttp(app: NestFastifyApplication): void {
   const instance = adapter.getInstance();
   const limits = { connectionsMax: settings.httpConnectionsMax, allowed: connectionsAllowed(readLimits()) };
   guardRequests(instance, new ConnectionLimit(instance.server, limits, metrics));
-  refuseWritesWhileFull(instance, sender, app.get(RaftService, { strict: false }));
+  const raft = app.get(RaftService, { strict: false });
+  // A load balancer picks a node for each connection, so a client that kept its own would be refused for good.
+  sender.closeWhile((status) => status === 503 && raft.status().exclusion !== null);
+  refuseWritesWhileFull(instance, sender, raft);
   guardBodies(instance, sender, settings.httpRequestTimeoutMs);
   observeAnswers(instance, sender, metrics);
   app.useGlobalFilters(new ProblemFilter(sender));

@@ -14,6 +14,12 @@ const LINGER_MS = 5000;
  */
 export class AnswerSender {
   private isDraining = false;
+  private readonly closeConditions: ((status: number) => boolean)[] = [];
+
+  /** Makes a response close its connection whenever `condition` holds for its status, so that clients move to other nodes. */
+  closeWhile(condition: (status: number) => boolean): void {
+    this.closeConditions.push(condition);
+  }
 
   /** Makes each answer close its connection from now on, so that the server can close after the last one. */
   drain(): void {
@@ -31,8 +37,9 @@ export class AnswerSender {
       sendStream(reply, answer, answer.body);
       return;
     }
+    const isLast = this.closesAfter(made.status);
     if (typeof answer.body === 'function') {
-      raw.writeHead(answer.status, this.headersOf(reply, answer, { body: undefined, isLast: this.isDraining }));
+      raw.writeHead(answer.status, this.headersOf(reply, answer, { body: undefined, isLast }));
       if (request.method === 'HEAD') {
         // Nothing else would end it, and the next request on the connection would wait for that.
         raw.end();
@@ -43,10 +50,7 @@ export class AnswerSender {
       return;
     }
     const isArriving = isBodyArriving(request.raw);
-    raw.writeHead(
-      answer.status,
-      this.headersOf(reply, answer, { body: answer.body, isLast: this.isDraining || isArriving }),
-    );
+    raw.writeHead(answer.status, this.headersOf(reply, answer, { body: answer.body, isLast: isLast || isArriving }));
     if (!isArriving) {
       raw.end(answer.body ?? undefined);
       return;
@@ -67,9 +71,18 @@ export class AnswerSender {
     if (!reply.hasHeader('cache-control')) {
       reply.header('cache-control', 'no-store');
     }
-    if (this.isDraining) {
+    if (this.closesAfter(reply.statusCode)) {
       reply.header('connection', 'close');
     }
+  }
+
+  private closesAfter(status: number): boolean {
+    for (const condition of this.closeConditions) {
+      if (condition(status)) {
+        return true;
+      }
+    }
+    return this.isDraining;
   }
 
   /** @param sent - `body`: undefined if its length is not known; `isLast`: whether the connection closes after it. */
