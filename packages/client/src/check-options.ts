@@ -27,6 +27,7 @@ const checks = {
   after: text,
   attemptMs: positive,
   endpoints: texts,
+  idempotencyKey: text,
   ifMissing: yesOrNo,
   ifRevision: [(value) => value === '*' || revision[0](value), "a revision, which is a whole number, or '*'"],
   initial: yesOrNo,

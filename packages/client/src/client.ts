@@ -60,6 +60,11 @@ export interface ListOptions extends ReadOptions {
   readonly keysOnly?: boolean | undefined;
 }
 
+export interface RetryOptions extends CallOptions {
+  /** Makes repeated calls take effect once, also from other processes, for the nodes' `--idempotency-retention-ms`. */
+  readonly idempotencyKey?: string | undefined;
+}
+
 const clientNames = ['endpoints', 'token', 'tls', 'timeoutMs', 'attemptMs', 'onAttempt', 'json', 'transport'] as const;
 const readNames = ['level', 'minRevision', 'revision', ...callNames] as const;
 const watchNames = ['keys', 'prefixes', 'since', 'initial', 'previous', 'keysOnly', 'progress'] as const;
@@ -234,11 +239,11 @@ export class RaftdbClient extends Writer {
   async request<Body = unknown>(
     method: Method,
     path: string,
-    { body, ...options }: CallOptions & { readonly body?: unknown } = {},
+    { body, ...options }: RetryOptions & { readonly body?: unknown } = {},
   ): Promise<Body> {
-    checkOptions('request', options, callNames);
+    checkOptions('request', options, [...callNames, 'idempotencyKey']);
     const text = body === undefined ? undefined : this.requester.format.stringify(body);
-    return this.requester.json<Body>({ method, path, body: text, ...options });
+    return this.requester.json<Body>({ method, path, body: text, ...options, usesNodeRetention: true });
   }
 
   /**
@@ -252,10 +257,12 @@ export class RaftdbClient extends Writer {
   }
 
   /** Replaces all keys by those of a backup. @param open - Gives its bytes, from the beginning each time. */
-  async restore(open: () => AsyncIterable<Uint8Array>, options: CallOptions = {}): Promise<Restored> {
-    checkOptions('restore', options, callNames);
+  async restore(open: () => AsyncIterable<Uint8Array>, options: RetryOptions = {}): Promise<Restored> {
+    checkOptions('restore', options, [...callNames, 'idempotencyKey']);
     const call = { method: 'POST', path: '/restore', body: open, ...options } as const;
-    return this.requester.json<Restored>({ ...call, patienceMs: transferMs, idempotencyKey: newIdempotencyKey() });
+    const { idempotencyKey = newIdempotencyKey() } = options;
+    const usesNodeRetention = options.idempotencyKey !== undefined;
+    return this.requester.json<Restored>({ ...call, patienceMs: transferMs, idempotencyKey, usesNodeRetention });
   }
 
   /** Resolves when a node can answer requests. @throws RaftdbError if none can within `timeoutMs`. */

@@ -1,5 +1,5 @@
 export { RaftdbClient } from './client.js';
-export type { Backup, ClientOptions, ListOptions, ReadOptions } from './client.js';
+export type { Backup, ClientOptions, ListOptions, ReadOptions, RetryOptions } from './client.js';
 export { hasCode, RaftdbError } from './errors.js';
 export type { ErrorCode } from './errors.js';
 export type { ElectionOptions, LockOptions } from './locking/acquire.js';

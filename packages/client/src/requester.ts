@@ -5,9 +5,9 @@ import type { Endpoints } from './endpoints.js';
 import { RaftdbError } from './errors.js';
 import type { ErrorCode } from './errors.js';
 import type { JsonFormat } from './json-format.js';
-import { messageOf } from './message-of.js';
 import { pause } from './pause.js';
 import { Running } from './running.js';
+import { networkError } from './transport/network-error.js';
 import type { HttpAnswer, Transport } from './transport/transport.js';
 
 /** What happened to one attempt of a request, for logs and metrics. */
@@ -44,7 +44,9 @@ export interface Call extends CallOptions {
   readonly body?: string | (() => AsyncIterable<Uint8Array>) | undefined;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /** Identifies a write: repeated attempts take effect once. */
-  readonly idempotencyKey?: string;
+  readonly idempotencyKey?: string | undefined;
+  /** The key outlives this call, so the node decides how long it is remembered. */
+  readonly usesNodeRetention?: boolean;
   /** A POST without an idempotency key that may have happened is not repeated, unless this says that it does no harm. */
   readonly isRepeatable?: boolean;
   /** The server may wait so much longer before it answers, in milliseconds. */
@@ -259,7 +261,7 @@ export class Requester {
       }
       error = errorOf(status, answer.header('retry-after'), await answer.text(), method !== 'GET');
     } catch (cause) {
-      error = unreachable(endpoint, cause, method !== 'GET');
+      error = networkError(endpoint, cause, { method, signal });
     }
     report(status, error.code);
     call.onFailure?.(error);
@@ -274,9 +276,12 @@ export class Requester {
     }
   }
 
-  private headersOf({ headers, idempotencyKey, timeoutMs }: Call): Readonly<Record<string, string>> {
+  private headersOf({ headers, idempotencyKey, usesNodeRetention, timeoutMs }: Call): Readonly<Record<string, string>> {
     if (idempotencyKey === undefined) {
       return headers === undefined ? this.options.headers : { ...this.options.headers, ...headers };
+    }
+    if (usesNodeRetention === true) {
+      return { 'idempotency-key': idempotencyKey, ...this.options.headers, ...headers };
     }
     const retentionMs = Math.min(timeoutMs ?? this.options.timeoutMs, retentionMsMax) + retentionMarginMs;
     const all: Record<string, string> = {
@@ -321,7 +326,7 @@ function errorOf(status: number, retryAfter: string | null, text: string, isWrit
   const { code, detail, requestId } = body;
   const members = Object.fromEntries(Object.entries(body).filter(([name]) => !described.includes(name)));
   if (typeof code !== 'string' || !(code in problemStatuses)) {
-    return new RaftdbError(`An answer with status ${status} is not of raftdb: ${text.slice(0, 200)}`, {
+    return new RaftdbError(`A response with status ${status} is not from raftdb: ${text.slice(0, 200)}`, {
       code: 'UNEXPECTED_ANSWER',
       status,
       mayHaveHappened: isWrite && status >= 500,
@@ -344,19 +349,6 @@ function parse(text: string): Readonly<Record<string, unknown>> {
   } catch {
     return {};
   }
-}
-
-function unreachable(endpoint: URL, cause: unknown, isWrite: boolean): RaftdbError {
-  const reason = messageOf(cause);
-  const refused = cause instanceof Error && 'code' in cause && cause.code === 'ECONNREFUSED';
-  const isForeign = cause instanceof SyntaxError;
-  const what = isForeign ? 'sends something that is not of raftdb' : 'does not answer';
-  return new RaftdbError(`${endpoint.origin} ${what}: ${reason}`, {
-    code: isForeign ? 'UNEXPECTED_ANSWER' : 'UNREACHABLE',
-    status: null,
-    mayHaveHappened: isWrite && !refused,
-    cause,
-  });
 }
 
 /** Whether an answer took too long. By its name: a program may bring its own transport, as tests do. */
@@ -382,7 +374,7 @@ function outcomeOf(call: Call, errors: readonly RaftdbError[], ended: RaftdbErro
 /** An earlier attempt may have taken effect, whatever the last one says. */
 function unclearError(last: RaftdbError): RaftdbError {
   return new RaftdbError(
-    `The write may have happened: an earlier attempt was not answered. The last one was refused: ${last.message}`,
+    `The write may have happened: an earlier attempt got no definite response. The last attempt failed: ${last.message}`,
     {
       code: 'OUTCOME_UNKNOWN',
       status: last.status,

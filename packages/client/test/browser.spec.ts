@@ -85,7 +85,7 @@ describeWithBrowser('the client in a browser', () => {
         (error: unknown) => String(error),
       ),
     );
-    expect(refusal).toMatch(/does not answer/);
+    expect(refusal).toMatch(/is unreachable/);
     expect(await page.evaluate(() => store.get('flags/new'))).toBe(7);
   });
 });

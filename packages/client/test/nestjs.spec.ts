@@ -513,7 +513,7 @@ it('tells the health of the store', async () => {
   expect(await checks.check([() => health.isHealthy('store')])).toMatchObject({ details: { store: { status: 'up' } } });
   const lost = new RaftdbHealth(new RaftdbClient(nowhere));
   await expect(checks.check([() => lost.isHealthy('store', 50)])).rejects.toMatchObject({
-    response: { error: { store: { status: 'down', message: expect.stringMatching(/does not answer/) } } },
+    response: { error: { store: { status: 'down', message: expect.stringMatching(/is unreachable/) } } },
   });
 });
 

@@ -1,11 +1,11 @@
 import { setMaxListeners } from 'node:events';
 import { Agent as HttpAgent, request as httpRequest } from 'node:http';
-import type { ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
+import type { ClientRequest, IncomingMessage } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import { Readable } from 'node:stream';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { linesOf, Patience } from './transport.js';
+import { linesOf, NotSentError, Patience } from './transport.js';
 import type { HttpAnswer, HttpRequest, TlsOptions, Transport } from './transport.js';
 
 /** HTTP by Node's own client: `fetch` takes no authority, and refuses some ports. */
@@ -30,25 +30,27 @@ export class NodeTransport implements Transport {
     });
   }
 
-  send({ method, base, path, headers, body, signal, patienceMs, wholeMs }: HttpRequest): Promise<HttpAnswer> {
-    const place = this.placeOf(base);
-    const options: RequestOptions = {
-      method,
-      host: place.host,
-      port: place.port,
-      path: place.prefix + path,
-      headers: headerList(place.authority, headers, body),
-      agent: place.agent,
-    };
+  send(sent: HttpRequest): Promise<HttpAnswer> {
+    const { body, signal } = sent;
     return new Promise((resolve, reject) => {
-      const request = place.request(options, (response) => {
+      const request = this.open(sent, (response) => {
         patience.renew();
         resolve(new NodeAnswer(response, patience));
       });
-      const patience = new Patience({ patienceMs, wholeMs }, (error) => request.destroy(error));
+      const patience = new Patience(sent, (error) => request.destroy(error));
+      let isConnected = request.reusedSocket;
+      if (!isConnected) {
+        onConnected(request, () => {
+          isConnected = true;
+        });
+      }
       request.on('error', (error) => {
         patience.stop();
-        reject(error);
+        reject(isConnected ? error : new NotSentError(error));
+      });
+      // The timer of a response that nobody reads would keep the process alive.
+      request.on('close', () => {
+        patience.stop();
       });
       if (signal !== null) {
         endWith(request, signal);
@@ -65,6 +67,22 @@ export class NodeTransport implements Transport {
   close(): void {
     this.http.destroy();
     this.https.destroy();
+  }
+
+  /** @throws NotSentError if a header or a TLS option is invalid. */
+  private open(
+    { method, base, path, headers, body }: HttpRequest,
+    onResponse: (response: IncomingMessage) => void,
+  ): ClientRequest {
+    try {
+      const { request, host, port, prefix, authority, agent } = this.placeOf(base);
+      return request(
+        { method, host, port, path: prefix + path, headers: headerList(authority, headers, body), agent },
+        onResponse,
+      );
+    } catch (error) {
+      throw new NotSentError(error, true);
+    }
   }
 
   private placeOf(base: URL): Place {
@@ -106,10 +124,21 @@ function headerList(authority: string, headers: HttpRequest['headers'], body: Ht
   return list;
 }
 
+/** Calls `listener` before the first byte can leave. With TLS, that is after the node's certificate was verified. */
+function onConnected(request: ClientRequest, listener: () => void): void {
+  request.once('socket', (socket) => {
+    if (socket.connecting) {
+      socket.prependOnceListener(request.protocol === 'https:' ? 'secureConnect' : 'connect', listener);
+    } else if (!socket.destroyed) {
+      listener();
+    }
+  });
+}
+
 /** Ends a request with the reason of the signal. */
 function endWith(request: ClientRequest, signal: AbortSignal): void {
   const stop = (): void => {
-    request.destroy(signal.reason instanceof Error ? signal.reason : new Error('the request was ended'));
+    request.destroy(signal.reason instanceof Error ? signal.reason : new Error('the request was aborted'));
   };
   if (signal.aborted) {
     stop();

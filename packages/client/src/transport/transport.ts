@@ -1,3 +1,4 @@
+import { messageOf } from '../message-of.js';
 import { startTimer } from '../pause.js';
 
 /** One HTTP request to one endpoint. */
@@ -49,6 +50,19 @@ export class TimeoutError extends Error {
   override readonly name = 'TimeoutError';
 }
 
+/** No byte of the request left this process, so it had no effect. */
+export class NotSentError extends Error {
+  override readonly name = 'NotSentError';
+
+  /** @param isInvalid - The request or the TLS options are at fault: another attempt would fail too. */
+  constructor(
+    cause: unknown,
+    readonly isInvalid = false,
+  ) {
+    super(messageOf(cause), { cause });
+  }
+}
+
 /** Calls `end` when an answer is late: see {@link HttpRequest}. */
 export class Patience {
   private readonly sinceMs = performance.now();
@@ -87,7 +101,7 @@ export class Patience {
     if (leftMs > 0) {
       this.timer = this.lookAfter(leftMs);
     } else {
-      this.end(new TimeoutError(`no whole answer after ${Math.round(nowMs - this.sinceMs)} ms`));
+      this.end(new TimeoutError(`no complete response after ${Math.round(nowMs - this.sinceMs)} ms`));
     }
   }
 }
