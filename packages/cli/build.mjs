@@ -15,6 +15,8 @@ const { metafile } = await build({
   ...common,
   entryPoints: { raftctl: join(here, 'src/raftctl.ts') },
   splitting: true,
+  // Only the ES modules of the AWS SDK can be tree-shaken.
+  mainFields: ['module', 'main'],
   metafile: true,
   legalComments: 'none',
   // CommonJS packages require modules of Node.

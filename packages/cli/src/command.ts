@@ -44,7 +44,7 @@ export function withClient<Options = unknown>(run: Run<Options>): (...given: unk
         output: new Output(options.output === 'json'),
         options: options as Options,
         interruption: () => {
-          endings.forEach((name) => process.once(name, end));
+          endings.forEach((name) => process.off(name, end).once(name, end));
           return ending.signal;
         },
       };

@@ -1,91 +1,54 @@
-import { once } from 'node:events';
-import { createReadStream } from 'node:fs';
-import { stat } from 'node:fs/promises';
-import { createInterface } from 'node:readline/promises';
+import { Option } from 'commander';
 import type { Command } from 'commander';
-import type { ReadOptions } from '../../../client/src/index.js';
-import { messageOf } from '../../../client/src/message-of.js';
+import { withLocation } from '../backups/location.js';
+import { restore } from '../backups/restore.js';
+import type { S3Flags } from '../backups/s3-client.js';
+import { save } from '../backups/save.js';
+import { listBackups } from '../backups/series.js';
 import { withClient } from '../command.js';
+import type { Context } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
-import { levelOption } from '../input.js';
-import { write } from '../output/output.js';
-import { showProgress } from '../output/progress.js';
-import type { Progress } from '../output/progress.js';
-import { replaceFile } from '../output/replace-file.js';
+import { levelOption, wholeNumber } from '../input.js';
+import { tableOf } from '../output/table.js';
+
+const locations = `
+Locations:
+  FILE, s3://BUCKET/PREFIX/NAME.backup   one backup
+  DIRECTORY/, s3://BUCKET/PREFIX         a series of backups named raftdb-TIMESTAMP.backup
+
+S3 uses the standard AWS settings, such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION and AWS_PROFILE.`;
 
 export function addBackupCommands(program: Command): void {
-  program
-    .command('backup <file>')
-    .description('save all keys at one revision into a file; - is standard output')
+  addS3Options(program.command('backup <location>'))
+    .description('back up all keys to a file, a directory or S3; - is standard output')
+    .option('--keep <count>', 'afterwards, delete all but this many backups of the series', wholeNumber)
     .addOption(levelOption())
-    .action(
-      withClient<Pick<ReadOptions, 'level'>>(async ({ client, output, options, interruption }, file = '') => {
-        const { revision, bytes } = await client.backup({ level: options.level, signal: interruption() });
-        const progress = await showProgress('backup', 'bytes', null);
-        const counted = counting(bytes, progress);
-        if (file === '-') {
-          for await (const part of counted) {
-            await write(part);
-          }
-          progress.stop();
-          return;
-        }
-        try {
-          await replaceFile(file, counted);
-        } catch (error) {
-          const reason = messageOf(error);
-          throw new CommandFailure(`${file} was not written: ${reason}`);
-        } finally {
-          progress.stop();
-        }
-        await output.result({ file, revision }, () => `${file} has revision ${revision}`);
-      }),
-    );
-  program
-    .command('restore <file>')
-    .description('replace ALL keys of the running cluster by those of a backup')
-    .option('-y, --yes', 'do not ask')
-    .action(
-      withClient<{ readonly yes?: boolean }>(async ({ client, output, options, interruption }, file = '') => {
-        const { size } = await stat(file);
-        await requireYes(options.yes === true);
-        const progress = await showProgress('restore', 'bytes', size);
-        const open = (): AsyncIterable<Uint8Array> =>
-          counting(createReadStream(file) as AsyncIterable<Uint8Array>, progress);
-        const restored = await client.restore(open, { signal: interruption() }).finally(() => {
-          progress.stop();
-        });
-        const { keys, revision, leftOut } = restored;
-        await output.result(
-          restored,
-          () => `${keys} keys are restored, at revision ${revision}. ${leftOut} with a lease or a ttl were left out.`,
-        );
-      }),
-    );
+    .action(withClient(save));
+  addS3Options(program.command('backups <location>'))
+    .description('list the backups in a directory or S3 prefix, oldest first')
+    .action(withClient(list));
+  addS3Options(program.command('restore <location>'))
+    .description('replace ALL keys with those of a backup; LOCATION/latest is the newest of a series')
+    .option('-y, --yes', 'do not ask for confirmation')
+    .option('--idempotency-key <key>', 'a rerun with the same key and backup does not restore again')
+    .action(withClient(restore));
 }
 
-async function* counting(bytes: AsyncIterable<Uint8Array>, progress: Progress): AsyncGenerator<Uint8Array, void> {
-  for await (const part of bytes) {
-    progress.add(part.length);
-    yield part;
-  }
+function addS3Options(command: Command): Command {
+  const addressing = 'bucket addressing (default: path with a custom endpoint, otherwise virtual)';
+  return command
+    .option('--s3-endpoint <url>', 'S3-compatible server (default: AWS_ENDPOINT_URL, otherwise AWS)')
+    .addOption(new Option('--s3-addressing <style>', addressing).choices(['path', 'virtual']))
+    .addHelpText('after', locations);
 }
 
-async function requireYes(isGiven: boolean): Promise<void> {
-  if (isGiven) {
-    return;
-  }
-  if (!process.stdin.isTTY) {
-    throw new CommandFailure('All present keys would be replaced. Add --yes if you want that.', exitCodes.wrongUse);
-  }
-  const asking = createInterface({ input: process.stdin, output: process.stderr });
-  // Ctrl-C rejects the question, and Ctrl-D leaves it without an answer.
-  const answer = await Promise.race([
-    asking.question('All present keys will be replaced. Type yes to go on: ').catch(() => ''),
-    once(asking, 'close').then(() => ''),
-  ]);
-  asking.close();
-  if (answer.trim() !== 'yes') {
-    throw new CommandFailure('Nothing was changed.', exitCodes.refused);
-  }
+function list({ output, options, interruption }: Context<S3Flags>, location = ''): Promise<void> {
+  return withLocation(location, { ...options, signal: interruption() }, async ({ store, name }) => {
+    if (name !== null) {
+      throw new CommandFailure(`${location} is not a directory or an S3 prefix.`, exitCodes.wrongUse);
+    }
+    const backups = (await listBackups(store)).map((backup) => ({ ...backup, file: store.locate(backup.name) }));
+    const rows = backups.map(({ file, bytes }) => [file, bytes]);
+    await output.result(backups, () => tableOf(['BACKUP', 'BYTES'], rows));
+  });
 }

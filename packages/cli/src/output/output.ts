@@ -44,3 +44,8 @@ export async function write(text: string | Uint8Array): Promise<void> {
 export function textOf(value: unknown): string {
   return typeof value === 'string' ? value : exactJson.stringify(value);
 }
+
+/** `1 key`, `2 keys`. */
+export function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}

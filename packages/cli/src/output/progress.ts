@@ -26,3 +26,20 @@ export async function showProgress(what: string, unit: string, total: number | n
     },
   };
 }
+
+/** Passes bytes on and shows how many have passed. */
+export async function* withByteProgress(
+  what: string,
+  bytes: AsyncIterable<Uint8Array>,
+  total: number | null,
+): AsyncGenerator<Uint8Array, void> {
+  const progress = await showProgress(what, 'bytes', total);
+  try {
+    for await (const chunk of bytes) {
+      progress.add(chunk.length);
+      yield chunk;
+    }
+  } finally {
+    progress.stop();
+  }
+}

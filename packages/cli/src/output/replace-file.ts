@@ -6,9 +6,12 @@ import { pipeline } from 'node:stream/promises';
 /** Windows, some network file systems and write-only directories do not allow a directory to be synced. */
 const cannotSync: readonly unknown[] = ['EACCES', 'EINVAL', 'EISDIR', 'ENOTSUP', 'EPERM'];
 
+/** Appended to the name of a file while it is being written. */
+export const draftSuffix = '.new';
+
 /** Writes a file that only its owner can read. A crash leaves the old content or the new. Durable when the promise resolves. */
 export async function replaceFile(file: string, content: AsyncIterable<Uint8Array>): Promise<void> {
-  const draft = `${file}.new`;
+  const draft = file + draftSuffix;
   try {
     await pipeline(content, createWriteStream(draft, { mode: 0o600, flush: true }));
     await rename(draft, file);
