@@ -24,6 +24,9 @@ export function assert(condition: boolean, message: string): asserts condition {
  */
 export function at<T>(items: readonly T[], index: number): T {
   const item = items[index];
-  assert(item !== undefined, `no element at ${index} of ${items.length}`);
+  // Not `assert`: formatting its message would cost more than the access.
+  if (item === undefined) {
+    throw new InvariantViolation(`no element at ${index} of ${items.length}`);
+  }
   return item;
 }
