@@ -1,5 +1,4 @@
 import { accessRefusal } from './apply-rights.js';
-import { keysPerLeaseMax } from './commands/lifetimes.js';
 import type { Actor, LeaseCommand } from './commands/commands.js';
 import type { LeaseId, Lifetime } from './commands/lifetimes.js';
 import type { Result, ResultOf } from './commands/result-handlers.js';
@@ -46,8 +45,7 @@ export function lifetimeRefusal(
   if (leases.find(lifetime.lease, lastTimeMs) === undefined) {
     return { kind: 'leaseNotFound' };
   }
-  const isFull = keys.lifetimes.countWith(lifetime.lease, written.map(toOrderedForm)) > keysPerLeaseMax;
-  return isFull ? { kind: 'leaseFull' } : null;
+  return keys.lifetimes.hasRoomFor(lifetime.lease, written.map(toOrderedForm)) ? null : { kind: 'leaseFull' };
 }
 
 /** What a key has besides its value if it is written with this lifetime now. */
@@ -122,11 +120,10 @@ function expire(state: StoreState): ResultOf<Step<'expire'>> {
     deleted += endLease(state, lease?.id ?? 0);
   }
   if (deleted < expiredKeysMax) {
-    const forms = keys.lifetimes.expired(lastTimeMs, expiredKeysMax - deleted);
-    deleted += keys.deleteForms(forms);
+    deleted += keys.deleteExpired(lastTimeMs, expiredKeysMax - deleted);
   }
   state.noteChange(deleted);
-  return { kind: 'expired', hasMore: isOver(leases.first?.endsMs) || isOver(keys.lifetimes.nextMs) };
+  return { kind: 'expired', hasMore: isOver(leases.first?.endsMs) || isOver(keys.nextExpiryMs) };
 }
 
 /**
@@ -136,5 +133,5 @@ function expire(state: StoreState): ResultOf<Step<'expire'>> {
 export function endLease({ leases, keys, level }: StoreState, id: LeaseId, kept?: string): number {
   leases.delete(id);
   const forms = level >= sortedDeletionLevel ? keys.lifetimes.withLease(id) : keys.lifetimes.inInsertionOrder(id);
-  return keys.deleteForms(forms.filter((form) => form !== kept));
+  return keys.deleteForms([...forms].filter((form) => form !== kept));
 }

@@ -160,7 +160,7 @@ export class KeyValueStore {
     return this.state.keys.range(request);
   }
 
-  /** How many keys begin with `prefix`. Takes time in proportion to the answer, about a millisecond for 20,000. */
+  /** How many keys begin with `prefix`. Visits none of them. */
   count(prefix: string): number {
     return this.state.keys.count(prefix);
   }
@@ -205,7 +205,7 @@ export class KeyValueStore {
   get nextEndMs(): number | null {
     const { leases, keys, places, lastTimeMs } = this.state;
     const placesMs = places.size === 0 ? Infinity : lastTimeMs + placeKeptMs;
-    const ends = [leases.first?.endsMs ?? Infinity, keys.lifetimes.nextMs ?? Infinity, placesMs];
+    const ends = [leases.first?.endsMs ?? Infinity, keys.nextExpiryMs, placesMs];
     return Math.min(...ends) === Infinity ? null : Math.min(...ends);
   }
 

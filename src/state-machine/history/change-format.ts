@@ -100,7 +100,9 @@ export function writeChange(
   const recordStart = recordStartOf(bytes, offset);
   if (typeof record === 'string') {
     view.setUint32(recordStart, textBytes(record));
-    textEncoder.encodeInto(record, bytes.subarray(recordStart + lengthBytes));
+    if (!putAscii(bytes, recordStart + lengthBytes, record)) {
+      textEncoder.encodeInto(record, bytes.subarray(recordStart + lengthBytes));
+    }
   } else {
     bytes.set(record, recordStart);
   }
@@ -123,10 +125,11 @@ export function keyAt({ bytes, view }: Memory, offset: number): string {
 /** Whether the key of a change begins with these bytes. */
 export function hasPrefixAt({ bytes, view }: Memory, offset: number, prefix: Uint8Array): boolean {
   const recordStart = recordStartOf(bytes, offset);
-  return (
-    keyLengthOf(view.getUint32(recordStart)) >= prefix.length &&
-    prefix.every((byte, index) => bytes[recordStart + lengthBytes + index] === byte)
-  );
+  let matched = 0;
+  while (matched < prefix.length && bytes[recordStart + lengthBytes + matched] === prefix[matched]) {
+    matched += 1;
+  }
+  return matched === prefix.length && keyLengthOf(view.getUint32(recordStart)) >= prefix.length;
 }
 
 /**

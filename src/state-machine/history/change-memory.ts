@@ -10,6 +10,7 @@ import {
   spareSlabsMax,
 } from '../records/slab-addresses.js';
 import type { SlabAddress } from '../records/slab-addresses.js';
+import { Checksum } from '../records/state-checksum.js';
 import type { Hash64 } from '../records/state-checksum.js';
 import { revisionAt } from './change-format.js';
 import type { Memory } from './change-format.js';
@@ -40,6 +41,8 @@ interface Slab extends Memory {
   used: number;
   /** How many changes were appended to it. */
   count: number;
+  /** Covers these changes. */
+  sum: Checksum;
   /** Offset of each {@link markDistance}th change: a search begins there. */
   marks: number[];
   /** Whether a snapshot may still read from it: it is never reused then. */
@@ -64,6 +67,17 @@ export class ChangeMemory {
   private heldBytes = 0;
   private changesBytes = 0;
   private totalBytes = 0;
+  private changeCount = 0;
+  private sum = new Checksum();
+
+  get count(): number {
+    return this.changeCount;
+  }
+
+  /** Covers all changes. */
+  get checksum(): Hash64 {
+    return this.sum.value();
+  }
 
   /** Address of the oldest change, or of the next one if there is none. */
   get first(): ChangeAddress {
@@ -98,6 +112,9 @@ export class ChangeMemory {
       slab.marks.push(start);
     }
     slab.count += 1;
+    slab.sum.add(hash);
+    this.changeCount += 1;
+    this.sum.add(hash);
     this.changesBytes += taken;
     this.totalBytes += taken;
     view.setUint32(start, taken);
@@ -126,21 +143,19 @@ export class ChangeMemory {
     };
   }
 
-  hash(address: ChangeAddress): Hash64 {
-    const { view } = this.slabOf(address);
-    const start = offsetOf(address) + hashOffset;
-    return { high: view.getInt32(start), low: view.getInt32(start + 4) };
-  }
-
   /** Whether a change has not been dropped. */
   has(address: ChangeAddress): boolean {
     return address >= this.first;
   }
 
-  /** Drops the oldest change. */
-  dropFirst(): void {
+  /** Drops the oldest change, or its whole slab if all of that belongs to one revision. */
+  dropOldest(): void {
     const slab = at(this.slabs, 0);
-    const length = slab.view.getUint32(this.firstOffset);
+    const next = this.firstOffset === 0 ? this.slabs[1] : undefined;
+    const isWhole = next !== undefined && revisionAt(next.view, headBytes) === revisionAt(slab.view, headBytes);
+    const length = isWhole ? slab.used : slab.view.getUint32(this.firstOffset);
+    this.sum.subtract(isWhole ? slab.sum.value() : hashAt(slab.view, this.firstOffset));
+    this.changeCount -= isWhole ? slab.count : 1;
     this.firstOffset += length;
     this.changesBytes -= length;
     if (this.firstOffset < slab.used) {
@@ -153,6 +168,7 @@ export class ChangeMemory {
     if (!slab.isFrozen && slab.bytes.length === slabBytesMax && this.spare.length < spareSlabsMax) {
       slab.used = 0;
       slab.count = 0;
+      slab.sum = new Checksum();
       slab.marks = [];
       this.spare.push(slab);
     }
@@ -165,6 +181,8 @@ export class ChangeMemory {
     this.firstOffset = 0;
     this.heldBytes = 0;
     this.changesBytes = 0;
+    this.changeCount = 0;
+    this.sum = new Checksum();
   }
 
   /** The changes after `revision`, oldest first, without the first `skipped` ones. */
@@ -237,7 +255,19 @@ function* placesIn(slabs: readonly Slab[], firstOffset: number): Generator<Place
   }
 }
 
+function hashAt(view: DataView, start: number): Hash64 {
+  return { high: view.getInt32(start + hashOffset), low: view.getInt32(start + hashOffset + 4) };
+}
+
 function newSlab(length: number): Slab {
   const bytes = new Uint8Array(length);
-  return { bytes, view: new DataView(bytes.buffer), used: 0, count: 0, marks: [], isFrozen: false };
+  return {
+    bytes,
+    view: new DataView(bytes.buffer),
+    used: 0,
+    count: 0,
+    sum: new Checksum(),
+    marks: [],
+    isFrozen: false,
+  };
 }

@@ -4,6 +4,9 @@ import type { ChangeAddress } from './change-memory.js';
 /** A run of this many forms is merged as a tree, which is faster than one form after the other. */
 const bulkLength = 512;
 
+/** Longest run, so that no later request pays for merging a large deletion. */
+const runLengthMax = 16_384;
+
 /**
  * The deletion of each key that does not exist any more, by its form (see key-order.ts).
  *
@@ -15,6 +18,9 @@ export class Deletions {
   private run: { readonly forms: string[]; readonly addresses: ChangeAddress[] } = { forms: [], addresses: [] };
   /** Where tidying continues. */
   private tidied = '';
+  /** The first and the latest deletion since this was last empty; 0: it is empty. */
+  private first: ChangeAddress = 0;
+  private latest: ChangeAddress = 0;
 
   /** @param isKnown - Whether the history still has a change. */
   constructor(private readonly isKnown: (address: ChangeAddress) => boolean) {}
@@ -22,11 +28,13 @@ export class Deletions {
   /** Replaces an earlier deletion of the same key. */
   set(form: string, address: ChangeAddress): void {
     const last = this.run.forms.at(-1);
-    if (last !== undefined && last >= form) {
+    if (last !== undefined && (last >= form || this.run.forms.length === runLengthMax)) {
       this.takeRun();
     }
     this.run.forms.push(form);
     this.run.addresses.push(address);
+    this.first ||= address;
+    this.latest = Math.max(this.latest, address);
   }
 
   /** @returns 0 if none is known. */
@@ -44,9 +52,12 @@ export class Deletions {
     return address;
   }
 
-  /** All that are known from `first` on, in order. */
-  *from(first: string): Generator<[form: string, address: ChangeAddress], void> {
+  /** All that are known from `first` to the end of `prefix`, in order. */
+  *from(first: string, prefix = ''): Generator<[form: string, address: ChangeAddress], void> {
     for (const [form, address] of this.tree.entries(first)) {
+      if (!form.startsWith(prefix)) {
+        return;
+      }
       if (this.isKnown(address)) {
         yield [form, address];
       }
@@ -55,11 +66,21 @@ export class Deletions {
 
   /** Checks the next entry, and removes it if it was forgotten. Called at each change, so that they do not pile up. */
   tidy(): void {
-    if (this.run.forms.length > 0 || this.merged.size === 0) {
+    if (this.first === 0 || this.isKnown(this.first)) {
       return;
     }
-    const next = this.merged.getPairOrNextHigher(this.tidied);
-    this.tidied = next === undefined ? '' : `${next[0]}\0`;
+    if (!this.isKnown(this.latest)) {
+      this.merged.clear();
+      this.run = { forms: [], addresses: [] };
+      this.first = 0;
+    } else if (this.run.forms.length === 0) {
+      this.tidyNext();
+    }
+  }
+
+  private tidyNext(): void {
+    const next = this.merged.nextHigherPair(this.tidied);
+    this.tidied = next?.[0] ?? '';
     if (next !== undefined && !this.isKnown(next[1])) {
       this.merged.delete(next[0]);
     }

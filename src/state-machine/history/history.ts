@@ -1,7 +1,8 @@
 import type { StoredValue } from '../commands/results.js';
+import type { KeyTotals } from '../records/key-leaf.js';
 import { toOrderedForm } from '../records/key-order.js';
 import type { Slot } from '../records/record-slab.js';
-import { Checksum, EntryHasher } from '../records/state-checksum.js';
+import { EntryHasher } from '../records/state-checksum.js';
 import type { Hash64 } from '../records/state-checksum.js';
 import type { ChangeObserver, FormerRecord } from '../records/versioned-map.js';
 import { changeBytes, changeKinds, readChange, revisionAt, writeChange } from './change-format.js';
@@ -22,6 +23,9 @@ const historyBytesDefault = 64 * 1024 * 1024;
 
 /** Changes of a key from one milestone to the next. */
 const milestoneDistance = 512;
+
+/** A deletion takes at least this many bytes more in the history than its record does in a slab, whatever the padding. */
+const deletionOverheadBytesMin = 32;
 
 const none: ChangeAddress = 0;
 const noLinks: Links = { previous: none, milestone: none, count: 0 };
@@ -46,8 +50,6 @@ export class History implements ChangeObserver {
   bytesMax = historyBytesDefault;
   readonly clock = new DayClock();
   private readonly memory = new ChangeMemory();
-  private sum = new Checksum();
-  private changeCount = 0;
   /** Why the present command deletes keys. */
   deletionKind: DeletionKind = changeKinds.deleted;
   private head: ChangeHead = { revision: 0, timeMs: 0, tokenName: '' };
@@ -57,7 +59,7 @@ export class History implements ChangeObserver {
 
   /** Number of changes. */
   get count(): number {
-    return this.changeCount;
+    return this.memory.count;
   }
 
   /** Memory of all changes. */
@@ -67,8 +69,8 @@ export class History implements ChangeObserver {
 
   /** Covers every field. */
   get checksum(): Hash64 {
-    const { high, low } = this.sum.value();
-    const hasher = new EntryHasher(historyDomain).number(this.oldest).number(this.bytesMax).number(this.changeCount);
+    const { high, low } = this.memory.checksum;
+    const hasher = new EntryHasher(historyDomain).number(this.oldest).number(this.bytesMax).number(this.count);
     return this.clock.addTo(hasher.number(high >>> 0).number(low >>> 0)).finish();
   }
 
@@ -104,6 +106,14 @@ export class History implements ChangeObserver {
     this.trim();
   }
 
+  /** Deletions that cannot fit end the history at once, with the result that recording them one by one would have. */
+  admitDeletions({ count, bytes }: Pick<KeyTotals, 'count' | 'bytes'>): boolean {
+    if (this.isRecording() && bytes + count * deletionOverheadBytesMin > this.bytesMax) {
+      this.restart(this.head.revision);
+    }
+    return this.isRecording();
+  }
+
   /**
    * Adds a change that was read from a snapshot. Changes come in their order, and after all keys.
    *
@@ -130,8 +140,6 @@ export class History implements ChangeObserver {
   /** Forgets all changes: `revision` is the oldest that can be read. */
   restart(revision: number): void {
     this.memory.clear();
-    this.sum = new Checksum();
-    this.changeCount = 0;
     this.newest = new SlotLinks();
     this.deletions = this.newDeletions();
     this.oldest = revision;
@@ -153,9 +161,9 @@ export class History implements ChangeObserver {
     return this.deletions.get(form);
   }
 
-  /** Keys that do not exist any more, by their form, from `first` on, each with its deletion. */
-  deletionsFrom(first: string): Iterator<[form: string, ChangeAddress]> {
-    return this.deletions.from(first);
+  /** Keys that do not exist any more, by their form, from `first` to the end of `prefix`, each with its deletion. */
+  deletionsFrom(first: string, prefix: string): Iterator<[form: string, ChangeAddress]> {
+    return this.deletions.from(first, prefix);
   }
 
   /** The change of the same key before this one. @returns 0 if it is not known. */
@@ -212,22 +220,25 @@ export class History implements ChangeObserver {
     return this.memory.has(address) ? address : none;
   }
 
+  /** Whether changes of the present revision are kept. Call it only for a change: without room, that ends the history. */
+  private isRecording(): boolean {
+    if (this.bytesMax === 0) {
+      this.oldest = Math.max(this.oldest, this.head.revision);
+    }
+    return this.head.revision > this.oldest;
+  }
+
   /** @returns 0 if the history has no room for the present revision. */
   private append(kind: ChangeKind, former: FormerRecord | string, links: Links): ChangeAddress {
-    const { head } = this;
-    if (this.bytesMax === 0) {
-      this.oldest = Math.max(this.oldest, head.revision);
-    }
-    if (head.revision <= this.oldest) {
+    if (!this.isRecording()) {
       return none;
     }
+    const { head } = this;
     const hash = hashChange(head, kind, former);
     const record = typeof former === 'string' ? former : former.bytes;
-    const { address, offset, ...memory } = this.memory.append(changeBytes(head, record), links, hash);
-    writeChange(memory, offset, { head, kind, record });
-    this.sum.add(hash);
-    this.changeCount += 1;
-    return address;
+    const place = this.memory.append(changeBytes(head, record), links, hash);
+    writeChange(place, place.offset, { head, kind, record });
+    return place.address;
   }
 
   private linksAfterNewest(slot: Slot): Links {
@@ -243,18 +254,11 @@ export class History implements ChangeObserver {
     while (this.memory.bytes > this.bytesMax) {
       this.oldest = this.revisionOf(this.memory.first);
       while (!this.memory.isEmpty && this.revisionOf(this.memory.first) === this.oldest) {
-        this.dropFirst();
+        this.memory.dropOldest();
       }
       this.clock.forgetBefore(this.oldest);
     }
     this.deletions.tidy();
-  }
-
-  private dropFirst(): void {
-    const { first } = this.memory;
-    this.sum.subtract(this.memory.hash(first));
-    this.changeCount -= 1;
-    this.memory.dropFirst();
   }
 }
 

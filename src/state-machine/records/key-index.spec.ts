@@ -1,100 +1,106 @@
 import { expect, test } from '@jest/globals';
+import { at } from '../../lib/assert.js';
 import { Random } from '../../lib/random.js';
 import { KeyIndex } from './key-index.js';
+import { KeyTotals } from './key-leaf.js';
+import type { RecordSummary } from './key-leaf.js';
 
-/** Every form from `first` to before `end`, found without the index. */
-function within(forms: Iterable<string>, first: string, end: string | null): string[] {
-  return [...forms].filter((form) => form >= first && (end === null || form < end)).sort();
+/** An index beside a plain map of the same keys. */
+class Modelled {
+  readonly records: RecordSummary[] = [];
+  readonly slots = new Map<string, number>();
+  readonly index: KeyIndex;
+  recordsRead = 0;
+
+  constructor(leafLengthMax?: number) {
+    this.index = new KeyIndex((slot) => {
+      this.recordsRead += 1;
+      return at(this.records, slot);
+    }, leafLengthMax);
+  }
+
+  write(form: string, seed: number): void {
+    const extra = { isBytes: false, lease: null, expiresMs: seed % 17, isHolder: seed % 5 === 0 };
+    const after = { bytes: seed, cost: 2 * seed, hash: { high: seed, low: ~seed }, extra: seed % 3 === 0 ? extra : null };
+    const cursor = this.index.findEnd(form) ?? this.index.find(form);
+    if (cursor.slot === undefined) {
+      const slot = this.records.push(after) - 1;
+      this.slots.set(form, slot);
+      this.index.insert(cursor, slot, after);
+    } else {
+      this.index.replace(cursor, { before: at(this.records, cursor.slot), after });
+      this.records[cursor.slot] = after;
+    }
+  }
+
+  remove(form: string): void {
+    const slot = this.slots.get(form);
+    if (slot !== undefined) {
+      this.index.remove(this.index.find(form), at(this.records, slot));
+      this.slots.delete(form);
+    }
+  }
+
+  entries(prefix = ''): [string, number][] {
+    return [...this.slots].filter(([form]) => form.startsWith(prefix)).sort(([a], [b]) => (a < b ? -1 : 1));
+  }
+
+  totals(prefix: string): KeyTotals {
+    const totals = new KeyTotals();
+    for (const [, slot] of this.entries(prefix)) {
+      totals.addRecord(at(this.records, slot), 1);
+    }
+    return totals;
+  }
+
+  expiries(): { form: string; ms: number }[] {
+    return this.entries()
+      .map(([form, slot]) => ({ form, ms: this.records[slot]?.extra?.expiresMs ?? Infinity }))
+      .sort((left, right) => left.ms - right.ms || 0);
+  }
 }
 
-test('the index knows every form with its slot, whatever came and went', () => {
-  const random = new Random(3);
-  const index = new KeyIndex();
-  const expected = new Map<string, number>();
-  const gone: number[] = [];
-  const expectedGone: number[] = [];
-  for (let step = 0; step < 20_000; step += 1) {
-    const form = `${'p'.repeat(random.between({ from: 0, until: 3 }))}${random.between({ from: 0, until: 3_000 })}`;
-    if (random.chance(0.001)) {
-      const end = random.chance(0.5) ? `${form}9` : null;
-      index.deleteRange(form, end, (_, slot) => gone.push(slot));
-      for (const each of within(expected.keys(), form, end)) {
-        expectedGone.push(expected.get(each) ?? NaN);
-        expected.delete(each);
-      }
-    } else if (expected.has(form)) {
-      index.delete(form);
-      expected.delete(form);
-    } else {
-      index.add(form, step);
-      expected.set(form, step);
+test.each([4, 16, 256])('with leaves of %i keys the index agrees with a map, and frozen slots stay', (length) => {
+  const random = new Random(length);
+  const model = new Modelled(length);
+  const { index } = model;
+  const randomForm = (): string => random.between({ from: 0, until: 3000 }).toString(4);
+  for (let round = 0; round < 60; round += 1) {
+    const [frozen, frozenSlots] = [index.freeze(), model.entries().map(([, slot]) => slot)];
+    for (let step = 1; step < 300; step += 1) {
+      model.write(randomForm(), step);
+      model.remove(randomForm());
     }
-    expect(index.get(form)).toBe(expected.get(form));
+    const prefix = randomForm().slice(0, round % 20 === 0 ? 0 : 1 + (round % 4));
+    const forms = model.entries(prefix).map(([form]) => form);
+    expect([index.count(prefix), index.totalsOf(prefix)]).toEqual([forms.length, model.totals(prefix)]);
+    expect(index.removePrefix(prefix).flatMap((leaf) => leaf.forms)).toEqual(forms);
+    forms.forEach((form) => model.slots.delete(form));
+
+    expect(frozen.flat()).toEqual(frozenSlots);
+    expect(index.totals).toEqual(model.totals(''));
+    expect([...index.entries(prefix)]).toEqual(model.entries().filter(([form]) => form >= prefix));
+    expect([...model.slots.keys()].map((form) => index.find(form).slot)).toEqual([...model.slots.values()]);
+    const due = model.expiries().filter(({ ms }) => ms <= round % 7);
+    expect(index.expired(round % 7, round).join()).toBe(
+      due
+        .slice(0, round)
+        .map(({ form }) => form)
+        .join(),
+    );
+    expect(index.nextExpiryMs).toBe(model.expiries()[0]?.ms ?? Infinity);
   }
-  expect(gone.length).toBeGreaterThan(100);
-  expect(gone).toEqual(expectedGone);
-  const sorted = [...expected].sort(([left], [right]) => (left < right ? -1 : 1));
-  expect([...index.entries('')]).toEqual(sorted);
-  expect([index.size, index.last()]).toEqual([sorted.length, sorted.at(-1)?.[0]]);
-  expect(sorted.map(([form]) => index.get(form))).toEqual(sorted.map(([, slot]) => slot));
-  expect([index.count('p', 'q'), index.count('pp', null)]).toEqual([
-    within(expected.keys(), 'p', 'q').length,
-    within(expected.keys(), 'pp', null).length,
-  ]);
 });
 
-test('what is frozen stays', () => {
-  const index = new KeyIndex();
-  index.add('b', 1);
-  index.add('a', 0);
-  const frozen = index.freeze();
-  index.delete('a');
-  index.add('c', 2);
-  index.deleteRange('b', null, () => undefined);
-  expect([...frozen.entries()]).toEqual([
-    ['a', 0],
-    ['b', 1],
-  ]);
-});
-
-test('appended forms are in their order, are found, and come and go like others', () => {
-  const random = new Random(9);
-  const index = new KeyIndex();
-  const seen: boolean[] = [];
-  const expected = new Map<string, number>();
-  for (let number = 0; number < 40_000; number += 1) {
-    const form = `k${String(number).padStart(6, '0')}`;
-    index.append(form, number);
-    expected.set(form, number);
-    if (random.chance(0.0005)) {
-      const other = `${form}-${number}`;
-      // A slot of its own, as each key has.
-      const slot = 40_000 + number;
-      index.add(other, slot);
-      expected.set(other, slot);
-      const gone = `k${String(random.between({ from: 0, until: number + 1 })).padStart(6, '0')}`;
-      if (expected.delete(gone)) {
-        index.delete(gone);
-      }
-    }
-    seen.push(index.size === expected.size && (number % 5_000 > 0 || index.count('k', null) === expected.size));
+test('appended keys fill their leaves, and a prefix of them is counted and removed by reading only its ends', () => {
+  const model = new Modelled();
+  for (let number = 10_000; number < 40_000; number += 1) {
+    model.write(String(number), number);
   }
-  expect(seen).not.toContain(false);
-  expect(index.last()).toBe([...expected.keys()].sort().at(-1));
-  const sorted = [...expected].sort(([left], [right]) => (left < right ? -1 : 1));
-  expect([...index.freeze().entries()]).toEqual(sorted);
-  expect(sorted.map(([form]) => index.get(form))).toEqual(sorted.map(([, slot]) => slot));
-  expect([...index.entries('k03')][0]).toEqual(sorted.find(([form]) => form >= 'k03'));
-});
-
-test('what is frozen stays while forms are appended', () => {
-  const index = new KeyIndex();
-  const forms = Array.from({ length: 20_000 }, (_, number) => String(number).padStart(6, '0'));
-  const frozen = forms.map((form, number) => {
-    index.append(form, number);
-    return number % 5_000 === 0 ? { size: number + 1, sorted: index.freeze() } : null;
-  });
-  for (const each of frozen) {
-    expect(each === null ? 0 : [...each.sorted.values()].length).toBe(each?.size ?? 0);
-  }
+  expect(model.index.freeze()).toHaveLength(Math.ceil(30_000 / 256));
+  model.recordsRead = 0;
+  expect([model.index.count('2'), model.recordsRead]).toEqual([10_000, 0]);
+  model.index.removePrefix('2');
+  expect(model.index.totals.count).toBe(20_000);
+  expect(model.recordsRead).toBeLessThanOrEqual(2 * 256);
 });

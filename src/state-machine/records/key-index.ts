@@ -1,94 +1,218 @@
+import { at } from '../../lib/assert.js';
+import { floorIndex } from '../../lib/sorted-strings.js';
+import { KeyLeaf, KeyTotals } from './key-leaf.js';
+import type { RecordSummary } from './key-leaf.js';
+import { endOfPrefix } from './key-order.js';
 import type { Slot } from './record-slab.js';
-import { compareUnits, SortedTree, treeAbove, treeOf } from './sorted-tree.js';
+import { compareUnits, SortedTree } from './sorted-tree.js';
 
-/** Number of appended forms that go into the tree together, which takes half a millisecond. */
-const runLengthMax = 8192;
+/** Where a key is, or would be inserted. Valid until a key is added or removed. */
+export interface KeyCursor {
+  readonly form: string;
+  /** Undefined if there is no such key. */
+  readonly slot: Slot | undefined;
+  readonly leaf: KeyLeaf;
+  readonly leafNumber: number;
+  readonly position: number;
+}
 
-/** Forms of keys (see key-order.ts) in their order, each with its slot. */
-export type SortedSlots = Pick<SortedTree<string, Slot>, 'entries' | 'values' | 'size'>;
+/** Consecutive keys of one leaf. */
+interface Span {
+  readonly leaf: KeyLeaf;
+  readonly from: number;
+  readonly until: number;
+}
 
-/** Finds the slot of a key by its form, and keeps the forms in order. */
+interface Expiry extends Pick<KeyCursor, 'form' | 'leaf' | 'position'> {
+  readonly expiresMs: number;
+}
+
+/**
+ * Finds the slot of a key by its form (see key-order.ts), and keeps the forms in order.
+ *
+ * It is a sorted list of leaves. Each leaf has the totals and the next expiry of its keys, so a prefix is counted, measured
+ * and removed leaf by leaf: only the keys at its two ends are visited.
+ */
 export class KeyIndex {
-  private merged = new SortedTree<string, Slot>(undefined, compareUnits);
-  /** Appended forms that are not in the tree yet. */
-  private run: { readonly forms: string[]; readonly slots: Slot[] } = { forms: [], slots: [] };
+  /** Of all keys. */
+  readonly totals = new KeyTotals();
+  /** Only the single leaf of an empty index is empty. */
+  private readonly leaves = [new KeyLeaf()];
+  /** The lowest form that belongs in each leaf. */
+  private readonly bounds = [''];
 
-  get size(): number {
-    return this.merged.size + this.run.forms.length;
+  /** @param leafLengthMax - Only tests pass their own. */
+  constructor(
+    private readonly summaryOf: (slot: Slot) => RecordSummary,
+    private readonly leafLengthMax = 256,
+  ) {}
+
+  find(form: string): KeyCursor {
+    const leafNumber = floorIndex(this.bounds, form);
+    const leaf = at(this.leaves, leafNumber);
+    const floor = floorIndex(leaf.forms, form);
+    const slot = floor >= 0 && leaf.forms[floor] === form ? leaf.slots[floor] : undefined;
+    return { form, slot, leaf, leafNumber, position: slot === undefined ? floor + 1 : floor };
   }
 
-  get(form: string): Slot | undefined {
-    return this.tree.get(form);
+  /** Like {@link find} without a search; null unless the form is above all others. */
+  findEnd(form: string): KeyCursor | null {
+    const end = this.end(form);
+    return form > (end.leaf.forms.at(-1) ?? '') ? end : null;
   }
 
-  /** Adds a form that the index does not have. */
-  add(form: string, slot: Slot): void {
-    this.tree.set(form, slot);
-  }
-
-  /** Adds a form that comes after all others. Takes a tenth of the time of {@link add}. */
-  append(form: string, slot: Slot): void {
-    this.run.forms.push(form);
-    this.run.slots.push(slot);
-    if (this.run.forms.length === runLengthMax) {
-      this.takeRun();
+  /** Adds a key that the index does not have. Its record must be stored already. */
+  insert({ form, leaf, leafNumber, position }: KeyCursor, slot: Slot, record: RecordSummary): void {
+    leaf.insert(position, form, slot);
+    leaf.addRecord(position, record);
+    this.totals.addRecord(record, 1);
+    if (leaf.length > this.leafLengthMax) {
+      // Keys that arrive in order leave full leaves behind.
+      const isLast = leafNumber === this.leaves.length - 1 && position === leaf.length - 1;
+      const upper = this.extract({ leaf, from: isLast ? position : leaf.length >>> 1, until: leaf.length });
+      this.leaves.splice(leafNumber + 1, 0, upper);
+      this.bounds.splice(leafNumber + 1, 0, at(upper.forms, 0));
     }
   }
 
-  /** Removes a form that the index has. */
-  delete(form: string): void {
-    this.tree.delete(form);
+  replace({ leaf, position }: KeyCursor, { before, after }: Record<'before' | 'after', RecordSummary>): void {
+    leaf.removeRecord(position, before);
+    leaf.addRecord(position, after);
+    this.totals.addRecord(before, -1);
+    this.totals.addRecord(after, 1);
   }
 
-  /** Removes the forms from `first` to before `end`, or to the last one if `end` is null. Calls `each` for each. */
-  deleteRange(first: string, end: string | null, each: (form: string, slot: Slot) => void): void {
-    this.forRange(first, end, each);
-    const last = end ?? this.tree.maxKey();
-    if (last !== undefined) {
-      this.tree.deleteRange(first, last, end === null);
+  remove({ leaf, leafNumber, position }: KeyCursor, record: RecordSummary): void {
+    leaf.removeRecord(position, record);
+    leaf.remove(position);
+    this.totals.addRecord(record, -1);
+    this.mergeIfSmall(leafNumber);
+  }
+
+  /** @returns The removed keys, in order. */
+  removePrefix(prefix: string): KeyLeaf[] {
+    const { leafNumber } = this.find(prefix);
+    const spans = this.spansOf(prefix);
+    const last = spans.length - 1;
+    const removed = spans.map((span, number) => (number === 0 || number === last ? this.extract(span) : span.leaf));
+    for (const { totals } of removed) {
+      this.totals.addTotals(totals, -1);
+    }
+    if (last > 0) {
+      this.dropLeaves(leafNumber + 1, last - 1);
+      this.mergeIfSmall(leafNumber + 1);
+    }
+    this.mergeIfSmall(leafNumber);
+    return removed.filter(({ length }) => length > 0);
+  }
+
+  count(prefix: string): number {
+    return this.spansOf(prefix).reduce((count, { from, until }) => count + until - from, 0);
+  }
+
+  totalsOf(prefix: string): KeyTotals {
+    const totals = new KeyTotals();
+    for (const span of this.spansOf(prefix)) {
+      totals.addTotals(span.until - span.from === span.leaf.length ? span.leaf.totals : this.measure(span), 1);
+    }
+    return totals;
+  }
+
+  /** Forms with their slots, from `first` on. Valid until a key is added or removed. */
+  *entries(first: string): Generator<[form: string, slot: Slot], void> {
+    let { leafNumber, position } = this.find(first);
+    for (; leafNumber < this.leaves.length; leafNumber += 1) {
+      const { forms, slots } = at(this.leaves, leafNumber);
+      for (; position < forms.length; position += 1) {
+        yield [at(forms, position), at(slots, position)];
+      }
+      position = 0;
     }
   }
 
-  /** Number of forms from `first` to before `end`, or to the last one if `end` is null. */
-  count(first: string, end: string | null): number {
-    return this.forRange(first, end);
+  /** When the next key expires, in milliseconds of the log; Infinity if none does. */
+  get nextExpiryMs(): number {
+    return this.leaves.reduce((earliestMs, leaf) => Math.min(earliestMs, leaf.nextExpiryMs), Infinity);
   }
 
-  /** The last form in order. */
-  last(): string | undefined {
-    return this.run.forms.at(-1) ?? this.merged.maxKey();
-  }
-
-  /** Forms with their slots, from `first` on. */
-  entries(first: string): IterableIterator<[string, Slot]> {
-    return this.tree.entries(first);
-  }
-
-  /** The index as it is now; takes constant time. */
-  freeze(): SortedSlots {
-    return this.tree.clone();
-  }
-
-  /** The tree with all forms, the appended ones included. */
-  private get tree(): SortedTree<string, Slot> {
-    if (this.run.forms.length > 0) {
-      this.takeRun();
+  /** The first forms that have expired at `nowMs`, ordered by expiry, then by form. */
+  expired(nowMs: number, countMax: number): string[] {
+    // A merge of the leaves: the queue has the next key of each.
+    const queue = new SortedTree<Expiry, undefined>(undefined, compareExpiries);
+    const enqueueNext = (leaf: KeyLeaf, previous: number): void => {
+      const position = leaf.nextToExpire(previous);
+      if (position >= 0 && leaf.expiryAt(position) <= nowMs) {
+        queue.set({ expiresMs: leaf.expiryAt(position), form: at(leaf.forms, position), leaf, position }, undefined);
+      }
+    };
+    const due = this.leaves.filter((leaf) => leaf.nextExpiryMs <= nowMs);
+    for (const leaf of due.sort((left, right) => left.nextExpiryMs - right.nextExpiryMs).slice(0, countMax)) {
+      enqueueNext(leaf, -1);
     }
-    return this.merged;
+    const forms: string[] = [];
+    for (let next = queue.minKey(); next !== undefined && forms.length < countMax; next = queue.minKey()) {
+      queue.delete(next);
+      forms.push(next.form);
+      enqueueNext(next.leaf, next.position);
+    }
+    return forms;
   }
 
-  private takeRun(): void {
-    const { forms, slots } = this.run;
-    this.run = { forms: [], slots: [] };
-    this.merged = treeAbove(this.merged, treeOf(forms, slots));
+  /** The slots of all keys in order, leaf by leaf. Later changes do not affect them. */
+  freeze(): readonly (readonly Slot[])[] {
+    return this.leaves.map((leaf) => leaf.freeze());
   }
 
-  private forRange(first: string, end: string | null, each?: (form: string, slot: Slot) => void): number {
-    const last = end ?? this.tree.maxKey();
-    return last === undefined
-      ? 0
-      : this.tree.forRange(first, last, end === null, (form, slot) => {
-          each?.(form, slot);
-        });
+  private end(form: string): KeyCursor {
+    const leafNumber = this.leaves.length - 1;
+    const leaf = at(this.leaves, leafNumber);
+    return { form, slot: undefined, leaf, leafNumber, position: leaf.length };
   }
+
+  /** At least one. The first and the last may be empty. */
+  private spansOf(prefix: string): Span[] {
+    const above = endOfPrefix(prefix);
+    const [start, end] = [this.find(prefix), above === null ? this.end(prefix) : this.find(above)];
+    return this.leaves.slice(start.leafNumber, end.leafNumber + 1).map((leaf) => ({
+      leaf,
+      from: leaf === start.leaf ? start.position : 0,
+      until: leaf === end.leaf ? end.position : leaf.length,
+    }));
+  }
+
+  private measure({ leaf, from, until }: Span): KeyTotals {
+    const totals = new KeyTotals();
+    for (const slot of leaf.slots.slice(from, until)) {
+      totals.addRecord(this.summaryOf(slot), 1);
+    }
+    return totals;
+  }
+
+  private extract(span: Span): KeyLeaf {
+    return span.leaf.extract(span, this.measure(span));
+  }
+
+  /** Merges a leaf that is less than a quarter full with a neighbor that has room. */
+  private mergeIfSmall(leafNumber: number): void {
+    if (at(this.leaves, leafNumber).length >= this.leafLengthMax / 4) {
+      return;
+    }
+    for (const number of [leafNumber - 1, leafNumber]) {
+      const [lower, upper] = [this.leaves[number], this.leaves[number + 1]];
+      if (lower !== undefined && upper !== undefined && lower.length + upper.length <= this.leafLengthMax) {
+        lower.absorb(upper);
+        this.dropLeaves(number + 1, 1);
+        return;
+      }
+    }
+  }
+
+  private dropLeaves(first: number, count: number): void {
+    this.leaves.splice(first, count);
+    this.bounds.splice(first, count);
+  }
+}
+
+function compareExpiries(left: Expiry, right: Expiry): number {
+  return left.expiresMs - right.expiresMs || compareUnits(left.form, right.form);
 }

@@ -1,35 +1,34 @@
+import { keysPerLeaseMax } from '../commands/lifetimes.js';
+import type { LeaseId } from '../commands/lifetimes.js';
 import type { RecordExtra } from './key-record.js';
-import { compareUnits, SortedTree } from './sorted-tree.js';
-
-interface Expiry {
-  readonly expiresMs: number;
-  /** See key-order.ts. */
-  readonly form: string;
-}
+import { compareUnits } from './sorted-tree.js';
 
 /**
- * The keys that do not stay for good: by lease, and by the time at which they expire. It follows from the records of a map,
- * so no snapshot has it.
+ * The keys of each lease, by their forms (see key-order.ts). It follows from the records of a map, so no snapshot has it.
+ *
+ * A key that was deleted by prefix stays in here until its record is reclaimed, but no method shows it.
  */
 export class KeyLifetimes {
-  private readonly byLease = new Map<number, Set<string>>();
-  private readonly byExpiry = new SortedTree<Expiry, undefined>(undefined, compareExpiries);
+  private readonly byLease = new Map<LeaseId, Set<string>>();
 
-  add(form: string, { lease, expiresMs }: RecordExtra): void {
-    if (lease !== null) {
-      const forms = this.byLease.get(lease);
-      if (forms === undefined) {
-        this.byLease.set(lease, new Set([form]));
-      } else {
-        forms.add(form);
-      }
+  /** @param isStale - Whether a key that was added with a lease has been deleted by prefix since. */
+  constructor(private readonly isStale: (form: string, lease: LeaseId) => boolean) {}
+
+  add(form: string, { lease }: RecordExtra): void {
+    if (lease === null) {
+      return;
     }
-    if (expiresMs !== null) {
-      this.byExpiry.set({ expiresMs, form }, undefined);
+    const forms = this.byLease.get(lease);
+    if (forms === undefined) {
+      this.byLease.set(lease, new Set([form]));
+    } else {
+      // A stale entry would keep its position in the insertion order.
+      forms.delete(form);
+      forms.add(form);
     }
   }
 
-  delete(form: string, { lease, expiresMs }: RecordExtra): void {
+  delete(form: string, { lease }: Pick<RecordExtra, 'lease'>): void {
     if (lease !== null) {
       const forms = this.byLease.get(lease);
       forms?.delete(form);
@@ -37,47 +36,44 @@ export class KeyLifetimes {
         this.byLease.delete(lease);
       }
     }
-    if (expiresMs !== null) {
-      this.byExpiry.delete({ expiresMs, form });
+  }
+
+  /** @returns Whether the entry was stale. */
+  deleteIfStale(form: string, lease: LeaseId): boolean {
+    const isStale = this.isStale(form, lease);
+    if (isStale) {
+      this.delete(form, { lease });
     }
+    return isStale;
   }
 
   /** The forms of the keys with a lease, sorted: a node that loaded a snapshot has added them in another order. */
-  withLease(lease: number): readonly string[] {
-    return this.inInsertionOrder(lease).sort(compareUnits);
+  withLease(lease: LeaseId): readonly string[] {
+    return [...this.inInsertionOrder(lease)].sort(compareUnits);
   }
 
   /** The forms of the keys with a lease, in the order in which this node added them. */
-  inInsertionOrder(lease: number): string[] {
-    return [...(this.byLease.get(lease) ?? none)];
+  *inInsertionOrder(lease: LeaseId): Generator<string, void> {
+    for (const form of this.byLease.get(lease) ?? none) {
+      if (!this.deleteIfStale(form, lease)) {
+        yield form;
+      }
+    }
   }
 
-  /** How many keys a lease would have with these distinct forms added. */
-  countWith(lease: number, added: readonly string[]): number {
+  /** Whether a lease stays within {@link keysPerLeaseMax} with these distinct forms added. */
+  hasRoomFor(lease: LeaseId, added: readonly string[]): boolean {
     const forms = this.byLease.get(lease) ?? none;
-    return forms.size + added.filter((form) => !forms.has(form)).length;
-  }
-
-  /** When the next key expires, in milliseconds of the log; null if none does. */
-  get nextMs(): number | null {
-    return this.byExpiry.minKey()?.expiresMs ?? null;
-  }
-
-  /** The forms of the keys that have expired at `nowMs`, the earliest first. */
-  expired(nowMs: number, countMax: number): string[] {
-    const forms: string[] = [];
-    for (const { expiresMs, form } of this.byExpiry.keys()) {
-      if (expiresMs > nowMs || forms.length === countMax) {
+    const addedForms = new Set(added);
+    let excess = forms.size + added.filter((form) => !forms.has(form)).length - keysPerLeaseMax;
+    for (const form of forms) {
+      if (excess <= 0) {
         break;
       }
-      forms.push(form);
+      excess -= Number(this.deleteIfStale(form, lease) && !addedForms.has(form));
     }
-    return forms;
+    return excess <= 0;
   }
 }
 
 const none: ReadonlySet<string> = new Set();
-
-function compareExpiries(left: Expiry, right: Expiry): number {
-  return left.expiresMs - right.expiresMs || compareUnits(left.form, right.form);
-}

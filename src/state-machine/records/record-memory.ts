@@ -1,4 +1,5 @@
 import { assert, at } from '../../lib/assert.js';
+import type { RecordSummary } from './key-leaf.js';
 import type { KeyRecord, RecordExtra, RecordReader } from './key-record.js';
 import { readRecordBytes, recordBytes, RecordSlab } from './record-slab.js';
 import type { RecordHead, Slot } from './record-slab.js';
@@ -151,6 +152,12 @@ export class RecordMemory {
   /** What the record counts towards the quota. */
   cost(address: RecordAddress): number {
     return this.slabOf(address).costAt(offsetOf(address));
+  }
+
+  summary(address: RecordAddress): RecordSummary {
+    const slab = this.slabOf(address);
+    const offset = offsetOf(address);
+    return { bytes: aligned(slab.lengthAt(offset)), cost: slab.costAt(offset), hash: slab.hashAt(offset), extra: slab.extraAt(offset) };
   }
 
   hash(address: RecordAddress): Hash64 {

@@ -3,7 +3,7 @@ import type { RecordAddress } from './record-memory.js';
 import type { Slot } from './record-slab.js';
 
 const slotsPerPage = 4096;
-/** The address of a free slot. */
+/** Ends the list of free slots. */
 const none = -1;
 
 /** The address of the record of each slot, at one moment. */
@@ -16,7 +16,8 @@ export class SlotTable implements FrozenSlots {
   private readonly pages: Float64Array[] = [];
   /** For each page, whether no frozen table shares it. */
   private readonly owned: boolean[] = [];
-  private readonly vacant: Slot[] = [];
+  /** Free slots form a list without extra memory: each holds the next one, see {@link flipLink}. */
+  private firstFree: Slot = none;
   private slotCount = 0;
 
   get(slot: Slot): RecordAddress {
@@ -25,9 +26,10 @@ export class SlotTable implements FrozenSlots {
 
   /** Returns a free slot. It has no address until {@link set} is called. */
   add(): Slot {
-    const vacant = this.vacant.pop();
-    if (vacant !== undefined) {
-      return vacant;
+    const slot = this.firstFree;
+    if (slot !== none) {
+      this.firstFree = flipLink(entryIn(this.pages, slot));
+      return slot;
     }
     this.slotCount += 1;
     return this.slotCount - 1;
@@ -44,8 +46,8 @@ export class SlotTable implements FrozenSlots {
 
   /** Frees the slot of a removed key. Another key can get it later. */
   free(slot: Slot): void {
-    this.pageToChange(slot)[slot % slotsPerPage] = none;
-    this.vacant.push(slot);
+    this.pageToChange(slot)[slot % slotsPerPage] = flipLink(this.firstFree);
+    this.firstFree = slot;
   }
 
   /** Takes time in proportion to the number of pages, one per {@link slotsPerPage} keys. */
@@ -66,7 +68,16 @@ export class SlotTable implements FrozenSlots {
 }
 
 function addressIn(pages: readonly Float64Array[], slot: Slot): RecordAddress {
-  const address = at(pages, Math.floor(slot / slotsPerPage))[slot % slotsPerPage];
-  assert(address !== undefined && address !== none, 'a slot stands for a key');
+  const address = entryIn(pages, slot);
+  assert(address >= 0, 'a slot stands for a key');
   return address;
+}
+
+function entryIn(pages: readonly Float64Array[], slot: Slot): number {
+  return pages[Math.floor(slot / slotsPerPage)]?.[slot % slotsPerPage] ?? none;
+}
+
+/** Turns a slot or {@link none} into a negative number, which is no address, and back. */
+function flipLink(link: number): number {
+  return (-2 - link) | 0;
 }

@@ -1,7 +1,6 @@
 import sortedBtree from 'sorted-btree';
 import { bulkLoad } from 'sorted-btree/extended/bulkLoad.js';
 import unionModule from 'sorted-btree/extended/union.js';
-import { assert } from '../../lib/assert.js';
 
 /** Maximum number of keys in a node, and of children. */
 const nodeLengthMax = 32;
@@ -22,13 +21,6 @@ export function compareUnits(left: string, right: string): number {
 /** Builds a tree from sorted keys and their values, beginning at the leaves. This takes no longer than copying them. */
 export function treeOf<V>(keys: string[], values: V[]): SortedTree<string, V> {
   return bulkLoad(keys, values, nodeLengthMax, compareUnits);
-}
-
-/** Joins two trees and reuses their nodes. Every key of `upper` must be above those of `lower`. */
-export function treeAbove<V>(lower: SortedTree<string, V>, upper: SortedTree<string, V>): SortedTree<string, V> {
-  return unionModule.default<SortedTree<string, V>, string, V>(lower, upper, (key) => {
-    assert(false, `${key} is in one of the two trees alone`);
-  });
 }
 
 /** Joins two trees. A key that both have keeps the value of `newer`. */

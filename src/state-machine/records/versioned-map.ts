@@ -1,27 +1,27 @@
+import { at } from '../../lib/assert.js';
 import { textBytes } from '../../lib/bytes.js';
+import { keyCost } from './key-cost.js';
 import { KeyIndex } from './key-index.js';
-import { endOfPrefix, fromOrderedForm, toOrderedForm } from './key-order.js';
+import type { KeyCursor } from './key-index.js';
+import type { KeyLeaf, KeyTotals, RecordSummary } from './key-leaf.js';
+import { fromOrderedForm, toOrderedForm } from './key-order.js';
 import { KeyLifetimes } from './key-lifetimes.js';
 import { LockHolders } from './lock-holders.js';
 import type { KeyRecord, RecordExtra, RecordReader } from './key-record.js';
 import { pageOf } from './page.js';
+import { RecordCollector } from './record-collector.js';
 import { RecordMemory } from './record-memory.js';
 import type { RecordAddress } from './record-memory.js';
 import type { RangeItem, RangeRequest, RangeResult, StoredValue } from '../commands/results.js';
 import { SlotTable } from './slot-table.js';
-import type { Slot } from './record-slab.js';
-import { Checksum, EntryHasher } from './state-checksum.js';
+import { recordBytes } from './record-slab.js';
+import type { RecordHead, Slot } from './record-slab.js';
+import { aligned } from './slab-addresses.js';
+import { hashReadRecord, hashRecord } from './record-hash.js';
 import type { Hash64 } from './state-checksum.js';
 
-/** Estimated memory of a key besides its record, in bytes: its text, its place in the tree, its slot. */
+/** Estimated memory of a key besides its record, in bytes: its text, its place in the index, its slot. */
 export const keyOverheadBytes = 95;
-
-/** Distinguishes the hash of a key from those of the other parts of the state. */
-const hashDomain = 1;
-
-/** Bytes of records that are checked for garbage: per byte that was written or freed, and at most after one change. */
-const tidiedPerByte = 4;
-const tidiedBytesMax = 256 * 1024;
 
 /** The keys of a map at one moment. */
 export interface FrozenKeys {
@@ -45,6 +45,8 @@ export interface ChangeObserver {
   noteReplaced(slot: Slot, record: FormerRecord): void;
   /** The slot can belong to another key afterwards. */
   noteDeleted(slot: Slot, record: FormerRecord, form: string): void;
+  /** Announces the deletion of a prefix. @returns Whether {@link noteDeleted} is to be called for its keys. */
+  admitDeletions(totals: Pick<KeyTotals, 'count' | 'bytes'>): boolean;
 }
 
 /**
@@ -54,41 +56,61 @@ export interface ChangeObserver {
  * So the garbage collector visits one text per key, and overwriting a value changes one number.
  *
  * Freezing copies no keys or values. The checksum and the size are updated with each change.
+ *
+ * Deleting a prefix unlinks its keys at once. Their records are reclaimed in steps, which no result depends on.
  */
 export class VersionedMap {
-  private readonly index = new KeyIndex();
+  private readonly index = new KeyIndex((slot) => this.memory.summary(this.slots.get(slot)));
   private readonly slots = new SlotTable();
   private readonly memory = new RecordMemory();
-  private readonly sum = new Checksum();
-  /** Bytes of records that are still to be checked for garbage. */
-  private owedBytes = 0;
   observer: ChangeObserver | null = null;
-  /** The keys that do not stay for good. */
-  readonly lifetimes = new KeyLifetimes();
+  /** The keys that have leases. */
+  readonly lifetimes: KeyLifetimes = new KeyLifetimes(
+    (form, lease) => this.garbage.hasUnlinked && this.extraOf(fromOrderedForm(form))?.lease !== lease,
+  );
   /** The keys that hold locks. */
   readonly holders = new LockHolders();
+  private readonly garbage = new RecordCollector(this.memory, this.slots, this.lifetimes);
 
   freeze(): FrozenKeys {
-    const sorted = this.index.freeze();
+    const leaves = this.index.freeze();
     const slots = this.slots.freeze();
     const memory = this.memory.freeze();
     return {
-      keyCount: sorted.size,
+      keyCount: this.keyCount,
       *records() {
-        for (const slot of sorted.values()) {
-          yield memory.record(slots.get(slot));
+        for (const leaf of leaves) {
+          for (const slot of leaf) {
+            yield memory.record(slots.get(slot));
+          }
         }
       },
     };
   }
 
   get keyCount(): number {
-    return this.index.size;
+    return this.index.totals.count;
   }
 
   /** Estimated memory of keys and values, in bytes: their records and {@link keyOverheadBytes} per key. */
   get byteEstimate(): number {
-    return this.memory.liveBytes + this.index.size * keyOverheadBytes;
+    return this.index.totals.bytes + this.keyCount * keyOverheadBytes;
+  }
+
+  /** What all keys count towards the quota. */
+  get usedBytes(): number {
+    return this.index.totals.cost;
+  }
+
+  /** What a key counts towards the quota; 0 if there is no such key. */
+  costOf(key: string): number {
+    const address = this.addressOf(key);
+    return address === undefined ? 0 : this.memory.cost(address);
+  }
+
+  /** What the keys with a prefix count towards the quota. */
+  prefixBytes(prefix: string): number {
+    return this.index.totalsOf(toOrderedForm(prefix)).cost;
   }
 
   /** Memory of the slabs that hold the records, with the garbage in them, in bytes. */
@@ -98,7 +120,12 @@ export class VersionedMap {
 
   /** Covers all keys with their values and revisions. */
   get checksum(): Hash64 {
-    return this.sum.value();
+    return this.index.totals.sum.value();
+  }
+
+  /** When the next key expires, in milliseconds of the log; Infinity if none does. */
+  get nextExpiryMs(): number {
+    return this.index.nextExpiryMs;
   }
 
   /** The value is a view, valid until the next change. */
@@ -130,20 +157,21 @@ export class VersionedMap {
    * @param isNew - The key counts as created now: so each key changes once in a revision, also one that ends and begins again.
    */
   write({ key, value, extra }: Pick<KeyRecord, 'key' | 'value' | 'extra'>, revision: number, isNew = false): void {
-    const form = toOrderedForm(key);
-    const slot = this.index.get(form);
+    const cursor = this.index.find(toOrderedForm(key));
+    const { form, slot } = cursor;
     if (slot === undefined) {
-      this.add(form, { key, value, extra, createRevision: revision, modRevision: revision, version: 1 });
-      this.tidy(value.length);
+      this.add(cursor, { key, value, extra, createRevision: revision, modRevision: revision, version: 1 });
+      this.garbage.noteChange(key.length + value.length, revision);
       return;
     }
     const old = this.slots.get(slot);
     this.observer?.noteReplaced(slot, this.formerRecord(old));
     const createRevision = isNew ? revision : this.memory.createRevision(old);
     const version = isNew ? 1 : this.memory.version(old) + 1;
-    const freed = this.removeRecord(form, old);
-    this.slots.set(slot, this.store(form, { key, value, extra, createRevision, modRevision: revision, version }, slot));
-    this.tidy(freed + value.length);
+    const before = this.removeRecord(form, old);
+    const record = { key, value, extra, createRevision, modRevision: revision, version };
+    this.index.replace(cursor, { before, after: this.store(form, record, { slot, hash: hashRecord(form, record) }) });
+    this.garbage.noteChange(before.bytes + value.length, revision);
   }
 
   /**
@@ -153,65 +181,80 @@ export class VersionedMap {
    * @throws MalformedBytesError if the value is not UTF-8. Nothing is added then.
    */
   append(record: KeyRecord): boolean {
-    const form = toOrderedForm(record.key);
-    if (!this.isAbove(form)) {
-      return false;
+    const cursor = this.index.findEnd(toOrderedForm(record.key));
+    if (cursor !== null) {
+      this.add(cursor, record);
     }
-    const hash = hashRecord(form, record);
-    const slot = this.addLast(form, hash);
-    this.noteExtra(form, record.extra);
-    this.slots.set(slot, this.memory.add(record, { keyBytes: textBytes(record.key), slot, hash }));
-    return true;
+    return cursor !== null;
   }
 
   /** Like {@link append} for the record that a reader has just read. Its bytes are copied as they are. */
   appendRead(record: RecordReader): boolean {
     const form = toOrderedForm(record.key);
-    if (!this.isAbove(form)) {
+    const cursor = this.index.findEnd(form);
+    if (cursor === null) {
       return false;
     }
-    const hash = hashOf(form, record, { value: record.bytes, from: record.valueStart, until: record.valueEnd });
-    const slot = this.addLast(form, hash);
+    const hash = hashReadRecord(form, record);
+    const slot = this.slots.add();
     this.noteExtra(form, record.extra);
     this.slots.set(slot, this.memory.addRead(record, { slot, hash }));
+    this.index.insert(cursor, slot, this.memory.summary(this.slots.get(slot)));
     return true;
   }
 
   /** @returns Whether the key existed. */
   delete(key: string): boolean {
-    return this.deleteForm(toOrderedForm(key));
+    return this.deleteForms([toOrderedForm(key)]) > 0;
   }
 
   /** Deletes keys by their forms. @returns The number of those that existed. */
   deleteForms(forms: readonly string[]): number {
-    return forms.filter((form) => this.deleteForm(form)).length;
-  }
-
-  private deleteForm(form: string): boolean {
-    const slot = this.index.get(form);
-    if (slot === undefined) {
-      return false;
+    const { count, bytes } = this.index.totals;
+    for (const form of forms) {
+      const cursor = this.index.find(form);
+      if (cursor.slot !== undefined) {
+        const address = this.slots.get(cursor.slot);
+        this.observer?.noteDeleted(cursor.slot, this.formerRecord(address), form);
+        this.index.remove(cursor, this.removeRecord(form, address));
+        this.slots.free(cursor.slot);
+      }
     }
-    this.index.delete(form);
-    this.tidy(this.release(form, slot));
-    return true;
+    if (this.keyCount < count) {
+      this.garbage.noteChange(bytes - this.index.totals.bytes);
+    }
+    return count - this.keyCount;
   }
 
-  /** @returns The number of deleted keys. */
+  /** Deletes keys that have expired at `nowMs`, the earliest first. @returns Their number. */
+  deleteExpired(nowMs: number, countMax: number): number {
+    return this.deleteForms(this.index.expired(nowMs, countMax));
+  }
+
+  /** Visits only keys that the observer records and leaves with lock holders. @returns The number of deleted keys. */
   deletePrefix(prefix: string): number {
-    const first = toOrderedForm(prefix);
-    const before = this.index.size;
-    let freed = 0;
-    this.index.deleteRange(first, endOfPrefix(first), (form, slot) => {
-      freed += this.release(form, slot);
-    });
-    this.tidy(freed);
-    return before - this.index.size;
+    const { totals } = this.index;
+    const { count, bytes } = totals;
+    const leaves = this.index.removePrefix(toOrderedForm(prefix));
+    const deleted = { count: count - totals.count, bytes: bytes - totals.bytes };
+    const observer = deleted.count > 0 && this.observer?.admitDeletions(deleted) === true ? this.observer : null;
+    for (const leaf of leaves) {
+      if (observer !== null || leaf.totals.holderCount > 0) {
+        this.reportDeleted(leaf, observer);
+      }
+      this.garbage.addUnlinked(leaf);
+    }
+    this.garbage.noteChange(deleted.bytes);
+    return deleted.count;
+  }
+
+  /** Takes one short step in returning the memory of deleted keys. Invalidates views. @returns Whether there is more to do. */
+  reclaim(): boolean {
+    return this.garbage.step();
   }
 
   count(prefix: string): number {
-    const first = toOrderedForm(prefix);
-    return prefix === '' ? this.index.size : this.index.count(first, endOfPrefix(first));
+    return this.index.count(toOrderedForm(prefix));
   }
 
   /** The values are views, valid until the next change. */
@@ -231,7 +274,7 @@ export class VersionedMap {
   }
 
   slotOf(form: string): Slot | undefined {
-    return this.index.get(form);
+    return this.index.find(form).slot;
   }
 
   /** The value is a view, valid until the next change. */
@@ -253,30 +296,17 @@ export class VersionedMap {
   }
 
   private addressOf(key: string): RecordAddress | undefined {
-    const slot = this.index.get(toOrderedForm(key));
+    const slot = this.slotOf(toOrderedForm(key));
     return slot === undefined ? undefined : this.slots.get(slot);
   }
 
   /** Adds a key that the map does not have. */
-  private add(form: string, record: KeyRecord): void {
+  private add(cursor: KeyCursor, record: KeyRecord): void {
+    const { form } = cursor;
+    const hash = hashRecord(form, record);
     const slot = this.slots.add();
     this.observer?.noteCreated(slot, record.key, form);
-    this.index.add(form, slot);
-    this.slots.set(slot, this.store(form, record, slot));
-  }
-
-  /** Whether a form comes after all forms in the map. */
-  private isAbove(form: string): boolean {
-    const last = this.index.last();
-    return last === undefined || form > last;
-  }
-
-  /** Adds a form that comes after all forms in the map, and returns its slot. */
-  private addLast(form: string, hash: Hash64): Slot {
-    const slot = this.slots.add();
-    this.index.append(form, slot);
-    this.sum.add(hash);
-    return slot;
+    this.index.insert(cursor, slot, this.store(form, record, { slot, hash }));
   }
 
   private noteExtra(form: string, extra: RecordExtra | null): void {
@@ -286,69 +316,38 @@ export class VersionedMap {
     }
   }
 
-  private store(form: string, record: KeyRecord, slot: Slot): RecordAddress {
-    this.noteExtra(form, record.extra);
-    const hash = hashRecord(form, record);
-    this.sum.add(hash);
-    return this.memory.add(record, { keyBytes: textBytes(record.key), slot, hash });
+  private store(form: string, record: KeyRecord, { slot, hash }: RecordHead): RecordSummary {
+    const { key, extra } = record;
+    const keyBytes = textBytes(key);
+    this.noteExtra(form, extra);
+    this.slots.set(slot, this.memory.add(record, { keyBytes, slot, hash }));
+    const cost = keyCost(keyBytes, record.value.length, extra !== null);
+    return { bytes: aligned(recordBytes(record, keyBytes)), cost, hash, extra };
   }
 
-  /** Frees the slot of a removed key. @returns Size of the record in bytes. */
-  private release(form: string, slot: Slot): number {
-    const address = this.slots.get(slot);
-    this.observer?.noteDeleted(slot, this.formerRecord(address), form);
-    const freed = this.removeRecord(form, address);
-    this.slots.free(slot);
-    return freed;
+  private reportDeleted({ forms, slots, totals }: KeyLeaf, observer: ChangeObserver | null): void {
+    forms.forEach((form, position) => {
+      const slot = at(slots, position);
+      const address = this.slots.get(slot);
+      observer?.noteDeleted(slot, this.formerRecord(address), form);
+      const extra = totals.holderCount > 0 ? this.memory.extra(address) : null;
+      if (extra !== null) {
+        this.holders.delete(form, extra);
+      }
+    });
   }
 
   private formerRecord(address: RecordAddress): FormerRecord {
     return { bytes: this.memory.bytes(address), hash: this.memory.hash(address) };
   }
 
-  /** Removes a record from the memory and the checksum. @returns Its size in bytes. */
-  private removeRecord(form: string, address: RecordAddress): number {
-    const extra = this.memory.extra(address);
-    if (extra !== null) {
-      this.lifetimes.delete(form, extra);
-      this.holders.delete(form, extra);
+  private removeRecord(form: string, address: RecordAddress): RecordSummary {
+    const record = this.memory.summary(address);
+    if (record.extra !== null) {
+      this.lifetimes.delete(form, record.extra);
+      this.holders.delete(form, record.extra);
     }
-    this.sum.subtract(this.memory.hash(address));
-    return this.memory.remove(address);
+    this.memory.remove(address);
+    return record;
   }
-
-  /** Collects garbage after a change. @param bytes - Bytes that the change wrote or freed. */
-  private tidy(bytes: number): void {
-    this.owedBytes += bytes * tidiedPerByte;
-    const checkedBytes = Math.min(this.owedBytes, tidiedBytesMax);
-    const hasMore = this.memory.tidy(checkedBytes, this.slots);
-    this.owedBytes = hasMore ? this.owedBytes - checkedBytes : 0;
-  }
-}
-
-/** The hash of one key in the checksum of the state. */
-export function hashRecord(form: string, record: KeyRecord): Hash64 {
-  return hashOf(form, record, { value: record.value, from: 0, until: record.value.length });
-}
-
-/** The hash of the record whose value is in `value`, from `from` to before `until`. */
-function hashOf(
-  form: string,
-  record: Omit<KeyRecord, 'value'>,
-  { value, from, until }: { readonly value: Uint8Array; readonly from: number; readonly until: number },
-): Hash64 {
-  const { extra } = record;
-  const hasher = new EntryHasher(hashDomain).text(form);
-  const valued = extra?.isBytes === true ? hasher.raw(value, from, until) : hasher.utf8(value, from, until);
-  valued.number(record.createRevision).number(record.modRevision).number(record.version);
-  return (extra === null ? valued : withExtra(valued, extra)).finish();
-}
-
-/** Only for records with {@link RecordExtra}: the hash of all others is that of versions which do not know it. */
-function withExtra(hasher: EntryHasher, { isBytes, lease, expiresMs, isHolder }: RecordExtra): EntryHasher {
-  // A lease and an expiry are at least 1, so 0 means that there is none.
-  return hasher
-    .number((isBytes ? 1 : 0) + (isHolder === true ? 2 : 0))
-    .number(lease ?? 0)
-    .number(expiresMs ?? 0);
 }

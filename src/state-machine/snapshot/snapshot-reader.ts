@@ -8,7 +8,7 @@ import { isFingerprint, isRememberedKey } from '../commands/visible-ascii.js';
 import { readChange } from '../history/change-format.js';
 import { toOrderedForm } from '../records/key-order.js';
 import { RecordReader } from '../records/key-record.js';
-import { hashRecord } from '../records/versioned-map.js';
+import { hashRecord } from '../records/record-hash.js';
 import { PageSplitter } from './page-splitter.js';
 import { isRestoreId } from '../commands/restore-codec.js';
 import { RestoreStaging } from '../state/restore-staging.js';

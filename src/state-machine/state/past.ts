@@ -84,7 +84,7 @@ export class Past {
     return pageOf(this.items(request, revision), request);
   }
 
-  /** Takes time in proportion to the present keys with that prefix and to the changes after the revision. */
+  /** Takes time in proportion to the changes after the revision. */
   count(prefix: string, revision: number): number {
     const prefixBytes = encodeText(prefix);
     let count = this.keys.count(prefix);
@@ -159,7 +159,8 @@ export class Past {
     const after = toOrderedForm(request.after ?? '');
     const first = this.keys.firstOf(request);
     let keyCount = 0;
-    for (const [form, slot, deletion] of mergeOrdered(this.keys.slotsFrom(first), this.history.deletionsFrom(first))) {
+    const deletions = this.history.deletionsFrom(first, prefix);
+    for (const [form, slot, deletion] of mergeOrdered(this.keys.slotsFrom(first), deletions)) {
       if (!form.startsWith(prefix)) {
         return;
       }
