@@ -2,7 +2,7 @@ import { Global, Module } from '@nestjs/common';
 import { APP_GUARD } from '@nestjs/core';
 import { Access } from './access.js';
 import { AuditLog } from './audit-log.js';
-import { ClientCommands } from '../gateway/client-commands.js';
+import { ClientCommands } from '../gateway/gateway.js';
 import { HostNames } from '../../http/routes/shared/host-names.js';
 import { NodeSecrets } from './node-secrets.js';
 import { OpenRequests } from './open-requests.js';

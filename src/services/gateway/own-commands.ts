@@ -9,7 +9,7 @@ import type {
   ResultHandlers,
   ResultKindOf,
 } from '../../state-machine/index.js';
-import { encodeFor } from './client-commands.js';
+import { encodeFor } from './gateway.js';
 
 /** The commands that need no permission, see `needsOf`. */
 type Unrestricted = { kind: 'level' | 'history' } | { step: 'expire' | 'root' | 'renew' | 'leave' };

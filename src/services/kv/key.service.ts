@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { Access } from '../auth/access.js';
-import { ClientCommands } from '../gateway/client-commands.js';
-import type { ClientCommand } from '../gateway/client-commands.js';
+import { ClientCommands } from '../gateway/gateway.js';
+import type { ClientCommand } from '../gateway/gateway.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { ReadLevel } from '../../consensus/raft.service.js';
 import { Answer, LeaderRouting, LevelGate, Problem, SETTINGS } from '../../http/index.js';

@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { ClientCommands, refuseWith } from '../gateway/client-commands.js';
+import { ClientCommands, refuseWith } from '../gateway/gateway.js';
 import { Answer, joinBody, LeaderRouting, LevelGate, Problem, SETTINGS } from '../../http/index.js';
 import type { ApiRequest, Settings } from '../../http/index.js';
 import { refuseCondition } from '../../http/routes/kv/conditions.js';

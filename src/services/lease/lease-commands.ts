@@ -1,5 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { ClientCommands } from '../gateway/client-commands.js';
+import { ClientCommands } from '../gateway/gateway.js';
 import { LeaderRouting, LevelGate, SETTINGS } from '../../http/index.js';
 import type { ApiRequest, Deadline, Settings } from '../../http/index.js';
 import { idempotencyOf } from '../../http/routes/shared/idempotency.js';

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { z } from 'zod';
 import { Access } from '../auth/access.js';
-import { ClientCommands, refuseWith } from '../gateway/client-commands.js';
+import { ClientCommands, refuseWith } from '../gateway/gateway.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { Answer, jsonAnswer, LeaderRouting, readJsonBody } from '../../http/index.js';
 import type { ApiRequest } from '../../http/index.js';

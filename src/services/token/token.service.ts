@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { Inject, Injectable } from '@nestjs/common';
 import { Access, accessProblem } from '../auth/access.js';
-import { ClientCommands, refuseWith } from '../gateway/client-commands.js';
+import { ClientCommands, refuseWith } from '../gateway/gateway.js';
 import { credentialsOf, digestOf, sessionCookie, sessionSecretOf } from '../auth/credentials.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { Answer, jsonAnswer, LeaderRouting, LevelGate, Problem, readJsonBody, SETTINGS } from '../../http/index.js';

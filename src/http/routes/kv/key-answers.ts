@@ -1,4 +1,4 @@
-import { refuseWith } from '../../../services/gateway/client-commands.js';
+import { refuseWith } from '../../../services/gateway/gateway.js';
 import { Answer, joinBody, jsonAnswer, JSON_CONTENT_TYPE } from '../../index.js';
 import type { BodyText, HeaderList } from '../../index.js';
 import { decodeText } from '../../../lib/bytes.js';
