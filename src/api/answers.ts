@@ -21,6 +21,11 @@ export interface Page<Value = unknown> {
   readonly revision: number;
 }
 
+export interface Count {
+  readonly count: number;
+  readonly revision: number;
+}
+
 export interface Written {
   readonly revision: number;
 }
@@ -74,6 +79,20 @@ export type WatchLine<Value = unknown> =
 export interface Lease {
   readonly lease: string;
   readonly ttlMs: number;
+}
+
+export interface LeaseStatus extends Lease {
+  readonly remainingMs: number;
+}
+
+export interface LeaseDetails extends LeaseStatus {
+  readonly keys: readonly string[];
+}
+
+export interface LeasePage {
+  readonly leases: readonly LeaseStatus[];
+  /** `after` of the next page; null: this is the last one. */
+  readonly next: string | null;
 }
 
 export interface Lock extends Lease {

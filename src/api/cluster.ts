@@ -1,0 +1,78 @@
+/** The fields that clients read of the responses about the cluster. The schemas in cluster/ describe all fields. */
+
+export interface Member {
+  readonly id: string;
+  readonly httpAddr: string;
+  readonly raftAddr: string;
+  readonly voter: boolean;
+}
+
+/** Null fields are known only to the leader, which did not respond. */
+export interface MemberState extends Member {
+  readonly role: 'leader' | 'follower' | 'learner';
+  readonly lagEntries: number | null;
+  readonly lastContactMs: number | null;
+  readonly healthy: boolean | null;
+}
+
+/** `GET /cluster`. */
+export interface Cluster {
+  readonly clusterId: string | null;
+  /** The node that responds. */
+  readonly nodeId: string;
+  readonly leaderId: string | null;
+  readonly term: number;
+  readonly level: number;
+  readonly levelHeldBackBy: readonly string[];
+  readonly revision: number;
+  readonly failuresTolerated: number | null;
+  readonly members: readonly MemberState[];
+  readonly changes: readonly { readonly detail: string }[];
+  readonly alarms: readonly { readonly code: string; readonly detail: string }[];
+}
+
+/** The members after a change. */
+export interface Membership {
+  readonly clusterId: string;
+  readonly members: readonly Member[];
+}
+
+/** `POST /cluster/leader`. */
+export interface Leader {
+  readonly leaderId: string;
+  readonly term: number;
+}
+
+/** `GET /status`. */
+export interface NodeStatus {
+  readonly version: string;
+  readonly uptimeSeconds: number;
+  readonly memory: { readonly rssBytes: number };
+  readonly node: { readonly id: string; readonly phase: string };
+  readonly raft: { readonly role: string };
+  readonly log: { readonly bytes: number };
+  readonly storage: { readonly usedBytes: number | null; readonly freeBytes: number | null; readonly isFull: boolean };
+  readonly events: readonly { readonly time: string; readonly text: string }[];
+}
+
+/** `GET /cluster/founding`. */
+export interface BootstrapReport {
+  readonly nodeId: string;
+  readonly expect: number;
+  /** Each is a node id and an instance id. */
+  readonly sees: readonly string[];
+}
+
+/** `GET /cluster/recovery`. */
+export interface Recovery {
+  readonly isQuorumLost: boolean;
+  /** The survivor to recover from; readonly null: none yet. */
+  readonly choose: string | null;
+  readonly advice: string;
+  readonly members: readonly {
+    readonly id: string;
+    readonly state: string;
+    readonly lastTerm: number | null;
+    readonly lastIndex: number | null;
+  }[];
+}

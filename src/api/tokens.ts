@@ -1,0 +1,45 @@
+/** The responses of `/token` and `/rights`. */
+
+export type TokenRule =
+  | { readonly access: 'admin' }
+  | { readonly access: 'read' | 'write'; readonly prefix: string }
+  | { readonly access: 'read' | 'write'; readonly key: string };
+
+/** A token without its secret. */
+export interface TokenInfo {
+  readonly id: string;
+  readonly name: string;
+  readonly rules: readonly TokenRule[];
+  /** When it expires, in ISO 8601; null: never. */
+  readonly ends: string | null;
+}
+
+export interface CreatedToken extends TokenInfo {
+  /** What clients send: the id, a dot and the secret. */
+  readonly token: string;
+}
+
+export interface TokenList {
+  readonly tokens: readonly TokenInfo[];
+}
+
+/** `GET /rights`. */
+export interface AuthStatus {
+  readonly required: boolean;
+  readonly hasRootToken: boolean;
+  /** `refused` is null for a node that did not respond. */
+  readonly nodes: readonly { readonly id: string; readonly refused: readonly Visitor[] | null }[];
+}
+
+/** A client that would be refused if tokens were required. */
+export interface Visitor {
+  /** Address that the request came from. */
+  readonly from: string;
+  /** Method and route of its last request. */
+  readonly request: string;
+  /** Name of its token; null: it had none that is known. */
+  readonly token: string | null;
+  readonly count: number;
+  /** Time of day of its last request. */
+  readonly last: string;
+}
