@@ -46,14 +46,14 @@ export default defineConfig(
   },
   {
     files: ['src/**/*.ts'],
-    ignores: ['src/services/gateway/{client,own}-commands.ts'],
+    ignores: ['src/services/gateway/gateway.ts'],
     rules: {
       'no-restricted-syntax': [
         'error',
         {
           selector:
             "MemberExpression[property.name=/^propose(Own)?$/]:matches([object.name='raft'], [object.property.name='raft'])",
-          message: 'Use ClientCommands or proposeOwn(): they require a handler for every result.',
+          message: 'Use the Gateway: it checks the feature level and requires a handler for every result.',
         },
       ],
     },

@@ -1,13 +1,14 @@
 import { Inject, Injectable } from '@nestjs/common';
+import { SETTINGS } from '../config/config.module.js';
+import { programVersion } from '../config/reading/program-version.js';
+import type { Settings } from '../config/table/settings.js';
 import { describeDivergence } from '../consensus/comparison/describe-divergence.js';
 import { RaftService } from '../consensus/raft.service.js';
 import { failuresTolerated, shownPhase, unknownInstance } from '../consensus/reports/raft-status.js';
 import type { Divergence, MemberProgress, RaftStatus } from '../consensus/reports/raft-status.js';
-import { SETTINGS, programVersion } from '../http/index.js';
-import type { Settings } from '../http/index.js';
 import { AlarmWatch } from './alarms/alarm-watch.js';
-import { LevelWatch } from './level/level-watch.js';
 import type { ClusterView, StatusView } from './dto/cluster.dto.js';
+import { LevelWatch } from './level/level-watch.js';
 
 const SECRET_NAME = /password|secret|token|credential|privatekey/i;
 const USER_INFO = /\/\/[^/@\s]*@/g;

@@ -6,15 +6,15 @@ import type { Settings } from '../config/table/settings.js';
 import { RaftService } from '../consensus/raft.service.js';
 import { assert } from '../lib/assert.js';
 import { Metrics } from '../metrics/metrics.js';
-import { ConnectionLimit } from './limits/connection-limit.js';
-import { connectionsAllowed, readLimits } from './limits/open-files.js';
-import { HttpAdapter, hideContentType, tooLargeProblem } from './http-adapter.js';
-import { Problem } from './answers/problem.js';
+import { Problem } from '../services/call/problem.js';
 import { problemAnswer } from './answers/problem-answer.js';
 import { ProblemFilter } from './answers/problem.filter.js';
-import { guardRequest, isContinueExpected } from './requests/request-guards.js';
 import type { AnswerSender } from './answers/send-answer.js';
+import { hideContentType, HttpAdapter, tooLargeProblem } from './http-adapter.js';
+import { ConnectionLimit } from './limits/connection-limit.js';
+import { connectionsAllowed, readLimits } from './limits/open-files.js';
 import { refuseWritesWhileFull } from './limits/write-refusals.js';
+import { guardRequest, isContinueExpected } from './requests/request-guards.js';
 
 /** Label for paths without a route. The path itself would create a series for each typing error. */
 const NO_ROUTE = 'none';

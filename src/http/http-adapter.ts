@@ -3,17 +3,17 @@ import type { IncomingMessage, ServerOptions, ServerResponse } from 'node:http';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify';
 import type { Settings } from '../config/table/settings.js';
+import { Problem } from '../services/call/problem.js';
+import { NodeTls } from '../tls/node-tls.js';
 import { Answer } from './answers/answer.js';
+import { problemAnswer } from './answers/problem-answer.js';
+import { AnswerSender } from './answers/send-answer.js';
 import { answerClientError } from './limits/client-errors.js';
 import { inTurn } from './limits/in-turn.js';
 import type { RequestHandler } from './limits/in-turn.js';
-import { Problem } from './answers/problem.js';
 import { certificateProblem, takeTls } from './limits/secure-port.js';
 import { UnusedConnections } from './limits/unused-connections.js';
-import { NodeTls } from '../tls/node-tls.js';
-import { problemAnswer } from './answers/problem-answer.js';
 import { requestId } from './requests/api-request.js';
-import { AnswerSender } from './answers/send-answer.js';
 import { ReadingSites } from './requests/reading-sites.js';
 import { WrongMethods } from './requests/wrong-methods.js';
 
@@ -83,6 +83,7 @@ export class HttpAdapter extends FastifyAdapter {
     const instance = this.getInstance();
     instance.decorateRequest('identify', () => null);
     instance.decorateRequest('isMember', false);
+    instance.decorateRequest('defaultTimeoutMs', limits.requestTimeoutMs);
     sites?.addHook(instance, sender);
     if (limits.tlsClientCa !== null) {
       instance.addHook('onRequest', (request, reply, done) => {

@@ -1,12 +1,52 @@
 import { Module } from '@nestjs/common';
+import { APP_GUARD } from '@nestjs/core';
+import { ClusterModule } from '../cluster/cluster.module.js';
+import { ServicesModule } from '../services/services.module.js';
 import { FrontPageController } from './openapi/front-page.controller.js';
 import { LeaderRouting } from './requests/leader-routing.js';
-import { LevelGate } from '../services/gateway/level-gate.js';
+import { BackupController } from './routes/backup/backup.controller.js';
+import { BackupService } from './routes/backup/backup.service.js';
+import { RestoreService } from './routes/backup/restore.service.js';
+import { ClusterController } from './routes/cluster/cluster.controller.js';
+import { MembersService } from './routes/cluster/members.service.js';
+import { HealthController } from './routes/health/health.controller.js';
+import { Readiness } from './routes/health/readiness.js';
+import { KeyController } from './routes/kv/key.controller.js';
+import { ReadHeaders } from './routes/kv/read-headers.js';
+import { TxnController } from './routes/kv/txn.controller.js';
+import { LeaseController } from './routes/lease/lease.controller.js';
+import { LockController } from './routes/lock/lock.controller.js';
+import { HostNames } from './routes/shared/host-names.js';
+import { TokenGuard } from './routes/shared/token-guard.js';
+import { RightsService } from './routes/token/rights.service.js';
+import { TokenController } from './routes/token/token.controller.js';
+import { WatchController } from './routes/watch/watch.controller.js';
 
-/** What handlers of requests share. The application provides SETTINGS and RaftService globally. */
+/** The REST API. The OpenAPI document lists the routes in the order of their controllers. */
 @Module({
-  controllers: [FrontPageController],
-  providers: [LeaderRouting, LevelGate],
-  exports: [LeaderRouting, LevelGate],
+  imports: [ServicesModule, ClusterModule],
+  controllers: [
+    FrontPageController,
+    KeyController,
+    TxnController,
+    LeaseController,
+    LockController,
+    WatchController,
+    BackupController,
+    ClusterController,
+    TokenController,
+    HealthController,
+  ],
+  providers: [
+    BackupService,
+    HostNames,
+    LeaderRouting,
+    MembersService,
+    ReadHeaders,
+    Readiness,
+    RestoreService,
+    RightsService,
+    { provide: APP_GUARD, useClass: TokenGuard },
+  ],
 })
 export class HttpModule {}

@@ -1,20 +1,15 @@
-/** The front door of http/ for the folders that answer requests. */
-export { programVersion } from '../config/reading/program-version.js';
-export { SETTINGS } from '../config/config.module.js';
-export type { Settings } from '../config/table/settings.js';
+/** What the routes import from the rest of http/. */
+export { Problem } from '../services/call/problem.js';
+export type { ProblemCode } from '../api/problems.js';
 export { Answer, joinBody, jsonAnswer, JSON_CONTENT_TYPE } from './answers/answer.js';
 export type { BodyText, BodyWriter, HeaderList } from './answers/answer.js';
-export { Problem } from './answers/problem.js';
-export type { ProblemCode } from './answers/problem.js';
+export { HttpProblem } from './answers/problem.js';
 export * from './openapi/api-docs.js';
 export { jsonSchema } from './openapi/openapi.js';
-export { ParsedRequest } from './requests/api-request.js';
-export type { ApiRequest, Client } from './requests/api-request.js';
+export { HttpCaller, ParsedRequest } from './requests/api-request.js';
+export type { ApiRequest } from './requests/api-request.js';
 export { readJsonBody } from './requests/json-body.js';
-export { LevelGate } from '../services/gateway/level-gate.js';
 export { LeaderRouting } from './requests/leader-routing.js';
-export type { Deadline } from './requests/leader-routing.js';
 export type { QueryParameters } from './requests/query-parameters.js';
 export { isWrite } from './requests/request-guards.js';
 export { Traits } from './requests/route-traits.js';
-export type { RouteAccess } from './requests/route-traits.js';

@@ -6,8 +6,8 @@ import { finished } from 'node:stream/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { RestoreService } from '../../src/http/routes/backup/restore.service.js';
-import { LeaseCommands } from '../../src/services/lease/lease-commands.js';
 import { Deferred } from '../../src/lib/deferred.js';
+import { LeaseService } from '../../src/services/lease/lease.service.js';
 import { LockService } from '../../src/services/lock/lock.service.js';
 import { WatchService } from '../../src/services/watch/watch.service.js';
 import { bearer, endings, joinToken, TokenNode } from '../support/token-node.js';
@@ -132,11 +132,11 @@ async function slowWrite(headers: Headers): Promise<Open> {
 /** Held up between the guard and the proposal. The lease belongs to another name, so only an admin may renew it. */
 async function keepalive(headers: Headers): Promise<Open> {
   const { lease } = (await node.send('POST', '/lease', bearer(node.root), { ttl: '1h' })).json<{ lease: string }>();
-  const commands = node.http.app.get(LeaseCommands);
+  const leases = node.http.app.get(LeaseService);
   const gate = new Deferred<null>();
   const start = jest
-    .spyOn(commands, 'start')
-    .mockImplementationOnce((held) => gate.promise.then(() => commands.start(held)));
+    .spyOn(leases, 'keepAlive')
+    .mockImplementationOnce((...held) => gate.promise.then(() => leases.keepAlive(...held)));
   const [open, response] = begin('POST', `/lease/${lease}/keepalive`, headers);
   open.end();
   await until('the keepalive has passed the guard', () => start.mock.calls.length > 0);

@@ -2,28 +2,19 @@ import { Global, Module } from '@nestjs/common';
 import type { DynamicModule } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Test } from '@nestjs/testing';
-import { AuthModule } from '../../src/services/auth/auth.module.js';
-import { ClusterModule } from '../../src/cluster/cluster.module.js';
-import { loadSettings } from '../../src/config/reading/load-settings.js';
 import { SETTINGS } from '../../src/config/config.module.js';
+import { loadSettings } from '../../src/config/reading/load-settings.js';
 import type { Settings } from '../../src/config/table/settings.js';
 import { NodeLifecycle } from '../../src/consensus/node-lifecycle.js';
 import { RaftService } from '../../src/consensus/raft.service.js';
-import { HealthModule } from '../../src/http/routes/health/health.module.js';
 import { configureHttp } from '../../src/http/configure-http.js';
 import { createHttpAdapter } from '../../src/http/http-adapter.js';
+import { HttpModule } from '../../src/http/http.module.js';
 import { setUpExplorer } from '../../src/http/openapi/openapi.js';
-import { BackupModule } from '../../src/http/routes/backup/backup.module.js';
-import { KeyModule } from '../../src/http/routes/kv/key.module.js';
-import { NodeTls } from '../../src/tls/node-tls.js';
+import { MetricsModule } from '../../src/metrics/metrics.module.js';
 import { encodeCommand, KeyValueStore, levelMax } from '../../src/state-machine/index.js';
 import type { IdempotencyLimits } from '../../src/state-machine/index.js';
-import { LeaseModule } from '../../src/http/routes/lease/lease.module.js';
-import { LockModule } from '../../src/http/routes/lock/lock.module.js';
-import { MetricsModule } from '../../src/metrics/metrics.module.js';
-import { TokenModule } from '../../src/http/routes/token/token.module.js';
-import { TxnModule } from '../../src/http/routes/kv/txn.module.js';
-import { WatchModule } from '../../src/http/routes/watch/watch.module.js';
+import { NodeTls } from '../../src/tls/node-tls.js';
 import { SingleNodeRaft } from './single-node-raft.js';
 
 /** Provides what the whole application provides to the modules that answer requests. */
@@ -130,19 +121,6 @@ function rootModule(settings: Settings, raft: SingleNodeRaft, store: KeyValueSto
   };
   return {
     module: TestedModule,
-    imports: [
-      surroundings,
-      MetricsModule,
-      AuthModule,
-      KeyModule,
-      LeaseModule,
-      LockModule,
-      WatchModule,
-      TxnModule,
-      BackupModule,
-      ClusterModule,
-      TokenModule,
-      HealthModule,
-    ],
+    imports: [surroundings, MetricsModule, HttpModule],
   };
 }

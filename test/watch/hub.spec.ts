@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { eventFormat } from '../../src/http/routes/watch/event-writer.js';
 import { decodeText } from '../../src/lib/bytes.js';
 import { Random } from '../../src/lib/random.js';
 import { WatchHub } from '../../src/services/watch/hub/hub.js';
@@ -37,7 +38,7 @@ class Client {
   connect(): void {
     const { cursor } = this.check;
     const begin = { revision: cursor < 0 ? this.watched.store.revision() : cursor, withPresent: cursor < 0 };
-    const subscription = { ...this.wanted, hasPrevious: true, keysOnly: false, form: 'sse' as const };
+    const subscription = { ...this.wanted, hasPrevious: true, keysOnly: false, format: eventFormat('sse') };
     this.events = new EventReader();
     this.room = 1000;
     this.reader = this.hub.add(subscription, begin, {

@@ -1,10 +1,11 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { Problem } from '../../src/http/index.js';
-import { WatchHub } from '../../src/services/watch/hub/hub.js';
+import { eventFormat } from '../../src/http/routes/watch/event-writer.js';
 import { OneAnswer } from '../../src/http/routes/watch/one-answer.js';
+import { WatchHub } from '../../src/services/watch/hub/hub.js';
 import { WatchedStore } from './watched-store.js';
 
-const subscription = { keys: ['a'], prefixes: [], hasPrevious: false, keysOnly: false, form: 'lines' as const };
+const subscription = { keys: ['a'], prefixes: [], hasPrevious: false, keysOnly: false, format: eventFormat('lines') };
 
 const waitMs = 1000;
 

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import type { Settings } from '../../config/table/settings.js';
 import type { RaftService } from '../../consensus/raft.service.js';
 import type { MemberProgress, RaftStatus } from '../../consensus/reports/raft-status.js';
 import { Configuration } from '../../raft/index.js';
 import type { Member } from '../../raft/index.js';
-import type { Settings } from '../../http/index.js';
 import type { RescueView } from '../rescue/rescue.dto.js';
 import type { RescueService } from '../rescue/rescue.service.js';
 import { AlarmWatch } from './alarm-watch.js';

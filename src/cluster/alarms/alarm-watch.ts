@@ -1,8 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common';
+import { SETTINGS } from '../../config/config.module.js';
+import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { MemberProgress, RaftStatus } from '../../consensus/reports/raft-status.js';
-import { SETTINGS } from '../../http/index.js';
-import type { Settings } from '../../http/index.js';
 import { Watch } from '../../services/call/watch.js';
 import type { ClusterView } from '../dto/cluster.dto.js';
 import type { RescueView } from '../rescue/rescue.dto.js';

@@ -1,21 +1,21 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Injectable, Logger } from '@nestjs/common';
+import { SETTINGS } from '../../config/config.module.js';
+import type { Settings } from '../../config/table/settings.js';
 import { StartingError } from '../../consensus/callers/consensus.errors.js';
-import { foundingClusterId, foundingPosition } from '../../consensus/start/founding.js';
-import type { Founder } from '../../consensus/start/founding.js';
 import { NodeLifecycle } from '../../consensus/node-lifecycle.js';
 import { RaftService } from '../../consensus/raft.service.js';
+import { foundingClusterId, foundingPosition } from '../../consensus/start/founding.js';
+import type { Founder } from '../../consensus/start/founding.js';
 import { assert } from '../../lib/assert.js';
 import { QuietLog } from '../../lib/quiet-log.js';
-import { SETTINGS } from '../../http/index.js';
-import type { Settings } from '../../http/index.js';
+import { certificateFault } from '../../tls/certificate-fault.js';
 import { askMember, memberUrl, parseAnswer } from '../asking/ask-member.js';
+import { MemberClient } from '../asking/member-client.js';
 import { emptyNodes, nameOf, nextStep, peerReportSchema } from './founding-step.js';
 import type { FoundingStep, PeerReport } from './founding-step.js';
 import { resolvePeers } from './resolve-peers.js';
 import type { PeerPlace } from './resolve-peers.js';
-import { certificateFault } from '../../tls/certificate-fault.js';
-import { MemberClient } from '../asking/member-client.js';
 
 /** Longest wait for one answer, and the pause between two rounds, in milliseconds. */
 const ANSWER_TIMEOUT_MS = 2000;

@@ -1,8 +1,9 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { gatewayOver } from '../../../test/support/gateway.js';
+import type { Settings } from '../../config/table/settings.js';
 import type { NodeLifecycle } from '../../consensus/node-lifecycle.js';
 import type { RaftService } from '../../consensus/raft.service.js';
 import type { RaftStatus } from '../../consensus/reports/raft-status.js';
-import type { Settings } from '../../http/index.js';
 import { Configuration } from '../../raft/index.js';
 import type { Member } from '../../raft/index.js';
 import { decodeCommand, levelMax, rightsLevel } from '../../state-machine/index.js';
@@ -45,6 +46,7 @@ beforeEach(() => {
   };
   watch = new LevelWatch(
     raft as unknown as RaftService,
+    gatewayOver(raft, 0),
     lifecycle as unknown as NodeLifecycle,
     { electionTimeoutMs: 1000 } as Settings,
   );

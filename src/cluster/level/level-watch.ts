@@ -1,13 +1,13 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { Inject, Injectable } from '@nestjs/common';
-import { proposeOwn } from '../../services/gateway/own-commands.js';
+import { SETTINGS } from '../../config/config.module.js';
+import type { Settings } from '../../config/table/settings.js';
 import { NodeLifecycle } from '../../consensus/node-lifecycle.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { RequestOptions } from '../../consensus/raft.service.js';
-import { SETTINGS } from '../../http/index.js';
-import type { Settings } from '../../http/index.js';
-import { levelMax } from '../../state-machine/index.js';
 import { Watch } from '../../services/call/watch.js';
+import { Gateway } from '../../services/gateway/gateway.js';
+import { levelMax } from '../../state-machine/index.js';
 import { commonLevel, membersBelow } from './held-back.js';
 import type { ProgramLook } from './held-back.js';
 
@@ -29,6 +29,7 @@ export class LevelWatch extends Watch {
 
   constructor(
     private readonly raft: RaftService,
+    private readonly gateway: Gateway,
     private readonly lifecycle: NodeLifecycle,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {
@@ -58,7 +59,9 @@ export class LevelWatch extends Watch {
   /** @param target - From {@link nextLevel}. @returns The level of the cluster. @throws ConsensusError. */
   async raise(target: number, options: RequestOptions): Promise<number> {
     const command = { kind: 'level', level: target, revisionBump: 0 } as const;
-    const level: number = await proposeOwn(this.raft, { command }, options, { levelRaised: (raised) => raised.level });
+    const level: number = await this.gateway.proposeOwn({ command }, options, {
+      levelRaised: (raised) => raised.level,
+    });
     this.raft.noteEvent(`the cluster is at level ${level}`);
     return level;
   }

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { Inject, Injectable, Logger } from '@nestjs/common';
-import { SETTINGS } from '../../http/index.js';
-import type { Settings } from '../../http/index.js';
+import { SETTINGS } from '../../config/config.module.js';
+import type { Settings } from '../../config/table/settings.js';
 import { oneLine } from '../../lib/one-line.js';
 import { parseOrdinalName } from '../../lib/ordinal-name.js';
 import { QuietLog } from '../../lib/quiet-log.js';

@@ -1,14 +1,14 @@
-import { MemberClient } from '../asking/member-client.js';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { Server } from 'node:http';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Logger } from '@nestjs/common';
+import type { Settings } from '../../config/table/settings.js';
 import type { RaftService } from '../../consensus/raft.service.js';
 import type { Exclusion } from '../../consensus/reports/raft-status.js';
 import { Configuration } from '../../raft/index.js';
 import type { Member } from '../../raft/index.js';
-import type { Settings } from '../../http/index.js';
+import { MemberClient } from '../asking/member-client.js';
 import type { MembersFile } from './members-file.js';
 import { MembershipWatch } from './membership-watch.js';
 

@@ -1,14 +1,14 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
+import { SETTINGS } from '../../config/config.module.js';
+import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { Exclusion, RaftStatus } from '../../consensus/reports/raft-status.js';
-import { SETTINGS } from '../../http/index.js';
-import type { Settings } from '../../http/index.js';
 import { Deferred } from '../../lib/deferred.js';
-import { textOf } from '../asking/ask-member.js';
 import { Watch } from '../../services/call/watch.js';
+import { textOf } from '../asking/ask-member.js';
+import { MemberClient } from '../asking/member-client.js';
 import { exclusionIn } from './exclusion.js';
 import { MembersFile } from './members-file.js';
-import { MemberClient } from '../asking/member-client.js';
 
 /** Election timeouts between two looks. */
 const intervalTimeouts = 2;

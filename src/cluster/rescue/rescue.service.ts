@@ -1,15 +1,15 @@
 import { Inject, Injectable } from '@nestjs/common';
+import { SETTINGS } from '../../config/config.module.js';
+import type { Settings } from '../../config/table/settings.js';
 import { StartingError } from '../../consensus/callers/consensus.errors.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { shownPhase } from '../../consensus/reports/raft-status.js';
 import type { RaftStatus } from '../../consensus/reports/raft-status.js';
-import { SETTINGS } from '../../http/index.js';
-import type { Settings } from '../../http/index.js';
 import { parseAnswer, textOf } from '../asking/ask-member.js';
+import { MemberClient } from '../asking/member-client.js';
 import { memberStatusSchema } from './rescue.dto.js';
 import type { MemberStatus, RescueView } from './rescue.dto.js';
 import { adviceOn, chooseSurvivor, reasonAgainst, stateOf } from './survivors.js';
-import { MemberClient } from '../asking/member-client.js';
 
 type Member = RaftStatus['configuration']['members'][number];
 type MemberView = RescueView['members'][number];

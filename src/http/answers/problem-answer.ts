@@ -1,7 +1,9 @@
 import { STATUS_CODES } from 'node:http';
+import type { ProblemBody } from '../../api/answers.js';
+import type { ProblemCode } from '../../api/problems.js';
+import { Problem } from '../../services/call/problem.js';
 import { Answer } from './answer.js';
-import { problemKinds } from './problem.js';
-import type { Problem, ProblemCode } from './problem.js';
+import { HttpProblem, problemKinds } from './problem.js';
 
 /** Details for errors of consensus. Their own messages are for the log of the node. */
 export const consensusDetails = {
@@ -32,9 +34,13 @@ export function problemBody(problem: Problem, requestId: string): string {
 /** The answer that reports `problem`. */
 export function problemAnswer(problem: Problem, requestId: string): Answer {
   const { status, retryAfter } = problemKinds[problem.code];
-  const headers = ['content-type', PROBLEM_CONTENT_TYPE, ...problem.headers];
-  if (retryAfter !== undefined) {
-    headers.push('retry-after', String(retryAfter[Math.floor(Math.random() * retryAfter.length)]));
+  const headers = ['content-type', PROBLEM_CONTENT_TYPE, ...(problem instanceof HttpProblem ? problem.headers : [])];
+  if (problem.code === 'UNAUTHENTICATED') {
+    headers.push('www-authenticate', 'Bearer');
+  }
+  const seconds = problem.retryAfterSeconds ?? retryAfter?.[Math.floor(Math.random() * retryAfter.length)];
+  if (seconds !== undefined) {
+    headers.push('retry-after', String(seconds));
   }
   return new Answer(status, headers, problemBody(problem, requestId));
 }
@@ -61,15 +67,7 @@ const codesOfStatus: Readonly<Partial<Record<number, ProblemCode>>> = {
   500: 'INTERNAL',
 };
 
-interface ProblemMembers {
-  readonly status: number;
-  readonly title: string;
-  readonly code: string;
-  readonly detail: string;
-  readonly requestId: string;
-}
-
-function bodyOf({ title, status, detail, code, requestId, ...members }: ProblemMembers): string {
+function bodyOf({ title, status, detail, code, requestId, ...members }: ProblemBody): string {
   const type = `urn:raftdb:problem:${code.toLowerCase().replaceAll('_', '-')}`;
   return `${JSON.stringify({ type, title, status, detail, code, requestId, ...members })}\n`;
 }

@@ -1,12 +1,12 @@
 import { Catch, HttpException, Logger } from '@nestjs/common';
 import type { ArgumentsHost, ExceptionFilter } from '@nestjs/common';
 import type { FastifyReply, FastifyRequest } from 'fastify';
+import type { ProblemCode } from '../../api/problems.js';
 import { ConsensusError } from '../../consensus/callers/consensus.errors.js';
 import { InvariantViolation } from '../../lib/assert.js';
 import { oneLine } from '../../lib/one-line.js';
+import { Problem } from '../../services/call/problem.js';
 import type { Answer } from './answer.js';
-import { Problem } from './problem.js';
-import type { ProblemCode } from './problem.js';
 import { consensusDetails, problemAnswer, statusAnswer } from './problem-answer.js';
 import type { AnswerSender } from './send-answer.js';
 

@@ -1,8 +1,7 @@
 import { problemStatuses } from '../../api/problems.js';
 import type { ProblemCode } from '../../api/problems.js';
+import { Problem } from '../../services/call/problem.js';
 import type { HeaderList } from './answer.js';
-
-export type { ProblemCode } from '../../api/problems.js';
 
 interface ProblemKind {
   readonly status: number;
@@ -65,38 +64,13 @@ export const problemKinds = Object.fromEntries(
   Object.entries(kinds).map(([code, kind]) => [code, { status: problemStatuses[code as ProblemCode], ...kind }]),
 ) as Readonly<Record<ProblemCode, ProblemKind>>;
 
-/** What a problem carries besides its code and its detail. */
-export interface ProblemExtras {
-  /** Headers of the answer. */
-  readonly headers?: HeaderList;
-  /** Further members of the body. */
-  readonly members?: Readonly<Record<string, unknown>>;
-}
-
-/**
- * An error that is the answer to a request (RFC 9457). It has no stack: the client caused it, and the code identifies it.
- */
-export class Problem extends Error {
-  readonly headers: HeaderList;
-  readonly members: Readonly<Record<string, unknown>>;
-
-  /**
-   * @param code - Which error it is.
-   * @param detail - What went wrong and what to do about it. It repeats nothing from the client but a key.
-   * @param extras - Headers and further members.
-   */
+/** A problem whose response has headers of its own. */
+export class HttpProblem extends Problem {
   constructor(
-    readonly code: ProblemCode,
-    readonly detail: string,
-    extras: ProblemExtras = {},
+    code: ProblemCode,
+    detail: string,
+    readonly headers: HeaderList,
   ) {
-    // To record a stack costs more than the rest of an answer.
-    const { stackTraceLimit } = Error;
-    Error.stackTraceLimit = 0;
-    super(detail);
-    Error.stackTraceLimit = stackTraceLimit;
-    this.name = 'Problem';
-    this.headers = extras.headers ?? [];
-    this.members = extras.members ?? {};
+    super(code, detail);
   }
 }

@@ -1,9 +1,10 @@
-import { STATUS_CODES, ServerResponse } from 'node:http';
+import { ServerResponse, STATUS_CODES } from 'node:http';
 import type { IncomingMessage } from 'node:http';
-import { isHeldBack } from './in-turn.js';
-import { Problem, problemKinds } from '../answers/problem.js';
+import { Problem } from '../../services/call/problem.js';
 import { PROBLEM_CONTENT_TYPE, problemBody } from '../answers/problem-answer.js';
+import { problemKinds } from '../answers/problem.js';
 import { newRequestId } from '../requests/api-request.js';
+import { isHeldBack } from './in-turn.js';
 
 type Socket = IncomingMessage['socket'];
 

@@ -1,8 +1,8 @@
 import type { IncomingMessage, Server } from 'node:http';
 import { Logger } from '@nestjs/common';
-import type { Metrics } from '../../metrics/metrics.js';
 import { QuietLog } from '../../lib/quiet-log.js';
-import { Problem } from '../answers/problem.js';
+import type { Metrics } from '../../metrics/metrics.js';
+import { Problem } from '../../services/call/problem.js';
 
 type Socket = IncomingMessage['socket'];
 

@@ -4,10 +4,10 @@ import { TLSSocket } from 'node:tls';
 import { Logger } from '@nestjs/common';
 import type { FastifyRequest } from 'fastify';
 import { QuietLog } from '../../lib/quiet-log.js';
+import { Problem } from '../../services/call/problem.js';
 import { certificateFault } from '../../tls/certificate-fault.js';
 import { MixedPort } from '../../tls/mixed-port.js';
 import type { RenewedCertificates } from '../../tls/renewed-certificates.js';
-import { Problem } from '../answers/problem.js';
 import { refuseOnSocket } from './client-errors.js';
 import type { UnusedConnections } from './unused-connections.js';
 

@@ -1,5 +1,5 @@
 import type { FastifyInstance } from 'fastify';
-import { Problem } from '../answers/problem.js';
+import { Problem } from '../../services/call/problem.js';
 import { consensusDetails, problemAnswer } from '../answers/problem-answer.js';
 import type { AnswerSender } from '../answers/send-answer.js';
 

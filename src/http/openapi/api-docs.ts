@@ -1,7 +1,7 @@
 import { applyDecorators } from '@nestjs/common';
 import { ApiHeader, ApiQuery, ApiResponse } from '@nestjs/swagger';
+import type { ProblemCode } from '../../api/problems.js';
 import { problemKinds } from '../answers/problem.js';
-import type { ProblemCode } from '../answers/problem.js';
 import { TIMEOUT_MS_MAX } from '../requests/query-parameters.js';
 
 /** Errors of every route that reads a JSON body. */
@@ -19,6 +19,16 @@ export const waitingProblems: readonly ProblemCode[] = [
   'NO_MEMBER',
   'SHUTTING_DOWN',
   'OVERLOADED',
+];
+
+/** Of every request that changes a lease or a lock. */
+export const leaseWriteProblems: readonly ProblemCode[] = [
+  ...waitingProblems,
+  'UPGRADE_PENDING',
+  'CROSS_SITE',
+  'OUTCOME_UNKNOWN',
+  'STORAGE_FULL',
+  'IDEMPOTENCY_KEY_REUSED',
 ];
 
 type ResponseHeaders = Record<string, { description: string; schema: { type: 'string' | 'integer' } }>;

@@ -2,12 +2,13 @@ import type { INestApplication } from '@nestjs/common';
 import { DocumentBuilder, SwaggerModule } from '@nestjs/swagger';
 import type { OpenAPIObject } from '@nestjs/swagger';
 import { z } from 'zod';
+import type { ProblemCode } from '../../api/problems.js';
 import { programVersion } from '../../config/reading/program-version.js';
-import { showBodiesAsSent } from './explorer-plugin.js';
+import { Problem } from '../../services/call/problem.js';
 import { consensusDetails, problemBody } from '../answers/problem-answer.js';
-import { Problem, problemKinds } from '../answers/problem.js';
-import type { ProblemCode } from '../answers/problem.js';
+import { problemKinds } from '../answers/problem.js';
 import { indentJson } from '../answers/readable-answer.js';
+import { showBodiesAsSent } from './explorer-plugin.js';
 
 const description = `A distributed key-value store on Raft.
 

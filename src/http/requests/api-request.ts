@@ -3,17 +3,9 @@ import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { createParamDecorator } from '@nestjs/common';
 import type { ExecutionContext } from '@nestjs/common';
 import type { FastifyRequest } from 'fastify';
+import { Deadline } from '../../services/call/call.js';
+import type { Call, Caller, Client } from '../../services/call/call.js';
 import { QueryParameters } from './query-parameters.js';
-
-/** The token that a request has proven to have. It may have ended since: `Access` decides whether it is valid. */
-export interface Client {
-  readonly tokenId: string;
-  readonly tokenName: string;
-  /** Digest of its secret. */
-  readonly digest: string;
-  /** The token id that its commands carry. */
-  readonly actorId: string;
-}
 
 declare module 'fastify' {
   interface FastifyRequest {
@@ -21,29 +13,82 @@ declare module 'fastify' {
     identify: () => Client | null;
     /** Whether it has shown the token of nodes. */
     isMember: boolean;
+    /** Its timeout unless it names one, in milliseconds. */
+    readonly defaultTimeoutMs: number;
   }
 }
 
-/** A request as handlers see it. */
-export interface ApiRequest {
-  readonly method: string;
+/** The sender of an HTTP request. */
+export class HttpCaller implements Caller {
+  constructor(protected readonly request: FastifyRequest) {}
+
+  get client(): Client | null {
+    return this.request.identify();
+  }
+
+  get address(): string {
+    return this.request.ip;
+  }
+
+  /** Only the first segment of the path: the rest can be a key. */
+  get operation(): string {
+    const { method, url } = this.request;
+    return `${method} /${url.split(/[/?]/, 2)[1] ?? ''}`;
+  }
+}
+
+/** A request as controllers see it. Services get it as a {@link Call}. */
+export class ApiRequest extends HttpCaller implements Call {
+  private startedDeadline: Deadline | null = null;
+
+  constructor(
+    request: FastifyRequest,
+    readonly query: QueryParameters,
+  ) {
+    super(request);
+  }
+
+  get method(): string {
+    return this.request.method;
+  }
+
   /** Path and query as they arrived. */
-  readonly target: string;
+  get target(): string {
+    return this.request.url;
+  }
+
   /** The part of the path that `*` matches, percent-decoded once; empty if the route has none. */
-  readonly rest: string;
-  readonly query: QueryParameters;
-  readonly headers: IncomingHttpHeaders;
+  get rest(): string {
+    return (this.request.params as { readonly '*'?: string })['*'] ?? '';
+  }
+
+  get headers(): IncomingHttpHeaders {
+    return this.request.headers;
+  }
+
   /** Empty if the request has none, or if it is a stream. */
-  readonly body: Uint8Array;
-  readonly scheme: 'http' | 'https';
-  /** Null: it has no token that this node knows. A node that lags can know it a moment later. */
-  readonly client: Client | null;
+  get body(): Uint8Array {
+    const { body } = this.request;
+    return body instanceof Uint8Array ? withoutByteOrderMark(body) : noBody;
+  }
+
+  get scheme(): 'http' | 'https' {
+    return 'encrypted' in this.request.raw.socket ? 'https' : 'http';
+  }
+
   /** Whether another node asks. */
-  readonly isMember: boolean;
-  /** The address that it came from. */
-  readonly from: () => string;
-  /** Whether the client has closed its connection. */
-  readonly isGone: () => boolean;
+  get isMember(): boolean {
+    return this.request.isMember;
+  }
+
+  /** Starts at its first use, after the body was parsed. @throws Problem INVALID_PARAMETER for a wrong `timeout`. */
+  get deadline(): Deadline {
+    return (this.startedDeadline ??= new Deadline(this.query.timeoutMs(this.request.defaultTimeoutMs)));
+  }
+
+  isGone(): boolean {
+    return this.request.raw.socket.destroyed;
+  }
 }
 
 /**
@@ -52,23 +97,10 @@ export interface ApiRequest {
  * @throws Problem INVALID_PARAMETER, INVALID_LEVEL.
  */
 export const ParsedRequest = createParamDecorator((_data: unknown, context: ExecutionContext): ApiRequest => {
-  const documented = documentedParameters(context.getHandler());
-  const request = context.switchToHttp().getRequest<FastifyRequest<{ Params: { readonly '*'?: string } }>>();
-  return {
-    method: request.method,
-    target: request.url,
-    rest: request.params['*'] ?? '',
-    query: QueryParameters.parse(request.url, documented.names, documented.repeatable),
-    headers: request.headers,
-    body: request.body instanceof Uint8Array ? withoutByteOrderMark(request.body) : noBody,
-    scheme: 'encrypted' in request.raw.socket ? 'https' : 'http',
-    get client() {
-      return request.identify();
-    },
-    isMember: request.isMember,
-    from: () => request.ip,
-    isGone: () => request.raw.socket.destroyed,
-  };
+  const { names, repeatable } = documentedParameters(context.getHandler());
+  // `switchToHttp` would create three closures for each request.
+  const request = context.getArgByIndex<FastifyRequest>(0);
+  return new ApiRequest(request, QueryParameters.parse(request.url, names, repeatable));
 });
 
 const noBody = new Uint8Array(0);

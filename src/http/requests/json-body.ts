@@ -1,6 +1,6 @@
 import type { z } from 'zod';
-import { Problem } from '../answers/problem.js';
 import { decodeText } from '../../lib/bytes.js';
+import { Problem } from '../../services/call/problem.js';
 
 /** Longest body in bytes. */
 const BODY_BYTES_MAX = 16 * 1024;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { Problem } from '../answers/problem.js';
+import { Problem } from '../../services/call/problem.js';
 import { QueryParameters } from './query-parameters.js';
 
 const known = ['prefix', 'level', 'timeout', 'redirect', 'a', 'b'];

@@ -1,4 +1,4 @@
-import { Problem } from '../answers/problem.js';
+import { Problem } from '../../services/call/problem.js';
 import { isFromForeignPage } from './foreign-pages.js';
 import type { RequestHead } from './foreign-pages.js';
 

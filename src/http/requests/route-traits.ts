@@ -1,18 +1,6 @@
 import { RouteConfig } from '@nestjs/platform-fastify';
 import type { FastifyRequest } from 'fastify';
-
-/**
- * Who may use a route once tokens are required, as far as this node knows. What changes something is decided again where it is known for
- * certain.
- *
- * - `admin`: a token that allows everything.
- * - `token`: any token. The handler, or the state, decides which keys it reaches.
- * - `member`: an admin, or another node.
- * - `metrics`: an admin, or everybody if a setting says so.
- * - `rights`: an admin, also while other routes need no token.
- * - `self`: any token, also while other routes need none.
- */
-export type RouteAccess = 'admin' | 'token' | 'member' | 'metrics' | 'rights' | 'self';
+import type { RouteAccess } from '../../services/auth/authenticator.js';
 
 /** Properties of a route besides its method and path. */
 export interface RouteTraits {

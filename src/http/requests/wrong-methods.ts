@@ -1,5 +1,6 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify';
-import { Problem } from '../answers/problem.js';
+import { Problem } from '../../services/call/problem.js';
+import { HttpProblem } from '../answers/problem.js';
 
 /** Answers 405 with `Allow` to methods that a path does not support. */
 export class WrongMethods {
@@ -18,7 +19,7 @@ export class WrongMethods {
   addRoutes(): void {
     for (const [url, taken] of [...this.methodsOf]) {
       const allow = [...taken].sort().join(', ');
-      const problem = new Problem('METHOD_NOT_ALLOWED', `This path takes ${allow}.`, { headers: ['allow', allow] });
+      const problem = new HttpProblem('METHOD_NOT_ALLOWED', `This path takes ${allow}.`, ['allow', allow]);
       const method = this.instance.supportedMethods.filter((name) => !taken.has(name));
       const refuse = (_request: FastifyRequest, reply: FastifyReply): void => {
         this.refuse(reply, problem);

@@ -1,11 +1,9 @@
 import { Injectable } from '@nestjs/common';
-import { Problem } from '../../http/index.js';
-import type { ApiRequest, Client } from '../../http/index.js';
 import { KeyValueStore, leaseText } from '../../state-machine/index.js';
 import type { AccessRefusal, Need } from '../../state-machine/index.js';
+import type { Caller, Client } from '../call/call.js';
+import { Problem } from '../call/problem.js';
 import { Visitors } from './visitors.js';
-
-export type Asking = Pick<ApiRequest, 'client' | 'from' | 'method' | 'target'>;
 
 /** Decides what a client may read, by the state that the answer is taken from. What it writes is decided where that is applied. */
 @Injectable()
@@ -26,36 +24,36 @@ export class Access {
    *
    * @throws Problem UNAUTHENTICATED, FORBIDDEN.
    */
-  require(request: Asking, needs: readonly Need[]): void {
-    const refusal = this.refusal(request, needs);
+  require(caller: Caller, needs: readonly Need[]): void {
+    const refusal = this.refusal(caller, needs);
     if (refusal !== null) {
       throw accessProblem(refusal);
     }
   }
 
   /** Why the client may not do this now; null: he may. */
-  refusal(request: Asking, needs: readonly Need[]): AccessRefusal | null {
+  refusal(caller: Caller, needs: readonly Need[]): AccessRefusal | null {
     const { rights } = this.store;
     if (!rights.hasRoot) {
       return null;
     }
-    const refusal = this.strictRefusal(request, needs);
+    const refusal = this.strictRefusal(caller, needs);
     if (refusal !== null && !rights.required) {
-      this.visitors.note(visitorOf(request));
+      this.visitors.note({ from: caller.address, request: caller.operation, token: caller.client?.tokenName ?? null });
     }
     return rights.required ? refusal : null;
   }
 
   /** As {@link refusal}, for what needs a token even while tokens are not required. */
-  strictRefusal(request: Pick<Asking, 'client'>, needs: readonly Need[]): AccessRefusal | null {
-    return this.store.refusalOf(this.validClient(request) ?? undefined, needs);
+  strictRefusal(caller: Pick<Caller, 'client'>, needs: readonly Need[]): AccessRefusal | null {
+    return this.store.refusalOf(this.validClient(caller) ?? undefined, needs);
   }
 
   /**
    * The client of a request; null if it has no token, or one that has expired, was revoked or was replaced. A token expires by the
    * clock of this node: the time of the log stands still while nothing is written.
    */
-  validClient({ client }: Pick<Asking, 'client'>): Client | null {
+  validClient({ client }: Pick<Caller, 'client'>): Client | null {
     if (client === null) {
       return null;
     }
@@ -64,22 +62,12 @@ export class Access {
   }
 }
 
-/** The first part of a path: what follows can be a key. */
-export function routeOf(target: string): string {
-  return `/${target.split(/[/?]/, 2)[1] ?? ''}`;
-}
-
-function visitorOf({ client, from, method, target }: Asking): Parameters<Visitors['note']>[0] {
-  return { from: from(), request: `${method} ${routeOf(target)}`, token: client?.tokenName ?? null };
-}
-
 /** The refusal of somebody who has not the rights. */
 export function accessProblem(refusal: AccessRefusal): Problem {
   if (refusal.kind === 'unauthenticated') {
     return new Problem(
       'UNAUTHENTICATED',
       'Send a token that is valid, as "Authorization: Bearer ID.SECRET". Nothing was changed.',
-      { headers: ['www-authenticate', 'Bearer'] },
     );
   }
   const { need } = refusal;

@@ -26,7 +26,9 @@ export function describeCommand(command: Command): Pick<AuditEntry, 'action' | '
       return describeLease(command);
     case 'rights':
       return describeRights(command);
-    default:
+    case 'restore':
+    case 'level':
+    case 'history':
       return null;
   }
 }

@@ -3,8 +3,9 @@ import type { WriteStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { OnApplicationShutdown } from '@nestjs/common';
-import { SETTINGS } from '../../http/index.js';
-import type { ApiRequest, Settings } from '../../http/index.js';
+import { SETTINGS } from '../../config/config.module.js';
+import type { Settings } from '../../config/table/settings.js';
+import type { Caller } from '../call/call.js';
 
 /** Lines that wait for the disk, in bytes. More are dropped, so that no write waits for the log. */
 const waitingBytesMax = 4 * 1024 * 1024;
@@ -50,7 +51,7 @@ export class AuditLog implements OnApplicationShutdown {
     return this.output !== null;
   }
 
-  note({ client, from }: Pick<ApiRequest, 'client' | 'from'>, entry: AuditEntry): void {
+  note({ client, address }: Caller, entry: AuditEntry): void {
     const { output } = this;
     if (output === null) {
       return;
@@ -62,13 +63,13 @@ export class AuditLog implements OnApplicationShutdown {
     const token = client && { id: client.tokenId, name: client.tokenName };
     const missing = this.dropped === 0 ? {} : { droppedBefore: this.dropped };
     this.dropped = 0;
-    const line = { time: new Date().toISOString(), node: this.settings.id, token, from: from(), ...entry, ...missing };
+    const line = { time: new Date().toISOString(), node: this.settings.id, token, from: address, ...entry, ...missing };
     output.write(`${JSON.stringify(line)}\n`);
   }
 
   /** Notes how `work` ends, or the code of its error. */
   async during<T>(
-    request: Pick<ApiRequest, 'client' | 'from'>,
+    request: Caller,
     { endOf = () => ({ outcome: 'done' }), ...did }: AuditedWork<T>,
     work: () => Promise<T>,
   ): Promise<T> {

@@ -1,5 +1,4 @@
 import { createHmac, hash, timingSafeEqual } from 'node:crypto';
-import type { IncomingHttpHeaders } from 'node:http';
 
 /** What a request shows: the id of a token and its secret. */
 export interface Credentials {
@@ -9,29 +8,8 @@ export interface Credentials {
   readonly isCookie: boolean;
 }
 
-/** Where a browser keeps its session: an `EventSource` sends no headers of its own. */
-export const sessionCookie = 'raftdb-session';
-
 /** The id that nodes use among themselves. No token has it. */
 export const joinId = 'join';
-
-const bearer = /^bearer +([^ .]+)\.([^ ]+)$/i;
-const inCookie = new RegExp(`(?:^|; *)${sessionCookie}=([^;.]+)\\.([^;]+)`);
-const readingMethods = ['GET', 'HEAD'];
-
-/** The credentials of a request; null if it shows none that can be read. The cookie counts for reads alone. */
-export function credentialsOf(request: {
-  readonly method: string;
-  readonly headers: IncomingHttpHeaders;
-}): Credentials | null {
-  const { authorization, cookie } = request.headers;
-  if (authorization === undefined && (cookie === undefined || !readingMethods.includes(request.method))) {
-    return null;
-  }
-  const found = authorization === undefined ? inCookie.exec(cookie ?? '') : bearer.exec(authorization.trim());
-  const [, id, secret] = found ?? [];
-  return id === undefined || secret === undefined ? null : { id, secret, isCookie: authorization === undefined };
-}
 
 /** SHA-256 in hexadecimal digits: what the cluster keeps of a secret. */
 export function digestOf(secret: string): string {

@@ -1,6 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { SETTINGS } from '../../http/index.js';
-import type { Settings } from '../../http/index.js';
+import { SETTINGS } from '../../config/config.module.js';
+import type { Settings } from '../../config/table/settings.js';
 import type { KeyValueStore } from '../../state-machine/index.js';
 import { digestOf, isSecretOf, joinId, joinSecretFrom } from './credentials.js';
 

@@ -3,14 +3,14 @@ import type { OnModuleDestroy } from '@nestjs/common';
 import { RaftService } from '../../consensus/raft.service.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 import type { AccessRefusal, Need, Rights } from '../../state-machine/index.js';
+import type { Caller } from '../call/call.js';
 import { Access, accessProblem } from './access.js';
-import type { Asking } from './access.js';
 
 /** How often an idle node checks for expired tokens, in milliseconds. */
 const intervalMs = 250;
 
 interface OpenRequest {
-  readonly request: Asking;
+  readonly request: Caller;
   readonly needs: readonly Need[];
   readonly end: (refusal: AccessRefusal) => void;
 }
@@ -45,7 +45,7 @@ export class OpenRequests implements OnModuleDestroy {
   }
 
   /** Calls `end` once if the request loses a permission that it needs. @returns What to call when it has finished. */
-  add(request: Asking, needs: readonly Need[], end: OpenRequest['end']): () => void {
+  add(request: Caller, needs: readonly Need[], end: OpenRequest['end']): () => void {
     const open = { request, needs, end };
     this.unchecked.add(open);
     return () => {
@@ -55,7 +55,7 @@ export class OpenRequests implements OnModuleDestroy {
   }
 
   /** Waits for `work` while the request is permitted. @throws Problem UNAUTHENTICATED, FORBIDDEN. */
-  during<T>(request: Asking, needs: readonly Need[], work: Promise<T>): Promise<T> {
+  during<T>(request: Caller, needs: readonly Need[], work: Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       const remove = this.add(request, needs, (refusal) => {
         reject(accessProblem(refusal));

@@ -1,20 +1,8 @@
 import { Injectable } from '@nestjs/common';
+import type { Visitor } from '../../api/tokens.js';
 
 /** Most clients that are remembered. The one that was seen longest ago goes first. */
 const visitorsMax = 200;
-
-/** A client that would be refused if tokens were required. */
-export interface Visitor {
-  /** Address that the request came from. */
-  readonly from: string;
-  /** Method and route of its last request. */
-  readonly request: string;
-  /** Name of its token; null: it had none that is known. */
-  readonly token: string | null;
-  readonly count: number;
-  /** Time of day of its last request. */
-  readonly last: string;
-}
 
 /** Remembers who could not come in any more if tokens were required. */
 @Injectable()

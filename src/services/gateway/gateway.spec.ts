@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
+import { gatewayOver } from '../../../test/support/gateway.js';
 import { KeyValueStore } from '../../state-machine/index.js';
-import { proposeOwn } from './own-commands.js';
 
 const raft = {
   proposeOwn: (data: Uint8Array): Promise<unknown> =>
@@ -13,16 +13,18 @@ describe('the result of a command', () => {
   const others = { deleted: () => 'revoked', unauthenticated: () => 'refused', forbidden: () => 'refused' };
 
   it('goes to its handler', async () => {
-    expect(await proposeOwn(raft, { command }, options, { ...others, leaseNotFound: () => 'unknown' })).toBe('unknown');
+    expect(
+      await gatewayOver(raft).proposeOwn({ command }, options, { ...others, leaseNotFound: () => 'unknown' }),
+    ).toBe('unknown');
   });
 
   it('cannot be left without a handler', async () => {
     // @ts-expect-error `leaseNotFound` has no handler.
-    await expect(proposeOwn(raft, { command }, options, others)).rejects.toThrow('leaseNotFound');
+    await expect(gatewayOver(raft).proposeOwn({ command }, options, others)).rejects.toThrow('leaseNotFound');
   });
 
   it('is an error if the command is malformed', async () => {
     const own = { command: { kind: 'rights', step: 'root', digest: 'no digest', replaces: false } } as const;
-    await expect(proposeOwn(raft, own, options, { noted: () => 'done' })).rejects.toThrow('malformed');
+    await expect(gatewayOver(raft).proposeOwn(own, options, { noted: () => 'done' })).rejects.toThrow('malformed');
   });
 });

@@ -1,121 +1,143 @@
 import { Injectable } from '@nestjs/common';
-import { ReadTimeoutError, StartingError } from '../../consensus/callers/consensus.errors.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { RequestOptions } from '../../consensus/raft.service.js';
-import { Problem } from '../../http/index.js';
-import type { ApiRequest } from '../../http/index.js';
 import { encodeCommand, handleResult, needsOf, rootTokenId } from '../../state-machine/index.js';
 import type {
+  AccessRefusal,
   Command,
   CommandEnvelope,
   CommandResult,
+  Idempotency,
   ResultHandlers,
   ResultKindOf,
 } from '../../state-machine/index.js';
-import { Access, accessProblem } from '../auth/access.js';
-import type { Asking } from '../auth/access.js';
+import { Access } from '../auth/access.js';
 import { describeCommand, endOf } from '../auth/audit-entry.js';
 import { AuditLog } from '../auth/audit-log.js';
+import type { Call, Client } from '../call/call.js';
+import { ReadBarrier } from './read-barrier.js';
+import { isSharedRefusal, refusalProblem, upgradePending } from './refusals.js';
+import type { SharedRefusal } from './refusals.js';
+import { requiredLevel } from './required-level.js';
 
 /** No token has this id. */
 const endedActorId = 'ended';
 
-/** A command, without who asks for it. */
-export type ClientCommand<C extends Command = Command> = Omit<CommandEnvelope, 'actor' | 'command'> & {
-  readonly command: C;
-};
+/** What every write of a client can carry besides its command. */
+export type WriteOptions = Pick<CommandEnvelope, 'idempotency' | 'fence'>;
 
-/** Replicates what clients ask for, in the name of their tokens. */
+/** A command that a client asks for. */
+export interface Proposal<C extends Command = Command> extends WriteOptions {
+  readonly command: C;
+}
+
+/** One function for each result of a command that is no shared refusal. */
+export type Handlers<C extends Command, T> = ResultHandlers<Exclude<ResultKindOf<C>, SharedRefusal>, T>;
+
+/** The commands that need no permission, see `needsOf`. */
+type Unrestricted = { kind: 'level' | 'history' } | { step: 'expire' | 'root' | 'renew' | 'leave' };
+
+type OwnResultKind<C extends Command, I extends Idempotency | null> =
+  | ResultKindOf<C>
+  | (C extends Unrestricted ? never : AccessRefusal['kind'])
+  | (I extends null ? never : 'idempotencyKeyReused' | 'idempotencyTableFull');
+
+/** The only way by which a command reaches the log. Every method can throw `ConsensusError`. */
 @Injectable()
-export class ClientCommands {
+export class Gateway {
   constructor(
     private readonly raft: RaftService,
+    private readonly barrier: ReadBarrier,
     private readonly access: Access,
     private readonly audit: AuditLog,
   ) {}
 
   /**
-   * @returns What the handler of the command's result returns.
-   * @throws Problem UNAUTHENTICATED, FORBIDDEN, IDEMPOTENCY_KEY_REUSED, OVERLOADED; ConsensusError.
+   * Checks the feature level, replicates the command with the caller's token, and audits it.
+   *
+   * @returns What the handler of its result returns.
+   * @throws Problem UPGRADE_PENDING, or a shared refusal.
    */
-  async propose<C extends Command, T>(
-    request: Asking,
-    command: ClientCommand<C>,
-    options: RequestOptions,
-    handlers: ResultHandlers<ResultKindOf<C>, T>,
-  ): Promise<T> {
-    if (request.client?.actorId === rootTokenId) {
-      await this.catchUp(options);
+  async propose<C extends Command, T>(call: Call, proposal: Proposal<C>, handlers: Handlers<C, T>): Promise<T> {
+    const result = await this.onBehalfOf(call, {
+      level: requiredLevel(proposal),
+      attempt: (client) => this.replicate(call, client ?? nameOnly(call.client), proposal),
+      isRefused: isUnauthenticated,
+    });
+    if (this.access.isAnnounced && !isUnauthenticated(result) && result.kind !== 'forbidden') {
+      this.access.refusal(call, needsOf(proposal) ?? []);
     }
-    const client = this.access.validClient(request);
-    let result = await this.replicate(request, client ?? nameOnly(request.client), command, options);
-    if (result.kind === 'unauthenticated' && client === null) {
-      // This node has caught up by applying the refusal, and may know the token now.
-      const known = this.access.validClient(request);
-      result = known === null ? result : await this.replicate(request, known, command, options);
-    }
-    throwSharedRefusal(result);
-    if (this.access.isAnnounced) {
-      this.access.refusal(request, needsOf(command) ?? []);
+    if (isSharedRefusal(result)) {
+      throw refusalProblem(result);
     }
     return handleResult(result, handlers);
   }
 
   /**
-   * Call it before the token of an actor `rootTokenId` is validated. Below `credentialsLevel` the state machine cannot tell a
-   * replaced root token from the current one, and this node may lag.
+   * Replicates a command that the node itself initiates, optionally for a client. It is neither audited nor counted as a write.
    *
-   * @throws ConsensusError.
+   * @returns What the handler of its result returns.
+   * @throws Problem UPGRADE_PENDING.
    */
-  async catchUp(options: RequestOptions): Promise<void> {
-    await this.raft.read('consistent', options).catch((error: unknown) => {
-      // After a timeout a client has to assume that its write may have happened, and this one has not begun.
-      throw error instanceof ReadTimeoutError ? new StartingError('this node has not caught up yet') : error;
-    });
+  async proposeOwn<C extends Command, T, I extends Idempotency | null = null>(
+    own: { readonly command: C; readonly client?: Client | null; readonly idempotency?: I },
+    options: RequestOptions,
+    handlers: ResultHandlers<OwnResultKind<C, I>, T>,
+  ): Promise<T> {
+    const { command, client = null, idempotency = null } = own;
+    const required = requiredLevel({ command });
+    if (this.raft.level < required) {
+      throw upgradePending({ current: this.raft.level, required });
+    }
+    const result = await this.raft.proposeOwn(encodeFor(client, { idempotency, command }), options);
+    return handleResult(result as CommandResult, handlers);
   }
 
-  /** The state machine answers each command with a `CommandResult`. */
-  private replicate(
-    request: Asking,
-    client: Asking['client'],
-    command: ClientCommand,
-    options: RequestOptions,
-  ): Promise<CommandResult> {
-    const replicate = (): Promise<CommandResult> =>
-      this.raft.propose(encodeFor(client, command), options) as Promise<CommandResult>;
-    const did = this.audit.isOn ? describeCommand(command.command) : null;
-    return did === null ? replicate() : this.audit.during(request, { ...did, endOf }, replicate);
+  /** The checks of {@link propose} around work that reaches the log in a batch. @throws Problem UPGRADE_PENDING. */
+  async onBehalfOf<R>(call: Call, { level, attempt, isRefused }: ClientWork<R>): Promise<R> {
+    const { deadline } = call;
+    if (this.raft.level < level) {
+      await this.barrier.requireLevel(level, deadline);
+    }
+    if (call.client?.actorId === rootTokenId) {
+      // Below `credentialsLevel` the state machine cannot tell a replaced root token from the current one, and this node may lag.
+      await this.barrier.catchUp(deadline);
+    }
+    const client = this.access.validClient(call);
+    const result = await attempt(client);
+    // This node has caught up by applying the refusal, and may know the token now.
+    const learned = client === null && isRefused(result) ? this.access.validClient(call) : null;
+    return learned === null ? result : attempt(learned);
   }
+
+  private replicate(call: Call, client: Client | null, proposal: Proposal): Promise<CommandResult> {
+    const replicate = (): Promise<CommandResult> =>
+      this.raft.propose(encodeFor(client, proposal), call.deadline) as Promise<CommandResult>;
+    const described = this.audit.isOn ? describeCommand(proposal.command) : null;
+    return described === null ? replicate() : this.audit.during(call, { ...described, endOf }, replicate);
+  }
+}
+
+interface ClientWork<R> {
+  /** The feature level that it needs. */
+  readonly level: number;
+  /** Gets the caller's token if that is valid. */
+  readonly attempt: (client: Client | null) => Promise<R>;
+  /** Whether a result can be due to a missing token. */
+  readonly isRefused: (result: R) => boolean;
+}
+
+function isUnauthenticated({ kind }: CommandResult): boolean {
+  return kind === 'unauthenticated';
 }
 
 /** An ended token has no permission, but keeps its name: the results of its earlier attempts are remembered under it. */
-function nameOnly(client: Asking['client']): Asking['client'] {
+function nameOnly(client: Client | null): Client | null {
   return client === null ? null : { ...client, actorId: endedActorId };
 }
 
-/** A handler that fails the request. */
-export function refuseWith<R>(problemOf: (result: R) => Problem): (result: R) => never {
-  return (result) => {
-    throw problemOf(result);
-  };
-}
-
-/** Translates the refusals that every command of a client can get. */
-export function throwSharedRefusal(result: CommandResult): void {
-  if (result.kind === 'unauthenticated' || result.kind === 'forbidden') {
-    throw accessProblem(result);
-  }
-  if (result.kind === 'idempotencyKeyReused') {
-    throw new Problem('IDEMPOTENCY_KEY_REUSED', 'Nothing was changed. Use a new Idempotency-Key for a new request.');
-  }
-  if (result.kind === 'idempotencyTableFull') {
-    throw new Problem('OVERLOADED', 'No more answers can be remembered; nothing was changed. Retry later.');
-  }
-}
-
 /** The bytes of a command in the name of a client. */
-export function encodeFor(client: ApiRequest['client'], command: ClientCommand): Uint8Array {
-  return encodeCommand(
-    client === null ? command : { ...command, actor: { tokenId: client.actorId, tokenName: client.tokenName } },
-  );
+export function encodeFor(client: Client | null, { command, idempotency, fence }: Proposal): Uint8Array {
+  const actor = client === null ? undefined : { tokenId: client.actorId, tokenName: client.tokenName };
+  return encodeCommand({ command, idempotency, fence, actor });
 }

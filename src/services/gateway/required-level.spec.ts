@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Operation } from '../../state-machine/index.js';
+import type { Fence, Operation, Transaction } from '../../state-machine/index.js';
 import { requiredLevel } from './required-level.js';
 
 const get: Operation = { op: 'get', key: 'a' };
@@ -24,7 +24,7 @@ test.each<[string, number, Operation[]]>([
   ['60 else branches as the alternative of a deletePrefix', 2, [inner([deletion], elses(60))]],
   ['63 branches without an else after a deletePrefix', 2, [deletion, ...Array<Operation>(63).fill(inner([get], []))]],
 ])('a transaction with %s needs level %i', (_shape, level, then) => {
-  expect(requiredLevel({ if: [], then, else: [] }, undefined)).toBe(level);
+  expect(levelOf({ if: [], then, else: [] })).toBe(level);
 });
 
 describe.each<[string, (key: string) => Operation]>([
@@ -40,14 +40,16 @@ describe.each<[string, (key: string) => Operation]>([
   ])('and %i else branches, sharing %i characters with it, need level %i', (branches, shared, level) => {
     const long: Operation = { op: 'deletePrefix', prefix: `${'p'.repeat(1000)}/` };
     const writes = Array.from({ length: 95 }, (_, index) => write(`${'p'.repeat(shared)}${index}`.padEnd(1003, '/')));
-    expect(requiredLevel({ if: [], then: [long, ...elses(branches), ...writes], else: [] }, undefined)).toBe(level);
-    expect(requiredLevel({ if: [], then: [...elses(branches), ...writes, long], else: [] }, undefined)).toBe(2);
+    expect(levelOf({ if: [], then: [long, ...elses(branches), ...writes], else: [] })).toBe(level);
+    expect(levelOf({ if: [], then: [...elses(branches), ...writes, long], else: [] })).toBe(2);
   });
 });
 
 test('a fence or a lease needs level 3', () => {
-  expect(requiredLevel({ if: [], then: [get], else: [] }, { lock: 'a', fence: 1 })).toBe(3);
-  expect(requiredLevel({ if: [{ key: 'a', field: 'lease', is: '=', number: 0 }], then: [], else: [] }, undefined)).toBe(
-    3,
-  );
+  expect(levelOf({ if: [], then: [get], else: [] }, { lock: 'a', fence: 1 })).toBe(3);
+  expect(levelOf({ if: [{ key: 'a', field: 'lease', is: '=', number: 0 }], then: [], else: [] })).toBe(3);
 });
+
+function levelOf(transaction: Transaction, fence?: Fence): number {
+  return requiredLevel({ command: { kind: 'transaction', ...transaction }, fence });
+}

@@ -1,14 +1,42 @@
-import { historyLevel, leaseLevel, needsLeases } from '../../state-machine/index.js';
-import type { Fence, Transaction } from '../../state-machine/index.js';
+import { historyLevel, leaseLevel, lockAttemptsLevel, needsLeases, rightsLevel } from '../../state-machine/index.js';
+import type { Command, CommandEnvelope, Transaction } from '../../state-machine/index.js';
 import { overloadsLegacyCheck } from './legacy-check-cost.js';
 
 /** From this level on every member can apply any transaction within the limits. */
 const anyBranchingLevel = 5;
 
-/** The feature level from which every member can apply a transaction. */
-export function requiredLevel(transaction: Transaction, fence: Fence | undefined): number {
+/** The feature level from which every member can apply a command. */
+export function requiredLevel({ command, fence }: Pick<CommandEnvelope, 'command' | 'fence'>): number {
+  return Math.max(commandLevel(command), fence === undefined ? 0 : leaseLevel);
+}
+
+function commandLevel(command: Command): number {
+  switch (command.kind) {
+    case 'put':
+      return command.lifetime === undefined ? 0 : leaseLevel;
+    case 'transaction':
+      return transactionLevel(command);
+    case 'lock':
+      return 'isLast' in command ? lockAttemptsLevel : leaseLevel;
+    default:
+      return fixedLevels[command.kind];
+  }
+}
+
+/** Of the commands whose level does not depend on their contents. A restore checks the level of its backup itself. */
+const fixedLevels = {
+  delete: 0,
+  deletePrefix: 0,
+  restore: 0,
+  level: 0,
+  history: historyLevel,
+  lease: leaseLevel,
+  rights: rightsLevel,
+};
+
+function transactionLevel(transaction: Transaction): number {
   if (overloadsLegacyCheck(transaction)) {
     return anyBranchingLevel;
   }
-  return fence !== undefined || needsLeases(transaction) ? leaseLevel : historyLevel;
+  return needsLeases(transaction) ? leaseLevel : historyLevel;
 }

@@ -1,10 +1,10 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { proposeOwn } from '../gateway/own-commands.js';
+import { SETTINGS } from '../../config/config.module.js';
+import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
-import { SETTINGS } from '../../http/index.js';
-import type { Settings } from '../../http/index.js';
 import { historyLevel, KeyValueStore } from '../../state-machine/index.js';
 import { Watch } from '../call/watch.js';
+import { Gateway } from '../gateway/gateway.js';
 
 /** Pause between two looks, in milliseconds. */
 const intervalMs = 1000;
@@ -25,6 +25,7 @@ export class HistoryNotes extends Watch {
 
   constructor(
     private readonly raft: RaftService,
+    private readonly gateway: Gateway,
     private readonly store: KeyValueStore,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {
@@ -54,7 +55,7 @@ export class HistoryNotes extends Watch {
     }
     const command = { kind: 'history', bytesMax, sinceRevision, epochMs } as const;
     const options = { timeoutMs: 2 * electionTimeoutMs };
-    await proposeOwn(this.raft, { command }, options, { noted: () => undefined }).catch(() => {
+    await this.gateway.proposeOwn({ command }, options, { noted: () => undefined }).catch(() => {
       // The next look tries again, if this node still leads.
     });
   }

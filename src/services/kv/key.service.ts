@@ -1,225 +1,189 @@
-import { Inject, Injectable } from '@nestjs/common';
-import { Access } from '../auth/access.js';
-import { ClientCommands } from '../gateway/gateway.js';
-import type { ClientCommand } from '../gateway/gateway.js';
-import { RaftService } from '../../consensus/raft.service.js';
-import type { ReadLevel } from '../../consensus/raft.service.js';
-import { Answer, LeaderRouting, LevelGate, Problem, SETTINGS } from '../../http/index.js';
-import type { ApiRequest, Deadline, HeaderList, Settings } from '../../http/index.js';
-import { historyLevel, KeyValueStore, leaseLevel } from '../../state-machine/index.js';
+import { Injectable } from '@nestjs/common';
+import type { Count } from '../../api/answers.js';
+import { assert } from '../../lib/assert.js';
+import { historyLevel, KeyValueStore } from '../../state-machine/index.js';
 import type {
   Condition,
   DeleteCommand,
   DeletePrefixCommand,
+  KeyChanges,
   Lifetime,
+  Need,
   PutCommand,
-  ResultHandlers,
-  ResultKindOf,
+  RangeRequest,
+  RangeResult,
+  Result,
+  StoredValue,
 } from '../../state-machine/index.js';
-import { Preconditions, refuseCondition } from '../../http/routes/kv/conditions.js';
-import { fenceOf } from '../../http/routes/shared/fence.js';
-import { historyAnswer } from '../../http/routes/kv/history-answer.js';
-import { idempotencyOf } from '../../http/routes/shared/idempotency.js';
-import {
-  conditionalAnswer,
-  countAnswer,
-  rangeAnswer,
-  resultAnswer,
-  writeRefusals,
-} from '../../http/routes/kv/key-answers.js';
-import type { WriteResult } from '../../http/routes/kv/key-answers.js';
-import { membersOf, valueOf } from '../../http/routes/shared/key-body.js';
-import { lifetimeOf } from '../../http/routes/shared/lifetime.js';
-import {
-  checkedPrefix,
-  historyOptions,
-  keyForm,
-  listOptions,
-  revisionGone,
-} from '../../http/routes/shared/read-options.js';
+import { Access } from '../auth/access.js';
+import type { Call, Caller } from '../call/call.js';
+import { Gateway } from '../gateway/gateway.js';
+import type { Handlers, WriteOptions } from '../gateway/gateway.js';
+import { linearizable, ReadBarrier } from '../gateway/read-barrier.js';
+import type { Freshness } from '../gateway/read-barrier.js';
+import { revisionGone } from '../gateway/refusals.js';
 
-/** Ends a page before the keys and values in it are longer than this, in bytes: an answer is made in memory. */
-const PAGE_BYTES_MAX = 8 * 1024 * 1024;
+/** Ends a page before the keys and values in it are longer than this, in bytes: a response is made in memory. */
+const pageBytesMax = 8 * 1024 * 1024;
+
+/** Which state a read sees. */
+export interface ReadAt {
+  readonly freshness: Freshness;
+  /** Null: the current one. At most `freshness.minRevision`. */
+  readonly revision: number | null;
+}
+
+/** Turns what was read into a result. Stored values are views that the next write invalidates, so it must copy what it keeps. */
+export type Render<Found, T> = (found: Found, view: StoreView) => T;
+
+/** The state that a read saw. */
+export interface StoreView {
+  readonly revision: number;
+  /** Null if the key is permanent, or the read was at a given revision. */
+  readonly lifetimeOf: (key: string) => Lifetime | null;
+}
+
+/** A condition on the revision of one key. A revision of null means that the key does not exist. */
+export interface Precondition {
+  /** Null if one condition of a command cannot express it. */
+  readonly asCondition: Condition | null;
+  allows(modRevision: number | null): boolean;
+  /** A condition that holds only at this revision, and never if that is not allowed. */
+  conditionAt(modRevision: number | null): Condition;
+}
+
+export interface KeyWriteOptions extends WriteOptions {
+  /** Only for a write to one key. */
+  readonly precondition: Precondition | null;
+}
+
+export type WriteResult = Result<'written' | 'deleted' | 'conditionFailed'>;
 
 type WriteCommand = PutCommand | DeleteCommand | DeletePrefixCommand;
 
-const writeHandlers: ResultHandlers<ResultKindOf<WriteCommand>, WriteResult> = {
-  ...writeRefusals,
-  written: (result) => result,
-  deleted: (result) => result,
-  conditionFailed: (result) => result,
-};
+const pass = (result: WriteResult): WriteResult => result;
+const handlers: Handlers<WriteCommand, WriteResult> = { written: pass, deleted: pass, conditionFailed: pass };
 
-/** A write of one key, or with `key` null of several. */
-interface KeyWrite {
-  readonly key: string | null;
-  /** Conditions of a write to one key; null: none. */
-  readonly preconditions?: Preconditions | null;
-  readonly commandOf: (condition: Condition | null) => WriteCommand;
-}
-
-/** Reads and writes keys. Every method throws `Problem` or `ConsensusError` if it cannot answer. */
+/** Reads and writes keys. Every method can throw `Problem` or `ConsensusError`. */
 @Injectable()
 export class KeyService {
+  private readonly currentLifetime = (key: string): Lifetime | null => this.store.lifetimeLeft(key);
+
   constructor(
-    private readonly raft: RaftService,
     private readonly store: KeyValueStore,
-    private readonly routing: LeaderRouting,
-    private readonly levelGate: LevelGate,
+    private readonly gateway: Gateway,
+    private readonly barrier: ReadBarrier,
     private readonly access: Access,
-    private readonly commands: ClientCommands,
-    @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
-  /** Reads one key at the level that the request asks for: its value now or at an earlier revision, or its changes. */
-  async read(key: string, request: ApiRequest): Promise<Answer> {
-    const { query } = request;
-    const [form, history] = [keyForm(query), historyOptions(query)];
-    const conditions = Preconditions.ofRead(request.headers);
-    const level = await this.startRead(request);
-    if (level instanceof Answer) {
-      return level;
-    }
-    // Everything below runs in one turn of the event loop, so that the answer is of one revision.
-    this.access.require(request, [{ access: 'read', key }]);
-    const revision = this.knownRevision(query.revision('revision'));
-    const headers = this.readHeaders(level, revision);
-    if (history !== null) {
-      const changes = this.store.past.changes(key, { ...history, bytesMax: PAGE_BYTES_MAX });
-      if (changes.changes.length === 0) {
-        throw new Problem('KEY_NOT_FOUND', 'No change of this key is known.', { headers });
-      }
-      return historyAnswer({ key, changes, revision, headers });
-    }
-    const stored = query.has('revision') ? this.store.past.get(key, revision) : this.store.get(key);
-    if (stored === undefined) {
-      const when = query.has('revision')
-        ? `was stored under this key at revision ${revision}`
-        : 'is stored under this key';
-      throw new Problem('KEY_NOT_FOUND', `Nothing ${when}.`, { headers });
-    }
-    const lifetime = form === 'meta' && !query.has('revision') ? this.store.lifetimeLeft(key) : null;
-    return conditionalAnswer(conditions, { key, stored, lifetime, form, headers });
+  async get<T>(call: Call, key: string, at: ReadAt, render: Render<StoredValue | undefined, T>): Promise<T> {
+    await this.waitFor(call, at);
+    const view = this.view(call, { access: 'read', key }, at);
+    return render(at.revision === null ? this.store.get(key) : this.store.past.get(key, at.revision), view);
   }
 
-  /** A page of the keys that begin with a prefix, or their number. */
-  async list(request: ApiRequest): Promise<Answer> {
-    const { prefix, after, limit, keysOnly, countOnly } = listOptions(request.query);
-    const level = await this.startRead(request);
-    if (level instanceof Answer) {
-      return level;
-    }
-    this.access.require(request, [{ access: 'read', prefix }]);
-    const isPast = request.query.has('revision');
-    const revision = this.knownRevision(request.query.revision('revision'));
-    const headers = this.readHeaders(level, revision);
-    if (countOnly) {
-      const count = isPast ? this.store.past.count(prefix, revision) : this.store.count(prefix);
-      return countAnswer(count, revision, headers);
-    }
-    const page = { prefix, after, limit, bytesMax: PAGE_BYTES_MAX, keysOnly };
-    const range = isPast ? this.store.past.range(page, revision) : this.store.range(page);
-    const lifetimeOf = (key: string): Lifetime | null => (isPast ? null : this.store.lifetimeLeft(key));
-    return rangeAnswer({ range, lifetimeOf, keysOnly, revision, headers });
+  async list<T>(
+    call: Call,
+    range: Omit<RangeRequest, 'bytesMax'>,
+    at: ReadAt,
+    render: Render<RangeResult, T>,
+  ): Promise<T> {
+    await this.waitFor(call, at);
+    const view = this.view(call, { access: 'read', prefix: range.prefix }, at);
+    const page = { ...range, bytesMax: pageBytesMax };
+    return render(at.revision === null ? this.store.range(page) : this.store.past.range(page, at.revision), view);
   }
 
-  /** Writes all members of the body in one step. */
-  putMany(request: ApiRequest): Promise<Answer> {
-    refuseCondition(request);
-    const entries = membersOf(request.body, this.settings.valueBytesMax);
-    return this.put(request, { key: null, entries });
+  async count(call: Call, prefix: string, at: ReadAt): Promise<Count> {
+    await this.waitFor(call, at);
+    const { revision } = this.view(call, { access: 'read', prefix }, at);
+    return {
+      count: at.revision === null ? this.store.count(prefix) : this.store.past.count(prefix, revision),
+      revision,
+    };
   }
 
-  /** Writes the body as the value of one key. */
-  putOne(key: string, request: ApiRequest): Promise<Answer> {
-    const preconditions = Preconditions.ofWrite(request.headers);
-    const entries = [{ key, value: valueOf(request.body, this.settings.valueBytesMax) }];
-    return this.put(request, { key, entries, preconditions });
+  /** The changes of one key before a revision, newest first. */
+  async history<T>(
+    call: Call,
+    { key, before, limit }: { readonly key: string; readonly before: number | null; readonly limit: number },
+    freshness: Freshness,
+    render: Render<KeyChanges, T>,
+  ): Promise<T> {
+    await this.barrier.wait(call, freshness, historyLevel);
+    const view = this.view(call, { access: 'read', key }, { revision: null });
+    return render(this.store.past.changes(key, { before, limit, bytesMax: pageBytesMax }), view);
   }
 
-  private async put(
-    request: ApiRequest,
-    { entries, ...write }: Omit<KeyWrite, 'commandOf'> & Pick<PutCommand, 'entries'>,
-  ): Promise<Answer> {
-    const lifetime = lifetimeOf(request);
-    if (lifetime === undefined) {
-      return this.write(request, { ...write, commandOf: (condition) => ({ kind: 'put', entries, condition }) });
-    }
-    await this.levelGate.require(leaseLevel, this.routing.deadlineOf(request));
-    return this.write(request, { ...write, commandOf: (condition) => ({ kind: 'put', entries, condition, lifetime }) });
+  /** Writes all entries in one step. */
+  put(
+    call: Call,
+    { entries, lifetime }: Pick<PutCommand, 'entries' | 'lifetime'>,
+    options: KeyWriteOptions,
+  ): Promise<WriteResult> {
+    return this.write(
+      call,
+      { kind: 'put', entries, condition: options.precondition?.asCondition ?? null, lifetime },
+      options,
+    );
   }
 
-  /** Deletes one key. */
-  deleteOne(key: string, request: ApiRequest): Promise<Answer> {
-    const preconditions = Preconditions.ofWrite(request.headers);
-    return this.write(request, { key, preconditions, commandOf: (condition) => ({ kind: 'delete', key, condition }) });
+  delete(call: Call, key: string, options: KeyWriteOptions): Promise<WriteResult> {
+    return this.write(call, { kind: 'delete', key, condition: options.precondition?.asCondition ?? null }, options);
   }
 
   /** Deletes all keys that begin with a prefix, in one step. */
-  deletePrefix(request: ApiRequest): Promise<Answer> {
-    refuseCondition(request);
-    const prefix = checkedPrefix(request.query.text('prefix') ?? '');
-    if (prefix === '') {
-      throw new Problem('INVALID_PARAMETER', 'Give the prefix of the keys to delete; the empty one is refused.');
-    }
-    return this.write(request, { key: null, commandOf: () => ({ kind: 'deletePrefix', prefix }) });
+  deletePrefix(call: Call, prefix: string, options: WriteOptions): Promise<WriteResult> {
+    return this.propose(call, { kind: 'deletePrefix', prefix }, options);
   }
 
-  private async write(request: ApiRequest, write: KeyWrite): Promise<Answer> {
-    const { key, preconditions = null, commandOf } = write;
-    const condition = preconditions?.asCondition ?? null;
-    const idempotency = idempotencyOf(request, {
-      resource: key === null ? '/key' : `/key/${key}`,
-      condition: condition ?? preconditions,
-      retentionMs: this.settings.idempotencyRetentionMs,
-    });
-    const deadline = this.routing.deadlineOf(request);
-    const fence = await this.fenceOf(request, deadline);
-    const redirect = await this.routing.redirect(request, deadline);
-    if (redirect !== null) {
-      return redirect;
-    }
-    const result =
-      key === null || preconditions === null || condition !== null
-        ? await this.commands.propose(
-            request,
-            { idempotency, command: commandOf(condition), ...fence },
-            deadline,
-            writeHandlers,
-          )
-        : await this.writeIfAllowed(request, { key, preconditions, commandOf }, { idempotency, ...fence }, deadline);
-    return resultAnswer(result, { isOneKey: key !== null, preconditions });
+  private waitFor(call: Call, { freshness, revision }: ReadAt): Promise<void> {
+    return this.barrier.wait(call, freshness, revision === null ? 0 : historyLevel);
   }
 
-  /** The lock under which the write counts, if it needs one. */
-  private async fenceOf(request: ApiRequest, deadline: Deadline): Promise<Pick<ClientCommand, 'fence'>> {
-    const fence = fenceOf(request);
-    if (fence === undefined) {
-      return {};
+  /** Call it in the turn in which the store is read. @throws Problem UNAUTHENTICATED, FORBIDDEN, REVISION_GONE. */
+  private view(caller: Caller, need: Need, { revision }: Pick<ReadAt, 'revision'>): StoreView {
+    this.access.require(caller, [need]);
+    if (revision === null) {
+      return { revision: this.store.revision(), lifetimeOf: this.currentLifetime };
     }
-    await this.levelGate.require(leaseLevel, deadline);
-    return { fence };
+    if (revision < this.store.oldestRevision) {
+      throw revisionGone(this.store, 'history-bytes-max says how much is kept.');
+    }
+    return { revision, lifetimeOf: () => null };
+  }
+
+  private write(call: Call, command: PutCommand | DeleteCommand, options: KeyWriteOptions): Promise<WriteResult> {
+    const { precondition } = options;
+    return precondition === null || command.condition !== null
+      ? this.propose(call, command, options)
+      : this.writeIfAllowed(call, command, precondition, options);
   }
 
   /**
-   * Writes under preconditions that a command cannot express: on the condition that the key keeps its current revision, and again if another
-   * write was faster. With an Idempotency-Key the first result counts, since a retry gets that.
+   * Writes under a precondition that a command cannot express: on the condition that the key keeps its current revision, and again if
+   * another write was faster. With an idempotency key the first result counts, since a retry gets that.
    */
   private async writeIfAllowed(
-    request: ApiRequest,
-    { key, preconditions, commandOf }: Required<KeyWrite> & { key: string; preconditions: Preconditions },
-    envelope: Omit<ClientCommand, 'command'>,
-    deadline: Deadline,
+    call: Call,
+    command: PutCommand | DeleteCommand,
+    precondition: Precondition,
+    options: WriteOptions,
   ): Promise<WriteResult> {
-    await this.raft.read('consistent', deadline);
+    const key = command.kind === 'put' ? command.entries[0]?.key : command.key;
+    assert(key !== undefined, 'a put has an entry');
+    await this.barrier.wait(call, linearizable);
     let modRevision = this.store.get(key)?.modRevision ?? null;
     for (;;) {
-      const command = commandOf(preconditions.conditionAt(modRevision));
-      const result = await this.commands.propose(request, { ...envelope, command }, deadline, writeHandlers);
+      const result = await this.propose(
+        call,
+        { ...command, condition: precondition.conditionAt(modRevision) },
+        options,
+      );
       if (
         result.kind !== 'conditionFailed' ||
-        envelope.idempotency !== null ||
-        !preconditions.allows(result.modRevision)
+        options.idempotency !== null ||
+        !precondition.allows(result.modRevision)
       ) {
         return result;
       }
@@ -227,35 +191,7 @@ export class KeyService {
     }
   }
 
-  /** As `LeaderRouting.startRead`, for a cluster that can answer what is asked. */
-  private async startRead(request: ApiRequest): Promise<ReadLevel | Answer> {
-    if (request.query.has('revision') || request.query.has('history')) {
-      await this.levelGate.require(historyLevel, this.routing.deadlineOf(request));
-    }
-    return this.routing.startRead(request);
-  }
-
-  /** @param wanted - Not above that of the store; null: the present one. @throws Problem REVISION_GONE. */
-  private knownRevision(wanted: number | null): number {
-    if (wanted !== null && wanted < this.store.oldestRevision) {
-      throw revisionGone(this.store, 'history-bytes-max says how much is kept.');
-    }
-    return wanted ?? this.store.revision();
-  }
-
-  /** Headers about the read; a stale one lacks those that the node does not know. */
-  private readHeaders(level: ReadLevel, revision: number): HeaderList {
-    const served = ['raftdb-revision', String(revision), 'raftdb-served-by', this.settings.id];
-    const headers = ['raftdb-consistency', level, ...served];
-    if (level === 'stale') {
-      const { lastContactMs, leaderId } = this.raft;
-      if (lastContactMs !== null) {
-        headers.push('raftdb-last-contact-ms', String(Math.round(lastContactMs)));
-      }
-      if (leaderId !== null) {
-        headers.push('raftdb-known-leader', leaderId);
-      }
-    }
-    return headers;
+  private propose(call: Call, command: WriteCommand, { idempotency, fence }: WriteOptions): Promise<WriteResult> {
+    return this.gateway.propose(call, { command, idempotency, fence }, handlers);
   }
 }

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { gatewayOver } from '../../../test/support/gateway.js';
 import type { RequestOptions } from '../../consensus/raft.service.js';
 import { Keepalives } from './keepalives.js';
 
@@ -11,7 +12,7 @@ test.each([0, 1])(
       timeouts.push(timeoutMs);
       return new Promise((resolve) => (apply = resolve));
     };
-    const keepalives = new Keepalives({ proposeOwn }, null);
+    const keepalives = new Keepalives(gatewayOver({ proposeOwn }), null);
     const renewals = [0, 1].map((at) => keepalives.renew(at + 1, { timeoutMs: at === short ? 1 : 60_000 }));
 
     await expect(renewals[short]).rejects.toMatchObject({ code: 'OUTCOME_UNKNOWN' });

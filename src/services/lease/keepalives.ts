@@ -1,10 +1,10 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { proposeOwn } from '../gateway/own-commands.js';
 import { OutcomeUnknownError } from '../../consensus/callers/consensus.errors.js';
 import { withinTime } from '../../consensus/callers/within-time.js';
-import type { RaftService, RequestOptions } from '../../consensus/raft.service.js';
-import type { ApiRequest } from '../../http/index.js';
+import type { RequestOptions } from '../../consensus/raft.service.js';
 import type { LeaseId } from '../../state-machine/index.js';
+import type { Client } from '../call/call.js';
+import { Gateway } from '../gateway/gateway.js';
 
 /**
  * Shortest time between the entries of a node, in milliseconds. A keepalive after a pause does not wait. An entry costs all nodes
@@ -35,8 +35,8 @@ export class Keepalives {
   private nextMs = 0;
 
   constructor(
-    private readonly raft: Pick<RaftService, 'proposeOwn'>,
-    private readonly client: ApiRequest['client'],
+    private readonly gateway: Gateway,
+    private readonly client: Client | null,
   ) {}
 
   /** @returns The whole time of the lease, null if it has ended, or the client may not renew it. @throws ConsensusError. */
@@ -63,8 +63,7 @@ export class Keepalives {
     const ids = keepalives.map(({ id }) => id);
     const timeoutMs = keepalives.reduce((longest, { options }) => Math.max(longest, options.timeoutMs), 0);
     const own = { client: this.client, command: { kind: 'lease', step: 'keepAlive', ids } } as const;
-    return proposeOwn(
-      this.raft,
+    return this.gateway.proposeOwn(
       own,
       { timeoutMs },
       { keptAlive: ({ ttlsMs }) => ttlsMs, unauthenticated: () => [], forbidden: () => [] },

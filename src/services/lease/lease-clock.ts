@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
-import { proposeOwn } from '../gateway/own-commands.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 import { Watch } from '../call/watch.js';
+import { Gateway } from '../gateway/gateway.js';
 import { lookIntervalMs, TimeToNote } from './time-to-note.js';
 
 const proposalTimeoutMs = 2000;
@@ -16,6 +16,7 @@ export class LeaseClock extends Watch {
 
   constructor(
     private readonly raft: RaftService,
+    private readonly gateway: Gateway,
     store: KeyValueStore,
   ) {
     super();
@@ -38,8 +39,7 @@ export class LeaseClock extends Watch {
   /** @returns Whether there may be more that has ended. */
   private async expire(): Promise<boolean> {
     try {
-      return await proposeOwn(
-        this.raft,
+      return await this.gateway.proposeOwn(
         expire,
         { timeoutMs: proposalTimeoutMs },
         { expired: ({ hasMore }) => hasMore },

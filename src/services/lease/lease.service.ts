@@ -1,30 +1,18 @@
 import { Injectable } from '@nestjs/common';
-import { z } from 'zod';
+import type { Deleted, Lease, LeaseDetails, LeasePage, LeaseStatus } from '../../api/answers.js';
+import { KeyValueStore, leaseLevel, leaseText } from '../../state-machine/index.js';
+import type { Idempotency, Lease as StoredLease, LeaseId } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';
-import { ClientCommands, refuseWith } from '../gateway/gateway.js';
-import { RaftService } from '../../consensus/raft.service.js';
-import { Answer, jsonAnswer, LeaderRouting, readJsonBody } from '../../http/index.js';
-import type { ApiRequest } from '../../http/index.js';
-import { leaseProblem, parseLease, parseTtl } from '../../http/routes/shared/lifetime.js';
-import { KeyValueStore, leaseText, rootTokenId } from '../../state-machine/index.js';
-import type { Lease } from '../../state-machine/index.js';
+import type { Call, Client } from '../call/call.js';
+import { Gateway } from '../gateway/gateway.js';
+import { ReadBarrier } from '../gateway/read-barrier.js';
+import type { Freshness } from '../gateway/read-barrier.js';
+import { leaseNotFound } from '../gateway/refusals.js';
 import { Keepalives } from './keepalives.js';
-import { LeaseCommands } from './lease-commands.js';
 import { randomLease } from './random-lease.js';
 
 /** Most leases of one list. */
 const LIST_MAX = 1000;
-
-/** Body of `POST /lease`. */
-export const leaseBodySchema = z
-  .strictObject({
-    ttl: z
-      .string({ error: 'Give it with its unit, such as "30s".' })
-      .meta({ description: 'How long it lasts without a keepalive, with a unit.' }),
-  })
-  .meta({ examples: [{ ttl: '30s' }] });
-
-const noBodySchema = z.strictObject({});
 
 /** Grants, renews and ends leases. Every method throws `Problem` or `ConsensusError` if it cannot answer. */
 @Injectable()
@@ -33,74 +21,60 @@ export class LeaseService {
   private readonly keepalives = new Map<string, Keepalives>();
 
   constructor(
-    private readonly raft: RaftService,
     private readonly store: KeyValueStore,
-    private readonly routing: LeaderRouting,
-    private readonly commands: LeaseCommands,
+    private readonly gateway: Gateway,
+    private readonly barrier: ReadBarrier,
     private readonly access: Access,
-    private readonly clientCommands: ClientCommands,
   ) {}
 
-  async grant(request: ApiRequest): Promise<Answer> {
-    const ttlMs = parseTtl(readJsonBody(request.body, { schema: leaseBodySchema, hint: 'such as {"ttl": "30s"}' }).ttl);
+  grant(call: Call, ttlMs: number, idempotency: Idempotency | null): Promise<Lease> {
     const command = { kind: 'lease', step: 'grant', id: randomLease(), ttlMs } as const;
-    return this.commands.propose(request, '/lease', command, {
-      leased: (granted) => jsonAnswer({ lease: leaseText(granted.lease), ttlMs: granted.ttlMs }),
-      leaseNotFound: refuseWith(({ kind }) => leaseProblem(kind)),
-      leaseTableFull: refuseWith(({ kind }) => leaseProblem(kind)),
-    });
+    return this.gateway.propose(
+      call,
+      { command, idempotency },
+      { leased: (granted) => ({ lease: leaseText(granted.lease), ttlMs: granted.ttlMs }) },
+    );
   }
 
-  async keepAlive(lease: string, request: ApiRequest): Promise<Answer> {
-    const id = parseLease(lease);
-    if (request.body.length > 0) {
-      readJsonBody(request.body, { schema: noBodySchema, hint: 'without members: a lease keeps its ttl' });
-    }
-    const deadline = await this.commands.start(request);
-    if (request.client?.actorId === rootTokenId) {
-      await this.clientCommands.catchUp(deadline);
-    }
-    const client = this.access.validClient(request);
-    let ttlMs = await this.keepalivesOf(client).renew(id, deadline);
-    const known = this.access.validClient(request);
-    if (ttlMs === null && client === null && known !== null) {
-      // This node has learned of the token meanwhile.
-      ttlMs = await this.keepalivesOf(known).renew(id, deadline);
-    }
+  async keepAlive(call: Call, id: LeaseId): Promise<Lease> {
+    const ttlMs = await this.gateway.onBehalfOf(call, {
+      level: leaseLevel,
+      attempt: (client) => this.keepalivesOf(client).renew(id, call.deadline),
+      isRefused: (renewed) => renewed === null,
+    });
     if (ttlMs === null) {
-      this.access.require(request, [{ lease: id }]);
-      throw leaseProblem('leaseNotFound');
+      this.access.require(call, [{ lease: id }]);
+      throw leaseNotFound();
     }
-    return jsonAnswer({ lease: leaseText(id), ttlMs });
+    return { lease: leaseText(id), ttlMs };
   }
 
-  async revoke(lease: string, request: ApiRequest): Promise<Answer> {
-    const id = parseLease(lease);
+  revoke(call: Call, id: LeaseId, idempotency: Idempotency | null): Promise<Deleted> {
     const command = { kind: 'lease', step: 'revoke', id } as const;
-    return this.commands.propose(request, `/lease/${id}`, command, {
-      deleted: ({ revision, deleted }) => jsonAnswer({ revision, deleted }),
-      leaseNotFound: refuseWith(({ kind }) => leaseProblem(kind)),
-    });
+    return this.gateway.propose(
+      call,
+      { command, idempotency },
+      { deleted: ({ revision, deleted }) => ({ revision, deleted }) },
+    );
   }
 
-  async show(lease: string, request: ApiRequest): Promise<Answer> {
-    const id = parseLease(lease);
-    await this.routing.startReadHere(request, await this.commands.start(request));
+  async get(call: Call, id: LeaseId, freshness: Freshness): Promise<LeaseDetails> {
+    await this.barrier.wait(call, freshness, leaseLevel);
     const found = this.store.lease(id);
     const keys = (found?.keys ?? []).map((key) => ({ access: 'read', key }) as const);
-    this.access.require(request, [{ lease: id }, ...keys]);
+    this.access.require(call, [{ lease: id }, ...keys]);
     if (found === undefined) {
-      throw leaseProblem('leaseNotFound');
+      throw leaseNotFound();
     }
-    return jsonAnswer({ ...this.shown(found), keys: found.keys });
+    return { ...this.shown(found), keys: found.keys };
   }
 
-  async list(request: ApiRequest): Promise<Answer> {
-    const after = request.query.text('after');
-    await this.routing.startReadHere(request, await this.commands.start(request));
-    this.access.require(request, [{ access: 'admin' }]);
-    const leases: Lease[] = [];
-    for (const lease of this.store.leases(after === null ? 0 : parseLease(after))) {
+  /** @param after - The last lease of the previous page; null: the first page. */
+  async list(call: Call, after: LeaseId | null, freshness: Freshness): Promise<LeasePage> {
+    await this.barrier.wait(call, freshness, leaseLevel);
+    this.access.require(call, [{ access: 'admin' }]);
+    const leases: StoredLease[] = [];
+    for (const lease of this.store.leases(after ?? 0)) {
       if (leases.length > LIST_MAX) {
         break;
       }
@@ -108,18 +82,18 @@ export class LeaseService {
     }
     const page = leases.slice(0, LIST_MAX);
     const last = leases.length > LIST_MAX ? page.at(-1) : undefined;
-    return jsonAnswer({
+    return {
       leases: page.map((lease) => this.shown(lease)),
       next: last === undefined ? null : leaseText(last.id),
-    });
+    };
   }
 
-  private keepalivesOf(client: ApiRequest['client']): Keepalives {
+  private keepalivesOf(client: Client | null): Keepalives {
     const token = client?.actorId ?? '';
     let keepalives = this.keepalives.get(token);
     if (keepalives === undefined) {
       this.forgetRemovedTokens();
-      keepalives = new Keepalives(this.raft, client);
+      keepalives = new Keepalives(this.gateway, client);
       this.keepalives.set(token, keepalives);
     }
     return keepalives;
@@ -134,7 +108,7 @@ export class LeaseService {
   }
 
   /** What is left is counted from the latest entry that this node has applied: a moment more than there is. */
-  private shown({ id, ttlMs, endsMs }: Lease): object {
+  private shown({ id, ttlMs, endsMs }: StoredLease): LeaseStatus {
     return { lease: leaseText(id), ttlMs, remainingMs: endsMs - this.store.timeMs };
   }
 }

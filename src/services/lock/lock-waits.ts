@@ -1,10 +1,10 @@
 import { Injectable } from '@nestjs/common';
 import type { OnModuleDestroy } from '@nestjs/common';
-import { proposeOwn } from '../gateway/own-commands.js';
 import { ShuttingDownError } from '../../consensus/callers/consensus.errors.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 import type { CommandResult, LockCommand } from '../../state-machine/index.js';
+import { Gateway } from '../gateway/gateway.js';
 import { WaitingRequests } from './waiting-requests.js';
 import type { Origin, WaitingOutcome, WaitingRequest } from './waiting-requests.js';
 
@@ -25,6 +25,7 @@ export class LockWaits implements OnModuleDestroy {
 
   constructor(
     private readonly raft: RaftService,
+    private readonly gateway: Gateway,
     store: KeyValueStore,
   ) {
     this.requests = new WaitingRequests({
@@ -84,24 +85,25 @@ export class LockWaits implements OnModuleDestroy {
   private propose(command: LockCommand, { client = null, idempotency = null }: Origin): Promise<CommandResult | null> {
     const pass = (result: CommandResult): CommandResult => result;
     const own = { command, client, idempotency };
-    return proposeOwn<LockCommand, CommandResult, typeof idempotency>(
-      this.raft,
-      own,
-      { timeoutMs: STEP_TIMEOUT_MS },
-      {
-        locked: pass,
-        lockHeld: pass,
-        lockLost: pass,
-        lockTableFull: pass,
-        leaseNotFound: pass,
-        renewed: pass,
-        noted: pass,
-        deleted: pass,
-        unauthenticated: pass,
-        forbidden: pass,
-        idempotencyKeyReused: pass,
-        idempotencyTableFull: pass,
-      },
-    ).catch(() => null);
+    return this.gateway
+      .proposeOwn<LockCommand, CommandResult, typeof idempotency>(
+        own,
+        { timeoutMs: STEP_TIMEOUT_MS },
+        {
+          locked: pass,
+          lockHeld: pass,
+          lockLost: pass,
+          lockTableFull: pass,
+          leaseNotFound: pass,
+          renewed: pass,
+          noted: pass,
+          deleted: pass,
+          unauthenticated: pass,
+          forbidden: pass,
+          idempotencyKeyReused: pass,
+          idempotencyTableFull: pass,
+        },
+      )
+      .catch(() => null);
   }
 }

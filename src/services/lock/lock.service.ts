@@ -1,51 +1,58 @@
 import { randomInt } from 'node:crypto';
 import { Injectable } from '@nestjs/common';
-import { Access, accessProblem } from '../auth/access.js';
-import { AuditLog } from '../auth/audit-log.js';
-import { ClientCommands, refuseWith, throwSharedRefusal } from '../gateway/gateway.js';
-import type { ClientCommand } from '../gateway/gateway.js';
-import { RaftService } from '../../consensus/raft.service.js';
-import { Answer, jsonAnswer, LeaderRouting, Problem } from '../../http/index.js';
-import type { ApiRequest, Deadline } from '../../http/index.js';
-import { checkedLockName, holderJson, lockLostProblem } from '../../http/routes/shared/fence.js';
-import { contentHeaders } from '../../http/routes/kv/key-answers.js';
-import { leaseProblem } from '../../http/routes/shared/lifetime.js';
-import { LeaseCommands } from '../lease/lease-commands.js';
-import { randomLease } from '../lease/random-lease.js';
+import type { Holder, Lock, Written } from '../../api/answers.js';
+import { decodeText } from '../../lib/bytes.js';
 import {
-  handleResult,
   KeyValueStore,
+  leaseLevel,
   leaseText,
   lockAttemptsLevel,
   lockNeed,
   lockReleaseLevel,
 } from '../../state-machine/index.js';
-import type { Command, Fence, Result } from '../../state-machine/index.js';
-import { lockBodyOf } from '../../http/routes/lock/lock-body.js';
+import type { Command, Fence, Idempotency, LeaseId, Result } from '../../state-machine/index.js';
+import { Access, accessProblem } from '../auth/access.js';
+import { AuditLog } from '../auth/audit-log.js';
+import type { Call } from '../call/call.js';
+import { Problem } from '../call/problem.js';
+import { Gateway } from '../gateway/gateway.js';
+import type { Proposal } from '../gateway/gateway.js';
+import { ReadBarrier } from '../gateway/read-barrier.js';
+import type { Freshness } from '../gateway/read-barrier.js';
+import { lockLost, refusalProblem, refuseWith } from '../gateway/refusals.js';
+import { randomLease } from '../lease/random-lease.js';
 import { LockWaits } from './lock-waits.js';
 import type { AcquireCommand, HeldSince, WaitingOutcome } from './waiting-requests.js';
 
 /** Requests that ask with one lease are told apart by a number below this. */
 const ASKERS = 2 ** 47;
 
-const acquireRefusals = {
-  lockLost: refuseWith(lockLostProblem),
-  lockTableFull: refuseWith(() => new Problem('OVERLOADED', 'Too many requests wait for locks. Nothing was changed.')),
-  leaseNotFound: refuseWith(() => leaseProblem('leaseNotFound')),
-};
+/** One attempt to acquire a lock. */
+export interface LockRequest {
+  readonly name: string;
+  /** Null: the lock gets a lease of its own. */
+  readonly lease: LeaseId | null;
+  /** Of that new lease; 0 if there is none. */
+  readonly ttlMs: number;
+  /** A JSON text in UTF-8, as it was given. */
+  readonly value: Uint8Array;
+  /** 0: it does not wait. */
+  readonly waitMs: number;
+  /** Whether no other attempt of this request may get the lock afterwards (ADR 24). Only without a wait. */
+  readonly isLast: boolean;
+  readonly idempotency: Idempotency | null;
+}
 
 type Admitted = Result<'locked' | 'lockHeld'>;
-type Release = Omit<ClientCommand<Extract<Command, { kind: 'delete' } | { step: 'release' }>>, 'idempotency'>;
+type Release = Omit<Proposal<Extract<Command, { kind: 'delete' } | { step: 'release' }>>, 'idempotency'>;
 
 /** Gives locks to one client at a time. Every method throws `Problem` or `ConsensusError` if it cannot answer. */
 @Injectable()
 export class LockService {
   constructor(
-    private readonly raft: RaftService,
     private readonly store: KeyValueStore,
-    private readonly routing: LeaderRouting,
-    private readonly leases: LeaseCommands,
-    private readonly commands: ClientCommands,
+    private readonly gateway: Gateway,
+    private readonly barrier: ReadBarrier,
     private readonly waits: LockWaits,
     private readonly access: Access,
     private readonly audit: AuditLog,
@@ -55,11 +62,9 @@ export class LockService {
     return this.waits.requests.size;
   }
 
-  async acquire(request: ApiRequest): Promise<Answer> {
+  async acquire(call: Call, request: LockRequest): Promise<Lock> {
     const sinceMs = performance.now();
-    const name = checkedLockName(request.rest);
-    const { lease, ttlMs, value } = lockBodyOf(request.body);
-    const waitMs = request.query.waitMs() ?? 0;
+    const { name, lease, ttlMs, value, waitMs, isLast } = request;
     const command = {
       kind: 'lock',
       step: 'acquire',
@@ -69,53 +74,46 @@ export class LockService {
       value,
       waits: waitMs > 0,
       asker: randomInt(ASKERS),
-      ...(isLastAttempt(request, waitMs) && this.store.level >= lockAttemptsLevel && { isLast: true as const }),
+      ...(isLast && this.store.level >= lockAttemptsLevel && { isLast: true as const }),
     } as const;
-    const held = this.requireHeld(request, name, await this.attempt(request, command, { sinceMs, waitMs }));
+    const held = this.requireHeld(call, name, await this.attempt(call, command, { ...request, sinceMs }));
     const waitedMs = Math.floor(held.sinceMs - sinceMs);
-    return jsonAnswer({ name, fence: held.fence, lease: leaseText(held.lease), ttlMs: held.ttlMs, waitedMs });
+    return { name, fence: held.fence, lease: leaseText(held.lease), ttlMs: held.ttlMs, waitedMs };
   }
 
-  async show(request: ApiRequest): Promise<Answer> {
-    const name = checkedLockName(request.rest);
-    await this.routing.startReadHere(request, await this.leases.start(request));
-    this.access.require(request, [lockNeed(name, 'read')]);
+  /** The holder of a lock, with its value as JSON text in UTF-8. @throws Problem NOT_LOCKED. */
+  async holder(call: Call, name: string, freshness: Freshness): Promise<Holder<Uint8Array>> {
+    await this.barrier.wait(call, freshness, leaseLevel);
+    this.access.require(call, [lockNeed(name, 'read')]);
     const holder = this.store.lockHolder(name);
     if (holder === null) {
       throw new Problem('NOT_LOCKED', 'Nobody holds this lock.');
     }
-    return new Answer(200, contentHeaders, `${holderJson(name, holder)}\n`);
+    return { name, fence: holder.fence, value: new Uint8Array(holder.value) };
   }
 
-  async release(request: ApiRequest): Promise<Answer> {
-    const name = checkedLockName(request.rest);
-    const fence = request.query.revision('fence');
-    if (fence === null) {
-      throw new Problem('INVALID_PARAMETER', 'Give the fence that came with the lock.');
-    }
-    const idempotency = this.leases.idempotencyOf(request, `/lock/${name}`);
-    const deadline = await this.leases.start(request);
-    const release = await this.releaseOf(request, { lock: name, fence }, deadline);
-    return this.commands.propose(request, { ...release, idempotency }, deadline, {
-      deleted: ({ revision }) => jsonAnswer({ revision }),
-      lockLost: refuseWith(lockLostProblem),
-      conditionFailed: refuseWith(lockLostProblem),
+  async release(call: Call, fence: Fence, idempotency: Idempotency | null): Promise<Written> {
+    const proposal = { ...(await this.releaseOf(call, fence)), idempotency };
+    return this.gateway.propose(call, proposal, {
+      deleted: ({ revision }) => ({ revision }),
+      conditionFailed: refuseWith(lockLost),
     });
   }
 
   private async attempt(
-    request: ApiRequest,
+    call: Call,
     asked: AcquireCommand,
-    { sinceMs, waitMs }: { readonly sinceMs: number; readonly waitMs: number },
+    { sinceMs, waitMs, idempotency }: LockRequest & { readonly sinceMs: number },
   ): Promise<WaitingOutcome> {
-    const idempotency = this.leases.idempotencyOf(request, `/lock/${asked.name}`);
-    const deadline = await this.leases.start(request);
     const { canWithdraw } = this.waits.requests;
     const pass = (result: Admitted): Admitted => result;
-    const handlers = { ...acquireRefusals, locked: pass, lockHeld: pass };
-    const result: Admitted = await this.commands.propose(request, { idempotency, command: asked }, deadline, handlers);
+    const result: Admitted = await this.gateway.propose(
+      call,
+      { idempotency, command: asked },
+      { locked: pass, lockHeld: pass },
+    );
     const command = { ...asked, lease: result.lease };
-    const isGone = (): boolean => request.isGone() || this.hasLostAccess(request, command.name);
+    const isGone = (): boolean => call.isGone() || this.hasLostAccess(call, command.name);
     if (result.kind === 'locked' && canWithdraw && isGone()) {
       this.waits.requests.leave(command);
       return 'over';
@@ -126,58 +124,49 @@ export class LockService {
     if (!result.isWaiting) {
       return 'over';
     }
-    const outcome = await this.waits.wait({ command, idempotency, client: request.client, sinceMs, isGone }, waitMs);
+    const outcome = await this.waits.wait({ command, idempotency, client: call.client, sinceMs, isGone }, waitMs);
     if (outcome !== 'over' && 'fence' in outcome) {
       const on = { lock: command.name };
-      this.audit.note(request, { action: 'lock acquire', on, outcome: 'done', revision: outcome.fence });
+      this.audit.note(call, { action: 'lock acquire', on, outcome: 'done', revision: outcome.fence });
     }
     return outcome;
   }
 
-  private hasLostAccess(request: ApiRequest, name: string): boolean {
-    return this.store.rights.required && this.access.refusal(request, [lockNeed(name, 'write')]) !== null;
+  private hasLostAccess(call: Call, name: string): boolean {
+    return this.store.rights.required && this.access.refusal(call, [lockNeed(name, 'write')]) !== null;
   }
 
   /** @throws Problem LOCKED, or the refusal that ended the wait. */
-  private requireHeld(request: ApiRequest, name: string, outcome: WaitingOutcome): HeldSince {
+  private requireHeld(call: Call, name: string, outcome: WaitingOutcome): HeldSince {
     if (outcome === 'over') {
-      this.access.require(request, [lockNeed(name, 'write')]);
+      this.access.require(call, [lockNeed(name, 'write')]);
       const found = this.store.lockHolder(name);
-      const holder = found && (JSON.parse(holderJson(name, found)) as object);
+      const holder =
+        found && ({ name, fence: found.fence, value: JSON.parse(decodeText(found.value)) } satisfies Holder);
       throw new Problem('LOCKED', 'Somebody else holds the lock.', { members: { holder } });
     }
     if ('kind' in outcome) {
-      throwSharedRefusal(outcome);
-      return handleResult<keyof typeof acquireRefusals, never>(outcome, acquireRefusals);
+      throw refusalProblem(outcome);
     }
     return outcome;
   }
 
   /** Below `lockReleaseLevel` a release ends its lease unchecked, so the node checks before it proposes one. */
-  private async releaseOf(request: ApiRequest, fence: Fence, deadline: Deadline): Promise<Release> {
+  private async releaseOf(call: Call, fence: Fence): Promise<Release> {
     const release = { command: { kind: 'lock', step: 'release', name: fence.lock, fence: fence.fence } } as const;
     if (this.store.level >= lockReleaseLevel) {
       return release;
     }
-    await this.raft.read('consistent', deadline);
+    await this.barrier.catchUp(call.deadline);
     const holder = this.store.lockHolder(fence.lock);
-    if (holder?.fence !== fence.fence || this.hasLostAccess(request, fence.lock)) {
+    if (holder?.fence !== fence.fence || this.hasLostAccess(call, fence.lock)) {
       return release;
     }
-    const { refusal, isLeaseBorrowed } = this.store.checkRelease(holder, request.client ?? undefined);
+    const { refusal, isLeaseBorrowed } = this.store.checkRelease(holder, call.client ?? undefined);
     if (refusal !== null) {
-      this.audit.note(request, { action: 'lock release', on: { lock: fence.lock }, outcome: 'FORBIDDEN' });
+      this.audit.note(call, { action: 'lock release', on: { lock: fence.lock }, outcome: 'FORBIDDEN' });
       throw accessProblem(refusal);
     }
     return isLeaseBorrowed ? { fence, command: { kind: 'delete', key: holder.key, condition: null } } : release;
   }
-}
-
-/** It is a header because older nodes ignore those, and refuse unknown parameters. @throws Problem INVALID_PARAMETER. */
-function isLastAttempt({ headers }: ApiRequest, waitMs: number): boolean {
-  const value = String(headers['raftdb-last-attempt'] ?? 'false').toLowerCase();
-  if (value !== 'false' && (value !== 'true' || waitMs > 0)) {
-    throw new Problem('INVALID_PARAMETER', 'Raftdb-Last-Attempt is true or false. Send a last attempt without wait.');
-  }
-  return value === 'true';
 }

@@ -1,6 +1,6 @@
-import type { Client } from '../../http/index.js';
 import { lockAttemptsLevel, lockReleaseLevel, placeKeptMs } from '../../state-machine/index.js';
 import type { CommandResult, Idempotency, KeyValueStore, LeaseId, LockCommand } from '../../state-machine/index.js';
+import type { Client } from '../call/call.js';
 
 export type AcquireCommand = Extract<LockCommand, { step: 'acquire' }>;
 

@@ -1,12 +1,12 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
-import { NodeSecrets } from '../auth/node-secrets.js';
-import { proposeOwn } from '../gateway/own-commands.js';
+import { SETTINGS } from '../../config/config.module.js';
+import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
-import { SETTINGS } from '../../http/index.js';
-import type { Settings } from '../../http/index.js';
 import { KeyValueStore, rightsLevel, rootTokenId } from '../../state-machine/index.js';
 import type { RightsCommand } from '../../state-machine/index.js';
+import { NodeSecrets } from '../auth/node-secrets.js';
 import { Watch } from '../call/watch.js';
+import { Gateway } from '../gateway/gateway.js';
 
 /** Pause between two looks, in milliseconds. While the root token is missing, nobody can come in. */
 const intervalMs = 250;
@@ -23,6 +23,7 @@ export class TokenWatch extends Watch {
 
   constructor(
     private readonly raft: RaftService,
+    private readonly gateway: Gateway,
     private readonly store: KeyValueStore,
     private readonly secrets: NodeSecrets,
     @Inject(SETTINGS) { rootTokenReset }: Settings,
@@ -79,8 +80,8 @@ export class TokenWatch extends Watch {
   /** @returns Whether it was applied. Otherwise the next look tries again. */
   private propose(command: Extract<RightsCommand, { step: 'root' | 'expire' }>): Promise<boolean> {
     const options = { timeoutMs: proposalTimeoutMs };
-    return proposeOwn<typeof command, boolean>(this.raft, { command }, options, { noted: () => true }).catch(
-      () => false,
-    );
+    return this.gateway
+      .proposeOwn<typeof command, boolean>({ command }, options, { noted: () => true })
+      .catch(() => false);
   }
 }

@@ -1,17 +1,18 @@
 import { randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { Inject, Injectable } from '@nestjs/common';
-import { Access, accessProblem } from '../auth/access.js';
-import { ClientCommands, refuseWith } from '../gateway/gateway.js';
-import { credentialsOf, digestOf, sessionCookie, sessionSecretOf } from '../auth/credentials.js';
-import { RaftService } from '../../consensus/raft.service.js';
-import { Answer, jsonAnswer, LeaderRouting, LevelGate, Problem, readJsonBody, SETTINGS } from '../../http/index.js';
-import type { ApiRequest, Settings } from '../../http/index.js';
-import { parseTtl } from '../../http/routes/shared/lifetime.js';
+import { Injectable } from '@nestjs/common';
+import type { CreatedToken, TokenInfo, TokenList } from '../../api/tokens.js';
 import { credentialsLevel, KeyValueStore, rightsLevel, tokensMax } from '../../state-machine/index.js';
 import type { RightsCommand, RightsRefusal, Token } from '../../state-machine/index.js';
+import { Access, accessProblem } from '../auth/access.js';
+import { digestOf } from '../auth/credentials.js';
+import type { Call, Caller } from '../call/call.js';
+import { Problem } from '../call/problem.js';
+import { Gateway } from '../gateway/gateway.js';
+import { ReadBarrier } from '../gateway/read-barrier.js';
+import type { Freshness } from '../gateway/read-barrier.js';
+import { refuseWith } from '../gateway/refusals.js';
 import { supersededProblem, TokenRetries } from './token-retries.js';
-import { changedTokenSchema, newTokenSchema, requiredSchema } from '../../http/routes/token/token.dto.js';
 
 const idBytes = 9;
 const idForm = /^[\w-]{12}$/;
@@ -20,101 +21,93 @@ const secretBytes = 32;
 /** Replaces text that cannot be the id of a token. No token has it. */
 const invalidId = 'invalid';
 
+export interface NewToken extends Pick<Token, 'name' | 'rules'> {
+  /** Null: it never expires. */
+  readonly ttlMs: number | null;
+}
+
 /** Creates, changes and ends tokens. Every method throws `Problem` or `ConsensusError` if it cannot answer. */
 @Injectable()
 export class TokenService {
   constructor(
     private readonly store: KeyValueStore,
-    private readonly routing: LeaderRouting,
-    private readonly levelGate: LevelGate,
-    private readonly commands: ClientCommands,
+    private readonly gateway: Gateway,
+    private readonly barrier: ReadBarrier,
     private readonly access: Access,
-    private readonly raft: RaftService,
-    @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
-  async create(request: ApiRequest): Promise<Answer> {
-    const hint = 'with name, rules and optionally ttl';
-    const { name, rules, ttl } = readJsonBody(request.body, { schema: newTokenSchema, hint });
-    const endsMs = ttl === undefined ? null : Date.now() + parseTtl(ttl);
-    const retries = this.retriesOf(request, '/token');
-    const id = randomBytes(idBytes).toString('base64url');
+  async create(call: Call, { name, rules, ttlMs }: NewToken, retries: TokenRetries | null): Promise<CreatedToken> {
+    const endsMs = ttlMs === null ? null : Date.now() + ttlMs;
+    const id = randomId();
     const secret = retries?.secretOf(id) ?? randomBytes(secretBytes).toString('base64url');
     const token = { id, name, digest: digestOf(secret), rules, endsMs };
     if (retries !== null) {
-      const created = await this.createOnce(request, token, retries);
-      return createdAnswer(created, retries.secretOf(created.id));
+      const created = await this.createOnce(call, token, retries);
+      return withSecret(created, retries.secretOf(created.id));
     }
-    await this.change(request, { kind: 'rights', step: 'create', token }, null);
-    return createdAnswer(token, secret);
+    await this.change(call, { kind: 'rights', step: 'create', token }, null);
+    return withSecret(token, secret);
   }
 
-  async list(request: ApiRequest): Promise<Answer> {
-    await this.routing.startReadHere(request, this.routing.deadlineOf(request));
-    this.requireAdmin(request);
-    return jsonAnswer({ tokens: [...this.store.rights.tokens()].map(shown) });
+  async list(call: Call, freshness: Freshness): Promise<TokenList> {
+    await this.barrier.wait(call, freshness);
+    this.requireAdmin(call);
+    return { tokens: [...this.store.rights.tokens()].map(shown) };
   }
 
-  /** The token of the request itself. */
-  self({ client }: ApiRequest): Answer {
+  /** The caller's own token. */
+  self({ client }: Caller): TokenInfo {
     const token = client && this.store.rights.find(client.tokenId);
     if (!token) {
       throw new Problem('UNAUTHENTICATED', 'The request has no token.');
     }
-    return jsonAnswer(shown(token));
+    return shown(token);
   }
 
-  async changeRules(given: string, request: ApiRequest): Promise<Answer> {
-    const { rules } = readJsonBody(request.body, { schema: changedTokenSchema, hint: 'with rules' });
-    const id = this.idOf(given);
-    const retries = this.retriesOf(request, `/token/${id}`);
-    await this.change(request, { kind: 'rights', step: 'change', id, rules }, retries);
+  /** @returns The whole token, unless it was revoked meanwhile. */
+  async changeRules(
+    call: Call,
+    { id, rules }: Pick<Token, 'id' | 'rules'>,
+    retries: TokenRetries | null,
+  ): Promise<Pick<TokenInfo, 'id' | 'rules'>> {
+    await this.change(call, { kind: 'rights', step: 'change', id, rules }, retries);
     const token = this.store.rights.find(id);
     if (retries !== null && !isDeepStrictEqual(token?.rules, rules)) {
       throw supersededProblem();
     }
-    return jsonAnswer(token === undefined ? { id, rules } : shown(token));
+    return token === undefined ? { id, rules } : shown(token);
   }
 
-  async remove(given: string, request: ApiRequest): Promise<Answer> {
-    const id = this.idOf(given);
-    await this.change(request, { kind: 'rights', step: 'remove', id }, this.retriesOf(request, `/token/${id}`));
-    return jsonAnswer({ id });
+  revoke(call: Call, id: string, retries: TokenRetries | null): Promise<void> {
+    return this.change(call, { kind: 'rights', step: 'remove', id }, retries);
   }
 
-  async require(request: ApiRequest): Promise<Answer> {
-    const { required } = readJsonBody(request.body, { schema: requiredSchema, hint: 'with required' });
-    const retries = this.retriesOf(request, '/rights');
-    await this.change(request, { kind: 'rights', step: 'require', required }, retries);
+  /** Sets whether every request needs a token. */
+  async setRequired(call: Call, required: boolean, retries: TokenRetries | null): Promise<void> {
+    await this.change(call, { kind: 'rights', step: 'require', required }, retries);
     if (retries !== null && this.store.rights.required !== required) {
       throw supersededProblem();
     }
-    return jsonAnswer({ required });
   }
 
-  /** Sets a cookie that lets a browser read what the token of the request may read. */
-  openSession(request: ApiRequest): Answer {
-    const token = credentialsOf(request);
-    const value = token === null ? '' : `${encodeURIComponent(token.id)}.${sessionSecretOf(digestOf(token.secret))}`;
-    return new Answer(204, ['set-cookie', cookie(value, request.scheme)], null);
-  }
-
-  closeSession({ scheme }: ApiRequest): Answer {
-    return new Answer(204, ['set-cookie', `${cookie('', scheme)}; Max-Age=0`], null);
+  /** The id in `ID` or `ID.SECRET`. Anything else may be a secret, which must reach neither the Raft log nor the audit log. */
+  idOf(given: string): string {
+    const [id = ''] = given.trim().split('.');
+    return idForm.test(id) || this.store.rights.find(id) !== undefined ? id : invalidId;
   }
 
   /** @returns `token`, or the one that an earlier attempt has created. */
-  private async createOnce(request: ApiRequest, token: Token, retries: TokenRetries): Promise<Token> {
+  private async createOnce(call: Call, token: Token, retries: TokenRetries): Promise<Token> {
     // An attempt below `credentialsLevel` left no remembered result. A node at that level has applied all such attempts.
     if (this.store.level < credentialsLevel || retries.created(this.store.rights, token.name).length > 0) {
-      await this.raft.read('consistent', this.routing.deadlineOf(request));
-      this.requireAdmin(request);
+      await this.barrier.catchUp(call.deadline);
+      this.requireAdmin(call);
       const [earlier] = retries.created(this.store.rights, token.name);
       if (earlier !== undefined) {
         return earlier;
       }
     }
-    await this.change(request, { kind: 'rights', step: 'create', token }, retries);
+    await this.change(call, { kind: 'rights', step: 'create', token }, retries);
     const { rights } = this.store;
     const [created, another] = rights.find(token.id) === undefined ? retries.created(rights, token.name) : [token];
     if (created === undefined || another !== undefined) {
@@ -123,49 +116,44 @@ export class TokenService {
     return created;
   }
 
-  /** The id in `ID` or `ID.SECRET`. Anything else may be a secret, which must reach neither the Raft log nor the audit log. */
-  private idOf(given: string): string {
-    const [id = ''] = given.trim().split('.');
-    return idForm.test(id) || this.store.rights.find(id) !== undefined ? id : invalidId;
-  }
-
-  private retriesOf(request: ApiRequest, resource: string): TokenRetries | null {
-    return TokenRetries.of(request, resource, this.settings.idempotencyRetentionMs);
-  }
-
   /** Repeats the check of the guard after a wait, in which the token may have ended. */
-  private requireAdmin(request: ApiRequest): void {
-    const refused = this.store.rights.hasRoot ? this.access.strictRefusal(request, [{ access: 'admin' }]) : null;
+  private requireAdmin(call: Call): void {
+    const refused = this.store.rights.hasRoot ? this.access.strictRefusal(call, [{ access: 'admin' }]) : null;
     if (refused !== null) {
       throw accessProblem(refused);
     }
   }
 
-  private async change(request: ApiRequest, command: RightsCommand, retries: TokenRetries | null): Promise<void> {
-    const deadline = this.routing.deadlineOf(request);
-    await this.levelGate.require(rightsLevel, deadline);
+  private async change(call: Call, command: RightsCommand, retries: TokenRetries | null): Promise<void> {
+    // A cluster below this level has no root token either, but the remedy is another.
+    await this.barrier.requireLevel(rightsLevel, call.deadline);
     if (!this.store.rights.hasRoot) {
       throw refusal('noRoot');
     }
     const idempotency = retries?.idempotency ?? null;
-    await this.commands.propose(request, { idempotency, command }, deadline, {
-      noted: () => undefined,
-      written: () => undefined,
-      rightsRefused: refuseWith(({ reason }) => refusal(reason)),
-    });
+    await this.gateway.propose(
+      call,
+      { idempotency, command },
+      {
+        noted: () => undefined,
+        written: () => undefined,
+        rightsRefused: refuseWith(({ reason }) => refusal(reason)),
+      },
+    );
   }
 }
 
-function createdAnswer(token: Token, secret: string): Answer {
-  return jsonAnswer({ ...shown(token), token: `${token.id}.${secret}` });
+/** Never begins with a hyphen, which a command line would take for a flag. */
+function randomId(): string {
+  return randomBytes(idBytes).toString('base64url').replace(/^-/, '_');
 }
 
-function shown({ id, name, rules, endsMs }: Token): object {
+function withSecret(token: Token, secret: string): CreatedToken {
+  return { ...shown(token), token: `${token.id}.${secret}` };
+}
+
+function shown({ id, name, rules, endsMs }: Token): TokenInfo {
   return { id, name, rules, ends: endsMs === null ? null : new Date(endsMs).toISOString() };
-}
-
-function cookie(value: string, scheme: ApiRequest['scheme']): string {
-  return `${sessionCookie}=${value}; Path=/; HttpOnly; SameSite=Strict${scheme === 'https' ? '; Secure' : ''}`;
 }
 
 function refusal(reason: RightsRefusal): Problem {

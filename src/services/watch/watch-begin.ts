@@ -1,33 +1,44 @@
 import { Injectable } from '@nestjs/common';
-import { RaftService } from '../../consensus/raft.service.js';
-import { LeaderRouting, LevelGate, Problem } from '../../http/index.js';
-import type { ApiRequest } from '../../http/index.js';
-import { revisionGone } from '../../http/routes/shared/read-options.js';
 import { historyLevel, KeyValueStore, leaseLevel } from '../../state-machine/index.js';
+import type { Call } from '../call/call.js';
+import { Problem } from '../call/problem.js';
+import { linearizable, ReadBarrier } from '../gateway/read-barrier.js';
+import type { Freshness } from '../gateway/read-barrier.js';
+import { revisionGone } from '../gateway/refusals.js';
 import type { Begin } from './hub/hub.js';
-import type { WatchOptions } from '../../http/routes/watch/watch-options.js';
+import type { Subscription } from './hub/subscription.js';
 
 /** A place in the history that no store has: the reader is told that its own is gone. */
 const nowhere = -1;
+
+/** What a client wants to watch, and from where. */
+export interface WatchRequest {
+  readonly subscription: Subscription;
+  /** The lock whose holder is followed, instead of keys; null: none. */
+  readonly lock: string | null;
+  /** The client has everything up to this revision; null: it begins now. */
+  readonly cursor: number | null;
+  /** Whether the present keys come first. */
+  readonly isInitial: boolean;
+  readonly freshness: Freshness;
+  /** Whether a cursor outside the history gets the event `gone` instead of an error. */
+  readonly isGoneAnEvent: boolean;
+}
 
 /** Finds out where a reader begins. */
 @Injectable()
 export class WatchBegin {
   constructor(
-    private readonly raft: RaftService,
     private readonly store: KeyValueStore,
-    private readonly routing: LeaderRouting,
-    private readonly levelGate: LevelGate,
+    private readonly barrier: ReadBarrier,
   ) {}
 
   /** Resolves once this node is not behind the place. @throws Problem, ConsensusError. */
-  async find(request: ApiRequest, { cursor, isInitial, isEventSource, lock }: WatchOptions): Promise<Begin> {
-    const deadline = this.routing.deadlineOf(request);
-    await this.levelGate.require(lock === null ? historyLevel : leaseLevel, deadline);
-    await this.routing.startReadHere(request, deadline);
+  async find(call: Call, { cursor, isInitial, isGoneAnEvent, lock, freshness }: WatchRequest): Promise<Begin> {
+    await this.barrier.wait(call, freshness, lock === null ? historyLevel : leaseLevel);
     if (cursor !== null && cursor > this.store.revision()) {
       // Only the leader knows whether there is such a revision.
-      await this.raft.read('consistent', deadline);
+      await this.barrier.wait(call, linearizable);
     }
     const revision = this.store.revision();
     if (cursor === null) {
@@ -36,7 +47,7 @@ export class WatchBegin {
     if (cursor <= revision && cursor >= this.store.oldestRevision) {
       return { revision: cursor, withPresent: false };
     }
-    if (isEventSource) {
+    if (isGoneAnEvent) {
       return { revision: nowhere, withPresent: false };
     }
     if (cursor > revision) {

@@ -1,20 +1,18 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { OnModuleDestroy } from '@nestjs/common';
+import { SETTINGS } from '../../config/config.module.js';
+import type { Settings } from '../../config/table/settings.js';
+import { RaftService } from '../../consensus/raft.service.js';
+import { KeyValueStore, lockNeed } from '../../state-machine/index.js';
+import type { Need } from '../../state-machine/index.js';
 import { Access, accessProblem } from '../auth/access.js';
 import { OpenRequests } from '../auth/open-requests.js';
-import { RaftService } from '../../consensus/raft.service.js';
-import { Answer, SETTINGS } from '../../http/index.js';
-import type { ApiRequest, HeaderList, Settings } from '../../http/index.js';
-import { KeyValueStore } from '../../state-machine/index.js';
-import { HolderEvents } from '../../http/routes/watch/holder-events.js';
+import type { Call } from '../call/call.js';
+import { Problem } from '../call/problem.js';
 import { WatchHub } from './hub/hub.js';
 import type { Begin } from './hub/hub.js';
-import type { Outlet } from './hub/reader.js';
-import { OneAnswer } from '../../http/routes/watch/one-answer.js';
-import { StreamOutlet } from '../../http/routes/watch/outlets.js';
 import { WatchBegin } from './watch-begin.js';
-import { needsOfWatch, watchOptions } from '../../http/routes/watch/watch-options.js';
-import type { WatchOptions } from '../../http/routes/watch/watch-options.js';
+import type { WatchRequest } from './watch-begin.js';
 
 /** Pause between two looks at readers and leader, in milliseconds. */
 const tickMs = 1000;
@@ -22,8 +20,19 @@ const tickMs = 1000;
 /** A delay below this is one turn of the event loop, in milliseconds: timers are not more exact. */
 const turnMs = 1;
 
-/** Proxies must neither keep events back nor store them. */
-const streamHeaders: HeaderList = ['cache-control', 'no-store', 'x-accel-buffering', 'no'];
+/** A watch that is authorized and knows where it begins. The protocol adds its outlet to the hub. */
+export interface AdmittedWatch {
+  readonly hub: WatchHub;
+  readonly begin: Begin;
+  /** For the events of a lock. */
+  readonly holders: Pick<KeyValueStore, 'lockHolder' | 'revision'>;
+  /** The error for a cursor that the history no longer reaches. */
+  readonly whenGone: () => Problem;
+  /** Calls `end` if the caller loses a permission. @returns What to call when the watch has ended. */
+  onRefused(end: (problem: Problem) => void): () => void;
+  /** Calls `end` within a second after the caller has disconnected. @returns What to call when the watch has ended. */
+  onDisconnected(end: () => void): () => void;
+}
 
 /** Lets clients follow the changes of keys. */
 @Injectable()
@@ -32,7 +41,7 @@ export class WatchService implements OnModuleDestroy {
   private readonly timer: NodeJS.Timeout;
   private leaderlessSinceMs: number | null = null;
   /** Requests for one answer. A server does not notice by itself that their clients have gone. */
-  private readonly waiting = new Map<OneAnswer, ApiRequest>();
+  private readonly waiting = new Map<() => void, Call>();
 
   constructor(
     private readonly raft: RaftService,
@@ -74,69 +83,33 @@ export class WatchService implements OnModuleDestroy {
     this.hub.end('SHUTTING_DOWN');
   }
 
-  /** The answer to a request to follow changes. @throws Problem, ConsensusError. */
-  async watch(request: ApiRequest): Promise<Answer> {
-    const options = watchOptions(request);
-    const begin = await this.begin.find(request, options);
-    this.access.require(request, needsOfWatch(options));
-    return options.waitMs === null
-      ? this.stream(options, begin, request)
-      : this.wait(options, begin, { request, waitMs: options.waitMs });
-  }
-
-  private stream(options: WatchOptions, begin: Begin, request: ApiRequest): Answer {
-    const { subscription } = options;
-    const type = subscription.form === 'sse' ? 'text/event-stream; charset=utf-8' : 'application/x-ndjson';
-    return new Answer(200, ['content-type', type, ...streamHeaders], (response) => {
-      const outlet = new StreamOutlet(response);
-      const reader = outlet.follow(this.hub, { subscription, begin }, this.through(options, outlet));
-      const close = this.open.add(request, needsOfWatch(options), ({ kind }) => {
-        this.hub.endOne(reader, kind.toUpperCase());
-      });
-      response.once('close', close);
-    });
-  }
-
-  /** A client that follows a lock hears of its holders instead of keys. */
-  private through({ lock, subscription: { form }, cursor }: WatchOptions, outlet: Outlet): Outlet {
-    const { store } = this;
-    return lock === null ? outlet : new HolderEvents(outlet, { store, lock, form, isKnown: cursor !== null });
-  }
-
-  private async wait(
-    options: WatchOptions,
-    begin: Begin,
-    { request, waitMs }: { readonly request: ApiRequest; readonly waitMs: number },
-  ): Promise<Answer> {
-    const one = new OneAnswer(this.hub, {
-      subscription: options.subscription,
+  /** @throws Problem, ConsensusError. */
+  async admit(call: Call, request: WatchRequest): Promise<AdmittedWatch> {
+    const begin = await this.begin.find(call, request);
+    const needs = needsOfWatch(request);
+    this.access.require(call, needs);
+    return {
+      hub: this.hub,
       begin,
-      waitMs,
+      holders: this.store,
       whenGone: () => this.begin.gone(),
-      through: (outlet) => this.through(options, outlet),
-      onStreamed: (response) => {
-        response.once(
-          'close',
-          this.open.add(request, needsOfWatch(options), () => response.destroy()),
-        );
+      onRefused: (end) =>
+        this.open.add(call, needs, (refusal) => {
+          end(accessProblem(refusal));
+        }),
+      onDisconnected: (end) => {
+        this.waiting.set(end, call);
+        return () => this.waiting.delete(end);
       },
-    });
-    this.waiting.set(one, request);
-    const close = this.open.add(request, needsOfWatch(options), (refusal) => {
-      one.refuse(accessProblem(refusal));
-    });
-    return one.answer.finally(() => {
-      this.waiting.delete(one);
-      close();
-    });
+    };
   }
 
   /** Ends the watches of a node that hears of no changes any more: its clients go on at another one. */
   private tick(): void {
     this.hub.tick();
-    this.waiting.forEach((request, one) => {
-      if (request.isGone()) {
-        one.end();
+    this.waiting.forEach((call, end) => {
+      if (call.isGone()) {
+        end();
       }
     });
     if (this.hub.readerCount > 0) {
@@ -153,4 +126,14 @@ export class WatchService implements OnModuleDestroy {
       this.hub.end('NO_LEADER');
     }
   }
+}
+
+/** What a client must be allowed to read for this. */
+function needsOfWatch({ lock, subscription: { keys, prefixes } }: WatchRequest): readonly Need[] {
+  return lock === null
+    ? [
+        ...keys.map((key) => ({ access: 'read', key }) as const),
+        ...prefixes.map((prefix) => ({ access: 'read', prefix }) as const),
+      ]
+    : [lockNeed(lock, 'read')];
 }

@@ -1,3 +1,4 @@
+import { eventFormat } from '../../../src/http/routes/watch/event-writer.js';
 import type { Random } from '../../../src/lib/random.js';
 import type { Reader } from '../../../src/services/watch/hub/reader.js';
 import { EventReader } from '../../watch/events.js';
@@ -7,8 +8,8 @@ import type { Wanted } from '../../watch/reader-check.js';
 import { holds } from '../checkers/violation.js';
 import { exponential, pick, uniform } from '../draw.js';
 import type { WatchParameters } from '../parameters.js';
-import type { SimWorld } from '../sim-world.js';
 import { electionTimeoutMs } from '../sim-world.js';
+import type { SimWorld } from '../sim-world.js';
 import { Socket } from './socket.js';
 import type { WatchServer } from './watch-server.js';
 
@@ -92,7 +93,7 @@ export class Follower {
     });
     const connection: Connection = { server, socket, events: new EventReader(), reader: null };
     this.connection = connection;
-    const subscription = { ...this.wanted, hasPrevious: true, keysOnly: false, form: 'sse' as const };
+    const subscription = { ...this.wanted, hasPrevious: true, keysOnly: false, format: eventFormat('sse') };
     server.follow({ subscription, cursor: this.cursor < 0 ? null : this.cursor }, socket, (reader) => {
       if (this.connection !== connection) {
         if (reader !== null) {

@@ -1,12 +1,17 @@
 import { Readable } from 'node:stream';
 import { Inject, Injectable } from '@nestjs/common';
+import { SETTINGS } from '../../../config/config.module.js';
+import type { Settings } from '../../../config/table/settings.js';
+import { RaftService } from '../../../consensus/raft.service.js';
 import { Access, accessProblem } from '../../../services/auth/access.js';
 import { OpenRequests } from '../../../services/auth/open-requests.js';
-import { RaftService } from '../../../consensus/raft.service.js';
-import { Answer, LeaderRouting, Problem, SETTINGS } from '../../index.js';
-import type { ApiRequest, Settings } from '../../index.js';
-import { KeyValueStore } from '../../../state-machine/index.js';
 import { backupPieces } from '../../../services/backup/backup-file.js';
+import { ReadBarrier } from '../../../services/gateway/read-barrier.js';
+import type { Freshness } from '../../../services/gateway/read-barrier.js';
+import { KeyValueStore } from '../../../state-machine/index.js';
+import { Answer, LeaderRouting, Problem } from '../../index.js';
+import type { ApiRequest } from '../../index.js';
+import { freshnessOf } from '../shared/read-options.js';
 
 /** Each backup keeps the state of its revision in memory. */
 const backupsMax = 2;
@@ -23,17 +28,20 @@ export class BackupService {
     private readonly raft: RaftService,
     private readonly store: KeyValueStore,
     private readonly routing: LeaderRouting,
+    private readonly barrier: ReadBarrier,
     private readonly access: Access,
     private readonly open: OpenRequests,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
   /** All keys, linearizable unless another level is asked for. @throws Problem, ConsensusError. */
-  async backup(request: ApiRequest): Promise<Answer> {
-    const level = await this.routing.startRead(request, 'consistent');
-    if (level instanceof Answer) {
-      return level;
-    }
+  backup(request: ApiRequest): Promise<Answer> {
+    const freshness = freshnessOf(request.query, 'consistent');
+    return this.routing.serveRead(request, freshness, () => this.respond(request, freshness));
+  }
+
+  private async respond(request: ApiRequest, freshness: Freshness): Promise<Answer> {
+    await this.barrier.wait(request, freshness);
     this.access.require(request, [{ access: 'admin' }]);
     if (this.underWay >= backupsMax) {
       throw new Problem('OVERLOADED', `${backupsMax} backups are in progress on this node. Retry later.`);
@@ -46,7 +54,7 @@ export class BackupService {
       'content-disposition',
       `attachment; filename="raftdb-${contents.revision}.backup"`,
       'raftdb-consistency',
-      level,
+      freshness.consistency,
       'raftdb-revision',
       String(contents.revision),
       'raftdb-served-by',

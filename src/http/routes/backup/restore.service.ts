@@ -2,27 +2,26 @@ import { randomUUID } from 'node:crypto';
 import type { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Injectable, Logger } from '@nestjs/common';
-import { AuditLog } from '../../../services/auth/audit-log.js';
-import { ClientCommands, encodeFor, refuseWith } from '../../../services/gateway/gateway.js';
-import type { ClientCommand } from '../../../services/gateway/gateway.js';
-import { OpenRequests } from '../../../services/auth/open-requests.js';
+import type { Restored } from '../../../api/answers.js';
+import { SETTINGS } from '../../../config/config.module.js';
+import type { Settings } from '../../../config/table/settings.js';
 import { ConsensusError, OutcomeUnknownError } from '../../../consensus/callers/consensus.errors.js';
 import { withinTime } from '../../../consensus/callers/within-time.js';
 import { RaftService } from '../../../consensus/raft.service.js';
-import { Problem, SETTINGS, jsonAnswer } from '../../index.js';
-import type { Answer, ApiRequest, Settings } from '../../index.js';
-import { idempotencyOf } from '../shared/idempotency.js';
 import { MalformedBytesError } from '../../../lib/bytes.js';
 import { revisionBump } from '../../../lib/revision-bump.js';
-import type {
-  Idempotency,
-  RestoreCommand,
-  Result,
-  ResultHandlers,
-  ResultKindOf,
-} from '../../../state-machine/index.js';
+import { AuditLog } from '../../../services/auth/audit-log.js';
+import { OpenRequests } from '../../../services/auth/open-requests.js';
 import { leftOutText, refusalTexts, RestoreSteps } from '../../../services/backup/restore-steps.js';
 import type { StagingStep } from '../../../services/backup/restore-steps.js';
+import { withTimeout } from '../../../services/call/call.js';
+import { encodeFor, Gateway } from '../../../services/gateway/gateway.js';
+import type { Handlers, Proposal } from '../../../services/gateway/gateway.js';
+import { refuseWith } from '../../../services/gateway/refusals.js';
+import type { Idempotency, RestoreCommand, Result } from '../../../state-machine/index.js';
+import { jsonAnswer, Problem } from '../../index.js';
+import type { Answer, ApiRequest } from '../../index.js';
+import { idempotencyOf } from '../shared/idempotency.js';
 
 /** A step is tried again while the cluster has no leader or is overloaded, for so long, in milliseconds. */
 const leaderlessMsMax = 30_000;
@@ -43,7 +42,7 @@ export class RestoreService {
 
   constructor(
     private readonly raft: RaftService,
-    private readonly commands: ClientCommands,
+    private readonly gateway: Gateway,
     private readonly audit: AuditLog,
     private readonly open: OpenRequests,
     @Inject(SETTINGS) private readonly settings: Settings,
@@ -68,7 +67,7 @@ export class RestoreService {
       const did = { action: 'restore', on: {} };
       const revision = await this.audit.during(request, did, () => this.run(request, steps, body));
       this.logger.log(`${steps.keyCount} keys were restored, the revision is ${revision}${leftOutText(steps.leftOut)}`);
-      return jsonAnswer({ revision, keys: steps.keyCount, leftOut: steps.leftOut });
+      return jsonAnswer({ revision, keys: steps.keyCount, leftOut: steps.leftOut } satisfies Restored);
     } catch (error) {
       if (steps.hasBegun) {
         await this.giveUp(request, id);
@@ -131,11 +130,17 @@ export class RestoreService {
   }
 
   /** From the client's key, or one of this request: the last step may be sent more than once. */
-  private idempotency(request: ApiRequest, id: string, digest: Uint8Array): Idempotency {
+  private idempotency({ method, query, headers }: ApiRequest, id: string, digest: Uint8Array): Idempotency {
     const retentionMs = this.settings.idempotencyRetentionMs;
-    const wanted = { resource: '/restore', condition: null, retentionMs };
+    const wanted = { resource: '/restore', retentionMs };
     const fingerprint = Buffer.from(digest).toString('base64url');
-    return idempotencyOf({ ...request, body: digest }, wanted) ?? { key: `restore-${id}`, fingerprint, retentionMs };
+    return (
+      idempotencyOf({ method, query, headers, body: digest }, wanted) ?? {
+        key: `restore-${id}`,
+        fingerprint,
+        retentionMs,
+      }
+    );
   }
 
   private async stage(request: ApiRequest, command: StagingStep): Promise<void> {
@@ -150,15 +155,15 @@ export class RestoreService {
    */
   private async send<C extends RestoreCommand, T>(
     request: ApiRequest,
-    step: ClientCommand<C>,
-    handlers: ResultHandlers<ResultKindOf<C>, T>,
+    step: Proposal<C>,
+    handlers: Handlers<C, T>,
   ): Promise<T> {
     this.requireSendable(encodeFor(request.client, step).length);
     const endMs = performance.now() + leaderlessMsMax;
     let unknown: ConsensusError | null = null;
     for (;;) {
       try {
-        return await this.commands.propose(request, step, { timeoutMs: this.settings.requestTimeoutMs }, handlers);
+        return await this.gateway.propose(withTimeout(request, this.settings.requestTimeoutMs), step, handlers);
       } catch (error) {
         if (step.command.step === 'commit' && error instanceof OutcomeUnknownError) {
           unknown = error;
@@ -187,8 +192,8 @@ export class RestoreService {
   /** Drops the staged keys. If that fails, the state machine drops them after a while. */
   private async giveUp(request: ApiRequest, id: string): Promise<void> {
     const abort = { idempotency: null, command: { kind: 'restore', id, step: 'abort' } } as const;
-    const options = { timeoutMs: this.settings.requestTimeoutMs };
-    await this.commands.propose(request, abort, options, { staged: () => undefined }).catch(() => undefined);
+    const call = withTimeout(request, this.settings.requestTimeoutMs);
+    await this.gateway.propose(call, abort, { staged: () => undefined }).catch(() => undefined);
   }
 }
 

@@ -1,33 +1,34 @@
 import { Controller, Delete, Get, Param, Post } from '@nestjs/common';
 import { ApiBody, ApiOperation, ApiParam, ApiResponse, ApiTags } from '@nestjs/swagger';
+import type { BootstrapReport, Cluster, NodeStatus, Recovery } from '../../../api/cluster.js';
+import { ClusterService } from '../../../cluster/cluster.service.js';
+import { clusterSchema, statusSchema } from '../../../cluster/dto/cluster.dto.js';
+import {
+  joinedSchema,
+  joinSchema,
+  leaderSchema,
+  levelSchema,
+  transferSchema,
+} from '../../../cluster/dto/members.dto.js';
+import { Bootstrap } from '../../../cluster/founding/bootstrap.js';
+import { peerReportSchema } from '../../../cluster/founding/founding-step.js';
+import { rescueSchema } from '../../../cluster/rescue/rescue.dto.js';
+import { RescueService } from '../../../cluster/rescue/rescue.service.js';
 import {
   ApiProblems,
   ApiRedirect,
   ApiRequestId,
   ApiTimeout,
-  ParsedRequest,
-  Traits,
   bodyProblems,
   jsonAnswer,
   jsonSchema,
+  ParsedRequest,
   requestIdHeader,
+  Traits,
   waitingProblems,
 } from '../../index.js';
 import type { Answer, ApiRequest, ProblemCode } from '../../index.js';
-import { ClusterService } from '../../../cluster/cluster.service.js';
-import { clusterSchema, statusSchema } from '../../../cluster/dto/cluster.dto.js';
-import {
-  transferSchema,
-  joinedSchema,
-  joinSchema,
-  leaderSchema,
-  levelSchema,
-} from '../../../cluster/dto/members.dto.js';
-import { Bootstrap } from '../../../cluster/founding/bootstrap.js';
-import { peerReportSchema } from '../../../cluster/founding/founding-step.js';
 import { MembersService } from './members.service.js';
-import { rescueSchema } from '../../../cluster/rescue/rescue.dto.js';
-import { RescueService } from '../../../cluster/rescue/rescue.service.js';
 
 /** What every change of the members and the leader can answer. */
 const changeProblems: readonly ProblemCode[] = ['CROSS_SITE', 'CONFLICT', ...waitingProblems];
@@ -54,7 +55,7 @@ export class ClusterController {
   @Get('cluster')
   @Traits({ access: 'member' })
   async showCluster(@ParsedRequest() _request: ApiRequest): Promise<Answer> {
-    return jsonAnswer(await this.cluster.cluster());
+    return jsonAnswer((await this.cluster.cluster()) satisfies Cluster);
   }
 
   @ApiOperation({
@@ -84,7 +85,7 @@ export class ClusterController {
   @Get('status')
   @Traits({ access: 'member' })
   async showStatus(@ParsedRequest() _request: ApiRequest): Promise<Answer> {
-    return jsonAnswer(await this.cluster.status());
+    return jsonAnswer((await this.cluster.status()) satisfies NodeStatus);
   }
 
   @ApiOperation({
@@ -161,7 +162,7 @@ export class ClusterController {
   @Get('cluster/founding')
   @Traits({ access: 'member' })
   showFounding(@ParsedRequest() _request: ApiRequest): Answer {
-    return jsonAnswer(this.bootstrap.report());
+    return jsonAnswer(this.bootstrap.report() satisfies BootstrapReport);
   }
 
   @ApiOperation({
@@ -178,6 +179,6 @@ export class ClusterController {
   @ApiProblems(['STARTING'])
   @Get('cluster/recovery')
   async showRecovery(@ParsedRequest() _request: ApiRequest): Promise<Answer> {
-    return jsonAnswer(await this.rescue.view());
+    return jsonAnswer((await this.rescue.view()) satisfies Recovery);
   }
 }

@@ -1,21 +1,23 @@
 import { Injectable } from '@nestjs/common';
-import { Access } from '../../../services/auth/access.js';
-import { AuditLog } from '../../../services/auth/audit-log.js';
-import type { AuditEntry } from '../../../services/auth/audit-log.js';
+import type { Leader, Membership } from '../../../api/cluster.js';
+import { askMember, levelHeader, memberUrl } from '../../../cluster/asking/ask-member.js';
+import { MemberClient } from '../../../cluster/asking/member-client.js';
+import { joined, joinSchema, nodeIdSchema, transferSchema } from '../../../cluster/dto/members.dto.js';
+import { versionOfLevel } from '../../../cluster/level/held-back.js';
+import { LevelWatch } from '../../../cluster/level/level-watch.js';
+import { MembersFile } from '../../../cluster/removal/members-file.js';
+import { joinProblem, removalProblem } from '../../../cluster/removal/refused-change.js';
 import { LeadershipNotTransferredError } from '../../../consensus/callers/consensus.errors.js';
 import { RaftService } from '../../../consensus/raft.service.js';
 import type { Configuration, MembershipChange } from '../../../consensus/reports/raft-status.js';
 import { decodeText } from '../../../lib/bytes.js';
+import { Access } from '../../../services/auth/access.js';
+import { AuditLog } from '../../../services/auth/audit-log.js';
+import type { AuditEntry } from '../../../services/auth/audit-log.js';
+import { Deadline } from '../../../services/call/call.js';
 import { levelMax } from '../../../state-machine/index.js';
 import { Answer, JSON_CONTENT_TYPE, jsonAnswer, LeaderRouting, Problem, readJsonBody } from '../../index.js';
-import type { ApiRequest, Deadline } from '../../index.js';
-import { askMember, memberUrl, levelHeader } from '../../../cluster/asking/ask-member.js';
-import { transferSchema, joined, joinSchema, nodeIdSchema } from '../../../cluster/dto/members.dto.js';
-import { LevelWatch } from '../../../cluster/level/level-watch.js';
-import { versionOfLevel } from '../../../cluster/level/held-back.js';
-import { MembersFile } from '../../../cluster/removal/members-file.js';
-import { joinProblem, removalProblem } from '../../../cluster/removal/refused-change.js';
-import { MemberClient } from '../../../cluster/asking/member-client.js';
+import type { ApiRequest } from '../../index.js';
 
 /** What a request asks of the member `id`. */
 interface AskedChange {
@@ -54,8 +56,8 @@ export class MembersService {
       throw new Problem('CONFLICT', detail);
     }
     this.requireReadable(instanceId, request);
-    const deadline = this.routing.deadlineOf(request);
-    const redirect = await this.routing.redirect(request, deadline);
+    const { deadline } = request;
+    const redirect = await this.routing.redirect(request);
     if (redirect !== null) {
       return redirect;
     }
@@ -85,8 +87,8 @@ export class MembersService {
     if (!nodeIdSchema.safeParse(id).success) {
       throw new Problem('INVALID_PARAMETER', 'An id is 1 to 64 letters, digits, dots, underscores and hyphens.');
     }
-    const deadline = this.routing.deadlineOf(request);
-    const redirect = await this.routing.redirect(request, deadline);
+    const { deadline } = request;
+    const redirect = await this.routing.redirect(request);
     if (redirect !== null) {
       return redirect;
     }
@@ -106,8 +108,8 @@ export class MembersService {
       request.body.length === 0
         ? {}
         : readJsonBody(request.body, { schema: transferSchema, hint: 'with the id of a voter or none' });
-    const deadline = this.routing.deadlineOf(request);
-    const redirect = await this.routing.redirect(request, deadline);
+    const { deadline } = request;
+    const redirect = await this.routing.redirect(request);
     if (redirect !== null) {
       return redirect;
     }
@@ -117,7 +119,7 @@ export class MembersService {
     try {
       const did = { action: 'leader transfer', on: { to: target } };
       const leaderId = await this.audit.during(request, did, () => this.raft.transferLeadership(target, deadline));
-      return jsonAnswer({ leaderId, term: this.raft.status().term });
+      return jsonAnswer({ leaderId, term: this.raft.status().term } satisfies Leader);
     } catch (error) {
       throw error instanceof LeadershipNotTransferredError ? new Problem('CONFLICT', notTransferred) : error;
     }
@@ -131,7 +133,7 @@ export class MembersService {
       return forwardChange(request, { to: leader.httpAddr, timeoutMs: deadline.timeoutMs, client: this.client });
     }
     const outcome = await this.audit.during(request, did, () => this.raft.changeMembership(change, deadline));
-    return jsonAnswer(joined(outcome));
+    return jsonAnswer(joined(outcome) satisfies Membership);
   }
 
   /**
@@ -188,8 +190,8 @@ export class MembersService {
    * @throws Problem UPGRADE_PENDING; ConsensusError.
    */
   async raiseLevel(request: ApiRequest): Promise<Answer> {
-    const deadline = this.routing.deadlineOf(request);
-    const redirect = await this.routing.redirect(request, deadline);
+    const { deadline } = request;
+    const redirect = await this.routing.redirect(request);
     if (redirect !== null) {
       return redirect;
     }

@@ -1,12 +1,12 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { OnModuleDestroy } from '@nestjs/common';
 import { z } from 'zod';
-import { NodeSecrets } from '../../../services/auth/node-secrets.js';
+import { SETTINGS } from '../../../config/config.module.js';
+import type { Settings } from '../../../config/table/settings.js';
 import { RaftService } from '../../../consensus/raft.service.js';
 import { exclusionWords, shownPhase } from '../../../consensus/reports/raft-status.js';
 import type { RaftStatus } from '../../../consensus/reports/raft-status.js';
-import { SETTINGS } from '../../index.js';
-import type { Settings } from '../../index.js';
+import { NodeSecrets } from '../../../services/auth/node-secrets.js';
 import { KeyValueStore } from '../../../state-machine/index.js';
 
 export const healthCheckSchema = z.object({ name: z.string(), ok: z.boolean(), detail: z.string() });

@@ -1,7 +1,8 @@
 import type { IncomingHttpHeaders } from 'node:http';
-import { Problem } from '../../index.js';
-import type { ApiRequest } from '../../index.js';
+import type { Precondition } from '../../../services/kv/key.service.js';
 import type { Condition } from '../../../state-machine/index.js';
+import { HttpProblem, Problem } from '../../index.js';
+import type { ApiRequest } from '../../index.js';
 
 const ENTITY_TAG = /(W\/)?"([^"]*)"/g;
 const ENTITY_TAGS = /^\s*(?:W\/)?"[^"]*"\s*(?:,\s*(?:W\/)?"[^"]*"\s*)*$/;
@@ -24,7 +25,7 @@ interface TagList {
 }
 
 /** `If-Match` and `If-None-Match` of a request (RFC 9110 §13.1); null: absent. */
-export class Preconditions {
+export class Preconditions implements Precondition {
   private constructor(
     private readonly match: TagList | null,
     private readonly noneMatch: TagList | null,
@@ -93,7 +94,7 @@ export class Preconditions {
       return new Problem('CONDITION_FAILED', 'The key does not exist; nothing was changed. Read it again and decide.');
     }
     const tag = entityTag(modRevision);
-    return new Problem('CONDITION_FAILED', this.reason(modRevision, tag), { headers: ['etag', tag] });
+    return new HttpProblem('CONDITION_FAILED', this.reason(modRevision, tag), ['etag', tag]);
   }
 
   private reason(modRevision: number, tag: string): string {

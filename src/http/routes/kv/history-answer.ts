@@ -1,8 +1,8 @@
-import { Answer, joinBody } from '../../index.js';
-import type { BodyText, HeaderList } from '../../index.js';
 import { revisionsJson } from '../../../state-machine/index.js';
 import type { KeyChange, KeyChanges } from '../../../state-machine/index.js';
-import { contentHeaders } from './key-answers.js';
+import { Answer, joinBody } from '../../index.js';
+import type { BodyText, HeaderList } from '../../index.js';
+import { contentHeaders } from '../shared/content-headers.js';
 
 /** 200 with the changes of one key, newest first. */
 export function historyAnswer(read: {

@@ -1,25 +1,17 @@
-import { refuseWith } from '../../../services/gateway/gateway.js';
-import { Answer, joinBody, jsonAnswer, JSON_CONTENT_TYPE } from '../../index.js';
-import type { BodyText, HeaderList } from '../../index.js';
+import type { Count, Deleted } from '../../../api/answers.js';
 import { decodeText } from '../../../lib/bytes.js';
+import type { WriteResult } from '../../../services/kv/key.service.js';
 import { itemJson, leaseText } from '../../../state-machine/index.js';
-import type { Lifetime, RangeResult, Result, ResultHandlers, StoredValue } from '../../../state-machine/index.js';
+import type { Lifetime, RangeResult, StoredValue } from '../../../state-machine/index.js';
+import { Answer, joinBody, jsonAnswer } from '../../index.js';
+import type { BodyText, HeaderList } from '../../index.js';
+import { contentHeaders, textHeaders } from '../shared/content-headers.js';
+import type { KeyForm } from '../shared/read-options.js';
 import { entityTag } from './conditions.js';
 import type { Preconditions } from './conditions.js';
-import { lockLostProblem } from '../shared/fence.js';
-import { leaseProblem } from '../shared/lifetime.js';
-
-/** How one key is shown. */
-export type KeyForm = 'plain' | 'meta' | 'raw';
 
 const quote = 0x22;
 const backslash = 0x5c;
-
-/** Values come from clients: a browser must not interpret one as a page. */
-const noSniff: HeaderList = ['x-content-type-options', 'nosniff'];
-/** Headers of JSON that holds values. */
-export const contentHeaders: HeaderList = ['content-type', JSON_CONTENT_TYPE, ...noSniff];
-const textHeaders: HeaderList = ['content-type', 'text/plain; charset=utf-8', ...noSniff];
 
 /** A cache must revalidate the entity tag before each use. Answers without one are not stored at all. */
 const asksFirst: HeaderList = ['cache-control', 'no-cache'];
@@ -80,18 +72,9 @@ export function rangeAnswer(page: {
 }
 
 /** 200 with a number of keys. */
-export function countAnswer(count: number, revision: number, headers: HeaderList): Answer {
-  return new Answer(200, [...contentHeaders, ...headers], `${JSON.stringify({ count, revision })}\n`);
+export function countAnswer(count: Count, headers: HeaderList): Answer {
+  return new Answer(200, [...contentHeaders, ...headers], `${JSON.stringify(count)}\n`);
 }
-
-/** Refusals of a write because of its lock or its lease. */
-export const writeRefusals: ResultHandlers<'lockLost' | 'leaseNotFound' | 'leaseFull', never> = {
-  lockLost: refuseWith(lockLostProblem),
-  leaseNotFound: refuseWith(() => leaseProblem('leaseNotFound')),
-  leaseFull: refuseWith(() => leaseProblem('leaseFull')),
-};
-
-export type WriteResult = Result<'written' | 'deleted' | 'conditionFailed'>;
 
 /**
  * The answer to a write.
@@ -107,7 +90,7 @@ export function resultAnswer(
     case 'written':
       return writtenAnswer(result.revision, write.isOneKey);
     case 'deleted':
-      return jsonAnswer({ revision: result.revision, deleted: result.deleted });
+      return jsonAnswer({ revision: result.revision, deleted: result.deleted } satisfies Deleted);
     case 'conditionFailed':
       throw write.preconditions?.failure(result.modRevision) ?? new Error('a write without a condition failed by one');
   }

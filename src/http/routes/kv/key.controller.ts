@@ -1,7 +1,28 @@
-import { Controller, Delete, Get, Head, Post, Put } from '@nestjs/common';
+import { Controller, Delete, Get, Head, Inject, Post, Put } from '@nestjs/common';
 import { ApiTags } from '@nestjs/swagger';
-import { ApiRequestId, ParsedRequest, Traits } from '../../index.js';
-import type { Answer, ApiRequest } from '../../index.js';
+import { SETTINGS } from '../../../config/config.module.js';
+import type { Settings } from '../../../config/table/settings.js';
+import type { Freshness } from '../../../services/gateway/read-barrier.js';
+import { KeyService } from '../../../services/kv/key.service.js';
+import type { KeyWriteOptions, ReadAt, WriteResult } from '../../../services/kv/key.service.js';
+import { ApiRequestId, HttpProblem, LeaderRouting, ParsedRequest, Problem, Traits } from '../../index.js';
+import type { Answer, ApiRequest, QueryParameters } from '../../index.js';
+import { fenceOf } from '../shared/fence.js';
+import { idempotencyOf } from '../shared/idempotency.js';
+import { membersOf, valueOf } from '../shared/key-body.js';
+import { lifetimeOf } from '../shared/lifetime.js';
+import {
+  checkedKey,
+  checkedPrefix,
+  freshnessOf,
+  historyOptions,
+  keyForm,
+  listOptions,
+} from '../shared/read-options.js';
+import type { HistoryOptions } from '../shared/read-options.js';
+import { Preconditions, refuseCondition } from './conditions.js';
+import { historyAnswer } from './history-answer.js';
+import { conditionalAnswer, countAnswer, rangeAnswer, resultAnswer } from './key-answers.js';
 import {
   ApiDeleteKey,
   ApiDeletePrefix,
@@ -11,35 +32,57 @@ import {
   ApiReadKey,
   ApiWriteKeys,
 } from './key.api-docs.js';
-import { KeyService } from '../../../services/kv/key.service.js';
-import { checkedKey } from '../shared/read-options.js';
+import { ReadHeaders } from './read-headers.js';
 
 /** Keys over HTTP. */
 @ApiTags('keys')
 @ApiRequestId()
 @Controller('key')
 export class KeyController {
-  constructor(private readonly keys: KeyService) {}
+  constructor(
+    private readonly keys: KeyService,
+    private readonly routing: LeaderRouting,
+    private readonly readHeaders: ReadHeaders,
+    @Inject(SETTINGS) private readonly settings: Settings,
+  ) {}
 
   @ApiWriteKeys()
   @Post()
   @Traits({ access: 'token', isWrite: true })
   writeKeys(@ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return this.keys.putMany(request);
+    refuseCondition(request);
+    const put = { entries: membersOf(request.body, this.settings.valueBytesMax), lifetime: lifetimeOf(request) };
+    return this.write(request, severalKeys, (options) => this.keys.put(request, put, options));
   }
 
   @ApiListKeys()
   @Get()
   @Traits({ access: 'token' })
   listKeys(@ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return this.keys.list(request);
+    const range = listOptions(request.query);
+    const at = readAt(request.query);
+    return this.routing.serveRead(request, at.freshness, async () => {
+      if (range.countOnly) {
+        const count = await this.keys.count(request, range.prefix, at);
+        return countAnswer(count, this.readHeaders.of(at.freshness, count.revision));
+      }
+      return this.keys.list(request, range, at, (page, view) => {
+        const headers = this.readHeaders.of(at.freshness, view.revision);
+        return rangeAnswer({ ...view, range: page, keysOnly: range.keysOnly, headers });
+      });
+    });
   }
 
   @ApiDeletePrefix()
   @Delete()
   @Traits({ access: 'token', isWrite: true })
   deletePrefix(@ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return this.keys.deletePrefix(request);
+    refuseCondition(request);
+    const prefix = checkedPrefix(request.query.text('prefix') ?? '');
+    if (prefix === '') {
+      throw new Problem('INVALID_PARAMETER', 'Give the prefix of the keys to delete; the empty one is refused.');
+    }
+    return this.write(request, severalKeys, (options) => this.keys.deletePrefix(request, prefix, options));
   }
 
   @ApiHeadKey()
@@ -53,20 +96,92 @@ export class KeyController {
   @Get('*')
   @Traits({ access: 'token' })
   readKey(@ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return this.keys.read(checkedKey(request.rest), request);
+    const key = checkedKey(request.rest);
+    const form = keyForm(request.query);
+    const history = historyOptions(request.query);
+    const conditions = Preconditions.ofRead(request.headers);
+    const at = readAt(request.query);
+    if (history !== null) {
+      return this.readHistory(request, { key, ...history }, at.freshness);
+    }
+    return this.routing.serveRead(request, at.freshness, () =>
+      this.keys.get(request, key, at, (stored, view) => {
+        const headers = this.readHeaders.of(at.freshness, view.revision);
+        if (stored === undefined) {
+          const when =
+            at.revision === null ? 'is stored under this key' : `was stored under this key at revision ${at.revision}`;
+          throw new HttpProblem('KEY_NOT_FOUND', `Nothing ${when}.`, headers);
+        }
+        const lifetime = form === 'meta' ? view.lifetimeOf(key) : null;
+        return conditionalAnswer(conditions, { key, stored, lifetime, form, headers });
+      }),
+    );
   }
 
   @ApiPutKey()
   @Put('*')
   @Traits({ access: 'token', body: 'value', isWrite: true })
   putKey(@ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return this.keys.putOne(checkedKey(request.rest), request);
+    const target = oneKey(request);
+    const entries = [{ key: target.key, value: valueOf(request.body, this.settings.valueBytesMax) }];
+    const put = { entries, lifetime: lifetimeOf(request) };
+    return this.write(request, target, (options) => this.keys.put(request, put, options));
   }
 
   @ApiDeleteKey()
   @Delete('*')
   @Traits({ access: 'token', isWrite: true })
   deleteKey(@ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return this.keys.deleteOne(checkedKey(request.rest), request);
+    const target = oneKey(request);
+    return this.write(request, target, (options) => this.keys.delete(request, target.key, options));
   }
+
+  private readHistory(
+    request: ApiRequest,
+    query: HistoryOptions & { readonly key: string },
+    freshness: Freshness,
+  ): Promise<Answer> {
+    return this.routing.serveRead(request, freshness, () =>
+      this.keys.history(request, query, freshness, (changes, { revision }) => {
+        const headers = this.readHeaders.of(freshness, revision);
+        if (changes.changes.length === 0) {
+          throw new HttpProblem('KEY_NOT_FOUND', 'No change of this key is known.', headers);
+        }
+        return historyAnswer({ key: query.key, changes, revision, headers });
+      }),
+    );
+  }
+
+  /** Parses the options that all writes share, and renders the result. */
+  private write(
+    request: ApiRequest,
+    { key, preconditions }: WriteTarget,
+    apply: (options: KeyWriteOptions) => Promise<WriteResult>,
+  ): Promise<Answer> {
+    const idempotency = idempotencyOf(request, {
+      resource: key === null ? '/key' : `/key/${key}`,
+      condition: preconditions?.asCondition ?? preconditions,
+      retentionMs: this.settings.idempotencyRetentionMs,
+    });
+    const options = { idempotency, fence: fenceOf(request), precondition: preconditions };
+    return this.routing.serve(request, async () =>
+      resultAnswer(await apply(options), { isOneKey: key !== null, preconditions }),
+    );
+  }
+}
+
+interface WriteTarget {
+  /** Null: several keys. */
+  readonly key: string | null;
+  readonly preconditions: Preconditions | null;
+}
+
+const severalKeys: WriteTarget = { key: null, preconditions: null };
+
+function oneKey({ rest, headers }: ApiRequest): WriteTarget & { readonly key: string } {
+  return { key: checkedKey(rest), preconditions: Preconditions.ofWrite(headers) };
+}
+
+function readAt(query: QueryParameters): ReadAt {
+  return { freshness: freshnessOf(query), revision: query.revision('revision') };
 }

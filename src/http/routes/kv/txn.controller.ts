@@ -1,21 +1,44 @@
-import { Controller, Post } from '@nestjs/common';
+import { Controller, Inject, Post } from '@nestjs/common';
 import { ApiTags } from '@nestjs/swagger';
-import { ApiRequestId, ParsedRequest, Traits } from '../../index.js';
-import type { Answer, ApiRequest } from '../../index.js';
-import { ApiRunTransaction } from './txn.api-docs.js';
+import { SETTINGS } from '../../../config/config.module.js';
+import type { Settings } from '../../../config/table/settings.js';
 import { TxnService } from '../../../services/kv/txn.service.js';
+import type { Result } from '../../../state-machine/index.js';
+import { Answer, ApiRequestId, joinBody, LeaderRouting, ParsedRequest, Traits } from '../../index.js';
+import type { ApiRequest } from '../../index.js';
+import { contentHeaders } from '../shared/content-headers.js';
+import { fenceOf } from '../shared/fence.js';
+import { idempotencyOf } from '../shared/idempotency.js';
+import { refuseCondition } from './conditions.js';
+import { transactionOf } from './txn-body.js';
+import { ApiRunTransaction } from './txn.api-docs.js';
 
 /** Transactions over HTTP. */
 @ApiTags('keys')
 @ApiRequestId()
 @Controller('txn')
 export class TxnController {
-  constructor(private readonly transactions: TxnService) {}
+  constructor(
+    private readonly transactions: TxnService,
+    private readonly routing: LeaderRouting,
+    @Inject(SETTINGS) private readonly settings: Settings,
+  ) {}
 
   @ApiRunTransaction()
   @Post()
   @Traits({ access: 'token', isWrite: true })
   runTransaction(@ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return this.transactions.run(request);
+    refuseCondition(request, 'name the conditions of a transaction in its `if`');
+    const { valueBytesMax, idempotencyRetentionMs: retentionMs } = this.settings;
+    const transaction = transactionOf(request.body, valueBytesMax);
+    const options = { idempotency: idempotencyOf(request, { resource: '/txn', retentionMs }), fence: fenceOf(request) };
+    return this.routing.serve(request, async () =>
+      resultAnswer(await this.transactions.run(request, transaction, options)),
+    );
   }
+}
+
+function resultAnswer({ succeeded, revision, results }: Result<'transaction'>): Answer {
+  const head = `{"succeeded":${succeeded},"revision":${revision},"results":`;
+  return new Answer(200, contentHeaders, joinBody([head, results ?? 'null', '}\n']));
 }

@@ -2,18 +2,19 @@ import { applyDecorators } from '@nestjs/common';
 import { ApiBody, ApiOperation, ApiParam, ApiResponse } from '@nestjs/swagger';
 import { z } from 'zod';
 import {
-  ApiOption,
   ApiIdempotency,
+  ApiOption,
   ApiProblems,
   ApiReadLevel,
   ApiTimeout,
   bodyProblems,
   jsonSchema,
+  leaseWriteProblems,
   requestIdHeader,
   waitingProblems,
 } from '../../index.js';
 import type { ProblemCode } from '../../index.js';
-import { leaseBodySchema } from '../../../services/lease/lease.service.js';
+import { leaseBodySchema } from './lease.dto.js';
 
 const lease = z.string().meta({ description: 'Hexadecimal digits.' });
 const ttlMs = z.number().int().meta({ description: 'Its whole time. Count it from the sending of the request.' });
@@ -26,14 +27,6 @@ const listSchema = z.object({
 const revokedSchema = z.object({ revision: z.number().int(), deleted: z.number().int() });
 
 const problems: readonly ProblemCode[] = [...waitingProblems, 'UPGRADE_PENDING'];
-/** Of every request that changes a lease or a lock. */
-export const writeProblems: readonly ProblemCode[] = [
-  ...problems,
-  'CROSS_SITE',
-  'OUTCOME_UNKNOWN',
-  'STORAGE_FULL',
-  'IDEMPOTENCY_KEY_REUSED',
-];
 
 /** `POST /lease`. */
 export function ApiGrantLease(): MethodDecorator {
@@ -46,7 +39,7 @@ export function ApiGrantLease(): MethodDecorator {
     ApiIdempotency('the same request with the same key gets the same lease, for as long as it lasts.'),
     ApiTimeout(),
     ApiResponse({ status: 200, description: 'The lease.', headers: requestIdHeader, standardSchema: grantedSchema }),
-    ApiProblems([...writeProblems, ...bodyProblems, 'LEASE_NOT_FOUND']),
+    ApiProblems([...leaseWriteProblems, ...bodyProblems, 'LEASE_NOT_FOUND']),
   );
 }
 
@@ -57,7 +50,7 @@ export function ApiKeepAlive(): MethodDecorator {
     ApiLeaseId(),
     ApiTimeout(),
     ApiResponse({ status: 200, description: 'The lease.', headers: requestIdHeader, standardSchema: grantedSchema }),
-    ApiProblems([...writeProblems, 'LEASE_NOT_FOUND']),
+    ApiProblems([...leaseWriteProblems, 'LEASE_NOT_FOUND']),
   );
 }
 
@@ -100,7 +93,7 @@ export function ApiRevokeLease(): MethodDecorator {
     ApiLeaseId(),
     ApiTimeout(),
     ApiResponse({ status: 200, description: 'Done.', headers: requestIdHeader, standardSchema: revokedSchema }),
-    ApiProblems([...writeProblems, 'LEASE_NOT_FOUND']),
+    ApiProblems([...leaseWriteProblems, 'LEASE_NOT_FOUND']),
   );
 }
 

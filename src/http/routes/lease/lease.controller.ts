@@ -1,49 +1,72 @@
-import { Controller, Delete, Get, Param, Post } from '@nestjs/common';
+import { Controller, Delete, Get, Inject, Param, Post } from '@nestjs/common';
 import { ApiTags } from '@nestjs/swagger';
-import { ApiRequestId, ParsedRequest, Traits } from '../../index.js';
-import type { Answer, ApiRequest } from '../../index.js';
-import { ApiGrantLease, ApiKeepAlive, ApiListLeases, ApiRevokeLease, ApiShowLease } from './lease.api-docs.js';
+import { SETTINGS } from '../../../config/config.module.js';
+import type { Settings } from '../../../config/table/settings.js';
 import { LeaseService } from '../../../services/lease/lease.service.js';
+import type { Idempotency } from '../../../state-machine/index.js';
+import { ApiRequestId, jsonAnswer, ParsedRequest, readJsonBody, Traits } from '../../index.js';
+import type { Answer, ApiRequest } from '../../index.js';
+import { idempotencyOf } from '../shared/idempotency.js';
+import { parseLease, parseTtl } from '../shared/lifetime.js';
+import { freshnessOf } from '../shared/read-options.js';
+import { ApiGrantLease, ApiKeepAlive, ApiListLeases, ApiRevokeLease, ApiShowLease } from './lease.api-docs.js';
+import { leaseBodySchema, noBodySchema } from './lease.dto.js';
 
 /** Leases over HTTP. */
 @ApiTags('leases')
 @ApiRequestId()
 @Controller('lease')
 export class LeaseController {
-  constructor(private readonly leases: LeaseService) {}
+  constructor(
+    private readonly leases: LeaseService,
+    @Inject(SETTINGS) private readonly settings: Settings,
+  ) {}
 
   @ApiGrantLease()
   @Post()
   @Traits({ access: 'token' })
-  grantLease(@ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return this.leases.grant(request);
+  async grantLease(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+    const { ttl } = readJsonBody(request.body, { schema: leaseBodySchema, hint: 'such as {"ttl": "30s"}' });
+    return jsonAnswer(await this.leases.grant(request, parseTtl(ttl), this.idempotencyOf(request, '/lease')));
   }
 
   @ApiListLeases()
   @Get()
   @Traits({ access: 'token' })
-  listLeases(@ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return this.leases.list(request);
+  async listLeases(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+    const after = request.query.text('after');
+    return jsonAnswer(
+      await this.leases.list(request, after === null ? null : parseLease(after), freshnessOf(request.query)),
+    );
   }
 
   @ApiKeepAlive()
   @Post(':id/keepalive')
   @Traits({ access: 'token' })
-  keepAlive(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return this.leases.keepAlive(id, request);
+  async keepAlive(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<Answer> {
+    const lease = parseLease(id);
+    if (request.body.length > 0) {
+      readJsonBody(request.body, { schema: noBodySchema, hint: 'without members: a lease keeps its ttl' });
+    }
+    return jsonAnswer(await this.leases.keepAlive(request, lease));
   }
 
   @ApiShowLease()
   @Get(':id')
   @Traits({ access: 'token' })
-  showLease(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return this.leases.show(id, request);
+  async showLease(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<Answer> {
+    return jsonAnswer(await this.leases.get(request, parseLease(id), freshnessOf(request.query)));
   }
 
   @ApiRevokeLease()
   @Delete(':id')
   @Traits({ access: 'token' })
-  revokeLease(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return this.leases.revoke(id, request);
+  async revokeLease(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<Answer> {
+    const lease = parseLease(id);
+    return jsonAnswer(await this.leases.revoke(request, lease, this.idempotencyOf(request, `/lease/${lease}`)));
+  }
+
+  private idempotencyOf(request: ApiRequest, resource: string): Idempotency | null {
+    return idempotencyOf(request, { resource, retentionMs: this.settings.idempotencyRetentionMs });
   }
 }

@@ -1,9 +1,9 @@
+import { encodeText } from '../../../lib/bytes.js';
+import type { LockRequest } from '../../../services/lock/lock.service.js';
+import { valueDepthMax } from '../../../state-machine/index.js';
 import { Fields, problemAt, rootOf, textOf, textOrEmpty, valueOf } from '../shared/fields.js';
 import { requireSize } from '../shared/key-body.js';
 import { parseLease, parseTtl } from '../shared/lifetime.js';
-import { encodeText } from '../../../lib/bytes.js';
-import { valueDepthMax } from '../../../state-machine/index.js';
-import type { LeaseId } from '../../../state-machine/index.js';
 
 /** Longest value of a lock, in bytes: it stands in the state twice while its request waits. */
 const VALUE_BYTES_MAX = 4096;
@@ -11,17 +11,8 @@ const VALUE_BYTES_MAX = 4096;
 const outline = { depthMax: valueDepthMax, lists: [], listDepthMax: 0, elementsMax: 0 };
 const noValue = encodeText('null');
 
-/** What a request for a lock brings: the time of a new lease, or a lease of its own. */
-export interface LockBody {
-  readonly lease: LeaseId | null;
-  /** 0 if there is a lease. */
-  readonly ttlMs: number;
-  /** A JSON text in UTF-8, as it was given. */
-  readonly value: Uint8Array;
-}
-
 /** @throws Problem INVALID_JSON, INVALID_PARAMETER, VALUE_TOO_LARGE. */
-export function lockBodyOf(body: Uint8Array): LockBody {
+export function lockBodyOf(body: Uint8Array): Pick<LockRequest, 'lease' | 'ttlMs' | 'value'> {
   const fields = Fields.of(rootOf(body, outline));
   fields.requireOnly(['ttl', 'lease', 'value']);
   if (fields.has('ttl') === fields.has('lease')) {

@@ -10,11 +10,11 @@ import {
   ApiTimeout,
   bodyProblems,
   jsonSchema,
+  leaseWriteProblems,
   requestIdHeader,
   waitingProblems,
 } from '../../index.js';
 import type { ProblemCode } from '../../index.js';
-import { writeProblems as leaseWriteProblems } from '../lease/lease.api-docs.js';
 
 /** What lock-body.ts reads. */
 const lockBodySchema = z

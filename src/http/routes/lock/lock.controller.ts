@@ -1,35 +1,70 @@
-import { Controller, Delete, Get, Post } from '@nestjs/common';
+import { Controller, Delete, Get, Inject, Post } from '@nestjs/common';
 import { ApiTags } from '@nestjs/swagger';
-import { ApiRequestId, ParsedRequest, Traits } from '../../index.js';
-import type { Answer, ApiRequest } from '../../index.js';
-import { ApiAcquireLock, ApiReleaseLock, ApiShowLock } from './lock.api-docs.js';
+import { SETTINGS } from '../../../config/config.module.js';
+import type { Settings } from '../../../config/table/settings.js';
 import { LockService } from '../../../services/lock/lock.service.js';
+import type { Idempotency } from '../../../state-machine/index.js';
+import { Answer, ApiRequestId, jsonAnswer, ParsedRequest, Problem, Traits } from '../../index.js';
+import type { ApiRequest } from '../../index.js';
+import { contentHeaders } from '../shared/content-headers.js';
+import { checkedLockName, holderJson } from '../shared/fence.js';
+import { idempotencyOf } from '../shared/idempotency.js';
+import { freshnessOf } from '../shared/read-options.js';
+import { lockBodyOf } from './lock-body.js';
+import { ApiAcquireLock, ApiReleaseLock, ApiShowLock } from './lock.api-docs.js';
 
 /** Locks over HTTP. */
 @ApiTags('locks')
 @ApiRequestId()
 @Controller('lock')
 export class LockController {
-  constructor(private readonly locks: LockService) {}
+  constructor(
+    private readonly locks: LockService,
+    @Inject(SETTINGS) private readonly settings: Settings,
+  ) {}
 
   @ApiAcquireLock()
   @Post('*')
   @Traits({ access: 'token' })
-  acquireLock(@ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return this.locks.acquire(request);
+  async acquireLock(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+    const name = checkedLockName(request.rest);
+    const body = lockBodyOf(request.body);
+    const waitMs = request.query.waitMs() ?? 0;
+    const isLast = isLastAttempt(request, waitMs);
+    const idempotency = this.idempotencyOf(request, name);
+    return jsonAnswer(await this.locks.acquire(request, { ...body, name, waitMs, isLast, idempotency }));
   }
 
   @ApiShowLock()
   @Get('*')
   @Traits({ access: 'token' })
-  showLock(@ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return this.locks.show(request);
+  async showLock(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+    const holder = await this.locks.holder(request, checkedLockName(request.rest), freshnessOf(request.query));
+    return new Answer(200, contentHeaders, `${holderJson(holder.name, holder)}\n`);
   }
 
   @ApiReleaseLock()
   @Delete('*')
   @Traits({ access: 'token' })
-  releaseLock(@ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return this.locks.release(request);
+  async releaseLock(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+    const lock = checkedLockName(request.rest);
+    const fence = request.query.revision('fence');
+    if (fence === null) {
+      throw new Problem('INVALID_PARAMETER', 'Give the fence that came with the lock.');
+    }
+    return jsonAnswer(await this.locks.release(request, { lock, fence }, this.idempotencyOf(request, lock)));
   }
+
+  private idempotencyOf(request: ApiRequest, name: string): Idempotency | null {
+    return idempotencyOf(request, { resource: `/lock/${name}`, retentionMs: this.settings.idempotencyRetentionMs });
+  }
+}
+
+/** It is a header because older nodes ignore those, and refuse unknown parameters. @throws Problem INVALID_PARAMETER. */
+function isLastAttempt({ headers }: ApiRequest, waitMs: number): boolean {
+  const value = String(headers['raftdb-last-attempt'] ?? 'false').toLowerCase();
+  if (value !== 'false' && (value !== 'true' || waitMs > 0)) {
+    throw new Problem('INVALID_PARAMETER', 'Raftdb-Last-Attempt is true or false. Send a last attempt without wait.');
+  }
+  return value === 'true';
 }

@@ -1,8 +1,9 @@
-import { Problem } from '../../index.js';
-import type { ApiRequest } from '../../index.js';
+import type { Holder } from '../../../api/answers.js';
 import { decodeText } from '../../../lib/bytes.js';
 import { validateLockName } from '../../../state-machine/index.js';
-import type { Fence, LockHolder } from '../../../state-machine/index.js';
+import type { Fence } from '../../../state-machine/index.js';
+import { Problem } from '../../index.js';
+import type { ApiRequest } from '../../index.js';
 
 /** The lock under which a write counts; undefined: it needs none. @throws Problem INVALID_PARAMETER, INVALID_KEY. */
 export function fenceOf({ query }: Pick<ApiRequest, 'query'>): Fence | undefined {
@@ -26,11 +27,6 @@ export function checkedLockName(name: string): string {
 }
 
 /** Who holds a lock, as JSON. The value is the text that was given. */
-export function holderJson(name: string, { fence, value }: LockHolder & { readonly value: Uint8Array }): string {
+export function holderJson(name: string, { fence, value }: Omit<Holder<Uint8Array>, 'name'>): string {
   return `{"name":${JSON.stringify(name)},"fence":${fence},"value":${decodeText(value)}}`;
-}
-
-/** The refusal of a command whose lock was lost. */
-export function lockLostProblem(): Problem {
-  return new Problem('LOCK_LOST', 'The lock is not held with this fence any more. Nothing was changed: stop the work.');
 }

@@ -1,10 +1,11 @@
-import { hostname } from 'node:os';
 import type { IncomingHttpHeaders } from 'node:http';
+import { hostname } from 'node:os';
 import { Inject, Injectable } from '@nestjs/common';
+import { SETTINGS } from '../../../config/config.module.js';
+import type { Settings } from '../../../config/table/settings.js';
 import { RaftService } from '../../../consensus/raft.service.js';
-import { Problem, SETTINGS } from '../../index.js';
-import type { Settings } from '../../index.js';
 import { bindAddress, parseBind } from '../../../lib/address.js';
+import { Problem } from '../../index.js';
 
 /** Most host names that are remembered as known. */
 const knownMax = 1000;

@@ -7,6 +7,9 @@ import type { Idempotency } from '../../../state-machine/index.js';
 
 const retentionHeader = 'idempotency-retention';
 
+/** The parts of a request that identify it. Fingerprints are replicated, so every version must hash the same bytes. */
+type Fingerprinted = Pick<ApiRequest, 'method' | 'query' | 'headers' | 'body'>;
+
 /**
  * Identifies retries of this write; null if the client sent no Idempotency-Key.
  *
@@ -15,8 +18,8 @@ const retentionHeader = 'idempotency-retention';
  * @throws Problem INVALID_PARAMETER.
  */
 export function idempotencyOf(
-  request: ApiRequest,
-  write: { readonly resource: string; readonly condition: object | null; readonly retentionMs: number },
+  request: Fingerprinted,
+  write: { readonly resource: string; readonly condition?: object | null; readonly retentionMs: number },
 ): Idempotency | null {
   const key = request.headers['idempotency-key'];
   if (key === undefined) {
@@ -26,11 +29,11 @@ export function idempotencyOf(
     throw new Problem('INVALID_PARAMETER', 'Idempotency-Key is 1 to 255 visible ASCII characters.');
   }
   const retentionMs = Math.min(write.retentionMs, wantedRetentionMs(request) ?? Infinity);
-  return { key, fingerprint: fingerprint(request, write.resource, write.condition), retentionMs };
+  return { key, fingerprint: fingerprint(request, write.resource, write.condition ?? null), retentionMs };
 }
 
 /** A program that sends a key with every write would fill the memory for answers in minutes. @throws Problem INVALID_PARAMETER. */
-function wantedRetentionMs({ headers }: ApiRequest): number | null {
+function wantedRetentionMs({ headers }: Fingerprinted): number | null {
   const text = headers[retentionHeader];
   const retentionMs = typeof text === 'string' ? durationMs(text.trim()) : null;
   if (text !== undefined && (retentionMs === null || retentionMs === 0)) {
@@ -40,7 +43,7 @@ function wantedRetentionMs({ headers }: ApiRequest): number | null {
 }
 
 /** The same on every node and for every host name. JSON has no bare newline, so the body cannot imitate the first line. */
-function fingerprint(request: ApiRequest, resource: string, condition: object | null): string {
+function fingerprint(request: Fingerprinted, resource: string, condition: object | null): string {
   const head = JSON.stringify([request.method, resource, request.query.canonical(), condition]);
   return createHash('sha256').update(`${head}\n`).update(request.body).digest('base64url');
 }

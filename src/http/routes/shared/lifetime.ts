@@ -1,8 +1,8 @@
+import { durationMs } from '../../../lib/duration.js';
+import { ttlMsMax, ttlMsMin } from '../../../state-machine/index.js';
+import type { LeaseId, Lifetime } from '../../../state-machine/index.js';
 import { Problem } from '../../index.js';
 import type { ApiRequest } from '../../index.js';
-import { durationMs } from '../../../lib/duration.js';
-import { keysPerLeaseMax, ttlMsMax, ttlMsMin } from '../../../state-machine/index.js';
-import type { LeaseId, Lifetime } from '../../../state-machine/index.js';
 
 /** How long written keys stay, by `ttl` or `lease`; undefined: for good. @throws Problem INVALID_PARAMETER. */
 export function lifetimeOf({ query }: Pick<ApiRequest, 'query'>): Lifetime | undefined {
@@ -34,19 +34,4 @@ export function parseLease(text: string): LeaseId {
     throw new Problem('INVALID_PARAMETER', 'A lease is what POST /lease has answered: up to 14 hexadecimal digits.');
   }
   return id;
-}
-
-/** The refusal of a command that concerns a lease. */
-export function leaseProblem(kind: 'leaseNotFound' | 'leaseFull' | 'leaseTableFull'): Problem {
-  switch (kind) {
-    case 'leaseNotFound':
-      return new Problem(
-        'LEASE_NOT_FOUND',
-        'The lease has ended, or never was. Nothing was changed; ask for a new one.',
-      );
-    case 'leaseFull':
-      return new Problem('INVALID_PARAMETER', `A lease has ${keysPerLeaseMax} keys at most. Nothing was changed.`);
-    case 'leaseTableFull':
-      return new Problem('OVERLOADED', 'There are too many leases. Nothing was changed.');
-  }
 }

@@ -1,11 +1,15 @@
+import type { ReadLevel } from '../../../consensus/raft.service.js';
+import type { Freshness } from '../../../services/gateway/read-barrier.js';
+import { validateKey, validatePrefix } from '../../../state-machine/index.js';
+import type { KeyCheck } from '../../../state-machine/index.js';
 import { Problem } from '../../index.js';
 import type { QueryParameters } from '../../index.js';
-import { validateKey, validatePrefix } from '../../../state-machine/index.js';
-import type { KeyCheck, KeyValueStore } from '../../../state-machine/index.js';
-import type { KeyForm } from '../kv/key-answers.js';
 
 export const LIST_LIMIT_DEFAULT = 1000;
 export const LIST_LIMIT_MAX = 10_000;
+
+/** How one key is shown. */
+export type KeyForm = 'plain' | 'meta' | 'raw';
 
 export interface ListOptions {
   readonly prefix: string;
@@ -83,9 +87,22 @@ function checked(text: string, check: KeyCheck): string {
   return text;
 }
 
-/** The refusal of a revision before the history. @param advice - What to do, a sentence. */
-export function revisionGone(store: Pick<KeyValueStore, 'revision' | 'oldestRevision'>, advice: string): Problem {
-  const [revision, oldest] = [store.revision(), store.oldestRevision];
-  const detail = `The history of the store begins at revision ${oldest}. ${advice}`;
-  return new Problem('REVISION_GONE', detail, { members: { revision, oldest } });
+/** What `level`, `min-revision` and `revision` ask for. @throws Problem INVALID_LEVEL, INVALID_PARAMETER. */
+export function freshnessOf(query: QueryParameters, defaultLevel: ReadLevel = 'default'): Freshness {
+  return {
+    consistency: levelOf(query, defaultLevel),
+    minRevision: Math.max(query.revision('min-revision') ?? 0, query.revision('revision') ?? 0),
+  };
+}
+
+function levelOf(query: QueryParameters, defaultLevel: ReadLevel): ReadLevel {
+  const level = (query.text('level') ?? defaultLevel).trim().toLowerCase();
+  switch (level) {
+    case 'stale':
+    case 'default':
+    case 'consistent':
+      return level;
+    default:
+      throw new Problem('INVALID_LEVEL', 'Give level=stale, level=default or level=consistent.');
+  }
 }

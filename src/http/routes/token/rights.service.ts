@@ -1,11 +1,14 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { Visitors } from '../../../services/auth/visitors.js';
+import type { AuthStatus, Visitor } from '../../../api/tokens.js';
 import { parseAnswer, textOf } from '../../../cluster/asking/ask-member.js';
 import { MemberClient } from '../../../cluster/asking/member-client.js';
+import { SETTINGS } from '../../../config/config.module.js';
+import type { Settings } from '../../../config/table/settings.js';
 import { RaftService } from '../../../consensus/raft.service.js';
-import { jsonAnswer, SETTINGS } from '../../index.js';
-import type { Answer, ApiRequest, Settings } from '../../index.js';
+import { Visitors } from '../../../services/auth/visitors.js';
 import { KeyValueStore } from '../../../state-machine/index.js';
+import { jsonAnswer } from '../../index.js';
+import type { Answer, ApiRequest } from '../../index.js';
 import { visitorsSchema } from './token.dto.js';
 
 /** How long another node may take to say who came to it, in milliseconds. */
@@ -29,14 +32,14 @@ export class RightsService {
       id,
       refused: id === this.settings.id ? this.visitors.all : await this.ask(httpAddr, request),
     }));
-    return jsonAnswer({ required, hasRootToken: hasRoot, nodes: await Promise.all(nodes) });
+    return jsonAnswer({ required, hasRootToken: hasRoot, nodes: await Promise.all(nodes) } satisfies AuthStatus);
   }
 
   showVisitors(): Answer {
     return jsonAnswer(this.visitors.all);
   }
 
-  private async ask(httpAddr: string, { headers: { authorization } }: ApiRequest): Promise<unknown> {
+  private async ask(httpAddr: string, { headers: { authorization } }: ApiRequest): Promise<readonly Visitor[] | null> {
     const question = { timeoutMs: answerMs, client: this.members, authorization };
     return parseAnswer(visitorsSchema, await textOf(httpAddr, '/rights/visitors', question));
   }

@@ -1,8 +1,17 @@
-import { Controller, Delete, Get, HttpCode, Param, Patch, Post, Put } from '@nestjs/common';
+import { Controller, Delete, Get, HttpCode, Inject, Param, Patch, Post, Put } from '@nestjs/common';
 import { ApiTags } from '@nestjs/swagger';
 import { z } from 'zod';
-import { ApiRequestId, ParsedRequest, Traits } from '../../index.js';
-import type { Answer, ApiRequest } from '../../index.js';
+import { SETTINGS } from '../../../config/config.module.js';
+import type { Settings } from '../../../config/table/settings.js';
+import { digestOf, sessionSecretOf } from '../../../services/auth/credentials.js';
+import { TokenRetries } from '../../../services/token/token-retries.js';
+import { TokenService } from '../../../services/token/token.service.js';
+import { retriesOf } from './retries.js';
+import { Answer, ApiRequestId, jsonAnswer, ParsedRequest, readJsonBody, Traits } from '../../index.js';
+import type { ApiRequest } from '../../index.js';
+import { parseTtl } from '../shared/lifetime.js';
+import { freshnessOf } from '../shared/read-options.js';
+import { credentialsOf, sessionCookie } from '../shared/request-credentials.js';
 import { RightsService } from './rights.service.js';
 import { ApiRightsChange, ApiRightsView, ApiSession, ApiTokenId } from './token.api-docs.js';
 import {
@@ -15,7 +24,6 @@ import {
   tokensSchema,
   visitorsSchema,
 } from './token.dto.js';
-import { TokenService } from '../../../services/token/token.service.js';
 
 /** Tokens and rights over HTTP. */
 @ApiTags('tokens')
@@ -25,6 +33,7 @@ export class TokenController {
   constructor(
     private readonly tokens: TokenService,
     private readonly rights: RightsService,
+    @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
   @ApiRightsChange(
@@ -38,22 +47,25 @@ export class TokenController {
   )
   @Post('token')
   @Traits({ access: 'rights' })
-  createToken(@ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return this.tokens.create(request);
+  async createToken(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+    const hint = 'with name, rules and optionally ttl';
+    const { name, rules, ttl } = readJsonBody(request.body, { schema: newTokenSchema, hint });
+    const token = { name, rules, ttlMs: ttl === undefined ? null : parseTtl(ttl) };
+    return jsonAnswer(await this.tokens.create(request, token, this.retriesOf(request, '/token')));
   }
 
   @ApiRightsView({ summary: 'List tokens', answer: tokensSchema }, true)
   @Get('token')
   @Traits({ access: 'rights' })
-  listTokens(@ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return this.tokens.list(request);
+  async listTokens(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+    return jsonAnswer(await this.tokens.list(request, freshnessOf(request.query)));
   }
 
   @ApiRightsView({ summary: 'Show the token of this request', answer: tokenSchema })
   @Get('token/self')
   @Traits({ access: 'self' })
   showOwnToken(@ParsedRequest() request: ApiRequest): Answer {
-    return this.tokens.self(request);
+    return jsonAnswer(this.tokens.self(request));
   }
 
   @ApiRightsChange(
@@ -67,16 +79,20 @@ export class TokenController {
   @ApiTokenId()
   @Patch('token/:id')
   @Traits({ access: 'rights' })
-  changeToken(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return this.tokens.changeRules(id, request);
+  async changeToken(@Param('id') given: string, @ParsedRequest() request: ApiRequest): Promise<Answer> {
+    const { rules } = readJsonBody(request.body, { schema: changedTokenSchema, hint: 'with rules' });
+    const id = this.tokens.idOf(given);
+    return jsonAnswer(await this.tokens.changeRules(request, { id, rules }, this.retriesOf(request, `/token/${id}`)));
   }
 
   @ApiRightsChange({ summary: 'Revoke a token', answer: z.object({ id: z.string() }) })
   @ApiTokenId()
   @Delete('token/:id')
   @Traits({ access: 'rights' })
-  revokeToken(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return this.tokens.remove(id, request);
+  async revokeToken(@Param('id') given: string, @ParsedRequest() request: ApiRequest): Promise<Answer> {
+    const id = this.tokens.idOf(given);
+    await this.tokens.revoke(request, id, this.retriesOf(request, `/token/${id}`));
+    return jsonAnswer({ id });
   }
 
   @ApiRightsView({
@@ -93,8 +109,10 @@ export class TokenController {
   @ApiRightsChange({ summary: 'Require tokens, or let everybody in again', answer: requiredSchema }, requiredSchema)
   @Put('rights')
   @Traits({ access: 'rights' })
-  requireTokens(@ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return this.tokens.require(request);
+  async requireTokens(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+    const { required } = readJsonBody(request.body, { schema: requiredSchema, hint: 'with required' });
+    await this.tokens.setRequired(request, required, this.retriesOf(request, '/rights'));
+    return jsonAnswer({ required });
   }
 
   @ApiRightsView({ summary: 'Show who would be refused by this node', answer: visitorsSchema })
@@ -112,7 +130,9 @@ export class TokenController {
   @HttpCode(204)
   @Traits({ access: 'self' })
   openSession(@ParsedRequest() request: ApiRequest): Answer {
-    return this.tokens.openSession(request);
+    const token = credentialsOf(request);
+    const value = token === null ? '' : `${encodeURIComponent(token.id)}.${sessionSecretOf(digestOf(token.secret))}`;
+    return new Answer(204, ['set-cookie', cookie(value, request.scheme)], null);
   }
 
   @ApiSession('Log a browser out', 'Deletes the cookie.')
@@ -120,6 +140,14 @@ export class TokenController {
   @HttpCode(204)
   @Traits({ isOpen: true })
   closeSession(@ParsedRequest() request: ApiRequest): Answer {
-    return this.tokens.closeSession(request);
+    return new Answer(204, ['set-cookie', `${cookie('', request.scheme)}; Max-Age=0`], null);
   }
+
+  private retriesOf(request: ApiRequest, resource: string): TokenRetries | null {
+    return retriesOf(request, resource, this.settings.idempotencyRetentionMs);
+  }
+}
+
+function cookie(value: string, scheme: ApiRequest['scheme']): string {
+  return `${sessionCookie}=${value}; Path=/; HttpOnly; SameSite=Strict${scheme === 'https' ? '; Secure' : ''}`;
 }

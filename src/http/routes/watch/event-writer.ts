@@ -1,17 +1,18 @@
 import { ByteWriter, encodeText } from '../../../lib/bytes.js';
+import type {
+  EventChange,
+  EventContents,
+  EventEncoder,
+  EventFormat,
+} from '../../../services/watch/hub/event-encoder.js';
 import { revisionsJson } from '../../../state-machine/index.js';
-import type { DeletionReason, RangeItem, StoredValue } from '../../../state-machine/index.js';
-import type { EventForm, Subscription } from '../../../services/watch/hub/subscription.js';
+import type { RangeItem } from '../../../state-machine/index.js';
 
-/** A change of one key. */
-export interface EventChange {
-  readonly key: string;
-  /** Null: it was deleted. */
-  readonly stored: StoredValue | null;
-  /** Why it was deleted; null if it was not. Missing for keys that are shown as they are. */
-  readonly reason?: DeletionReason | null;
-  /** Null: it was new. Missing for keys that are shown as they are. */
-  readonly former?: StoredValue | null;
+/** How events are written: server-sent events, or one JSON object a line. */
+export type EventForm = 'sse' | 'lines';
+
+export function eventFormat(form: EventForm): EventFormat {
+  return { name: form, createEncoder: (contents, partBytesMax) => new EventWriter(form, contents, partBytesMax) };
 }
 
 const nothing = encodeText('null');
@@ -27,13 +28,12 @@ const carriageReturn = 0x0d;
 const space = 0x20;
 
 /** Writes events as the subscription wants them, one for each revision. */
-export class EventWriter {
+class EventWriter implements EventEncoder {
   private events = new ByteWriter(1024);
   /** Changes of the revision that is being written, as the elements of a JSON array. */
   private changes = new ByteWriter(1024);
   /** The revision that is being written; null: none. */
   private open: number | null = null;
-  /** The id of the last event that has one. */
   lastId: number | null = null;
 
   /** Whether the open revision has several events. */
@@ -43,38 +43,29 @@ export class EventWriter {
 
   /** @param partBytesMax - A revision with more bytes than this is cut into several events. */
   constructor(
-    private readonly subscription: Pick<Subscription, 'form' | 'hasPrevious' | 'keysOnly'>,
+    private readonly form: EventForm,
+    private readonly subscription: EventContents,
     private readonly partBytesMax: number,
   ) {}
 
-  /** The revision of which parts were written, but not the last one; null: none. */
   get openRevision(): number | null {
     return this.open;
   }
 
-  /** Bytes of the events so far. */
   get size(): number {
     return this.events.size;
   }
 
-  /** Whether everything that was added has been taken. */
   get isEmpty(): boolean {
     return this.events.size === 0 && this.changes.size === 0;
   }
 
-  /** Continues a revision of which another writer has written parts. */
   reopen(revision: number | null): void {
     this.open = revision;
     this.isLong = true;
     this.markedBytes = null;
   }
 
-  /**
-   * Adds a change of the open revision, or opens one.
-   *
-   * @returns `marked`: if the revision becomes long, its first event ends here. `full`: an event ends here, or with the marked
-   *   change, and whatever came after that one has to be added again.
-   */
   add(revision: number, change: EventChange): 'fits' | 'marked' | 'full' {
     if (this.open !== revision) {
       this.open = revision;
@@ -95,7 +86,6 @@ export class EventWriter {
     return 'fits';
   }
 
-  /** Ends the open revision, if there is one. */
   close(): void {
     if (this.open !== null) {
       this.writeRevision(this.open, { hasMore: false, bytes: this.changes.size });
@@ -103,14 +93,12 @@ export class EventWriter {
     }
   }
 
-  /** Forgets the open revision, and all events that were not taken. */
   discard(): void {
     this.events = new ByteWriter(256);
     this.changes = new ByteWriter(256);
     this.open = null;
   }
 
-  /** Writes present keys. Their events have no id, since the rest is still to come. */
   present(revision: number, items: readonly RangeItem[]): void {
     this.reopen(revision);
     for (const { key, ...stored } of items) {
@@ -122,12 +110,10 @@ export class EventWriter {
     this.open = null;
   }
 
-  /** @param id - Null: the event is no place from which a reader can go on. @param data - A JSON object. */
   event(name: string, id: number | null, data: string): void {
     this.write(name, id, [encodeText(data)]);
   }
 
-  /** All events so far. */
   take(): Uint8Array {
     const bytes = this.events.take();
     this.events = new ByteWriter(256);
@@ -145,7 +131,7 @@ export class EventWriter {
   }
 
   private write(name: string, id: number | null, data: readonly Uint8Array[]): void {
-    const { form } = this.subscription;
+    const { form } = this;
     this.lastId = id ?? this.lastId;
     const head = encodeText(headOf(form, name, id));
     const end = encodeText(form === 'sse' ? '\n\n' : '\n');

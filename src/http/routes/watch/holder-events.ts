@@ -1,8 +1,9 @@
-import { holderJson } from '../shared/fence.js';
-import type { KeyValueStore } from '../../../state-machine/index.js';
-import { EventWriter } from './event-writer.js';
 import type { EventsInfo, Outlet } from '../../../services/watch/hub/reader.js';
-import type { EventForm, Subscription } from '../../../services/watch/hub/subscription.js';
+import type { Subscription } from '../../../services/watch/hub/subscription.js';
+import type { KeyValueStore } from '../../../state-machine/index.js';
+import { holderJson } from '../shared/fence.js';
+import { eventFormat } from './event-writer.js';
+import type { EventForm } from './event-writer.js';
 
 export interface HolderEventsOptions {
   readonly store: Pick<KeyValueStore, 'lockHolder' | 'revision'>;
@@ -14,7 +15,7 @@ export interface HolderEventsOptions {
 
 /** The keys that change with the holder of a lock. */
 export function holderSubscription(lock: string, form: EventForm): Subscription {
-  return { keys: [], prefixes: [`${lock}/`], hasPrevious: false, keysOnly: true, form };
+  return { keys: [], prefixes: [`${lock}/`], hasPrevious: false, keysOnly: true, format: eventFormat(form) };
 }
 
 /**
@@ -42,7 +43,7 @@ export class HolderEvents implements Outlet {
     }
     this.toldFence = fence;
     const revision = store.revision();
-    const writer = new EventWriter({ form, hasPrevious: false, keysOnly: true }, Infinity);
+    const writer = eventFormat(form).createEncoder({ hasPrevious: false, keysOnly: true }, Infinity);
     // An event ends at a line break, which a value can only have between its tokens.
     const text = holder === null ? 'null' : holderJson(lock, holder).replace(/[\r\n]/g, ' ');
     writer.event('holder', revision, `{"revision":${revision},"holder":${text}}`);

@@ -1,11 +1,12 @@
+import type { Subscription } from '../../../services/watch/hub/subscription.js';
+import type { WatchRequest } from '../../../services/watch/watch-begin.js';
 import { Problem } from '../../index.js';
 import type { ApiRequest } from '../../index.js';
 import { checkedLockName } from '../shared/fence.js';
-import { checkedKey, checkedPrefix } from '../shared/read-options.js';
-import { lockNeed } from '../../../state-machine/index.js';
-import type { Need } from '../../../state-machine/index.js';
+import { checkedKey, checkedPrefix, freshnessOf } from '../shared/read-options.js';
+import { eventFormat } from './event-writer.js';
+import type { EventForm } from './event-writer.js';
 import { holderSubscription } from './holder-events.js';
-import type { EventForm, Subscription } from '../../../services/watch/hub/subscription.js';
 
 /** Most keys and prefixes of one watch. */
 export const WATCHED_PARTS_MAX = 1000;
@@ -13,18 +14,10 @@ export const WATCHED_PARTS_MAX = 1000;
 const REVISION = /^\d{1,16}$/;
 
 /** How a client wants to follow the changes. */
-export interface WatchOptions {
-  readonly subscription: Subscription;
-  /** The lock whose holder is followed, instead of keys; null: none. */
-  readonly lock: string | null;
-  /** The client has everything up to this revision; null: it begins now. */
-  readonly cursor: number | null;
-  /** Whether the present keys come first. */
-  readonly isInitial: boolean;
+export interface WatchOptions extends WatchRequest {
+  readonly form: EventForm;
   /** Milliseconds that one answer waits for a change; null: the answer is a stream. */
   readonly waitMs: number | null;
-  /** Whether refusals are events: an `EventSource` gives up for good at any status but 200. */
-  readonly isEventSource: boolean;
 }
 
 /** @throws Problem INVALID_PARAMETER, INVALID_KEY. */
@@ -43,18 +36,11 @@ export function watchOptions({ query, headers }: ApiRequest): WatchOptions {
     cursor,
     isInitial: cursor === null && query.flag('initial'),
     waitMs,
-    isEventSource: form === 'sse' && accept.includes('text/event-stream'),
+    form,
+    freshness: freshnessOf(query),
+    // An `EventSource` gives up for good at any status but 200.
+    isGoneAnEvent: form === 'sse' && accept.includes('text/event-stream'),
   };
-}
-
-/** What a client must be allowed to read for this. */
-export function needsOfWatch({ lock, subscription: { keys, prefixes } }: WatchOptions): readonly Need[] {
-  return lock === null
-    ? [
-        ...keys.map((key) => ({ access: 'read', key }) as const),
-        ...prefixes.map((prefix) => ({ access: 'read', prefix }) as const),
-      ]
-    : [lockNeed(lock, 'read')];
 }
 
 function keySubscription(query: ApiRequest['query'], form: EventForm): Subscription {
@@ -67,7 +53,13 @@ function keySubscription(query: ApiRequest['query'], form: EventForm): Subscript
   if (hasPrevious && keysOnly) {
     throw invalid('previous adds former values, and keysOnly leaves all values out: send one of them.');
   }
-  return { keys, prefixes: keys.length + prefixes.length === 0 ? [''] : prefixes, hasPrevious, keysOnly, form };
+  return {
+    keys,
+    prefixes: keys.length + prefixes.length === 0 ? [''] : prefixes,
+    hasPrevious,
+    keysOnly,
+    format: eventFormat(form),
+  };
 }
 
 /** @throws Problem INVALID_PARAMETER if the watch asks for keys too; INVALID_KEY. */

@@ -1,9 +1,11 @@
 import { Controller, Get } from '@nestjs/common';
 import { ApiTags } from '@nestjs/swagger';
+import { WatchService } from '../../../services/watch/watch.service.js';
 import { ApiRequestId, ParsedRequest, Traits } from '../../index.js';
 import type { Answer, ApiRequest } from '../../index.js';
+import { pollAnswer, streamAnswer } from './watch-answers.js';
+import { watchOptions } from './watch-options.js';
 import { ApiWatch } from './watch.api-docs.js';
-import { WatchService } from '../../../services/watch/watch.service.js';
 
 /** The changes of keys over HTTP. */
 @ApiTags('keys')
@@ -15,7 +17,9 @@ export class WatchController {
   @ApiWatch()
   @Get()
   @Traits({ access: 'token' })
-  watch(@ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return this.watches.watch(request);
+  async watch(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+    const options = watchOptions(request);
+    const watch = await this.watches.admit(request, options);
+    return options.waitMs === null ? streamAnswer(watch, options) : pollAnswer(watch, options, options.waitMs);
   }
 }

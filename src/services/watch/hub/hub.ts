@@ -1,5 +1,4 @@
 import { assert } from '../../../lib/assert.js';
-import { EventWriter } from '../../../http/routes/watch/event-writer.js';
 import { Position } from './position.js';
 import { Reader } from './reader.js';
 import type { Outlet } from './reader.js';
@@ -180,7 +179,7 @@ export class WatchHub {
     if (subscription === undefined) {
       return;
     }
-    const last = new EventWriter(subscription, this.sizes.part);
+    const last = subscription.format.createEncoder(subscription, this.sizes.part);
     // Readers of lines go on from it.
     const revision = this.reachedBy(reader) ?? reader.lastId;
     last.event('end', null, `{"revision":${revision},"reason":"${reason}"}`);

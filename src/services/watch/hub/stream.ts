@@ -1,5 +1,5 @@
 import type { KeyValueStore } from '../../../state-machine/index.js';
-import { EventWriter } from '../../../http/routes/watch/event-writer.js';
+import type { EventEncoder } from './event-encoder.js';
 import type { Position } from './position.js';
 import type { EventsInfo, Reader } from './reader.js';
 import { matches } from './subscription.js';
@@ -53,10 +53,10 @@ export interface Batch {
 /** Readers with the same subscription at the same place in the history. */
 export class Stream {
   readonly readers = new Set<Reader>();
-  readonly writer: EventWriter;
+  readonly writer: EventEncoder;
   private present: PresentKeys | null = null;
   private unread: Unread | null = null;
-  /** The number of changes up to where the first event of a long revision ends: see `EventWriter.add`. */
+  /** The number of changes up to where the first event of a long revision ends: see `EventEncoder.add`. */
   private marked: number | null = null;
   batch: Batch | null = null;
 
@@ -66,7 +66,7 @@ export class Stream {
     public position: Position,
     private readonly sizes: EventSizes,
   ) {
-    this.writer = new EventWriter(subscription, sizes.part);
+    this.writer = subscription.format.createEncoder(subscription, sizes.part);
   }
 
   /** A stream at the same place, for readers that cannot keep up. */

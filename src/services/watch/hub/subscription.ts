@@ -1,15 +1,10 @@
-/** How events are written: server-sent events, or one JSON object a line. */
-export type EventForm = 'sse' | 'lines';
+import type { EventContents, EventFormat } from './event-encoder.js';
 
 /** What a reader wants to hear of. */
-export interface Subscription {
+export interface Subscription extends EventContents {
   readonly keys: readonly string[];
   readonly prefixes: readonly string[];
-  /** Whether each change has the former value. */
-  readonly hasPrevious: boolean;
-  /** Whether values are left out. */
-  readonly keysOnly: boolean;
-  readonly form: EventForm;
+  readonly format: EventFormat;
 }
 
 /** The same subscription without what another part of it covers, so that no key is told of twice. Parts are in order. */
@@ -21,8 +16,8 @@ export function normalized(subscription: Subscription): Subscription {
 }
 
 /** Equal for normalized subscriptions that get the same bytes. */
-export function signatureOf({ keys, prefixes, hasPrevious, keysOnly, form }: Subscription): string {
-  return JSON.stringify([form, hasPrevious, keysOnly, keys, prefixes]);
+export function signatureOf({ keys, prefixes, hasPrevious, keysOnly, format }: Subscription): string {
+  return JSON.stringify([format.name, hasPrevious, keysOnly, keys, prefixes]);
 }
 
 export function matches({ keys, prefixes }: Subscription, key: string): boolean {

@@ -1,0 +1,24 @@
+import { digestOf } from '../../../services/auth/credentials.js';
+import { TokenRetries } from '../../../services/token/token-retries.js';
+import type { ApiRequest } from '../../index.js';
+import { idempotencyOf } from '../shared/idempotency.js';
+import { credentialsOf } from '../shared/request-credentials.js';
+
+/**
+ * Null if the request has no Idempotency-Key. Any key is accepted, and different requests may share one: older nodes ignore the
+ * header on these routes.
+ *
+ * @throws Problem INVALID_PARAMETER.
+ */
+export function retriesOf(request: ApiRequest, resource: string, retentionMs: number): TokenRetries | null {
+  const key = String(request.headers['idempotency-key'] ?? '');
+  const headers = { ...request.headers, 'idempotency-key': key === '' ? undefined : digestOf(key) };
+  const { method, query, body } = request;
+  const idempotency = idempotencyOf({ method, query, body, headers }, { resource, retentionMs });
+  const caller = credentialsOf(request);
+  if (idempotency === null || caller === null) {
+    return null;
+  }
+  const attempt = `${idempotency.fingerprint} ${key}`;
+  return new TokenRetries({ ...idempotency, key: digestOf(attempt) }, `${attempt} ${caller.secret}`);
+}

@@ -1,0 +1,58 @@
+import type { Outlet } from '../../../services/watch/hub/reader.js';
+import type { AdmittedWatch } from '../../../services/watch/watch.service.js';
+import { Answer } from '../../index.js';
+import type { HeaderList } from '../../index.js';
+import { HolderEvents } from './holder-events.js';
+import { OneAnswer } from './one-answer.js';
+import { StreamOutlet } from './outlets.js';
+import type { WatchOptions } from './watch-options.js';
+
+/** Proxies must neither keep events back nor store them. */
+const streamHeaders: HeaderList = ['cache-control', 'no-store', 'x-accel-buffering', 'no'];
+
+/** A response that stays open and carries the events. */
+export function streamAnswer(watch: AdmittedWatch, options: WatchOptions): Answer {
+  const { hub, begin } = watch;
+  const { subscription, form } = options;
+  const type = form === 'sse' ? 'text/event-stream; charset=utf-8' : 'application/x-ndjson';
+  return new Answer(200, ['content-type', type, ...streamHeaders], (response) => {
+    const outlet = new StreamOutlet(response);
+    const reader = outlet.follow(hub, { subscription, begin }, through(watch, options, outlet));
+    const close = watch.onRefused(({ code }) => {
+      hub.endOne(reader, code);
+    });
+    response.once('close', close);
+  });
+}
+
+/** The response to a long poll: at the first change, or after `waitMs`. */
+export function pollAnswer(watch: AdmittedWatch, options: WatchOptions, waitMs: number): Promise<Answer> {
+  const one = new OneAnswer(watch.hub, {
+    subscription: options.subscription,
+    begin: watch.begin,
+    waitMs,
+    whenGone: watch.whenGone,
+    through: (outlet) => through(watch, options, outlet),
+    onStreamed: (response) => {
+      response.once(
+        'close',
+        watch.onRefused(() => response.destroy()),
+      );
+    },
+  });
+  const offDisconnected = watch.onDisconnected(() => {
+    one.end();
+  });
+  const offRefused = watch.onRefused((problem) => {
+    one.refuse(problem);
+  });
+  return one.answer.finally(() => {
+    offDisconnected();
+    offRefused();
+  });
+}
+
+/** A client that watches a lock gets its holders instead of keys. */
+function through({ holders }: AdmittedWatch, { lock, form, cursor }: WatchOptions, outlet: Outlet): Outlet {
+  return lock === null ? outlet : new HolderEvents(outlet, { store: holders, lock, form, isKnown: cursor !== null });
+}

@@ -1,0 +1,169 @@
+import { Inject, Injectable } from '@nestjs/common';
+import { SETTINGS } from '../../config/config.module.js';
+import type { Settings } from '../../config/table/settings.js';
+import { StartingError } from '../../consensus/callers/consensus.errors.js';
+import { RaftService } from '../../consensus/raft.service.js';
+import { credentialsLevel, KeyValueStore, rootActorId, rootTokenId } from '../../state-machine/index.js';
+import type { Caller, Client } from '../call/call.js';
+import { Problem } from '../call/problem.js';
+import { Access, accessProblem } from './access.js';
+import { AuditLog } from './audit-log.js';
+import { isSecretOf, joinId, provesToken } from './credentials.js';
+import type { Credentials } from './credentials.js';
+import { FailedAttempts } from './failed-attempts.js';
+import { NodeSecrets } from './node-secrets.js';
+
+/**
+ * Who may use a route once tokens are required, as far as this node knows. What changes something is decided again where it is known for
+ * certain.
+ *
+ * - `admin`: a token that allows everything.
+ * - `token`: any token. The handler, or the state, decides which keys it reaches.
+ * - `member`: an admin, or another node.
+ * - `metrics`: an admin, or everybody if a setting says so.
+ * - `rights`: an admin, also while other routes need no token.
+ * - `self`: any token, also while other routes need none.
+ */
+export type RouteAccess = 'admin' | 'token' | 'member' | 'metrics' | 'rights' | 'self';
+
+/** A request before it reaches its handler. */
+export interface Attempt {
+  readonly credentials: Credentials | null;
+  readonly access: RouteAccess;
+  readonly isWrite: boolean;
+  readonly hasIdempotencyKey: boolean;
+}
+
+/** Verifies credentials, and refuses callers whose token does not permit an operation at all. */
+@Injectable()
+export class Authenticator {
+  private readonly failed = new FailedAttempts();
+  /** Whether this node knows if tokens are required. One that was started with a secret asks a leader first. */
+  private isInformed: boolean;
+
+  constructor(
+    private readonly raft: RaftService,
+    private readonly store: KeyValueStore,
+    private readonly access: Access,
+    private readonly secrets: NodeSecrets,
+    private readonly audit: AuditLog,
+    @Inject(SETTINGS) private readonly settings: Settings,
+  ) {
+    this.isInformed = secrets.authorization === null;
+  }
+
+  /** Whether the cluster is known to have no tokens. */
+  get isDisabled(): boolean {
+    return this.isInformed && !this.store.rights.hasRoot;
+  }
+
+  /** Whether every request needs a token. */
+  get isRequired(): boolean {
+    return this.store.rights.required;
+  }
+
+  /** Compares the secret once. What the token allows, and whether it still counts, is decided each time. */
+  identifier(credentials: Credentials): () => Client | null {
+    let client: Client | null = null;
+    return () => {
+      const token = client === null ? this.store.rights.find(credentials.id) : undefined;
+      if (token !== undefined && provesToken(credentials, token.digest)) {
+        const { id, name, digest } = token;
+        const actorId = id === rootTokenId && this.store.level >= credentialsLevel ? rootActorId(digest) : id;
+        client = { tokenId: id, tokenName: name, digest, actorId };
+      }
+      return client;
+    };
+  }
+
+  /** Also true for the root token while the cluster has not got it yet: whoever founds the cluster looks at it. @throws Problem UNAUTHENTICATED. */
+  isNode({ id, secret }: Credentials): boolean {
+    const { rootDigest } = this.secrets;
+    if (id === rootTokenId && rootDigest !== null && !this.store.rights.hasRoot) {
+      return isSecretOf(rootDigest, secret);
+    }
+    if (id !== joinId || this.secrets.isJoinSecret(secret)) {
+      return id === joinId;
+    }
+    if (this.secrets.isRootAwaited(this.store) || this.store.rights.required) {
+      throw new Problem(
+        'UNAUTHENTICATED',
+        'The nodes have different secrets. Start all with the same --root-token-file, or the same --join-token-file.',
+      );
+    }
+    return false;
+  }
+
+  /** @throws Problem UNAUTHENTICATED, FORBIDDEN, TOO_MANY_REQUESTS; ConsensusError. */
+  async admit(caller: Caller, attempt: Attempt): Promise<true> {
+    if (caller.client === null) {
+      await this.inform();
+      if (!this.store.rights.hasRoot) {
+        return true;
+      }
+      if (attempt.credentials !== null) {
+        await this.learnToken(caller, attempt);
+      }
+    }
+    this.requireAccess(caller, attempt);
+    return true;
+  }
+
+  /**
+   * An earlier attempt of a write may have come by a node that knew its token. Its answer is remembered for the name of that, and a node
+   * that does not know it yet would let the write take effect again.
+   */
+  async catchUp(): Promise<true> {
+    await this.raft.read('consistent', { timeoutMs: this.settings.requestTimeoutMs });
+    return true;
+  }
+
+  /** A token that this node does not know may be newer than what it has applied. */
+  private async learnToken(caller: Caller, { access, hasIdempotencyKey }: Attempt): Promise<void> {
+    if (this.isRequired || alwaysNeedsToken(access)) {
+      await this.askLeader(caller.address);
+    } else if (hasIdempotencyKey) {
+      await this.catchUp();
+    }
+  }
+
+  private requireAccess(caller: Caller, { access, isWrite }: Attempt): void {
+    const needs = access === 'token' || access === 'self' ? [] : [{ access: 'admin' } as const];
+    const refusal = alwaysNeedsToken(access)
+      ? this.access.strictRefusal(caller, needs)
+      : this.access.refusal(caller, needs);
+    if (refusal === null) {
+      return;
+    }
+    if (isWrite) {
+      this.audit.note(caller, { action: caller.operation, on: {}, outcome: refusal.kind.toUpperCase() });
+    }
+    throw accessProblem(refusal);
+  }
+
+  /** @throws Problem TOO_MANY_REQUESTS; ConsensusError. */
+  private async askLeader(address: string): Promise<void> {
+    if (this.failed.note(address)) {
+      throw new Problem('TOO_MANY_REQUESTS', 'Too many wrong tokens came from this address. Check the token.', {
+        retryAfterSeconds: 10,
+      });
+    }
+    await this.catchUp();
+  }
+
+  /** A node that was down, or has just been founded, does not know yet whether it may let somebody in without a token. */
+  private async inform(): Promise<void> {
+    if (this.isInformed) {
+      return;
+    }
+    await this.catchUp();
+    if (this.secrets.isRootAwaited(this.store)) {
+      throw new StartingError('the new cluster has not got its root token yet');
+    }
+    this.isInformed = true;
+  }
+}
+
+function alwaysNeedsToken(access: RouteAccess): boolean {
+  return access === 'rights' || access === 'self';
+}

@@ -1,0 +1,54 @@
+/** Who makes a request, whatever protocol it came by. */
+export interface Caller {
+  /** Null: it has no token that this node knows. Read it again after a wait, since a lagging node can learn the token meanwhile. */
+  readonly client: Client | null;
+  /** The network address of the client. */
+  readonly address: string;
+  /** Names the request in logs, such as `PUT /key`. It contains no key. */
+  readonly operation: string;
+}
+
+/** One request to a service. */
+export interface Call extends Caller {
+  readonly deadline: Deadline;
+  /** Whether the client has disconnected. */
+  isGone(): boolean;
+}
+
+/** The token that a request has proven to have. It may have ended since: `Access` decides whether it is valid. */
+export interface Client {
+  readonly tokenId: string;
+  readonly tokenName: string;
+  /** Digest of its secret. */
+  readonly digest: string;
+  /** The token id that its commands carry. */
+  readonly actorId: string;
+}
+
+/** When the time of a request is over. Everything that the request waits for shares it. */
+export class Deadline {
+  private readonly endMs: number;
+
+  /** @param timeoutMs - Milliseconds from now. */
+  constructor(timeoutMs: number) {
+    this.endMs = performance.now() + timeoutMs;
+  }
+
+  /** Milliseconds that are left, at least 1. */
+  get timeoutMs(): number {
+    return Math.max(1, this.endMs - performance.now());
+  }
+}
+
+/** The same call with a new deadline, for one step of a long request. */
+export function withTimeout(call: Call, timeoutMs: number): Call {
+  return {
+    get client() {
+      return call.client;
+    },
+    address: call.address,
+    operation: call.operation,
+    deadline: new Deadline(timeoutMs),
+    isGone: () => call.isGone(),
+  };
+}

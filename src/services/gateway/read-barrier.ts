@@ -1,0 +1,61 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { Injectable } from '@nestjs/common';
+import { ReadTimeoutError, StartingError } from '../../consensus/callers/consensus.errors.js';
+import { RaftService } from '../../consensus/raft.service.js';
+import type { ReadLevel } from '../../consensus/raft.service.js';
+import { Deadline } from '../call/call.js';
+import type { Call } from '../call/call.js';
+import { upgradePending } from './refusals.js';
+
+/** How current the state must be for a read. */
+export interface Freshness {
+  readonly consistency: ReadLevel;
+  /** 0: any revision. */
+  readonly minRevision: number;
+}
+
+/** Includes every write that was acknowledged before the read began. */
+export const linearizable: Freshness = { consistency: 'consistent', minRevision: 0 };
+
+/** A new cluster gets its level from its first leader within about a second. A request waits for it this long, in milliseconds. */
+const newClusterMs = 2000;
+const pollingIntervalMs = 20;
+
+/** Waits until the state of this node is current enough for a call. Every method can throw `ConsensusError`. */
+@Injectable()
+export class ReadBarrier {
+  constructor(private readonly raft: RaftService) {}
+
+  /** Resolves in the turn in which the store may be read. @throws Problem UPGRADE_PENDING below `featureLevel`. */
+  async wait({ deadline }: Call, { consistency, minRevision }: Freshness, featureLevel = 0): Promise<void> {
+    if (this.raft.level < featureLevel) {
+      await this.requireLevel(featureLevel, deadline);
+    }
+    await this.raft.read(consistency, deadline);
+    if (minRevision > 0 && this.raft.status().revision < minRevision) {
+      await this.raft.waitForRevision(minRevision, deadline);
+    }
+  }
+
+  /** A linearizable wait before a write. It never ends with TIMEOUT, after which a client must assume that the write may have happened. */
+  async catchUp(deadline: Deadline): Promise<void> {
+    await this.raft.read('consistent', deadline).catch((error: unknown) => {
+      throw error instanceof ReadTimeoutError ? new StartingError('this node has not caught up yet') : error;
+    });
+  }
+
+  /** Asks the leader before it refuses, since this node may lag. @throws Problem UPGRADE_PENDING. */
+  async requireLevel(level: number, deadline: Deadline): Promise<void> {
+    if (this.raft.level >= level) {
+      return;
+    }
+    await this.catchUp(deadline);
+    const untilMs = performance.now() + Math.min(newClusterMs, deadline.timeoutMs);
+    while (this.raft.level < level && performance.now() < untilMs) {
+      await pause(pollingIntervalMs);
+    }
+    if (this.raft.level < level) {
+      throw upgradePending({ current: this.raft.level, required: level });
+    }
+  }
+}

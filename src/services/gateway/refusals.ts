@@ -1,0 +1,64 @@
+import { handleResult, keysPerLeaseMax, KeyValueStore } from '../../state-machine/index.js';
+import type { CommandResult, ResultHandlers } from '../../state-machine/index.js';
+import { accessProblem } from '../auth/access.js';
+import { Problem } from '../call/problem.js';
+
+/** The results that mean the same for every command that can have them. The gateway throws them, so no service handles one. */
+const problems = {
+  unauthenticated: accessProblem,
+  forbidden: accessProblem,
+  idempotencyKeyReused: () =>
+    new Problem('IDEMPOTENCY_KEY_REUSED', 'Nothing was changed. Use a new Idempotency-Key for a new request.'),
+  idempotencyTableFull: () =>
+    new Problem('OVERLOADED', 'No more answers can be remembered; nothing was changed. Retry later.'),
+  lockLost,
+  lockTableFull: () => new Problem('OVERLOADED', 'Too many requests wait for locks. Nothing was changed.'),
+  leaseNotFound,
+  leaseFull: () =>
+    new Problem('INVALID_PARAMETER', `A lease has ${keysPerLeaseMax} keys at most. Nothing was changed.`),
+  leaseTableFull: () => new Problem('OVERLOADED', 'There are too many leases. Nothing was changed.'),
+} satisfies Partial<ResultHandlers<CommandResult['kind'], Problem>>;
+
+export type SharedRefusal = keyof typeof problems;
+
+export function isSharedRefusal({ kind }: CommandResult): boolean {
+  return kind in problems;
+}
+
+/** @throws Error if the result is no shared refusal. */
+export function refusalProblem(result: CommandResult): Problem {
+  return handleResult<SharedRefusal, Problem>(result, problems);
+}
+
+/** A result handler that fails the request. */
+export function refuseWith<R>(problemOf: (result: R) => Problem): (result: R) => never {
+  return (result) => {
+    throw problemOf(result);
+  };
+}
+
+export function lockLost(): Problem {
+  return new Problem('LOCK_LOST', 'The lock is not held with this fence any more. Nothing was changed: stop the work.');
+}
+
+export function leaseNotFound(): Problem {
+  return new Problem('LEASE_NOT_FOUND', 'The lease has ended, or never was. Nothing was changed; ask for a new one.');
+}
+
+export function upgradePending({
+  current,
+  required,
+}: {
+  readonly current: number;
+  readonly required: number;
+}): Problem {
+  const detail = `The cluster is at level ${current}, and this request needs level ${required}; nothing was changed. GET /cluster shows which members hold it back, and POST /cluster/level raises it once all are upgraded.`;
+  return new Problem('UPGRADE_PENDING', detail);
+}
+
+/** The refusal of a revision before the history. @param advice - What to do, a sentence. */
+export function revisionGone(store: Pick<KeyValueStore, 'revision' | 'oldestRevision'>, advice: string): Problem {
+  const [revision, oldest] = [store.revision(), store.oldestRevision];
+  const detail = `The history of the store begins at revision ${oldest}. ${advice}`;
+  return new Problem('REVISION_GONE', detail, { members: { revision, oldest } });
+}

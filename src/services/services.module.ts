@@ -1,0 +1,57 @@
+import { Module } from '@nestjs/common';
+import { Metrics } from '../metrics/metrics.js';
+import { KeyValueStore } from '../state-machine/index.js';
+import { Access } from './auth/access.js';
+import { AuditLog } from './auth/audit-log.js';
+import { Authenticator } from './auth/authenticator.js';
+import { NodeSecrets } from './auth/node-secrets.js';
+import { OpenRequests } from './auth/open-requests.js';
+import { Visitors } from './auth/visitors.js';
+import { Gateway } from './gateway/gateway.js';
+import { ReadBarrier } from './gateway/read-barrier.js';
+import { HistoryNotes } from './kv/history-notes.js';
+import { KeyService } from './kv/key.service.js';
+import { TxnService } from './kv/txn.service.js';
+import { LeaseClock } from './lease/lease-clock.js';
+import { LeaseService } from './lease/lease.service.js';
+import { LockWaits } from './lock/lock-waits.js';
+import { LockService } from './lock/lock.service.js';
+import { TokenWatch } from './token/token-watch.js';
+import { TokenService } from './token/token.service.js';
+import { WatchBegin } from './watch/watch-begin.js';
+import { WatchService } from './watch/watch.service.js';
+
+const exported = [
+  Access,
+  AuditLog,
+  Authenticator,
+  Gateway,
+  HistoryNotes,
+  KeyService,
+  LeaseClock,
+  LeaseService,
+  LockService,
+  NodeSecrets,
+  OpenRequests,
+  ReadBarrier,
+  TokenService,
+  TokenWatch,
+  TxnService,
+  Visitors,
+  WatchService,
+];
+
+/** What a node does for its clients, independent of any protocol. The application provides RaftService and KeyValueStore globally. */
+@Module({ providers: [...exported, LockWaits, WatchBegin], exports: exported })
+export class ServicesModule {
+  constructor(metrics: Metrics, store: KeyValueStore, locks: LockService, watches: WatchService) {
+    metrics.onScrape(() => {
+      metrics.keys.set(store.keyCount);
+      metrics.historyBytes.set(store.historyBytes);
+      metrics.historyOldest.set(store.oldestRevision);
+      metrics.leases.set(store.leaseCount);
+      metrics.lockWaits.set(locks.waitingCount);
+      metrics.watches.set(watches.readerCount);
+    });
+  }
+}
