@@ -11,17 +11,10 @@ const imports = {
   storage: ['ports', 'raft', 'config', 'metrics', 'lib'],
   transport: ['ports', 'raft', 'tls', 'config', 'metrics', 'lib'],
   consensus: ['ports', 'raft', 'config', 'metrics', 'lib'],
-  http: ['api', 'consensus', 'metrics', 'tls', 'config', 'lib'],
-  auth: ['http', 'consensus', 'state-machine', 'lib'],
-  key: ['auth', 'http', 'consensus', 'state-machine', 'metrics', 'lib'],
-  txn: ['auth', 'key', 'http', 'consensus', 'state-machine', 'lib'],
-  lease: ['auth', 'key', 'http', 'consensus', 'state-machine', 'lib'],
-  lock: ['auth', 'lease', 'key', 'http', 'consensus', 'state-machine', 'lib'],
-  watch: ['auth', 'http', 'key', 'consensus', 'state-machine', 'metrics', 'lib'],
-  backup: ['auth', 'key', 'http', 'consensus', 'state-machine', 'lib'],
-  cluster: ['auth', 'http', 'consensus', 'state-machine', 'tls', 'lib'],
-  token: ['cluster', 'auth', 'key', 'http', 'consensus', 'state-machine', 'lib'],
-  health: ['auth', 'http', 'consensus', 'state-machine', 'metrics', 'lib'],
+  process: ['config', 'lib'],
+  services: ['api', 'consensus', 'state-machine', 'metrics', 'config', 'lib'],
+  cluster: ['services', 'api', 'consensus', 'state-machine', 'tls', 'config', 'lib'],
+  http: ['cluster', 'services', 'api', 'consensus', 'state-machine', 'metrics', 'tls', 'config', 'lib'],
 };
 
 /**
@@ -34,22 +27,11 @@ const rooms = {
   consensus: ['callers', 'reports', 'contract', 'members', 'snapshots', 'comparison', 'loop', 'start'],
   storage: ['errors', 'entities', 'migrations', 'sql', 'sqlite', 'postgres'],
   transport: ['wire', 'links'],
-  cluster: [
-    'dto',
-    'asking',
-    'level',
-    'history',
-    'leases',
-    'rights',
-    'founding',
-    'rescue',
-    'alarms',
-    'removal',
-    'joining',
-  ],
+  cluster: ['dto', 'asking', 'level', 'founding', 'rescue', 'alarms', 'removal', 'joining'],
   config: ['values', 'table', 'typed', 'reading'],
   http: ['answers', 'requests', 'limits', 'openapi'],
-  watch: ['hub'],
+  services: ['call', 'auth', 'gateway', 'kv', 'lease', 'lock', 'watch', 'token', 'backup'],
+  'services/watch': ['hub'],
 };
 
 const folders = Object.keys(imports);
@@ -86,6 +68,19 @@ export default {
     ...reach,
     ...wiring,
     ...withinRooms,
+    {
+      name: 'routes-stand-alone',
+      severity: 'error',
+      comment: 'A route imports, of http/, its own folder, routes/shared and index.ts.',
+      from: { path: '^src/http/routes/([^/]+)/', pathNot: '\\.spec\\.ts$' },
+      to: { path: '^src/http/', pathNot: '^src/http/(routes/($1|shared)/|index\\.ts$)' },
+    },
+    {
+      name: 'services-know-no-protocol',
+      severity: 'error',
+      from: { path: '^src/services/' },
+      to: { path: 'node_modules/(fastify|@nestjs/(platform-fastify|swagger))/|^(node:)?https?$' },
+    },
     {
       name: 'pure',
       severity: 'error',
@@ -134,7 +129,7 @@ export default {
       comment: 'The client knows the answers of the server and needs no package.',
       from: { path: '^packages/client/src/', pathNot: '^packages/client/src/nestjs/' },
       to: {
-        pathNot: '^packages/client/src/|^src/api/|^src/lib/duration',
+        pathNot: '^packages/client/src/|^src/api/|^src/lib/duration|^src/tls/pem',
         dependencyTypesNot: ['core'],
       },
     },
