@@ -5,6 +5,7 @@ import { client } from './bench/client.js';
 import { growth } from './bench/growth.js';
 import { kills } from './bench/kills.js';
 import { leases } from './bench/leases.js';
+import { limits } from './bench/limits.js';
 import { memory } from './bench/memory.js';
 import { overload } from './bench/overload.js';
 import { rights } from './bench/rights.js';
@@ -27,6 +28,9 @@ Flags are shown with their defaults.
              --only keys,values,nodes --keys-max 1000000 --blocks 3 --seconds 2
   memory     memory of empty, filled and busy nodes, beside etcd
              --keys 1000000 --minutes 2
+  limits     three nodes under a memory cap (cgroups), filled until they refuse and then operated; exits 1 after a kill or a loss
+             --only memory --memory-mib 1024 --value-bytes 100,10240,1000000 --slow-clients 400
+             --steps overwrite,backup,restart,replace,slow,verify,delete; --no-cgroups judges by peak RSS instead
   overload   writes at twice the maximum rate; a follower that is stopped or killed
              --seconds 10 --connections 3000 --blocks 3
   snapshot   writes while snapshots are taken, and the time until a node that starts answers
@@ -52,6 +56,7 @@ const commands: Readonly<Record<string, Command>> = {
   suite,
   growth,
   memory,
+  limits,
   overload,
   snapshot,
   kills,
@@ -82,7 +87,7 @@ async function main(args: readonly string[]): Promise<number> {
       throw new UsageError(`there is no bench "${name}"`);
     }
     await run(name, flags);
-    return 0;
+    return Number(process.exitCode ?? 0);
   } catch (error) {
     if (error instanceof UsageError) {
       console.error(`${error.message}\n\n${HELP}`);

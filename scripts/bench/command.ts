@@ -92,7 +92,8 @@ export function readFlags<Known extends Flags>(args: readonly string[], defaults
   }
 }
 
-function wholeNumber(flag: string, text: string): number {
+/** @throws UsageError for any other text than digits. */
+export function wholeNumber(flag: string, text: string): number {
   if (!/^\d+$/.test(text)) {
     throw new UsageError(`--${flag} takes a whole number, not "${text}"`);
   }

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 
 /** Linux counts the processor time of a process in hundredths of a second. */
 const TICK_US = 10_000;
@@ -6,9 +6,8 @@ const TICK_US = 10_000;
 /** Processor time that the processes have used together, in microseconds; NaN without /proc or without processes. */
 export function cpuTimeUs(pids: readonly number[]): number {
   const ticks = pids.map((pid) => {
-    const stat = textOf(`/proc/${pid}/stat`);
-    // The second field is the name of the program in parentheses and may hold spaces; utime and stime are 14 and 15.
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+    // utime and stime are fields 14 and 15.
+    const fields = statusFields(pid);
     return Number(fields[11]) + Number(fields[12]);
   });
   return ticks.length === 0 ? NaN : ticks.reduce((sum, each) => sum + each, 0) * TICK_US;
@@ -29,7 +28,26 @@ export function memoryOf(pid: number): Memory {
   return { resident: mib('VmRSS'), own: mib('RssAnon'), peak: mib('VmHWM') };
 }
 
-function textOf(file: string): string {
+/** Lets `peak` start again from the current resident memory. */
+export function resetPeak(pid: number): void {
+  if (existsSync(`/proc/${pid}/clear_refs`)) {
+    writeFileSync(`/proc/${pid}/clear_refs`, '5');
+  }
+}
+
+/** NaN without /proc. */
+export function processGroupOf(pid: number): number {
+  return Number(statusFields(pid)[2]);
+}
+
+/** From the third on: the second field is the name of the program in parentheses, and may hold spaces. */
+function statusFields(pid: number): string[] {
+  const stat = textOf(`/proc/${pid}/stat`);
+  return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+}
+
+/** Empty if the file cannot be read. */
+export function textOf(file: string): string {
   try {
     return readFileSync(file, 'utf8');
   } catch {

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { NodeCluster, viewOf } from '../../cluster/node-cluster.js';
+import { NodeCluster, NodeEndedError, viewOf } from '../../cluster/node-cluster.js';
 import type { ClusterView } from '../../cluster/node-cluster.js';
 import type { NodePlan, NodeProcess } from '../../cluster/node-process.js';
 import { freePorts } from '../../cluster/ports.js';
@@ -19,6 +19,11 @@ interface Shape {
   readonly program?: string;
   /** Null: the nodes store their data with SQLite. */
   readonly postgresUrl?: string | null;
+  readonly env?: Readonly<Record<string, string>>;
+  /** For each node, the command that runs Node.js. */
+  readonly launchers?: readonly (readonly string[])[];
+  /** How long nodes may take to start or to catch up. */
+  readonly readyTimeoutMs?: number;
 }
 
 /** Empty nodes of raftdb on free ports of this machine, three by default. */
@@ -29,15 +34,24 @@ export class RaftdbCluster implements System {
   private constructor(
     private readonly cluster: NodeCluster,
     private readonly isAlone: boolean,
+    private readonly readyTimeoutMs: number,
   ) {}
 
   /** @throws Error with the last lines of the logs when the cluster does not come up. */
-  static async start({ flags = [], nodeCount = 3, postgresUrl = null, ...plan }: Shape = {}): Promise<RaftdbCluster> {
+  static async start({
+    flags = [],
+    nodeCount = 3,
+    postgresUrl = null,
+    launchers = [],
+    readyTimeoutMs = READY_TIMEOUT_MS,
+    ...plan
+  }: Shape = {}): Promise<RaftdbCluster> {
     const folder = scratchFolder();
     const ports = (await freePorts(2 * nodeCount)).map((port) => `127.0.0.1:${port}`);
     const storage = postgresUrl === null ? [] : ['--storage', 'postgres', '--postgres-url', postgresUrl];
     const plans = Array.from({ length: nodeCount }, (_, place) => ({
       ...plan,
+      launcher: launchers[place] ?? [],
       id: `node0${place + 1}`,
       httpAddr: ports[place] ?? '',
       raftAddr: ports[place + nodeCount] ?? '',
@@ -48,8 +62,8 @@ export class RaftdbCluster implements System {
     }));
     const cluster = new NodeCluster(plans);
     try {
-      await cluster.ready(READY_TIMEOUT_MS);
-      return new RaftdbCluster(cluster, postgresUrl === null);
+      await cluster.ready(readyTimeoutMs);
+      return new RaftdbCluster(cluster, postgresUrl === null, readyTimeoutMs);
     } catch (error) {
       const logs = cluster.nodes.map((node) => [`${node.plan.id}:`, ...node.lastLogLines(10)].join('\n  '));
       await cluster.stop(STOP_GRACE_MS);
@@ -89,6 +103,14 @@ export class RaftdbCluster implements System {
     return node;
   }
 
+  /** @throws NodeEndedError when a node has ended. */
+  async requireRunning(): Promise<void> {
+    const ended = this.nodes.find(({ isRunning }) => !isRunning);
+    if (ended !== undefined) {
+      throw new NodeEndedError(ended, await ended.ended);
+    }
+  }
+
   /** The highest current term of the nodes. */
   term(): Promise<number> {
     return this.highest(({ term }) => term);
@@ -102,12 +124,12 @@ export class RaftdbCluster implements System {
   /** Stops a node, starts it with changes to its plan, and resolves when all nodes are ready. */
   async restart(id: string, changes: Partial<NodePlan> = {}): Promise<void> {
     await this.node(id).stop(STOP_GRACE_MS);
-    await this.cluster.restart(id, READY_TIMEOUT_MS, changes);
+    await this.cluster.restart(id, this.readyTimeoutMs, changes);
   }
 
   /** Checksums of the states once all nodes have applied the same entries. */
   settledChecksums(): Promise<string[]> {
-    return this.cluster.settledChecksums(READY_TIMEOUT_MS);
+    return this.cluster.settledChecksums(this.readyTimeoutMs);
   }
 
   stop(): Promise<void> {
