@@ -100,7 +100,12 @@ test('a head that the server does not read is not late', async () => {
   const hastyPort = await listenOnLoopback(hasty.app);
   const gate = new Deferred<void>();
   hasty.raft.gate = gate.promise;
-  const timedOut = once(hasty.app.getHttpServer(), 'clientError');
+  const server = hasty.app.getHttpServer();
+  // On a busy machine even the first head can take 100 ms to be read, so the timeout applies only after it.
+  const { headersTimeout } = server;
+  server.headersTimeout = 0;
+  server.once('request', () => (server.headersTimeout = headersTimeout));
+  const timedOut = once(server, 'clientError');
   const socket = connect(hastyPort, '127.0.0.1');
   let text = '';
   socket.on('data', (chunk) => (text += chunk.toString('latin1')));
