@@ -9,7 +9,7 @@ const requiredByCommonJs = ['content-disposition', 'cookie'].join('|');
 /** The fast tier, `npm test`, needs no build and no program but Node. Every other spec belongs to `npm run test:e2e`. */
 const fastFolders = [
   'src',
-  'test/(config|founding|http|linearizability|raft|services|state-machine|support|tls|transport|watch|workflows)',
+  'test/(config|founding|http|raft|services|state-machine|support|tls|transport|watch|workflows)',
 ];
 
 /** Specs in those folders that belong to the e2e tier. A new one opts out by the name `*.e2e.spec.ts`. */
@@ -25,12 +25,12 @@ const fastSpec = `(?!${optedOut.join('|')})(${fastFolders.join('|')})/`;
 const root = import.meta.dirname.replace(/\W/g, '.');
 
 const common = {
-  testEnvironment: 'node',
+  testEnvironment: '<rootDir>/test/support/environment.mjs',
   roots: ['<rootDir>/src', '<rootDir>/test', '<rootDir>/packages', '<rootDir>/examples'],
   extensionsToTreatAsEsm: ['.ts'],
   moduleNameMapper: { '^(\\.{1,2}/.*)\\.js$': '$1' },
   transform: {
-    '^.+\\.ts$': ['<rootDir>/test/support/transform.mjs', { ...swc, swcrc: false }],
+    '^.+\\.ts$': ['@swc/jest', { ...swc, swcrc: false }],
     [`/node_modules/(${requiredByCommonJs})/.+\\.js$`]: ['@swc/jest', { swcrc: false, jsc: { target: 'es2022' } }],
   },
   transformIgnorePatterns: [`/node_modules/(?!(${requiredByCommonJs})/)`],
@@ -43,10 +43,12 @@ export default {
     { ...common, displayName: 'e2e', testRegex: `^${root}/(?!${fastSpec}).*[.]spec[.]ts$` },
   ],
   coverageProvider: 'v8',
+  collectCoverageFrom: ['src/**/*.ts'],
+  coverageReporters: ['text-summary', 'lcov'],
   // Ends what hangs. A busy machine takes ten times as long as an idle one, so that no limit of a test says more.
   testTimeout: 300_000,
-  testSequencer: '<rootDir>/test/support/processes-first.mjs',
-  // Most tests wait for processes, disks and clocks: with a worker for each core a third of the cores had nothing to do.
+  testSequencer: '<rootDir>/test/support/slowest-first.mjs',
+  // Most e2e tests wait for processes, disks and clocks. The fast tier computes, so `npm test` asks for one worker per core.
   maxWorkers: 2 * availableParallelism(),
   // Tests run in child processes, also where there is only one: Node can deadlock when a process that has compiled and
   // collected much ends by itself (nodejs/node#54918). Jest ends its children, and waits for none of them.

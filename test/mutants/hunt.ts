@@ -8,8 +8,8 @@ const seedTimeoutMs = 120_000;
 /** Memory of the process that runs the seeds, in MiB. */
 const memoryMib = 1024;
 
-/** One seed is over before optimized code pays for its making. */
-const forOneSeed = ['--no-opt'];
+/** One seed is over before optimized code pays for its making, and before the heap has grown to a size that suits it. */
+const forOneSeed = ['--no-opt', '--min-semi-space-size=32', '--single-threaded-gc'];
 
 /** The end of the output of a process that is told where it ended badly, in characters. */
 const outputMax = 2_000;

@@ -1,0 +1,19 @@
+import vm from 'node:vm';
+import { TestEnvironment } from 'jest-environment-node';
+
+/**
+ * Jest's Node environment with an ordinary global object. In Jest's own, each use of a global such as `Math` goes through an
+ * interceptor and a proxy, which V8 cannot optimize. Each spec file still has its own context.
+ */
+export default class PlainGlobalsEnvironment extends TestEnvironment {
+  constructor(config, context) {
+    // The base class has no option for how it creates the context.
+    const { createContext } = vm;
+    vm.createContext = () => createContext(vm.constants.DONT_CONTEXTIFY);
+    try {
+      super(config, context);
+    } finally {
+      vm.createContext = createContext;
+    }
+  }
+}

@@ -1,0 +1,23 @@
+import TestSequencer from '@jest/test-sequencer';
+
+/** From the slowest specs to the fastest. `.ci/run` prints the times. */
+const ranks = [
+  /\/(chaos|simulation|mutants)\.spec\.ts$/,
+  /\/(lock-holders|raftctl|commands|service|addresses|lifecycle|installed|damage.*|simulation\/comparison)\.spec\.ts$/,
+  /\/test\/(e2e|browser|package|durability|fuzz)\/|\/examples\/|\/src\/index\.|\.e2e\.spec\.ts$/,
+  /\/packages\/|\/test\/(helm|image|operations|storage|http)\//,
+  /\/test\//,
+  /./,
+];
+
+/**
+ * Starts slow files first, so that no worker is left alone with one at the end. Jest's own order, which holds within a rank, goes by
+ * the times of earlier runs, and a fresh checkout has none.
+ */
+export default class SlowestFirst extends TestSequencer {
+  sort(tests) {
+    const rankOf = ({ path, context }) =>
+      ranks.findIndex((rank) => rank.test(path.slice(context.config.rootDir.length)));
+    return super.sort(tests).toSorted((a, b) => rankOf(a) - rankOf(b));
+  }
+}
