@@ -1,5 +1,5 @@
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { POSTGRES_MISSING, postgresFolder } from '../../scripts/cluster/postgres-program.js';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { canStartPostgres } from '../support/postgres.js';
 import { runChaos } from './chaos-run.js';
 import { drawnSeed } from './options.js';
 import { summaryOf } from './summary.js';
@@ -25,28 +25,25 @@ const runs = [
   ['they add to a counter under a lock, and fail themselves, for 20 seconds', 'sqlite', 20, 'locks', 20],
 ] as const;
 
-const hasPostgres = postgresFolder() !== null;
-if (!hasPostgres) {
-  process.stderr.write(`the fault run with Postgres is skipped. ${POSTGRES_MISSING}\n`);
-}
-
-it.each(runs.filter(([, storage]) => hasPostgres || storage !== 'postgres'))(
-  'clients see one history, and nothing is lost or done twice, while %s',
-  async (_what, storage, seconds, workload, clientCount) => {
-    lines.splice(0);
-    const drawn = { seed: drawnSeed(), nodeCount: 3, clientCount, workload, faults: null, flags: [] };
-    const options = { ...drawn, seconds, storage };
-    const print = (line: string): void => {
-      lines.push(line);
-    };
-    const result = await runChaos({ options, patches: [], print, signal: afterTest.signal });
-    const story = [...lines, ...summaryOf(result)].join('\n');
-    process.stderr.write(
-      `${seconds} s of faults on ${storage} with seed ${options.seed}: ${result.recoveries.length} faults\n`,
-    );
-    expect(result.findings.length === 0 ? '' : story).toBe('');
-    expect(result.recoveries.length).toBeGreaterThan(0);
-    expect(result.tally.get(workload === 'locks' ? 'put ok' : 'putMany ok') ?? 0).toBeGreaterThan(0);
-  },
-  patienceMs,
-);
+describe.each(runs)('while %s', (_what, storage, seconds, workload, clientCount) => {
+  (storage === 'sqlite' || canStartPostgres() ? it : it.skip)(
+    'clients see one history, and nothing is lost or done twice',
+    async () => {
+      lines.splice(0);
+      const drawn = { seed: drawnSeed(), nodeCount: 3, clientCount, workload, faults: null, flags: [] };
+      const options = { ...drawn, seconds, storage };
+      const print = (line: string): void => {
+        lines.push(line);
+      };
+      const result = await runChaos({ options, patches: [], print, signal: afterTest.signal });
+      const story = [...lines, ...summaryOf(result)].join('\n');
+      process.stderr.write(
+        `${seconds} s of faults on ${storage} with seed ${options.seed}: ${result.recoveries.length} faults\n`,
+      );
+      expect(result.findings.length === 0 ? '' : story).toBe('');
+      expect(result.recoveries.length).toBeGreaterThan(0);
+      expect(result.tally.get(workload === 'locks' ? 'put ok' : 'putMany ok') ?? 0).toBeGreaterThan(0);
+    },
+    patienceMs,
+  );
+});

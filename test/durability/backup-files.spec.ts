@@ -1,13 +1,14 @@
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { patienceMs } from '../support/node-process.js';
 import { ProcessCluster } from '../support/process-cluster.js';
+import { describeIf, mayRun } from '../support/optional.js';
 
-const withStrace = spawnSync('strace', ['-f', 'true'], { stdio: 'ignore' }).status === 0 ? describe : describe.skip;
+const withStrace = describeIf(mayRun('strace', ['-f', 'true']));
 
 let cluster: ProcessCluster;
 let folder: string;

@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,16 +5,11 @@ import { expect, test } from '@jest/globals';
 import { ProcessCluster } from '../support/process-cluster.js';
 import { checkOrder } from './durability-order.js';
 import { readSystemCalls, straceArguments } from './system-calls.js';
-import { describeIf } from '../support/optional.js';
+import { describeIf, mayRun } from '../support/optional.js';
 
 const writes = 1_000;
 const writers = 8;
 const quorum = 2;
-
-const hasStrace = spawnSync('strace', ['-f', '-e', 'trace=fsync', 'true'], { stdio: 'ignore' }).status === 0;
-if (!hasStrace) {
-  console.warn('strace is missing or may not trace: the order of syncs and answers of real nodes was not looked at');
-}
 
 async function writeAll(cluster: ProcessCluster): Promise<void> {
   let next = 0;
@@ -32,7 +26,7 @@ async function writeAll(cluster: ProcessCluster): Promise<void> {
   await Promise.all(Array.from({ length: writers }, (_, writer) => write(writer)));
 }
 
-describeIf(hasStrace)('real nodes', () => {
+describeIf(mayRun('strace', ['-f', 'true']))('real nodes', () => {
   test('sync their logs before they acknowledge, and a quorum before a client is answered', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'raftdb-strace-'));
     const cluster = await ProcessCluster.start(3, [], {

@@ -1,4 +1,4 @@
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -7,11 +7,13 @@ import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { freePorts } from '../../scripts/cluster/ports.js';
 import { at } from '../../src/lib/assert.js';
 import { NodeProcess } from '../support/node-process.js';
+import { hasProgram, mayRun } from '../support/optional.js';
 
 const names = ['cluster-host-01', 'cluster-host-02', 'cluster-host-03'];
 
 /** Namespaces of Linux give each node a host name and an /etc/hosts of its own, and all of them a network that nobody else is in. */
-const mayUnshare = spawnSync('unshare', ['--net', '--mount', '--uts', 'ip', 'link', 'set', 'lo', 'up']).status === 0;
+const mayUnshare =
+  hasProgram('ip', ['-V']) && mayRun('unshare', ['--net', '--mount', '--uts', 'ip', 'link', 'set', 'lo', 'up']);
 
 let folder: string;
 let network: ChildProcess;

@@ -1,4 +1,4 @@
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { freePorts } from '../../scripts/cluster/ports.js';
 import { NodeProcess, program, raftd } from '../support/node-process.js';
+import { itWith } from '../support/optional.js';
 
 let folder: string;
 
@@ -192,8 +193,7 @@ describe('signals that do not stop a node', () => {
     expect(await readFile(node.logFile, 'utf8')).not.toContain('Debugger');
   });
 
-  const hasTerminals = spawnSync('script', ['--version']).status === 0;
-  (hasTerminals ? it : it.skip)('SIGHUP is one that does where the terminal was closed', async () => {
+  itWith('script')('SIGHUP is one that does where the terminal was closed', async () => {
     const node = await newNode('on-a-terminal');
     const { id, http, raft } = node.addresses;
     const words = [process.execPath, program, '-id', id, '-haddr', http, '-raddr', raft, node.dataDir];

@@ -8,7 +8,7 @@ import { read } from '../support/http-client.js';
 import { NodeProcess } from '../support/node-process.js';
 import { ProcessCluster } from '../support/process-cluster.js';
 import { SmallDisks } from '../support/small-disks.js';
-import { describeIf } from '../support/optional.js';
+import { checkCapability, describeIf, hasProgram } from '../support/optional.js';
 
 const MIB = 2 ** 20;
 
@@ -24,7 +24,9 @@ function showsFullDisk(node: NodeProcess): Promise<void> {
 const disks = new SmallDisks();
 let cluster: ProcessCluster;
 
-const describeWhereAllowed = describeIf(await SmallDisks.areAllowed());
+const describeWhereAllowed = describeIf(
+  hasProgram('mount') && checkCapability('permission to mount', await SmallDisks.areAllowed()),
+);
 
 describeWhereAllowed('nodes on small disks', () => {
   beforeAll(async () => {

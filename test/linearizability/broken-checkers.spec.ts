@@ -3,6 +3,7 @@ import { brokenCheckers } from './support/broken-checkers.js';
 import type { BrokenChecker } from './support/broken-checkers.js';
 import { foreignVectorsFolder, ownVectorsFolder, readVectors } from './support/vector-suite.js';
 import type { Vector } from './support/vector-suite.js';
+import { checkCapability, describeIf } from '../support/optional.js';
 
 const ownVectors = readVectors(ownVectorsFolder);
 const foreignVectors = foreignVectorsFolder === null ? [] : readVectors(foreignVectorsFolder);
@@ -16,17 +17,16 @@ describe('the histories of the project', () => {
   });
 });
 
-if (foreignVectorsFolder === null) {
-  console.log('RAFTDB_VECTORS is not set: broken checkers were not tried on the histories of other stores');
-}
-
-(foreignVectorsFolder === null ? describe.skip : describe)('the histories of other stores', () => {
-  test.each(brokenCheckers)('and a checker that $mistake', (checker) => {
-    const wrong = wrongVerdicts(checker, foreignVectors);
-    console.log(`a checker that ${checker.mistake} is found out by ${wrong.length === 0 ? 'none' : wrong.join(' ')}`);
-    expect(wrong.length > 0 || mayHide.includes(checker.mistake)).toBe(true);
-  });
-});
+describeIf(checkCapability('recorded histories in RAFTDB_VECTORS', foreignVectorsFolder !== null))(
+  'the histories of other stores',
+  () => {
+    test.each(brokenCheckers)('and a checker that $mistake', (checker) => {
+      const wrong = wrongVerdicts(checker, foreignVectors);
+      console.log(`a checker that ${checker.mistake} is found out by ${wrong.length === 0 ? 'none' : wrong.join(' ')}`);
+      expect(wrong.length > 0 || mayHide.includes(checker.mistake)).toBe(true);
+    });
+  },
+);
 
 /** The names of the histories on which the checker says the opposite of the truth. */
 function wrongVerdicts(checker: BrokenChecker, vectors: readonly Vector[]): string[] {

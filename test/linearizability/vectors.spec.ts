@@ -3,6 +3,7 @@ import { judge } from './judge.js';
 import { checkRegisters } from './register-zones.js';
 import { foreignVectorsFolder, ownVectorsFolder, readVectors } from './support/vector-suite.js';
 import type { Vector } from './support/vector-suite.js';
+import { checkCapability, describeIf } from '../support/optional.js';
 
 const ownVectors = readVectors(ownVectorsFolder);
 const foreignVectors = foreignVectorsFolder === null ? [] : readVectors(foreignVectorsFolder);
@@ -29,21 +30,20 @@ describe('the histories of the project', () => {
   });
 });
 
-if (foreignVectorsFolder === null) {
-  console.log('RAFTDB_VECTORS is not set: the recorded histories of other stores were not tried');
-}
-
-(foreignVectorsFolder === null ? describe.skip : describe)('the histories of other stores', () => {
-  test(
-    'all have their verdict',
-    () => {
-      const judged = foreignVectors.map((vector) => `${vector.name} ${judge(vector.history).verdict}`);
-      expect(judged).toEqual(foreignVectors.map((vector) => `${vector.name} ${expectedVerdict(vector)}`));
-      expect(judged.length).toBeGreaterThan(0);
-    },
-    FOREIGN_TIME_MAX_MS,
-  );
-});
+describeIf(checkCapability('recorded histories in RAFTDB_VECTORS', foreignVectorsFolder !== null))(
+  'the histories of other stores',
+  () => {
+    test(
+      'all have their verdict',
+      () => {
+        const judged = foreignVectors.map((vector) => `${vector.name} ${judge(vector.history).verdict}`);
+        expect(judged).toEqual(foreignVectors.map((vector) => `${vector.name} ${expectedVerdict(vector)}`));
+        expect(judged.length).toBeGreaterThan(0);
+      },
+      FOREIGN_TIME_MAX_MS,
+    );
+  },
+);
 
 function expectedVerdict({ isLinearizable }: Vector): string {
   return isLinearizable ? 'linearizable' : 'not linearizable';

@@ -7,22 +7,12 @@ import { PostgresServer } from '../../scripts/cluster/postgres-server.js';
 import { describeWithPostgres } from '../support/postgres.js';
 import { PostgresFixture } from './postgres-fixture.js';
 import { append, entry, hardState } from './samples.js';
-import { describeIf } from '../support/optional.js';
+import { describeIf, hasProgram } from '../support/optional.js';
 
 /** A server takes its time to start. */
 jest.setTimeout(120_000);
 
-function hasOpenssl(): boolean {
-  try {
-    execFileSync('openssl', ['version'], { stdio: 'ignore' });
-    return true;
-  } catch {
-    console.warn('there is no openssl: TLS to Postgres is not tried');
-    return false;
-  }
-}
-
-const describeWhereOpenssl = hasOpenssl() ? describeWithPostgres : describeIf(false);
+const describeWhereOpenssl = hasProgram('openssl', ['version']) ? describeWithPostgres : describeIf(false);
 
 describeWhereOpenssl('a Postgres server with TLS', () => {
   let folder: string;

@@ -5,11 +5,13 @@ import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { SmallDisks } from '../support/small-disks.js';
 import { LocalSqliteStores } from './local-sqlite-stores.js';
 import { append, chunksAt, entry, hardState, places, takeSnapshot } from './samples.js';
-import { describeIf } from '../support/optional.js';
+import { checkCapability, describeIf, hasProgram } from '../support/optional.js';
 
 const MIB = 2 ** 20;
 
-const describeWhereAllowed = describeIf(await SmallDisks.areAllowed());
+const describeWhereAllowed = describeIf(
+  hasProgram('mount') && checkCapability('permission to mount', await SmallDisks.areAllowed()),
+);
 
 describeWhereAllowed('files on a volume that is short of space', () => {
   let folder: string;

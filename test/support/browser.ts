@@ -4,19 +4,15 @@ import { join } from 'node:path';
 import { chromium } from 'playwright-core';
 import type { BrowserContext } from 'playwright-core';
 import { patienceMs } from './node-process.js';
-import { describeIf } from './optional.js';
+import { checkProgram, describeIf } from './optional.js';
 
 /** CHROMIUM, or where Debian puts it. */
 const program = process.env.CHROMIUM ?? '/usr/bin/chromium';
-const hasChromium = existsSync(program);
-
-if (!hasChromium) {
-  // Jest shows nothing that a wholly skipped file says to the console.
-  process.stderr.write('tests in a browser were left out: install Chromium, or name the program by CHROMIUM\n');
-}
 
 /** `describe` where there is a browser. */
-export const describeWithBrowser = describeIf(hasChromium);
+export const describeWithBrowser = describeIf(
+  checkProgram('Chromium', existsSync(program), 'install it, or set CHROMIUM to its path'),
+);
 
 /** A browser that nobody used before and that asks nothing of anybody but for its pages. */
 export class FreshBrowser {

@@ -6,19 +6,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { at } from '../../src/lib/assert.js';
 import { freePorts } from '../../scripts/cluster/ports.js';
-import { describeIf } from './optional.js';
+import { checkProgram, describeIf } from './optional.js';
 
 /** What NGINX names, else the one on the PATH, else Debian's, which only root has on the PATH. */
 const candidates = process.env.NGINX === undefined ? ['nginx', '/usr/sbin/nginx'] : [process.env.NGINX];
 const program = candidates.find((name) => spawnSync(name, ['-v']).status === 0);
 
-if (program === undefined) {
-  // Jest shows nothing that a wholly skipped file says to the console.
-  process.stderr.write('tests behind nginx were left out: install it, or name the program by NGINX\n');
-}
-
 /** `describe` where nginx can be started. */
-export const describeWithNginx = describeIf(program !== undefined);
+export const describeWithNginx = describeIf(
+  checkProgram('nginx', program !== undefined, 'install it, or set NGINX to its path'),
+);
 
 /** An nginx of its own that passes requests on to a node. What is not said here is as nginx has it by default. */
 export class Nginx {

@@ -32,7 +32,7 @@ export function checkProgram(program: string, isFound: boolean, remedy = 'instal
   return isFound;
 }
 
-/** Reports the lack of what cannot be installed, such as a kernel privilege, and returns `isAvailable`. Also CI may lack it. */
+/** Reports the lack of what cannot be installed, such as a kernel privilege, and returns `isAvailable`. CI may lack it too. */
 export function checkCapability(capability: string, isAvailable: boolean): boolean {
   if (!isAvailable) {
     process.stderr.write(`SKIPPED: the tests that need ${capability}\n`);

@@ -1,13 +1,13 @@
-import { POSTGRES_MISSING, postgresFolder } from '../../scripts/cluster/postgres-program.js';
-import { describeIf } from './optional.js';
+import { postgresFolder } from '../../scripts/cluster/postgres-program.js';
+import { checkProgram, describeIf } from './optional.js';
 
 /** Whether a server can be started, or is named. */
-export const hasPostgres = process.env.RAFTDB_TEST_POSTGRES_URL !== undefined || postgresFolder() !== null;
-
-if (!hasPostgres) {
-  // Jest shows nothing that a wholly skipped file says to the console.
-  process.stderr.write(`tests with Postgres were left out. ${POSTGRES_MISSING}\n`);
-}
+export const hasPostgres = process.env.RAFTDB_TEST_POSTGRES_URL !== undefined || canStartPostgres();
 
 /** `describe` where a server can be started. */
 export const describeWithPostgres = describeIf(hasPostgres);
+
+/** For tests that need a server of their own. @throws as {@link checkProgram} does. */
+export function canStartPostgres(): boolean {
+  return checkProgram('Postgres', postgresFolder() !== null, 'install it, or set POSTGRES_BIN to the folder of initdb');
+}

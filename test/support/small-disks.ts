@@ -16,16 +16,13 @@ const leftBytes = 4096;
 export class SmallDisks {
   private readonly mounted: string[] = [];
 
-  /** Whether this machine lets us mount file systems; where it does not, what is left out is said. */
+  /** Whether this machine lets us mount file systems. */
   static async areAllowed(): Promise<boolean> {
     const disks = new SmallDisks();
     const folder = await mkdtemp(join(tmpdir(), 'raftdb-mount-'));
     const isAllowed = await disks.mount(folder);
     await disks.unmount();
     await rm(folder, { recursive: true });
-    if (!isAllowed) {
-      console.warn('this machine lets no file system be mounted: tests with small disks are left out');
-    }
     return isAllowed;
   }
 

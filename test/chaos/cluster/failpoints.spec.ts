@@ -85,12 +85,18 @@ describe('the failpoints of the storage', () => {
 
   it('make the volume look full', async () => {
     await node.failpoints.pretendFull(true);
-    while ((await write()) !== 507) {
-      // The node looks at its volume once a second.
-    }
+    expect(await writeUntil(507)).toBe(507);
     await node.failpoints.pretendFull(false);
-    while ((await write()) !== 200) {
-      // As above.
-    }
+    expect(await writeUntil(200)).toBe(200);
   });
 });
+
+/** The node checks its volume once a second. @returns The last status, which differs from `expected` after a minute. */
+async function writeUntil(expected: number): ReturnType<typeof write> {
+  const deadline = performance.now() + 60_000;
+  let status = await write();
+  while (status !== expected && performance.now() < deadline) {
+    status = await write();
+  }
+  return status;
+}
