@@ -29,8 +29,8 @@ jobs:
       - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
         with:
           node-version: ${{ matrix.node }}
-      - run: npm ci
-      - run: npm run verify
+      - name: Install the packages and the programs that tests use, then run all checks and both test tiers
+        run: .ci/run
 
   systems:
     runs-on: ${{ matrix.system }}
@@ -60,7 +60,7 @@ jobs:
           mv raftdb-*.tgz ../installed
           cd ../installed
           npm init --yes
-          npm install --engine-strict ./raftdb-*.tgz
+          npm install ./raftdb-*.tgz
           npx raftd --version
           cd "$GITHUB_WORKSPACE"
           npm run try -- --program ../installed/node_modules/raftdb/dist/main.js
