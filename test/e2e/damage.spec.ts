@@ -3,15 +3,13 @@ import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { DataSource } from 'typeorm';
 import { freePorts } from '../../scripts/cluster/ports.js';
 import { Failpoints } from '../support/failpoints.js';
 import { NodeProcess } from '../support/node-process.js';
 
 /** Processes start slowly on a busy machine. */
-jest.setTimeout(60_000);
-
 let folder: string;
 let count = 0;
 

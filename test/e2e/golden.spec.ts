@@ -1,7 +1,7 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { at } from '../../src/lib/assert.js';
 import { namedNodes, nameOf, rootTokenEnv } from '../storage/golden/named-nodes.js';
 import type { NamedNode } from '../storage/golden/named-nodes.js';
@@ -11,8 +11,6 @@ import { ask } from '../storage/golden/story.js';
 import { raftd } from '../support/node-process.js';
 
 /** Processes start slowly on a busy machine. */
-jest.setTimeout(120_000);
-
 interface Page {
   readonly items: readonly { readonly key: string; readonly modRevision: number; readonly version: number }[];
 }

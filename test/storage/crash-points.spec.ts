@@ -1,7 +1,7 @@
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import type { DataSource } from 'typeorm';
 import type { LogStore, LogWrite, StoredLog } from '../../src/ports/log-store.port.js';
 import type { NodeId } from '../../src/raft/index.js';
@@ -20,8 +20,6 @@ import { watchDrivers, watchStatements } from './watch-statements.js';
 import type { AroundStatement } from './watch-statements.js';
 
 /** Files take their time on a busy machine. */
-jest.setTimeout(60_000);
-
 /** One step of each kind; in between the log has batches of several entries. */
 const steps: readonly { readonly what: string; readonly run: (log: LogStore) => Promise<void> }[] = [
   step('first entries', append(entries({ first: 1, last: 4 }), hardState(1, 0, 'n1'))),

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { StoredLog } from '../../src/ports/log-store.port.js';
 import { StorageError } from '../../src/storage/errors/storage.errors.js';
 import { SqliteDamageFixture } from './damage-fixture.js';
@@ -8,8 +8,6 @@ import { describeDamagedRows } from './damage.contract.js';
 import { append, entries, hardState, takeSnapshot } from './samples.js';
 
 /** Files take their time on a busy machine. */
-jest.setTimeout(60_000);
-
 describeDamagedRows('SQLite', () => new SqliteDamageFixture());
 
 /** Why data are not taken: damaged, or, by what the byte says now, another node's or a later version's. */

@@ -2,15 +2,13 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } fr
 import { tmpdir } from 'node:os';
 import { setImmediate } from 'node:timers/promises';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { DataSource } from 'typeorm';
 import { openSession, sqliteLogOptions, sqliteSnapshotOptions } from '../../src/storage/sqlite/connect-sqlite.js';
 import { LocalSqliteStores } from './local-sqlite-stores.js';
 import { append, chunksAt, entry, hardState, takeSnapshot } from './samples.js';
 
 /** Files take their time on a busy machine. */
-jest.setTimeout(60_000);
-
 /** Run by somebody who may do anything, a test of rights has to give them up first. */
 const isRoot = process.geteuid?.() === 0;
 const nobody = 65534;

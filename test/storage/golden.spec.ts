@@ -1,7 +1,7 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { encodeText } from '../../src/lib/bytes.js';
 import { PostgresServer } from '../../scripts/cluster/postgres-server.js';
 import { loadState } from '../../src/consensus/start/load-state.js';
@@ -15,8 +15,6 @@ import { LocalSqliteStores } from './local-sqlite-stores.js';
 import { PostgresFixture } from './postgres-fixture.js';
 
 /** A server takes its time to start. */
-jest.setTimeout(60_000);
-
 /** What each start opens: the same data, by a process of its own. */
 type Start = () => Stores;
 

@@ -1,12 +1,10 @@
 import { cpSync, existsSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { SqliteDamageFixture } from './damage-fixture.js';
 import { append, entries, entry, hardState, places, takeSnapshot } from './samples.js';
 import { watchDrivers, watchStatements } from './watch-statements.js';
 
 /** Files take their time on a busy machine. */
-jest.setTimeout(60_000);
-
 /** More writes than SQLite keeps beside the file: some of them are copied into it. */
 const manyWrites = 80;
 

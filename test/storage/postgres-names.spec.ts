@@ -1,4 +1,4 @@
-import { afterAll, afterEach, beforeAll, beforeEach, expect, it, jest } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { PostgresServer } from '../../scripts/cluster/postgres-server.js';
 import { quoted } from '../../src/storage/postgres/postgres-schema.js';
 import { setAside } from '../../src/storage/set-aside.js';
@@ -7,8 +7,6 @@ import { PostgresFixture } from './postgres-fixture.js';
 import { append, entries, entry, hardState, places, takeSnapshot } from './samples.js';
 
 /** A server takes its time to start. */
-jest.setTimeout(120_000);
-
 let server: PostgresServer;
 let fixtures: PostgresFixture[];
 

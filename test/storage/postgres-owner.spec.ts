@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { afterAll, afterEach, beforeAll, beforeEach, expect, it, jest } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { PostgresServer } from '../../scripts/cluster/postgres-server.js';
 import { Deferred } from '../../src/lib/deferred.js';
 import { Random } from '../../src/lib/random.js';
@@ -8,8 +8,6 @@ import { PostgresFixture } from './postgres-fixture.js';
 import { append, entry, hardState, places } from './samples.js';
 
 /** A server takes its time to start. */
-jest.setTimeout(120_000);
-
 let server: PostgresServer;
 let fixture: PostgresFixture;
 

@@ -1,7 +1,7 @@
 import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, expect, it, jest } from '@jest/globals';
+import { afterEach, expect, it } from '@jest/globals';
 import pg from 'pg';
 import { PostgresServer } from '../../scripts/cluster/postgres-server.js';
 import { describeWithPostgres } from '../support/postgres.js';
@@ -9,8 +9,6 @@ import { PostgresFixture } from './postgres-fixture.js';
 import { append, entry, hardState, places } from './samples.js';
 
 /** A server takes its time to start. */
-jest.setTimeout(120_000);
-
 /** Hundredths of a second, the unit of /proc/net/tcp. */
 const keepAliveWithin = 30 * 100;
 

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, copyFileSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { PostgresServer } from '../../scripts/cluster/postgres-server.js';
 import { describeWithPostgres } from '../support/postgres.js';
 import { PostgresFixture } from './postgres-fixture.js';
@@ -10,8 +10,6 @@ import { append, entry, hardState } from './samples.js';
 import { describeIf, hasProgram } from '../support/optional.js';
 
 /** A server takes its time to start. */
-jest.setTimeout(120_000);
-
 const describeWhereOpenssl = hasProgram('openssl', ['version']) ? describeWithPostgres : describeIf(false);
 
 describeWhereOpenssl('a Postgres server with TLS', () => {

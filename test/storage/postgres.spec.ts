@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, jest } from '@jest/globals';
+import { afterAll, beforeAll } from '@jest/globals';
 import { PostgresServer } from '../../scripts/cluster/postgres-server.js';
 import { describeWithPostgres } from '../support/postgres.js';
 import { describeLogStore } from './log-store.contract.js';
@@ -6,8 +6,6 @@ import { PostgresFixture } from './postgres-fixture.js';
 import { describeSnapshotStore } from './snapshot-store.contract.js';
 
 /** A server takes its time to start. */
-jest.setTimeout(60_000);
-
 let server: PostgresServer;
 
 beforeAll(async () => {

@@ -3,12 +3,10 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Worker } from 'node:worker_threads';
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { prepareWorker, takeWorker } from '../../src/storage/sqlite/prepared-worker.js';
 
 /** A thread starts slowly on a busy machine. */
-jest.setTimeout(60_000);
-
 describe('a worker that is started ahead of time', () => {
   let dataDir: string;
   const taken: Worker[] = [];

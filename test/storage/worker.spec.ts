@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { Test } from '@nestjs/testing';
 import { LogStore } from '../../src/ports/log-store.port.js';
 import { SnapshotStore } from '../../src/ports/snapshot-store.port.js';
@@ -10,8 +10,6 @@ import { append, chunksAt, entries, entry, hardState, metadata, places, takeSnap
 import { WorkerFixture } from './store-fixture.js';
 
 /** A thread starts slowly on a busy machine. */
-jest.setTimeout(60_000);
-
 /** Ends the worker as a fault in native code would. */
 async function killWorker(client: WorkerClient): Promise<void> {
   const { worker } = client as unknown as { readonly worker: { terminate(): Promise<number> } };

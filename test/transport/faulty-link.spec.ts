@@ -1,13 +1,10 @@
 import { connect, createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Member } from '../../src/raft/index.js';
 import { frameHeader } from '../../src/transport/wire/frame-assembler.js';
 import { encodeHello, ownVersions } from '../../src/transport/wire/hello.js';
 import { clusterId, eventually, LogLines, TestPeer } from './peers.js';
-
-// A cut link is noticed after some seconds.
-jest.setTimeout(60_000);
 
 /** Passes bytes on in both directions, until it is cut: then it takes what arrives, and closes nothing. */
 class Proxy {

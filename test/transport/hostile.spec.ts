@@ -1,15 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { encodeMessage } from '../../src/transport/wire/message-codec.js';
 import { frameHeader } from '../../src/transport/wire/frame-assembler.js';
 import { decodeGreeting, encodeHello, ownVersions } from '../../src/transport/wire/hello.js';
 import type { Hello } from '../../src/transport/wire/hello.js';
 import type { PeerMessage } from '../../src/ports/member-messages.js';
 import { clusterId, dialRaw, eventually, LogLines, readToEnd, TestPeer } from './peers.js';
-
-// A busy machine is slow, not wrong.
-jest.setTimeout(60_000);
 
 const secret = 'c0ffee-payload';
 let logger: LogLines;

@@ -6,9 +6,6 @@ import { Backoff } from '../../src/lib/backoff.js';
 import { eventually, LogLines, TestPeer } from './peers.js';
 
 const MIB = 1024 * 1024;
-// A busy machine is slow, not wrong.
-jest.setTimeout(60_000);
-
 let logger: LogLines;
 let peers: TestPeer[];
 

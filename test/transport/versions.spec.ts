@@ -1,14 +1,11 @@
 import { connect, createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { frameHeader, frameHeaderBytes } from '../../src/transport/wire/frame-assembler.js';
 import { ownVersions } from '../../src/transport/wire/hello.js';
 import { encodeMessage, messageFormatVersion } from '../../src/transport/wire/message-codec.js';
 import { eventually, LogLines, TestPeer } from './peers.js';
 import { levelMax } from '../../src/state-machine/index.js';
-
-// A busy machine is slow, not wrong.
-jest.setTimeout(60_000);
 
 /** What a program that is newer would send in place of a payload; called for each frame of one side. */
 type Rewrite = (payload: Uint8Array, number: number) => Uint8Array;
