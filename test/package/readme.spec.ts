@@ -73,19 +73,23 @@ itWithCurl('README.md: three machines form a cluster by the same lines, and serv
   const put = await run('sh', ['-c', write], machine('host-02'));
   expect(JSON.parse(put.stdout)).toEqual({ revision: 1 });
 
-  const [requests = ''] = commandsOf('README.md', 'With curl');
+  const [, requests = ''] = commandsOf('README.md', 'Quick start');
   const lines = requests.split('\n');
   const answers: unknown[] = [];
   for (const line of lines) {
     answers.push(JSON.parse((await run('sh', ['-c', line], machine('host-01'))).stdout));
   }
-  expect(answers).toEqual([{ revision: 2 }, { foo: 'bar' }, { foo: 'bar' }]);
+  expect(answers).toEqual([{ revision: 2 }, { foo: 'bar' }]);
+
+  const [locking = ''] = commandsOf('README.md', 'With curl');
+  const { stdout } = await run('sh', ['-c', locking], machine('host-01'));
+  expect(stdout).toBe('{"revision":3}\n{"revision":5}\n{"revision":6}\n');
 });
 
 itWithCurl('README.md: the programs write, watch and lock', async () => {
   const documented = 'localhost:8091,localhost:8092,localhost:8093';
   const real = names.map((name) => `${addressOf(name)}:8091`).join();
-  const programs = blocksOf('README.md', { language: 'js', heading: 'Try it' }).map((code) => {
+  const programs = blocksOf('README.md', { language: 'js', heading: 'From Node' }).map((code) => {
     expect(code).toContain(documented);
     return ['--input-type=module', '--eval', code.replace(documented, real).replace('5000', '50')];
   });
