@@ -16,6 +16,11 @@ export interface StateSize {
   readonly historyBytes: number;
 }
 
+/** A state at one moment. Whoever has finished with it calls `release`, so that replaced values can be freed. */
+export interface SnapshotPieces extends Iterable<Uint8Array> {
+  readonly release?: () => void;
+}
+
 /** Reads the chunks of a snapshot in order, then activates the whole state at once. */
 export interface StateRestore {
   /** @throws MalformedBytesError if the chunk cannot follow. The active state is unchanged. */
@@ -39,7 +44,7 @@ export abstract class StateMachine {
   abstract apply(command: AppliedCommand): unknown;
 
   /** The state as of this call, in pieces of at most 64 KiB. Each piece is created when it is taken. */
-  abstract snapshot(): Iterable<Uint8Array>;
+  abstract snapshot(): SnapshotPieces;
 
   /** Takes constant time. */
   abstract size(): StateSize;

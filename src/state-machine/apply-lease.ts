@@ -1,12 +1,13 @@
 import { accessRefusal } from './apply-rights.js';
 import type { Actor, LeaseCommand } from './commands/commands.js';
 import type { LeaseId, Lifetime } from './commands/lifetimes.js';
-import type { Result, ResultOf } from './commands/result-handlers.js';
+import type { GrowthResultOf, Result, ResultOf } from './commands/result-handlers.js';
 import { changeKinds } from './history/change-format.js';
 import { leasesMax } from './leases/lease-table.js';
 import { toOrderedForm } from './records/key-order.js';
 import type { RecordExtra } from './records/key-record.js';
 import type { StoreState } from './state/store-state.js';
+import { growthRefusal, leaseCost } from './state/usage.js';
 
 type Step<Name extends LeaseCommand['step']> = Extract<LeaseCommand, { step: Name }>;
 
@@ -17,10 +18,14 @@ const expiredKeysMax = 2000;
 const sortedDeletionLevel = 5;
 
 /** Applies one step in the life of leases. The time of the log is that of its entry. */
-export function applyLease(state: StoreState, command: LeaseCommand, actor: Actor | undefined): ResultOf<LeaseCommand> {
+export function applyLease(
+  state: StoreState,
+  command: LeaseCommand,
+  actor: Actor | undefined,
+): GrowthResultOf<LeaseCommand> {
   switch (command.step) {
     case 'grant':
-      return grant(state, command, actor?.tokenName ?? '');
+      return growthRefusal(state, leaseCost) ?? grant(state, command, actor?.tokenName ?? '');
     case 'keepAlive':
       return {
         kind: 'keptAlive',

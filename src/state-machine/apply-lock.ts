@@ -3,7 +3,7 @@ import type { AccessRefusal } from './apply-rights.js';
 import { lockReleaseLevel } from './commands/commands.js';
 import type { Actor, Fence, LockCommand, PlaceName } from './commands/commands.js';
 import type { LeaseId } from './commands/lifetimes.js';
-import type { Result, ResultOf } from './commands/result-handlers.js';
+import type { GrowthResultOf, Result, ResultOf } from './commands/result-handlers.js';
 import { changeKinds } from './history/change-format.js';
 import { toOrderedForm } from './records/key-order.js';
 import type { LockHolder } from './records/lock-holders.js';
@@ -12,6 +12,7 @@ import { placeKeptMs, placesMax } from './leases/lock-places.js';
 import type { Place } from './leases/lock-places.js';
 import { isLeaseBorrowed, releaseRefusal } from './lock-release.js';
 import type { StoreState } from './state/store-state.js';
+import { growthRefusal, lockRequestBytes } from './state/usage.js';
 
 type Step<Name extends LockCommand['step']> = Extract<LockCommand, { step: Name }>;
 
@@ -62,10 +63,10 @@ export function applyLock(
   state: StoreState,
   command: LockCommand,
   actor: Actor | undefined,
-): ResultOf<LockCommand> | AccessRefusal {
+): GrowthResultOf<LockCommand> | AccessRefusal {
   switch (command.step) {
     case 'acquire':
-      return acquire(state, command);
+      return growthRefusal(state, acquireGrowth(state, command)) ?? acquire(state, command);
     case 'renew':
       return renew(state, command);
     case 'leave':
@@ -91,6 +92,16 @@ function placeOf(state: StoreState, name: PlaceName): Place | undefined {
   }
   state.places.delete(name);
   return undefined;
+}
+
+/** A request that has its place or the lock goes on in a full store, and so does one that only finds the lock held. */
+function acquireGrowth(state: StoreState, command: Step<'acquire'>): number {
+  const holder = holderOf(state, command.name);
+  const place = state.places.find(command);
+  if (place !== undefined) {
+    return Math.max(0, command.value.length - place.value.length);
+  }
+  return holder !== null && (holder.lease === command.lease || !command.waits) ? 0 : lockRequestBytes(command);
 }
 
 function acquire(state: StoreState, command: Step<'acquire'>): ResultOf<Step<'acquire'>> {

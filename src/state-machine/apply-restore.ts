@@ -2,14 +2,22 @@ import type { RestoreCommand } from './commands/commands.js';
 import { stagingPatienceMs } from './commands/commands.js';
 import { LeaseTable } from './leases/lease-table.js';
 import { RestoreStaging } from './state/restore-staging.js';
-import type { ResultOf } from './commands/result-handlers.js';
+import type { GrowthResultOf, Result, ResultOf } from './commands/result-handlers.js';
 import type { RestoreRefusal } from './commands/results.js';
 import type { StoreState } from './state/store-state.js';
+import { usedBytes } from './state/usage.js';
 
 type Step<Name extends RestoreCommand['step']> = Extract<RestoreCommand, { step: Name }>;
 
+/**
+ * Multiples of the quota for the active and the staged keys together. A chunk is `refused` a little above the quota, so that the
+ * backup of a full store fits beside a few leases and locks. Clients' writes come first: if they take the room, the staged keys are
+ * `discarded`.
+ */
+const stagingLimits = { refused: 1 + 1 / 64, discarded: 1 + 1 / 32 } as const;
+
 /** Applies one step of a restore. The result `written` means that the restored keys are active. */
-export function applyRestore(state: StoreState, command: RestoreCommand): ResultOf<RestoreCommand> {
+export function applyRestore(state: StoreState, command: RestoreCommand): GrowthResultOf<RestoreCommand> {
   switch (command.step) {
     case 'begin':
       return begin(state, command);
@@ -22,9 +30,12 @@ export function applyRestore(state: StoreState, command: RestoreCommand): Result
   }
 }
 
-/** Discards the staging area if the restore has made no progress for {@link stagingPatienceMs}. */
+/** Discards the staging area if the restore has made no progress for {@link stagingPatienceMs}, or has lost its room. */
 export function expireStaging(state: StoreState): void {
-  if (state.staging !== null && state.lastTimeMs >= state.staging.position.untilMs) {
+  if (
+    state.staging !== null &&
+    (state.lastTimeMs >= state.staging.position.untilMs || stagingRefusal(state, stagingLimits.discarded) !== null)
+  ) {
     state.staging = null;
   }
 }
@@ -51,17 +62,30 @@ function begin(state: StoreState, { id, backupRevision, bump }: Step<'begin'>): 
   return { kind: 'staged' };
 }
 
-function addChunk(state: StoreState, step: Step<'chunk'>): ResultOf<RestoreCommand> {
+function addChunk(state: StoreState, step: Step<'chunk'>): GrowthResultOf<RestoreCommand> {
   const { staging, level } = state;
   if (staging?.position.id !== step.id) {
     return refused('unknown');
   }
-  const refusal = staging.add(step, { level, untilMs: state.lastTimeMs + stagingPatienceMs });
+  const reason = staging.add(step, { level, untilMs: state.lastTimeMs + stagingPatienceMs });
+  const refusal = reason === null ? stagingRefusal(state, stagingLimits.refused) : refused(reason);
   if (refusal === null) {
     return { kind: 'staged' };
   }
   state.staging = null;
-  return refused(refusal);
+  return refusal;
+}
+
+function stagingRefusal(state: StoreState, multiple: number): Result<'quotaExceeded'> | null {
+  const quota = state.capacities.lowest;
+  const stagedBytes = state.staging?.map.usedBytes ?? 0;
+  if (quota === null || stagedBytes === 0) {
+    return null;
+  }
+  const used = usedBytes(state, quota) + stagedBytes;
+  return used > quota.storeBytes * multiple
+    ? { kind: 'quotaExceeded', usedBytes: used, limitBytes: quota.storeBytes }
+    : null;
 }
 
 function commit(state: StoreState, { id, chunkCount, keyCount }: Step<'commit'>): ResultOf<RestoreCommand> {

@@ -7,6 +7,7 @@ export {
   levelMax,
   lockAttemptsLevel,
   lockReleaseLevel,
+  quotaLevel,
   rightsLevel,
   valueBytesMax,
   valueDepthMax,
@@ -30,8 +31,10 @@ export type {
   LeaseCommand,
   LevelCommand,
   LockCommand,
+  MemberCapacity,
   PlaceName,
   PutCommand,
+  QuotaCommand,
   RestoreCommand,
   TransactionCommand,
 } from './commands/commands.js';

@@ -1,7 +1,9 @@
 import { MalformedBytesError, NewerFormatError } from '../lib/bytes.js';
-import { applyLease, extraOf, grantedBefore, lifetimeRefusal } from './apply-lease.js';
+import { applyDelete, applyDeletePrefix, applyPut, applyTransaction } from './apply-keys.js';
+import { applyLease, grantedBefore } from './apply-lease.js';
 import { applyLock, goOnAtLock, grantFreed, holderOf, isHeld, rememberedRequest } from './apply-lock.js';
 import type { LockHolder } from './records/lock-holders.js';
+import { applyQuota, hasRoomToRemember, localRefusal } from './apply-quota.js';
 import { accessRefusal, applyRights, commandRefusal } from './apply-rights.js';
 import type { AccessRefusal } from './apply-rights.js';
 import { applyRestore, expireStaging, forgetStaging } from './apply-restore.js';
@@ -12,22 +14,17 @@ import type {
   Actor,
   Command,
   CommandEnvelope,
-  Condition,
-  DeleteCommand,
-  Fence,
   HistoryCommand,
   Idempotency,
   LevelCommand,
   PlaceName,
-  PutCommand,
-  TransactionCommand,
 } from './commands/commands.js';
 import type { LeaseId, Lifetime } from './commands/lifetimes.js';
 import type { Need } from './commands/rights.js';
 import { rememberedKey } from './commands/visible-ascii.js';
 import { rememberedResultsBytesMax } from './commands/transactions.js';
 import { idempotencyLimits } from './state/idempotency-table.js';
-import type { IdempotencyEntry, IdempotencyLimits } from './state/idempotency-table.js';
+import type { IdempotencyEntry, IdempotencyLimits, IdempotencyTable } from './state/idempotency-table.js';
 import type { Result, ResultOf } from './commands/result-handlers.js';
 import type { CommandResult, RangeRequest, RangeResult, RememberedResult, StoredValue } from './commands/results.js';
 import type { Lease } from './leases/lease-table.js';
@@ -40,7 +37,9 @@ import { SnapshotReader } from './snapshot/snapshot-reader.js';
 import { snapshotPieces } from './snapshot/snapshot-writer.js';
 import { Past } from './state/past.js';
 import { StoreState } from './state/store-state.js';
-import { runTransaction } from './transactions/run-transaction.js';
+import type { MemberCapacities } from './state/member-capacities.js';
+import { dataBytes, usedBytes } from './state/usage.js';
+import type { Quota } from './state/usage.js';
 
 /** Below this level, a lock that the grant of another one frees is passed on by the next command. */
 const chainedGrantsLevel = 5;
@@ -90,9 +89,13 @@ export class KeyValueStore {
   }
 
   /** The state as of this call, in pieces of at most 64 KiB. Each is created when it is taken, and owns its memory. */
-  snapshot(): Iterable<Uint8Array> {
+  snapshot(): Iterable<Uint8Array> & { readonly release: () => void } {
     const frozen = this.state.freeze();
-    return { [Symbol.iterator]: () => snapshotPieces(frozen) };
+    const release = (): void => {
+      frozen.keys.release();
+      frozen.staging?.keys.release();
+    };
+    return { [Symbol.iterator]: () => snapshotPieces(frozen), release };
   }
 
   /**
@@ -104,10 +107,17 @@ export class KeyValueStore {
     return { records, bytes: this.byteEstimate, historyBytes: this.historyBytes };
   }
 
-  /** All keys as of this call, for a backup. Each block is created when the caller takes it. */
-  backup(): BackupContents {
-    const { revision, level, keys } = this.state.freeze();
-    return { revision, level, keyCount: keys.keyCount, blocks: { [Symbol.iterator]: () => keyBlocks(keys) } };
+  /** All keys as of this call, for a backup. Each block is created when the caller takes it. Replaced values stay until `release`. */
+  backup(): BackupContents & { readonly release: () => void } {
+    const { revision, level } = this.state;
+    const keys = this.state.keys.freeze();
+    return {
+      revision,
+      level,
+      keyCount: keys.keyCount,
+      blocks: { [Symbol.iterator]: () => keyBlocks(keys) },
+      release: keys.release,
+    };
   }
 
   /** Starts to replace the whole state. The present state stays active until {@link SnapshotReader.finish}. */
@@ -184,8 +194,43 @@ export class KeyValueStore {
 
   /** Estimated memory of the state, in bytes. */
   get byteEstimate(): number {
-    const { keys, idempotency, staging } = this.state;
-    return keys.byteEstimate + idempotency.bytes + (staging?.map.byteEstimate ?? 0);
+    const { idempotency, staging } = this.state;
+    return dataBytes(this.state) + idempotency.memoryBytes + (staging?.map.usedBytes ?? 0);
+  }
+
+  /** What the members can hold. Another object after each change. */
+  get capacities(): MemberCapacities {
+    return this.state.capacities;
+  }
+
+  /** The bytes that count towards a quota. */
+  usedBytes(quota: Quota): number {
+    return usedBytes(this.state, quota);
+  }
+
+  /** Checks a command against the quota of this node while the cluster has none. A retry gets its remembered response instead. */
+  localRefusal({ command, idempotency, actor }: CommandEnvelope, quota: Quota): Result<'quotaExceeded'> | null {
+    const { state } = this;
+    const refusal = state.capacities.lowest === null ? localRefusal(state, command, quota) : null;
+    if (refusal === null || idempotency === null) {
+      return refusal;
+    }
+    return state.idempotency.has(rememberedKey(idempotency.key, actor?.tokenName ?? '')) ? null : refusal;
+  }
+
+  /**
+   * Frees a little unused memory without changing the state. Views become invalid.
+   *
+   * @param isTight - Whether the node is short of memory.
+   * @returns Whether there may be more to do.
+   */
+  reclaim(isTight: boolean): boolean {
+    return this.state.keys.reclaim(isTight);
+  }
+
+  /** The memory of the remembered responses, and when the next one expires. */
+  get remembered(): Pick<IdempotencyTable, 'memoryBytes' | 'nextExpiryMs'> {
+    return this.state.idempotency;
   }
 
   /** Memory of the history, in bytes. */
@@ -306,7 +351,7 @@ export class KeyValueStore {
     }
     const { requestKey: key } = this.state;
     const { fingerprint, retentionMs } = idempotency;
-    if (!table.hasRoomFor({ key, fingerprint }, command.kind === 'transaction' ? rememberedResultsBytesMax : 0)) {
+    if (!hasRoomToRemember(this.state, command, { key, fingerprint })) {
       return { kind: 'idempotencyTableFull' };
     }
     const result = this.execute(envelope);
@@ -343,77 +388,28 @@ export class KeyValueStore {
   private executeHeld(command: Command, actor: Actor | undefined): CommandResult {
     switch (command.kind) {
       case 'put':
-        return this.put(command);
+        return applyPut(this.state, command);
       case 'delete':
-        return this.delete(command);
+        return applyDelete(this.state, command);
       case 'deletePrefix':
-        return this.deleted(this.state.keys.deletePrefix(command.prefix));
+        return applyDeletePrefix(this.state, command);
       case 'restore':
         return applyRestore(this.state, command);
       case 'level':
         return this.raiseLevel(command);
       case 'transaction':
-        return this.transact(command);
+        return applyTransaction(this.state, command);
       case 'history':
         return this.noteHistory(command);
       case 'lease':
         return applyLease(this.state, command, actor);
       case 'lock':
         return applyLock(this.state, command, actor);
+      case 'quota':
+        return applyQuota(this.state, command);
       case 'rights':
         return applyRights(this.state, command);
     }
-  }
-
-  private put({ entries, condition, lifetime }: PutCommand): ResultOf<PutCommand> {
-    const { keys } = this.state;
-    for (const { key } of condition === null ? [] : entries) {
-      const modRevision = keys.modRevision(key);
-      if (!holds(condition, modRevision)) {
-        return { kind: 'conditionFailed', revision: this.state.revision, modRevision };
-      }
-    }
-    const refusal =
-      lifetime &&
-      lifetimeRefusal(
-        this.state,
-        lifetime,
-        entries.map(({ key }) => key),
-      );
-    if (refusal) {
-      return refusal;
-    }
-    const extra = extraOf(this.state, lifetime);
-    this.state.revision += 1;
-    for (const { key, value } of entries) {
-      keys.write({ key, value, extra }, this.state.revision);
-    }
-    return { kind: 'written', revision: this.state.revision };
-  }
-
-  private delete({ key, condition }: DeleteCommand): ResultOf<DeleteCommand> {
-    const { keys } = this.state;
-    const modRevision = keys.modRevision(key);
-    if (!holds(condition, modRevision)) {
-      return { kind: 'conditionFailed', revision: this.state.revision, modRevision };
-    }
-    return this.deleted(keys.delete(key) ? 1 : 0);
-  }
-
-  private transact(transaction: TransactionCommand): ResultOf<TransactionCommand> {
-    const { state } = this;
-    const ground = {
-      keys: state.keys,
-      revision: state.revision,
-      isHeld: (fence: Fence) => isHeld(state, fence),
-      refusalOf: (lifetime: Lifetime, keys: readonly string[]) => lifetimeRefusal(state, lifetime, keys),
-      extraOf: (lifetime: Lifetime | undefined) => extraOf(state, lifetime),
-    };
-    const result = runTransaction(ground, transaction);
-    if (result.kind === 'transaction') {
-      this.state.revision = result.revision;
-    }
-    return result;
   }
 
   private noteHistory({ bytesMax, sinceRevision, epochMs }: HistoryCommand): ResultOf<HistoryCommand> {
@@ -439,13 +435,6 @@ export class KeyValueStore {
       state.restartHistory();
     }
     return { kind: 'levelRaised', level: state.level, revision: state.revision };
-  }
-
-  private deleted(count: number): Result<'deleted'> {
-    if (count > 0) {
-      this.state.revision += 1;
-    }
-    return { kind: 'deleted', revision: this.state.revision, deleted: count };
   }
 }
 
@@ -487,17 +476,5 @@ function readEnvelope(data: Uint8Array): CommandEnvelope | null {
       return null;
     }
     throw error;
-  }
-}
-
-/** @param modRevision - That of the key, null if there is no such key. */
-function holds(condition: Condition | null, modRevision: number | null): boolean {
-  switch (condition?.kind) {
-    case undefined:
-      return true;
-    case 'ifNoneMatch':
-      return modRevision === null;
-    case 'ifMatch':
-      return modRevision !== null && (condition.modRevision ?? modRevision) === modRevision;
   }
 }

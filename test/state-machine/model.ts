@@ -21,6 +21,9 @@ export class Model {
   readonly past = new Map<number, ReadonlyMap<string, Kept>>();
   readonly remembered = new Map<string, { fingerprint: string; untilMs: number; result: CommandResult }>();
 
+  /** The quota that each member has announced. */
+  readonly quotas = new Map<string, number>();
+
   constructor(private readonly limits: IdempotencyLimits) {}
 
   apply(envelope: CommandEnvelope, timeMs: number): CommandResult {
@@ -34,7 +37,7 @@ export class Model {
 
   private applyOnce({ idempotency, command }: CommandEnvelope, timeMs: number): CommandResult {
     if (idempotency === null) {
-      return this.execute(command);
+      return this.executeWithinQuota(command);
     }
     for (const [key, entry] of this.remembered) {
       if (timeMs >= entry.untilMs) {
@@ -48,10 +51,10 @@ export class Model {
     if (this.remembered.size >= this.limits.entriesMax) {
       return { kind: 'idempotencyTableFull' };
     }
-    const result = this.execute(command);
+    const result = this.executeWithinQuota(command);
     const untilMs = timeMs + idempotency.retentionMs;
     const { fingerprint } = idempotency;
-    if (result.kind !== 'transactionTooLarge') {
+    if (result.kind !== 'transactionTooLarge' && result.kind !== 'quotaExceeded') {
       this.remembered.set(idempotency.key, { fingerprint, untilMs, result: rememberedOf(result) });
     }
     return result;
@@ -73,8 +76,42 @@ export class Model {
       .sort((left, right) => Buffer.compare(Buffer.from(left.key), Buffer.from(right.key)));
   }
 
-  private execute(command: CommandEnvelope['command']): CommandResult {
+  /** As docs/storage.md counts keys. */
+  get usedBytes(): number {
+    return [...this.keys].reduce(
+      (sum, [key, { value }]) => sum + 3 * Buffer.byteLength(key) + Buffer.byteLength(value) + 200,
+      0,
+    );
+  }
+
+  /** Executes the command, and undoes it if the store has grown and is above the quota. */
+  private executeWithinQuota(command: CommandEnvelope['command']): CommandResult {
     assert(isModelled(command), 'the model knows no restores, leases, locks and tokens');
+    if (command.kind === 'quota') {
+      if (command.step === 'announce') {
+        this.quotas.set(command.capacity.id, command.capacity.storeBytes);
+      } else if (command.step === 'forget') {
+        this.quotas.delete(command.id);
+      }
+      return { kind: 'noted' };
+    }
+    if (this.quotas.size === 0) {
+      return this.execute(command);
+    }
+    const { usedBytes, revision } = this;
+    const keys = new Map(this.keys);
+    const limitBytes = Math.min(...this.quotas.values());
+    const result = this.execute(command);
+    if (this.usedBytes <= Math.max(usedBytes, limitBytes)) {
+      return result;
+    }
+    this.revision = revision;
+    this.keys.clear();
+    keys.forEach((stored, key) => this.keys.set(key, stored));
+    return { kind: 'quotaExceeded', usedBytes, limitBytes };
+  }
+
+  private execute(command: Exclude<Modelled, { kind: 'quota' }>): CommandResult {
     if (command.kind === 'level') {
       this.level = Math.max(this.level, command.level);
       this.revision += command.revisionBump;

@@ -1,12 +1,13 @@
 import type { LogWrite } from '../../ports/log-store.port.js';
 import type { Divergence, PeerMessage } from '../../ports/member-messages.js';
+import type { SnapshotPieces } from '../../ports/state-machine.port.js';
 import type { LogIndex, NodeId, SnapshotMetadata, SnapshotTask, StatusChange } from '../../raft/index.js';
 
 /** A snapshot that is about to be taken: its position in the log, and the state at that position. */
 export interface SnapshotPlan {
   readonly position: Omit<SnapshotMetadata, 'chunkCount' | 'byteCount'>;
   /** Produced while it is read; contains the state at `position`, also where entries are applied meanwhile. */
-  readonly pieces: Iterable<Uint8Array>;
+  readonly pieces: SnapshotPieces;
 }
 
 /**

@@ -126,6 +126,8 @@ export class SnapshotWorker {
       this.logger.warn(`no snapshot was taken, it is tried again later: ${error.message}`);
       await this.discard('local');
       return null;
+    } finally {
+      plan.pieces.release?.();
     }
   }
 

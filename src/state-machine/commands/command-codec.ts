@@ -13,10 +13,11 @@ import type {
 import { isFingerprint, isIdempotencyKey, isVisibleAscii, tokenTextLengthMax } from './visible-ascii.js';
 import { leaseStepBytes, readLeaseCommand, readLifetime, writeLeaseCommand, writeLifetime } from './lease-codec.js';
 import { lockStepBytes, readLockCommand, readLockName, writeLockCommand } from './lock-codec.js';
+import { readQuotaCommand, writeQuotaCommand } from './quota-codec.js';
 import { readRestoreCommand, writeRestoreCommand } from './restore-codec.js';
 import { readRightsCommand, writeRightsCommand } from './rights-codec.js';
 import { readTransaction, writeTransaction } from './transaction-codec.js';
-import type { Operation, Transaction } from './transactions.js';
+import { mayPut } from './transactions.js';
 import { readKey, readPrefix, readValue } from './value-codec.js';
 
 /** Versions of the format below. A command is written as `plain` if possible. A reader refuses any other version. */
@@ -43,9 +44,18 @@ const kindBytes = {
   lock: 10,
   fenced: 11,
   rights: 12,
+  quota: 13,
 } as const;
 /** Kinds that only format 2 has. */
-const levelledKinds: readonly Command['kind'][] = ['level', 'transaction', 'history', 'lease', 'lock', 'rights'];
+const levelledKinds: readonly Command['kind'][] = [
+  'level',
+  'transaction',
+  'history',
+  'lease',
+  'lock',
+  'rights',
+  'quota',
+];
 const conditionBytes = { none: 0, ifMatchAny: 1, ifMatchRevision: 2, ifNoneMatch: 3 } as const;
 
 /**
@@ -63,6 +73,7 @@ const conditionBytes = { none: 0, ifMatchAny: 1, ifMatchRevision: 2, ifNoneMatch
  * - putFor, only in version 2: a lifetime, then like put;
  * - lock, only in version 2: see lock-codec.ts;
  * - rights, only in version 2: see rights-codec.ts;
+ * - quota, only in version 2: see quota-codec.ts;
  * - fenced, only in version 2: the name of a lock text and its fence u53, then the kind u8 of the command and the rest of it.
  *
  * A condition is u8: 0 none, 1 any key, 2 and modRevision u53, 3 no key.
@@ -99,11 +110,7 @@ export function encodeCommand(envelope: CommandEnvelope): Uint8Array {
 function writeCommand(writer: ByteWriter, command: Command): void {
   switch (command.kind) {
     case 'put':
-      writeCondition(writer, command.condition);
-      writer.u32(command.entries.length);
-      for (const { key, value } of command.entries) {
-        writer.text(key).block(value);
-      }
+      writePut(writer, command);
       return;
     case 'delete':
       writeCondition(writer, command.condition);
@@ -129,6 +136,9 @@ function writeCommand(writer: ByteWriter, command: Command): void {
       return;
     case 'lock':
       writeLockCommand(writer, command);
+      return;
+    case 'quota':
+      writeQuotaCommand(writer, command);
       return;
     case 'rights':
       writeRightsCommand(writer, command);
@@ -213,12 +223,6 @@ function falseIfMalformed(error: unknown): false {
   throw error;
 }
 
-function mayPut({ then, else: otherwise }: Transaction): boolean {
-  const puts = (operation: Operation): boolean =>
-    operation.op === 'put' || (operation.op === 'txn' && mayPut(operation));
-  return then.some(puts) || otherwise.some(puts);
-}
-
 /** Initial capacity in bytes: exact for a put with nothing but keys and values, enough for most other commands. */
 function capacityFor({ command, idempotency, actor }: CommandEnvelope): number {
   if (command.kind !== 'put' || idempotency !== null || actor !== undefined) {
@@ -229,6 +233,14 @@ function capacityFor({ command, idempotency, actor }: CommandEnvelope): number {
     bytes += lengthPrefixesBytes + textBytes(key) + value.length;
   }
   return bytes;
+}
+
+function writePut(writer: ByteWriter, { condition, entries }: PutCommand): void {
+  writeCondition(writer, condition);
+  writer.u32(entries.length);
+  for (const { key, value } of entries) {
+    writer.text(key).block(value);
+  }
 }
 
 function writeActor(writer: ByteWriter, actor: Actor | undefined): void {
@@ -324,6 +336,8 @@ function readLevelledCommand(reader: ByteReader, kind: number): Command | null {
       return readLockCommand(reader);
     case kindBytes.rights:
       return readRightsCommand(reader);
+    case kindBytes.quota:
+      return readQuotaCommand(reader);
     case kindBytes.putFor: {
       const lifetime = readLifetime(reader);
       return { ...readPut(reader), lifetime };

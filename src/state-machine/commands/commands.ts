@@ -86,7 +86,8 @@ export const restoreIdLengthMax = 64;
  * - 2: the history with its command, and transactions.
  * - 3: leases, and keys with a {@link Lifetime}.
  * - 4: tokens and rights.
- * - 5: the lock rules of ADR 24, the credential rules of ADR 23, and transactions that older programs cannot apply.
+ * - 5: the lock rules of ADR 24, the credential rules of ADR 23, the quota of ADR 25, and transactions that older
+ *   programs cannot apply.
  */
 export const levelMax = 5;
 
@@ -104,6 +105,9 @@ export const lockAttemptsLevel = 5;
 
 /** The level from which on a release ends only the lease of its own lock, and needs permission for its keys. */
 export const lockReleaseLevel = 5;
+
+/** The level from which on the state has a quota. */
+export const quotaLevel = 5;
 
 /**
  * Raises the level of the replicated state, which never falls, and its revision.
@@ -199,6 +203,28 @@ export interface Fence {
   readonly fence: number;
 }
 
+/** What one member can hold, in bytes. */
+export interface MemberCapacity {
+  readonly id: string;
+  readonly storeBytes: number;
+  /** Remembered responses up to this size do not count towards `storeBytes`. */
+  readonly idempotencyBytes: number;
+  readonly historyBytes: number;
+}
+
+/**
+ * Maintains the quota, which is the lowest capacity of all members (ADR 25). Needs {@link quotaLevel}.
+ *
+ * - `announce`: a member states its capacity.
+ * - `forget`: this member has left the cluster.
+ * - `expire`: removes remembered responses whose time is over, as many as one entry may.
+ */
+export type QuotaCommand = { readonly kind: 'quota' } & (
+  | { readonly step: 'announce'; readonly capacity: MemberCapacity }
+  | { readonly step: 'forget'; readonly id: string }
+  | { readonly step: 'expire' }
+);
+
 /** A change of the replicated state. */
 export type Command =
   | PutCommand
@@ -210,6 +236,7 @@ export type Command =
   | HistoryCommand
   | LeaseCommand
   | LockCommand
+  | QuotaCommand
   | RightsCommand;
 
 /** The token that authenticated a request. Both texts are 1 to `tokenTextLengthMax` visible ASCII characters. */

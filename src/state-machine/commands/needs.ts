@@ -39,6 +39,7 @@ function needsOfCommand(command: Command): readonly Need[] | null {
       return rightsNeeds(command);
     case 'level':
     case 'history':
+    case 'quota':
       return null;
   }
 }

@@ -3,7 +3,7 @@ import type { CommandResult } from './results.js';
 
 /**
  * The results of each command, by its kind and step. Left out are those that the envelope causes, whatever the command is:
- * `malformed`, access refusals and idempotency refusals.
+ * `malformed`, access refusals and idempotency refusals. So is `quotaExceeded`, which all commands that grow the store share.
  */
 interface ResultKinds {
   put: 'written' | 'conditionFailed' | 'lockLost' | 'leaseNotFound' | 'leaseFull';
@@ -12,6 +12,9 @@ interface ResultKinds {
   transaction: 'transaction' | 'transactionTooLarge' | 'lockLost' | 'leaseNotFound' | 'leaseFull';
   level: 'levelRaised';
   history: 'noted';
+  'quota announce': 'noted';
+  'quota forget': 'noted';
+  'quota expire': 'noted';
   'restore begin': 'staged' | 'restoreRefused';
   'restore chunk': 'staged' | 'restoreRefused';
   'restore commit': 'written' | 'restoreRefused';
@@ -42,6 +45,9 @@ export type ResultKindOf<C extends Command> = CompleteKinds[NameOf<C> & keyof Co
 export type Result<Kind extends CommandResult['kind']> = CommandResult & { readonly kind: Kind };
 
 export type ResultOf<C extends Command> = Result<ResultKindOf<C>>;
+
+/** The results of a command that can grow the store. */
+export type GrowthResultOf<C extends Command> = ResultOf<C> | Result<'quotaExceeded'>;
 
 /** One function for each kind of result. Proposing a command requires them, so that ignoring a result does not compile. */
 export type ResultHandlers<Kind extends CommandResult['kind'], T> = {

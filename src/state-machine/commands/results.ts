@@ -10,6 +10,7 @@ import type { Need, RightsRefusal } from './rights.js';
  * - `conditionFailed`: nothing changed. `modRevision` is that of the key, null if there is no such key.
  * - `idempotencyKeyReused`: the idempotency key belongs to another request. Nothing changed.
  * - `idempotencyTableFull`: there is no room to remember the idempotency key. Nothing changed.
+ * - `quotaExceeded`: the command would grow the store beyond its quota. Nothing changed.
  * - `staged`: a step of a restore was applied. The active keys are unchanged.
  * - `restoreRefused`: a step of a restore was refused, and `reason` says why. The active keys are unchanged.
  * - `transaction`: the operations of one branch ran, and `revision` is that of the store after them. `results` is the JSON
@@ -38,6 +39,7 @@ export type CommandResult =
   | { readonly kind: 'conditionFailed'; readonly revision: number; readonly modRevision: number | null }
   | { readonly kind: 'idempotencyKeyReused' }
   | { readonly kind: 'idempotencyTableFull' }
+  | { readonly kind: 'quotaExceeded'; readonly usedBytes: number; readonly limitBytes: number }
   | { readonly kind: 'staged' }
   | { readonly kind: 'restoreRefused'; readonly reason: RestoreRefusal }
   | {
@@ -71,7 +73,8 @@ export type CommandResult =
 /**
  * Why a step of a restore was refused.
  *
- * - `unknown`: the restore has no staging area. Another restore has begun, or this one made no progress for too long.
+ * - `unknown`: the restore has no staging area. Another restore has begun, this one made no progress for too long, or
+ *   other writes needed its room.
  * - `outOfOrder`: chunks or keys are missing.
  * - `damaged`: the records are invalid or not in order.
  * - `outrun`: the target revision is not above the revision of the store, or above 2^53 - 1.

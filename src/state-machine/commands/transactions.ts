@@ -87,3 +87,10 @@ export function needsLeases({ if: conditions, then, else: otherwise }: Transacti
     conditions.some(({ field }) => field === 'lease' || field === 'fence') || [...then, ...otherwise].some(isLeased)
   );
 }
+
+/** Whether any branch writes a key. */
+export function mayPut({ then, else: otherwise }: Transaction): boolean {
+  const puts = (operation: Operation): boolean =>
+    operation.op === 'put' || (operation.op === 'txn' && mayPut(operation));
+  return then.some(puts) || otherwise.some(puts);
+}

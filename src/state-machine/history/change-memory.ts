@@ -3,6 +3,7 @@ import { readU53, writeU53 } from '../../lib/bytes.js';
 import {
   addressOf,
   aligned,
+  allocateSlab,
   nextSlabBytes,
   offsetOf,
   slabBytesMax,
@@ -260,7 +261,7 @@ function hashAt(view: DataView, start: number): Hash64 {
 }
 
 function newSlab(length: number): Slab {
-  const bytes = new Uint8Array(length);
+  const bytes = allocateSlab(length);
   return {
     bytes,
     view: new DataView(bytes.buffer),

@@ -59,6 +59,8 @@ export class LockPlaces {
   private sum = new Checksum();
   private count = 0;
   private grantedCount = 0;
+  /** Total length of the names, values, idempotency keys and owners. */
+  bytes = 0;
 
   get size(): number {
     return this.count;
@@ -89,6 +91,7 @@ export class LockPlaces {
       this.sum.subtract(hashPlace(known));
     }
     this.grantedCount += Number(place.phase === 'granted') - Number(known?.phase === 'granted');
+    this.bytes += lengthOf(place) - (known === undefined ? 0 : lengthOf(known));
     places.set(place.lease, place);
     this.sum.add(hashPlace(place));
   }
@@ -101,6 +104,7 @@ export class LockPlaces {
     }
     places.delete(lease);
     this.count -= 1;
+    this.bytes -= lengthOf(place);
     this.grantedCount -= Number(place.phase === 'granted');
     this.sum.subtract(hashPlace(place));
     if (places.size === 0) {
@@ -133,6 +137,10 @@ export class LockPlaces {
       yield* places.values();
     }
   }
+}
+
+function lengthOf({ name, value, requestKey, owner }: Place): number {
+  return name.length + value.length + requestKey.length + owner.length;
 }
 
 function hashPlace(place: Place): Hash64 {

@@ -1,18 +1,11 @@
 import { assert, at } from '../../lib/assert.js';
 import type { RecordSummary } from './key-leaf.js';
 import type { KeyRecord, RecordExtra, RecordReader } from './key-record.js';
-import { readRecordBytes, recordBytes, RecordSlab } from './record-slab.js';
-import type { RecordHead, Slot } from './record-slab.js';
-import {
-  addressOf,
-  aligned,
-  nextSlabBytes,
-  offsetOf,
-  slabBytesMax,
-  slabNumberOf,
-  spareSlabsMax,
-} from './slab-addresses.js';
+import { readRecordBytes, recordBytes } from './record-slab.js';
+import type { RecordHead, RecordSlab, Slot } from './record-slab.js';
+import { addressOf, aligned, nextSlabBytes, offsetOf, slabBytesMax, slabNumberOf } from './slab-addresses.js';
 import type { SlabAddress } from './slab-addresses.js';
+import { SlabPool } from './slab-pool.js';
 import type { Hash64 } from './state-checksum.js';
 import type { StoredValue } from '../commands/results.js';
 
@@ -21,6 +14,10 @@ const sharingBytesMax = slabBytesMax / 8;
 /** Tolerated garbage: this part of the bytes in use plus this many bytes. The empty end of a slab does not count. */
 const garbagePart = 1 / 4;
 const garbageAllowance = 256 * 1024;
+/** Tolerated while the node is short of memory. Each byte that is freed then costs up to 24 that are moved. */
+const tightGarbagePart = 1 / 24;
+/** Bytes of records that one call of `reclaim` checks. */
+const reclaimedBytesMax = 256 * 1024;
 
 /** The address of a record. */
 export type RecordAddress = SlabAddress;
@@ -32,8 +29,8 @@ interface Place {
   used: number;
   /** Bytes of the records in use. */
   live: number;
-  /** Whether frozen records may still read from the slab: it is never reused then. */
-  isFrozen: boolean;
+  /** How many sets of frozen records may still read from the slab. */
+  readers: number;
 }
 
 /** Progress of moving the records in use out of a slab. */
@@ -51,24 +48,24 @@ export interface RecordOwner {
 
 /** The records at one moment. */
 export interface FrozenRecords {
-  /** The record in the format of key-record.ts, as a view of memory that is never overwritten. */
+  /** The record in the format of key-record.ts, as a view of memory that is unchanged until {@link release}. */
   record(address: RecordAddress): Uint8Array;
+  /** Ends the use of these records. Until then their slabs are neither tidied nor freed. */
+  readonly release: () => void;
 }
 
 /**
  * The records of a map, appended to slabs. A removed record stays as garbage until its slab is tidied: the records in
  * use are copied to other slabs, and the slab is released.
  *
- * Frozen records share the slabs, so a slab that was frozen is never overwritten. Other slabs are reused: only a full
- * garbage collection returns memory outside the heap, and a store whose values are overwritten fast would need one
- * again and again.
+ * Frozen records share the slabs. Such a slab is not tidied, because the copy would take more memory and free none: a snapshot
+ * costs only as much memory as is written meanwhile.
  */
 export class RecordMemory {
   private places: (Place | null)[] = [];
   /** Numbers of released slabs, for reuse. */
   private vacant: number[] = [];
-  /** Empty slabs of the maximum length, for reuse. */
-  private readonly spare: RecordSlab[] = [];
+  private readonly pool = new SlabPool();
   /** The slab to which records are appended. */
   private open: Place | null = null;
   private openNumber = 0;
@@ -77,20 +74,25 @@ export class RecordMemory {
   /** Bytes of records in use and of garbage. */
   private usedBytes = 0;
   private bytesInUse = 0;
+  /** After a search found all garbage frozen, so many bytes are removed before the next one. */
+  private searchInBytes = 0;
 
   /** Takes time in proportion to the number of slabs, which is about one per megabyte. */
   freeze(): FrozenRecords {
-    const slabs = this.places.map((place) => place?.slab ?? null);
-    for (const place of this.places) {
+    const frozen = [...this.places];
+    for (const place of frozen) {
       if (place !== null) {
-        place.isFrozen = true;
+        place.readers += 1;
       }
     }
     return {
       record: (address) => {
-        const slab = at(slabs, slabNumberOf(address));
-        assert(slab !== null, 'a record lies in a slab that is held');
-        return slab.recordAt(offsetOf(address));
+        const place = at(frozen, slabNumberOf(address));
+        assert(place !== null, 'a record lies in a slab that is held');
+        return place.slab.recordAt(offsetOf(address));
+      },
+      release: () => {
+        this.thaw(frozen.splice(0));
       },
     };
   }
@@ -126,6 +128,7 @@ export class RecordMemory {
     const length = aligned(place.slab.lengthAt(offsetOf(address)));
     place.live -= length;
     this.bytesInUse -= length;
+    this.searchInBytes -= length;
     if (place.live === 0 && place !== this.open && number !== this.tidying?.number) {
       this.releaseSlab(number, place);
     }
@@ -186,15 +189,26 @@ export class RecordMemory {
    * @param bytesMax - Bytes of records to check in this call. The last record may exceed it.
    * @returns Whether there may be more to do.
    */
-  tidy(bytesMax: number, owner: RecordOwner): boolean {
+  tidy(bytesMax: number, owner: RecordOwner, toleratedPart: number = garbagePart): boolean {
     for (let checkedBytes = 0; checkedBytes < bytesMax;) {
-      this.tidying ??= this.nextToTidy();
+      this.tidying ??= this.nextToTidy(toleratedPart);
       if (this.tidying === null) {
         return false;
       }
       checkedBytes += this.tidyOne(this.tidying, owner);
     }
     return true;
+  }
+
+  /**
+   * Frees or tidies a little, for a node that has time for it.
+   *
+   * @param isTight - Whether the node is short of memory.
+   * @returns Whether there may be more to do.
+   */
+  reclaim(owner: RecordOwner, isTight: boolean): boolean {
+    this.searchInBytes = 0;
+    return this.pool.maybeFree() || this.tidy(reclaimedBytesMax, owner, isTight ? tightGarbagePart : garbagePart);
   }
 
   /** Checks the next record of a slab and moves it if it is in use. @returns Bytes that were checked. */
@@ -221,19 +235,32 @@ export class RecordMemory {
     return length;
   }
 
-  /** The slab with the highest share of garbage; null if there is no more garbage than tolerated. */
-  private nextToTidy(): Tidying | null {
-    if (this.usedBytes <= this.bytesInUse * (1 + garbagePart) + garbageAllowance) {
+  /** The slab with the highest share of garbage that is not frozen; null if there is no more garbage than tolerated. */
+  private nextToTidy(toleratedPart: number): Tidying | null {
+    if (this.usedBytes <= this.bytesInUse * (1 + toleratedPart) + garbageAllowance || this.searchInBytes > 0) {
       return null;
     }
-    let best: { number: number; part: number } | null = null;
+    let best: Tidying | null = null;
+    let lowestLivePart = 1 / (1 + toleratedPart);
     for (const [number, place] of this.places.entries()) {
-      if (place !== null && place !== this.open && place.live < place.used) {
-        const part = place.live / place.used;
-        best = best === null || part < best.part ? { number, part } : best;
+      if (place?.readers === 0 && place !== this.open && place.live / place.used < lowestLivePart) {
+        lowestLivePart = place.live / place.used;
+        best = { number, offset: 0 };
       }
     }
-    return best === null ? null : { number: best.number, offset: 0 };
+    this.searchInBytes = best === null ? garbageAllowance : 0;
+    return best;
+  }
+
+  private thaw(frozen: readonly (Place | null)[]): void {
+    for (const [number, place] of frozen.entries()) {
+      if (place !== null) {
+        place.readers -= 1;
+        if (place.readers === 0 && this.places[number] !== place) {
+          this.pool.add(place.slab);
+        }
+      }
+    }
   }
 
   /** Reserves room for a record of `length` bytes. */
@@ -266,8 +293,8 @@ export class RecordMemory {
   /** @returns The number of the new slab. */
   private addSlab(length: number): number {
     const number = this.vacant.pop() ?? this.places.length;
-    const slab = (length === slabBytesMax ? this.spare.pop() : undefined) ?? new RecordSlab(length);
-    this.places[number] = { slab, used: 0, live: 0, isFrozen: false };
+    const slab = this.pool.take(length);
+    this.places[number] = { slab, used: 0, live: 0, readers: 0 };
     this.heldBytes += length;
     return number;
   }
@@ -277,8 +304,8 @@ export class RecordMemory {
     this.vacant.push(number);
     this.heldBytes -= place.slab.length;
     this.usedBytes -= place.used;
-    if (!place.isFrozen && place.slab.length === slabBytesMax && this.spare.length < spareSlabsMax) {
-      this.spare.push(place.slab);
+    if (place.readers === 0) {
+      this.pool.add(place.slab);
     }
   }
 

@@ -2,6 +2,7 @@ import { readU53, putAscii, textEncoder, writeU53 } from '../../lib/bytes.js';
 import { keyCost } from './key-cost.js';
 import { extraBytesOf, hasExtra, keyHeadOf, keyLengthOf, readExtra, writeExtra } from './key-record.js';
 import type { KeyRecord, RecordExtra, RecordReader } from './key-record.js';
+import { allocateSlab } from './slab-addresses.js';
 import type { Hash64 } from './state-checksum.js';
 
 /** Number of a key for as long as the key is in the map. Another key can get it later. */
@@ -40,12 +41,19 @@ export function readRecordBytes({ start, end }: RecordReader): number {
  * of them is in use and the slab is reused.
  */
 export class RecordSlab {
-  private readonly bytes: Uint8Array;
+  private readonly bytes: Uint8Array<ArrayBuffer>;
   private readonly view: DataView;
 
   constructor(readonly length: number) {
-    this.bytes = new Uint8Array(length);
+    this.bytes = allocateSlab(length);
     this.view = new DataView(this.bytes.buffer);
+  }
+
+  /** Returns the memory to the operating system without waiting for the garbage collector. All views become empty. */
+  free(): void {
+    if (this.bytes.buffer.resizable) {
+      this.bytes.buffer.resize(0);
+    }
   }
 
   /**

@@ -1,3 +1,5 @@
+/// <reference lib="es2024.arraybuffer" />
+
 /** What is stored in slabs begins at multiples of this number of bytes. */
 const unitBytes = 8;
 /** Length of a slab in bytes. Something longer has a slab of its own, of its length. */
@@ -10,6 +12,9 @@ const slabBytesMin = 16 * 1024;
 const unitsPerSlab = slabBytesMax / unitBytes;
 /** Maximum number of empty slabs that are kept for reuse. */
 export const spareSlabsMax = 4;
+
+/** Slabs above this length get pages of their own from the operating system. */
+const mappedBytesMin = 128 * 1024;
 
 /** The number of a slab and of the first unit in it, in one integer. */
 export type SlabAddress = number;
@@ -35,4 +40,12 @@ export function aligned(length: number): number {
 /** Length of the next slab. @param heldBytes - Length of all slabs so far. */
 export function nextSlabBytes(heldBytes: number): number {
   return Math.min(slabBytesMax, Math.max(slabBytesMin, heldBytes));
+}
+
+/**
+ * Memory for a slab. V8 maps a resizable buffer directly and unmaps it when it is collected. A plain one comes from malloc, which
+ * keeps freed memory in the process.
+ */
+export function allocateSlab(length: number): Uint8Array<ArrayBuffer> {
+  return new Uint8Array(new ArrayBuffer(length, length > mappedBytesMin ? { maxByteLength: length } : {}), 0, length);
 }

@@ -28,6 +28,8 @@ export interface FrozenKeys {
   readonly keyCount: number;
   /** The records in the format of key-record.ts, in byte order of the keys, as views of memory that never changes. */
   records(): Generator<Uint8Array>;
+  /** See `FrozenRecords.release`. */
+  readonly release: () => void;
 }
 
 /** A record that is replaced or deleted, as a view that is valid during the call. */
@@ -78,6 +80,7 @@ export class VersionedMap {
     const memory = this.memory.freeze();
     return {
       keyCount: this.keyCount,
+      release: memory.release,
       *records() {
         for (const leaf of leaves) {
           for (const slot of leaf) {
@@ -249,8 +252,8 @@ export class VersionedMap {
   }
 
   /** Takes one short step in returning the memory of deleted keys. Invalidates views. @returns Whether there is more to do. */
-  reclaim(): boolean {
-    return this.garbage.step();
+  reclaim(isTight = false): boolean {
+    return (this.garbage.hasUnlinked && this.garbage.step()) || this.memory.reclaim(this.slots, isTight);
   }
 
   count(prefix: string): number {

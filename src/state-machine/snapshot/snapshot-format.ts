@@ -30,6 +30,7 @@ import { keyBytesMax } from '../commands/keys.js';
  *                 the number of earlier attempts u8, and for each asker u53 and time of the renewal u53
  *   rights        from level 4 on: required u8, number of tokens u53
  *   token         from level 4 on: see rights-codec.ts; by id
+ *   capacity      from level 5 on: see quota-codec.ts; by id
  *
  * The checksum is that of the state and covers every record. A reader computes it again from what it has read, and so
  * finds any damage.
@@ -66,5 +67,6 @@ export const pageKinds = {
   places: 9,
   rights: 10,
   tokens: 11,
+  capacities: 12,
 } as const;
 export const resultBytes = { written: 1, deleted: 2, conditionFailed: 3, transaction: 4, leased: 5 } as const;

@@ -3,6 +3,7 @@ import { assert } from '../../lib/assert.js';
 import { ByteReader, MalformedBytesError, NewerFormatError } from '../../lib/bytes.js';
 import { levelMax } from '../commands/commands.js';
 import type { LeaseId } from '../commands/lifetimes.js';
+import { readCapacity } from '../commands/quota-codec.js';
 import { readToken } from '../commands/rights-codec.js';
 import { isFingerprint, isRememberedKey } from '../commands/visible-ascii.js';
 import { readChange } from '../history/change-format.js';
@@ -170,6 +171,10 @@ export class SnapshotReader {
       case pageKinds.rights:
         return (page) => {
           this.readRights(page);
+        };
+      case pageKinds.capacities:
+        return (page) => {
+          this.state.capacities = this.state.capacities.with(readCapacity(page));
         };
       case pageKinds.tokens:
         return (page) => {

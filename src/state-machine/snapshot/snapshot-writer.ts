@@ -4,6 +4,7 @@ import { changeAt } from '../history/change-format.js';
 import type { Place } from '../history/change-memory.js';
 import type { FrozenHistory } from '../history/history.js';
 import type { Lease } from '../leases/lease-table.js';
+import { writeCapacity } from '../commands/quota-codec.js';
 import { writeToken } from '../commands/rights-codec.js';
 import { placePhases } from '../leases/lock-places.js';
 import type { Place as LockPlace } from '../leases/lock-places.js';
@@ -71,6 +72,7 @@ function* parts(state: FrozenState): Generator<Uint8Array, void> {
     yield* pages(page, { kind: pageKinds.rights, items: [state.rights], write: writeRights });
     yield* pages(page, { kind: pageKinds.tokens, items: state.rights.tokens(), write: writeToken });
   }
+  yield* pages(page, { kind: pageKinds.capacities, items: state.capacities.members, write: writeCapacity });
 }
 
 function* historyParts(page: ByteWriter, history: FrozenHistory): Generator<Uint8Array, void> {

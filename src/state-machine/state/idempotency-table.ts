@@ -5,8 +5,11 @@ import { compareUnits, SortedTree } from '../records/sorted-tree.js';
 import { Checksum, EntryHasher } from '../records/state-checksum.js';
 import type { Hash64 } from '../records/state-checksum.js';
 
-/** Estimated memory of an entry besides its two texts, in bytes. */
+/** What an entry counts towards {@link IdempotencyLimits.bytesMax} besides its texts. */
 export const idempotencyOverheadBytes = 128;
+
+/** Measured memory of an entry besides its texts, in bytes. The quota counts it: a change needs a new feature level. */
+const entryOverheadBytes = 384;
 
 /** Maximum number of entries removed before one command: no command waits for the removal of a whole table. */
 const expiriesPerCommandMax = 64;
@@ -67,9 +70,24 @@ export class IdempotencyTable {
     return this.textUnits + this.byKey.size * idempotencyOverheadBytes;
   }
 
+  /** Memory of all entries in bytes. */
+  get memoryBytes(): number {
+    return this.textUnits + this.byKey.size * entryOverheadBytes;
+  }
+
+  /** When the next entry expires, in milliseconds of the log; null if there is none. */
+  get nextExpiryMs(): number | null {
+    return this.byEnd.minKey()?.untilMs ?? null;
+  }
+
   /** Covers all entries with their results and expiry times. */
   get checksum(): Hash64 {
     return this.sum.value();
+  }
+
+  /** Whether `key` has an entry, even an expired one. */
+  has(key: string): boolean {
+    return this.byKey.has(key);
   }
 
   /** The entry of `key`; undefined if there is none or it has expired at `nowMs`. Removes an expired entry. */
@@ -88,8 +106,8 @@ export class IdempotencyTable {
    * Some may stay until the next call. That changes no result: {@link find} does not return them, and the removed ones
    * leave room for a new entry of any size.
    */
-  expire(nowMs: number): void {
-    for (let expired = 0; expired < expiriesPerCommandMax; expired += 1) {
+  expire(nowMs: number, countMax: number = expiriesPerCommandMax): void {
+    for (let expired = 0; expired < countMax; expired += 1) {
       const first = this.byEnd.minKey();
       if (first === undefined || nowMs < first.untilMs) {
         return;
@@ -156,6 +174,11 @@ export class IdempotencyTable {
     this.sum.subtract(hashEntry(entry));
     this.textUnits -= entryLength(entry);
   }
+}
+
+/** What an entry adds to {@link IdempotencyTable.memoryBytes}. */
+export function entryMemoryBytes(idempotency: Pick<Idempotency, 'key' | 'fingerprint'>, resultBytes: number): number {
+  return entryOverheadBytes + textLength(idempotency) + resultBytes;
 }
 
 function textLength(idempotency: Pick<Idempotency, 'key' | 'fingerprint'>): number {

@@ -1,5 +1,6 @@
 import { IdempotencyTable } from './idempotency-table.js';
 import type { IdempotencyLimits } from './idempotency-table.js';
+import { MemberCapacities } from './member-capacities.js';
 import type { RestoreStaging, StagingPosition } from './restore-staging.js';
 import { historyLevel, leaseLevel, lockAttemptsLevel, rightsLevel } from '../commands/commands.js';
 import { History } from '../history/history.js';
@@ -16,7 +17,7 @@ import type { FrozenKeys } from '../records/versioned-map.js';
 const hashDomain = 3;
 
 /** The whole replicated state at one moment. */
-export interface FrozenState extends Pick<StoreState, 'level' | 'revision' | 'lastTimeMs'> {
+export interface FrozenState extends Pick<StoreState, 'level' | 'revision' | 'lastTimeMs' | 'capacities'> {
   /** 16 hexadecimal digits. */
   readonly checksum: string;
   readonly keys: FrozenKeys;
@@ -48,6 +49,8 @@ export class StoreState {
   readonly places = new LockPlaces();
   /** {@link Rights.none} below {@link rightsLevel}. */
   rights = Rights.none;
+  /** Empty below `quotaLevel`. */
+  capacities = MemberCapacities.none;
   idempotency: IdempotencyTable;
   /** The keys of a backup that are not active yet; null if no restore is in progress. */
   staging: RestoreStaging | null = null;
@@ -116,6 +119,7 @@ export class StoreState {
       level,
       revision,
       lastTimeMs,
+      capacities: this.capacities,
       checksum: this.checksum(),
       keys: this.keys.freeze(),
       idempotency: this.idempotency.clone(),
@@ -138,10 +142,11 @@ export class StoreState {
     if (this.hasHistory) {
       sum.add(this.history.checksum);
     }
-    // Without leases and tokens these add nothing.
+    // Without leases, tokens and a quota these add nothing.
     sum.add(this.leases.checksum);
     sum.add(this.places.checksum);
     sum.add(this.rights.checksum);
+    sum.add(this.capacities.checksum);
     if (this.staging !== null) {
       sum.add(this.staging.checksum);
     }

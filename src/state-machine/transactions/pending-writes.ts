@@ -1,4 +1,5 @@
 import { compareUnits } from '../records/sorted-tree.js';
+import { recordCost } from '../records/key-cost.js';
 import { fromOrderedForm, toOrderedForm } from '../records/key-order.js';
 import type { RecordExtra } from '../records/key-record.js';
 import { mergeOrdered } from '../records/merge-ordered.js';
@@ -56,6 +57,21 @@ export class PendingWrites {
       this.prefixes.push(prefix);
     }
     return count;
+  }
+
+  /** What the written keys count towards the quota. */
+  addedBytes(): number {
+    return [...this.keys].reduce(
+      (sum, [key, pending]) => sum + (pending === null ? 0 : recordCost({ key, ...pending })),
+      0,
+    );
+  }
+
+  /** What the replaced and deleted keys count towards the quota. */
+  freedBytes(): number {
+    const { stored } = this;
+    const keyBytes = [...this.keys.keys()].reduce((sum, key) => sum + stored.costOf(key), 0);
+    return this.prefixes.reduce((sum, prefix) => sum + stored.prefixBytes(prefix), keyBytes);
   }
 
   /** Lets the writes take effect. @returns Whether there were any. */

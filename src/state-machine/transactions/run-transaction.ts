@@ -25,6 +25,8 @@ export interface TransactionGround {
   readonly isHeld: (fence: Fence) => boolean;
   /** Why these keys cannot be written with this lifetime; null: they can. */
   readonly refusalOf: (lifetime: Lifetime, keys: readonly string[]) => Result<'leaseNotFound' | 'leaseFull'> | null;
+  /** Why the quota has no room for the writes; null: it has. */
+  readonly growthRefusal: (addedBytes: number, freedBytes: () => number) => Result<'quotaExceeded'> | null;
   /** What a key has besides its value if it is written with this lifetime. */
   readonly extraOf: (lifetime: Lifetime | undefined) => RecordExtra | null;
 }
@@ -33,7 +35,7 @@ export interface TransactionGround {
 export function runTransaction(
   ground: TransactionGround,
   transaction: Transaction,
-): Result<'transaction' | 'transactionTooLarge' | 'leaseNotFound' | 'leaseFull'> {
+): Result<'transaction' | 'transactionTooLarge' | 'leaseNotFound' | 'leaseFull' | 'quotaExceeded'> {
   const { keys, revision } = ground;
   const decided = decide(ground, transaction);
   for (const [lease, written] of leasedKeys(decided.operations)) {
@@ -47,6 +49,10 @@ export function runTransaction(
   run.all(decided.operations);
   if (run.readBytes > transactionReadBytesMax) {
     return { kind: 'transactionTooLarge' };
+  }
+  const overQuota = ground.growthRefusal(writes.addedBytes(), () => writes.freedBytes());
+  if (overQuota !== null) {
+    return overQuota;
   }
   const results = run.results.take();
   const { succeeded } = decided;

@@ -9,8 +9,8 @@ export const upgradeMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'src/state-machine/commands/command-codec.ts',
-        before: '        writer.text(key).block(value);\n      }\n',
-        after: '        writer.text(key).block(value);\n      }\n      writer.u8(1);\n',
+        before: '      writePut(writer, command);\n',
+        after: '      writePut(writer, command);\n      writer.u8(1);\n',
       },
       {
         file: 'src/state-machine/commands/command-codec.ts',

@@ -185,6 +185,7 @@ export class ReferenceState {
       case 'history':
       case 'lease':
       case 'lock':
+      case 'quota':
       case 'rights':
         return [];
     }
