@@ -1,4 +1,4 @@
-const notTrusted = 'no authority that this node trusts has signed its certificate';
+const notTrusted = 'its certificate is not signed by a CA that this node trusts';
 
 /** What is wrong with the certificate of the other side, by the codes of Node and OpenSSL. */
 const texts = new Map([
@@ -6,7 +6,8 @@ const texts = new Map([
   ['CERT_NOT_YET_VALID', 'its certificate is not valid yet, or the clock of this node is wrong'],
   ['CERT_SIGNATURE_FAILURE', notTrusted],
   ['DEPTH_ZERO_SELF_SIGNED_CERT', notTrusted],
-  ['ERR_TLS_CERT_ALTNAME_INVALID', 'its certificate does not have the name that was dialled'],
+  ['ERR_TLS_CERT_ALTNAME_INVALID', 'its certificate does not match the host name'],
+  ['INVALID_PURPOSE', 'the extended key usage of its certificate lacks clientAuth or serverAuth'],
   ['SELF_SIGNED_CERT_IN_CHAIN', notTrusted],
   ['UNABLE_TO_GET_ISSUER_CERT', notTrusted],
   ['UNABLE_TO_GET_ISSUER_CERT_LOCALLY', notTrusted],

@@ -2,7 +2,11 @@ import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { isOver } from './certificates.js';
 import type { CertificateFiles, Certificates } from './certificates.js';
-import { certificatesIn } from './read-pem.js';
+import { certificatesIn } from './pem.js';
+import type { PemCertificate } from './pem.js';
+
+/** Extended key usages (RFC 5280 §4.2.1.12). */
+const usageIds = { serverAuth: '1.3.6.1.5.5.7.3.1', clientAuth: '1.3.6.1.5.5.7.3.2' } as const;
 
 /** An operator is reminded this long before the end of a certificate, or in the last tenth of its time if that is shorter. In milliseconds. */
 const reminderMsMax = 14 * 24 * 3_600_000;
@@ -17,14 +21,12 @@ export function notesOf(files: CertificateFiles, certificates: Certificates, hos
   return [
     endNote(files, certificates),
     Date.parse(own.validFrom) > Date.now()
-      ? `${files.cert} is not valid before ${own.validFrom}, or the clock of this machine is wrong: others refuse it`
+      ? `${files.cert} is not valid before ${own.validFrom}, or the clock of this machine is wrong: clients and members will reject it`
       : null,
     isFor(own, host)
       ? null
-      : `${files.cert} is for ${own.subjectAltName ?? 'no name'}, and others dial ${host}: they refuse it. Make one with that name`,
-    isSigned(files, certificates)
-      ? null
-      : `${files.ca ?? ''} has no certificate of the authority that signed ${files.cert}: members with the same file refuse this node`,
+      : `${files.cert} is for ${own.subjectAltName ?? 'no name'}, but this node advertises ${host}: issue a certificate with that name`,
+    chainNote(files, certificates),
   ].filter((note) => note !== null);
 }
 
@@ -33,25 +35,50 @@ export function endNote({ cert }: CertificateFiles, certificates: Certificates):
   const { validFrom, validTo } = certificates.own;
   const reminderMs = Math.min(reminderMsMax, (Date.parse(validTo) - Date.parse(validFrom)) / 10);
   if (isOver(certificates)) {
-    return `${cert} has expired (${validTo}): others refuse it. Renew it`;
+    return `${cert} has expired (${validTo}): clients and members will reject it. Renew it`;
   }
   return isOver(certificates, Date.now() + reminderMs) ? `${cert} expires soon (${validTo}): renew it` : null;
+}
+
+/** Names the extended key usages that a certificate lacks. Members both accept and open connections with theirs. */
+export function usageNote({ cert }: CertificateFiles, { own }: Certificates, by: 'clients' | 'members'): string | null {
+  // Without the extension, every usage is allowed.
+  const allowed = own.keyUsage as readonly string[] | undefined;
+  const needed = by === 'members' ? (['serverAuth', 'clientAuth'] as const) : (['serverAuth'] as const);
+  const missing = needed.filter((usage) => allowed?.includes(usageIds[usage]) === false);
+  return missing.length === 0
+    ? null
+    : `${cert} lacks the extended key usage ${missing.join(' and ')}, so ${by} will reject it: issue a certificate with ${needed.join(' and ')}`;
 }
 
 function isFor(own: X509Certificate, host: string): boolean {
   return (isIP(host) === 0 ? own.checkHost(host) : own.checkIP(host)) !== undefined;
 }
 
-/** Follows the certificates between the node and an authority that members trust. */
-function isSigned({ cert: certPath, ca: caPath }: CertificateFiles, { cert, ca }: Certificates): boolean {
-  if (ca === null || caPath === null) {
-    return true;
+/** Whether the chain leads to a valid CA of the CA file. */
+function chainNote(files: CertificateFiles, { cert, ca, own }: Certificates): string | null {
+  if (ca === null || files.ca === null) {
+    return null;
   }
-  const authorities = certificatesIn(caPath, ca);
-  const [own, ...between] = certificatesIn(certPath, cert);
-  let last = own;
-  for (const next of between) {
-    last = last.checkIssued(next) ? next : last;
+  const chain = new Set([own]);
+  const sent = certificatesIn(files.cert, cert);
+  const trusted = certificatesIn(files.ca, ca);
+  const anchors: X509Certificate[] = [];
+  // The loop also visits what it adds.
+  for (const link of chain) {
+    issuersOf(link, sent).forEach((issuer) => chain.add(issuer));
+    anchors.push(...issuersOf(link, trusted));
   }
-  return authorities.some((authority) => last.checkIssued(authority) && last.verify(authority.publicKey));
+  if (anchors.length === 0) {
+    return `${files.ca} lacks the CA that signed ${files.cert}, so members with the same file will reject this node: add that CA, or append the missing intermediate certificate to ${files.cert}`;
+  }
+  return anchors.every((anchor) => isOver({ own: anchor }))
+    ? `the CA in ${files.ca} that signed ${files.cert} has expired: replace it`
+    : null;
+}
+
+function issuersOf(subject: X509Certificate, candidates: readonly PemCertificate[]): X509Certificate[] {
+  return candidates
+    .map(({ certificate }) => certificate)
+    .filter((issuer) => subject.checkIssued(issuer) && subject.verify(issuer.publicKey));
 }

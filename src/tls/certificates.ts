@@ -1,6 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
-import { certificatesIn, CertificateError, keyIn, readPemFile } from './read-pem.js';
+import { CertificateError, certificatesIn, keyPairIn, trustAnchorsIn } from './pem.js';
+import { readPemFile } from './read-pem.js';
 
 /** Paths of the files of one port. */
 export interface CertificateFiles {
@@ -26,21 +27,15 @@ export async function readCertificates({ cert, key, ca }: CertificateFiles): Pro
     readPemFile(key),
     ca === null ? null : readPemFile(ca),
   ]);
-  const [own] = certificatesIn(cert, certText);
-  if (ca !== null && caText !== null) {
-    certificatesIn(ca, caText);
-  }
-  // OpenSSL compares keys of one type alone.
-  if (!own.checkPrivateKey(keyIn(key, keyText))) {
-    throw new CertificateError(`${key} is not the key of ${cert}: give both of one pair`);
-  }
+  const pair = keyPairIn({ cert, key }, { cert: certText, key: keyText });
+  const anchors = ca === null || caText === null ? null : Buffer.from(trustAnchorsIn(ca, caText));
   try {
-    createSecureContext({ cert: certText, key: keyText });
+    createSecureContext({ cert: pair.cert, key: pair.key });
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    throw new CertificateError(`${cert} cannot be used for TLS (${reason}): make it anew`);
+    throw new CertificateError(`${cert} cannot be used for TLS (${reason}): issue a new certificate`);
   }
-  return { cert: certText, key: keyText, ca: caText, own };
+  return { cert: Buffer.from(pair.cert), key: Buffer.from(pair.key), ca: anchors, own: pair.own };
 }
 
 export function areSame(left: Certificates, right: Certificates): boolean {

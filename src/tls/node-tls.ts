@@ -1,8 +1,10 @@
+import { readFileSync } from 'node:fs';
 import { createSecureContext, rootCertificates } from 'node:tls';
 import type { ConnectionOptions, SecureContext } from 'node:tls';
 import { parseAddress } from '../lib/address.js';
 import type { Settings } from '../config/table/settings.js';
 import type { Certificates } from './certificates.js';
+import { trustAnchorsIn } from './pem.js';
 import { RenewedCertificates } from './renewed-certificates.js';
 import { tlsFiles } from './tls-files.js';
 
@@ -44,8 +46,8 @@ export class NodeTls {
   }
 
   /**
-   * For requests to the HTTP ports of other members, whose certificates can be of a public authority. The name is checked. This node
-   * shows the certificate that it has for them.
+   * For requests to the HTTP ports of other members, whose certificates can be from a public CA or one in NODE_EXTRA_CA_CERTS.
+   * The name is checked. This node shows the certificate that it has for them.
    */
   get memberCertificates(): Pick<ConnectionOptions, 'secureContext'> {
     const certificates = this.peers?.current;
@@ -54,7 +56,11 @@ export class NodeTls {
     }
     if (this.forMembers?.certificates !== certificates) {
       const { cert, key, ca } = certificates;
-      const secureContext = createSecureContext({ cert, key, ca: [...rootCertificates, ...(ca === null ? [] : [ca])] });
+      const secureContext = createSecureContext({
+        cert,
+        key,
+        ca: [...rootCertificates, ...extraCas(), ...(ca === null ? [] : [ca])],
+      });
       this.forMembers = { certificates, secureContext };
     }
     return { secureContext: this.forMembers.secureContext };
@@ -69,5 +75,16 @@ export class NodeTls {
   stop(): void {
     this.http?.stop();
     this.peers?.stop();
+  }
+}
+
+/** Node leaves these out of `rootCertificates`, and out of every context that names its own CAs. */
+function extraCas(): string[] {
+  const path = process.env.NODE_EXTRA_CA_CERTS;
+  try {
+    return path === undefined ? [] : [trustAnchorsIn(path, readFileSync(path))];
+  } catch {
+    // Node warns about an unusable file at startup, and runs without it too.
+    return [];
   }
 }

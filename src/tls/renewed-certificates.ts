@@ -1,8 +1,8 @@
 import { Logger } from '@nestjs/common';
-import { endNote, notesOf } from './certificate-notes.js';
+import { endNote, notesOf, usageNote } from './certificate-notes.js';
 import { areSame, describeAuthorities, describeCertificate, isOver, readCertificates } from './certificates.js';
 import type { CertificateFiles, Certificates } from './certificates.js';
-import { CertificateError } from './read-pem.js';
+import { CertificateError } from './pem.js';
 
 /** Pause between two looks at the files, in milliseconds. There is no event when a mounted Secret is replaced. */
 const intervalMs = 10_000;
@@ -109,9 +109,15 @@ export class RenewedCertificates {
 
   private logNotes(): void {
     if (this.use.isShared !== true) {
-      notesOf(this.files, this.present, this.use.host).forEach((note) => {
-        this.logger.warn(note);
-      });
+      const { by, host } = this.use;
+      // The CA file of the HTTP port is for client certificates. It need not have signed that of the node.
+      const files = by === 'clients' ? { ...this.files, ca: null } : this.files;
+      const notes = [...notesOf(files, this.present, host), usageNote(files, this.present, by)];
+      notes
+        .filter((note) => note !== null)
+        .forEach((note) => {
+          this.logger.warn(note);
+        });
     }
   }
 
@@ -127,7 +133,7 @@ export class RenewedCertificates {
     const { ca } = this.files;
     const isSaidElsewhere = this.use.isShared === true && (ca === null || !text.includes(ca));
     if (this.fault !== null && !this.isFaultLogged && !isSaidElsewhere) {
-      this.logger.error(`the former certificate stays in use: ${text}`);
+      this.logger.error(`the previous certificate stays in use: ${text}`);
     }
     this.isFaultLogged ||= this.fault !== null;
     this.fault = text;

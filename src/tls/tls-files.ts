@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { Settings } from '../config/table/settings.js';
 import type { CertificateFiles } from './certificates.js';
-import { CertificateError } from './read-pem.js';
+import { CertificateError } from './pem.js';
 
 type TlsSettings = Pick<
   Settings,
@@ -23,12 +23,12 @@ export function tlsFiles(settings: TlsSettings): TlsFiles {
   const ca = settings.peerTlsCa ?? inFolder('ca.crt');
   if (http === null && tlsClientCa !== null) {
     throw new CertificateError(
-      '--tls-client-ca needs a certificate of this node: give --tls-dir, or --tls-cert and --tls-key',
+      '--tls-client-ca requires a server certificate: set --tls-dir, or --tls-cert and --tls-key',
     );
   }
   if (peers === null ? settings.peerTlsCa !== null : ca === null) {
     throw new CertificateError(
-      '--peer-tls-cert, --peer-tls-key and --peer-tls-ca belong together: give all three, or --tls-dir',
+      '--peer-tls-cert, --peer-tls-key and --peer-tls-ca belong together: set all three, or --tls-dir',
     );
   }
   return { http: http && { ...http, ca: tlsClientCa }, peers: peers && ca !== null ? { ...peers, ca } : null };
@@ -39,7 +39,7 @@ function pair(flag: string, cert: string | null, key: string | null): { cert: st
     return null;
   }
   if (cert === null || key === null) {
-    throw new CertificateError(`--${flag}-cert and --${flag}-key belong together: give both`);
+    throw new CertificateError(`--${flag}-cert and --${flag}-key belong together: set both`);
   }
   return { cert, key };
 }

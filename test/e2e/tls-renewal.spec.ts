@@ -16,7 +16,7 @@ import type { Files } from '../support/replace-files.js';
 import { SecureClient } from '../support/secure-client.js';
 
 const timeoutMs = 60_000;
-const untrusted = 'no authority that this node trusts has signed its certificate';
+const untrusted = 'its certificate is not signed by a CA that this node trusts';
 const hosts = ['node0', 'node1', 'node2', 'node3', 'client'];
 
 type View = ClusterView & { readonly revision: number };

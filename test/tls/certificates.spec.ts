@@ -37,13 +37,20 @@ async function read({ cert = pair.cert, key = pair.key, ca = authority.cert }: {
 }
 
 describe('files as they come', () => {
-  it.each<[string, (text: string) => string]>([
+  it.each<[string, (text: string) => Text]>([
     ['Windows line ends', (text) => text.replaceAll('\n', '\r\n')],
     ['a byte order mark', (text) => `\ufeff${text}`],
     ['text before and behind', (text) => `Bag Attributes\n${text}\nthe end\n`],
+    ['no final newline', (text) => text.trim()],
+    ['indentation', (text) => text.replace(/^/gm, '    ')],
+    ['spaces for newlines', (text) => text.replaceAll('\n', ' ')],
+    ['escaped newlines', (text) => JSON.stringify(text)],
+    ['a block that is commented out', (text) => text.replace(/^(?=.)/gm, '# ') + text],
+    ['UTF-16', (text) => Buffer.from(`\ufeff${text}`, 'utf16le')],
   ])('are read with %s', async (_what, change) => {
-    const found = await read({ cert: change(pair.cert), ca: change(authority.cert) });
+    const found = await read({ cert: change(pair.cert), key: change(pair.key), ca: change(authority.cert) });
     expect(notesOf(files, found, 'host-01')).toEqual([]);
+    expect([found.cert, found.key, found.ca].map(String)).toEqual([pair.cert, pair.key, authority.cert]);
   });
 
   const rsa = generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey;
@@ -69,6 +76,12 @@ describe('files as they come', () => {
       () => ({ ca: `${authority.cert}${authority.cert.replace(/\n.{20}/, '\nAAAAAAAAAAAAAAAAAAAA')}` }),
       /certificate 2 in .*ca\.crt is damaged/,
     ],
+    [
+      'a truncated second CA',
+      () => ({ ca: authority.cert + authority.cert.slice(0, 200) }),
+      /certificate 2 .*truncated/,
+    ],
+    ['an encoded Secret', () => ({ ca: btoa(authority.cert) }), /base64 -d/],
     ['no certificate', () => ({ cert: 'none' }), /tls\.crt has no certificate in PEM form/],
   ])('are refused with the cause and the remedy: %s', async (_what, given, message) => {
     await expect(read(given())).rejects.toThrow(message);
@@ -80,7 +93,7 @@ describe('a certificate that can be used, and that others refuse', () => {
     ['its end', [-2, -1], 'host-01', /has expired/],
     ['an end that is near', [-95, 5], 'host-01', /expires soon/],
     ['a begin that is to come', [1, 100], 'host-01', /not valid before/],
-    ['another name', [-1, 100], 'host-02', /is for .*host-01.*others dial host-02/],
+    ['another name', [-1, 100], 'host-02', /is for .*host-01.*advertises host-02/],
   ])('is reported with %s', async (_what, [from, until], host, note) => {
     const issued = await issueCertificate(authority, ['host-01'], days(from, until));
     expect(notesOf(files, await read(issued), host)).toEqual([expect.stringMatching(note)]);
@@ -89,7 +102,7 @@ describe('a certificate that can be used, and that others refuse', () => {
   it('is reported where its authority is not among those that members trust', async () => {
     const other = await makeAuthority('test', days(-1, 100));
     expect(notesOf(files, await read({ ca: other.cert }), '127.0.0.1')).toEqual([
-      expect.stringMatching(/no certificate of the authority that signed/),
+      expect.stringMatching(/lacks the CA that signed/),
     ]);
   });
 });

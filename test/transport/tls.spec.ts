@@ -95,7 +95,7 @@ describe('members', () => {
 
   it('say whose certificate they refuse, and why', async () => {
     await pair(await secure(), await secure({ by: await makeAuthority('other', valid) }));
-    const reason = 'no authority that this node trusts has signed its certificate';
+    const reason = 'its certificate is not signed by a CA that this node trusts';
     const line = `connection from 127.0.0.1 to the peer port was refused: TLS failed: ${reason}`;
     await eventually(() => logger.with(line).length === 1, 'a refuses b');
   });
@@ -103,7 +103,7 @@ describe('members', () => {
   it('refuse a certificate with a name that is none of theirs', async () => {
     const names = ['*.raftdb.test'];
     const [a] = await pair(await secure({}, { names }), await secure({ names: ['b.clients.test', '127.0.0.1'] }));
-    await eventually(() => logger.with('none of the names of members').length > 0, 'a refuses b');
+    await eventually(() => logger.with('matches no name in --peer-tls-names').length > 0, 'a refuses b');
     await a.sees('b', 'up');
   });
 

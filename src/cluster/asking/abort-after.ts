@@ -17,7 +17,7 @@ export function abortAfter(ms: number, others: readonly AbortSignal[]): TimedAbo
     controller.abort();
   };
   const timer = setTimeout(() => {
-    controller.abort(new Error(`no answer within ${ms} ms`));
+    controller.abort(new Error(`no response within ${ms} ms`));
   }, ms);
   for (const other of others) {
     if (other.aborted) {

@@ -76,7 +76,7 @@ describe('a member that is asked', () => {
   test('is given up when its time is over, or the asker has enough', async () => {
     const url = await member(() => undefined);
     const late = askMember(url, { ...get, timeoutMs: 20 });
-    await expect(late).rejects.toMatchObject({ cause: new Error('no answer within 20 ms') });
+    await expect(late).rejects.toMatchObject({ cause: new Error('no response within 20 ms') });
     const stop = new AbortController();
     const stopped = askMember(url, { ...get, signal: stop.signal });
     stop.abort();
@@ -93,7 +93,7 @@ describe('a member that is asked', () => {
       response.on('drain', more);
       more();
     });
-    await expect(askMember(url, get)).rejects.toThrow('its answer does not end');
+    await expect(askMember(url, get)).rejects.toThrow('its response is too large');
     expect(await textOf(url.host, '/', get)).toBeNull();
   });
 });

@@ -125,7 +125,7 @@ async function readText(response: IncomingMessage): Promise<string> {
   for await (const chunk of response as AsyncIterable<Buffer>) {
     length += chunk.length;
     if (length > ANSWER_BYTES_MAX) {
-      throw new Error('its answer does not end');
+      throw new Error('its response is too large');
     }
     chunks.push(chunk);
   }

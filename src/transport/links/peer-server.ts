@@ -99,7 +99,7 @@ export class PeerServer extends ServerTCP {
         if (names.length === 0 || isNamed(socket.getPeerCertificate(), names)) {
           this.attach(socket);
         } else {
-          refuse(socket, 'its certificate has none of the names of members (peer-tls-names)');
+          refuse(socket, 'its certificate matches no name in --peer-tls-names');
         }
       },
       onPlain: (socket) => {

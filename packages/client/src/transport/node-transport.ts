@@ -5,29 +5,26 @@ import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import { Readable } from 'node:stream';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { keyPairIn, trustAnchorsIn } from '../../../../src/tls/pem.js';
 import { linesOf, NotSentError, Patience } from './transport.js';
 import type { HttpAnswer, HttpRequest, TlsOptions, Transport } from './transport.js';
 
 /** HTTP by Node's own client: `fetch` takes no authority, and refuses some ports. */
 export class NodeTransport implements Transport {
   private readonly http: HttpAgent;
-  private readonly https: HttpsAgent;
+  private https: HttpsAgent | undefined;
   private readonly places = new Map<URL, Place>();
 
   /** @param connect - Opens a connection in another way than by a port. */
-  constructor({ ca, cert, key }: TlsOptions = {}, connect?: () => Duplex) {
+  constructor(
+    private readonly tls: TlsOptions = {},
+    connect?: () => Duplex,
+  ) {
     // Nodes say after which time they close idle connections, and the agents close them before. Only sockets can be kept.
-    const kept = { keepAlive: connect === undefined };
-    this.http = new HttpAgent(kept);
+    this.http = new HttpAgent({ keepAlive: connect === undefined });
     if (connect !== undefined) {
       this.http.createConnection = connect;
     }
-    this.https = new HttpsAgent({
-      ...kept,
-      ...(ca === undefined ? {} : { ca: textOf(ca) }),
-      ...(cert === undefined ? {} : { cert: textOf(cert) }),
-      ...(key === undefined ? {} : { key: textOf(key) }),
-    });
   }
 
   send(sent: HttpRequest): Promise<HttpAnswer> {
@@ -66,7 +63,7 @@ export class NodeTransport implements Transport {
 
   close(): void {
     this.http.destroy();
-    this.https.destroy();
+    this.https?.destroy();
   }
 
   /** @throws NotSentError if a header or a TLS option is invalid. */
@@ -93,7 +90,7 @@ export class NodeTransport implements Transport {
       const prefix = pathname === '/' ? '' : pathname;
       const way =
         protocol === 'https:'
-          ? { request: httpsRequest, agent: this.https }
+          ? { request: httpsRequest, agent: (this.https ??= httpsAgent(this.tls)) }
           : { request: httpRequest, agent: this.http };
       place = { authority, host, port, prefix, ...way };
       this.places.set(base, place);
@@ -206,6 +203,10 @@ class NodeAnswer implements HttpAnswer {
   }
 }
 
-function textOf(pem: string | Uint8Array): string {
-  return typeof pem === 'string' ? pem : Buffer.from(pem).toString('latin1');
+/** An empty option counts as missing, as in Node. @throws CertificateError. */
+function httpsAgent({ ca = '', cert = '', key = '' }: TlsOptions): HttpsAgent {
+  const names = { cert: 'the TLS option "cert"', key: 'the TLS option "key"' };
+  const pair = cert.length === 0 && key.length === 0 ? undefined : keyPairIn(names, { cert, key });
+  const anchors = ca.length === 0 ? undefined : trustAnchorsIn('the TLS option "ca"', ca);
+  return new HttpsAgent({ keepAlive: true, ca: anchors, cert: pair?.cert, key: pair?.key });
 }
