@@ -9,16 +9,13 @@ const isNumber = (value: unknown): value is number => typeof value === 'number' 
 const isSignal = (value: unknown): boolean =>
   typeof value === 'object' && value !== null && 'aborted' in value && 'addEventListener' in value;
 
-const text: Check = [isText, 'a text'];
+const text: Check = [isText, 'a string'];
 const texts: Check = [
   (value) => isText(value) || (Array.isArray(value) && value.every(isText)),
-  'a text or a list of texts',
+  'a string or an array of strings',
 ];
 const yesOrNo: Check = [(value) => typeof value === 'boolean', 'true or false'];
-const revision: Check = [
-  (value) => Number.isSafeInteger(value) && (value as number) >= 0,
-  'a revision, which is a whole number',
-];
+const revision: Check = [(value) => Number.isSafeInteger(value) && (value as number) >= 0, 'a revision (an integer)'];
 const positive: Check = [(value) => isNumber(value) && value > 0, 'a number above 0, in milliseconds'];
 const anything: Check = [() => true, ''];
 
@@ -29,7 +26,7 @@ const checks = {
   endpoints: texts,
   idempotencyKey: text,
   ifMissing: yesOrNo,
-  ifRevision: [(value) => value === '*' || revision[0](value), "a revision, which is a whole number, or '*'"],
+  ifRevision: [(value) => value === '*' || revision[0](value), "a revision (an integer) or '*'"],
   initial: yesOrNo,
   json: [
     (value) => typeof value === 'object' && value !== null && 'parse' in value && 'stringify' in value,
@@ -41,18 +38,19 @@ const checks = {
   level: [(value) => ['stale', 'default', 'consistent'].includes(String(value)), "'stale', 'default' or 'consistent'"],
   minRevision: revision,
   onAttempt: [(value) => typeof value === 'function', 'a function'],
-  pageSize: [(value) => Number.isSafeInteger(value) && (value as number) > 0, 'a whole number above 0'],
+  onWait: [(value) => typeof value === 'function', 'a function'],
+  pageSize: [(value) => Number.isSafeInteger(value) && (value as number) > 0, 'an integer above 0'],
   prefixes: texts,
   previous: yesOrNo,
   progress: yesOrNo,
   revision,
-  signal: [isSignal, 'an AbortSignal: that of an AbortController is its `signal`'],
+  signal: [isSignal, 'an AbortSignal, such as `controller.signal`'],
   since: revision,
   timeoutMs: positive,
   tls: [(value) => typeof value === 'object', 'an object with `ca`, `cert` and `key`'],
   token: text,
   transport: [(value) => typeof value === 'object', 'a Transport'],
-  ttl: [isText, "a time with its unit, such as '30s'"],
+  ttl: [isText, "a duration with a unit, such as '30s'"],
   value: anything,
   waitMs: [(value) => isNumber(value) && value >= 0, 'a number, in milliseconds'],
 } as const satisfies Readonly<Record<string, Check>>;
@@ -75,11 +73,11 @@ export function checkOptions(method: string, options: object, names: readonly Op
       continue;
     }
     if (!(names as readonly string[]).includes(name)) {
-      throw new TypeError(`${method} has no option ${name}. It has: ${[...names].sort().join(', ')}.`);
+      throw new TypeError(`${method} has no option ${name}. Valid options: ${[...names].sort().join(', ')}.`);
     }
     const [fits, what] = checks[name as OptionName];
     if (!fits(value)) {
-      throw new TypeError(`${method}: ${name} is ${what}.`);
+      throw new TypeError(`${method}: ${name} must be ${what}.`);
     }
   }
 }
@@ -95,6 +93,6 @@ export function callOptionsOf({ signal, timeoutMs }: CallOptions): CallOptions {
 /** @throws TypeError for anything but a text, which a path or a query would take as its name. */
 export function requireText(what: string, value: unknown): void {
   if (typeof value !== 'string') {
-    throw new TypeError(`${what} is a text, not ${value === null ? 'null' : typeof value}.`);
+    throw new TypeError(`${what} must be a string, not ${value === null ? 'null' : typeof value}.`);
   }
 }

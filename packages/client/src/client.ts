@@ -18,6 +18,8 @@ import { Running } from './running.js';
 import { defaultTransport } from './transport/default-transport.js';
 import type { TlsOptions, Transport } from './transport/transport.js';
 import { CachedKeys } from './watching/cached-keys.js';
+import { requireSelection } from './watching/selection.js';
+import { watchFromNow } from './watching/watch-from-now.js';
 import { followHolder, watch } from './watching/watch.js';
 import type { WatchEvent, WatchOptions } from './watching/watch.js';
 import { newIdempotencyKey, Writer } from './writer.js';
@@ -68,7 +70,7 @@ export interface RetryOptions extends CallOptions {
 const clientNames = ['endpoints', 'token', 'tls', 'timeoutMs', 'attemptMs', 'onAttempt', 'json', 'transport'] as const;
 const readNames = ['level', 'minRevision', 'revision', ...callNames] as const;
 const watchNames = ['keys', 'prefixes', 'since', 'initial', 'previous', 'keysOnly', 'progress'] as const;
-const electionNames = ['ttl', 'value', 'signal'] as const;
+const electionNames = ['ttl', 'value', 'signal', 'onWait'] as const;
 
 /** How long a restoration may take once a node has begun it, in milliseconds. */
 const transferMs = 3_600_000;
@@ -168,11 +170,16 @@ export class RaftdbClient extends Writer {
 
   /**
    * Every change of keys, in order, none twice and none left out, also over lost connections. It goes on until the caller leaves the
-   * loop or closes the client.
+   * loop or closes the client. It starts at this call, and includes the keys that this client writes before the loop.
    */
   watch<Value = unknown>(options: WatchOptions = {}): AsyncGenerator<WatchEvent<Value>, void> {
     checkOptions('watch', options, [...watchNames, 'signal']);
-    return this.untilClosed(options, (signal) => watch<Value>(this.requester, { ...options, signal }));
+    requireSelection(options);
+    const open = (given: WatchOptions): AsyncGenerator<WatchEvent<Value>, void> =>
+      this.untilClosed(given, (signal) => watch<Value>(this.requester, { ...given, signal }));
+    return options.since === undefined && options.initial !== true
+      ? watchFromNow(this.requester, options, open)
+      : open(options);
   }
 
   /**
@@ -220,8 +227,8 @@ export class RaftdbClient extends Writer {
 
   /**
    * Runs `work` whenever this client leads, until `signal` aborts or the client is closed. The work should last as long as it leads: until
-   * `held.signal` aborts. Rejects if no node answers at first, and with what `work` throws while it leads, except for an outage of the
-   * store.
+   * `held.signal` aborts. Rejects if no node answers at first, and with what `work` throws while it leads, except for an outage or
+   * a full store.
    */
   elect(name: string, work: LockWork<unknown>): Promise<void>;
   elect(name: string, options: ElectionOptions, work: LockWork<unknown>): Promise<void>;
@@ -358,7 +365,7 @@ function readArguments<Options extends object, Result>(
 ): { readonly options: Options | Record<string, never>; readonly work: LockWork<Result> } {
   const [options, work] = given.length === 1 ? [{}, given[0]] : given;
   if (typeof work !== 'function') {
-    throw new TypeError('The last argument is the work: a function that runs under the lock.');
+    throw new TypeError('The last argument must be the function to run under the lock.');
   }
   return { options, work };
 }

@@ -4,7 +4,7 @@ import { durationMs as read } from '../../../src/lib/duration.js';
 export function durationMs(name: string, text: string): number {
   const ms = read(text.trim());
   if (ms === null) {
-    throw new TypeError(`${name} is a time with its unit, such as 30s: ${text} is none.`);
+    throw new TypeError(`${name} must be a duration with a unit, such as 30s, not ${text}.`);
   }
   return ms;
 }

@@ -57,7 +57,7 @@ function parse(text: string, scheme: 'http' | 'https'): URL {
   // The URL standard takes a number for an address: 8091 would be 0.0.31.155.
   const isNumber = /^(?:[a-z]+:\/\/)?\d+(?:[:/]|$)/i.test(text);
   if (isNumber || !URL.canParse(full) || !/^https?:$/.test(new URL(full).protocol)) {
-    throw noEndpoint(`${text} is no endpoint`);
+    throw noEndpoint(`${text} is not a valid endpoint`);
   }
   const url = new URL(full);
   if (!hasScheme && !/:\d+(?:\/|$)/.test(text)) {
@@ -68,7 +68,7 @@ function parse(text: string, scheme: 'http' | 'https'): URL {
 }
 
 function noEndpoint(what: string): RaftdbError {
-  return new RaftdbError(`${what}: give the addresses of the nodes, such as http://localhost:8091.`, {
+  return new RaftdbError(`${what}: specify the addresses of the nodes, such as http://localhost:8091.`, {
     code: 'INVALID_PARAMETER',
     status: null,
   });

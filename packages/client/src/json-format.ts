@@ -12,7 +12,9 @@ export function jsonOf(value: unknown, format: JsonFormat): string {
   const isLost = text === undefined || (text === 'null' && value !== null) || (text === '{}' && !isPlain(value));
   if (isLost) {
     const what = typeof value === 'object' && value !== null ? value.constructor.name : typeof value;
-    throw new TypeError(`A value is what JSON can hold: this one (${what}) would be stored as ${text ?? 'nothing'}.`);
+    throw new TypeError(
+      `A value must be JSON-serializable: this one (${what}) would be stored as ${text ?? 'nothing'}.`,
+    );
   }
   return text;
 }

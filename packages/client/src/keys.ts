@@ -28,7 +28,7 @@ export function encode(text: string): string {
   try {
     return encodeURIComponent(text);
   } catch {
-    throw new RaftdbError('A key is well-formed Unicode: a surrogate stands in a pair.', {
+    throw new RaftdbError('A key must be well-formed Unicode, without lone surrogates.', {
       code: 'INVALID_KEY',
       status: null,
     });

@@ -7,8 +7,10 @@ import type { ErrorCode } from './errors.js';
 import type { JsonFormat } from './json-format.js';
 import { pause } from './pause.js';
 import { Running } from './running.js';
+import { settlesWithin } from './settles-within.js';
 import { networkError } from './transport/network-error.js';
 import type { HttpAnswer, Transport } from './transport/transport.js';
+import { StartingWatches } from './watching/starting-watches.js';
 
 /** What happened to one attempt of a request, for logs and metrics. */
 export interface AttemptReport {
@@ -121,6 +123,7 @@ export class Requester {
   /** Why nothing is sent any more; null: requests are sent. */
   private ended: RaftdbError | null = null;
   private readonly cleanUps = new Running();
+  readonly startingWatches = new StartingWatches();
 
   constructor(private readonly options: RequesterOptions) {}
 
@@ -140,9 +143,7 @@ export class Requester {
 
   /** Ends all calls, those that are under way too. */
   async close(reason: RaftdbError): Promise<void> {
-    const waiting = new AbortController();
-    await Promise.race([this.cleanUps.ended(), pause(cleanUpMsMax, waiting.signal)]);
-    waiting.abort();
+    await settlesWithin(this.cleanUps.ended(), cleanUpMsMax);
     this.ended = reason;
     this.options.transport.close();
   }
@@ -300,6 +301,14 @@ function canRepeat({ method, idempotencyKey, isRepeatable = false }: Call): bool
 export function isOutage(error: unknown): error is RaftdbError {
   return error instanceof RaftdbError && isPassing(error);
 }
+
+/** Whether the store refuses to grow, because of its quota or its disk. That lasts until somebody frees space. */
+export function isStoreFull(error: unknown): boolean {
+  return error instanceof RaftdbError && error.status === 507;
+}
+
+/** Pause before background work retries at a full store, in milliseconds. */
+export const storeFullPauseMs = 1000;
 
 /** Whether another node, or the same one a moment later, may answer. */
 export function isPassing({ code, status }: RaftdbError): boolean {

@@ -119,7 +119,13 @@ export class Writer {
 
   /** Every write passes through here. */
   protected sendWrite<Body>(call: Call): Promise<Body> {
-    return this.requester.json<Body>(call);
+    const { requester } = this;
+    if (requester.startingWatches.isEmpty) {
+      return requester.json<Body>(call);
+    }
+    return requester.startingWatches
+      .wait(call.timeoutMs ?? requester.timeoutMs, call.signal)
+      .then((timeoutMs) => requester.json<Body>({ ...call, timeoutMs }));
   }
 
   /** Writes a key that cannot stand in a path. @throws RaftdbError `CONDITION_FAILED`. */
@@ -130,7 +136,7 @@ export class Writer {
     const transaction = { if: conditionsOf(write.key, options), then: [write] };
     const answer = await this.txn(transaction, callOptionsOf(options));
     if (!answer.succeeded) {
-      const message = 'The key is not as the condition says; nothing was changed. Read it again and decide.';
+      const message = 'The condition failed and nothing was changed. Read the key again before you retry.';
       throw new RaftdbError(message, { code: 'CONDITION_FAILED', status: 412 });
     }
     return answer;

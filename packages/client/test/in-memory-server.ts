@@ -33,3 +33,9 @@ export function optionsWithOutage(server: TestServer, isDown: (request: HttpRequ
   const down = new FetchTransport(() => Promise.resolve(Response.json({ code: 'NO_LEADER' }, init)));
   return optionsThrough(server, (request, send) => (isDown(request) ? down.send(request) : send()));
 }
+
+/** Options of a client for which the store has no space whenever `isFull` says so. */
+export function optionsWithFullStore(server: TestServer, isFull: (request: HttpRequest) => boolean): ClientOptions {
+  const full = new FetchTransport(() => Promise.resolve(Response.json({ code: 'STORAGE_FULL' }, { status: 507 })));
+  return optionsThrough(server, (request, send) => (isFull(request) ? full.send(request) : send()));
+}

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { FetchTransport, RaftdbClient } from '../src/index.js';
 import type { TestServer } from '../src/testing/test-server.js';
-import { optionsThrough, optionsWithOutage, startTestServer } from './in-memory-server.js';
+import { optionsThrough, optionsWithFullStore, optionsWithOutage, startTestServer } from './in-memory-server.js';
 
 const unavailable = { status: 503 };
 
@@ -121,5 +121,17 @@ it('does not work on a grant that an abandoned attempt has withdrawn', async () 
   await store.lock('job', async ({ fence }) => {
     expect(await holder()).toMatchObject({ fence });
   });
+  await store.close();
+});
+
+it('fails a lock at a full store, but keeps a candidate until there is space', async () => {
+  const reasons: (number | null)[] = [];
+  const ending = new AbortController();
+  const store = new RaftdbClient(optionsWithFullStore(server, () => reasons.length === 0));
+  await expect(store.lock('job', () => 'ran')).rejects.toMatchObject({ status: 507, mayHaveHappened: false });
+  await store.elect('job', { signal: ending.signal, onWait: ({ status }) => reasons.push(status) }, () => {
+    ending.abort();
+  });
+  expect([reasons, ending.signal.aborted]).toEqual([[507], true]);
   await store.close();
 });

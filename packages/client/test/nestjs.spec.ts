@@ -145,8 +145,8 @@ it('runs a job once in a time, and again where it has failed', async () => {
   await server.skip(24 * 3_600_000 - 1000);
   expect(await one.run('next day')).toBe('next day');
   expect(await two.run('next day')).toBeUndefined();
-  expect(() => WithLock('locks/a', { oncePer: '3 hours' })).toThrow(/oncePer is a time with its unit/);
-  expect(() => LeaderOnly('locks/a', { ttl: '30' })).toThrow(/ttl is a time with its unit/);
+  expect(() => WithLock('locks/a', { oncePer: '3 hours' })).toThrow(/oncePer must be a duration with a unit/);
+  expect(() => LeaderOnly('locks/a', { ttl: '30' })).toThrow(/ttl must be a duration with a unit/);
   other = two;
   expect([await one.skip(), skipped]).toEqual(['first', undefined]);
 });
@@ -257,10 +257,10 @@ it('tells of an outage once, and does then what was due', async () => {
   await isAway.promise;
   // The application itself hears of the error.
   await expect(app.get(Jobs).often()).rejects.toMatchObject({ code: 'UNREACHABLE' });
-  expect(lines).toEqual([expect.stringMatching(/^The store cannot be used.*the cable is cut/)]);
+  expect(lines).toEqual([expect.stringMatching(/^The store is unavailable.*the cable is cut/)]);
   isCut = false;
   await Promise.all([isBack.promise, isDone.promise]);
-  expect(lines[1]).toBe('The store can be used again.');
+  expect(lines[1]).toBe('The store is available again.');
 });
 
 it('does a job late after an outage, and the next one at its usual time', async () => {
@@ -338,9 +338,9 @@ it('works in the application that leads, and in the next one as soon as that end
       });
     });
   const first = await Promise.race([worked(one), worked(two)]);
-  const [other, place] = first === one ? [two, 0] : [one, 1];
+  const other = first === one ? two : one;
   const next = worked(other);
-  await apps[place]?.close();
+  await apps.find((app) => app.get(Queue) === first)?.close();
   expect(await next).toBe(other);
 });
 
@@ -376,13 +376,18 @@ it('tells a method of each change, in order', async () => {
 
 it('tells a method of several prefixes, once under all names of its class, and only where it leads', async () => {
   const heard: string[] = [];
+  const heardBoth = new Deferred<null>();
   @Injectable()
   class Listener {
     @LeaderOnly('locks/listener')
     @OnKeyChange('one/')
     @OnKeyChange('two/')
     hear({ key, revision }: KeyChange): Promise<unknown> {
-      return Promise.resolve(heard.push(`${key} ${revision}`));
+      heard.push(`${key} ${revision}`);
+      if (new Set(heard).size === 2) {
+        heardBoth.resolve(null);
+      }
+      return Promise.resolve();
     }
   }
   @Injectable({ scope: Scope.REQUEST })
@@ -393,10 +398,8 @@ it('tells a method of several prefixes, once under all names of its class, and o
     }
   }
   const app = await start([Listener, { provide: 'alias', useExisting: Listener }, Short]);
-  while (!['one/a', 'two/a'].every((key) => heard.some((each) => each.startsWith(key)))) {
-    // Nothing says when the application leads and listens.
-    await store.putMany({ 'one/a': heard.length, 'two/a': heard.length });
-  }
+  await store.putMany({ 'one/a': 1, 'two/a': 1 });
+  await heardBoth.promise;
   await app.close();
   expect(heard.filter((each, place) => heard.indexOf(each) !== place || !each.includes('/a '))).toEqual([]);
 });
@@ -492,7 +495,7 @@ it('starts without the store as it was told', async () => {
   expect(await load({ ...server.options(), copyFile, timeoutMs: 5000 })).toMatchObject({ db: { port: 5432 } });
   expect(existsSync(copyFile) && readFileSync(copyFile, 'utf8')).toBe('{"db":{"port":5432}}');
   expect(await load({ whenUnreachable: 'copy', copyFile })).toEqual({ db: { port: 5432 }, color: 'blue' });
-  await expect(load({ prefix: 'config' })).rejects.toThrow('ends with a slash: config/');
+  await expect(load({ prefix: 'config' })).rejects.toThrow('must end with a slash: config/');
   const issues = [{ message: 'is no color', path: ['color'] }];
   const arkType = Object.assign(() => issues, { '~standard': { validate: () => ({ issues }) } });
   await expect(load({ whenUnreachable: 'empty', schema: arkType })).rejects.toThrow('config/color: is no color');

@@ -11,7 +11,7 @@ import type { HttpRequest } from '../src/index.js';
 import { heldLock, WithLock } from '../src/nestjs/index.js';
 import { untilAborted } from '../src/pause.js';
 import type { TestServer } from '../src/testing/test-server.js';
-import { optionsThrough, optionsWithOutage, startTestServer } from './in-memory-server.js';
+import { optionsThrough, optionsWithFullStore, optionsWithOutage, startTestServer } from './in-memory-server.js';
 import { closeReplicas, startReplica } from './replicas.js';
 import { shiftWallClock } from './wall-clock.js';
 
@@ -131,6 +131,31 @@ describe('periods', () => {
     };
     const cutOff = await startReplica(Job, optionsWithOutage(server, isDown));
     await expect(cutOff.run()).rejects.toMatchObject({ code: 'NO_LEADER' });
+  });
+
+  it.each([
+    ['has space again', undefined],
+    ['stays full beyond the period', 'ran'],
+  ])('keeps the lock of an unrecorded run until the store %s', async (how, expected) => {
+    let isFull = true;
+    const first = await startReplica(
+      Job,
+      optionsWithFullStore(server, ({ path }) => isFull && path.startsWith('/txn')),
+    );
+    await expect(first.run()).rejects.toMatchObject({ status: 507 });
+    expect(await store.holder('l')).not.toBeNull();
+    isFull = how !== 'has space again';
+    shiftWallClock(isFull ? periodMs : 0);
+    expect(await job.run()).toBe(expected);
+  });
+
+  it('runs a scheduled job late if the store was too full for its lock', async () => {
+    let requests = 0;
+    const late = await startReplica(
+      Job,
+      optionsWithFullStore(server, () => (requests += 1) === 1),
+    );
+    expect(await Job.prototype.scheduled.call(late)).toBe('ran');
   });
 
   it('records a run whose lock is lost after its end', async () => {

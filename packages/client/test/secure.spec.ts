@@ -6,7 +6,9 @@ import { makeCertificates } from '../../../src/commands/make-certificates.js';
 import { startNode } from '../../../src/index.js';
 import type { RunningNode } from '../../../src/index.js';
 import { freePort } from '../../../src/embedded/free-port.js';
-import { RaftdbClient } from '../src/index.js';
+import { FetchTransport, RaftdbClient } from '../src/index.js';
+import type { ClientOptions } from '../src/index.js';
+import { RaftdbHealth } from '../src/nestjs/index.js';
 import { untilAborted } from '../src/pause.js';
 import { shiftWallClock } from './wall-clock.js';
 
@@ -64,4 +66,43 @@ it('names a revoked token as the cause of a lost lock', async () => {
   const error = await locked.catch((reason: unknown) => reason);
   await Promise.all([admin.close(), holder.close()]);
   expect(error).toMatchObject({ code: 'LOCK_LOST', message: expect.stringMatching(/token.*revoked/) });
+});
+
+it('is healthy only while its token is accepted', async () => {
+  const options = { endpoints: node.url, tls: { ca } };
+  const admin = new RaftdbClient({ ...options, token: `root.${secret}` });
+  const body = { name: 'probe', rules: [{ access: 'read', key: 'one' }] };
+  const { id, token } = await admin.request<{ id: string; token: string }>('POST', '/token', { body });
+  const [service, anonymous] = [new RaftdbClient({ ...options, token }), new RaftdbClient(options)];
+  const statusOf = async (client: RaftdbClient): Promise<string> =>
+    (await new RaftdbHealth(client).isHealthy('s', 20_000)).s.status;
+  expect([await statusOf(service), await statusOf(anonymous)]).toEqual(['up', 'down']);
+  await admin.request('DELETE', `/token/${id}`);
+  expect(await statusOf(service)).toBe('down');
+  await Promise.all([admin, service, anonymous].map((client) => client.close()));
+});
+
+it('reads CAs that were joined without a newline and saved as UTF-16', async () => {
+  const client = new RaftdbClient({ endpoints: node.url, tls: { ca: Buffer.from(ca.trim() + ca, 'utf16le') } });
+  await expect(client.ready()).resolves.toBeUndefined();
+  await client.close();
+});
+
+it.each<[string, Partial<ClientOptions>, string]>([
+  ['an untrusted certificate', {}, 'UNREACHABLE'],
+  ['a path in place of the CA', { tls: { ca: 'ca.crt' } }, 'INVALID_PARAMETER'],
+  ['a token that is no valid header', { token: 'a\nb' }, 'INVALID_PARAMETER'],
+])('knows that a write did not happen after %s', async (_name, options, code) => {
+  const client = new RaftdbClient({ endpoints: node.url, timeoutMs: 300, ...options });
+  await expect(client.put('a', 1)).rejects.toMatchObject({ code, mayHaveHappened: false });
+  await client.close();
+});
+
+it.each([
+  ['ENOTFOUND', false],
+  ['ECONNRESET', true],
+])('after %s in fetch, mayHaveHappened is %s', async (code, mayHaveHappened) => {
+  const transport = new FetchTransport(() => Promise.reject(new TypeError('fetch failed', { cause: { code } })));
+  const client = new RaftdbClient({ endpoints: node.url, timeoutMs: 1, transport });
+  await expect(client.put('a', 1)).rejects.toMatchObject({ mayHaveHappened });
 });

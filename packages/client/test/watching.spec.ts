@@ -87,3 +87,48 @@ it('tells the present keys also if the history ends while they arrive', async ()
   }
   await client.close();
 });
+
+it('includes a write between the call and the loop, also if the watch connects slowly', async () => {
+  const client = new RaftdbClient(
+    optionsThrough(server, async ({ path }, send) => {
+      await pause(path.startsWith('/watch') ? 200 : 0);
+      return send();
+    }),
+  );
+  const events = client.watch({ keys: 'a', signal: AbortSignal.timeout(20_000) });
+  await client.put('a', 1);
+  expect((await events.next()).value).toMatchObject({ changes: [{ key: 'a', value: 1 }] });
+  await client.close();
+});
+
+it('disconnects a watch that is ended before its loop', async () => {
+  const signals: (AbortSignal | null)[] = [];
+  const client = new RaftdbClient(
+    optionsThrough(server, ({ signal }, send) => {
+      signals.push(signal);
+      return send();
+    }),
+  );
+  await client.watch().return();
+  expect(signals.map((signal) => signal?.aborted)).toEqual([true]);
+  await client.close();
+});
+
+it.each([{ keys: [] }, { prefixes: [] }, { keys: [], prefixes: [] }])('refuses to watch %j', (options) => {
+  expect(() => store.watch(options)).toThrow(/is empty/);
+});
+
+it.each<[string, (index: number) => string]>([
+  ['numbered', (index) => `tenants/europe/${index}/settings`],
+  ['astral', (index) => `emoji/${String.fromCodePoint(0x1f300 + index)}`],
+])('watches exactly 1,000 %s keys', async (_name, keyOf) => {
+  const keys = Array.from({ length: 1000 }, (_, index) => keyOf(index));
+  const other = `${keyOf(555)}/other`;
+  await store.putMany([...keys, other].map((key) => [key, 0] as const));
+  const events = store.watch({ keys, initial: true });
+  expect((await events.next()).value).toHaveProperty('items.length', 1000);
+  await store.put(other, 1);
+  await store.putMany({ [other]: 2, [keyOf(7)]: 2 });
+  expect((await events.next()).value).toMatchObject({ changes: [{ key: keyOf(7) }] });
+  await events.return();
+});

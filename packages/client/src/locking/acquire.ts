@@ -14,6 +14,8 @@ export interface ElectionOptions {
   /** Shown to whoever asks who holds the lock. */
   readonly value?: unknown;
   readonly signal?: AbortSignal | undefined;
+  /** Called with each refusal after which the client keeps waiting: another holder, or in an election a full store. */
+  readonly onWait?: ((reason: RaftdbError) => void) | undefined;
 }
 
 export interface LockOptions extends ElectionOptions {
@@ -41,14 +43,18 @@ export async function acquire(requester: Requester, name: string, options: Waiti
   options.signal?.throwIfAborted();
   const request = new LockRequest(requester, name, bodyOf(options, requester.format));
   try {
-    return await untilGranted(request, options);
+    return await untilGranted(request, options, (reason) => options.onWait?.(reason));
   } catch (error) {
     requester.cleanUp(request.withdraw());
     throw error;
   }
 }
 
-async function untilGranted(request: LockRequest, options: Waiting): Promise<Answered<Lock>> {
+async function untilGranted(
+  request: LockRequest,
+  options: Waiting,
+  onWait: (reason: RaftdbError) => void,
+): Promise<Answered<Lock>> {
   const { waitMs = Infinity, signal } = options;
   const endMs = performance.now() + waitMs;
   const initialOutage = new InitialOutage();
@@ -64,6 +70,7 @@ async function untilGranted(request: LockRequest, options: Waiting): Promise<Ans
       }
       if (hasCode(error, 'LOCKED', 'LOCK_LOST')) {
         hasAnswered = true;
+        onWait(error);
         continue;
       }
       if (!isOutage(error)) {

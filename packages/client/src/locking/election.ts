@@ -1,6 +1,7 @@
 import { hasCode } from '../errors.js';
+import type { RaftdbError } from '../errors.js';
 import { pause } from '../pause.js';
-import { isOutage } from '../requester.js';
+import { isOutage, isStoreFull, storeFullPauseMs } from '../requester.js';
 import type { Requester } from '../requester.js';
 import { isFromNode } from './acquire.js';
 import type { ElectionOptions } from './acquire.js';
@@ -30,15 +31,19 @@ export async function elect(
     }
   };
   while (!isOver()) {
+    let pauseMs = electionPauseMs;
     try {
       await runWithLock(requester, name, { ...options, isKnown }, lead);
     } catch (error) {
-      if (!isOver() && !isTransient(error, isKnown)) {
+      if (isStoreFull(error)) {
+        options.onWait?.(error as RaftdbError);
+        pauseMs = storeFullPauseMs;
+      } else if (!isOver() && !isTransient(error, isKnown)) {
         throw error;
       }
       isKnown = true;
     }
-    await pause(electionPauseMs, signal).catch(() => undefined);
+    await pause(pauseMs, signal).catch(() => undefined);
   }
 }
 

@@ -80,7 +80,7 @@ export class HeldLease {
   lose(reason: string): void {
     if (!this.ended.aborted) {
       this.stop();
-      this.lost.abort(lostError(`${reason} Stop the work: somebody else may do it now.`));
+      this.lost.abort(lostError(`${reason} Stop the work: another client may have taken over.`));
     }
   }
 
@@ -131,7 +131,7 @@ export class HeldLease {
       return true;
     } catch (error) {
       if (hasCode(error, 'LEASE_NOT_FOUND')) {
-        this.lose('The lease has ended.');
+        this.lose('The lease has expired or was revoked.');
       } else if (hasCode(error, 'UNAUTHENTICATED')) {
         this.lose('The lease cannot be renewed: the token or client certificate has expired or was revoked.');
       } else if (hasCode(error, 'FORBIDDEN')) {

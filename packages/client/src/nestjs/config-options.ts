@@ -56,5 +56,5 @@ export async function checked<Values>(
     const names = path.map((part) => String(typeof part === 'object' ? part.key : part));
     return `${prefix}${names.join('/')}: ${message}`;
   });
-  throw new Error(`The stored configuration does not fit. ${faults.join('; ')}`);
+  throw new Error(`The stored configuration is invalid. ${faults.join('; ')}`);
 }

@@ -26,7 +26,9 @@ export function treeBelow(prefix: string, entries: Iterable<readonly [key: strin
 /** Sets a member whatever its name is, `__proto__` too. */
 function add<Value>(branch: Tree, name: string, value: Value, key: string): Value {
   if (Object.hasOwn(branch, name)) {
-    throw new Error(`${key.replace(/\/$/, '')} has a value, so no keys can stand below it: delete one of them.`);
+    throw new Error(
+      `${key.replace(/\/$/, '')} has a value, so it cannot have nested keys: delete the value or the nested keys.`,
+    );
   }
   Object.defineProperty(branch, name, { value, enumerable: true, configurable: true, writable: true });
   return value;

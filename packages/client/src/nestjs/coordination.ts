@@ -1,19 +1,19 @@
-import { Inject, Injectable, Logger } from '@nestjs/common';
-import type { BeforeApplicationShutdown, OnApplicationBootstrap } from '@nestjs/common';
-import { DiscoveryService, MetadataScanner } from '@nestjs/core';
-import { RaftdbClient } from '../client.js';
+import { Logger } from '@nestjs/common';
+import type { BeforeApplicationShutdown, OnApplicationShutdown } from '@nestjs/common';
+import type { RaftdbClient } from '../client.js';
 import { RaftdbError } from '../errors.js';
 import { messageOf } from '../message-of.js';
 import { pause } from '../pause.js';
-import { isOutage } from '../requester.js';
+import { isOutage, isStoreFull } from '../requester.js';
 import { Running } from '../running.js';
+import { settlesWithin } from '../settles-within.js';
 import { KeyCopy } from '../watching/key-copy.js';
-import { tellTimersApart } from './call.js';
 import type { Call } from './call.js';
 import { failurePauseMs, followKeys } from './followed-keys.js';
 import { Leadership } from './leadership.js';
 import { LockedCalls } from './locked-calls.js';
 import { metadata } from './metadata.js';
+import { lacks, runMocked } from './mock-client.js';
 import { Outage } from './outage.js';
 
 /** What has become of a key. */
@@ -47,52 +47,63 @@ export function dutiesOf(method: object): readonly Duty[] {
   return (metadata.getMetadata(DUTIES, method) ?? []) as readonly Duty[];
 }
 
-type Instance = Readonly<Record<string, unknown>>;
+/** How long startup waits for watches and elections, in milliseconds. An outage must not keep an application down. */
+export const startupMsMax = 5000;
+
+/** How long into a shutdown the requests in progress can still acquire locks, in milliseconds. */
+const graceMs = 5000;
 
 /** Pause before an application stands for election again, in milliseconds. */
 const retryPauseMs = 1000;
 
 /** Does what the decorators of an application say. */
-@Injectable()
-export class Coordination implements OnApplicationBootstrap, BeforeApplicationShutdown {
+export class Coordination implements BeforeApplicationShutdown, OnApplicationShutdown {
   private readonly logger = new Logger('Raftdb');
   private readonly ending = new AbortController();
+  private readonly graceOver = new AbortController();
+  private graceTimer: NodeJS.Timeout | undefined;
   private readonly leaderships = new Map<string, Leadership>();
   private readonly running = new Running();
   private readonly outage: Outage;
   readonly locks: LockedCalls;
 
-  constructor(
-    @Inject(RaftdbClient) private readonly client: RaftdbClient,
-    @Inject(DiscoveryService) private readonly discovery: DiscoveryService,
-    @Inject(MetadataScanner) private readonly scanner: MetadataScanner,
-  ) {
+  constructor(private readonly client: RaftdbClient) {
     this.outage = new Outage(client, this.logger, this.ending.signal);
-    this.locks = new LockedCalls(client, this.outage, this.ending.signal);
-  }
-
-  onApplicationBootstrap(): void {
-    const begun = new Set<unknown>();
-    for (const wrapper of [...this.discovery.getProviders(), ...this.discovery.getControllers()]) {
-      const instance: unknown = wrapper.instance;
-      // An alias has the instance of another provider.
-      if (typeof instance === 'object' && instance !== null && !begun.has(instance)) {
-        begun.add(instance);
-        this.begin(instance as Instance, wrapper.isDependencyTreeStatic() && !wrapper.isTransient);
-      }
-    }
+    this.locks = new LockedCalls(client, this.outage, this.ending.signal, this.graceOver.signal);
   }
 
   /** Lets the work end in order, while the application still answers requests. */
   async beforeApplicationShutdown(): Promise<void> {
-    this.ending.abort(new RaftdbError('The application ends.', { code: 'SHUTTING_DOWN', status: null }));
+    this.ending.abort(new RaftdbError('The application is shutting down.', { code: 'SHUTTING_DOWN', status: null }));
+    this.graceTimer ??= setTimeout(() => {
+      this.graceOver.abort(this.ending.signal.reason);
+    }, graceMs);
     await Promise.all([this.running.ended(), this.locks.ended()]);
+  }
+
+  onApplicationShutdown(): void {
+    clearTimeout(this.graceTimer);
+  }
+
+  /** Joins an election. Resolves when its first attempt has an outcome. */
+  async join(election: Election): Promise<void> {
+    if (!lacks(this.client, 'elect')) {
+      await this.leadershipOf(election).decided;
+    }
   }
 
   /** See `LeaderOnly`. */
   async ifLeading(election: Election, { isTimed, work }: Call): Promise<unknown> {
+    if (lacks(this.client, 'elect')) {
+      return runMocked(this.client, election.name, work);
+    }
+    const leadership = this.leadershipOf(election);
+    const waitMs = startupMsMax - (performance.now() - leadership.joinedMs);
+    if (!isTimed && !leadership.isDecided && waitMs > 0) {
+      await settlesWithin(leadership.decided, waitMs);
+    }
     try {
-      return await this.leadershipOf(election).run(work);
+      return await leadership.run(work);
     } catch (error) {
       if (!isTimed || !isOutage(error)) {
         throw error;
@@ -114,34 +125,18 @@ export class Coordination implements OnApplicationBootstrap, BeforeApplicationSh
     return leadership;
   }
 
-  /** @param isSingleton - Otherwise there is no instance yet that could hear of changes, only one with the methods of the class. */
-  private begin(instance: Instance, isSingleton: boolean): void {
-    for (const name of this.scanner.getAllMethodNames(Object.getPrototypeOf(instance) as object)) {
-      const method = instance[name];
-      if (typeof method !== 'function') {
-        continue;
-      }
-      tellTimersApart(instance, name, method);
-      for (const duty of dutiesOf(method)) {
-        const who = `${instance.constructor.name}.${name}`;
-        if (duty.kind === 'leader') {
-          this.leadershipOf(duty);
-        } else if (isSingleton) {
-          const tell = (change: KeyChange): unknown => (method as (heard: KeyChange) => unknown).call(instance, change);
-          this.tellChanges(duty, who, tell);
-        } else {
-          this.logger.warn(`${who} hears of no changes: its class has an instance for each request or user.`);
-        }
-      }
-    }
-  }
-
-  /** Tells of every change, in order and none twice. If changes were missed, it tells what has become of the keys. */
-  private tellChanges(
+  /**
+   * Tells of every change, in order and none twice. If changes were missed, it tells what has become of the keys.
+   * Resolves when the watch is established or has failed once.
+   */
+  async tellChanges(
     { prefix, options }: Extract<Duty, { kind: 'changes' }>,
     who: string,
     tell: (change: KeyChange) => unknown,
-  ): void {
+  ): Promise<void> {
+    if (lacks(this.client, 'watch')) {
+      return;
+    }
     let isTold = options.initial === true;
     const copy = new KeyCopy();
     const tellEach = async (keys: readonly string[]): Promise<void> => {
@@ -158,38 +153,46 @@ export class Coordination implements OnApplicationBootstrap, BeforeApplicationSh
         }
       }
     };
-    void followKeys(this.client, copy, {
-      prefix,
-      signal: this.ending.signal,
-      onEvent: async (changed) => {
-        if (isTold) {
-          await this.running.add(tellEach(changed));
-        }
-        isTold = true;
-      },
-      onError: (error) => {
-        this.logger.error(`${who}: ${messageOf(error)} Trying again.`);
-      },
+    await new Promise<void>((resolve) => {
+      void followKeys(this.client, copy, {
+        prefix,
+        signal: this.ending.signal,
+        onEvent: async (changed) => {
+          if (isTold) {
+            await this.running.add(tellEach(changed));
+          }
+          isTold = true;
+          resolve();
+        },
+        onError: (error) => {
+          this.logger.error(`${who}: ${messageOf(error)} Retrying.`);
+          resolve();
+        },
+      }).then(resolve);
     });
   }
 
-  /** Stands for election until the application ends, and again after errors. */
+  /** Stands for election until the application ends or the client is closed, and again after errors. */
   private async keepStanding(name: string, leadership: Leadership): Promise<void> {
     const { signal } = this.ending;
-    const isOver = (): boolean => signal.aborted;
-    while (!isOver()) {
+    do {
       let pauseMs = retryPauseMs;
       try {
-        await leadership.stand(signal);
+        await leadership.stand(signal, (reason) => {
+          if (isStoreFull(reason)) {
+            this.outage.warnFull(reason);
+          }
+        });
+        return;
       } catch (error) {
         if (isOutage(error)) {
           await this.outage.over(error);
         } else {
-          this.logger.error(`The election ${name}: ${messageOf(error)} Trying again.`);
+          this.logger.error(`Election ${name} failed: ${messageOf(error)} Retrying.`);
           pauseMs = failurePauseMs;
         }
       }
       await pause(pauseMs, signal).catch(() => undefined);
-    }
+    } while (!signal.aborted);
   }
 }

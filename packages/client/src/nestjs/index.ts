@@ -10,3 +10,4 @@ export type { HealthResult } from './raftdb-health.js';
 export { RaftdbModule } from './raftdb.module.js';
 export type { RaftdbModuleOptions } from './raftdb.module.js';
 export { storedConfig } from './stored-config.js';
+export { attachClient } from './wrap-method.js';

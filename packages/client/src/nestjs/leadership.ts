@@ -1,5 +1,6 @@
 import { hostname } from 'node:os';
 import type { RaftdbClient } from '../client.js';
+import type { RaftdbError } from '../errors.js';
 import type { HeldLock } from '../locking/lock.js';
 import { untilAborted } from '../pause.js';
 import { Running } from '../running.js';
@@ -11,6 +12,10 @@ export class Leadership {
   private held: HeldLock | null = null;
   private readonly running = new Running();
   private readonly nested = new CallQueue();
+  private readonly decision = new AbortController();
+  /** Resolves when the first attempt has won, lost or failed. */
+  readonly decided = untilAborted(this.decision.signal);
+  readonly joinedMs = performance.now();
 
   constructor(
     private readonly client: RaftdbClient,
@@ -18,9 +23,23 @@ export class Leadership {
     private readonly ttl: string | undefined,
   ) {}
 
+  get isDecided(): boolean {
+    return this.decision.signal.aborted;
+  }
+
   /** Stands for election until `signal` aborts. */
-  async stand(signal: AbortSignal): Promise<void> {
-    await this.client.elect(this.name, { ttl: this.ttl, value: hostname(), signal }, (held) => this.lead(held));
+  async stand(signal: AbortSignal, onRefused: (reason: RaftdbError) => void): Promise<void> {
+    const onWait = (reason: RaftdbError): void => {
+      this.decision.abort();
+      onRefused(reason);
+    };
+    try {
+      await this.client.elect(this.name, { ttl: this.ttl, value: hostname(), signal, onWait }, (held) =>
+        this.lead(held),
+      );
+    } finally {
+      this.decision.abort();
+    }
   }
 
   /** Runs `work` if this application leads. @returns Its result; undefined if another one leads. */
@@ -35,6 +54,7 @@ export class Leadership {
   /** Leads until the lock is lost or the application ends. Nobody else leads before the work has ended. */
   private async lead(held: HeldLock): Promise<void> {
     this.held = held;
+    this.decision.abort();
     await untilAborted(held.signal);
     this.held = null;
     await this.running.ended();

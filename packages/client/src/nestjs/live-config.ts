@@ -48,7 +48,7 @@ export class LiveConfig<Values extends object> implements OnApplicationShutdown 
         }
       },
       onError: (error) => {
-        this.logger.error(`${options.prefix} cannot be followed: ${messageOf(error)} The former values stay.`);
+        this.logger.error(`${options.prefix} cannot be watched: ${messageOf(error)} Keeping the previous values.`);
       },
     });
   }
@@ -100,7 +100,7 @@ export class LiveConfig<Values extends object> implements OnApplicationShutdown 
       this.current = await checked(stored, options);
       await keepCopy(options, stored);
     } catch (error) {
-      this.logger.error(`${messageOf(error)} The former values stay.`);
+      this.logger.error(`${messageOf(error)} Keeping the previous values.`);
       return;
     }
     for (const listener of this.listeners) {

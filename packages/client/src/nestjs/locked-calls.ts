@@ -4,12 +4,13 @@ import { hasCode } from '../errors.js';
 import type { LockOptions } from '../locking/acquire.js';
 import type { HeldLock } from '../locking/lock.js';
 import { pause } from '../pause.js';
-import { isOutage } from '../requester.js';
+import { isOutage, isStoreFull, storeFullPauseMs } from '../requester.js';
 import { Running } from '../running.js';
 import { CallQueue } from './call-queue.js';
 import type { Call } from './call.js';
 import { runHolding, scopeOfCaller, scopesOfCallers } from './held-lock.js';
 import type { LockScope } from './held-lock.js';
+import { completeLock, lacks, runMocked } from './mock-client.js';
 import type { Outage } from './outage.js';
 import { PeriodMark } from './period-mark.js';
 
@@ -37,11 +38,15 @@ export class LockedCalls {
   /** Jobs whose time came while the store was away, and when it last did, by `Date.now()`. */
   private readonly owed = new Map<string, number>();
 
-  /** @param ending - Aborts when the application ends. Then no call waits for a lock at the store any more. */
+  /**
+   * @param ending - Aborts when shutdown begins. It ends the waits and signals the work of all calls up to then.
+   * @param graceOver - The same for later calls, which come from requests that the application has already accepted.
+   */
   constructor(
     private readonly client: RaftdbClient,
     private readonly outage: Outage,
     private readonly ending: AbortSignal,
+    private readonly graceOver: AbortSignal,
   ) {}
 
   /** Resolves when all calls have ended. */
@@ -51,6 +56,9 @@ export class LockedCalls {
 
   /** See `WithLock`. */
   run(name: string, options: WithLockOptions, call: Call): Promise<unknown> {
+    if (lacks(this.client, 'lock')) {
+      return runMocked(this.client, name, call.work);
+    }
     return this.running.add(this.runOrSkip(name, options, call));
   }
 
@@ -63,7 +71,7 @@ export class LockedCalls {
       return call.work();
     };
     try {
-      return await this.runExclusively(name, { ...lock, ...waiting }, (scope) =>
+      return await this.runExclusively(name, { ...lock, ...waiting, signal: this.signalFor(call) }, (scope) =>
         oncePer === undefined ? work() : this.runOnce(scope, oncePer, { ...call, work }),
       );
     } catch (error) {
@@ -76,10 +84,22 @@ export class LockedCalls {
       if (!call.isTimed || !isTransient(error, options)) {
         throw error;
       }
-      const isBack = isOutage(error) ? this.outage.over(error) : pause(retryPauseMs);
+      const isBack = this.untilRetry(error);
       // A late job waits for its lock in any case: the holder may be a leftover of the outage that does no work.
       return oncePer === undefined ? undefined : this.runLate(name, { ttl: lock.ttl, oncePer }, call, isBack);
     }
+  }
+
+  private signalFor({ isTimed }: Call): AbortSignal {
+    return this.ending.aborted && !isTimed ? this.graceOver : this.ending;
+  }
+
+  private untilRetry(error: unknown): Promise<void> {
+    if (isStoreFull(error)) {
+      this.outage.warnFull(error);
+      return pause(storeFullPauseMs, this.ending).catch(() => undefined);
+    }
+    return isOutage(error) ? this.outage.over(error) : pause(retryPauseMs);
   }
 
   /** Runs `work` under the lock. Nested calls that it does not await keep the lock, but do not delay the result. */
@@ -105,7 +125,7 @@ export class LockedCalls {
       // Whoever holds the lock already would wait for itself at the store.
       const released =
         caller === undefined
-          ? client.lock(name, { ...options, signal: this.ending }, hold)
+          ? client.lock(name, options, (held) => hold(completeLock(client, name, held)))
           : caller.nested.run(() => hold(caller.held), options.waitMs, this.endOfNestedWait(caller));
       this.running.add(released).then(resolve, reject);
     });
@@ -147,14 +167,16 @@ export class LockedCalls {
     try {
       await mark.write(startedMs);
     } catch (error) {
-      if (!isOutage(error) || this.ending.aborted) {
+      if (!(isOutage(error) || isStoreFull(error)) || this.ending.aborted) {
         throw error;
       }
-      void this.outage.over(error);
+      void this.untilRetry(error);
       const write = (): Promise<void> => mark.write(startedMs);
-      if (!(await retryDuringOutage(write, held.signal))) {
-        // The lock does not expire while the store is down. Released before the mark is stored, it would let the next holder repeat the run.
-        void nested.run(() => retryDuringOutage(write, this.ending));
+      if (!(await retryWhile(isOutage, write, held.signal))) {
+        // The lock does not expire while the store is down or full. Released before the mark is stored, it would let the next holder
+        // repeat the run. A store can stay full, so that wait ends with the period.
+        const mayPass = (next: unknown): boolean => isOutage(next) || (isStoreFull(next) && mark.isCurrent(startedMs));
+        void nested.run(() => retryWhile(mayPass, write, this.ending));
         // If only this replica is cut off, another one repeats the run, and only one call of a period may succeed.
         throw error;
       }
@@ -163,23 +185,27 @@ export class LockedCalls {
   }
 }
 
-/** @returns Whether the write succeeded before the signal aborted or an error other than an outage occurred. */
-async function retryDuringOutage(write: () => Promise<void>, signal: AbortSignal): Promise<boolean> {
+/** @returns Whether the write succeeded before the signal aborted or an error occurred that `mayPass` rejects. */
+async function retryWhile(
+  mayPass: (error: unknown) => boolean,
+  write: () => Promise<void>,
+  signal: AbortSignal,
+): Promise<boolean> {
   while (!signal.aborted) {
     try {
       await write();
       return true;
     } catch (error) {
-      if (!isOutage(error)) {
+      if (!mayPass(error)) {
         return false;
       }
+      await pause(isStoreFull(error) ? storeFullPauseMs : retryPauseMs, signal).catch(() => undefined);
     }
-    await pause(retryPauseMs);
   }
   return false;
 }
 
 /** Whether an error that kept a scheduled call from starting passes by itself. Only a job with `oncePer` asks again for a lost lock. */
 function isTransient(error: unknown, { oncePer }: WithLockOptions): boolean {
-  return isOutage(error) || (oncePer !== undefined && hasCode(error, 'LOCK_LOST'));
+  return isOutage(error) || isStoreFull(error) || (oncePer !== undefined && hasCode(error, 'LOCK_LOST'));
 }

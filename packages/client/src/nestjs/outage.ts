@@ -1,14 +1,19 @@
 import type { Logger } from '@nestjs/common';
 import type { RaftdbClient } from '../client.js';
 import type { RaftdbError } from '../errors.js';
+import { messageOf } from '../message-of.js';
 import { pause } from '../pause.js';
 
 /** Pause between two looks whether the store is back, in milliseconds. */
 const retryPauseMs = 1000;
 
+/** Interval of the warnings about a full store, in milliseconds. */
+const fullWarningMs = 60_000;
+
 /** Times without the store. The log has one line when such a time begins, and one when it is over. */
 export class Outage {
   private present: Promise<void> | null = null;
+  private warnedFullMs = -Infinity;
 
   constructor(
     private readonly client: RaftdbClient,
@@ -24,13 +29,21 @@ export class Outage {
     return this.present;
   }
 
+  /** A full store is ready, so only a retry can show that it has space again. */
+  warnFull(error: unknown): void {
+    if (performance.now() - this.warnedFullMs >= fullWarningMs) {
+      this.warnedFullMs = performance.now();
+      this.logger.warn(`The store is full, so jobs and elections are paused: ${messageOf(error)}`);
+    }
+  }
+
   private async wait({ message }: RaftdbError): Promise<void> {
     const { client, logger, signal } = this;
     const isEnding = (): boolean => signal.aborted;
     if (isEnding()) {
       return;
     }
-    logger.warn(`The store cannot be used, and jobs wait for it: ${message}`);
+    logger.warn(`The store is unavailable, so jobs are paused: ${message}`);
     while (!isEnding()) {
       await pause(retryPauseMs, signal).catch(() => undefined);
       const isBack = await client.ready({ signal }).then(
@@ -38,7 +51,7 @@ export class Outage {
         () => false,
       );
       if (isBack) {
-        logger.log('The store can be used again.');
+        logger.log('The store is available again.');
         return;
       }
     }

@@ -92,6 +92,11 @@ export class PeriodMark {
     }
   }
 
+  /** Whether a run that started at `startedMs` would still cover a call that is made now. */
+  isCurrent(startedMs: number): boolean {
+    return Date.now() < startedMs + this.coveredMs;
+  }
+
   private async readAlias(): Promise<Item | undefined> {
     try {
       return await this.client.getItem(this.alias, { level: 'consistent' });

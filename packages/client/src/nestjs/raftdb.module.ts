@@ -4,7 +4,10 @@ import { DiscoveryModule } from '@nestjs/core';
 import { RaftdbClient } from '../client.js';
 import type { ClientOptions } from '../client.js';
 import { Coordination } from './coordination.js';
+import { DecoratedProviders } from './decorated-providers.js';
+import { ErrorFilter } from './error-filter.js';
 import { COORDINATION } from './metadata.js';
+import { lacks } from './mock-client.js';
 import { RaftdbHealth } from './raftdb-health.js';
 
 /** Options of the client, or its endpoints alone. */
@@ -34,7 +37,9 @@ const Configurable: ConfigurableModuleCls<RaftdbModuleOptions, 'forRoot', 'creat
       inject: [MODULE_OPTIONS_TOKEN],
       useFactory: (options: RaftdbModuleOptions) => new RaftdbClient(options),
     },
-    { provide: COORDINATION, useClass: Coordination },
+    { provide: COORDINATION, inject: [RaftdbClient], useFactory: (client: RaftdbClient) => new Coordination(client) },
+    DecoratedProviders,
+    ErrorFilter,
     RaftdbHealth,
   ],
   exports: [RaftdbClient, COORDINATION, RaftdbHealth],
@@ -46,6 +51,8 @@ export class RaftdbModule extends Configurable implements OnApplicationShutdown 
 
   /** After the last request was answered. */
   async onApplicationShutdown(): Promise<void> {
-    await this.client.close();
+    if (!lacks(this.client, 'close')) {
+      await this.client.close();
+    }
   }
 }

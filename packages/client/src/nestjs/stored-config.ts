@@ -28,7 +28,7 @@ export async function valuesAtStart<Values>(
   options: StoredConfigOptions<Values>,
 ): Promise<StartValues<Values>> {
   if (!/(^|\/)$/.test(options.prefix)) {
-    throw new Error(`The prefix of a configuration ends with a slash: ${options.prefix}/`);
+    throw new Error(`A configuration prefix must end with a slash: ${options.prefix}/`);
   }
   if (options.whenUnreachable === 'copy') {
     // An outage would be too late to find out.
@@ -57,7 +57,7 @@ async function read(client: RaftdbClient, options: StoredConfigOptions<unknown>)
       if (!isOutage(error) || whenUnreachable === 'fail') {
         throw error;
       }
-      const next = { wait: 'Waiting.', empty: 'Going on without them.', copy: 'Going on with the last known ones.' };
+      const next = { wait: 'Waiting.', empty: 'Starting without them.', copy: 'Starting with the last known values.' };
       logger.warn(`The values of ${prefix} cannot be read: ${error.message} ${next[whenUnreachable]}`);
       if (whenUnreachable !== 'wait') {
         return null;
@@ -91,7 +91,7 @@ export async function keepCopy({ copyFile }: StoredConfigOptions<unknown>, store
     await writeFile(draft, JSON.stringify(stored), { mode: 0o600, flush: true });
     await rename(draft, copyFile);
   } catch (error) {
-    logger.error(`The last known configuration cannot be kept: ${messageOf(error)}`);
+    logger.error(`The last known configuration cannot be saved: ${messageOf(error)}`);
   }
 }
 

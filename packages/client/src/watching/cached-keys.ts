@@ -22,7 +22,7 @@ export class CachedKeys<Value = unknown> extends KeyCopy<Value> {
   ): Promise<CachedKeys<Value>> {
     const copy = new CachedKeys<Value>(signal);
     const timer = startTimer(() => {
-      const message = 'The keys did not come in time. If they are many, give a larger timeoutMs.';
+      const message = 'Loading the keys timed out. If there are many, increase timeoutMs.';
       copy.ending.abort(new RaftdbError(message, { code: 'UNREACHABLE', status: null }));
     }, timeoutMs);
     try {

@@ -1,8 +1,10 @@
 import type { Change, Holder, Item } from '../../../../src/api/answers.js';
 import { hasCode, RaftdbError } from '../errors.js';
-import { encode, queryOf } from '../keys.js';
+import { queryOf } from '../keys.js';
 import type { CallOptions, Requester } from '../requester.js';
 import { lasting } from './lines.js';
+import { selectionOf } from './selection.js';
+import type { Selected } from './selection.js';
 
 /**
  * What a watch tells.
@@ -18,10 +20,7 @@ export type WatchEvent<Value = unknown> =
   | { readonly type: 'present'; readonly revision: number; readonly items: readonly Item<Value>[] }
   | { readonly type: 'gone' | 'progress'; readonly revision: number };
 
-export interface WatchOptions extends Omit<CallOptions, 'timeoutMs'> {
-  readonly keys?: string | readonly string[] | undefined;
-  /** Without keys and prefixes all changes are told. */
-  readonly prefixes?: string | readonly string[] | undefined;
+export interface WatchOptions extends Selected, Omit<CallOptions, 'timeoutMs'> {
   /** Begins after this revision. Default: now. */
   readonly since?: number | undefined;
   /** Tells the present keys first. */
@@ -79,8 +78,9 @@ async function* eventsFrom<Value>(
 ): AsyncGenerator<WatchEvent<Value>, void> {
   let cursor = since;
   let parts: Change<Value>[] = [];
+  const { query, includes } = selectionOf(options);
   const isPresent = (): boolean => cursor === null && options.initial === true;
-  for await (const line of lasting<Value>(requester, () => pathFor(options, cursor), options.signal)) {
+  for await (const line of lasting<Value>(requester, () => pathFor(options, query, cursor), options.signal)) {
     if (line === 'broken') {
       // What belongs to a revision that was cut comes again.
       parts = [];
@@ -90,10 +90,10 @@ async function* eventsFrom<Value>(
     switch (line.event) {
       case 'change':
         // The server splits events at 1 MiB, which keeps their changes below the limit on arguments.
-        parts.push(...line.changes);
+        parts.push(...line.changes.filter(includes));
         if (line.more !== true) {
           cursor = revision;
-          yield { type: 'change', revision, changes: parts };
+          yield eventOf(revision, parts);
           parts = [];
         }
         break;
@@ -111,12 +111,16 @@ async function* eventsFrom<Value>(
         }
         break;
       case 'gone':
-        throw new RaftdbError('The client was too slow for the history.', { code: 'REVISION_GONE', status: null });
+        throw new RaftdbError('The watch fell behind the retained history.', { code: 'REVISION_GONE', status: null });
       case 'holder':
       case 'end':
       // The next answer says more.
     }
   }
+}
+
+function eventOf<Value>(revision: number, changes: readonly Change<Value>[]): WatchEvent<Value> {
+  return changes.length === 0 ? { type: 'progress', revision } : { type: 'change', revision, changes };
 }
 
 /** The key as it is after a change. */
@@ -125,17 +129,10 @@ export function itemOf<Value>(change: Extract<Change<Value>, { type: 'put' }>): 
   return item;
 }
 
-function pathFor(
-  { keys = [], prefixes = [], initial, previous, keysOnly }: WatchOptions,
-  cursor: number | null,
-): string {
+function pathFor({ initial, previous, keysOnly }: WatchOptions, named: string, cursor: number | null): string {
   const begin = cursor === null ? { initial } : { since: cursor };
   const query = queryOf({ ...begin, previous, keysOnly });
-  const named = [
-    ...[keys].flat().map((key) => `key=${encode(key)}`),
-    ...[prefixes].flat().map((prefix) => `prefix=${encode(prefix)}`),
-  ];
-  return `/watch${query}${named.length === 0 ? '' : (query === '' ? '?' : '&') + named.join('&')}`;
+  return `/watch${query}${named.length === 0 ? '' : (query === '' ? '?' : '&') + named}`;
 }
 
 /** See `RaftdbClient.followHolder`. */

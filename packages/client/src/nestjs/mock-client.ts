@@ -1,0 +1,24 @@
+import type { RaftdbClient } from '../client.js';
+import type { HeldLock } from '../locking/lock.js';
+import { CallQueue } from './call-queue.js';
+import { runHolding } from './held-lock.js';
+
+/** True only for a mock that a test provides in place of the client. The module then leaves out what needs the method. */
+export function lacks(client: Partial<RaftdbClient>, method: 'lock' | 'elect' | 'watch' | 'close'): boolean {
+  return client[method] === undefined;
+}
+
+/** Runs a decorated method as if it held its lock. */
+export function runMocked(client: RaftdbClient, name: string, work: () => unknown): Promise<unknown> {
+  return runHolding({ held: completeLock(client, name), client, nested: new CallQueue(), isExclusive: true }, work);
+}
+
+/** Returns a real lock as it is. What a mocked `lock()` passes becomes a lock that is never lost and writes to the mock. */
+export function completeLock(client: RaftdbClient, name: string, given: Partial<HeldLock> = {}): HeldLock {
+  if (given.throwIfLost !== undefined) {
+    return given as HeldLock;
+  }
+  const { signal } = new AbortController();
+  const defaults = { name, fence: 1, remainingMs: Infinity, signal, lost: signal, throwIfLost: () => undefined };
+  return Object.setPrototypeOf({ ...defaults, ...given }, client) as HeldLock;
+}
