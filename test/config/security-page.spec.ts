@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
 import { settingTable } from '../../src/config/table/settings.js';
 
-const page = readFileSync('docs/security.md', 'utf8');
+const page = ['security', 'tls', 'tokens'].map((name) => readFileSync(`docs/${name}.md`, 'utf8')).join('\n');
 
 /** A setting or a route that was renamed would leave the page wrong where it matters most. */
-it('docs/security.md names settings and routes that there are', () => {
+it('the security pages name settings and routes that there are', () => {
   const { paths } = JSON.parse(readFileSync('test/http/openapi.json', 'utf8')) as { readonly paths: object };
   const known = new Set([...settingTable.flatMap(({ flag, env }) => [flag, env])]);
   const settings = [...page.matchAll(/`(--[a-z-]+|RAFTDB_[A-Z_]+)`/g)].map(([, name = '']) => name);
