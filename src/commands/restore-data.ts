@@ -4,6 +4,7 @@ import { Logger } from '@nestjs/common';
 import { digestOf } from '../services/auth/credentials.js';
 import { leftOutText, refusalTexts, RestoreSteps } from '../services/backup/restore-steps.js';
 import type { RestoreRequest } from '../config/reading/offline-commands.js';
+import { usableBytes } from '../config/table/memory-budget.js';
 import type { Settings } from '../config/table/settings.js';
 import { foundingHardState, foundingMembers, foundingPosition, newClusterId } from '../consensus/start/founding.js';
 import { storageOptions } from '../consensus/consensus.module.js';
@@ -26,7 +27,7 @@ const progressMs = 1000;
  */
 export async function restoreData(request: RestoreRequest, settings: Settings): Promise<void> {
   await runOffline('Restore', settings, async (logger) => {
-    const { store, leftOut } = await readBackup(request);
+    const { store, leftOut } = await readBackup(request, settings);
     if (settings.rootTokenFile !== null) {
       requireTokens(store, settings.rootTokenFile);
     }
@@ -51,7 +52,10 @@ function requireTokens(store: KeyValueStore, secret: string): void {
 }
 
 /** @throws MalformedBytesError if the file is not a complete backup, StorageError if it cannot be read. */
-async function readBackup({ file, bump }: RestoreRequest): Promise<{ store: KeyValueStore; leftOut: number }> {
+async function readBackup(
+  { file, bump }: RestoreRequest,
+  settings: Settings,
+): Promise<{ store: KeyValueStore; leftOut: number }> {
   const { size } = await stat(file).catch(unreadable);
   const store = new KeyValueStore();
   const steps = new RestoreSteps('restore', bump);
@@ -78,6 +82,7 @@ async function readBackup({ file, bump }: RestoreRequest): Promise<{ store: KeyV
   try {
     for await (const piece of createReadStream(file)) {
       applyAll(steps.add(piece as Buffer));
+      requireMemory(store, settings);
       progress.add((piece as Buffer).length);
     }
   } catch (error) {
@@ -85,6 +90,16 @@ async function readBackup({ file, bump }: RestoreRequest): Promise<{ store: KeyV
   }
   applyAll(steps.end());
   return { store, leftOut: steps.leftOut };
+}
+
+/** A backup above the quota is restored, so that keys can be deleted from it, as long as the node can load it at all. */
+function requireMemory(store: KeyValueStore, { memoryBytes, storeBytesMax }: Settings): void {
+  if (store.byteEstimate > Math.max(storeBytesMax, usableBytes(memoryBytes))) {
+    throw new StorageError(
+      'UNUSABLE',
+      `the backup does not fit into ${Math.round(memoryBytes / 2 ** 20)} MiB of memory: give the node more; nothing was changed`,
+    );
+  }
 }
 
 function startProgress(size: number): { add(bytes: number): void } {

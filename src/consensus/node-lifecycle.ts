@@ -22,6 +22,8 @@ import { foundingClusterId, foundingWrite } from './start/founding.js';
 import type { Founder } from './start/founding.js';
 import { RaftNode } from './raft-node.js';
 import type { Exclusion, NodePhase } from './reports/raft-status.js';
+import { fitsBeside, ReloadRequired } from './snapshots/second-state.js';
+import { collectGarbage } from '../process/memory.js';
 import type { LoadedState } from './start/load-state.js';
 import { loadState } from './start/load-state.js';
 import { withinTime } from './callers/within-time.js';
@@ -361,10 +363,38 @@ export class NodeLifecycle {
   /** @returns The error; null if there was none. */
   private async load(): Promise<Error | null> {
     try {
-      this.loaded = await loadState({ log: this.log, snapshots: this.snapshots }, this.stateMachine, this.settings.id);
+      const stores = { log: this.log, snapshots: this.snapshots };
+      this.loaded = await loadState(stores, this.stateMachine, this.settings.id, () => this.makeRoom());
       return null;
     } catch (error) {
       return error instanceof Error ? error : new Error(String(error));
+    }
+  }
+
+  /** Drops a state that is too large to be loaded a second time. Stale reads end until it is back: see {@link shownRevision}. */
+  private async makeRoom(): Promise<void> {
+    const size = this.stateMachine.size();
+    if (!fitsBeside(size, { snapshotBytes: size.bytes, memoryBytes: this.settings.memoryBytes })) {
+      this.stateMachine.unload();
+      await collectGarbage();
+    }
+  }
+
+  /** Continues from a received snapshot as after a restart, so that the old state and the new one are never in memory together. */
+  private async reload(): Promise<void> {
+    this.logger.log("the leader's snapshot does not fit beside the old data: the node reloads from its storage");
+    this.shownBefore = this.shown();
+    this.currentNode = null;
+    this.currentPhase = 'starting';
+    // The old handler keeps the old log in memory.
+    this.transport.onMessage(() => undefined);
+    this.stateMachine.unload();
+    await collectGarbage();
+    const error = await this.load();
+    if (error !== null) {
+      this.fail(error);
+    } else if (this.phase === 'starting') {
+      this.run(this.currentClusterId ?? '');
     }
   }
 
@@ -376,6 +406,12 @@ export class NodeLifecycle {
   }
 
   private fail(error: Error): void {
+    if (error instanceof ReloadRequired) {
+      if (this.currentPhase === 'running') {
+        void this.reload();
+      }
+      return;
+    }
     if (this.currentPhase === 'stopping' && (isOutage(error) || ('code' in error && error.code === 'CLOSED'))) {
       // The shutdown has closed the storage, and nobody waits for this write any more.
       return;

@@ -10,6 +10,7 @@ import type { Divergence, PeerMessage } from '../ports/member-messages.js';
 import { isFull } from '../ports/outage.js';
 import type { PeerTransport } from '../ports/peer-transport.port.js';
 import type { StateMachine } from '../ports/state-machine.port.js';
+import { isMemoryPressure } from '../process/memory.js';
 import type { LogIndex, NodeId, SnapshotTask, StatusChange } from '../raft/index.js';
 import { proposalOrigin, RaftCore } from '../raft/index.js';
 import { coreConfig, loopLimits } from './consensus-options.js';
@@ -44,6 +45,9 @@ export interface NodeParts {
 /** Interval in milliseconds at which callers whose deadline has passed are rejected. */
 const expireIntervalMs = 50;
 
+/** A follower accepts this multiple of `logBytesMax`, which covers the urgent commands that a leader adds to a full log. */
+const followerLogFactor = 9 / 8;
+
 /**
  * The loop of one node with its stores, its peers and the clock, from the start or the return of the storage until it stops or fails.
  *
@@ -71,7 +75,7 @@ export class RaftNode implements LoopEffects {
     const config = coreConfig(settings, identity, stateMachine);
     this.core = new RaftCore(config, new Random(randomInt(2 ** 32)), durable);
     const { submit, fail } = this;
-    const room = { freeSpace, reserveBytes: settings.storageReserveBytes };
+    const room = { freeSpace, reserveBytes: settings.storageReserveBytes, memoryBytes: settings.memoryBytes };
     this.snapshots = new SnapshotWorker(stores.snapshots, stateMachine, { submit, fail, metrics }, room);
     this.loop = new RaftLoop({
       core: this.core,
@@ -90,7 +94,9 @@ export class RaftNode implements LoopEffects {
       nextTurn: setImmediate,
     });
     parts.transport.onMessage((message) => {
-      this.submit({ type: 'message', message });
+      if (message.type !== 'appendEntries' || !this.isLogOverfull()) {
+        this.submit({ type: 'message', message });
+      }
     });
     this.timer = setInterval(() => {
       this.tick();
@@ -236,6 +242,20 @@ export class RaftNode implements LoopEffects {
       look();
     }
     this.scheduleFlush();
+  }
+
+  /**
+   * Whether a follower must ignore further entries until a snapshot has shortened its log. Only the leader's own log limits writes,
+   * and it may be larger or be compacted sooner. The leader sends the entries again.
+   */
+  private isLogOverfull(): boolean {
+    const { log, commitIndex } = this.core.state;
+    const { logBytesMax, memoryBytes } = this.parts.settings;
+    return (
+      log.bytes > logBytesMax * followerLogFactor &&
+      commitIndex > log.snapshotIndex &&
+      isMemoryPressure('short', memoryBytes)
+    );
   }
 
   private tick(): void {

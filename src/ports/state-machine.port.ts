@@ -52,6 +52,21 @@ export abstract class StateMachine {
   /** Starts to replace the whole state. */
   abstract startRestore(): StateRestore;
 
+  /** Starts to verify a snapshot in as little memory as possible. */
+  startVerification(): Omit<StateRestore, 'finish'> {
+    return this.startRestore();
+  }
+
+  /** Drops the data to make room for a snapshot. Nothing is applied or read until that is installed. */
+  unload(): void {
+    this.reset();
+  }
+
+  /** Frees a little unused memory without changing the state. @returns Whether there may be more to do. */
+  reclaim(): boolean {
+    return false;
+  }
+
   /** Returns to the state before the first command. */
   abstract reset(): void;
 

@@ -1,7 +1,7 @@
 import { MalformedBytesError, NewerFormatError } from '../lib/bytes.js';
 import { applyDelete, applyDeletePrefix, applyPut, applyTransaction } from './apply-keys.js';
 import { applyLease, grantedBefore } from './apply-lease.js';
-import { applyLock, goOnAtLock, grantFreed, holderOf, isHeld, rememberedRequest } from './apply-lock.js';
+import { applyLock, goOnAtLock, grantFreed, holderOf, isHeld } from './apply-lock.js';
 import type { LockHolder } from './records/lock-holders.js';
 import { applyQuota, hasRoomToRemember, localRefusal } from './apply-quota.js';
 import { accessRefusal, applyRights, commandRefusal } from './apply-rights.js';
@@ -22,11 +22,10 @@ import type {
 import type { LeaseId, Lifetime } from './commands/lifetimes.js';
 import type { Need } from './commands/rights.js';
 import { rememberedKey } from './commands/visible-ascii.js';
-import { rememberedResultsBytesMax } from './commands/transactions.js';
 import { idempotencyLimits } from './state/idempotency-table.js';
 import type { IdempotencyEntry, IdempotencyLimits, IdempotencyTable } from './state/idempotency-table.js';
 import type { Result, ResultOf } from './commands/result-handlers.js';
-import type { CommandResult, RangeRequest, RangeResult, RememberedResult, StoredValue } from './commands/results.js';
+import type { CommandResult, RangeRequest, RangeResult, StoredValue } from './commands/results.js';
 import type { Lease } from './leases/lease-table.js';
 import { placeKeptMs } from './leases/lock-places.js';
 import type { Place } from './leases/lock-places.js';
@@ -34,7 +33,9 @@ import { isLeaseBorrowed, releaseRefusal } from './lock-release.js';
 import type { Rights } from './rights/rights.js';
 import { fromOrderedForm } from './records/key-order.js';
 import { SnapshotReader } from './snapshot/snapshot-reader.js';
+import { createSnapshotVerifier } from './snapshot/snapshot-verifier.js';
 import { snapshotPieces } from './snapshot/snapshot-writer.js';
+import { rememberedOf } from './remembered-result.js';
 import { Past } from './state/past.js';
 import { StoreState } from './state/store-state.js';
 import type { MemberCapacities } from './state/member-capacities.js';
@@ -50,6 +51,8 @@ const chainedGrantsLevel = 5;
  * All methods are synchronous, and the state depends only on the commands that were applied.
  */
 export class KeyValueStore {
+  /** Whether {@link reclaim} spends more time to free more memory. It is local to a node and changes no result. */
+  isMemoryTight = false;
   private state: StoreState;
 
   /** @param limits - Only tests pass their own. The limits decide what commands do, so all nodes must have the same. */
@@ -125,6 +128,17 @@ export class KeyValueStore {
     return new SnapshotReader(new StoreState(this.limits), (restored) => {
       this.state = restored;
     });
+  }
+
+  /** Like {@link startRestore} without building the state. */
+  startVerification(): Pick<SnapshotReader, 'add' | 'verify'> {
+    return createSnapshotVerifier();
+  }
+
+  /** Drops the data to make room for a snapshot. The tokens stay, so that requests are authenticated meanwhile. */
+  unload(): void {
+    const { level, rights, capacities } = this.state;
+    this.state = Object.assign(new StoreState(this.limits), { level, rights, capacities });
   }
 
   /** Returns to the state before the first command. */
@@ -221,11 +235,10 @@ export class KeyValueStore {
   /**
    * Frees a little unused memory without changing the state. Views become invalid.
    *
-   * @param isTight - Whether the node is short of memory.
    * @returns Whether there may be more to do.
    */
-  reclaim(isTight: boolean): boolean {
-    return this.state.keys.reclaim(isTight);
+  reclaim(): boolean {
+    return this.state.keys.reclaim(this.isMemoryTight);
   }
 
   /** The memory of the remembered responses, and when the next one expires. */
@@ -436,29 +449,6 @@ export class KeyValueStore {
     }
     return { kind: 'levelRaised', level: state.level, revision: state.revision };
   }
-}
-
-/** What a repetition of the command gets; null: it is executed anew. */
-function rememberedOf(command: Command, result: CommandResult, revision: number): RememberedResult | null {
-  if (result.kind === 'locked' || result.kind === 'lockHeld') {
-    return command.kind === 'lock' && command.step === 'acquire' ? rememberedRequest(command, result, revision) : null;
-  }
-  switch (result.kind) {
-    case 'written':
-    case 'deleted':
-    case 'conditionFailed':
-    case 'leased':
-      return result;
-    case 'transaction':
-      return shortened(result);
-    default:
-      return null;
-  }
-}
-
-/** What is remembered of a transaction: without its results if they are long. */
-function shortened(result: Extract<RememberedResult, { kind: 'transaction' }>): RememberedResult {
-  return (result.results?.length ?? 0) > rememberedResultsBytesMax ? { ...result, results: null } : result;
 }
 
 /** Null if the bytes are not a command. Every node comes to the same result. */

@@ -56,7 +56,7 @@ beforeEach(async () => {
       },
       metrics: new Metrics(),
     },
-    { freeSpace: space, reserveBytes: 800 },
+    { freeSpace: space, reserveBytes: 800, memoryBytes: 64 * 2 ** 20 },
   );
 });
 

@@ -10,6 +10,7 @@ import type { StateMachine, StateRestore } from '../../ports/state-machine.port.
 import type { SnapshotMetadata, SnapshotTask } from '../../raft/index.js';
 import type { SnapshotPlan } from '../contract/loop-effects.js';
 import type { RaftInput } from '../contract/raft-input.js';
+import { fitsBeside, ReloadRequired } from './second-state.js';
 import { writeSnapshot } from './write-snapshot.js';
 
 /** Chunks of a snapshot between two checks of the free space. */
@@ -24,13 +25,19 @@ const logPart = 1 / 4;
  */
 export class SnapshotWorker {
   private tail: Promise<void> = Promise.resolve();
+  /** Takes the chunks that are received. It only verifies them if there is no memory for a second state. */
+  private receiver: Omit<StateRestore, 'finish'> | null = null;
+  /** The same object if it builds the state. */
   private restore: StateRestore | null = null;
+  /** Resolves when no local snapshot is being written. */
+  private writing: Promise<void> = Promise.resolve();
+  private isReloading = false;
   private readonly logger = new Logger('Snapshots');
 
   /**
    * @param submit - Takes the input that ends a task.
    * @param fail - Called once the store fails: the node cannot go on.
-   * @param room - The free space, and how much of it is reserved.
+   * @param room - The free space, how much of it is reserved, and the memory of the node.
    */
   constructor(
     private readonly store: SnapshotStore,
@@ -40,7 +47,11 @@ export class SnapshotWorker {
       readonly fail: (error: unknown) => void;
       readonly metrics: Metrics;
     },
-    private readonly room: { readonly freeSpace: FreeSpace; readonly reserveBytes: number },
+    private readonly room: {
+      readonly freeSpace: FreeSpace;
+      readonly reserveBytes: number;
+      readonly memoryBytes: number;
+    },
   ) {}
 
   run(task: SnapshotTask): void {
@@ -49,9 +60,12 @@ export class SnapshotWorker {
 
   /** Writes the state as of the plan and makes it the newest snapshot. */
   take(plan: SnapshotPlan): void {
+    if (this.isReloading) {
+      return;
+    }
     const { metrics } = this.report;
     const sinceMs = performance.now();
-    this.write(plan).then((metadata) => {
+    this.writing = this.write(plan).then((metadata) => {
       if (metadata === null) {
         metrics.snapshotsFailed.inc();
       } else {
@@ -81,11 +95,13 @@ export class SnapshotWorker {
   private async storeChunk(task: Extract<SnapshotTask, { kind: 'storeChunk' }>): Promise<void> {
     await this.maybeRequireRoom(task.chunk);
     if (task.chunk === 0) {
-      this.restore = this.stateMachine.startRestore();
+      const sizes = { snapshotBytes: task.metadata.byteCount, memoryBytes: this.room.memoryBytes };
+      this.restore = fitsBeside(this.stateMachine.size(), sizes) ? this.stateMachine.startRestore() : null;
+      this.receiver = this.restore ?? this.stateMachine.startVerification();
       await this.store.begin('received');
     }
-    assert(this.restore !== null, 'a snapshot is received from its first chunk on');
-    this.restore.add(task.data);
+    assert(this.receiver !== null, 'a snapshot is received from its first chunk on');
+    this.receiver.add(task.data);
     await this.store.write('received', task.chunk, task.data);
     const { lastIncludedIndex: index, lastIncludedTerm: term } = task.metadata;
     this.report.submit({ type: 'chunkStored', index, term, chunk: task.chunk });
@@ -93,11 +109,17 @@ export class SnapshotWorker {
 
   /** Verifies the snapshot before it is made durable, and makes it durable before it is installed. */
   private async install(metadata: SnapshotMetadata): Promise<void> {
-    const { restore } = this;
-    assert(restore !== null, 'a snapshot is installed after its chunks');
-    this.restore = null;
-    restore.verify();
+    const { receiver, restore } = this;
+    assert(receiver !== null, 'a snapshot is installed after its chunks');
+    this.receiver = this.restore = null;
+    receiver.verify();
     await this.store.commit('received', metadata);
+    if (restore === null) {
+      // Opening the storage again drops all drafts, so none may be in use.
+      this.isReloading = true;
+      await this.writing;
+      throw new ReloadRequired();
+    }
     this.report.submit({ type: 'snapshotReceived', metadata, restore });
   }
 
@@ -109,7 +131,7 @@ export class SnapshotWorker {
         throw error;
       }
       this.logger.warn(`a snapshot of the leader was not taken over: ${error.message}`);
-      this.restore = null;
+      this.receiver = this.restore = null;
       await this.discard('received');
       this.report.submit({ type: 'snapshotRejected' });
     }

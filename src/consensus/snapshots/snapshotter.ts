@@ -1,5 +1,5 @@
 import { assert } from '../../lib/assert.js';
-import type { StateMachine } from '../../ports/state-machine.port.js';
+import type { StateMachine, StateSize } from '../../ports/state-machine.port.js';
 import type { LogIndex, RaftCore } from '../../raft/index.js';
 import type { Applier } from '../contract/applier.js';
 import type { LoopEffects } from '../contract/loop-effects.js';
@@ -28,6 +28,9 @@ const smallHistoryPart = 1 / 8;
 /** While the storage is full a snapshot is due after this many election timeouts if anything was applied. */
 const fullStorageTimeouts = 30;
 
+/** A state that has lost half its size and this many bytes gets a snapshot: a restart would load the deleted data otherwise. */
+const shrunkBytesMin = 16 * 2 ** 20;
+
 /** Decides when to take a snapshot, one at a time, and how far to compact the log then. */
 export class Snapshotter {
   private isTaking = false;
@@ -40,6 +43,11 @@ export class Snapshotter {
   private startedLevel: number;
   private takenLevel: number;
 
+  /** The largest size of the state since the last snapshot began, in bytes. */
+  private peakBytes: number;
+  /** Whether the last snapshot began because the state had shrunk. */
+  private wasShrunk = false;
+
   constructor(
     private readonly core: RaftCore,
     private readonly applier: Applier,
@@ -50,6 +58,7 @@ export class Snapshotter {
     },
   ) {
     this.startedLevel = this.takenLevel = parts.stateMachine.level;
+    this.peakBytes = parts.stateMachine.size().bytes;
   }
 
   /** Starts a snapshot of the present state if one is due. */
@@ -63,11 +72,18 @@ export class Snapshotter {
     if (!this.isPast(this.waitTimeouts) || !this.isDue()) {
       return;
     }
+    // What a snapshot reads cannot be freed until it ends, and under load the next one follows at once.
+    if (this.parts.stateMachine.reclaim()) {
+      return;
+    }
     const { log } = this.core.state;
     const index = this.applier.lastApplied;
     const entry = log.entry(index);
     assert(entry !== undefined, 'the last applied entry is in the log');
     this.isTaking = true;
+    const { bytes } = this.parts.stateMachine.size();
+    this.wasShrunk = this.isShrunk(bytes);
+    this.peakBytes = bytes;
     this.startedLevel = this.parts.stateMachine.level;
     this.applier.noteSnapshotStarted();
     this.parts.effects.takeSnapshot({
@@ -115,7 +131,9 @@ export class Snapshotter {
   private compact(): void {
     const { log, isStorageFull } = this.core.state;
     const target: LogIndex =
-      this.isCrowded || isStorageFull ? log.snapshotIndex : log.snapshotIndex - this.parts.limits.keepEntries;
+      this.isCrowded || isStorageFull || this.wasShrunk
+        ? log.snapshotIndex
+        : log.snapshotIndex - this.parts.limits.keepEntries;
     const compacted = this.core.compact(target);
     if (compacted !== null) {
       this.parts.effects.compactLog(compacted);
@@ -124,22 +142,35 @@ export class Snapshotter {
 
   private isDue(): boolean {
     const { log } = this.core.state;
-    const { entries, bytes, statePart, historyPart } = this.parts.limits;
     const unsnapshotted = this.applier.lastApplied - log.snapshotIndex;
     if (unsnapshotted <= 0 || this.applier.lastApplied !== this.core.state.lastApplied) {
       return false;
     }
     const size = this.parts.stateMachine.size();
-    const { unsnapshottedBytes } = this.applier;
-    const isHistorySmall = size.historyBytes <= bytes * smallHistoryPart;
-    const isGrown =
-      (isHistorySmall || unsnapshottedBytes >= size.historyBytes * historyPart) &&
-      (unsnapshotted >= Math.max(entries, size.records * statePart) ||
-        unsnapshottedBytes >= Math.max(bytes, size.bytes * statePart));
+    this.peakBytes = Math.max(this.peakBytes, size.bytes);
     // An older program that starts on these data meets the snapshot first, and says that it cannot read it.
     const isLevelRaised = this.parts.stateMachine.level > this.takenLevel;
     return (
-      isGrown || isLevelRaised || this.isCrowded || (this.core.state.isStorageFull && this.isPast(fullStorageTimeouts))
+      this.isGrown(size, unsnapshotted) ||
+      this.isShrunk(size.bytes) ||
+      isLevelRaised ||
+      this.isCrowded ||
+      (this.core.state.isStorageFull && this.isPast(fullStorageTimeouts))
+    );
+  }
+
+  private isShrunk(bytes: number): boolean {
+    return this.peakBytes - bytes >= Math.max(shrunkBytesMin, bytes);
+  }
+
+  private isGrown(size: StateSize, unsnapshotted: number): boolean {
+    const { entries, bytes, statePart, historyPart } = this.parts.limits;
+    const { unsnapshottedBytes } = this.applier;
+    const isHistorySmall = size.historyBytes <= bytes * smallHistoryPart;
+    return (
+      (isHistorySmall || unsnapshottedBytes >= size.historyBytes * historyPart) &&
+      (unsnapshotted >= Math.max(entries, size.records * statePart) ||
+        unsnapshottedBytes >= Math.max(bytes, size.bytes * statePart))
     );
   }
 

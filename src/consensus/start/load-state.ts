@@ -26,16 +26,22 @@ export interface LoadedState {
 /**
  * Reads log, hard state and snapshot, and installs the snapshot in the state machine.
  *
+ * @param makeRoom - Called before a snapshot is read into memory.
  * @throws StorageError, NewerFormatError or CorruptStateError if the data cannot be used; nothing was changed then.
  */
-export async function loadState(stores: Stores, stateMachine: StateMachine, nodeId: NodeId): Promise<LoadedState> {
+export async function loadState(
+  stores: Stores,
+  stateMachine: StateMachine,
+  nodeId: NodeId,
+  makeRoom: () => Promise<void> = () => Promise.resolve(),
+): Promise<LoadedState> {
   const ahead = new RestoreAhead(stateMachine);
   stores.snapshots.onVerification = (step) => {
     ahead.note(step);
-    return Promise.resolve();
+    return step.kind === 'begin' ? makeRoom() : Promise.resolve();
   };
   try {
-    return await loadWith(stores, { stateMachine, ahead }, nodeId);
+    return await loadWith(stores, { stateMachine, ahead, makeRoom }, nodeId);
   } finally {
     stores.snapshots.onVerification = ignoreVerification;
   }
@@ -45,6 +51,7 @@ export async function loadState(stores: Stores, stateMachine: StateMachine, node
 interface Target {
   readonly stateMachine: StateMachine;
   readonly ahead: RestoreAhead;
+  readonly makeRoom: () => Promise<void>;
 }
 
 async function loadWith(stores: Stores, target: Target, nodeId: NodeId): Promise<LoadedState> {
@@ -68,7 +75,7 @@ async function loadWith(stores: Stores, target: Target, nodeId: NodeId): Promise
  */
 async function installNewest(
   snapshots: SnapshotStore,
-  { stateMachine, ahead }: Target,
+  { stateMachine, ahead, makeRoom }: Target,
   firstIndex: LogIndex | null,
 ): Promise<SnapshotMetadata | null> {
   let snapshot = await snapshots.latest();
@@ -80,6 +87,7 @@ async function installNewest(
     }
     try {
       if (!ahead.finish(snapshot)) {
+        await makeRoom();
         await installSnapshot(snapshots, stateMachine, snapshot);
       }
       return snapshot;

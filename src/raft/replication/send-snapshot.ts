@@ -5,6 +5,9 @@ import { noteCommitted } from './leader-log.js';
 import type { Progress } from '../facts/progress.js';
 import { progressOf, replicateTo } from './replicate.js';
 
+/** A follower may be silent for one election timeout for each so many bytes of a snapshot that it loads. */
+const loadedBytesPerTimeout = 16 * 2 ** 20;
+
 /** A chunk that the store was asked for. `data` null: there is no such snapshot any more. */
 export interface ReadChunk {
   readonly to: NodeId;
@@ -69,9 +72,21 @@ export function resendOverdueChunks(state: RaftState): void {
  */
 export function lowestTransferIndex(state: RaftState): LogIndex | null {
   const indexes = [...state.progress].flatMap(([id, { snapshot }]) =>
-    snapshot === null || !state.isRecentlyActive(id) ? [] : [snapshot.metadata.lastIncludedIndex],
+    snapshot === null || !(state.isRecentlyActive(id) || mayBeLoading(state, id))
+      ? []
+      : [snapshot.metadata.lastIncludedIndex],
   );
   return indexes.length === 0 ? null : Math.min(...indexes);
+}
+
+/** A follower without memory for two states restarts from the snapshot after its last chunk, and needs the entries that follow. */
+function mayBeLoading(state: RaftState, id: NodeId): boolean {
+  const { snapshot, lastHeardTick } = progressOf(state, id);
+  if (snapshot === null || lastHeardTick === null || snapshot.nextChunk < snapshot.metadata.chunkCount - 1) {
+    return false;
+  }
+  const timeouts = snapshot.metadata.byteCount / loadedBytesPerTimeout;
+  return state.now - lastHeardTick < timeouts * state.config.electionTimeoutTicks;
 }
 
 function finish(state: RaftState, message: InstallSnapshotResponse, progress: Progress): void {

@@ -51,10 +51,12 @@ export class SnapshotReader {
   /**
    * @param state - An empty state, which the reader fills.
    * @param accept - Activates the state; called at most once, by {@link finish}.
+   * @param stagedKeys - An empty map for the keys of a restore in progress.
    */
   constructor(
     private readonly state: StoreState,
     private readonly accept: (state: StoreState) => void,
+    private readonly stagedKeys?: StoreState['keys'],
   ) {}
 
   /**
@@ -294,13 +296,8 @@ export class SnapshotReader {
     requireThat(isRestoreId(id), 'the id of a restore is not one');
     const [backupRevision, targetRevision] = [page.u53(), page.u53()];
     requireThat(backupRevision < targetRevision, 'the revision of a restore is not above that of its backup');
-    this.state.staging = new RestoreStaging({
-      id,
-      backupRevision,
-      targetRevision,
-      untilMs: page.u53(),
-      nextChunk: page.u53(),
-    });
+    const position = { id, backupRevision, targetRevision, untilMs: page.u53(), nextChunk: page.u53() };
+    this.state.staging = new RestoreStaging(position, this.stagedKeys);
     this.stagedCount = page.u53();
   }
 

@@ -195,7 +195,7 @@ function compareEnds(left: IdempotencyEntry, right: IdempotencyEntry): number {
 }
 
 /** The hash of one entry in the checksum of the state. */
-function hashEntry({ key, fingerprint, untilMs, result }: IdempotencyEntry): Hash64 {
+export function hashEntry({ key, fingerprint, untilMs, result }: IdempotencyEntry): Hash64 {
   const hasher = new EntryHasher(hashDomain).text(key).text(fingerprint).number(untilMs);
   hasher.text(result.kind).number(result.revision);
   switch (result.kind) {

@@ -23,9 +23,10 @@ export interface StagingPosition {
 
 /** The keys of a backup before they are active. They are part of the replicated state, but clients cannot read them. */
 export class RestoreStaging {
-  private readonly keys = new VersionedMap();
-
-  constructor(private at: StagingPosition) {}
+  constructor(
+    private at: StagingPosition,
+    private readonly keys: VersionedMap = new VersionedMap(),
+  ) {}
 
   get position(): StagingPosition {
     return this.at;

@@ -7,11 +7,17 @@ interface PreparedWorker {
   readonly worker: Worker;
 }
 
+/** The thread keeps few objects. A small young generation is collected often, and with it the buffers that were written. */
+const youngGenerationMib = 3;
+
 let prepared: PreparedWorker | null = null;
 
 /** Starts the worker thread, which loads its modules and touches no data before the request to open them. */
 export function startWorker(settings: WorkerSettings): Worker {
-  return new Worker(workerFile(), { workerData: settings, name: 'raftdb-storage' });
+  // A thread inherits the flags of the process, and cannot start from a file if --input-type is among them.
+  const flags = process.execArgv.some((flag) => flag.startsWith('--input-type')) ? { execArgv: [] } : {};
+  const resourceLimits = { maxYoungGenerationSizeMb: youngGenerationMib };
+  return new Worker(workerFile(), { workerData: settings, name: 'raftdb-storage', resourceLimits, ...flags });
 }
 
 /** Starts the worker that this process will need later. {@link takeWorker} returns it. */

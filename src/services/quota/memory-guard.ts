@@ -1,0 +1,88 @@
+import { getHeapStatistics } from 'node:v8';
+import { Inject, Injectable } from '@nestjs/common';
+import type { OnApplicationShutdown } from '@nestjs/common';
+import { SETTINGS } from '../../config/config.module.js';
+import type { Settings } from '../../config/table/settings.js';
+import { RaftService } from '../../consensus/raft.service.js';
+import { collectGarbage, isMemoryPressure } from '../../process/memory.js';
+import { KeyValueStore } from '../../state-machine/index.js';
+
+const intervalMs = 50;
+
+/** Under pressure, garbage is collected whenever this part of the memory has been allocated. */
+const garbagePart = 1 / 40;
+
+/** An idle node collects garbage once its state and log have shrunk by this much, and by a quarter. */
+const shrunkBytesMin = 16 * 2 ** 20;
+
+/** Returns unused memory to the operating system: early while the node is near its limit, otherwise when it is idle. */
+@Injectable()
+export class MemoryGuard implements OnApplicationShutdown {
+  private timer: NodeJS.Timeout | undefined;
+  private reclaiming: NodeJS.Immediate | undefined;
+  private isCollecting = false;
+  /** The extremes since the last collection: of what V8 has allocated, and of what state and log hold. */
+  private lowestAllocatedBytes = Infinity;
+  private highestHeldBytes = 0;
+  private lastHeldBytes = 0;
+
+  constructor(
+    private readonly raft: RaftService,
+    private readonly store: KeyValueStore,
+    @Inject(SETTINGS) private readonly settings: Settings,
+  ) {}
+
+  /** To be called before the data are loaded. */
+  start(): void {
+    this.timer ??= setInterval(() => {
+      this.check();
+    }, intervalMs).unref();
+  }
+
+  onApplicationShutdown(): void {
+    clearInterval(this.timer);
+    clearImmediate(this.reclaiming);
+  }
+
+  private check(): void {
+    const { memoryBytes } = this.settings;
+    const isHigh = isMemoryPressure('high', memoryBytes);
+    this.store.isMemoryTight = isHigh;
+    if (this.reclaiming === undefined) {
+      this.reclaim();
+    }
+    if (!this.isCollecting && (this.hasShrunk(isHigh) || (isHigh && this.hasAllocated()))) {
+      void this.collect();
+    }
+  }
+
+  private reclaim(): void {
+    const next = (): void => {
+      this.reclaim();
+    };
+    this.reclaiming = this.store.reclaim() ? setImmediate(next) : undefined;
+  }
+
+  private hasShrunk(isUrgent: boolean): boolean {
+    const heldBytes = this.store.byteEstimate + this.store.historyBytes + this.raft.status().logBytes;
+    const isIdle = heldBytes === this.lastHeldBytes && this.reclaiming === undefined;
+    this.lastHeldBytes = heldBytes;
+    this.highestHeldBytes = Math.max(this.highestHeldBytes, heldBytes);
+    const shrunkBytes = this.highestHeldBytes - heldBytes;
+    return shrunkBytes >= shrunkBytesMin && (isUrgent || (isIdle && shrunkBytes >= this.highestHeldBytes / 4));
+  }
+
+  private hasAllocated(): boolean {
+    const { total_heap_size: heapBytes, external_memory: externalBytes } = getHeapStatistics();
+    this.lowestAllocatedBytes = Math.min(this.lowestAllocatedBytes, heapBytes + externalBytes);
+    return heapBytes + externalBytes - this.lowestAllocatedBytes >= this.settings.memoryBytes * garbagePart;
+  }
+
+  private async collect(): Promise<void> {
+    this.isCollecting = true;
+    this.highestHeldBytes = this.lastHeldBytes;
+    await collectGarbage();
+    this.lowestAllocatedBytes = Infinity;
+    this.isCollecting = false;
+  }
+}
