@@ -8,11 +8,11 @@ const imports = {
   config: ['lib'],
   tls: ['config', 'lib'],
   metrics: ['config'],
+  process: ['config', 'lib'],
   storage: ['ports', 'raft', 'config', 'metrics', 'lib'],
   transport: ['ports', 'raft', 'tls', 'config', 'metrics', 'lib'],
-  consensus: ['ports', 'raft', 'config', 'metrics', 'lib'],
-  process: ['config', 'lib'],
-  services: ['api', 'consensus', 'state-machine', 'metrics', 'config', 'lib'],
+  consensus: ['ports', 'raft', 'process', 'config', 'metrics', 'lib'],
+  services: ['api', 'consensus', 'state-machine', 'process', 'metrics', 'config', 'lib'],
   cluster: ['services', 'api', 'consensus', 'state-machine', 'tls', 'config', 'lib'],
   http: ['cluster', 'services', 'api', 'consensus', 'state-machine', 'metrics', 'tls', 'config', 'lib'],
 };
@@ -30,7 +30,7 @@ const rooms = {
   cluster: ['dto', 'asking', 'level', 'founding', 'rescue', 'alarms', 'removal', 'joining'],
   config: ['values', 'table', 'typed', 'reading'],
   http: ['answers', 'requests', 'limits', 'openapi'],
-  services: ['call', 'auth', 'gateway', 'kv', 'lease', 'lock', 'watch', 'token', 'backup'],
+  services: ['call', 'auth', 'gateway', 'kv', 'lease', 'lock', 'watch', 'token', 'backup', 'quota'],
   'services/watch': ['hub'],
 };
 

@@ -15,6 +15,13 @@ export interface MemberState extends Member {
   readonly healthy: boolean | null;
 }
 
+export interface QuotaUsage {
+  readonly usedBytes: number;
+  readonly limitBytes: number;
+  /** The member with the lowest limit; null while each node enforces its own. */
+  readonly limitedBy: string | null;
+}
+
 /** `GET /cluster`. */
 export interface Cluster {
   readonly clusterId: string | null;
@@ -25,6 +32,8 @@ export interface Cluster {
   readonly level: number;
   readonly levelHeldBackBy: readonly string[];
   readonly revision: number;
+  /** Missing on nodes of earlier releases. */
+  readonly quota?: QuotaUsage;
   readonly failuresTolerated: number | null;
   readonly members: readonly MemberState[];
   readonly changes: readonly { readonly detail: string }[];
@@ -47,7 +56,7 @@ export interface Leader {
 export interface NodeStatus {
   readonly version: string;
   readonly uptimeSeconds: number;
-  readonly memory: { readonly rssBytes: number };
+  readonly memory: { readonly rssBytes: number; readonly limitBytes?: number };
   readonly node: { readonly id: string; readonly phase: string };
   readonly raft: { readonly role: string };
   readonly log: { readonly bytes: number };

@@ -8,6 +8,8 @@ import { assert } from '../lib/assert.js';
 import { QuietLog } from '../lib/quiet-log.js';
 import { HistoryNotes } from '../services/kv/history-notes.js';
 import { LeaseClock } from '../services/lease/lease-clock.js';
+import { MemoryGuard } from '../services/quota/memory-guard.js';
+import { QuotaService } from '../services/quota/quota.service.js';
 import { TokenWatch } from '../services/token/token-watch.js';
 import { AlarmWatch } from './alarms/alarm-watch.js';
 import { MemberClient } from './asking/member-client.js';
@@ -37,6 +39,8 @@ export class Admission implements BeforeApplicationShutdown {
     private readonly historyNotes: HistoryNotes,
     private readonly leaseClock: LeaseClock,
     private readonly tokens: TokenWatch,
+    private readonly quota: QuotaService,
+    private readonly memory: MemoryGuard,
     private readonly client: MemberClient,
   ) {}
 
@@ -47,6 +51,7 @@ export class Admission implements BeforeApplicationShutdown {
    */
   async enter(): Promise<void> {
     const { join, bootstrapExpect } = this.settings;
+    this.memory.start();
     await this.membersFile.start();
     if ((await this.lifecycle.start()) === 'running') {
       if (join.length > 0) {
@@ -65,6 +70,7 @@ export class Admission implements BeforeApplicationShutdown {
     await this.tokens.start();
     this.historyNotes.start();
     this.leaseClock.start();
+    await this.quota.start();
   }
 
   beforeApplicationShutdown(): void {

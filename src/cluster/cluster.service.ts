@@ -6,6 +6,7 @@ import { describeDivergence } from '../consensus/comparison/describe-divergence.
 import { RaftService } from '../consensus/raft.service.js';
 import { failuresTolerated, shownPhase, unknownInstance } from '../consensus/reports/raft-status.js';
 import type { Divergence, MemberProgress, RaftStatus } from '../consensus/reports/raft-status.js';
+import { QuotaService } from '../services/quota/quota.service.js';
 import { AlarmWatch } from './alarms/alarm-watch.js';
 import type { ClusterView, StatusView } from './dto/cluster.dto.js';
 import { LevelWatch } from './level/level-watch.js';
@@ -24,6 +25,7 @@ export class ClusterService {
     private readonly raft: RaftService,
     private readonly alarms: AlarmWatch,
     private readonly level: LevelWatch,
+    private readonly quota: QuotaService,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
@@ -42,12 +44,17 @@ export class ClusterService {
       levelHeldBackBy: this.level.heldBackBy(),
       revision: status.revision,
       checksum: status.checksum,
+      quota: this.quota.usage(),
       failuresTolerated: failuresTolerated(status.configuration, progress),
       members: memberViews(status, progress),
       configurationIndex: status.configurationIndex,
       changes: changesInProgress(status),
       comparedIndex: status.findings.comparedIndex,
-      alarms: [...status.findings.divergences.map(alarmView), ...this.alarms.alarms(status, progress)],
+      alarms: [
+        ...status.findings.divergences.map(alarmView),
+        ...this.alarms.alarms(status, progress),
+        ...this.quotaAlarms(status),
+      ],
     };
   }
 
@@ -61,7 +68,7 @@ export class ClusterService {
     return {
       version: programVersion,
       uptimeSeconds: Math.round(process.uptime()),
-      memory: { rssBytes: rss, heapUsedBytes: heapUsed },
+      memory: { rssBytes: rss, heapUsedBytes: heapUsed, limitBytes: this.settings.memoryBytes },
       node: { id, instanceId, clusterId, phase: shownPhase(phase), failure, exclusion },
       raft: {
         role,
@@ -91,6 +98,11 @@ export class ClusterService {
       events: [...this.raft.events],
       settings: maskSecrets(this.settings),
     };
+  }
+
+  private quotaAlarms({ commitIndex }: RaftStatus): AlarmView[] {
+    const alarm = this.quota.alarm();
+    return alarm === null ? [] : [{ code: 'STORE_NEARLY_FULL', index: commitIndex, ...alarm }];
   }
 }
 

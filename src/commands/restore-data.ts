@@ -11,6 +11,7 @@ import { storageOptions } from '../consensus/consensus.module.js';
 import type { SnapshotPlan } from '../consensus/contract/loop-effects.js';
 import { writeSnapshot } from '../consensus/snapshots/write-snapshot.js';
 import { runOffline, withStores } from './offline.js';
+import { sizeText } from '../lib/size-text.js';
 import type { StoredLog } from '../ports/log-store.port.js';
 import { encodeCommand, handleResult, KeyValueStore, rightsLevel, rootTokenId } from '../state-machine/index.js';
 import type { Command, RestoreCommand, ResultHandlers, ResultKindOf } from '../state-machine/index.js';
@@ -97,7 +98,7 @@ function requireMemory(store: KeyValueStore, { memoryBytes, storeBytesMax }: Set
   if (store.byteEstimate > Math.max(storeBytesMax, usableBytes(memoryBytes))) {
     throw new StorageError(
       'UNUSABLE',
-      `the backup does not fit into ${Math.round(memoryBytes / 2 ** 20)} MiB of memory: give the node more; nothing was changed`,
+      `the backup does not fit into ${sizeText(memoryBytes)} of memory: give the node more; nothing was changed`,
     );
   }
 }

@@ -16,6 +16,8 @@ import { LeaseClock } from './lease/lease-clock.js';
 import { LeaseService } from './lease/lease.service.js';
 import { LockWaits } from './lock/lock-waits.js';
 import { LockService } from './lock/lock.service.js';
+import { MemoryGuard } from './quota/memory-guard.js';
+import { QuotaService } from './quota/quota.service.js';
 import { TokenWatch } from './token/token-watch.js';
 import { TokenService } from './token/token.service.js';
 import { WatchBegin } from './watch/watch-begin.js';
@@ -31,8 +33,10 @@ const exported = [
   LeaseClock,
   LeaseService,
   LockService,
+  MemoryGuard,
   NodeSecrets,
   OpenRequests,
+  QuotaService,
   ReadBarrier,
   TokenService,
   TokenWatch,

@@ -7,7 +7,7 @@ import { leasesMax } from './leases/lease-table.js';
 import { toOrderedForm } from './records/key-order.js';
 import type { RecordExtra } from './records/key-record.js';
 import type { StoreState } from './state/store-state.js';
-import { growthRefusal, leaseCost } from './state/usage.js';
+import { leaseRefusal, leaseCost } from './state/usage.js';
 
 type Step<Name extends LeaseCommand['step']> = Extract<LeaseCommand, { step: Name }>;
 
@@ -25,7 +25,7 @@ export function applyLease(
 ): GrowthResultOf<LeaseCommand> {
   switch (command.step) {
     case 'grant':
-      return growthRefusal(state, leaseCost) ?? grant(state, command, actor?.tokenName ?? '');
+      return leaseRefusal(state, leaseCost) ?? grant(state, command, actor?.tokenName ?? '');
     case 'keepAlive':
       return {
         kind: 'keptAlive',

@@ -12,7 +12,7 @@ import { placeKeptMs, placesMax } from './leases/lock-places.js';
 import type { Place } from './leases/lock-places.js';
 import { isLeaseBorrowed, releaseRefusal } from './lock-release.js';
 import type { StoreState } from './state/store-state.js';
-import { growthRefusal, lockRequestBytes } from './state/usage.js';
+import { leaseRefusal, lockRequestBytes } from './state/usage.js';
 
 type Step<Name extends LockCommand['step']> = Extract<LockCommand, { step: Name }>;
 
@@ -66,7 +66,7 @@ export function applyLock(
 ): GrowthResultOf<LockCommand> | AccessRefusal {
   switch (command.step) {
     case 'acquire':
-      return growthRefusal(state, acquireGrowth(state, command)) ?? acquire(state, command);
+      return leaseRefusal(state, acquireGrowth(state, command)) ?? acquire(state, command);
     case 'renew':
       return renew(state, command);
     case 'leave':

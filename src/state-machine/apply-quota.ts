@@ -1,19 +1,21 @@
 import { textBytes } from '../lib/bytes.js';
+import { commandRefusal } from './apply-rights.js';
 import { quotaLevel } from './commands/commands.js';
-import type { Command, Idempotency, QuotaCommand } from './commands/commands.js';
+import type { Command, CommandEnvelope, Idempotency, QuotaCommand } from './commands/commands.js';
 import type { Result, ResultOf } from './commands/result-handlers.js';
 import { mayPut, rememberedResultsBytesMax } from './commands/transactions.js';
 import type { Operation, Transaction } from './commands/transactions.js';
+import { rememberedKey } from './commands/visible-ascii.js';
 import { keyCost } from './records/key-cost.js';
 import { entryMemoryBytes } from './state/idempotency-table.js';
 import type { StoreState } from './state/store-state.js';
-import { dataBytes, leaseCost, replacedBytes, usedBytes, writtenBytes } from './state/usage.js';
+import { dataBytes, replacedBytes, usedBytes, writtenBytes } from './state/usage.js';
 import type { Quota } from './state/usage.js';
 
 /** Remembered responses that one `expire` removes, which takes a few milliseconds. */
 const expiredResponsesMax = 2000;
 
-/** Deletes may exceed the room for remembered responses by this part of its reserve. */
+/** Deletes and lock requests may exceed the room for remembered responses by this part of its reserve. */
 const deleteReservePart = 1 / 2;
 
 export function applyQuota(state: StoreState, command: QuotaCommand): ResultOf<QuotaCommand> {
@@ -56,7 +58,7 @@ export function hasRoomToRemember(
   return freed !== null && (freed >= needed || needed <= room + quota.idempotencyBytes * deleteReservePart);
 }
 
-/** What a command that only removes is certain to free; null for other commands. */
+/** What a command is certain to free; null if it may not use the room that is kept for deletes and locks. */
 function removedBytes({ keys }: StoreState, command: Command): number | null {
   switch (command.kind) {
     case 'delete':
@@ -65,22 +67,36 @@ function removedBytes({ keys }: StoreState, command: Command): number | null {
       return keys.prefixBytes(command.prefix);
     case 'transaction':
       return mayPut(command) ? null : 0;
+    case 'lock':
+      return command.step === 'release' ? Infinity : 0;
     default:
-      // These are remembered only if they succeed, which is once for each lease, lock, token or restore.
-      return 'step' in command && ['revoke', 'release', 'remove', 'commit'].includes(command.step) ? Infinity : null;
+      // These are remembered only if they succeed, which is once for each lease, token or restore.
+      return 'step' in command && ['revoke', 'remove', 'commit'].includes(command.step) ? Infinity : null;
   }
 }
 
 /**
  * Why a node should not propose a command while the cluster has no quota, as below {@link quotaLevel}; null if it may. This is an
- * estimate from the state of one node: commands in flight are not counted, and locks are not refused.
+ * estimate from the state of one node: commands in flight are not counted, and leases and locks are not refused.
  */
-export function localRefusal(state: StoreState, command: Command, quota: Quota): Result<'quotaExceeded'> | null {
+export function localRefusal(
+  state: StoreState,
+  envelope: CommandEnvelope,
+  quota: Quota,
+): Result<'quotaExceeded'> | null {
+  const { command } = envelope;
   const staged = command.kind === 'restore' ? (state.staging?.map.usedBytes ?? 0) : 0;
   const used = usedBytes(state, quota) + staged;
-  return used > quota.storeBytes && estimateGrowth(state, command) > 0
+  return used > quota.storeBytes && estimateGrowth(state, command) > 0 && !isDecided(state, envelope)
     ? { kind: 'quotaExceeded', usedBytes: used, limitBytes: quota.storeBytes }
     : null;
+}
+
+/** Whether the command has another result whatever the quota says: it is a retry, or not permitted. */
+function isDecided(state: StoreState, envelope: CommandEnvelope): boolean {
+  const { idempotency, actor } = envelope;
+  const isRetry = idempotency !== null && state.idempotency.has(rememberedKey(idempotency.key, actor?.tokenName ?? ''));
+  return isRetry || commandRefusal(state, envelope) !== null;
 }
 
 function estimateGrowth(state: StoreState, command: Command): number {
@@ -89,8 +105,6 @@ function estimateGrowth(state: StoreState, command: Command): number {
       return writtenBytes(command) - replacedBytes(state, command);
     case 'transaction':
       return transactionGrowth(state, command);
-    case 'lease':
-      return command.step === 'grant' ? leaseCost : 0;
     case 'restore':
       return command.step === 'chunk' ? command.records.length : 0;
     default:

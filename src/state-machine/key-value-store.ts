@@ -222,14 +222,9 @@ export class KeyValueStore {
     return usedBytes(this.state, quota);
   }
 
-  /** Checks a command against the quota of this node while the cluster has none. A retry gets its remembered response instead. */
-  localRefusal({ command, idempotency, actor }: CommandEnvelope, quota: Quota): Result<'quotaExceeded'> | null {
-    const { state } = this;
-    const refusal = state.capacities.lowest === null ? localRefusal(state, command, quota) : null;
-    if (refusal === null || idempotency === null) {
-      return refusal;
-    }
-    return state.idempotency.has(rememberedKey(idempotency.key, actor?.tokenName ?? '')) ? null : refusal;
+  /** Checks a command against the quota of this node while the cluster has none. */
+  localRefusal(envelope: CommandEnvelope, quota: Quota): Result<'quotaExceeded'> | null {
+    return this.state.capacities.lowest === null ? localRefusal(this.state, envelope, quota) : null;
   }
 
   /**

@@ -30,9 +30,9 @@ const memberSchema = z.object({
 });
 
 const alarmSchema = z.object({
-  code: z.enum(['STATE_DIVERGED', 'MEMBER_MISSING', 'QUORUM_LOST', 'NO_LEADER']).meta({
+  code: z.enum(['STATE_DIVERGED', 'MEMBER_MISSING', 'QUORUM_LOST', 'NO_LEADER', 'STORE_NEARLY_FULL']).meta({
     description:
-      '`STATE_DIVERGED`: members have different data. `MEMBER_MISSING`: members are missing, but a majority is left. `QUORUM_LOST`: this node reaches no majority: nothing can be written. `NO_LEADER`: nothing can be written although a majority answers.',
+      '`STATE_DIVERGED`: members have different data. `MEMBER_MISSING`: members are missing, but a majority is left. `QUORUM_LOST`: this node reaches no majority: nothing can be written. `NO_LEADER`: nothing can be written although a majority answers. `STORE_NEARLY_FULL`: 80 % of the quota or more is used.',
   }),
   index: z.int().meta({
     description:
@@ -40,7 +40,7 @@ const alarmSchema = z.object({
   }),
   members: z.array(z.string()).meta({
     description:
-      'Ids of the missing members; for `STATE_DIVERGED` of those that differ from the majority or, without a majority, of all that answered.',
+      'Ids of the missing members; for `STATE_DIVERGED` of those that differ from the majority or, without a majority, of all that answered; for `STORE_NEARLY_FULL` of the member that limits the quota.',
   }),
   detail: z.string().meta({ description: 'What is lost and what to do, for people.' }),
   sinceMs: z.number().meta({ description: 'Age of the alarm in milliseconds, as far as this node knows.' }),
@@ -69,6 +69,16 @@ export const clusterSchema = z.object({
   }),
   revision: z.int(),
   checksum: z.string().meta({ description: 'Of the state at appliedIndex; equal on every node with the same index.' }),
+  quota: z.object({
+    usedBytes: z.int().meta({ description: 'Keys, values, leases and lock requests, with their overhead.' }),
+    limitBytes: z.int().meta({ description: 'Writes that would grow the store beyond it get status 507.' }),
+    limitedBy: z
+      .string()
+      .nullable()
+      .meta({
+        description: 'The member with the lowest limit; null below feature level 5, where each node enforces its own.',
+      }),
+  }),
   failuresTolerated: z
     .int()
     .nullable()
@@ -90,7 +100,7 @@ export const clusterSchema = z.object({
 export const statusSchema = z.object({
   version: z.string(),
   uptimeSeconds: z.number(),
-  memory: z.object({ rssBytes: z.int(), heapUsedBytes: z.int() }),
+  memory: z.object({ rssBytes: z.int(), heapUsedBytes: z.int(), limitBytes: z.int() }),
   node: z.object({
     id: z.string(),
     instanceId: z.string(),

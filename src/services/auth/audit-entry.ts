@@ -29,6 +29,7 @@ export function describeCommand(command: Command): Pick<AuditEntry, 'action' | '
     case 'restore':
     case 'level':
     case 'history':
+    case 'quota':
       return null;
   }
 }

@@ -112,7 +112,7 @@ export function leftOutText(count: number): string {
 
 /** Why a step of a restore was refused. The keys stay as they were. */
 export const refusalTexts: Readonly<Record<RestoreRefusal, string>> = {
-  unknown: 'another restore has begun since, or this one made no progress for ten minutes',
+  unknown: 'another restore has begun since, this one made no progress for ten minutes, or other writes took its room',
   outOfOrder: 'the backup cannot be used: a part of it is missing',
   damaged: 'the backup cannot be used: its keys are not in order',
   outrun: 'the backup cannot be used: its revision is too high for a store',

@@ -1,13 +1,16 @@
-import { Injectable } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
+import { SETTINGS } from '../../config/config.module.js';
+import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { RequestOptions } from '../../consensus/raft.service.js';
-import { encodeCommand, handleResult, needsOf, rootTokenId } from '../../state-machine/index.js';
+import { encodeCommand, handleResult, KeyValueStore, needsOf, rootTokenId } from '../../state-machine/index.js';
 import type {
   AccessRefusal,
   Command,
   CommandEnvelope,
   CommandResult,
   Idempotency,
+  MemberCapacity,
   ResultHandlers,
   ResultKindOf,
 } from '../../state-machine/index.js';
@@ -15,6 +18,7 @@ import { Access } from '../auth/access.js';
 import { describeCommand, endOf } from '../auth/audit-entry.js';
 import { AuditLog } from '../auth/audit-log.js';
 import type { Call, Client } from '../call/call.js';
+import { ownCapacity } from './own-capacity.js';
 import { ReadBarrier } from './read-barrier.js';
 import { isSharedRefusal, refusalProblem, upgradePending } from './refusals.js';
 import type { SharedRefusal } from './refusals.js';
@@ -35,21 +39,26 @@ export interface Proposal<C extends Command = Command> extends WriteOptions {
 export type Handlers<C extends Command, T> = ResultHandlers<Exclude<ResultKindOf<C>, SharedRefusal>, T>;
 
 /** The commands that need no permission, see `needsOf`. */
-type Unrestricted = { kind: 'level' | 'history' } | { step: 'expire' | 'root' | 'renew' | 'leave' };
+type Unrestricted = { kind: 'level' | 'history' | 'quota' } | { step: 'expire' | 'root' | 'renew' | 'leave' };
 
 type OwnResultKind<C extends Command, I extends Idempotency | null> =
   | ResultKindOf<C>
   | (C extends Unrestricted ? never : AccessRefusal['kind'])
+  | (C extends { step: 'acquire' } ? 'quotaExceeded' : never)
   | (I extends null ? never : 'idempotencyKeyReused' | 'idempotencyTableFull');
 
 /** The only way by which a command reaches the log. Every method can throw `ConsensusError`. */
 @Injectable()
 export class Gateway {
+  private capacity: MemberCapacity | undefined;
+
   constructor(
     private readonly raft: RaftService,
     private readonly barrier: ReadBarrier,
     private readonly access: Access,
     private readonly audit: AuditLog,
+    private readonly store: KeyValueStore,
+    @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
   /**
@@ -111,8 +120,14 @@ export class Gateway {
   }
 
   private replicate(call: Call, client: Client | null, proposal: Proposal): Promise<CommandResult> {
-    const replicate = (): Promise<CommandResult> =>
-      this.raft.propose(encodeFor(client, proposal), call.deadline) as Promise<CommandResult>;
+    const replicate = (): Promise<CommandResult> => {
+      const envelope = envelopeFor(client, proposal);
+      this.capacity ??= ownCapacity(this.settings);
+      const refusal = this.store.localRefusal(envelope, this.capacity);
+      return refusal === null
+        ? (this.raft.propose(encodeCommand(envelope), call.deadline) as Promise<CommandResult>)
+        : Promise.resolve(refusal);
+    };
     const described = this.audit.isOn ? describeCommand(proposal.command) : null;
     return described === null ? replicate() : this.audit.during(call, { ...described, endOf }, replicate);
   }
@@ -137,7 +152,11 @@ function nameOnly(client: Client | null): Client | null {
 }
 
 /** The bytes of a command in the name of a client. */
-export function encodeFor(client: Client | null, { command, idempotency, fence }: Proposal): Uint8Array {
+export function encodeFor(client: Client | null, proposal: Proposal): Uint8Array {
+  return encodeCommand(envelopeFor(client, proposal));
+}
+
+function envelopeFor(client: Client | null, { command, idempotency, fence }: Proposal): CommandEnvelope {
   const actor = client === null ? undefined : { tokenId: client.actorId, tokenName: client.tokenName };
-  return encodeCommand({ command, idempotency, fence, actor });
+  return { command, idempotency, fence, actor };
 }

@@ -1,7 +1,10 @@
+import { sizeText } from '../../lib/size-text.js';
 import { handleResult, keysPerLeaseMax, KeyValueStore } from '../../state-machine/index.js';
 import type { CommandResult, ResultHandlers } from '../../state-machine/index.js';
 import { accessProblem } from '../auth/access.js';
 import { Problem } from '../call/problem.js';
+
+export const quotaRemedy = 'Delete keys, or give every member more memory or a higher --store-bytes-max.';
 
 /** The results that mean the same for every command that can have them. The gateway throws them, so no service handles one. */
 const problems = {
@@ -11,6 +14,10 @@ const problems = {
     new Problem('IDEMPOTENCY_KEY_REUSED', 'Nothing was changed. Use a new Idempotency-Key for a new request.'),
   idempotencyTableFull: () =>
     new Problem('OVERLOADED', 'No more answers can be remembered; nothing was changed. Retry later.'),
+  quotaExceeded: ({ usedBytes, limitBytes }) => {
+    const detail = `The write would exceed the quota: the store uses ${sizeText(usedBytes)} of ${sizeText(limitBytes)}. Nothing was changed. ${quotaRemedy}`;
+    return new Problem('STORAGE_FULL', detail, { members: { usedBytes, limitBytes } });
+  },
   lockLost,
   lockTableFull: () => new Problem('OVERLOADED', 'Too many requests wait for locks. Nothing was changed.'),
   leaseNotFound,

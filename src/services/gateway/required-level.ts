@@ -1,4 +1,11 @@
-import { historyLevel, leaseLevel, lockAttemptsLevel, needsLeases, rightsLevel } from '../../state-machine/index.js';
+import {
+  historyLevel,
+  leaseLevel,
+  lockAttemptsLevel,
+  needsLeases,
+  quotaLevel,
+  rightsLevel,
+} from '../../state-machine/index.js';
 import type { Command, CommandEnvelope, Transaction } from '../../state-machine/index.js';
 import { overloadsLegacyCheck } from './legacy-check-cost.js';
 
@@ -32,6 +39,7 @@ const fixedLevels = {
   history: historyLevel,
   lease: leaseLevel,
   rights: rightsLevel,
+  quota: quotaLevel,
 };
 
 function transactionLevel(transaction: Transaction): number {

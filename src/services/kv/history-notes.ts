@@ -1,5 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { SETTINGS } from '../../config/config.module.js';
+import { budgetOf } from '../../config/table/memory-budget.js';
 import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { historyLevel, KeyValueStore } from '../../state-machine/index.js';
@@ -41,7 +42,7 @@ export class HistoryNotes extends Watch {
     if (time === null || this.store.level < historyLevel) {
       return;
     }
-    const { historyBytesMax: bytesMax, electionTimeoutMs } = this.settings;
+    const bytesMax = this.bytesMax();
     const noted = this.store.historyNotes;
     const epochMs = Math.max(0, Math.round(Date.now() - time.logMs));
     const revision = this.store.revision();
@@ -54,9 +55,18 @@ export class HistoryNotes extends Watch {
       return;
     }
     const command = { kind: 'history', bytesMax, sinceRevision, epochMs } as const;
-    const options = { timeoutMs: 2 * electionTimeoutMs };
+    const options = { timeoutMs: 2 * this.settings.electionTimeoutMs };
     await this.gateway.proposeOwn({ command }, options, { noted: () => undefined }).catch(() => {
       // The next look tries again, if this node still leads.
     });
+  }
+
+  /** The setting of this node; its default yields to a member with less memory. */
+  private bytesMax(): number {
+    const { historyBytesMax, memoryBytes } = this.settings;
+    const isDefault = historyBytesMax === budgetOf('historyBytesMax', memoryBytes);
+    return isDefault
+      ? Math.min(historyBytesMax, this.store.capacities.lowest?.historyBytes ?? Infinity)
+      : historyBytesMax;
   }
 }

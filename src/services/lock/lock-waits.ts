@@ -94,6 +94,7 @@ export class LockWaits implements OnModuleDestroy {
           lockHeld: pass,
           lockLost: pass,
           lockTableFull: pass,
+          quotaExceeded: pass,
           leaseNotFound: pass,
           renewed: pass,
           noted: pass,

@@ -25,6 +25,7 @@ export class MemoryGuard implements OnApplicationShutdown {
   private lowestAllocatedBytes = Infinity;
   private highestHeldBytes = 0;
   private lastHeldBytes = 0;
+  private readonly backups = new Set<{ readonly revision: number; readonly abort: () => void }>();
 
   constructor(
     private readonly raft: RaftService,
@@ -39,6 +40,17 @@ export class MemoryGuard implements OnApplicationShutdown {
     }, intervalMs).unref();
   }
 
+  /**
+   * A backup keeps the values that are replaced while it runs. `abort` is called if the node runs out of memory meanwhile.
+   *
+   * @returns Ends the supervision.
+   */
+  superviseBackup(abort: () => void): () => void {
+    const backup = { revision: this.store.revision(), abort };
+    this.backups.add(backup);
+    return () => this.backups.delete(backup);
+  }
+
   onApplicationShutdown(): void {
     clearInterval(this.timer);
     clearImmediate(this.reclaiming);
@@ -48,11 +60,26 @@ export class MemoryGuard implements OnApplicationShutdown {
     const { memoryBytes } = this.settings;
     const isHigh = isMemoryPressure('high', memoryBytes);
     this.store.isMemoryTight = isHigh;
+    if (isHigh && isMemoryPressure('critical', memoryBytes)) {
+      this.abortBackups();
+    }
     if (this.reclaiming === undefined) {
       this.reclaim();
     }
     if (!this.isCollecting && (this.hasShrunk(isHigh) || (isHigh && this.hasAllocated()))) {
       void this.collect();
+    }
+  }
+
+  private abortBackups(): void {
+    for (const backup of this.backups) {
+      if (backup.revision !== this.store.revision()) {
+        this.backups.delete(backup);
+        this.raft.noteWarning(
+          'a backup was aborted, because the values that were replaced meanwhile left no memory: read it faster, or while less is written',
+        );
+        backup.abort();
+      }
     }
   }
 

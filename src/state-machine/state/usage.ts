@@ -13,6 +13,9 @@ export const leaseCost = 512;
 /** A lock request besides its strings. It covers the lease and the key that the request gets with the lock. */
 const lockRequestCost = 1024;
 
+/** Leases and locks may exceed the quota by this part, at least by so many bytes: elections go on in a full store. */
+const lockHeadroom = { part: 1 / 64, bytesMin: 16 * 1024 } as const;
+
 /** The limits that usage is measured against. */
 export type Quota = Pick<MemberCapacity, 'storeBytes' | 'idempotencyBytes'>;
 
@@ -35,7 +38,7 @@ export function usedBytes(state: StoreState, quota: Quota): number {
 export function growthRefusal(
   state: StoreState,
   addedBytes: number,
-  freedBytes: () => number = () => 0,
+  freedBytes: () => number,
 ): Result<'quotaExceeded'> | null {
   const quota = state.capacities.lowest;
   if (quota === null || addedBytes === 0) {
@@ -46,6 +49,16 @@ export function growthRefusal(
   return addedBytes <= room || addedBytes - freedBytes() <= room
     ? null
     : { kind: 'quotaExceeded', usedBytes: used, limitBytes: quota.storeBytes };
+}
+
+/** Like {@link growthRefusal} for a lease or a lock request. */
+export function leaseRefusal(state: StoreState, addedBytes: number): Result<'quotaExceeded'> | null {
+  const refusal = growthRefusal(state, addedBytes, () => 0);
+  if (refusal === null) {
+    return null;
+  }
+  const headroom = Math.max(lockHeadroom.bytesMin, refusal.limitBytes * lockHeadroom.part);
+  return refusal.usedBytes + addedBytes <= refusal.limitBytes + headroom ? null : refusal;
 }
 
 /** The cost of the keys that a put writes. */

@@ -8,6 +8,7 @@ import { OpenRequests } from '../../../services/auth/open-requests.js';
 import { backupPieces } from '../../../services/backup/backup-file.js';
 import { ReadBarrier } from '../../../services/gateway/read-barrier.js';
 import type { Freshness } from '../../../services/gateway/read-barrier.js';
+import { MemoryGuard } from '../../../services/quota/memory-guard.js';
 import { KeyValueStore } from '../../../state-machine/index.js';
 import { Answer, LeaderRouting, Problem } from '../../index.js';
 import type { ApiRequest } from '../../index.js';
@@ -31,6 +32,7 @@ export class BackupService {
     private readonly barrier: ReadBarrier,
     private readonly access: Access,
     private readonly open: OpenRequests,
+    private readonly memory: MemoryGuard,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
@@ -63,11 +65,17 @@ export class BackupService {
       clusterId,
     ];
     if (request.method === 'HEAD') {
+      contents.release();
       return new Answer(200, headers, null);
     }
     const body = this.stream(backupPieces({ clusterId, createdMs: Date.now() }, contents));
     const close = this.open.add(request, [{ access: 'admin' }], (refusal) => body.destroy(accessProblem(refusal)));
-    body.once('close', close);
+    const unsupervise = this.memory.superviseBackup(() => body.destroy(new Error('the backup takes too much memory')));
+    body.once('close', () => {
+      close();
+      unsupervise();
+      contents.release();
+    });
     return new Answer(200, headers, body);
   }
 

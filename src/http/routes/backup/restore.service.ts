@@ -10,6 +10,7 @@ import { withinTime } from '../../../consensus/callers/within-time.js';
 import { RaftService } from '../../../consensus/raft.service.js';
 import { MalformedBytesError } from '../../../lib/bytes.js';
 import { revisionBump } from '../../../lib/revision-bump.js';
+import { sizeText } from '../../../lib/size-text.js';
 import { AuditLog } from '../../../services/auth/audit-log.js';
 import { OpenRequests } from '../../../services/auth/open-requests.js';
 import { leftOutText, refusalTexts, RestoreSteps } from '../../../services/backup/restore-steps.js';
@@ -18,13 +19,16 @@ import { withTimeout } from '../../../services/call/call.js';
 import { encodeFor, Gateway } from '../../../services/gateway/gateway.js';
 import type { Handlers, Proposal } from '../../../services/gateway/gateway.js';
 import { refuseWith } from '../../../services/gateway/refusals.js';
+import { QuotaService } from '../../../services/quota/quota.service.js';
 import type { Idempotency, RestoreCommand, Result } from '../../../state-machine/index.js';
 import { jsonAnswer, Problem } from '../../index.js';
 import type { Answer, ApiRequest } from '../../index.js';
 import { idempotencyOf } from '../shared/idempotency.js';
 
-/** A step is tried again while the cluster has no leader or is overloaded, for so long, in milliseconds. */
+/** A step is tried again while the cluster has no leader, for so long, in milliseconds. */
 const leaderlessMsMax = 30_000;
+/** A restore fills the log, and then waits for a snapshot of both the old and the staged keys. */
+const overloadedMsMax = 5 * 60_000;
 const pauseMs = 200;
 
 /** Interval at which a restore logs its progress, in milliseconds. */
@@ -45,6 +49,7 @@ export class RestoreService {
     private readonly gateway: Gateway,
     private readonly audit: AuditLog,
     private readonly open: OpenRequests,
+    private readonly quota: QuotaService,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
@@ -72,10 +77,22 @@ export class RestoreService {
       if (steps.hasBegun) {
         await this.giveUp(request, id);
       }
-      throw error instanceof MalformedBytesError ? new Problem('INVALID_BACKUP', sentence(error.message)) : error;
+      throw this.explain(error);
     } finally {
       this.isBusy = false;
     }
+  }
+
+  private explain(error: unknown): unknown {
+    if (error instanceof MalformedBytesError) {
+      return new Problem('INVALID_BACKUP', sentence(error.message));
+    }
+    if (!(error instanceof Problem) || error.code !== 'STORAGE_FULL') {
+      return error;
+    }
+    const { usedBytes, limitBytes } = this.quota.usage();
+    const detail = `The backup does not fit beside the present data, which use ${sizeText(usedBytes)} of the quota of ${sizeText(limitBytes)}; nothing was changed. Delete the present keys first, give every member more memory, or create a new cluster with "raftd restore".`;
+    return new Problem('STORAGE_FULL', detail, { members: { usedBytes, limitBytes } });
   }
 
   /** @returns The revision with the restored keys. */
@@ -159,7 +176,7 @@ export class RestoreService {
     handlers: Handlers<C, T>,
   ): Promise<T> {
     this.requireSendable(encodeFor(request.client, step).length);
-    const endMs = performance.now() + leaderlessMsMax;
+    const sinceMs = performance.now();
     let unknown: ConsensusError | null = null;
     for (;;) {
       try {
@@ -168,13 +185,20 @@ export class RestoreService {
         if (step.command.step === 'commit' && error instanceof OutcomeUnknownError) {
           unknown = error;
         }
-        const isPassing = error instanceof ConsensusError && passingCodes.includes(error.code);
-        if (!isPassing || performance.now() > endMs) {
+        if (performance.now() - sinceMs >= this.patienceMs(request, error)) {
           throw unknown ?? error;
         }
       }
       await sleep(pauseMs);
     }
+  }
+
+  /** For how long a step is retried after this error. */
+  private patienceMs(request: ApiRequest, error: unknown): number {
+    if (!(error instanceof ConsensusError) || !passingCodes.includes(error.code)) {
+      return 0;
+    }
+    return this.raft.leaderId === null || request.isGone() ? leaderlessMsMax : overloadedMsMax;
   }
 
   /** A command that is too long for a message to a peer would block the log for good. */

@@ -1,0 +1,116 @@
+import { isDeepStrictEqual } from 'node:util';
+import { Inject, Injectable } from '@nestjs/common';
+import type { QuotaUsage } from '../../api/cluster.js';
+import { SETTINGS } from '../../config/config.module.js';
+import type { Settings } from '../../config/table/settings.js';
+import { RaftService } from '../../consensus/raft.service.js';
+import { sizeText } from '../../lib/size-text.js';
+import { Metrics } from '../../metrics/metrics.js';
+import { KeyValueStore, quotaLevel } from '../../state-machine/index.js';
+import type { MemberCapacity, QuotaCommand } from '../../state-machine/index.js';
+import { Watch } from '../call/watch.js';
+import { Gateway } from '../gateway/gateway.js';
+import { ownCapacity } from '../gateway/own-capacity.js';
+import { quotaRemedy } from '../gateway/refusals.js';
+
+const intervalMs = 100;
+
+/** The alarm holds from the first part of the quota. It is logged again only after usage fell below the second. */
+const alarmParts = { raised: 0.8, rearmed: 0.75 } as const;
+
+/** Writes with an idempotency key remove expired responses. The leader does so if none came for this long, in milliseconds. */
+const expiryDelayMs = 10_000;
+
+/** Keeps the replicated quota in step with the members and their settings, and reports its usage. */
+@Injectable()
+export class QuotaService extends Watch {
+  private readonly own: MemberCapacity;
+  private warnedAtMs: number | null = null;
+
+  constructor(
+    private readonly raft: RaftService,
+    private readonly gateway: Gateway,
+    private readonly store: KeyValueStore,
+    @Inject(SETTINGS) private readonly settings: Settings,
+    metrics: Metrics,
+  ) {
+    super();
+    this.own = ownCapacity(settings);
+    metrics.memoryLimitBytes.set(settings.memoryBytes);
+    metrics.onScrape(() => {
+      const { usedBytes, limitBytes } = this.usage();
+      metrics.storeUsedBytes.set(usedBytes);
+      metrics.storeLimitBytes.set(limitBytes);
+      metrics.idempotencyBytes.set(store.remembered.memoryBytes);
+    });
+  }
+
+  /** Resolves after the first run: a node that bootstrapped a cluster alone has its quota then. */
+  async start(): Promise<void> {
+    await this.look();
+    this.lookEvery(intervalMs);
+  }
+
+  /** Until the cluster has a quota, the limit is that of this node. */
+  usage(): QuotaUsage {
+    const { lowest } = this.store.capacities;
+    const quota = lowest ?? this.own;
+    return { usedBytes: this.store.usedBytes(quota), limitBytes: quota.storeBytes, limitedBy: lowest?.id ?? null };
+  }
+
+  /** Null while the store is not nearly full. */
+  alarm(): { readonly members: string[]; readonly detail: string; readonly sinceMs: number } | null {
+    const { usedBytes, limitBytes, limitedBy } = this.usage();
+    if (usedBytes < limitBytes * alarmParts.raised) {
+      return null;
+    }
+    const percent = Math.floor((100 * usedBytes) / limitBytes);
+    return {
+      members: [limitedBy ?? this.own.id],
+      detail: `the store uses ${percent} % of its quota of ${sizeText(limitBytes)}; writes beyond it are refused. ${quotaRemedy}`,
+      sinceMs: this.warnedAtMs === null ? 0 : Math.round(performance.now() - this.warnedAtMs),
+    };
+  }
+
+  protected override async lookOnce(): Promise<void> {
+    this.maybeWarn();
+    const command = this.store.level < quotaLevel || this.raft.leaderId === null ? null : this.nextCommand();
+    if (command === null) {
+      return;
+    }
+    const options = { timeoutMs: 2 * this.settings.electionTimeoutMs };
+    await this.gateway.proposeOwn({ command }, options, { noted: () => undefined }).catch(() => {
+      // The next run tries again.
+    });
+  }
+
+  private nextCommand(): QuotaCommand | null {
+    const { configuration, nodeId, instanceId } = this.raft.status();
+    const { members } = this.store.capacities;
+    if (configuration.knows(nodeId, instanceId) && !members.some((member) => isDeepStrictEqual(member, this.own))) {
+      return { kind: 'quota', step: 'announce', capacity: this.own };
+    }
+    const time = this.raft.leaderTime;
+    if (time === null) {
+      return null;
+    }
+    const removed = members.find(({ id }) => configuration.member(id) === undefined);
+    if (removed !== undefined) {
+      return { kind: 'quota', step: 'forget', id: removed.id };
+    }
+    const dueMs = (this.store.remembered.nextExpiryMs ?? Infinity) + expiryDelayMs;
+    return time.logMs >= dueMs ? { kind: 'quota', step: 'expire' } : null;
+  }
+
+  private maybeWarn(): void {
+    const alarm = this.alarm();
+    const { usedBytes, limitBytes } = this.usage();
+    if (alarm !== null && this.warnedAtMs === null) {
+      this.warnedAtMs = performance.now();
+      this.raft.noteWarning(alarm.detail);
+    } else if (this.warnedAtMs !== null && usedBytes < limitBytes * alarmParts.rearmed) {
+      this.warnedAtMs = null;
+      this.raft.noteEvent(`the store has room again: it uses ${sizeText(usedBytes)} of ${sizeText(limitBytes)}`);
+    }
+  }
+}
