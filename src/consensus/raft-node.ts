@@ -26,6 +26,9 @@ import { SnapshotWorker } from './snapshots/snapshot-worker.js';
 import { StorageWatch } from './start/storage-watch.js';
 import { Ticker } from './loop/ticker.js';
 
+/** Applying pauses after this long, so that a queue of expensive entries does not hold back heartbeats. */
+const applyTurnMs = 10;
+
 /** What a node is made of. */
 export interface NodeParts {
   readonly settings: Settings;
@@ -56,6 +59,8 @@ const followerLogFactor = 9 / 8;
 export class RaftNode implements LoopEffects {
   readonly core: RaftCore;
   readonly loop: RaftLoop;
+  /** Time spent on applying since its latest pause. */
+  private applyingMs = 0;
   private readonly logger = new Logger('Raft');
   private readonly snapshots: SnapshotWorker;
   private readonly timer: NodeJS.Timeout;
@@ -197,15 +202,19 @@ export class RaftNode implements LoopEffects {
     this.snapshots.take(plan);
   }
 
-  timeApply(entries: number, work: () => void): void {
+  timeApply(work: (mustPause: () => boolean) => number): boolean {
     const sinceMs = performance.now();
-    work();
+    const untilMs = sinceMs + applyTurnMs - this.applyingMs;
     const { applied, applySeconds } = this.parts.metrics;
-    applied.inc(entries);
-    applySeconds.inc((performance.now() - sinceMs) / 1000);
+    applied.inc(work(() => performance.now() >= untilMs));
+    const tookMs = performance.now() - sinceMs;
+    applySeconds.inc(tookMs / 1000);
+    this.applyingMs += tookMs;
+    return this.applyingMs >= applyTurnMs;
   }
 
   applyMoreSoon(index: LogIndex): void {
+    this.applyingMs = 0;
     setImmediate(() => {
       this.submit({ type: 'applied', index });
     });

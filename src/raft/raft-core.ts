@@ -129,6 +129,11 @@ export class RaftCore {
     }
   }
 
+  /** Only the entries up to `index` of the latest `Ready.committed` are applied now. The rest follows {@link applied}. */
+  endSliceAt(index: LogIndex): void {
+    this.state.applyingIndex = index;
+  }
+
   /** The state machine has applied all entries up to `index`. */
   applied(index: LogIndex): void {
     this.state.lastApplied = Math.max(this.state.lastApplied, index);

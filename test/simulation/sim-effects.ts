@@ -95,8 +95,9 @@ export class SimEffects implements LoopEffects {
     this.parts.snapshots.take(plan);
   }
 
-  timeApply(_entries: number, work: () => void): void {
-    work();
+  timeApply(work: (mustPause: () => boolean) => number): boolean {
+    work(() => false);
+    return false;
   }
 
   applyMoreSoon(index: LogIndex): void {

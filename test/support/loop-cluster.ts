@@ -25,6 +25,8 @@ class InstantEffects implements LoopEffects {
   readonly alarms: Divergence[] = [];
   readonly ended: string[] = [];
   readonly inputs: RaftInput[] = [];
+  /** Settable: each entry uses up the time for applying. */
+  isApplyingSlow = false;
 
   constructor(readonly send: (message: PeerMessage) => void) {}
 
@@ -32,8 +34,9 @@ class InstantEffects implements LoopEffects {
     this.inputs.push({ type: 'persisted' });
   }
 
-  timeApply(_entries: number, work: () => void): void {
-    work();
+  timeApply(work: (mustPause: () => boolean) => number): boolean {
+    work(() => this.isApplyingSlow);
+    return this.isApplyingSlow;
   }
 
   applyMoreSoon(index: number): void {

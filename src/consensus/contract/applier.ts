@@ -48,10 +48,17 @@ export class Applier {
     return this.bytesSinceSnapshot;
   }
 
-  /** Applies entries that follow each other and the last applied one. */
-  apply(entries: readonly Entry[]): void {
+  /**
+   * Applies entries that follow each other and the last applied one.
+   *
+   * @param mustPause - Asked after each entry; true leaves the rest to a later call.
+   */
+  apply(entries: readonly Entry[], mustPause?: () => boolean): void {
     for (const entry of entries) {
       this.applyOne(entry);
+      if (mustPause?.() === true) {
+        break;
+      }
     }
     this.waiting.reads.noteApplied(this.appliedIndex, this.stateMachine.revision());
   }

@@ -31,8 +31,12 @@ export interface LoopEffects {
   /** Ends with `snapshotTaken` or `snapshotFailed`; one at a time. */
   takeSnapshot(plan: SnapshotPlan): void;
 
-  /** Does `work`, which applies that many entries, before it returns; may time it. */
-  timeApply(entries: number, work: () => void): void;
+  /**
+   * Runs and measures `work`, which applies entries until `mustPause` and returns their number.
+   *
+   * @returns Whether applying has used up its time, so that other work comes first.
+   */
+  timeApply(work: (mustPause: () => boolean) => number): boolean;
 
   /** Submits `applied` in a later turn of the event loop, so that other work has its turn. */
   applyMoreSoon(index: LogIndex): void;

@@ -81,6 +81,7 @@ export class RaftLoop {
     this.comparison = new StateComparison({ core, applier: this.applier, effects, messenger, intervalTicks });
     this.handler = new ReadyHandler(
       {
+        core,
         writer: this.writer,
         applier: this.applier,
         proposals: this.proposals,
@@ -160,6 +161,10 @@ export class RaftLoop {
         return;
       case 'applied':
         core.applied(input.index);
+        if (this.handler.isOutOfTime) {
+          // A snapshot begins only between slices, and under load the next slice follows at once.
+          this.snapshotter.maybeStart();
+        }
         return;
       default:
         this.stepSnapshot(input);

@@ -1,4 +1,4 @@
-import type { Ready } from '../../raft/index.js';
+import type { RaftCore, Ready } from '../../raft/index.js';
 import type { Applier } from '../contract/applier.js';
 import type { LogWriter } from './log-writer.js';
 import type { LoopEffects } from '../contract/loop-effects.js';
@@ -8,12 +8,16 @@ import type { RaftInput } from '../contract/raft-input.js';
 
 /** Carries out a Ready, in its order. */
 export class ReadyHandler {
+  /** Whether the latest slice of entries used up the time for applying. */
+  isOutOfTime = false;
+
   /**
    * @param submit - Takes inputs that follow at once; the loop takes them after this Ready.
    * @param applySliceMax - Entries after which applying pauses for other work.
    */
   constructor(
     private readonly parts: {
+      readonly core: Pick<RaftCore, 'endSliceAt'>;
       readonly writer: LogWriter;
       readonly applier: Applier;
       readonly proposals: PendingProposals;
@@ -67,13 +71,17 @@ export class ReadyHandler {
     if (ready.committed.length === 0) {
       return;
     }
-    this.parts.effects.timeApply(ready.committed.length, () => {
-      this.parts.applier.apply(ready.committed);
+    const { core, applier, effects } = this.parts;
+    const before = applier.lastApplied;
+    this.isOutOfTime = effects.timeApply((mustPause) => {
+      applier.apply(ready.committed, mustPause);
+      return applier.lastApplied - before;
     });
-    this.parts.effects.noteApplied();
-    const index = this.parts.applier.lastApplied;
-    if (ready.committed.length >= this.applySliceMax) {
-      this.parts.effects.applyMoreSoon(index);
+    const index = applier.lastApplied;
+    core.endSliceAt(index);
+    effects.noteApplied();
+    if (this.isOutOfTime || ready.committed.length >= this.applySliceMax) {
+      effects.applyMoreSoon(index);
     } else {
       this.submit({ type: 'applied', index });
     }
