@@ -13,6 +13,8 @@ import { UpToDateStreams } from './up-to-date-streams.js';
 /** Changes that are looked at, and readers that are written to, between two looks at the clock. */
 const changesPerLook = 256;
 const readersPerLook = 16;
+/** With many subscriptions one change takes thousands of steps. After this many, the clock is read for every change. */
+const cheapStepsMax = 4096;
 
 /** A reader that hears nothing for this long gets a sign of progress, in milliseconds. */
 const progressMs = 15_000;
@@ -226,14 +228,15 @@ export class WatchHub {
       return true;
     }
     let count = 0;
+    let steps = 0;
     for (const change of store.past.changesAfter(front.revision, front.skipped)) {
       front.reach(change.revision);
       front.take(change.revision);
-      this.upToDate.wanting(change.key, (stream) => {
+      steps += this.upToDate.wanting(change.key, (stream) => {
         this.fallBehind(stream, change.revision - 1);
       });
       count += 1;
-      if (count % changesPerLook === 0 && isOver()) {
+      if ((count % changesPerLook === 0 || steps > cheapStepsMax) && isOver()) {
         return true;
       }
     }

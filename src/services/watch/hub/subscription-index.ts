@@ -30,15 +30,23 @@ export class SubscriptionIndex<Subscriber> {
     }
   }
 
-  /** Calls `each` for each subscriber of a key, more than once if several parts of its subscription match. */
-  forEach(key: string, each: (subscriber: Subscriber) => void): void {
-    this.byKey.get(key)?.forEach(each);
+  /**
+   * Calls `each` for each subscriber of a key, more than once if several parts of its subscription match.
+   *
+   * @returns The number of lookups and calls.
+   */
+  forEach(key: string, each: (subscriber: Subscriber) => void): number {
+    let steps = visit(this.byKey.get(key), each);
     for (const length of this.lengths.keys()) {
-      if (length <= key.length) {
-        this.byPrefix.get(key.slice(0, length))?.forEach(each);
-      }
+      steps += length <= key.length ? visit(this.byPrefix.get(key.slice(0, length)), each) : 1;
     }
+    return steps;
   }
+}
+
+function visit<Subscriber>(found: ReadonlySet<Subscriber> | undefined, each: (subscriber: Subscriber) => void): number {
+  found?.forEach(each);
+  return 1 + (found?.size ?? 0);
 }
 
 /** @returns Whether it is the first subscriber of the text. */

@@ -1,3 +1,4 @@
+import { coveringPrefix, floorIndex, widestPrefixes } from '../../../lib/sorted-strings.js';
 import type { EventContents, EventFormat } from './event-encoder.js';
 
 /** What a reader wants to hear of. */
@@ -9,9 +10,8 @@ export interface Subscription extends EventContents {
 
 /** The same subscription without what another part of it covers, so that no key is told of twice. Parts are in order. */
 export function normalized(subscription: Subscription): Subscription {
-  const prefixes = [...new Set(subscription.prefixes)].sort();
-  const widest = prefixes.filter((prefix) => !prefixes.some((other) => other !== prefix && prefix.startsWith(other)));
-  const keys = [...new Set(subscription.keys)].sort().filter((key) => !widest.some((prefix) => key.startsWith(prefix)));
+  const widest = widestPrefixes(subscription.prefixes);
+  const keys = [...new Set(subscription.keys)].sort().filter((key) => coveringPrefix(widest, key) === undefined);
   return { ...subscription, keys, prefixes: widest };
 }
 
@@ -20,6 +20,7 @@ export function signatureOf({ keys, prefixes, hasPrevious, keysOnly, format }: S
   return JSON.stringify([format.name, hasPrevious, keysOnly, keys, prefixes]);
 }
 
+/** Whether a normalized subscription covers a key. */
 export function matches({ keys, prefixes }: Subscription, key: string): boolean {
-  return prefixes.some((prefix) => key.startsWith(prefix)) || keys.includes(key);
+  return coveringPrefix(prefixes, key) !== undefined || keys.at(floorIndex(keys, key)) === key;
 }

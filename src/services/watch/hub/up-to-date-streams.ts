@@ -30,9 +30,9 @@ export class UpToDateStreams {
     return true;
   }
 
-  /** Calls `each` for each stream that wants the changes of a key, more than once if several parts of its subscription match. */
-  wanting(key: string, each: (stream: Stream) => void): void {
-    this.index.forEach(key, each);
+  /** Calls `each` for each stream that wants the changes of a key, see {@link SubscriptionIndex.forEach}. */
+  wanting(key: string, each: (stream: Stream) => void): number {
+    return this.index.forEach(key, each);
   }
 
   add(stream: Stream): void {
