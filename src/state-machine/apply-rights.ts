@@ -5,8 +5,8 @@ import type { Need, RightsCommand, Token } from './commands/rights.js';
 import type { ResultOf } from './commands/result-handlers.js';
 import type { CommandResult } from './commands/results.js';
 import { fromOrderedForm } from './records/key-order.js';
-import { allows } from './rights/rights.js';
 import type { Rights } from './rights/rights.js';
+import { RuleIndex } from './rights/rule-index.js';
 import type { StoreState } from './state/store-state.js';
 
 /** Why somebody may not do what he asks for. `need`: the first thing that his token does not allow. */
@@ -46,7 +46,8 @@ export function accessRefusal(
   }
   const isOwned = (need: Need): boolean =>
     'lease' in need && mayUse(leases.find(need.lease, lastTimeMs)?.owner ?? '', token.name);
-  const missing = needs.find((need) => !allows(token.rules, need) && !isOwned(need));
+  const rules = RuleIndex.of(token.rules);
+  const missing = needs.find((need) => !rules.allows(need) && !isOwned(need));
   return missing === undefined ? null : { kind: 'forbidden', need: missing };
 }
 

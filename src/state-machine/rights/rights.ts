@@ -1,5 +1,6 @@
 import { endedTokenKeptMs, rootActorId, rootTokenId } from '../commands/rights.js';
-import type { Need, Rule, Token } from '../commands/rights.js';
+import type { Token } from '../commands/rights.js';
+import { compareUnits, SortedTree } from '../records/sorted-tree.js';
 import { Checksum, EntryHasher } from '../records/state-checksum.js';
 import type { Hash64 } from '../records/state-checksum.js';
 
@@ -8,11 +9,10 @@ const hashDomains = { token: 9, required: 10 } as const;
 
 /** All tokens, and whether requests need one. Never changes: each change has an object of its own. */
 export class Rights {
-  static readonly none = new Rights(new Map(), false);
+  static readonly none = new Rights(new SortedTree<string, Token>(undefined, compareUnits), false);
 
-  /** @param byId - Ordered by id. */
   private constructor(
-    private readonly byId: ReadonlyMap<string, Token>,
+    private readonly byId: SortedTree<string, Token>,
     /** Whether every request needs a token. */
     readonly required: boolean,
     private readonly sum = new Checksum(),
@@ -65,8 +65,7 @@ export class Rights {
     const others = this.without(token.id);
     const sum = others.sum.clone();
     sum.add(hashToken(token));
-    const tokens = [...others.byId, [token.id, token] as const].sort(([left], [right]) => (left < right ? -1 : 1));
-    return new Rights(new Map(tokens), this.required, sum);
+    return new Rights(others.byId.with(token.id, token), this.required, sum);
   }
 
   without(id: string): Rights {
@@ -74,7 +73,7 @@ export class Rights {
     if (token === undefined) {
       return this;
     }
-    const rest = new Map(this.byId);
+    const rest = this.byId.clone();
     rest.delete(id);
     const sum = this.sum.clone();
     sum.subtract(hashToken(token));
@@ -84,24 +83,6 @@ export class Rights {
   requiring(required: boolean): Rights {
     return new Rights(this.byId, required, this.sum);
   }
-}
-
-/** Whether these rules allow what is needed. A lease needs an owner, which rules other than `admin` do not name. */
-export function allows(rules: readonly Rule[], need: Need): boolean {
-  return rules.some((rule) => covers(rule, need));
-}
-
-function covers(rule: Rule, need: Need): boolean {
-  if (rule.access === 'admin') {
-    return true;
-  }
-  if ('lease' in need || need.access === 'admin' || (rule.access === 'read' && need.access === 'write')) {
-    return false;
-  }
-  if ('key' in rule) {
-    return 'key' in need && need.key === rule.key;
-  }
-  return ('key' in need ? need.key : need.prefix).startsWith(rule.prefix);
 }
 
 function hashToken({ id, name, digest, endsMs, rules }: Token): Hash64 {

@@ -1,0 +1,50 @@
+import { coveringPrefix, widestPrefixes } from '../../lib/sorted-strings.js';
+import type { Access, KeyScope, Need, Rule } from '../commands/rights.js';
+
+/** The keys to which some rules give one kind of access. */
+interface Scope {
+  readonly keys: ReadonlySet<string>;
+  readonly prefixes: readonly string[];
+}
+
+/** The rules of a token, arranged so that a check does not try them one by one: a write can have 250,000 keys. */
+export class RuleIndex {
+  private static readonly built = new WeakMap<readonly Rule[], RuleIndex>();
+  private readonly isAdmin: boolean;
+  private readonly scopes: Readonly<Record<Access, Scope>>;
+
+  private constructor(rules: readonly Rule[]) {
+    const scoped = rules.filter((rule) => rule.access !== 'admin');
+    this.isAdmin = scoped.length < rules.length;
+    this.scopes = { read: scopeOf(scoped), write: scopeOf(scoped.filter(({ access }) => access === 'write')) };
+  }
+
+  /** Built at the first use of these rules, and kept as long as they are. */
+  static of(rules: readonly Rule[]): RuleIndex {
+    let index = RuleIndex.built.get(rules);
+    if (index === undefined) {
+      index = new RuleIndex(rules);
+      RuleIndex.built.set(rules, index);
+    }
+    return index;
+  }
+
+  /** A lease needs an owner, which rules other than `admin` do not name. */
+  allows(need: Need): boolean {
+    if (this.isAdmin || 'lease' in need || need.access === 'admin') {
+      return this.isAdmin;
+    }
+    const { keys, prefixes } = this.scopes[need.access];
+    if ('key' in need) {
+      return coveringPrefix(prefixes, need.key) !== undefined || keys.has(need.key);
+    }
+    return coveringPrefix(prefixes, need.prefix) !== undefined;
+  }
+}
+
+function scopeOf(rules: readonly KeyScope[]): Scope {
+  return {
+    keys: new Set(rules.flatMap((rule) => ('key' in rule ? [rule.key] : []))),
+    prefixes: widestPrefixes(rules.flatMap((rule) => ('key' in rule ? [] : [rule.prefix]))),
+  };
+}
