@@ -18,6 +18,9 @@ const isPlain = Uint8Array.from({ length: 256 }, (_, byte) =>
   byte >= 0x20 && byte < 0x80 && byte !== quote && byte !== backslash ? 1 : 0,
 );
 
+/** 1 for white space. */
+const isSpace = Uint8Array.from({ length: 256 }, (_, byte) => Number([0x20, 0x0a, 0x0d, 0x09].includes(byte)));
+
 /** Characters that may follow a backslash, except `u`. */
 const escapable: ReadonlySet<number> = new Set(['"', '\\', '/', 'b', 'f', 'n', 'r', 't'].map(code));
 const literals: ReadonlyMap<number, readonly number[]> = new Map(
@@ -59,13 +62,12 @@ export class JsonCursor {
   }
 
   skipSpace(): void {
-    for (;;) {
-      const byte = this.bytes[this.offset];
-      if (byte !== 0x20 && byte !== 0x0a && byte !== 0x0d && byte !== 0x09) {
-        return;
-      }
-      this.offset += 1;
+    const { bytes } = this;
+    let { offset } = this;
+    while (offset < bytes.length && isSpace[bytes[offset] ?? 0] === 1) {
+      offset += 1;
     }
+    this.offset = offset;
   }
 
   /** Skips a value. White space before it is not skipped. */

@@ -82,7 +82,7 @@ class OutlineScan {
       if (!this.cursor.skipName()) {
         return false;
       }
-      const name = decodeString(this.body.subarray(start, this.cursor.nameEnd));
+      const name = decodeString(this.body, start, this.cursor.nameEnd);
       this.path.push(name);
       this.hasDuplicate = members.has(name);
       const value = this.hasDuplicate ? null : this.member(name);

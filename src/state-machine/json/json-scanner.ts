@@ -1,4 +1,4 @@
-import { decodeText } from '../../lib/bytes.js';
+import { decodeTextAt } from '../../lib/bytes.js';
 import { JsonCursor } from './json-cursor.js';
 
 /** Limits of a scan. */
@@ -100,7 +100,7 @@ function scanMember(cursor: JsonCursor, body: Uint8Array): JsonMember | JsonFaul
   if (!cursor.skipName()) {
     return faultOf(cursor);
   }
-  const key = decodeString(body.subarray(keyStart, cursor.nameEnd));
+  const key = decodeString(body, keyStart, cursor.nameEnd);
   const valueStart = cursor.offset;
   if (!cursor.skipValue()) {
     return { ...faultOf(cursor), key };
@@ -110,9 +110,9 @@ function scanMember(cursor: JsonCursor, body: Uint8Array): JsonMember | JsonFaul
   return { key, value };
 }
 
-/** The text that a JSON string stands for. @param quoted - A valid one with its quotes. */
-export function decodeString(quoted: Uint8Array): string {
-  const text = decodeText(quoted);
+/** The text that a JSON string stands for. @param quoted - Has a valid one, with its quotes, from `from` to before `until`. */
+export function decodeString(quoted: Uint8Array, from = 0, until = quoted.length): string {
+  const text = decodeTextAt(quoted, { from, until });
   return text.includes('\\') ? (JSON.parse(text) as string) : text.slice(1, -1);
 }
 

@@ -4,6 +4,9 @@ import { decodeString } from './json-scanner.js';
 
 const quote = 0x22;
 
+/** One spelling of a string is at most this many times as long as another: `\u0061` and `a`. */
+const escapeBytesMax = 6;
+
 /**
  * Whether two JSON texts have the same tokens: white space between tokens and the way in which strings are escaped do not
  * count. Numbers are compared as texts, so no digit is lost, and 1.0 is not 1.
@@ -11,31 +14,66 @@ const quote = 0x22;
  * Never throws on invalid JSON: it runs in apply, and the command codec does not scan values.
  */
 export function sameJson(left: Uint8Array, right: Uint8Array): boolean {
-  if (equalBytes(left, right)) {
-    return true;
-  }
-  // Only strings are skipped as values, so nothing is nested.
-  const [a, b] = [new JsonCursor(left, 0), new JsonCursor(right, 0)];
-  for (;;) {
-    a.skipSpace();
-    b.skipSpace();
-    const byte = left[a.offset];
-    if (byte === undefined || byte !== right[b.offset]) {
-      return a.isAtEnd && b.isAtEnd;
-    }
-    if (byte !== quote) {
-      a.take(byte);
-      b.take(byte);
-    } else if (!sameString(takeString(a, left), takeString(b, right))) {
-      return false;
-    }
-  }
+  return new JsonMatcher(left).matches(right);
 }
 
-function takeString(cursor: JsonCursor, text: Uint8Array): Uint8Array {
-  const start = cursor.offset;
-  cursor.skipValue();
-  return text.subarray(start, cursor.offset);
+/** Compares one text with many, as {@link sameJson} does. Each comparison costs in proportion to the other text. */
+export class JsonMatcher {
+  private readonly cursor: JsonCursor;
+  /** Where each step of a comparison begins. All take the same steps, so white space is scanned only once. */
+  private readonly starts: number[] = [];
+
+  constructor(private readonly text: Uint8Array) {
+    // Only strings are skipped as values, so nothing is nested.
+    this.cursor = new JsonCursor(text, 0);
+  }
+
+  matches(other: Uint8Array): boolean {
+    if (equalBytes(this.text, other)) {
+      return true;
+    }
+    const [own, theirs] = [this.cursor, new JsonCursor(other, 0)];
+    for (let step = 0; ; step += 1) {
+      own.offset = this.starts[step] ?? own.offset;
+      own.skipSpace();
+      this.starts[step] = own.offset;
+      theirs.skipSpace();
+      const byte = this.text[own.offset];
+      if (byte === undefined || byte !== other[theirs.offset]) {
+        return own.isAtEnd && theirs.isAtEnd;
+      }
+      if (byte !== quote) {
+        own.take(byte);
+        theirs.take(byte);
+      } else if (!this.takeString(theirs, other)) {
+        return false;
+      }
+    }
+  }
+
+  /** Moves both cursors past a string. @returns Whether it is the same one. */
+  private takeString(theirs: JsonCursor, other: Uint8Array): boolean {
+    const { text, cursor } = this;
+    const [start, otherStart] = [cursor.offset, theirs.offset];
+    const isValid = theirs.skipValue();
+    const length = theirs.offset - otherStart;
+    let equal = 0;
+    while (equal < length && text[start + equal] === other[otherStart + equal]) {
+      equal += 1;
+    }
+    if (isValid && equal === length) {
+      cursor.offset += length;
+      return true;
+    }
+    // With room for a surrogate pair, so that the end of the window cuts only a string that is too long anyway.
+    const window = new JsonCursor(text.subarray(start, start + (length + 2) * escapeBytesMax), 0);
+    window.skipValue();
+    cursor.offset += window.offset;
+    return (
+      window.offset <= length * escapeBytesMax &&
+      sameString(text.subarray(start, cursor.offset), other.subarray(otherStart, theirs.offset))
+    );
+  }
 }
 
 function sameString(left: Uint8Array, right: Uint8Array): boolean {

@@ -8,7 +8,6 @@
  * which costs nothing for Latin-1 texts, and the many comparisons of a look-up stay native.
  */
 const hasMovedUnit = /[\ud800-\uffff]/;
-const movedUnits = /[\ud800-\uffff]/g;
 
 const surrogatesFirst = 0xd800;
 const privateUseFirst = 0xe000;
@@ -17,12 +16,12 @@ const aboveSurrogatesCount = 0x10000 - privateUseFirst;
 
 /** The form of `key` that `compareUnits` orders by bytes. A prefix of a key has a prefix of its form. */
 export function toOrderedForm(key: string): string {
-  return hasMovedUnit.test(key) ? key.replace(movedUnits, lowerAboveSurrogates) : key;
+  return hasMovedUnit.test(key) ? moveUnits(key, lowerAboveSurrogates) : key;
 }
 
 /** The key whose {@link toOrderedForm} is `form`. */
 export function fromOrderedForm(form: string): string {
-  return hasMovedUnit.test(form) ? form.replace(movedUnits, raiseAboveSurrogates) : form;
+  return hasMovedUnit.test(form) ? moveUnits(form, raiseAboveSurrogates) : form;
 }
 
 /**
@@ -40,13 +39,20 @@ export function endOfPrefix(prefix: string): string | null {
   return null;
 }
 
-function lowerAboveSurrogates(unit: string): string {
-  const code = unit.charCodeAt(0);
-  return String.fromCharCode(code < privateUseFirst ? code + aboveSurrogatesCount : code - surrogateCount);
+/** @param text - No longer than a key, since its units become arguments. */
+function moveUnits(text: string, move: (unit: number) => number): string {
+  const units = new Array<number>(text.length);
+  for (let index = 0; index < text.length; index += 1) {
+    const unit = text.charCodeAt(index);
+    units[index] = unit < surrogatesFirst ? unit : move(unit);
+  }
+  return String.fromCharCode.apply(null, units);
 }
 
-function raiseAboveSurrogates(unit: string): string {
-  const code = unit.charCodeAt(0);
-  const isLowered = code < surrogatesFirst + aboveSurrogatesCount;
-  return String.fromCharCode(isLowered ? code + surrogateCount : code - aboveSurrogatesCount);
+function lowerAboveSurrogates(unit: number): number {
+  return unit < privateUseFirst ? unit + aboveSurrogatesCount : unit - surrogateCount;
+}
+
+function raiseAboveSurrogates(unit: number): number {
+  return unit < surrogatesFirst + aboveSurrogatesCount ? unit + surrogateCount : unit - aboveSurrogatesCount;
 }

@@ -1,9 +1,11 @@
+import { coveringPrefix, widestPrefixes } from '../../lib/sorted-strings.js';
 import { compareUnits } from '../records/sorted-tree.js';
 import { recordCost } from '../records/key-cost.js';
-import { fromOrderedForm, toOrderedForm } from '../records/key-order.js';
+import { endOfPrefix, fromOrderedForm, toOrderedForm } from '../records/key-order.js';
 import type { RecordExtra } from '../records/key-record.js';
 import { mergeOrdered } from '../records/merge-ordered.js';
 import { pageOf } from '../records/page.js';
+import type { Slot } from '../records/record-slab.js';
 import type { VersionedMap } from '../records/versioned-map.js';
 import type { RangeItem, RangeRequest, RangeResult, StoredValue } from '../commands/results.js';
 
@@ -16,6 +18,8 @@ export class PendingWrites {
   /** Keys that are written, with null those that are deleted. */
   private readonly keys = new Map<string, (StoredValue & { readonly extra: RecordExtra | null }) | null>();
   private readonly prefixes: string[] = [];
+  /** The forms of {@link prefixes}, sorted. */
+  private prefixForms: readonly string[] = [];
 
   /** @param revision - That of all the writes. */
   constructor(
@@ -28,7 +32,7 @@ export class PendingWrites {
     if (pending !== undefined) {
       return pending ?? undefined;
     }
-    return this.isUnderDeletedPrefix(key) ? undefined : this.stored.get(key);
+    return coveringPrefix(this.prefixForms, toOrderedForm(key)) === undefined ? this.stored.get(key) : undefined;
   }
 
   list(request: RangeRequest): RangeResult {
@@ -55,6 +59,7 @@ export class PendingWrites {
     const count = this.stored.count(prefix);
     if (count > 0) {
       this.prefixes.push(prefix);
+      this.prefixForms = widestPrefixes([...this.prefixForms, toOrderedForm(prefix)]);
     }
     return count;
   }
@@ -96,12 +101,12 @@ export class PendingWrites {
       .filter(([form]) => form >= first)
       .sort(([left], [right]) => compareUnits(left, right));
     const [prefixForm, afterForm] = [toOrderedForm(prefix), toOrderedForm(after ?? '')];
-    for (const [form, slot, written] of mergeOrdered(this.stored.slotsFrom(first), pending.values())) {
+    for (const [form, slot, written] of mergeOrdered(this.remainingFrom(first), pending.values())) {
       if (!form.startsWith(prefixForm)) {
         return;
       }
       const key = fromOrderedForm(form);
-      if (written === null || form === afterForm || (written === undefined && this.isUnderDeletedPrefix(key))) {
+      if (written === null || form === afterForm) {
         continue;
       }
       const stored = written ?? (slot === undefined ? undefined : this.stored.readSlot(slot));
@@ -111,7 +116,20 @@ export class PendingWrites {
     }
   }
 
-  private isUnderDeletedPrefix(key: string): boolean {
-    return this.prefixes.some((prefix) => key.startsWith(prefix));
+  /** The stored keys from `first` on. A deleted prefix is passed by one search, however many keys it has. */
+  private *remainingFrom(first: string): Generator<[form: string, slot: Slot], void> {
+    let entries = this.stored.slotsFrom(first);
+    for (let next = entries.next(); next.done !== true; next = entries.next()) {
+      const deleted = coveringPrefix(this.prefixForms, next.value[0]);
+      if (deleted === undefined) {
+        yield next.value;
+        continue;
+      }
+      const end = endOfPrefix(deleted);
+      if (end === null) {
+        return;
+      }
+      entries = this.stored.slotsFrom(end);
+    }
   }
 }

@@ -6,7 +6,7 @@ import type { RangeItem } from '../commands/results.js';
 import { transactionReadBytesMax } from '../commands/transactions.js';
 import type { NumberCondition, Operation, Transaction, TransactionCondition } from '../commands/transactions.js';
 import { itemJson } from '../json/item-json.js';
-import { sameJson } from '../json/same-json.js';
+import { JsonMatcher } from '../json/same-json.js';
 import type { RecordExtra } from '../records/key-record.js';
 import type { VersionedMap } from '../records/versioned-map.js';
 import { PendingWrites } from './pending-writes.js';
@@ -16,6 +16,9 @@ interface Decided {
   readonly succeeded: boolean;
   readonly operations: readonly (Exclude<Operation, { op: 'txn' }> | ({ readonly op: 'txn' } & Decided))[];
 }
+
+/** The stored values that conditions have compared so far, by key. */
+type Matchers = Map<string, JsonMatcher>;
 
 /** What a transaction runs on. */
 export interface TransactionGround {
@@ -37,7 +40,7 @@ export function runTransaction(
   transaction: Transaction,
 ): Result<'transaction' | 'transactionTooLarge' | 'leaseNotFound' | 'leaseFull' | 'quotaExceeded'> {
   const { keys, revision } = ground;
-  const decided = decide(ground, transaction);
+  const decided = decide(ground, transaction, new Map());
   for (const [lease, written] of leasedKeys(decided.operations)) {
     const refusal = ground.refusalOf({ lease }, written);
     if (refusal !== null) {
@@ -75,18 +78,18 @@ function leasedKeys(
   return found;
 }
 
-function decide(ground: TransactionGround, transaction: Transaction): Decided {
-  const succeeded = transaction.if.every((condition) => holds(ground, condition));
+function decide(ground: TransactionGround, transaction: Transaction, matchers: Matchers): Decided {
+  const succeeded = transaction.if.every((condition) => holds(ground, condition, matchers));
   const branch = succeeded ? transaction.then : transaction.else;
   return {
     succeeded,
     operations: branch.map((operation) =>
-      operation.op === 'txn' ? { op: 'txn', ...decide(ground, operation) } : operation,
+      operation.op === 'txn' ? { op: 'txn', ...decide(ground, operation, matchers) } : operation,
     ),
   };
 }
 
-function holds({ keys, isHeld }: TransactionGround, condition: TransactionCondition): boolean {
+function holds({ keys, isHeld }: TransactionGround, condition: TransactionCondition, matchers: Matchers): boolean {
   if (condition.field === 'fence') {
     return isHeld({ lock: condition.key, fence: condition.number }) === (condition.is === '=');
   }
@@ -94,10 +97,15 @@ function holds({ keys, isHeld }: TransactionGround, condition: TransactionCondit
     return compares(keys.extraOf(condition.key)?.lease ?? 0, condition);
   }
   const stored = keys.get(condition.key);
-  if (condition.field === 'value') {
-    return stored !== undefined && sameJson(stored.value, condition.value) === (condition.is === '=');
+  if (condition.field !== 'value') {
+    return compares(stored?.[condition.field] ?? 0, condition);
   }
-  return compares(stored?.[condition.field] ?? 0, condition);
+  if (stored === undefined) {
+    return false;
+  }
+  const matcher = matchers.get(condition.key) ?? new JsonMatcher(stored.value);
+  matchers.set(condition.key, matcher);
+  return matcher.matches(condition.value) === (condition.is === '=');
 }
 
 function compares(found: number, { is, number }: Pick<NumberCondition, 'is' | 'number'>): boolean {
