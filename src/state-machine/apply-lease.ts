@@ -17,6 +17,14 @@ const expiredKeysMax = 2000;
 /** Below this level the keys of a lease are deleted in insertion order, as older members do. It orders events and lock grants. */
 const sortedDeletionLevel = 5;
 
+/** From this level on, one command handles a limited number of leases, places and grants. */
+const portionsLevel = 5;
+
+/** How many leases and places one command expires, and how many locks it passes on. */
+export function portionOf({ level }: StoreState): number {
+  return level >= portionsLevel ? expiredKeysMax : Infinity;
+}
+
 /** Applies one step in the life of leases. The time of the log is that of its entry. */
 export function applyLease(
   state: StoreState,
@@ -115,20 +123,23 @@ function revoke(state: StoreState, id: LeaseId): ResultOf<Step<'revoke'>> {
 
 function expire(state: StoreState): ResultOf<Step<'expire'>> {
   const { leases, keys, places, lastTimeMs } = state;
-  for (const place of places.expired(lastTimeMs)) {
+  for (const place of places.expired(lastTimeMs, portionOf(state))) {
     state.giveUpPlace(place);
   }
   state.history.deletionKind = changeKinds.expired;
   const isOver = (endsMs: number | null | undefined): boolean => (endsMs ?? Infinity) <= lastTimeMs;
   let deleted = 0;
-  for (let lease = leases.first; isOver(lease?.endsMs) && deleted < expiredKeysMax; lease = leases.first) {
-    deleted += endLease(state, lease?.id ?? 0);
+  for (let left = portionOf(state); left > 0 && deleted < expiredKeysMax && isOver(leases.first?.endsMs); left -= 1) {
+    deleted += endLease(state, leases.first?.id ?? 0);
   }
   if (deleted < expiredKeysMax) {
     deleted += keys.deleteExpired(lastTimeMs, expiredKeysMax - deleted);
   }
   state.noteChange(deleted);
-  return { kind: 'expired', hasMore: isOver(leases.first?.endsMs) || isOver(keys.nextExpiryMs) };
+  return {
+    kind: 'expired',
+    hasMore: places.hasMoreExpired || isOver(leases.first?.endsMs) || isOver(keys.nextExpiryMs),
+  };
 }
 
 /**

@@ -1,4 +1,4 @@
-import { endLease, renewLease } from './apply-lease.js';
+import { endLease, portionOf, renewLease } from './apply-lease.js';
 import type { AccessRefusal } from './apply-rights.js';
 import { lockReleaseLevel } from './commands/commands.js';
 import type { Actor, Fence, LockCommand, PlaceName } from './commands/commands.js';
@@ -21,6 +21,9 @@ const leaseDigits = 14;
 
 /** A waiter's idempotency key is remembered at least this long after its wait ends, in milliseconds of the log. */
 const retryWindowMs = 40_000;
+
+/** Below this level, a lock that the grant of another one frees is passed on by the next command. */
+const chainedGrantsLevel = 5;
 
 /** A lease as it stands in the keys of holders, and as clients see it. */
 export function leaseText(id: LeaseId): string {
@@ -76,12 +79,30 @@ export function applyLock(
   }
 }
 
-/** Gives locks that lost their holder to the next requests that wait. Called after each command. */
+/**
+ * Gives locks that lost their holder to the next requests that wait. Called after each command.
+ *
+ * Locks beyond one portion stay free until a waiter renews its place or another request arrives. Both serve the queue in order.
+ */
 export function grantFreed(state: StoreState): void {
-  for (const place of state.keys.holders.takeFreed()) {
-    placeOf(state, place);
-    grantNext(state, place.name);
-  }
+  const { keys, places } = state;
+  let budget = portionOf(state);
+  // A grant can free further locks. No snapshot lists freed locks, so none may be left for the next command.
+  do {
+    for (const place of keys.holders.takeFreed()) {
+      if (budget > 0 && places.hasLock(place.name)) {
+        placeOf(state, place);
+        budget -= grantCounted(state, place.name);
+      }
+    }
+  } while (keys.holders.hasFreed && state.level >= chainedGrantsLevel);
+}
+
+/** Like {@link grantNext}. @returns Its work: 1, or the number of keys that an overdue lease took along. */
+function grantCounted(state: StoreState, name: string): number {
+  const { keyCount } = state.keys;
+  grantNext(state, name);
+  return Math.max(1, keyCount - state.keys.keyCount);
 }
 
 /** The place of a request. Whoever had the lock and lost it has none: it comes behind the others if it asks again. */
@@ -201,8 +222,11 @@ function endAttempt(state: StoreState, attempt: Step<'acquire' | 'leave'>): bool
 /** Renews all places before a lock is given away, so that their order counts and not that of the renewals. */
 function renew(state: StoreState, { places: renewed }: Step<'renew'>): ResultOf<Step<'renew'>> {
   const lost = renewed.filter((name) => !renewPlace(state, name));
+  let budget = portionOf(state);
   for (const name of new Set(renewed.map((place) => place.name))) {
-    grantNext(state, name);
+    if (budget > 0) {
+      budget -= grantCounted(state, name);
+    }
   }
   return { kind: 'renewed', lost };
 }

@@ -42,9 +42,6 @@ import type { MemberCapacities } from './state/member-capacities.js';
 import { dataBytes, usedBytes } from './state/usage.js';
 import type { Quota } from './state/usage.js';
 
-/** Below this level, a lock that the grant of another one frees is passed on by the next command. */
-const chainedGrantsLevel = 5;
-
 /**
  * The replicated key-value data of one node, in memory.
  *
@@ -84,10 +81,7 @@ export class KeyValueStore {
     this.beginChange();
     const result =
       envelope.idempotency === null ? this.execute(envelope) : this.executeOnce(envelope, envelope.idempotency);
-    // A grant can free further locks. No snapshot lists freed locks, so none may be left for the next command.
-    do {
-      grantFreed(this.state);
-    } while (this.state.keys.holders.hasFreed && this.state.level >= chainedGrantsLevel);
+    grantFreed(this.state);
     return result;
   }
 
@@ -257,7 +251,7 @@ export class KeyValueStore {
    */
   get nextEndMs(): number | null {
     const { leases, keys, places, lastTimeMs } = this.state;
-    const placesMs = places.size === 0 ? Infinity : lastTimeMs + placeKeptMs;
+    const placesMs = places.size === 0 ? Infinity : lastTimeMs + (places.hasMoreExpired ? 0 : placeKeptMs);
     const ends = [leases.first?.endsMs ?? Infinity, keys.nextExpiryMs, placesMs];
     return Math.min(...ends) === Infinity ? null : Math.min(...ends);
   }
@@ -307,6 +301,11 @@ export class KeyValueStore {
   /** The place of a request at a lock; undefined if it has none. */
   lockPlace(name: PlaceName): Pick<Place, 'asker' | 'phase'> | undefined {
     return this.state.places.find(name);
+  }
+
+  /** See `LockPlaces.takeChanged`. */
+  takeChangedPlaces(): readonly PlaceName[] | null {
+    return this.state.places.takeChanged();
   }
 
   /** What `lockReleaseLevel` decides about the release of a lock, for the requests of a cluster below that level. */

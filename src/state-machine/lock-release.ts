@@ -1,7 +1,7 @@
 import { accessRefusal } from './apply-rights.js';
 import type { AccessRefusal } from './apply-rights.js';
 import type { Actor } from './commands/commands.js';
-import { fromOrderedForm } from './records/key-order.js';
+import { fromOrderedForm, toOrderedForm } from './records/key-order.js';
 import type { LockHolder } from './records/lock-holders.js';
 import type { StoreState } from './state/store-state.js';
 
@@ -10,8 +10,15 @@ export function releaseRefusal(state: StoreState, holder: LockHolder, actor: Act
   if (!state.rights.required || isLeaseBorrowed(state, holder)) {
     return null;
   }
-  const needs = dependentKeys(state, holder).map((key) => ({ access: 'write', key }) as const);
-  const refusal = accessRefusal(state, actor, needs);
+  const refusalOf = (forms: readonly string[]): AccessRefusal | null =>
+    accessRefusal(
+      state,
+      actor,
+      forms.map((form) => ({ access: 'write', key: fromOrderedForm(form) })),
+    );
+  const forms = [...dependentForms(state, holder)];
+  // Only a refusal needs the order: it names the same key on every node.
+  const refusal = refusalOf(forms) && refusalOf(forms.sort());
   // Only the owner of a lease may learn the names of its keys.
   return refusal && (accessRefusal(state, actor, [{ lease: holder.lease }]) ?? refusal);
 }
@@ -19,13 +26,24 @@ export function releaseRefusal(state: StoreState, holder: LockHolder, actor: Act
 /** Whether the lock was taken with a lease that an earlier lock created and still uses. */
 export function isLeaseBorrowed(state: StoreState, holder: LockHolder): boolean {
   const { keys } = state;
-  return dependentKeys(state, holder).some(
-    (key) => keys.extraOf(key)?.isHolder === true && (keys.get(key)?.createRevision ?? 0) < holder.fence,
-  );
+  for (const form of dependentForms(state, holder)) {
+    const key = fromOrderedForm(form);
+    if (keys.extraOf(key)?.isHolder === true && (keys.get(key)?.createRevision ?? 0) < holder.fence) {
+      return true;
+    }
+  }
+  return false;
 }
 
-/** The other keys of the holder's lease, in byte order, if a lock created that lease. */
-function dependentKeys({ leases, keys, lastTimeMs }: StoreState, holder: LockHolder): string[] {
-  const forms = leases.find(holder.lease, lastTimeMs)?.isForLock === true ? keys.lifetimes.withLease(holder.lease) : [];
-  return forms.map(fromOrderedForm).filter((key) => key !== holder.key);
+/** The forms of the other keys of the holder's lease, if a lock created that lease. Their order differs between nodes. */
+function* dependentForms({ leases, keys, lastTimeMs }: StoreState, holder: LockHolder): Generator<string, void> {
+  if (leases.find(holder.lease, lastTimeMs)?.isForLock !== true) {
+    return;
+  }
+  const holderForm = toOrderedForm(holder.key);
+  for (const form of keys.lifetimes.inInsertionOrder(holder.lease)) {
+    if (form !== holderForm) {
+      yield form;
+    }
+  }
 }

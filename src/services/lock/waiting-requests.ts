@@ -1,6 +1,7 @@
 import { lockAttemptsLevel, lockReleaseLevel, placeKeptMs } from '../../state-machine/index.js';
 import type { CommandResult, Idempotency, KeyValueStore, LeaseId, LockCommand } from '../../state-machine/index.js';
 import type { Client } from '../call/call.js';
+import { WaiterIndex } from './waiter-index.js';
 
 export type AcquireCommand = Extract<LockCommand, { step: 'acquire' }>;
 
@@ -60,7 +61,7 @@ const unknownPart = 1 / 10;
 export interface WaitingRequestsOptions {
   /** Replicates a step, for a client where it asks for a lock. `onEnd` gets null if it is not known to be applied: a later renewal repeats it, or the lease ends. */
   readonly propose: (command: LockCommand, onEnd: (result: CommandResult | null) => void, origin?: Origin) => void;
-  readonly store: Pick<KeyValueStore, 'level' | 'lease' | 'lockHolder' | 'lockPlace'>;
+  readonly store: Pick<KeyValueStore, 'level' | 'lease' | 'lockHolder' | 'lockPlace' | 'takeChangedPlaces'>;
   readonly nowMs: () => number;
 }
 
@@ -73,7 +74,7 @@ export interface WaitingRequestsOptions {
  * no promises here, so that the simulator can run it.
  */
 export class WaitingRequests {
-  private readonly waiting = new Set<Waiting>();
+  private readonly waiting = new WaiterIndex<Waiting>();
   /** Requests that do not wait any more, which the cluster does not know yet, and since when. */
   private readonly leaving = new Map<AcquireCommand, number>();
 
@@ -95,7 +96,7 @@ export class WaitingRequests {
   add(request: WaitingRequest): () => void {
     const flags = { isStopped: false, isAsking: false, hasFailed: false, mayLeave: true };
     const waiting = { ...request, ...flags, lockedAfterMs: request.sinceMs };
-    this.waiting.add(waiting);
+    this.waiting.set(waiting, request.command);
     if (request.isGone()) {
       this.stop(waiting);
     } else {
@@ -133,9 +134,12 @@ export class WaitingRequests {
     });
   }
 
+  /** Costs nothing for a request whose place still waits. */
   look(): void {
-    for (const waiting of this.waiting) {
-      this.check(waiting);
+    for (const waiting of this.waiting.takeDue(this.options.store.takeChangedPlaces())) {
+      if (this.waiting.has(waiting)) {
+        this.check(waiting);
+      }
     }
   }
 
@@ -171,6 +175,9 @@ export class WaitingRequests {
       this.end(waiting, { lease, fence: holder.fence, ttlMs, sinceMs });
     } else if (isGranted || !waiting.hasFailed) {
       this.askAgain(waiting);
+    } else {
+      // Without a place, no change of one would announce a grant to another attempt.
+      this.waiting.markDue(waiting);
     }
   }
 
@@ -203,6 +210,8 @@ export class WaitingRequests {
     const sinceMs = this.options.nowMs();
     const onEnd = (result: CommandResult | null): void => {
       waiting.isAsking = false;
+      // Changes of its place were ignored meanwhile.
+      this.waiting.markDue(waiting);
       waiting.hasFailed = result === null;
       waiting.mayLeave &&= canWithdraw || (result !== null && result.kind !== 'locked');
       if (result !== null) {
@@ -222,6 +231,7 @@ export class WaitingRequests {
     }
     // After its place expired, another attempt may have given the request a new lease.
     waiting.command = { ...waiting.command, lease: result.lease };
+    this.waiting.set(waiting, waiting.command);
     if (waiting.isGone()) {
       this.stop(waiting);
     } else if (result.kind === 'locked') {

@@ -29,7 +29,7 @@ export class KeyTotals {
     this.bytes += sign * bytes;
     this.cost += sign * cost;
     this.holderCount += extra?.isHolder === true ? sign : 0;
-    this.addHash(hash, sign);
+    this.sum.add(hash, sign);
   }
 
   /** @param sign - -1 subtracts. */
@@ -38,15 +38,7 @@ export class KeyTotals {
     this.bytes += sign * bytes;
     this.cost += sign * cost;
     this.holderCount += sign * holderCount;
-    this.addHash(sum.value(), sign);
-  }
-
-  private addHash(hash: Hash64, sign: 1 | -1): void {
-    if (sign > 0) {
-      this.sum.add(hash);
-    } else {
-      this.sum.subtract(hash);
-    }
+    this.sum.add(sum.value(), sign);
   }
 }
 

@@ -26,8 +26,8 @@ export class LockHolders {
   }
 
   delete(form: string, { isHolder }: RecordExtra): void {
-    const name = nameOf(form);
-    if (isHolder === true && this.byName.get(name) === form) {
+    const name = isHolder === true ? nameOf(form) : null;
+    if (name !== null && this.byName.get(name) === form) {
       this.byName.delete(name);
       this.freed.push({ name: fromOrderedForm(name), lease: parseInt(form.slice(name.length + 1), 16) });
     }

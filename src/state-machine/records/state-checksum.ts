@@ -21,14 +21,14 @@ export class Checksum {
     private low = 0,
   ) {}
 
-  add(hash: Hash64): void {
-    this.high = (this.high + hash.high) | 0;
-    this.low = (this.low + hash.low) | 0;
+  /** @param sign - -1 subtracts. */
+  add(hash: Hash64, sign: 1 | -1 = 1): void {
+    this.high = (this.high + Math.imul(sign, hash.high)) | 0;
+    this.low = (this.low + Math.imul(sign, hash.low)) | 0;
   }
 
   subtract(hash: Hash64): void {
-    this.high = (this.high - hash.high) | 0;
-    this.low = (this.low - hash.low) | 0;
+    this.add(hash, -1);
   }
 
   /** The sum, which can be added to that of another set. */
@@ -107,6 +107,14 @@ export class EntryHasher {
   raw(bytes: Uint8Array, from: number, until: number): this {
     this.ascii(bytes, from, until);
     return this;
+  }
+
+  /** A hasher that continues from the parts added so far. */
+  clone(): EntryHasher {
+    const copy = new EntryHasher(0);
+    copy.high = this.high;
+    copy.low = this.low;
+    return copy;
   }
 
   finish(): Hash64 {
