@@ -1,10 +1,12 @@
 import { commandOfParts } from './command.js';
 import { fullStore } from './limits/full-store.js';
+import { stalls } from './limits/stalls.js';
 import { stepNames } from './limits/steps.js';
+import { waiters } from './limits/waiters.js';
 
 /** Whether nodes stay within their memory, and how long one client can delay the others. */
 export const limits = commandOfParts(
-  { memory: fullStore },
+  { memory: fullStore, stalls, waiters },
   {
     'memory-mib': 1024,
     'value-bytes': '100,10240,1000000',
@@ -13,6 +15,7 @@ export const limits = commandOfParts(
     'no-cgroups': false,
     keys: 1_000_000,
     waiters: 2000,
+    scales: '1,10',
     blocks: 3,
     seconds: 2,
   },

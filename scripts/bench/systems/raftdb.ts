@@ -163,7 +163,7 @@ export async function heldMib(url: string): Promise<number> {
   return (heap + buffers) / 2 ** 20;
 }
 
-async function metricOf(url: string, name: string): Promise<number> {
+export async function metricOf(url: string, name: string): Promise<number> {
   const metrics = await (await fetch(`${url}/metrics`)).text();
   return Number(new RegExp(`^${name} (\\S+)$`, 'm').exec(metrics)?.[1]);
 }

@@ -1,0 +1,114 @@
+import type { BenchRequest } from '../load/requests.js';
+
+/** The default of `--body-bytes-max`. */
+const BODY_BYTES = 2 * 1024 * 1024;
+const LEASE_KEYS = 10_000;
+/** About the most of these keys whose deletion the default history records. */
+const RECORDED_KEYS = 600_000;
+/** A prime. Multiplying by it scatters numbers, so that neighboring keys lie far apart in memory. */
+const STRIDE = 15_485_863;
+
+/** Sends a request. @returns The body of the response. */
+export type Send = (request: BenchRequest) => Promise<string>;
+
+/** Prepares the store. @returns The work whose stall is measured. */
+export type StallCase = (send: Send, keys: number) => Promise<() => Promise<unknown>>;
+
+/** Requests at the limits of the API. Each builds on the store that those before it left. */
+export const stallCases: Readonly<Record<string, StallCase>> = {
+  'first page after unordered writes': async (send, keys) => {
+    await fill(send, { prefix: 'k/', count: keys });
+    return () => send(get('/key?prefix=k/&limit=10000'));
+  },
+  count: single(() => get('/key?prefix=k/&countOnly=true')),
+  'count at a past revision': inThePast('countOnly=true'),
+  'page at a past revision': inThePast('limit=10000'),
+  '1,024 conditions on 1 MB': async (send) => {
+    await send({ method: 'PUT', path: '/key/big', body: `[${' '.repeat(500_000)}"${'x'.repeat(500_000)}"]` });
+    const conditions = times(1024, (number) => ({ key: 'big', is: '!=', value: [`x${number}`] }));
+    return () => send(post('/txn', { if: conditions }));
+  },
+  'watch of 1,000 prefixes over the history': async (send) => {
+    const prefixes = times(1000, (number) => `prefix=w${number}/`).join('&');
+    const since = await pastRevision(send);
+    return () => send(get(`/watch?${prefixes}&since=${since}&wait=1s`));
+  },
+  'revoke a lease of 10,000 keys': async (send) => {
+    const { lease } = JSON.parse(await send(post('/lease', { ttl: '1h' }))) as { lease: string };
+    await fill(send, { prefix: 'leased/', count: LEASE_KEYS, query: `?lease=${lease}` });
+    return () => send(remove(`/lease/${lease}`));
+  },
+  '100,000 keys expire': async (send) => {
+    await send(post('/key?ttl=2s', Object.fromEntries(times(100_000, (number) => [`t/${number}`, 1]))));
+    return async () => {
+      for (let left = 1; left > 0;) {
+        left = (JSON.parse(await send(get('/key?prefix=t/&countOnly=true'))) as { count: number }).count;
+      }
+    };
+  },
+  'widest POST, scattered keys': single((keys) => {
+    const count = Math.min(keys, Math.floor((BODY_BYTES - 1) / `"k/${keys.toString(36)}+":1,`.length));
+    return post('/key', Object.fromEntries(times(count, (number) => [`k/${scattered(number, keys)}+`, 1])));
+  }),
+  'delete all keys by prefix, then 127 lists': single(() => {
+    const lists = times(127, () => ({ op: 'list', prefix: 'k/' }));
+    return post('/txn', { then: [{ op: 'deletePrefix', prefix: 'k/' }, ...lists] });
+  }),
+  'delete a prefix that just fits the history': async (send, keys) => {
+    await fill(send, { prefix: 'k/', count: Math.min(keys, RECORDED_KEYS) });
+    return () => send(remove('/key?prefix=k/'));
+  },
+};
+
+function single(requestOf: (keys: number) => BenchRequest): StallCase {
+  return (send, keys) => {
+    const request = requestOf(keys);
+    return Promise.resolve(() => send(request));
+  };
+}
+
+function inThePast(query: string): StallCase {
+  return async (send) => {
+    const revision = await pastRevision(send);
+    return () => send(get(`/key?prefix=k/&revision=${revision}&${query}`));
+  };
+}
+
+/** Up to a million changes back. */
+async function pastRevision(send: Send): Promise<number> {
+  const { revision } = JSON.parse(await send(get('/key?prefix=k/&countOnly=true'))) as { revision: number };
+  return Math.max(1, revision - 99);
+}
+
+async function fill(
+  send: Send,
+  { prefix, count, query = '' }: { prefix: string; count: number; query?: string },
+): Promise<void> {
+  for (let from = 0; from < count; from += LEASE_KEYS) {
+    const members = times(
+      Math.min(LEASE_KEYS, count - from),
+      (step) => `"${prefix}${scattered(from + step, count)}":1`,
+    );
+    await send({ method: 'POST', path: `/key${query}`, body: `{${members.join()}}` });
+  }
+}
+
+function scattered(number: number, count: number): string {
+  return ((number * STRIDE) % count).toString(36);
+}
+
+function times<Item>(length: number, itemOf: (number: number) => Item): Item[] {
+  return Array.from({ length }, (_, number) => itemOf(number));
+}
+
+function get(path: string): BenchRequest {
+  return { method: 'GET', path, body: null };
+}
+
+function post(path: string, body: unknown): BenchRequest {
+  return { method: 'POST', path, body: JSON.stringify(body) };
+}
+
+function remove(path: string): BenchRequest {
+  return { method: 'DELETE', path, body: null };
+}

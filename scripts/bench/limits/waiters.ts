@@ -1,0 +1,75 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { readNames } from '../command.js';
+import type { Findings } from '../command.js';
+import { atLeast } from '../figures.js';
+import { inTurns, runBlock, warmUp } from '../load/block.js';
+import type { Block } from '../load/block.js';
+import { openClients } from '../load/clients.js';
+import type { Client } from '../load/clients.js';
+import { rawRequest } from '../load/requests.js';
+import { workloadNamed } from '../load/workloads.js';
+import { metricOf, urlOf, withRaftdb } from '../systems/raftdb.js';
+import type { RaftdbCluster } from '../systems/raftdb.js';
+
+/** What is required, and the goal. */
+const BOUNDS = [0.8, 0.95];
+const ARRIVING_AT_ONCE = 500;
+const SETTLE_TIMEOUT_MS = 60_000;
+
+const workload = workloadNamed('PUT, 64 clients');
+
+type Size = Record<'waiters' | 'blocks' | 'seconds', number> & { readonly scales: string };
+
+/** The rate of PUTs while requests wait for a lock at the leader, against the rate while none does. */
+export function waiters({ waiters: usual, scales, blocks, seconds }: Size): Promise<Required<Findings>> {
+  const counts = readNames(scales, ['1', '10']).map((scale) => Number(scale) * usual);
+  return withRaftdb({ flags: ['--http-connections-max', String(2 * Math.max(...counts) + 1000)] }, async (cluster) => {
+    await fetch(`${urlOf(await cluster.leader())}/lock/held`, { method: 'POST', body: '{"ttl":"1h"}' });
+    await warmUp(cluster, workload);
+    console.log(`PUT beside ${counts.join(' and ')} lock waiters ...`);
+    const [alone, ...beside] = await inTurns([0, ...counts], blocks, (count) => putBeside(cluster, count, seconds));
+    const rows = beside.map((block, place) => [`${counts[place] ?? 0} lock waiters`, block] as const);
+    return {
+      tables: { [workload.name]: { 'no lock waiters': alone, ...Object.fromEntries(rows) } },
+      goals: rows.flatMap(([name, { perSecond }]) =>
+        BOUNDS.map((bound) => atLeast(bound, `PUT beside ${name}: none (${bound}x)`, perSecond / alone.perSecond)),
+      ),
+    };
+  });
+}
+
+async function putBeside(cluster: RaftdbCluster, count: number, seconds: number): Promise<Block> {
+  const url = urlOf(await cluster.leader());
+  const acquire = { method: 'POST', path: '/lock/held?wait=5m&timeout=60s', body: '{"ttl":"30s"}' } as const;
+  const request = Buffer.from(rawRequest(new URL(url).host, acquire));
+  const clients: Client[] = [];
+  try {
+    await untilWaiting(url, 0);
+    while (clients.length < count) {
+      for (const client of await openClients(url, Math.min(ARRIVING_AT_ONCE, count - clients.length))) {
+        client.send(request, () => undefined);
+        clients.push(client);
+      }
+      await untilWaiting(url, clients.length);
+    }
+    // Not measured: the waiters of the previous block may still be leaving.
+    await runBlock(cluster, workload, 1);
+    const block = await runBlock(cluster, workload, seconds);
+    await untilWaiting(url, count);
+    return block;
+  } finally {
+    for (const client of clients) {
+      client.close();
+    }
+  }
+}
+
+async function untilWaiting(url: string, count: number): Promise<void> {
+  const untilMs = Date.now() + SETTLE_TIMEOUT_MS;
+  while ((await metricOf(url, 'raftdb_lock_waits')) !== count) {
+    if (Date.now() > untilMs) {
+      throw new Error(`the number of lock waiters did not reach ${count}; check the limit of open files (ulimit -n)`);
+    }
+    await sleep(50);
+  }
+}
