@@ -29,7 +29,7 @@ export function addCompletion(program: Command): void {
   program
     .command('completion')
     .addArgument(new Argument('<shell>').choices(Object.keys(scripts)))
-    .description('print the completion for bash, zsh or fish: source <(raftctl completion bash)')
+    .description('print the completion script for bash, zsh or fish: source <(raftctl completion bash)')
     .action((shell: string) => {
       process.stdout.write(`${scripts[shell] ?? ''}\n`);
     });
@@ -75,8 +75,8 @@ async function keysFrom(options: ConnectionOptions, prefix: string): Promise<rea
       pageSize: keys.max,
       timeoutMs: keys.timeoutMs,
     })) {
-      // Shells read one candidate a line.
-      found.push(...(key.includes('\n') ? [] : [key]));
+      // Shells read one candidate a line, and some print it unescaped.
+      found.push(...(/\p{Cc}/u.test(key) ? [] : [key]));
       if (found.length >= keys.max) {
         break;
       }

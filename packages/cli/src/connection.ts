@@ -1,13 +1,9 @@
-import { readFileSync } from 'node:fs';
-import { homedir } from 'node:os';
-import { join } from 'node:path';
 import { RaftdbClient } from '../../client/src/index.js';
 import type { ClientOptions } from '../../client/src/index.js';
 import { durationMs } from '../../client/src/duration.js';
-import { messageOf } from '../../client/src/message-of.js';
 import { CommandFailure, exitCodes } from './exit-codes.js';
 import { exactJson } from './exact-json.js';
-import { parseJson } from './input.js';
+import { readFlagFile, readProfile, readTokenFile, tokenOf } from './settings-files.js';
 
 /** How the nodes are reached. Each comes from a flag, else from a variable, else from a profile. */
 export interface ConnectionOptions {
@@ -42,12 +38,12 @@ export function openClient(flags: ConnectionOptions, interrupted?: AbortSignal):
 export function clientOptions(flags: ConnectionOptions, interrupted?: AbortSignal): ClientOptions {
   const options = completed(flags);
   const { endpoints = 'localhost:8091', cacert, cert, key, timeout } = options;
-  const token = options.token ?? (options.tokenFile === undefined ? undefined : tokenIn(options.tokenFile));
+  const token = tokenFrom(options);
   const hasTls = [cacert, cert, key].some((file) => file !== undefined);
   const tls = {
-    ...(cacert === undefined ? {} : { ca: read('--cacert', cacert) }),
-    ...(cert === undefined ? {} : { cert: read('--cert', cert) }),
-    ...(key === undefined ? {} : { key: read('--key', key) }),
+    ...(cacert === undefined ? {} : { ca: readFlagFile('--cacert', cacert) }),
+    ...(cert === undefined ? {} : { cert: readFlagFile('--cert', cert) }),
+    ...(key === undefined ? {} : { key: readFlagFile('--key', key) }),
   };
   if (hasTls && token !== undefined) {
     refusePlainHttp(endpoints);
@@ -56,12 +52,12 @@ export function clientOptions(flags: ConnectionOptions, interrupted?: AbortSigna
   return {
     endpoints,
     json: exactJson,
-    onAttempt: ({ endpoint, status }) => {
+    onAttempt: ({ endpoint, status, code }) => {
       // A single node that is down is no news: another one answers.
-      if (status === null && !failed.has(endpoint) && interrupted?.aborted !== true) {
+      if (status === null && code !== 'INVALID_PARAMETER' && !failed.has(endpoint) && interrupted?.aborted !== true) {
         failed.add(endpoint);
         if (failed.size === endpoints.split(',').length) {
-          process.stderr.write(`No node answers yet: ${[...failed].join(', ')}. Trying again.\n`);
+          process.stderr.write(`No node is responding: ${[...failed].join(', ')}. Retrying.\n`);
         }
       }
     },
@@ -69,6 +65,13 @@ export function clientOptions(flags: ConnectionOptions, interrupted?: AbortSigna
     tls: hasTls ? tls : undefined,
     timeoutMs: timeout === undefined ? undefined : durationMs('--timeout', timeout),
   };
+}
+
+function tokenFrom({ token, tokenFile }: ConnectionOptions): string | undefined {
+  if (token !== undefined) {
+    return tokenOf(token, '--token or RAFTDB_TOKEN');
+  }
+  return tokenFile === undefined ? undefined : readTokenFile(tokenFile);
 }
 
 function refusePlainHttp(endpoints: string): void {
@@ -86,7 +89,9 @@ export function completed(flags: ConnectionOptions): ConnectionOptions {
   const variablesSet = Object.entries(variables).map(([name, variable]) => [name, process.env[variable]]);
   const layers = [Object.fromEntries(variablesSet) as ConnectionOptions, flags].map(withoutEmpty);
   const profile = layers.findLast((layer) => layer.profile !== undefined)?.profile;
-  return [profile === undefined ? {} : profileOf(profile), ...layers].reduce(over);
+  return [profile === undefined ? {} : withoutEmpty(readProfile(profile, Object.keys(variables))), ...layers].reduce(
+    over,
+  );
 }
 
 /** What a script sets to nothing is not set. */
@@ -98,41 +103,4 @@ function withoutEmpty(options: ConnectionOptions): ConnectionOptions {
 function over(below: ConnectionOptions, above: ConnectionOptions): ConnectionOptions {
   const hasToken = (above.token ?? above.tokenFile) !== undefined;
   return { ...below, ...(hasToken ? { token: undefined, tokenFile: undefined } : {}), ...above };
-}
-
-/** The file has one object for each profile, with the names of the flags: `{"production": {"endpoints": "host-01"}}`. */
-function profileOf(name: string): ConnectionOptions {
-  const folder = process.env.XDG_CONFIG_HOME ?? join(homedir(), '.config');
-  const file = join(folder, 'raftctl', 'profiles.json');
-  const profiles = parseJson(read('--profile', file), file) as Readonly<
-    Record<string, Readonly<Record<string, string>>>
-  >;
-  const profile = Object.hasOwn(profiles, name) ? profiles[name] : undefined;
-  if (profile === undefined) {
-    throw new CommandFailure(
-      `${file} has no profile ${name}. It has: ${Object.keys(profiles).join(', ')}.`,
-      exitCodes.wrongUse,
-    );
-  }
-  const { 'token-file': tokenFile, ...others } = profile;
-  const unknown = Object.keys(others).find((flag) => !Object.hasOwn(variables, flag));
-  if (unknown !== undefined) {
-    throw new CommandFailure(`${file}: ${name} has ${unknown}, which is no flag.`, exitCodes.wrongUse);
-  }
-  return tokenFile === undefined ? others : { ...others, tokenFile };
-}
-
-/** The root token is kept without its id. */
-function tokenIn(file: string): string {
-  const text = read('--token-file', file).trim();
-  return text.includes('.') ? text : `root.${text}`;
-}
-
-function read(flag: string, file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch (error) {
-    const reason = messageOf(error);
-    throw new CommandFailure(`The file of ${flag} cannot be read: ${reason}`, exitCodes.wrongUse);
-  }
 }

@@ -30,11 +30,12 @@ export class CommandFailure extends Error {
 
 /** What to type after an error that the node explains without knowing this program. */
 const remedies: Readonly<Partial<Record<string, string>>> = {
-  UNREACHABLE: 'Start the nodes, or name others by --endpoints or RAFTDB_ENDPOINTS.',
-  UNAUTHENTICATED: 'Give a valid token by --token-file or RAFTDB_TOKEN; the one in use may have ended.',
-  FORBIDDEN: '`raftctl token show` says what this token allows.',
-  NO_LEADER: '`raftctl status` says what is missing.',
-  OUTCOME_UNKNOWN: '`raftctl status` says what is missing. Read the key before you write it again.',
+  UNREACHABLE: 'Start the nodes, or set their addresses with --endpoints or RAFTDB_ENDPOINTS.',
+  UNAUTHENTICATED:
+    'Pass a valid token with --token-file or RAFTDB_TOKEN. The current one may have expired or been revoked.',
+  FORBIDDEN: '`raftctl token show` lists the permissions of this token.',
+  NO_LEADER: '`raftctl status` shows the cause.',
+  OUTCOME_UNKNOWN: '`raftctl status` shows the cause. Read the key before you write it again.',
   STORAGE_FULL: 'Delete keys with `raftctl del`, or enlarge the volumes.',
 };
 
@@ -51,17 +52,24 @@ export function failureOf(error: unknown): { readonly message: string; readonly 
   }
   // Messages of OpenSSL end with a line end.
   const message = inCommands(error.message.trimEnd());
-  const remedy = tlsRemedy(message) ?? remedies[error.code];
+  const remedy = remedyOf(error);
   return { message: remedy === undefined ? message : `${message}\n${remedy}`, exitCode: exitCodeOf(error) };
+}
+
+function remedyOf({ code, status, message, details }: RaftdbError): string | undefined {
+  if (code === 'STORAGE_FULL' && 'limitBytes' in details) {
+    return '`raftctl status` shows the quota usage. Reads and `raftctl del` still work, and writes resume once there is room.';
+  }
+  return (status === null ? tlsRemedy(message) : null) ?? remedies[code];
 }
 
 /** By the messages of OpenSSL, which say what is wrong and not what to do. */
 function tlsRemedy(message: string): string | null {
   if (/certificate/i.test(message)) {
-    return 'Name the authority of the nodes by --cacert or RAFTDB_CACERT.';
+    return 'Check the CA certificate in --cacert or RAFTDB_CACERT, and any client certificate in --cert and --key.';
   }
   return /wrong version number|packet length/i.test(message)
-    ? 'This port speaks plain HTTP: leave https:// out, and also --cacert, --cert and --key.'
+    ? 'This port serves plain HTTP. Remove https://, --cacert, --cert and --key.'
     : null;
 }
 

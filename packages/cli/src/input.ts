@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import { InvalidArgumentError, Option } from 'commander';
 import { messageOf } from '../../client/src/message-of.js';
-import { exactJson } from './exact-json.js';
+import { rawJson } from './exact-json.js';
 import { CommandFailure, exitCodes } from './exit-codes.js';
 
 /** How the input of a command is called in its errors. */
@@ -10,39 +10,66 @@ export function nameOf(file: string): string {
   return file === '-' ? 'The input' : file;
 }
 
-/** Reads a text from a file, or for `-` from standard input, in UTF-8 or as Windows saves it: with a byte order mark, or in UTF-16. */
-export async function readText(file: string): Promise<string> {
-  if (file === '-' && process.stdin.isTTY) {
-    process.stderr.write('Type the text, and Ctrl-D in a line of its own.\n');
+export function standardInput(): AsyncIterable<Uint8Array> {
+  if (process.stdin.isTTY) {
+    process.stderr.write('Reading from standard input. Press Ctrl-D on an empty line to finish.\n');
   }
-  const bytes = file === '-' ? await buffer(process.stdin) : await readFile(file);
-  const encoding =
-    bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : bytes[0] === 0xfe && bytes[1] === 0xff ? 'utf-16be' : 'utf-8';
-  try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-  } catch {
-    throw new CommandFailure(`${nameOf(file)} is not a text in UTF-8.`, exitCodes.wrongUse);
-  }
+  return process.stdin;
 }
 
-/** @throws CommandFailure that names what is no JSON. */
-export function parseJson(text: string, what: string): unknown {
+/** Reads a file, or standard input for `-`. */
+export async function readText(file: string): Promise<string> {
+  return decodeText(file === '-' ? await buffer(standardInput()) : await readFile(file), nameOf(file));
+}
+
+export function decodeText(bytes: Uint8Array, name: string): string {
+  const decode = textDecoder(bytes, name);
+  return decode(bytes) + decode();
+}
+
+/**
+ * Decodes UTF-8, or what Windows saves: UTF-8 or UTF-16 with a byte order mark.
+ *
+ * @returns A function to call with each chunk, and once without one at the end.
+ */
+export function textDecoder([first, second]: Uint8Array, name: string): (chunk?: Uint8Array) => string {
+  const encoding =
+    first === 0xff && second === 0xfe ? 'utf-16le' : first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
+  const decoder = new TextDecoder(encoding, { fatal: true });
+  return (chunk) => {
+    try {
+      return decoder.decode(chunk, { stream: chunk !== undefined });
+    } catch {
+      throw new CommandFailure(
+        `${name} is not valid ${encoding.toUpperCase()} text. Save it as UTF-8.`,
+        exitCodes.wrongUse,
+      );
+    }
+  };
+}
+
+/** Validates JSON and keeps its text. @throws CommandFailure */
+export function checkedJson(text: string, name: string): unknown {
   try {
-    return exactJson.parse(text);
+    JSON.parse(text);
   } catch (error) {
-    const reason = messageOf(error);
-    throw new CommandFailure(`${what} is not JSON: ${reason}`, exitCodes.wrongUse);
+    throw new CommandFailure(`${name} is not JSON: ${messageOf(error)}`, exitCodes.wrongUse);
   }
+  return rawJson(text.trim());
+}
+
+export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** Reads the number of a flag. */
 export function wholeNumber(text: string): number {
   if (!/^\d+$/.test(text)) {
-    throw new InvalidArgumentError('It is a whole number.');
+    throw new InvalidArgumentError('Expected a whole number.');
   }
   return Number(text);
 }
 
 export function levelOption(): Option {
-  return new Option('--level <level>', 'how fresh').choices(['stale', 'default', 'consistent']);
+  return new Option('--level <level>', 'read consistency').choices(['stale', 'default', 'consistent']);
 }

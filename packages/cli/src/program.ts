@@ -12,29 +12,25 @@ import { addWatchCommands } from './commands/watch.js';
 import { addCompletion } from './completion.js';
 
 const notes = `
-Flags can also be set by variables, such as RAFTDB_ENDPOINTS and RAFTDB_TOKEN, or by a profile in
+Flags can also be set with environment variables, such as RAFTDB_ENDPOINTS and RAFTDB_TOKEN, or with a profile in
 ~/.config/raftctl/profiles.json.
 
-Exit codes: 1 failure, 2 wrong use, 3 no such key, 4 refused, 5 no node was reached, 6 a write may have happened.`;
+Exit codes: 1 failure, 2 invalid usage, 3 not found, 4 refused, 5 unavailable, 6 write outcome unknown.`;
 
 /** @param version - Of this program. */
 export function makeProgram(version: string): Command {
   const program = new Command('raftctl')
-    .description('The command line of raftdb.')
+    .description('The command-line client for raftdb.')
     .version(version, '-V, --version')
-    .option('--endpoints <addresses>', 'nodes, separated by commas (default: localhost:8091)')
-    .option('--token <token>', 'ID.SECRET; other users of this machine see it: prefer --token-file')
-    .option('--token-file <file>', 'file with the token, or with the root token')
-    .option('--cacert <file>', 'certificate of the authority of the nodes')
-    .option('--cert <file>', 'certificate of this client')
-    .option('--key <file>', 'key of that certificate')
-    .option('--profile <name>', 'a profile with these flags')
-    .option('--timeout <time>', 'how long a request may take (default: 15s)')
-    .addOption(
-      new Option('-o, --output <form>', 'for people or for programs')
-        .choices(['text', 'table', 'json'])
-        .default('text'),
-    )
+    .option('--endpoints <addresses>', 'comma-separated node addresses (default: localhost:8091)')
+    .option('--token <token>', 'ID.SECRET; visible in the process list, so prefer --token-file')
+    .option('--token-file <file>', 'file that contains a token or the root secret')
+    .option('--cacert <file>', 'CA certificate to verify the nodes with')
+    .option('--cert <file>', 'client certificate')
+    .option('--key <file>', 'private key of the client certificate')
+    .option('--profile <name>', 'read these flags from a profile')
+    .option('--timeout <time>', 'request timeout, including retries (default: 15s)')
+    .addOption(new Option('-o, --output <format>', 'output format').choices(['text', 'table', 'json']).default('text'))
     .addHelpText('after', notes)
     .configureHelp({ showGlobalOptions: false })
     .exitOverride();
@@ -44,7 +40,7 @@ export function makeProgram(version: string): Command {
   program.commandsGroup('Locks and leaders:');
   addLockCommands(program);
   addLeaseCommands(program);
-  program.commandsGroup('The cluster:');
+  program.commandsGroup('Cluster:');
   addStatusCommands(program);
   addMemberCommands(program);
   addLeaderCommands(program);
@@ -52,7 +48,7 @@ export function makeProgram(version: string): Command {
   program.commandsGroup('Data:');
   addBackupCommands(program);
   addMoveCommands(program);
-  program.commandsGroup('The shell:');
+  program.commandsGroup('Shell:');
   addCompletion(program);
   program.helpCommand(true);
   explainErrors(program);
@@ -61,7 +57,7 @@ export function makeProgram(version: string): Command {
 
 /** A wrong word or flag is answered by the help of the command that it was given to. */
 function explainErrors(command: Command, path = command.name()): void {
-  command.showHelpAfterError(`\`${path} --help\` shows more.`);
+  command.showHelpAfterError(`Run \`${path} --help\` for usage.`);
   command.commands.forEach((each) => {
     explainErrors(each, `${path} ${each.name()}`);
   });
@@ -70,7 +66,7 @@ function explainErrors(command: Command, path = command.name()): void {
     const names = command.commands.map((each) => each.name());
     const isKnown = [...names, ...command.commands.flatMap((each) => each.aliases())].includes(word);
     if (word !== '' && !word.startsWith('-') && !isKnown) {
-      command.error(`error: unknown command '${word}'. There are: ${names.join(', ')}.`);
+      command.error(`error: unknown command '${word}'. Available commands: ${names.join(', ')}.`);
     }
   });
 }

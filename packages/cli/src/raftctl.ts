@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { CommanderError } from 'commander';
 import { exitCodes, failureOf } from './exit-codes.js';
+import { printable } from './output/escape.js';
 import { makeProgram } from './program.js';
 import { inOurWords } from './spellings.js';
 
@@ -23,7 +24,7 @@ try {
     process.exitCode = error.exitCode === 0 ? exitCodes.done : exitCodes.wrongUse;
   } else {
     const { message, exitCode } = failureOf(error);
-    process.stderr.write(`raftctl: ${message}\n`);
+    process.stderr.write(`raftctl: ${printable(message)}\n`);
     process.exitCode = exitCode;
   }
 }

@@ -7,7 +7,7 @@ const ours: readonly (readonly [theirs: string, ours: string])[] = [
   ['GET /token', '`raftctl token`'],
   ['POST /lease', '`raftctl lease grant`'],
   ['with level=stale', 'with --level stale'],
-  ['Send a token that is valid, as "Authorization: Bearer ID.SECRET".', 'The nodes ask for a valid token.'],
+  ['Send a token that is valid, as "Authorization: Bearer ID.SECRET".', 'The cluster requires a valid token.'],
 ];
 
 /** A text of the server for whoever types commands. */

@@ -42,12 +42,38 @@ export function inOurWords(args: readonly string[]): string[] {
   const command = renamed.slice(place).filter((arg) => {
     return needless.get(arg.replace(/=true$/, '')) !== (renamed[place] ?? '');
   });
+  if (command[0] === 'kv') {
+    translateAtFile(command);
+  }
   const found = words.find(([theirs]) => theirs.split(' ').every((word, at) => command[at] === word));
   if (found !== undefined) {
     const [theirs, ours] = found;
     command.splice(0, theirs.split(' ').length, ...ours.split(' ').filter((word) => word !== ''));
   }
-  return [...renamed.slice(0, place), ...command, ...args.slice(end)];
+  const ids = end === args.length ? takeDashedTokenId(command) : [];
+  return [...renamed.slice(0, place), ...command, ...ids, ...args.slice(end)];
+}
+
+/** For Consul, `@FILE` is the content of a file. Without `kv` it stays a plain string. */
+function translateAtFile(command: string[]): void {
+  const index = command.findIndex((arg) => arg.startsWith('@'));
+  if (command[1] === 'put') {
+    command.splice(2, 0, '--at-file');
+  } else if (command[1] === 'import' && index !== -1) {
+    command[index] = command[index]?.slice(1) ?? '';
+  }
+}
+
+/** Older nodes issued token ids that start with a dash. @returns Such an id behind `--`, where it is not taken for a flag. */
+function takeDashedTokenId(command: string[]): readonly string[] {
+  if (command[0] !== 'token' || !command.some((arg) => ['allow', 'revoke', 'delete', 'rm'].includes(arg))) {
+    return [];
+  }
+  const index = command.findIndex((arg, place) => {
+    const isFlagValue = /^--(?!admin$)[a-z-]+$/.test(command[place - 1] ?? '');
+    return /^-[\w-]{11}(\.|$)/.test(arg) && arg !== '--token-file' && !isFlagValue;
+  });
+  return index === -1 ? [] : ['--', ...command.splice(index, 1)];
 }
 
 function renameFlag(arg: string): string {

@@ -74,3 +74,45 @@ describe.each(tlsOptions)('with %s', (option) => {
     expect(() => clientOptions({ ...flags, endpoints: 'one.test, HTTP://two.test' })).toThrow('clear text');
   });
 });
+
+describe('files as people save them', () => {
+  const token = `abcdefghijkl.${'s'.repeat(43)}`;
+  const phrase = 'a.root.secret.that.contains.several.dots';
+  const wide = (text: string): Buffer => Buffer.from(`\ufeff${text}\r\n`, 'utf16le');
+  const saved = (content: string | Buffer): string => {
+    const home = mkdtempSync(join(folder, 'home-'));
+    mkdirSync(join(home, 'raftctl'));
+    writeFileSync(join(home, 'raftctl', 'profiles.json'), content);
+    set({ XDG_CONFIG_HOME: home, RAFTDB_ENDPOINTS: '' });
+    return join(home, 'raftctl', 'profiles.json');
+  };
+
+  it.each([
+    [wide(token), token],
+    [wide(token).swap16(), token],
+    [`${phrase}\n`, `root.${phrase}`],
+    [`\ufeffroot.${phrase}`, `root.${phrase}`],
+  ])('reads token file %#', (content, expected) => {
+    expect(clientOptions({ tokenFile: saved(content) }).token).toBe(expected);
+  });
+
+  it.each(['', `# production\n${token}`])('refuses the token file %j', (content) => {
+    expect(() => clientOptions({ tokenFile: saved(content) })).toThrow(/--token-file .* only the token/);
+  });
+
+  it('reads a profile in UTF-16 with a list of endpoints and empty settings', () => {
+    saved(wide('{"p": {"endpoints": ["a", "b"], "cacert": "", "token": null}}'));
+    expect(completed({ profile: 'p' })).toEqual({ profile: 'p', endpoints: 'a,b' });
+  });
+
+  it.each([
+    ['{"p": {"timeout": 5}}', /"timeout" .* unit/],
+    ['{"p": {"endpoints": []}}', /"endpoints" .* empty/],
+    ['{"p": "host"}', /must be an object/],
+    ['null', /must be an object/],
+    ['{"p": {},\n}', /not JSON on line 2/],
+  ])('refuses the profiles %j', (content, message) => {
+    saved(content);
+    expect(() => completed({ profile: 'p' })).toThrow(message);
+  });
+});

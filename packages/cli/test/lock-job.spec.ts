@@ -1,19 +1,20 @@
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { eventually } from '../../../scripts/cluster/eventually.js';
 import { patienceMs } from '../../../test/support/node-process.js';
 import type { NodeProcess } from '../../../test/support/node-process.js';
+import { checkCapability, checkProgram, describeIf, hasProgram } from '../../../test/support/optional.js';
 import { ProcessCluster } from '../../../test/support/process-cluster.js';
 import { listProcesses } from '../src/job/process-table.js';
 
 const program = resolve('packages/cli/dist/raftctl.js');
-const onLinux = process.platform === 'linux' ? describe : describe.skip;
+const onLinux = describeIf(checkCapability('Linux', process.platform === 'linux'));
 /** `script` of util-linux runs a command in a pseudo-terminal. */
-const withTerminal = spawnSync('script', ['-qec', 'true', '/dev/null']).status === 0 ? describe : describe.skip;
+const withTerminal = describeIf(hasProgram('script', ['-qec', 'true', '/dev/null']));
 
 /** Survives every signal that it can, until its file is deleted or five minutes have passed. */
 const worker = `trap 'echo got-TERM' TERM; trap '' INT HUP QUIT PIPE
@@ -198,7 +199,7 @@ onLinux('a job under a lock', () => {
   });
 });
 
-(existsSync('/bin/ps') ? it : it.skip)('systems without /proc list their processes by ps', () => {
+(checkProgram('ps', existsSync('/bin/ps')) ? it : it.skip)('systems without /proc list their processes by ps', () => {
   const self = listProcesses('darwin').find(({ pid }) => pid === process.pid);
   expect(self?.parent).toBe(process.ppid);
   expect(self?.startTime).toBeGreaterThan(0);

@@ -20,11 +20,18 @@ it.each<[string, ErrorFacts, keyof typeof exitCodes]>([
 });
 
 /** Texts that users of this program never see: help and logs of nodes, the API document, and answers to requests that it does not send. */
-const unseen = /^(config|consensus|key\/(conditions|key-body)|embedded)\b|api-docs|dto|controller|openapi/;
+const unseen = /^(config|consensus|embedded)\b|\/(conditions|key-body)\.|examples|api-docs|dto|controller|openapi/;
 
 it('texts of the nodes that name a request name a command here', () => {
   const request = /\b(GET|POST|PUT|PATCH|DELETE) \//;
   const seen = sourceTexts().filter(({ file, text }) => !unseen.test(file) && request.test(text));
   expect(seen.length).toBeGreaterThan(8);
   expect(seen.map(({ text }) => inCommands(text)).filter((text) => request.test(text))).toEqual([]);
+});
+
+it('advises larger volumes for a full disk, but not for an exceeded quota', () => {
+  const full = (details: Record<string, number>): string =>
+    failureOf(new RaftdbError('Full.', { code: 'STORAGE_FULL', status: 507, details })).message;
+  expect(full({})).toContain('volumes');
+  expect(full({ usedBytes: 9, limitBytes: 9 })).toMatch(/^Full\.\n`raftctl status` shows the quota/);
 });

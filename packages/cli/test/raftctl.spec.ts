@@ -1,27 +1,15 @@
-import { spawn } from 'node:child_process';
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { RequestListener } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { text } from 'node:stream/consumers';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { loadSettings } from '../../../src/config/reading/load-settings.js';
 import { freePorts } from '../../../scripts/cluster/ports.js';
 import { NodeProcess } from '../../../test/support/node-process.js';
 import { ProcessCluster } from '../../../test/support/process-cluster.js';
 import { variables } from '../src/connection.js';
-
-const program = resolve('packages/cli/dist/raftctl.js');
-
-interface Run {
-  readonly code: number | null;
-  readonly out: string;
-  readonly errors: string;
-}
+import { endOf, program, startIn, withServer } from './support/raftctl.js';
+import type { Run } from './support/raftctl.js';
 
 let cluster: ProcessCluster;
 let folder: string;
@@ -39,36 +27,13 @@ afterAll(async () => {
 /** Starts the program as a shell does, in a folder of its own. */
 function start(args: readonly string[], env: Readonly<Record<string, string>> = {}): ChildProcessWithoutNullStreams {
   const endpoints = cluster.nodes.map(({ url }) => url).join();
-  return spawn(process.execPath, [program, ...args], {
-    cwd: folder,
-    env: { PATH: process.env.PATH, HOME: folder, RAFTDB_ENDPOINTS: endpoints, ...env },
-  });
-}
-
-async function endOf(child: ChildProcessWithoutNullStreams): Promise<Run> {
-  const ended = new Promise<number | null>((done) => {
-    child.once('close', done);
-  });
-  const [out, errors, code] = await Promise.all([text(child.stdout), text(child.stderr), ended]);
-  return { code, out, errors };
+  return startIn(folder, args, { RAFTDB_ENDPOINTS: endpoints, ...env });
 }
 
 async function raftctl(args: readonly string[], input = '', env: Readonly<Record<string, string>> = {}): Promise<Run> {
   const child = start(args, env);
   child.stdin.end(input);
   return endOf(child);
-}
-
-/** Runs the work with the address of a server that is no node. */
-async function withServer(answer: RequestListener, work: (endpoint: string) => Promise<void>): Promise<void> {
-  const server = createServer(answer).listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  try {
-    await work(`127.0.0.1:${(server.address() as AddressInfo).port}`);
-  } finally {
-    server.closeAllConnections();
-    server.close();
-  }
 }
 
 const ok = (out: string): Run => ({ code: 0, out, errors: '' });
@@ -108,11 +73,12 @@ describe('the exit code and the message say what happened', () => {
     ['a missing file', ['get', 'a', '--cacert', 'nix.crt'], 2, /--cacert cannot be read/],
     ['a restore without --yes', ['restore', 'nix.backup', '--yes'], 1, /ENOENT/],
     ['a token that allows nothing', ['token', 'create', 'a'], 2, /--read app\//],
+    ['no such lease', ['lease', 'show', '00000000000001'], 3, /lease/],
     ['no such member', ['member', 'remove', 'node09'], 3, /`raftctl member` lists/],
     ['no member to replace', ['member', 'replace', 'node09'], 3, /`raftctl member` lists/],
-    ['a command that a group has not', ['member', 'add'], 2, /There are: list, remove, replace/],
+    ['a command that a group has not', ['member', 'add'], 2, /Available commands: list, remove, replace/],
     ['a revision that is none', ['get', 'a', '--revision', 'x'], 2, /--revision .* whole number/],
-    ['a command without --', ['lock', 'a', 'ls', '-l'], 2, /unknown option|Write -- before/],
+    ['a command without --', ['lock', 'a', 'ls', '-l'], 2, /unknown option|Put -- before/],
     ['a command that is not set apart', ['lock', 'a', 'ls', '-w', 'json'], 2, /raftctl lock a -- ls/],
     ['another answer than yes', ['token', 'require', 'maybe'], 2, /yes, no/],
   ] as const)('%s', async (_name, args, code, message) => {
@@ -130,6 +96,20 @@ it('says what to do if no node answers', async () => {
     async (endpoint) => {
       const run = await raftctl(['get', 'a', '--endpoints', endpoint, '--timeout', '200ms']);
       expect(run).toMatchObject({ code: 5, out: '', errors: expect.stringContaining('--endpoints') });
+    },
+  );
+});
+
+it.each([
+  ['http', 6],
+  ['https', 5],
+])('exits with 6 only if an unanswered write was sent: %s gives %i', async (scheme, code) => {
+  await withServer(
+    ({ socket }) => socket.destroy(),
+    async (endpoint) => {
+      expect(
+        await raftctl(['put', 'a', '1', '--endpoints', `${scheme}://${endpoint}`, '--timeout', '1s']),
+      ).toMatchObject({ code });
     },
   );
 });
@@ -171,7 +151,7 @@ it('understands the words of etcdctl and consul', async () => {
   });
   expect(await raftctl(['endpoint', 'health'])).toMatchObject({
     code: 0,
-    out: expect.stringContaining('The cluster is well.'),
+    out: expect.stringContaining('The cluster is healthy.'),
   });
   expect(await raftctl(['snapshot', 'save', 'a.backup'])).toMatchObject({ code: 0 });
 });
@@ -205,8 +185,8 @@ it('moves data in and out, and says what it leaves out', async () => {
   };
   writeFileSync(join(folder, 'etcd.json'), JSON.stringify(etcd));
   const run = await raftctl(['import', 'etcd.json']);
-  expect(run).toMatchObject({ code: 0, out: '1 keys of etcd are imported, 2 left out\n' });
-  expect(run.errors).toMatch(/"from\/leased": it belongs to a lease\n.*"from\/bytes": it is not a text/);
+  expect(run).toMatchObject({ code: 0, out: 'Imported 1 key from etcd, 2 skipped\n' });
+  expect(run.errors).toMatch(/"from\/leased": it belongs to a lease\n.*"from\/bytes": it is not UTF-8/);
   const consul = [
     { key: 'from/consul', flags: 0, value: base64('{"a":1}') },
     { key: 'from/folder/', flags: 0, value: '' },
@@ -216,10 +196,10 @@ it('moves data in and out, and says what it leaves out', async () => {
   await raftctl(['put', 'from/short', '1', '--ttl', '1h']);
   const exported = await raftctl(['export', 'from/']);
   expect(exported.out).toBe('{\n  "from/consul": {"a":1},\n  "from/etcd": "5"\n}\n');
-  expect(exported.errors).toMatch(/^1 keys/);
+  expect(exported.errors).toMatch(/^Skipped 1 key /);
   await raftctl(['del', '--prefix', 'from/']);
   expect(await raftctl(['import', '-'], exported.out)).toMatchObject({
-    out: '2 keys of raftdb are imported, 0 left out\n',
+    out: 'Imported 2 keys from raftdb, 0 skipped\n',
   });
   expect((await raftctl(['export', 'from/'])).out).toBe(exported.out);
 });
@@ -232,7 +212,7 @@ it('keeps all digits of numbers', async () => {
   expect(await raftctl(['get', 'digits/b', '-o', 'json'])).toMatchObject({ out: expect.stringContaining(sum) });
   expect(await raftctl(['ls', '-l', 'digits/'])).toMatchObject({ out: expect.stringContaining(id) });
   const { out: exported } = await raftctl(['export', 'digits/']);
-  expect(exported).toBe(`{\n  "digits/a": ${id},\n  "digits/b": {"sum":${sum}}\n}\n`);
+  expect(exported).toBe(`{\n  "digits/a": ${id},\n  "digits/b": {"sum": ${sum}}\n}\n`);
   await raftctl(['del', '--prefix', 'digits/']);
   await raftctl(['import', '-'], exported);
   expect(await raftctl(['export', 'digits/'])).toEqual(ok(exported));
@@ -241,8 +221,8 @@ it('keeps all digits of numbers', async () => {
 it('imports what fits, and names the rest', async () => {
   const content = { 'sizes/a': 1, 'sizes/large': 'x'.repeat(2 ** 20), 'sizes/z': 2 };
   const run = await raftctl(['import', '-'], JSON.stringify(content));
-  expect(run).toMatchObject({ code: 0, out: '2 keys of raftdb are imported, 1 left out\n' });
-  expect(run.errors).toMatch(/^left out "sizes\/large": .*1048576 bytes/);
+  expect(run).toMatchObject({ code: 0, out: 'Imported 2 keys from raftdb, 1 skipped\n' });
+  expect(run.errors).toMatch(/^Skipped "sizes\/large": .*1048576 bytes/);
   expect(await raftctl(['ls', 'sizes/'])).toEqual(ok('sizes/a\nsizes/z\n'));
 });
 
@@ -290,7 +270,7 @@ it('says for whom a node waits that founds a cluster', async () => {
     await node.until(async () => (await node.json('/cluster/founding')).status === 200, 'waiting');
     expect(await raftctl(['status', '--endpoints', node.url])).toMatchObject({
       code: 1,
-      out: expect.stringMatching(/^early waits to found a cluster of 3 nodes\..*: start the others\.\n$/),
+      out: expect.stringMatching(/^early is waiting to bootstrap a cluster of 3 nodes\..*: start the others\.\n$/),
     });
     expect((await raftctl(['status', '--node', '--endpoints', node.url])).out).toMatch(/^early +\S+ +joining /m);
   } finally {
@@ -306,11 +286,11 @@ it('says how the cluster is when a node is lost, and when a majority is', async 
   while (!run.out.includes('MEMBER_MISSING')) {
     run = await degraded();
   }
-  expect(run).toMatchObject({ code: 1, out: expect.stringMatching(/needs somebody.*\nMEMBER_MISSING: /) });
+  expect(run).toMatchObject({ code: 1, out: expect.stringMatching(/needs attention.*\nMEMBER_MISSING: /) });
   expect(await raftctl(['put', 'a', '1'])).toMatchObject({ code: 0 });
   await second?.stop('SIGKILL');
   const refused = await raftctl(['put', 'a', '1', '--endpoints', first?.url ?? '', '--timeout', '12s']);
-  expect(refused.errors).toMatch(/`raftctl status` says what is missing/);
+  expect(refused.errors).toMatch(/`raftctl status` shows the cause/);
   expect([5, 6]).toContain(refused.code);
   const alone = ['--endpoints', first?.url ?? ''];
   expect((await raftctl(['status', ...alone])).out).toMatch(/QUORUM_LOST: .*`raftctl recovery` says what to do/);

@@ -1,29 +1,123 @@
 import { expect, it } from '@jest/globals';
-import { exactJson } from '../src/exact-json.js';
-import { readEntries } from '../src/moving/read-entries.js';
+import fc from 'fast-check';
+import { compactJson, exactJson } from '../src/exact-json.js';
+import { detectSource, readEntries } from '../src/moving/read-entries.js';
+import type { Entry, ReadOptions, Skipped } from '../src/moving/read-entries.js';
+import { exportOf, jsonText, keysWithJson } from './support/json-texts.js';
 
 const header = { cluster_id: 7707243834458844590n.toString(), revision: 1 };
 const base64 = (value: string): string => Buffer.from(value).toString('base64');
 
-it('finds nothing in the export of an empty etcd', () => {
-  expect(readEntries({ header }, false)).toEqual({ source: 'etcd', entries: [], leftOut: [] });
+async function read(
+  content: string | Buffer,
+  options: Partial<ReadOptions> = {},
+  chunkBytes = 7,
+): Promise<readonly (Entry | Skipped)[]> {
+  const bytes = Buffer.from(content);
+  const chunks = Array.from({ length: Math.ceil(bytes.length / chunkBytes) }, (_, index) =>
+    bytes.subarray(index * chunkBytes, (index + 1) * chunkBytes),
+  );
+  const file = { name: 'The file', chunks: () => chunks };
+  const entries = [];
+  for await (const entry of readEntries(file, { source: await detectSource(file), ...options })) {
+    entries.push(entry);
+  }
+  return entries;
+}
+
+it('reads any export back exactly, in any encoding and cut into any chunks', async () => {
+  const encodings = fc.constantFrom('utf8', 'utf16le');
+  const property = fc.asyncProperty(
+    keysWithJson(5),
+    encodings,
+    fc.integer({ min: 2, max: 80 }),
+    async (pairs, encoding, size) => {
+      expect(await read(Buffer.from(`\ufeff${exportOf(pairs)}`, encoding), {}, size)).toEqual(
+        pairs.map(([key, json]) => ({ key, json })),
+      );
+    },
+  );
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
-it('refuses lists that are not of consul, such as those of `raftctl ls -o json`', () => {
-  expect(() => readEntries([{ key: 'a', value: 'text', modRevision: 3 }], false)).toThrow('raftctl export');
+it('accepts a damaged file only if it is still JSON', async () => {
+  const edits = fc.constantFrom('', ',', ':', '"', '}', ']', '0', '\\', '\n');
+  const property = fc.asyncProperty(jsonText, fc.nat(), edits, async (json, position, edit) => {
+    const characters = Array.from(`{"a":${json} } `);
+    characters[1 + (position % (characters.length - 1))] = edit;
+    const text = characters.join('');
+    const [ours, reference] = await Promise.allSettled([read(text), Promise.resolve(text).then(JSON.parse)]);
+    expect(ours.status).toBe(reference.status);
+  });
+  await fc.assert(property, { seed: 1, numRuns: 1000 });
 });
 
-it('takes keys of raftdb that are called as the fields of others', () => {
-  const content = { header: 'x', kvs: [], flags: 0 };
-  expect(readEntries(content, false)).toMatchObject({ source: 'raftdb', entries: Object.entries(content) });
+it('keeps the text of the values in a response', () => {
+  const property = fc.property(jsonText, (json) => {
+    const response = `{"items":[{"key":${JSON.stringify(json)},"value":${json},"previous":${json}}],"revision":3}`;
+    const parsed = exactJson.parse(response);
+    expect(parsed).toMatchObject({ items: [{ key: json }], revision: 3 });
+    expect(exactJson.stringify(parsed)).toBe(response);
+    expect(JSON.parse(compactJson(parsed))).toEqual(JSON.parse(response));
+    expect(compactJson(parsed)).not.toContain('\n');
+  });
+  fc.assert(property, { seed: 1, numRuns: 300 });
+});
+
+it('finds nothing in the export of an empty etcd', async () => {
+  expect(await read(JSON.stringify({ header }))).toEqual([]);
 });
 
 it.each([
-  ['{"a": [1, 0.50, 1e3, "12345678901234567890"]}', '{"a":[1,0.5,1000,"12345678901234567890"]}'],
-  ['{"id": 12345678901234567890, "id": -0.12345678901234567890}', '{"id":-0.12345678901234567890}'],
-  ['{"__proto__": 1e999}', '{"__proto__":1e999}'],
+  { header: 'x', kvs: [], flags: 0 },
+  { header, other: 1 },
+])('takes the keys of %j for those of raftdb', async (content) => {
+  expect(await read(JSON.stringify(content))).toEqual(
+    Object.entries(content).map(([key, value]) => ({ key, json: JSON.stringify(value) })),
+  );
+});
+
+it.each([
+  ['[{"key":"a","value":"text","modRevision":3}]', 'raftctl export'],
+  ['[{"key":"a","flags":0,"value":443}]', 'base64'],
+  ['[{"key":"a","flags":0,"value":"plain text!"}]', 'base64'],
+  [JSON.stringify({ header, kvs: [], more: true }), '--partial'],
+  ['{\n"a": 1,\n"b": x}', 'line 3'],
+  ['{"a": 1', 'truncated'],
+  ['{"a": [1,]}', 'not JSON'],
+  ['{"a": 1}{"b": 2}', 'not JSON'],
+  ['', 'empty'],
+])('refuses %j', async (text, message) => {
+  await expect(read(text)).rejects.toThrow(message);
+});
+
+it('takes no etcd key for a folder, and accepts one page on request', async () => {
+  // The base64 of the first key ends with a slash.
+  const keys = ['ab?', 'folder/'];
+  const page = JSON.stringify({ kvs: keys.map((key) => ({ key: base64(key) })), header, more: true });
+  expect(await read(page, { partial: true })).toEqual(keys.map((key) => ({ key, json: '""' })));
+});
+
+it('skips what no cluster accepts', async () => {
+  const nested = (depth: number): string => '['.repeat(depth) + ']'.repeat(depth);
+  const entries = await read(
+    exportOf([
+      ['', '1'],
+      ['é'.repeat(513), '1'],
+      ['half', '"\\ud800x"'],
+      ['a', nested(129)],
+      ['b', nested(128)],
+    ]),
+  );
+  expect(entries.map((entry) => 'why' in entry)).toEqual([true, true, true, true, false]);
+});
+
+it.each([
+  ['1.10\n', '1.10'],
+  ['{"id": 12345678901234567890, "id": 0.50}', '{"id": 12345678901234567890, "id": 0.50}'],
+  ['{"__proto__": 1e999}', '{"__proto__": 1e999}'],
   ['no JSON', '"no JSON"'],
-])('makes JSON of %s, with all digits', (text, json) => {
+])('--json keeps the spelling of %j', async (text, json) => {
   const kvs = [{ key: base64('a'), value: base64(text) }];
-  expect(readEntries({ header, kvs }, true).entries.map(([, value]) => exactJson.stringify(value))).toEqual([json]);
+  expect(await read(JSON.stringify({ header, kvs }), { json: true })).toEqual([{ key: 'a', json }]);
 });

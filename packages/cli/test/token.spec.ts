@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { withServer } from './support/raftctl.js';
 
 const id = 'abcdefghijkl';
 const secret = 's'.repeat(43);
@@ -43,7 +44,44 @@ describe.each(['token revoke', 'token allow --admin'])('raftctl %s', (command) =
     });
   });
 
+  it.each(['-Vcdefghijkl', '--cdefghijkl'])('accepts the id %s', async (dashed) => {
+    expect(await raftctl([...command.split(' '), dashed, '-o', 'json'])).toMatchObject({
+      code: 0,
+      sent: [`/token/${dashed}`],
+    });
+  });
+
   it('neither sends nor prints a bare secret', async () => {
     expect(await raftctl([...command.split(' '), secret])).toEqual({ code: 3, output, sent: [] });
   });
+});
+
+it('token list shows the expiry, and prefixes as the flags accept them', async () => {
+  const rules = [
+    { access: 'write', prefix: 'app/' },
+    { access: 'read', prefix: '' },
+    { access: 'read', key: 'a' },
+  ];
+  const tokens = [{ id, name: 'app', rules, ends: '2031-01-01T00:00:00.000Z' }];
+  await withServer(
+    (_request, response) => response.end(JSON.stringify({ tokens })),
+    async (endpoint) => {
+      expect((await raftctl(['token', 'list', '--endpoints', endpoint])).output).toMatch(
+        /write app\/, read "", read key a +2031-01-01/,
+      );
+    },
+  );
+});
+
+it('token create retries with the same idempotency key, and warns of a wildcard', async () => {
+  const keys: unknown[] = [];
+  await withServer(
+    ({ headers }, response) =>
+      keys.push(headers['idempotency-key']) === 1 ? response.destroy() : response.end('{"token":"a.b"}'),
+    async (endpoint) => {
+      const run = await raftctl(['token', 'create', 'app', '--read', 'app/*', '--endpoints', endpoint]);
+      expect(run).toMatchObject({ code: 0, output: expect.stringContaining('not a wildcard') });
+    },
+  );
+  expect(keys).toEqual([expect.any(String), keys[0]]);
 });

@@ -19,6 +19,12 @@ export async function save({ client, output, options, interruption }: Context<Sa
   const signal = interruption();
   if (target === '-') {
     checkKeep(keep, false);
+    if (process.stdout.isTTY) {
+      throw new CommandFailure(
+        'A terminal would corrupt the backup. Redirect the output, and omit -t from kubectl, docker or ssh.',
+        exitCodes.wrongUse,
+      );
+    }
     const { bytes } = await client.backup({ level, signal });
     for await (const chunk of withByteProgress('backup', verified(bytes), null)) {
       await write(chunk);

@@ -2,10 +2,12 @@ import { Option } from 'commander';
 import type { Command } from 'commander';
 import type { Item, PutOptions } from '../../../client/src/index.js';
 import { withClient } from '../command.js';
+import { exactJson } from '../exact-json.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
-import { levelOption, parseJson, readText, wholeNumber } from '../input.js';
-import { textOf, write } from '../output/output.js';
-import { tableOf } from '../output/table.js';
+import { checkedJson, levelOption, readText, wholeNumber } from '../input.js';
+import { label } from '../output/escape.js';
+import { printList, writeAll } from '../output/listing.js';
+import { textOf } from '../output/output.js';
 
 interface ReadFlags {
   readonly level?: 'stale' | 'default' | 'consistent';
@@ -14,10 +16,13 @@ interface ReadFlags {
 
 interface GetFlags extends ReadFlags {
   readonly prefix?: boolean;
+  readonly raw?: boolean;
   readonly keysOnly?: boolean;
 }
 
 interface WriteFlags {
+  /** Set for `kv put`. */
+  readonly atFile?: boolean;
   readonly json?: boolean;
   readonly ttl?: string;
   readonly lease?: string;
@@ -29,27 +34,29 @@ export function addKeyCommands(program: Command): void {
   addReading(
     program
       .command('get <key>')
-      .description('print the value of a key; with --prefix those of all keys that begin with it')
-      .option('--prefix', 'take the key for a prefix')
-      .option('--keys-only', 'print the keys that begin with it, as ls does'),
+      .description('print the value of a key, or of all keys with a prefix')
+      .option('--prefix', 'treat the key as a prefix')
+      .option('--keys-only', 'list the keys with this prefix, like ls')
+      .addOption(new Option('--raw', 'print the JSON text exactly as stored').conflicts(['prefix', 'keysOnly'])),
   ).action(withClient<GetFlags>(get));
 
   program
     .command('put <key> [value]')
     .alias('set')
-    .description('write a text under a key; - or no value: read it from standard input')
-    .option('--json', 'the value is JSON: a number, an object, ...')
-    .option('--ttl <time>', 'the key goes after this time, such as 30s')
-    .option('--lease <id>', 'the key goes with this lease')
-    .option('--if-missing', 'only if there is no such key')
+    .description('set a key to a string; reads standard input if the value is - or omitted')
+    .option('--json', 'store the value as JSON, not as a string')
+    .option('--ttl <time>', 'time to live, such as 30s')
+    .option('--lease <id>', 'attach the key to this lease')
+    .option('--if-missing', 'only if the key does not exist')
     .option('--if-revision <n>', 'only if the key still has this revision', wholeNumber)
+    .addOption(new Option('--at-file', 'read a value of the form @FILE from that file').hideHelp())
     .action(withClient<WriteFlags>(put));
 
   program
     .command('del <key...>')
     .aliases(['delete', 'rm'])
-    .description('delete keys; with --prefix all that begin with them')
-    .option('--prefix', 'take each key for a prefix')
+    .description('delete keys, or all keys with a prefix')
+    .option('--prefix', 'treat each key as a prefix')
     .action(
       withClient<{ readonly prefix?: boolean }>(async ({ client, output, options }, ...operands) => {
         let deleted = 0;
@@ -58,7 +65,7 @@ export function addKeyCommands(program: Command): void {
         }
         await output.result({ deleted }, () => `${deleted} deleted`);
         if (deleted === 0) {
-          throw new CommandFailure('There was no such key.', exitCodes.notFound);
+          throw new CommandFailure('No key matched.', exitCodes.notFound);
         }
       }),
     );
@@ -67,9 +74,9 @@ export function addKeyCommands(program: Command): void {
     program
       .command('ls [prefix]')
       .alias('list')
-      .description('list keys; with -l their values and revisions')
-      .option('-l, --long', 'values and revisions too')
-      .addOption(new Option('--prefix', 'as with get: it is one anyway').hideHelp()),
+      .description('list keys')
+      .option('-l, --long', 'also show values and revisions')
+      .addOption(new Option('--prefix', 'accepted for symmetry with get').hideHelp()),
   ).action(withClient<ReadFlags & { readonly long?: boolean }>(list));
 
   program
@@ -77,24 +84,16 @@ export function addKeyCommands(program: Command): void {
     .description('show the latest changes of a key, newest first')
     .action(
       withClient(async ({ client, output }, key = '') => {
-        const changes = [];
-        for await (const change of client.history(key)) {
-          changes.push(change);
-        }
-        const rows = changes.map(({ revision, type, time, token, value }) => [
-          revision,
-          type,
-          time,
-          token,
-          textIn(value),
-        ]);
-        await output.result(changes, () => tableOf(['REVISION', 'CHANGE', 'TIME', 'TOKEN', 'VALUE'], rows));
+        await printList(output, client.history(key), {
+          head: ['REVISION', 'CHANGE', 'TIME', 'TOKEN', 'VALUE'],
+          rowOf: ({ revision, type, time, token, value }) => [revision, type, time, token, textIn(value)],
+        });
       }),
     );
 }
 
 function addReading(command: Command): Command {
-  return command.option('--revision <n>', 'as of this revision', wholeNumber).addOption(levelOption());
+  return command.option('--revision <n>', 'read at this revision', wholeNumber).addOption(levelOption());
 }
 
 const get: Parameters<typeof withClient<GetFlags>>[0] = async (context, key = '') => {
@@ -108,18 +107,25 @@ const get: Parameters<typeof withClient<GetFlags>>[0] = async (context, key = ''
   if (item === undefined) {
     throw new CommandFailure(`There is no key ${JSON.stringify(key)}.`, exitCodes.notFound);
   }
-  await output.result(item, () => textOf(item.value));
+  await output.result(item, () => (options.raw === true ? exactJson.stringify(item.value) : textOf(item.value)));
 };
 
 const put: Parameters<typeof withClient<WriteFlags>>[0] = async ({ client, output, options }, key = '', given) => {
   const { json = false, ttl, lease, ifMissing, ifRevision } = options;
-  // The line end that editors and `echo` add belongs to the input, not to the value.
-  const text = given === undefined || given === '-' ? (await readText('-')).replace(/\r?\n$/, '') : given;
-  const value = json ? parseJson(text, 'The value') : text;
+  const text = await valueText(given ?? '-', options);
+  const value = json ? checkedJson(text, 'The value') : text;
   const conditions: PutOptions = { ttl, lease, ifMissing, ifRevision };
   const written = await client.put(key, value, conditions);
   await output.result(written, () => `revision ${written.revision}`);
 };
+
+async function valueText(given: string, { atFile }: WriteFlags): Promise<string> {
+  if (given === '-') {
+    // The line end that editors and `echo` add belongs to the input, not to the value.
+    return (await readText('-')).replace(/\r?\n$/, '');
+  }
+  return atFile === true && given.startsWith('@') ? readText(given.slice(1)) : given;
+}
 
 const list: Parameters<typeof withClient<ReadFlags & { readonly long?: boolean }>>[0] = async (
   context,
@@ -127,19 +133,23 @@ const list: Parameters<typeof withClient<ReadFlags & { readonly long?: boolean }
 ) => {
   const { client, output, options } = context;
   const { level, revision, long = false } = options;
-  const items: Item[] = [];
-  for await (const item of client.list(prefix, { level, revision, keysOnly: !long && !output.isJson })) {
-    if (long || output.isJson) {
-      items.push(item);
-    } else {
-      await write(`${item.key}\n`);
-    }
+  const keysOnly = !long && !output.isJson;
+  const items = client.list(prefix, { level, revision, keysOnly });
+  if (keysOnly) {
+    await writeAll(keyLines(items));
+    return;
   }
-  if (long || output.isJson) {
-    const rows = items.map(({ key, modRevision, version, value }) => [key, modRevision, version, textIn(value)]);
-    await output.result(items, () => tableOf(['KEY', 'REVISION', 'VERSION', 'VALUE'], rows));
-  }
+  await printList(output, items, {
+    head: ['KEY', 'REVISION', 'VERSION', 'VALUE'],
+    rowOf: ({ key, modRevision, version, value }) => [key, modRevision, version, textIn(value)],
+  });
 };
+
+async function* keyLines(items: AsyncIterable<Item>): AsyncGenerator<string, void> {
+  for await (const { key } of items) {
+    yield `${label(key)}\n`;
+  }
+}
 
 function textIn(value: unknown): string {
   return value === undefined ? '-' : textOf(value);

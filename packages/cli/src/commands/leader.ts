@@ -1,11 +1,11 @@
 import type { Command } from 'commander';
+import type { Cluster, Leader } from '../../../../src/api/cluster.js';
 import { withClient } from '../command.js';
 import { exitCodes } from '../exit-codes.js';
-import type { Cluster } from './members.js';
 
 /** Who leads, and what the members agree on. */
 export function addLeaderCommands(program: Command): void {
-  const leader = program.command('leader').description('who leads the cluster');
+  const leader = program.command('leader').description('show or transfer cluster leadership');
   leader
     .command('show', { isDefault: true })
     .description('print the id of the leader')
@@ -18,19 +18,19 @@ export function addLeaderCommands(program: Command): void {
     );
   leader
     .command('transfer [id]')
-    .description('let another member lead: this one, or the one with the most complete log')
+    .description('transfer leadership to this member, or to the one with the most complete log')
     .action(
       withClient(async ({ client, output }, id) => {
         const body = id === undefined ? {} : { id };
-        const answer = await client.request<{ readonly leaderId: string }>('POST', '/cluster/leader', { body });
+        const answer = await client.request<Leader>('POST', '/cluster/leader', { body });
         await output.result(answer, () => `${answer.leaderId} leads`);
       }),
     );
 
-  const level = program.command('level').description('which commands and forms of data the cluster may use');
+  const level = program.command('level').description('show or raise the feature level of the cluster');
   level
     .command('show', { isDefault: true })
-    .description('print the level')
+    .description('print the feature level')
     .action(
       withClient(async ({ client, output }) => {
         const { level: now, levelHeldBackBy } = await client.request<Cluster>('GET', '/cluster');
@@ -40,10 +40,10 @@ export function addLeaderCommands(program: Command): void {
     );
   level
     .command('raise')
-    .description('raise it at once after an upgrade, after which older versions are refused')
+    .description('raise the feature level after an upgrade; older versions can no longer join')
     .action(
       withClient(async ({ client, output }) => {
-        const answer = await client.request<{ readonly level: number }>('POST', '/cluster/level');
+        const answer = await client.request<Pick<Cluster, 'level'>>('POST', '/cluster/level');
         await output.result(answer, () => `the cluster is at level ${answer.level}`);
       }),
     );

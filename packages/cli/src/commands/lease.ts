@@ -1,23 +1,19 @@
 import type { Command } from 'commander';
+import type { Lease, LeaseDetails, LeasePage, LeaseStatus } from '../../../../src/api/answers.js';
+import type { RaftdbClient } from '../../../client/src/index.js';
+import { queryOf } from '../../../client/src/keys.js';
 import { withClient } from '../command.js';
-import { tableOf } from '../output/table.js';
-
-interface LeaseView {
-  readonly lease: string;
-  readonly ttlMs: number;
-  readonly remainingMs?: number;
-  readonly keys?: number | readonly string[];
-}
+import { printList } from '../output/listing.js';
 
 export function addLeaseCommands(program: Command): void {
-  const lease = program.command('lease').description('leases: keys that go together');
+  const lease = program.command('lease').description('manage leases, which make keys expire together');
   lease
     .command('grant <ttl>')
     .alias('create')
-    .description('get a lease for a time, such as 30s')
+    .description('create a lease with a time to live, such as 30s')
     .action(
       withClient(async ({ client, output }, ttl) => {
-        const made = await client.request<LeaseView>('POST', '/lease', { body: { ttl: withUnit(ttl) } });
+        const made = await client.request<Lease>('POST', '/lease', { body: { ttl: withUnit(ttl) } });
         await output.result(made, () => made.lease);
       }),
     );
@@ -27,14 +23,10 @@ export function addLeaseCommands(program: Command): void {
     .description('list the leases')
     .action(
       withClient(async ({ client, output }) => {
-        const { leases } = await client.request<{ readonly leases: readonly LeaseView[] }>('GET', '/lease');
-        const rows = leases.map(({ lease: id, ttlMs, remainingMs, keys }) => [
-          id,
-          seconds(ttlMs),
-          seconds(remainingMs),
-          keys,
-        ]);
-        await output.result(leases, () => tableOf(['LEASE', 'TTL', 'REMAINING', 'KEYS'], rows));
+        await printList(output, allLeases(client), {
+          head: ['LEASE', 'TTL', 'REMAINING'],
+          rowOf: ({ lease: id, ttlMs, remainingMs }) => [id, seconds(ttlMs), seconds(remainingMs)],
+        });
       }),
     );
   lease
@@ -43,29 +35,38 @@ export function addLeaseCommands(program: Command): void {
     .description('show a lease and its keys')
     .action(
       withClient(async ({ client, output }, id = '') => {
-        const found = await client.request<LeaseView>('GET', `/lease/${encodeURIComponent(id)}`);
+        const found = await client.request<LeaseDetails>('GET', `/lease/${encodeURIComponent(id)}`);
         await output.result(found, () => JSON.stringify(found, null, 2));
       }),
     );
   lease
     .command('keep-alive <id>')
     .alias('keepalive')
-    .description('begin the time of a lease anew, once')
+    .description('renew a lease once')
     .action(
       withClient(async ({ client, output }, id = '') => {
-        const kept = await client.request<LeaseView>('POST', `/lease/${encodeURIComponent(id)}/keepalive`);
-        await output.result(kept, () => `${id} has ${seconds(kept.ttlMs)}`);
+        const kept = await client.request<Lease>('POST', `/lease/${encodeURIComponent(id)}/keepalive`);
+        await output.result(kept, () => `Renewed ${id} for ${seconds(kept.ttlMs)}`);
       }),
     );
   lease
     .command('revoke <id>')
-    .description('end a lease with its keys')
+    .description('revoke a lease and delete its keys')
     .action(
       withClient(async ({ client, output }, id = '') => {
         const ended = await client.request('DELETE', `/lease/${encodeURIComponent(id)}`);
-        await output.result(ended, () => `${id} has ended`);
+        await output.result(ended, () => `Revoked ${id}`);
       }),
     );
+}
+
+async function* allLeases(client: RaftdbClient): AsyncGenerator<LeaseStatus, void> {
+  let after: string | undefined;
+  do {
+    const { leases, next } = await client.request<LeasePage>('GET', `/lease${queryOf({ after })}`);
+    yield* leases;
+    after = next ?? undefined;
+  } while (after !== undefined);
 }
 
 /** etcdctl takes seconds without a unit. */
@@ -73,6 +74,6 @@ function withUnit(ttl = ''): string {
   return /^\d+$/.test(ttl) ? `${ttl}s` : ttl;
 }
 
-function seconds(ms: number | undefined): string {
-  return ms === undefined ? '-' : `${Math.round(ms / 1000)}s`;
+function seconds(ms: number): string {
+  return `${Math.round(ms / 1000)}s`;
 }

@@ -7,6 +7,7 @@ import { withClient } from '../command.js';
 import { durationMs } from '../../../client/src/duration.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { Supervisor } from '../job/supervisor.js';
+import { inLine, label } from '../output/escape.js';
 import { textOf } from '../output/output.js';
 
 interface LockFlags {
@@ -22,23 +23,23 @@ export function addLockCommands(program: Command): void {
     .command('lock <name> [command...]')
     .usage('[options] <name> [-- command...]')
     .description('hold a lock while a command runs, or until Ctrl-C: raftctl lock locks/nightly -- ./job.sh')
-    .option('--ttl <time>', 'after this time the lock of a dead machine is free', '30s')
-    .option('--wait <time>', 'give up after this time; by default it waits')
-    .option('--no-wait', 'give up at once if somebody else holds it')
+    .option('--ttl <time>', 'the lock expires this long after its last renewal', '30s')
+    .option('--wait <time>', 'give up after this time (default: wait indefinitely)')
+    .option('--no-wait', 'fail immediately if the lock is held')
     .option('--grace <time>', 'time from SIGTERM to SIGKILL for the command, while the lock is held', '5s')
-    .option('--value <text>', 'shown to whoever asks who holds it', hostname())
+    .option('--value <text>', 'identifies the holder to other clients', hostname())
     .action(withClient<LockFlags>(lock));
 
   program
     .command('elect <name> [value]')
-    .description('take part in an election until Ctrl-C; --listen: show who leads')
-    .option('--ttl <time>', 'after this time a dead leader is replaced', '30s')
-    .option('-l, --listen', 'only follow who leads')
+    .description('campaign in a leader election until Ctrl-C')
+    .option('--ttl <time>', 'leadership expires this long after its last renewal', '30s')
+    .option('-l, --listen', 'watch the leader without campaigning')
     .action(
       withClient<LockFlags>(async ({ client, output, options, interruption }, name = '', value = hostname()) => {
         if (options.listen === true) {
           for await (const leader of client.followHolder(name)) {
-            await output.result({ leader }, () => (leader === null ? 'nobody leads' : textOf(leader.value)));
+            await output.result({ leader }, () => (leader === null ? 'nobody leads' : label(textOf(leader.value))));
           }
           return;
         }
@@ -60,7 +61,7 @@ const lock: Parameters<typeof withClient<LockFlags>>[0] = async (
   const [program] = words;
   if (program !== undefined && !process.argv.includes('--')) {
     // Its flags would be taken for those of this program.
-    throw new CommandFailure(`Write -- before the command: raftctl lock ${name} -- ${program}`, exitCodes.wrongUse);
+    throw new CommandFailure(`Put -- before the command: raftctl lock ${name} -- ${program}`, exitCodes.wrongUse);
   }
   const waitMs = wait === false ? 0 : typeof wait === 'string' ? durationMs('--wait', wait) : undefined;
   const times = { ttlMs: durationMs('--ttl', ttl), graceMs: durationMs('--grace', options.grace) };
@@ -79,7 +80,7 @@ const lock: Parameters<typeof withClient<LockFlags>>[0] = async (
   } catch (error) {
     if (hasCode(error, 'LOCKED')) {
       const holder = error.details.holder as Holder | null | undefined;
-      const by = holder ? ` by ${textOf(holder.value)}, fence ${holder.fence}` : '';
+      const by = holder ? ` by ${inLine(textOf(holder.value))}, fence ${holder.fence}` : '';
       throw new CommandFailure(`${name} is taken${by}.`, exitCodes.refused);
     }
     throw error;

@@ -1,38 +1,14 @@
 import type { Command } from 'commander';
+import type { Cluster, Membership, MemberState } from '../../../../src/api/cluster.js';
 import { withClient } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { tableOf } from '../output/table.js';
-
-export interface Member {
-  readonly id: string;
-  readonly httpAddr: string;
-  readonly raftAddr: string;
-  readonly role: string;
-  readonly voter: boolean;
-  readonly lagEntries: number | null;
-  readonly healthy: boolean | null;
-}
-
-/** The answer of `GET /cluster`, as far as it is shown. */
-export interface Cluster {
-  readonly clusterId: string | null;
-  /** The node that answers. */
-  readonly nodeId: string;
-  readonly leaderId: string | null;
-  readonly level: number;
-  readonly levelHeldBackBy: readonly string[];
-  readonly revision: number;
-  readonly failuresTolerated: number | null;
-  readonly members: readonly Member[];
-  readonly changes: readonly { readonly detail: string }[];
-  readonly alarms: readonly { readonly code: string; readonly detail: string }[];
-}
 
 export function addMemberCommands(program: Command): void {
   const member = program
     .command('member')
     .alias('members')
-    .description('the nodes of the cluster; a new one adds itself: raftd -join');
+    .description('manage cluster members; to add one, start it with raftd -join');
   member
     .command('list', { isDefault: true })
     .alias('ls')
@@ -49,16 +25,16 @@ export function addMemberCommands(program: Command): void {
     .description('remove a member')
     .action(
       withClient(async ({ client, output }, id = '') => {
-        const left = await client.request<Cluster>('DELETE', `/cluster/members/${encodeURIComponent(id)}`);
+        const left = await client.request<Membership>('DELETE', `/cluster/members/${encodeURIComponent(id)}`);
         await output.result(
           left,
-          () => `${id} is removed. ${left.members.map((each) => each.id).join(', ')} are left.`,
+          () => `Removed ${id}. Remaining members: ${left.members.map((each) => each.id).join(', ')}.`,
         );
       }),
     );
   member
     .command('replace <id>')
-    .description('make room for a member whose data are lost: it joins again with an empty disk')
+    .description('allow a member that lost its data to rejoin with an empty disk')
     .action(
       withClient(async ({ client, output }, id = '') => {
         const { members, nodeId } = await client.request<Cluster>('GET', '/cluster');
@@ -69,23 +45,23 @@ export function addMemberCommands(program: Command): void {
         if (nodeId === id) {
           // A member that answers has its data.
           throw new CommandFailure(
-            `${id} still answers. Stop it, or name another node by --endpoints.`,
+            `${id} is still responding. Stop it, or name another node with --endpoints.`,
             exitCodes.refused,
           );
         }
         const { httpAddr, raftAddr } = former;
         const answer = await client.request('POST', '/join', { body: { id, httpAddr, raftAddr, replace: true } });
-        await output.result(answer, () => `There is room for ${id}: start it with an empty disk and -join.`);
+        await output.result(answer, () => `${id} can now rejoin. Start it with an empty disk and -join.`);
       }),
     );
 }
 
-export function membersTable(members: readonly Member[]): Promise<string> {
+export function membersTable(members: readonly MemberState[]): Promise<string> {
   const rows = members.map(({ id, role, voter, httpAddr, healthy, lagEntries }) => [
     id,
     voter || role === 'learner' ? role : `${role}, no vote`,
     httpAddr,
-    healthy === null ? 'not known' : healthy ? 'yes' : 'no contact',
+    healthy === null ? 'unknown' : healthy ? 'yes' : 'no contact',
     lagEntries,
   ]);
   return tableOf(['MEMBER', 'ROLE', 'ADDRESS', 'HEALTHY', 'LAG'], rows);

@@ -1,48 +1,14 @@
 import type { Command } from 'commander';
+import type { BootstrapReport, Cluster, NodeStatus, Recovery } from '../../../../src/api/cluster.js';
 import { durationMs } from '../../../client/src/duration.js';
 import { withClient } from '../command.js';
 import type { Context } from '../command.js';
 import { exitCodes } from '../exit-codes.js';
-import type { Output } from '../output/output.js';
+import { counted } from '../output/output.js';
+import type { Style } from '../output/output.js';
 import { tableOf } from '../output/table.js';
 import { inCommands } from '../server-texts.js';
 import { membersTable } from './members.js';
-import type { Cluster } from './members.js';
-
-/** The answer of `GET /status`, as far as it is shown. */
-interface NodeStatus {
-  readonly version: string;
-  readonly uptimeSeconds: number;
-  readonly memory: { readonly rssBytes: number };
-  readonly node: { readonly id: string; readonly phase: string };
-  readonly raft: { readonly role: string };
-  readonly log: { readonly bytes: number };
-  readonly storage: {
-    readonly usedBytes: number | null;
-    readonly freeBytes: number | null;
-    readonly isFull: boolean;
-  };
-  readonly events: readonly { readonly time: string; readonly text: string }[];
-}
-
-/** The answer of `GET /cluster/founding`, as far as it is shown. */
-interface Founding {
-  readonly nodeId: string;
-  readonly expect: number;
-  /** Each is an id and an instance. */
-  readonly sees: readonly string[];
-}
-
-/** The answer of `GET /cluster/recovery`, as far as it is shown. */
-interface Recovery {
-  readonly advice: string;
-  readonly members: readonly {
-    readonly id: string;
-    readonly state: string;
-    readonly lastTerm: number | null;
-    readonly lastIndex: number | null;
-  }[];
-}
 
 interface StatusFlags {
   readonly wait?: string;
@@ -52,14 +18,14 @@ interface StatusFlags {
 export function addStatusCommands(program: Command): void {
   program
     .command('status')
-    .description('say whether the cluster is well, and what to do')
-    .option('--node', 'show the node that answers: with one endpoint this node')
-    .option('--wait <time>', 'wait so long for a node that is ready: with one endpoint for this node')
+    .description('show cluster health, alarms and quota usage')
+    .option('--node', 'show the responding node; select it with a single endpoint')
+    .option('--wait <time>', 'wait up to this long for one of the endpoints to be ready')
     .action(withClient<StatusFlags>(status));
   program
     .command('recovery')
     .alias('recover')
-    .description('say what is left after the loss of a majority, and how to go on')
+    .description('show the surviving members after quorum loss, and how to recover')
     .action(
       withClient(async ({ client, output }) => {
         const recovery = await client.request<Recovery>('GET', '/cluster/recovery');
@@ -86,41 +52,58 @@ async function status({ client, output, options }: Context<StatusFlags>): Promis
   // Who waits for one node wants to know about that.
   process.exitCode = isWorking || options.wait !== undefined ? exitCodes.done : exitCodes.failed;
   if (cluster.clusterId === null) {
-    const founding = await client.request<Founding>('GET', '/cluster/founding');
-    await output.result({ ...cluster, storage, founding }, () => output.style('yellow', foundingText(founding)));
+    const founding = await client.request<BootstrapReport>('GET', '/cluster/founding');
+    await output.headline('yellow', bootstrapText(founding));
+    await output.result({ ...cluster, storage, founding }, () => '');
     return;
   }
+  await output.headline(...(isWorking ? verdictOf(cluster) : (['red', 'The cluster needs attention.'] as const)));
   await output.result({ ...cluster, storage }, async () => {
-    const full =
-      'The disk of a node is full: writes are refused. Delete keys with `raftctl del`, or enlarge the volume.';
+    const full = "A node's disk is full, so writes are refused. Delete keys with `raftctl del`, or enlarge the volume.";
     const notes = [
       ...cluster.alarms.map(({ code, detail }) => `${code}: ${inCommands(detail)}`),
       ...(storage.isFull ? [full] : []),
       ...cluster.changes.map(({ detail }) => detail),
     ];
-    const head = isWorking ? verdictOf(cluster, output) : output.style('red', 'The cluster needs somebody.');
-    return [head, ...notes, `revision ${cluster.revision}`, '', await membersTable(cluster.members)].join('\n');
+    return [
+      ...notes,
+      `revision ${cluster.revision}`,
+      ...quotaLines(cluster),
+      '',
+      await membersTable(cluster.members),
+    ].join('\n');
   });
 }
 
 /** About a cluster that works. */
-function verdictOf({ failuresTolerated, members }: Cluster, output: Output): string {
+function verdictOf({ failuresTolerated, members }: Cluster): readonly [Style, string] {
   if (failuresTolerated === null || failuresTolerated > 0) {
-    const losses = failuresTolerated === null ? '' : ` It survives the loss of ${failuresTolerated} more.`;
-    return `${output.style('green', 'The cluster is well.')}${losses}`;
+    const margin = failuresTolerated === null ? '' : ` It tolerates ${counted(failuresTolerated, 'node failure')}.`;
+    return ['green', `The cluster is healthy.${margin}`];
   }
-  const lacks =
+  const risk =
     members.length === 1
-      ? 'The cluster works, but it has one node: if that is lost, all data are lost.'
-      : 'The cluster works, but nothing can be written any more if it loses a node.';
-  return `${output.style('yellow', lacks)} Add nodes by \`raftd -join\`, or repair those without contact.`;
+      ? 'its only node holds the only copy of the data. Add nodes with `raftd -join`.'
+      : 'one more node failure would stop writes. Repair unreachable nodes, or add nodes with `raftd -join`.';
+  return ['yellow', `The cluster works, but ${risk}`];
 }
 
-function foundingText({ nodeId, expect, sees }: Founding): string {
+/** Older nodes have no quota. */
+function quotaLines({ quota }: Cluster): readonly string[] {
+  if (quota === undefined) {
+    return [];
+  }
+  const { usedBytes, limitBytes, limitedBy } = quota;
+  const percent = Math.floor((100 * usedBytes) / limitBytes);
+  const origin = limitedBy === null ? '' : `, limit set by ${limitedBy}`;
+  return [`quota ${mebibytes(usedBytes)} of ${mebibytes(limitBytes)} used (${percent}%)${origin}`];
+}
+
+function bootstrapText({ nodeId, expect, sees }: BootstrapReport): string {
   const seen = sees.map((each) => each.split(' ')[0]).join(', ');
   return expect === 0
-    ? `${nodeId} belongs to no cluster yet: it asks the nodes of its -join to let it in.`
-    : `${nodeId} waits to found a cluster of ${expect} nodes. It sees ${seen || 'none'}: start the others.`;
+    ? `${nodeId} is not a member yet. It is trying to join through its -join addresses.`
+    : `${nodeId} is waiting to bootstrap a cluster of ${expect} nodes. It sees ${seen || 'none'}: start the others.`;
 }
 
 async function nodeText({ node, raft, ...status }: NodeStatus): Promise<string> {
@@ -137,6 +120,6 @@ async function nodeText({ node, raft, ...status }: NodeStatus): Promise<string> 
   ].join('\n');
 }
 
-function mebibytes(bytes: number | null): string | null {
-  return bytes === null ? null : `${(bytes / 2 ** 20).toFixed(1)} MiB`;
+function mebibytes(bytes: number | null): string {
+  return bytes === null ? '-' : `${(bytes / 2 ** 20).toFixed(1)} MiB`;
 }

@@ -1,22 +1,10 @@
 import { Argument } from 'commander';
 import type { Command } from 'commander';
+import type { CreatedToken, TokenInfo, TokenList, TokenRule } from '../../../../src/api/tokens.js';
 import { withClient } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
+import type { Output } from '../output/output.js';
 import { tableOf } from '../output/table.js';
-
-interface Rule {
-  readonly access: string;
-  readonly prefix?: string;
-  readonly key?: string;
-}
-
-interface Token {
-  readonly id: string;
-  readonly name: string;
-  readonly rules: readonly Rule[];
-  readonly expires?: string | null;
-  readonly token?: string;
-}
 
 interface RuleFlags {
   readonly read?: readonly string[];
@@ -26,65 +14,68 @@ interface RuleFlags {
 }
 
 export function addTokenCommands(program: Command): void {
-  const token = program.command('token').description('who may do what');
+  const token = program.command('token').description('manage tokens and their permissions');
   token
     .command('list', { isDefault: true })
     .alias('ls')
     .description('list the tokens')
     .action(
       withClient(async ({ client, output }) => {
-        const { tokens } = await client.request<{ readonly tokens: readonly Token[] }>('GET', '/token');
-        const rows = tokens.map(({ id, name, rules, expires }) => [id, name, rules.map(textOf).join(', '), expires]);
-        await output.result(tokens, () => tableOf(['ID', 'NAME', 'MAY', 'UNTIL'], rows));
+        const { tokens } = await client.request<TokenList>('GET', '/token');
+        const rows = tokens.map(({ id, name, rules, ends }) => [id, name, rules.map(textOf).join(', '), ends]);
+        await output.result(tokens, () => tableOf(['ID', 'NAME', 'PERMISSIONS', 'EXPIRES'], rows));
       }),
     );
-  addRules(token.command('create <name>').description('create a token, and print it: its secret is shown only now'))
-    .option('--ttl <time>', 'it ends after this time, such as 90d')
+  addRules(token.command('create <name>').description('create a token and print it; its secret is shown only once'))
+    .option('--ttl <time>', 'time to live, such as 90d')
     .action(
       withClient<RuleFlags>(async ({ client, output, options }, name) => {
         const { ttl } = options;
-        const body = { name, rules: rulesOf(options), ...(ttl === undefined ? {} : { ttl }) };
-        const made = await client.request<Token>('POST', '/token', { body });
-        await output.result(made, () => made.token ?? made.id);
+        const body = { name, rules: rulesOf(options, output), ...(ttl === undefined ? {} : { ttl }) };
+        const made = await client.request<CreatedToken>('POST', '/token', {
+          body,
+          idempotencyKey: crypto.randomUUID(),
+        });
+        await output.result(made, () => made.token);
       }),
     );
-  addRules(token.command('allow <id>').description('replace what a token allows')).action(
+  addRules(token.command('allow <id>').description('replace the permissions of a token')).action(
     withClient<RuleFlags>(async ({ client, output, options }, given = '') => {
       const id = idOf(given);
-      const body = { rules: rulesOf(options) };
-      const changed = await client.request<Token>('PATCH', `/token/${id}`, { body });
-      await output.result(changed, () => `${id} may now: ${body.rules.map(textOf).join(', ')}`);
+      const body = { rules: rulesOf(options, output) };
+      const changed = await client.request<TokenInfo>('PATCH', `/token/${id}`, { body });
+      await output.result(changed, () => `Permissions of ${id}: ${body.rules.map(textOf).join(', ')}`);
     }),
   );
   token
     .command('revoke <id>')
     .aliases(['delete', 'rm'])
-    .description('end a token')
+    .description('revoke a token')
     .action(
       withClient(async ({ client, output }, given = '') => {
         const id = idOf(given);
         const ended = await client.request('DELETE', `/token/${id}`);
-        await output.result(ended, () => `${id} has ended`);
+        await output.result(ended, () => `Revoked ${id}`);
       }),
     );
   token
     .command('show')
-    .description('show what the token of this program allows')
+    .description('show the permissions of the current token')
     .action(
       withClient(async ({ client, output }) => {
-        const own = await client.request<Token>('GET', '/token/self');
+        const own = await client.request<TokenInfo>('GET', '/token/self');
         await output.result(own, () => `${own.name}: ${own.rules.map(textOf).join(', ')}`);
       }),
     );
   token
     .command('require')
     .addArgument(new Argument('[answer]').choices(['yes', 'no']).default('yes'))
-    .description('refuse requests without a token, or with `no` let everybody in again')
+    .description('enable authentication, or disable it with `no`')
     .action(
       withClient(async ({ client, output }, answer) => {
         const required = answer === 'yes';
         const rights = await client.request('PUT', '/rights', { body: { required } });
-        await output.result(rights, () => (required ? 'Tokens are required.' : 'Everybody is let in.'));
+        await output.result(rights, () => (required ? 'Tokens are required.' : 'Tokens are not required.'));
       }),
     );
 }
@@ -93,7 +84,7 @@ export function addTokenCommands(program: Command): void {
 function idOf(given: string): string {
   const [id = ''] = given.trim().split('.');
   if (!/^[\w-]{1,31}$/.test(id)) {
-    throw new CommandFailure('That is not the id of a token. `raftctl token list` shows the ids.', exitCodes.notFound);
+    throw new CommandFailure('That is not a token id. `raftctl token list` shows the ids.', exitCodes.notFound);
   }
   return id;
 }
@@ -101,23 +92,36 @@ function idOf(given: string): string {
 function addRules(command: Command): Command {
   const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
   return command
-    .option('--read <prefix>', 'may read keys with this prefix; can be repeated', collect)
-    .option('--write <prefix>', 'may also write them; can be repeated', collect)
-    .option('--admin', 'may do everything');
+    .option('--read <prefix>', 'allow reading keys with this prefix; can be repeated', collect)
+    .option('--write <prefix>', 'allow reading and writing keys with this prefix; can be repeated', collect)
+    .option('--admin', 'allow everything');
 }
 
-function rulesOf({ read = [], write = [], admin = false }: RuleFlags): readonly Rule[] {
+function rulesOf({ read = [], write = [], admin = false }: RuleFlags, output: Output): readonly TokenRule[] {
+  for (const prefix of [...read, ...write].filter((each) => each.endsWith('*'))) {
+    output.note(
+      `Warning: * is not a wildcard. To cover all keys with the prefix, use ${JSON.stringify(prefix.replace(/\*+$/, ''))}.`,
+    );
+  }
   const rules = [
-    ...read.map((prefix) => ({ access: 'read', prefix })),
-    ...write.map((prefix) => ({ access: 'write', prefix })),
-    ...(admin ? [{ access: 'admin' }] : []),
+    ...read.map((prefix) => ({ access: 'read' as const, prefix })),
+    ...write.map((prefix) => ({ access: 'write' as const, prefix })),
+    ...(admin ? [{ access: 'admin' as const }] : []),
   ];
   if (rules.length === 0) {
-    throw new CommandFailure('Say what the token allows: --read app/, --write app/ or --admin.', exitCodes.wrongUse);
+    throw new CommandFailure(
+      'Specify at least one permission: --read app/, --write app/ or --admin.',
+      exitCodes.wrongUse,
+    );
   }
   return rules;
 }
 
-function textOf({ access, prefix, key }: Rule): string {
-  return access === 'admin' ? 'everything' : `${access} ${key ?? `${prefix ?? ''}*`}`;
+/** A prefix is shown as `--read` and `--write` accept it. */
+function textOf(rule: TokenRule): string {
+  if (rule.access === 'admin') {
+    return 'admin';
+  }
+  const quoted = (text: string): string => (/^[\w./:-]+$/.test(text) ? text : JSON.stringify(text));
+  return 'key' in rule ? `${rule.access} key ${quoted(rule.key)}` : `${rule.access} ${quoted(rule.prefix)}`;
 }

@@ -1,9 +1,10 @@
 import type { Command } from 'commander';
 import { withClient } from '../command.js';
-import { exactJson } from '../exact-json.js';
-import { parseJson, readText, wholeNumber } from '../input.js';
+import { compactJson } from '../exact-json.js';
+import { CommandFailure, exitCodes } from '../exit-codes.js';
+import { checkedJson, readText, wholeNumber } from '../input.js';
 import { textOf } from '../output/output.js';
-import { inLine } from '../output/table.js';
+import { inLine, label } from '../output/escape.js';
 import type { Transaction, WatchEvent } from '../../../client/src/index.js';
 
 interface WatchFlags {
@@ -16,23 +17,32 @@ interface WatchFlags {
 export function addWatchCommands(program: Command): void {
   program
     .command('watch [key]')
-    .description('follow the changes of a key until Ctrl-C; without one those of all keys')
-    .option('--prefix', 'follow all keys that begin with it')
-    .option('--since <revision>', 'begin after this revision instead of now', wholeNumber)
-    .option('--initial', 'show the present keys first')
-    .option('--lock', 'follow who holds the lock of this name')
+    .description('watch a key, or all keys, until Ctrl-C')
+    .option('--prefix', 'treat the key as a prefix')
+    .option('--since <revision>', 'start after this revision instead of now', wholeNumber)
+    .option('--initial', 'show the current keys first')
+    .option('--lock', 'watch the holder of the lock with this name')
     .action(withClient<WatchFlags>(watch));
 
   program
     .command('txn [file]')
-    .description('run a transaction in JSON from a file or standard input: {"if": [...], "then": [...], "else": [...]}')
+    .description('run a JSON transaction from a file or standard input: {"if": [...], "then": [...], "else": [...]}')
     .action(
       withClient(async ({ client, output }, file = '-') => {
-        const answer = await client.txn(parseJson(await readText(file), 'The transaction') as Transaction);
-        const lines = (answer.results ?? []).map((result) => exactJson.stringify(result));
+        const text = await readText(file);
+        const transaction = checkedJson(text, 'The transaction');
+        if (!text.trimStart().startsWith('{')) {
+          throw new CommandFailure(
+            'The transaction must be an object with "if", "then" or "else".',
+            exitCodes.wrongUse,
+          );
+        }
+        const answer = await client.txn(transaction as Transaction);
+        const lines = (answer.results ?? []).map((result) => compactJson(result));
         await output.result(answer, () =>
           [answer.succeeded ? 'all conditions held' : 'a condition failed', ...lines].join('\n'),
         );
+        process.exitCode = answer.succeeded ? exitCodes.done : exitCodes.refused;
       }),
     );
 }
@@ -45,7 +55,7 @@ const watch: Parameters<typeof withClient<WatchFlags>>[0] = async (context, key)
   if (lock === true) {
     for await (const holder of client.followHolder(key ?? '')) {
       await output.result({ holder }, () =>
-        holder === null ? 'nobody holds it' : `${textOf(holder.value)} holds it, fence ${holder.fence}`,
+        holder === null ? 'nobody holds it' : `${label(textOf(holder.value))} holds it, fence ${holder.fence}`,
       );
     }
     return;
@@ -65,7 +75,7 @@ function linesOf(event: WatchEvent): readonly string[] {
     case 'present':
       return event.items.map(({ key, value }) => `is ${key} ${textOf(value)}`);
     case 'gone':
-      return ['Some changes are forgotten. The next ones follow.'];
+      return ['Some changes are no longer in the history. Continuing with later ones.'];
     case 'progress':
       return [];
   }

@@ -1,89 +1,158 @@
-import { exactJson } from '../exact-json.js';
+import { isUtf8 } from 'node:buffer';
+import { valueDepthMax } from '../../../../src/state-machine/commands/commands.js';
+import { validateKey } from '../../../../src/state-machine/commands/keys.js';
+import { scanValue } from '../../../../src/state-machine/json/json-scanner.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
+import { isObject } from '../input.js';
+import type { ImportFile } from './import-file.js';
+import { jsonMembers } from './json-members.js';
+import type { JsonMember } from './json-members.js';
 
-/** A key that cannot be moved. */
-export interface LeftOut {
+export type Source = 'raftdb' | 'etcd' | 'consul';
+
+export interface Entry {
+  readonly key: string;
+  readonly json: string;
+}
+
+/** A key that raftdb cannot store. */
+export interface Skipped {
   readonly key: string;
   readonly why: string;
 }
 
-/** What a file has, and what of it cannot be moved. */
-export interface Entries {
-  readonly source: 'raftdb' | 'etcd' | 'consul';
-  readonly entries: readonly (readonly [key: string, value: unknown])[];
-  readonly leftOut: readonly LeftOut[];
+export interface ReadOptions {
+  readonly source: Source;
+  /** Values of etcd and Consul that are valid JSON are stored as JSON, not as strings. */
+  readonly json?: boolean;
+  /** Accepts one page of an etcd listing. */
+  readonly partial?: boolean;
 }
 
-type Fields = Readonly<Record<string, unknown>>;
+const etcdMembers: readonly unknown[] = ['header', 'kvs', 'more', 'count'];
 
-/**
- * Reads what `raftctl export`, `etcdctl get --prefix "" -w json` and `consul kv export` write.
- *
- * @param asJson - Values of the other stores that are JSON become JSON, and not texts.
- */
-export function readEntries(content: unknown, asJson: boolean): Entries {
-  // A store of etcd without keys has no `kvs`.
-  if (isFields(content) && isFields(content.header) && 'cluster_id' in content.header) {
-    return decoded('etcd', Array.isArray(content.kvs) ? content.kvs : [], asJson);
-  }
-  if (Array.isArray(content) && content.every((each) => isFields(each) && 'flags' in each)) {
-    return decoded('consul', content, asJson);
-  }
-  if (isFields(content)) {
-    return { source: 'raftdb', entries: Object.entries(content), leftOut: [] };
-  }
-  throw new CommandFailure(
-    'This is none of the known files: those of `raftctl export`, `etcdctl get --prefix "" -w json` and `consul kv export`.',
-    exitCodes.wrongUse,
-  );
-}
-
-function decoded(source: 'etcd' | 'consul', pairs: readonly unknown[], asJson: boolean): Entries {
-  const entries: (readonly [string, unknown])[] = [];
-  const leftOut: LeftOut[] = [];
-  for (const pair of pairs as readonly Fields[]) {
-    const key = source === 'etcd' ? textOf(pair.key) : String(pair.key);
-    const value = textOf(pair.value);
-    const why = whyNot(key, value, pair);
-    if (why !== null) {
-      leftOut.push({ key: key ?? String(pair.key), why });
-    } else {
-      entries.push([key ?? '', asJson ? jsonOr(value ?? '') : value]);
+/** Tells the files of `raftctl export`, `etcdctl get -w json` and `consul kv export` apart, usually by their first members. */
+export async function detectSource(file: ImportFile): Promise<Source> {
+  let hasHeader = false;
+  for await (const { name, text } of jsonMembers(file, 'kvs')) {
+    if (!etcdMembers.includes(name)) {
+      return name === null ? 'consul' : 'raftdb';
+    }
+    if (name === 'header') {
+      const header: unknown = JSON.parse(text);
+      hasHeader = isObject(header) && 'cluster_id' in header;
+    } else if (hasHeader && name === 'kvs') {
+      break;
     }
   }
-  return { source, entries, leftOut };
+  // The export of an empty etcd has no `kvs`.
+  return hasHeader ? 'etcd' : 'raftdb';
 }
 
-function whyNot(key: string | null, value: string | null, { lease, key: name }: Fields): string | null {
+/** @throws CommandFailure where the file is malformed. */
+export async function* readEntries(file: ImportFile, options: ReadOptions): AsyncGenerator<Entry | Skipped, void> {
+  const { source } = options;
+  for await (const member of jsonMembers(file, source === 'etcd' ? 'kvs' : undefined)) {
+    if (source === 'raftdb') {
+      yield storable(member.name ?? '', member.text);
+    } else if (source === 'consul' || (member.name === 'kvs' && member.text !== 'null')) {
+      yield converted(recordOf(member.text, source), options);
+    } else {
+      checkEtcdMember(member, options);
+    }
+  }
+}
+
+/** Applies the limits that are the same on every cluster. */
+function storable(key: string, json: string): Entry | Skipped {
+  const check = validateKey(key);
+  if (check.kind === 'invalid') {
+    return { key, why: check.reason };
+  }
+  const { kind } = scanValue(Buffer.from(json), { depthMax: valueDepthMax });
+  if (kind === 'value') {
+    return { key, json };
+  }
+  // The syntax is already checked. Nodes are stricter than JSON in these two respects.
+  return {
+    key,
+    why: kind === 'tooDeep' ? `it is nested deeper than ${valueDepthMax} levels` : 'it contains an unpaired surrogate',
+  };
+}
+
+interface ForeignRecord {
+  readonly key: string;
+  readonly value?: unknown;
+  readonly lease?: unknown;
+}
+
+function recordOf(text: string, source: Source): ForeignRecord {
+  const record: unknown = JSON.parse(text);
+  if (
+    !isObject(record) ||
+    typeof record.key !== 'string' ||
+    (source === 'consul' && !('flags' in record && 'value' in record))
+  ) {
+    throw unknownFormat(`Every entry needs ${source === 'consul' ? '"key", "flags" and "value"' : 'a "key"'}`);
+  }
+  return { key: record.key, value: record.value, lease: record.lease };
+}
+
+function converted(record: ForeignRecord, { source, json }: ReadOptions): Entry | Skipped {
+  const key = source === 'etcd' ? fromBase64(record, 'key') : record.key;
+  const value = fromBase64(record, 'value');
   if (key === null || value === null) {
-    return 'it is not a text in UTF-8';
+    return { key: key ?? record.key, why: 'it is not UTF-8 text' };
   }
-  if (Number(lease ?? 0) !== 0) {
-    return 'it belongs to a lease';
+  if (Number(record.lease ?? 0) !== 0) {
+    return { key, why: 'it belongs to a lease' };
   }
-  // The interface of Consul makes such keys for folders.
-  return value === '' && String(name).endsWith('/') ? 'it is a folder without a value' : null;
+  // Consul's web interface creates such keys for folders.
+  if (source === 'consul' && value === '' && key.endsWith('/')) {
+    return { key, why: 'it is a folder without a value' };
+  }
+  return storable(key, json === true ? jsonOrString(value) : JSON.stringify(value));
 }
 
-/** Missing means empty. @returns Null for bytes that are no text. */
-function textOf(base64: unknown): string | null {
-  try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(
-      Buffer.from(typeof base64 === 'string' ? base64 : '', 'base64'),
+/** A missing field is empty. @returns Null for binary data. */
+function fromBase64(record: ForeignRecord, field: 'key' | 'value'): string | null {
+  const encoded = record[field] ?? '';
+  const bytes = Buffer.from(typeof encoded === 'string' ? encoded : '', 'base64');
+  // Node skips what is not base64. `base64` wraps its lines, and some encoders omit the padding.
+  const bare = (text: string): string => text.replace(/[\r\n]/g, '').replace(/={1,2}$/, '');
+  if (typeof encoded !== 'string' || bare(encoded) !== bare(bytes.toString('base64'))) {
+    throw new CommandFailure(
+      `The ${field} of the entry ${JSON.stringify(record.key)} must be a base64 string.`,
+      exitCodes.wrongUse,
     );
-  } catch {
-    return null;
   }
+  return isUtf8(bytes) ? bytes.toString() : null;
 }
 
-function jsonOr(text: string): unknown {
+function jsonOrString(text: string): string {
   try {
-    return exactJson.parse(text);
+    JSON.parse(text);
+    return text.trim();
   } catch {
-    return text;
+    return JSON.stringify(text);
   }
 }
 
-function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+function checkEtcdMember({ name, text }: JsonMember, { partial }: ReadOptions): void {
+  if (!etcdMembers.includes(name)) {
+    throw unknownFormat(`An etcd export has no member ${JSON.stringify(name)}`);
+  }
+  if (name === 'more' && text === 'true' && partial !== true) {
+    throw new CommandFailure(
+      'The etcd export is incomplete ("more": true). Export again without --limit, or add --partial to import this page.',
+      exitCodes.wrongUse,
+    );
+  }
+}
+
+function unknownFormat(problem: string): CommandFailure {
+  return new CommandFailure(
+    `${problem}. Expected the output of \`raftctl export\`, \`etcdctl get --prefix "" -w json\` or \`consul kv export\`.`,
+    exitCodes.wrongUse,
+  );
 }

@@ -1,7 +1,8 @@
 import { styleText } from 'node:util';
-import { exactJson } from '../exact-json.js';
+import { compactJson } from '../exact-json.js';
+import { inLine, printable } from './escape.js';
 
-type Style = 'bold' | 'green' | 'red' | 'yellow' | 'dim';
+export type Style = 'green' | 'red' | 'yellow';
 
 /** Prints results: for people, or in JSON for programs. */
 export class Output {
@@ -9,7 +10,7 @@ export class Output {
 
   /** A result that people and programs see in their own form. */
   async result(value: unknown, forPeople: () => string | Promise<string>): Promise<void> {
-    const text = this.isJson ? exactJson.stringify(value) : await forPeople();
+    const text = this.isJson ? compactJson(value) : await forPeople();
     if (text !== '') {
       await write(`${text}\n`);
     }
@@ -17,20 +18,29 @@ export class Output {
 
   /** Beside the result: it does not get into a pipe. */
   note(text: string): void {
-    process.stderr.write(`${text}\n`);
+    process.stderr.write(`${printable(text)}\n`);
   }
 
-  /** Colour where there is a terminal, and NO_COLOR does not say otherwise. */
-  style(style: Style, text: string): string {
-    const isOff = !process.stdout.isTTY || (process.env.NO_COLOR ?? '') !== '';
-    return isOff ? text : styleText(style, text);
+  /** Waits for a slow reader of the notes, which would otherwise pile up in memory. */
+  async notesDrained(): Promise<void> {
+    if (process.stderr.writableNeedDrain) {
+      await new Promise((resolve) => process.stderr.write('', resolve));
+    }
+  }
+
+  /** A line above a result for people, in color on a terminal unless NO_COLOR is set. */
+  async headline(style: Style, text: string): Promise<void> {
+    if (!this.isJson) {
+      const isPlain = !process.stdout.isTTY || (process.env.NO_COLOR ?? '') !== '';
+      await write(Buffer.from(`${isPlain ? inLine(text) : styleText(style, inLine(text))}\n`));
+    }
   }
 }
 
-/** Waits for a slow reader. A reader that has left, such as `head`, ends the program. */
+/** On a terminal, control characters in strings are escaped. Waits for a slow reader. A reader that has left, such as `head`, ends the program. */
 export async function write(text: string | Uint8Array): Promise<void> {
   await new Promise<void>((resolve, reject) => {
-    process.stdout.write(text, (error) => {
+    process.stdout.write(process.stdout.isTTY && typeof text === 'string' ? printable(text) : text, (error) => {
       if (error === null || error === undefined) {
         resolve();
       } else {
@@ -42,7 +52,8 @@ export async function write(text: string | Uint8Array): Promise<void> {
 
 /** A stored value as people read it: a text as it is, anything else in JSON. */
 export function textOf(value: unknown): string {
-  return typeof value === 'string' ? value : exactJson.stringify(value);
+  const json = compactJson(value);
+  return json.startsWith('"') ? (JSON.parse(json) as string) : json;
 }
 
 /** `1 key`, `2 keys`. */

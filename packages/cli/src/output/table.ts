@@ -1,6 +1,5 @@
-import { exactJson } from '../exact-json.js';
-
-const shortEscapes: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };
+import { compactJson } from '../exact-json.js';
+import { inLine } from './escape.js';
 
 /** Columns without lines, as `kubectl` prints them. */
 export async function tableOf(head: readonly string[], rows: readonly (readonly unknown[])[]): Promise<string> {
@@ -18,16 +17,6 @@ export async function tableOf(head: readonly string[], rows: readonly (readonly 
   return lines.map((line) => line.map(padded).join('   ').trimEnd()).join('\n');
 }
 
-/** A text that stays in its line and does not steer the terminal. */
-export function inLine(text: string): string {
-  // eslint-disable-next-line no-control-regex -- these are what is looked for
-  return text.replace(/[\u0000-\u001f\u007f-\u009f]/g, (sign) => {
-    return shortEscapes[sign] ?? `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`;
-  });
-}
-
 function cellOf(cell: unknown): string {
-  return inLine(
-    typeof cell === 'string' ? cell : cell === null || cell === undefined ? '-' : exactJson.stringify(cell),
-  );
+  return inLine(typeof cell === 'string' ? cell : cell === null || cell === undefined ? '-' : compactJson(cell));
 }

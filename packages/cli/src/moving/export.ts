@@ -1,0 +1,44 @@
+import type { Item, RaftdbClient } from '../../../client/src/index.js';
+import type { Context } from '../command.js';
+import { exactJson } from '../exact-json.js';
+import { writeAll } from '../output/listing.js';
+import { counted } from '../output/output.js';
+import { currentPage, expires, ExpiringKeys } from './expiring-keys.js';
+
+/** `raftctl export`. It skips keys with a lease or a TTL, because an import would make them permanent. */
+export async function exportKeys({ client, output }: Context<unknown>, prefix = ''): Promise<void> {
+  let skipped = 0;
+  async function* lines(): AsyncGenerator<string, void> {
+    let before = '{';
+    for await (const [{ key, value }, isExpiring] of classifiedItems(client, prefix)) {
+      if (isExpiring) {
+        skipped += 1;
+      } else {
+        yield `${before}\n  ${JSON.stringify(key)}: ${exactJson.stringify(value)}`;
+        before = ',';
+      }
+    }
+    yield before === '{' ? '{}\n' : '\n}\n';
+  }
+  await writeAll(lines());
+  if (skipped > 0) {
+    output.note(`Skipped ${counted(skipped, 'key')} with a lease or TTL.`);
+  }
+}
+
+/** All items of one revision. */
+export async function* classifiedItems(
+  client: RaftdbClient,
+  prefix: string,
+): AsyncGenerator<readonly [item: Item, isExpiring: boolean], void> {
+  const first = await currentPage(client, { prefix });
+  if (first.next === null) {
+    yield* first.items.map((item) => [item, expires(item)] as const);
+    return;
+  }
+  const expiring = new ExpiringKeys(client, prefix);
+  await expiring.scan();
+  for await (const item of client.list(prefix, { level: 'consistent' })) {
+    yield [item, await expiring.includes(item)];
+  }
+}

@@ -1,0 +1,106 @@
+import { Readable } from 'node:stream';
+import type { Context } from '../command.js';
+import { jsonArray, writeAll } from '../output/listing.js';
+import { counted, write } from '../output/output.js';
+import type { Output } from '../output/output.js';
+import { showProgress } from '../output/progress.js';
+import { BatchWriter } from './batch-writer.js';
+import { openImportFile } from './import-file.js';
+import { detectSource, readEntries } from './read-entries.js';
+import type { Entry, ReadOptions, Skipped, Source } from './read-entries.js';
+
+export interface ImportFlags extends Omit<ReadOptions, 'source'> {
+  readonly dryRun?: boolean;
+}
+
+type Entries = AsyncIterable<Entry | Skipped>;
+
+interface Summary {
+  readonly source: Source;
+  readonly keys: number;
+  readonly skipped: AsyncIterable<Skipped>;
+}
+
+/** The default of `value-bytes-max`. A dry run sends no request, so it cannot know the cluster's limit. */
+const defaultValueBytesMax = 2 ** 20;
+
+/** `raftctl import`. To keep memory flat it reads the file anew for each step: to validate, to write, and to list what it skipped. */
+export async function importKeys(context: Context<ImportFlags>, path: string): Promise<void> {
+  const { options, output } = context;
+  const isDryRun = options.dryRun === true;
+  const file = await openImportFile(path);
+  try {
+    const source = await detectSource(file);
+    const entries = (): Entries => {
+      const all = readEntries(file, { ...options, source });
+      return isDryRun ? withDefaultLimit(all) : all;
+    };
+    const counts = { storable: 0, skipped: 0 };
+    for await (const entry of entries()) {
+      counts['why' in entry ? 'skipped' : 'storable'] += 1;
+    }
+    const { written, refused } = isDryRun
+      ? { written: counts.storable, refused: [] }
+      : await writeEntries(context, entries(), counts.storable);
+    const skipped = skippedIn([counts.skipped > 0 ? entries() : [], refused], output);
+    await report(context, { source, keys: written, skipped });
+  } finally {
+    await file.close?.();
+  }
+}
+
+async function* withDefaultLimit(entries: Entries): Entries {
+  const why = `it is larger than ${defaultValueBytesMax} bytes, the default of value-bytes-max`;
+  for await (const entry of entries) {
+    yield 'json' in entry && Buffer.byteLength(entry.json) > defaultValueBytesMax ? { key: entry.key, why } : entry;
+  }
+}
+
+async function writeEntries(
+  { client, output, interruption }: Context<ImportFlags>,
+  entries: Entries,
+  total: number,
+): Promise<BatchWriter> {
+  const writer = new BatchWriter(client, interruption());
+  const progress = await showProgress('import', 'keys', total);
+  try {
+    for await (const entry of entries) {
+      if ('json' in entry) {
+        await writer.add(entry);
+        progress.add(1);
+      }
+    }
+    await writer.flush();
+  } catch (error) {
+    progress.stop();
+    output.note(`The import stopped after ${writer.written} of ${counted(total, 'key')}. It is safe to run it again.`);
+    throw error;
+  }
+  progress.stop();
+  return writer;
+}
+
+/** Yields the skipped entries, and names each on standard error. */
+async function* skippedIn(lists: readonly (Entries | readonly Skipped[])[], output: Output): AsyncIterable<Skipped> {
+  for (const list of lists) {
+    for await (const entry of list) {
+      if ('why' in entry) {
+        output.note(`Skipped ${JSON.stringify(entry.key)}: ${entry.why}`);
+        await output.notesDrained();
+        yield entry;
+      }
+    }
+  }
+}
+
+async function report({ options, output }: Context<ImportFlags>, { source, keys, skipped }: Summary): Promise<void> {
+  if (output.isJson) {
+    await write(`{"source":"${source}","keys":${keys},"leftOut":`);
+    await writeAll(jsonArray(skipped));
+    await write('}\n');
+    return;
+  }
+  const skippedCount = await Readable.from(skipped).reduce((count: number) => count + 1, 0);
+  const verb = options.dryRun === true ? 'Would import' : 'Imported';
+  await write(`${verb} ${counted(keys, 'key')} from ${source}, ${skippedCount} skipped\n`);
+}

@@ -1,0 +1,20 @@
+const shortEscapes: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };
+
+/** Escapes all control characters, so that the text stays on its line and cannot control a terminal. */
+export function inLine(text: string): string {
+  return text.replace(/\p{Cc}/gu, escaped);
+}
+
+/** As {@link inLine}, but keeps tabs and line breaks. */
+export function printable(text: string): string {
+  return text.replace(/(?!\t|\r?\n)\p{Cc}/gu, escaped);
+}
+
+/** A key or a name: exact in a pipe, and on one line on a terminal. */
+export function label(text: string): string {
+  return process.stdout.isTTY ? inLine(text) : text;
+}
+
+function escaped(character: string): string {
+  return shortEscapes[character] ?? `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+}

@@ -1,0 +1,70 @@
+import { compactJson } from '../exact-json.js';
+import { write } from './output.js';
+import type { Output } from './output.js';
+import { tableOf } from './table.js';
+
+export interface Columns<Item> {
+  readonly head: readonly string[];
+  readonly rowOf: (item: Item) => readonly (string | number | null | undefined)[];
+}
+
+const bufferedCharactersMax = 65_536;
+/** A longer table is printed in blocks, each with its own column widths. */
+const blockCharactersMax = 2 ** 20;
+
+/** Prints a table or a JSON array of any length in bounded memory. */
+export async function printList<Item>(
+  output: Output,
+  items: AsyncIterable<Item>,
+  columns: Columns<Item>,
+): Promise<void> {
+  await writeAll(output.isJson ? jsonArray(items) : tableBlocks(items, columns));
+  await write('\n');
+}
+
+/** Joins small pieces into fewer writes. */
+export async function writeAll(pieces: AsyncIterable<string>): Promise<void> {
+  let buffered = '';
+  for await (const piece of pieces) {
+    buffered += piece;
+    if (buffered.length >= bufferedCharactersMax) {
+      await write(buffered);
+      buffered = '';
+    }
+  }
+  await write(buffered);
+}
+
+export async function* jsonArray(items: AsyncIterable<unknown>): AsyncGenerator<string, void> {
+  let separator = '';
+  yield '[';
+  for await (const item of items) {
+    yield separator + compactJson(item);
+    separator = ',';
+  }
+  yield ']';
+}
+
+async function* tableBlocks<Item>(
+  items: AsyncIterable<Item>,
+  { head, rowOf }: Columns<Item>,
+): AsyncGenerator<string, void> {
+  const rows: (readonly unknown[])[] = [];
+  let characters = 0;
+  let isFirst = true;
+  const block = async (): Promise<string> => {
+    const table = await tableOf(head, rows.splice(0));
+    return isFirst ? table : table.slice(table.indexOf('\n'));
+  };
+  for await (const item of items) {
+    if (characters >= blockCharactersMax) {
+      yield await block();
+      characters = 0;
+      isFirst = false;
+    }
+    const row = rowOf(item);
+    rows.push(row);
+    characters += row.join().length;
+  }
+  yield await block();
+}

@@ -1,0 +1,90 @@
+import { readFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
+import { messageOf } from '../../client/src/message-of.js';
+import { CommandFailure, exitCodes } from './exit-codes.js';
+import { decodeText, isObject } from './input.js';
+
+/** No shell expands `~/` in a profile. */
+export function readFlagFile(flag: string, file: string): Buffer {
+  try {
+    return readFileSync(/^~[/\\]/.test(file) ? join(homedir(), file.slice(2)) : file);
+  } catch (error) {
+    throw invalid(`The file for ${flag} cannot be read: ${messageOf(error)}`);
+  }
+}
+
+export function readTokenFile(file: string): string {
+  const name = `--token-file ${file}`;
+  return tokenOf(decodeText(readFlagFile('--token-file', file), name), name);
+}
+
+/** Accepts `ID.SECRET`, or the bare root secret as the nodes' `--root-token-file` has it: 32 characters or more, which may be dots. */
+export function tokenOf(text: string, name: string): string {
+  const token = text.trim();
+  if (!/^[!-~]+$/.test(token)) {
+    throw invalid(`${name} must contain only the token: one line of UTF-8 without spaces or comments.`);
+  }
+  const hasId = token.length < 32 ? token.includes('.') : /^((root|join)\..{32,}|[\w-]{12}\.[\w-]{43})$/.test(token);
+  return hasId ? token : `root.${token}`;
+}
+
+/** The file maps profile names to flags: `{"production": {"endpoints": "host-01"}}`. @param options - The flags in camel case. */
+export function readProfile(name: string, options: readonly string[]): Readonly<Record<string, string>> {
+  const configHome = process.env.XDG_CONFIG_HOME ?? '';
+  const file = join(configHome === '' ? join(homedir(), '.config') : configHome, 'raftctl', 'profiles.json');
+  const profiles = parseProfiles(file);
+  if (!Object.hasOwn(profiles, name)) {
+    throw invalid(`${file} has no profile ${name}. It has: ${Object.keys(profiles).join(', ') || 'none'}.`);
+  }
+  const profile = profiles[name];
+  if (!isObject(profile)) {
+    throw invalid(`${file}: profile ${name} must be an object, such as {"endpoints": "host-01:8091"}.`);
+  }
+  const settings = Object.entries(profile).map(([field, value]): [string, string] => {
+    const option = field === 'token-file' ? 'tokenFile' : field;
+    const place = `${file}: "${field}" in profile ${name}`;
+    if (!options.includes(option)) {
+      throw invalid(`${place} is not a setting. Use: ${options.join(', ')}.`);
+    }
+    return [option, settingOf(option, value ?? '', place)];
+  });
+  return Object.fromEntries(settings);
+}
+
+function parseProfiles(file: string): Readonly<Record<string, unknown>> {
+  const text = decodeText(readFlagFile('--profile', file), file);
+  let profiles: unknown;
+  try {
+    profiles = JSON.parse(text);
+  } catch (error) {
+    // The parser's message can quote a token.
+    const position = /position (\d+)/.exec(messageOf(error))?.[1];
+    const line = position === undefined ? '' : ` on line ${text.slice(0, Number(position)).split('\n').length}`;
+    throw invalid(
+      `${file} is not JSON${line}. Use UTF-8, double quotes, \\\\ for a backslash, and no comments or trailing commas.`,
+    );
+  }
+  if (!isObject(profiles)) {
+    throw invalid(`${file} must be an object of profiles, such as {"production": {"endpoints": "host-01:8091"}}.`);
+  }
+  return profiles;
+}
+
+function settingOf(option: string, value: unknown, place: string): string {
+  if (option === 'endpoints' && Array.isArray(value) && value.every((each) => typeof each === 'string')) {
+    return settingOf(option, value.join(','), place);
+  }
+  if (typeof value !== 'string') {
+    throw invalid(`${place} must be a string${option === 'timeout' ? ' with a unit, such as "5s"' : ''}.`);
+  }
+  // Falling back to localhost could reach another cluster than the one that was meant.
+  if (option === 'endpoints' && value.trim() === '') {
+    throw invalid(`${place} is empty. Name at least one node.`);
+  }
+  return value.trim();
+}
+
+function invalid(message: string): CommandFailure {
+  return new CommandFailure(message, exitCodes.wrongUse);
+}
