@@ -28,8 +28,9 @@ const commandMemory = new BytePool(32 * 1024);
 
 /** Bytes before the entries of a plain put: version, no idempotency, kind, no condition, count. */
 const putHeadBytes = 4 + 4;
-/** Bytes of the lengths before a key and its value. */
+/** Bytes of the lengths before two strings, such as a key and its value. */
 const lengthPrefixesBytes = 4 + 4;
+const retentionBytes = 8;
 
 const kindBytes = {
   put: 1,
@@ -46,16 +47,9 @@ const kindBytes = {
   rights: 12,
   quota: 13,
 } as const;
-/** Kinds that only format 2 has. */
-const levelledKinds: readonly Command['kind'][] = [
-  'level',
-  'transaction',
-  'history',
-  'lease',
-  'lock',
-  'rights',
-  'quota',
-];
+/** The kinds of format 1. All others need format 2. */
+const plainKinds: readonly Command['kind'][] = ['put', 'delete', 'deletePrefix', 'restore'];
+const lastPlainKindByte = kindBytes.restore;
 const conditionBytes = { none: 0, ifMatchAny: 1, ifMatchRevision: 2, ifNoneMatch: 3 } as const;
 
 /**
@@ -88,7 +82,7 @@ export function encodeCommand(envelope: CommandEnvelope): Uint8Array {
   const { actor, command, idempotency, fence } = envelope;
   const lifetime = command.kind === 'put' ? command.lifetime : undefined;
   const isPlain = actor === undefined && fence === undefined && lifetime === undefined;
-  if (isPlain && !levelledKinds.includes(command.kind)) {
+  if (isPlain && plainKinds.includes(command.kind)) {
     writer.u8(formats.plain);
   } else {
     writer.u8(formats.levelled);
@@ -142,6 +136,9 @@ function writeCommand(writer: ByteWriter, command: Command): void {
       return;
     case 'rights':
       writeRightsCommand(writer, command);
+      return;
+    default:
+      command satisfies never;
   }
 }
 
@@ -153,10 +150,10 @@ function writeCommand(writer: ByteWriter, command: Command): void {
  */
 export function decodeCommand(bytes: Uint8Array): CommandEnvelope {
   const reader = new ByteReader(bytes);
-  const { kind, version, ...head } = readHead(reader);
+  const { kind, version, idempotency, actor, fence } = readHead(reader);
   const command = readCommand(reader, kind, version);
   reader.end();
-  return { ...head, command };
+  return { idempotency, command, actor, fence };
 }
 
 /** All that stands before the contents of a command. */
@@ -172,8 +169,7 @@ function readHead(
   const idempotency = readIdempotency(reader);
   const kind = reader.u8();
   const fence = version === formats.levelled && kind === kindBytes.fenced ? readFence(reader) : undefined;
-  const head = { idempotency, ...(actor && { actor }), ...(fence && { fence }) };
-  return { ...head, version, kind: fence === undefined ? kind : reader.u8() };
+  return { idempotency, actor, fence, version, kind: fence === undefined ? kind : reader.u8() };
 }
 
 /**
@@ -202,17 +198,29 @@ export function freesSpace(bytes: Uint8Array): boolean {
     return true;
   }
   try {
-    const { command } = decodeCommand(bytes);
-    switch (command.kind) {
-      case 'restore':
-        return command.step === 'abort';
-      case 'transaction':
-        return !mayPut(command);
-      default:
-        return command.kind === 'delete' || command.kind === 'deletePrefix';
-    }
+    return onlyRemoves(decodeCommand(bytes).command);
   } catch (error) {
     return falseIfMalformed(error);
+  }
+}
+
+function onlyRemoves(command: Command): boolean {
+  switch (command.kind) {
+    case 'delete':
+    case 'deletePrefix':
+      return true;
+    case 'restore':
+      return command.step === 'abort';
+    case 'transaction':
+      return !mayPut(command);
+    case 'put':
+    case 'level':
+    case 'history':
+    case 'lease':
+    case 'lock':
+    case 'quota':
+    case 'rights':
+      return false;
   }
 }
 
@@ -223,12 +231,18 @@ function falseIfMalformed(error: unknown): false {
   throw error;
 }
 
-/** Initial capacity in bytes: exact for a put with nothing but keys and values, enough for most other commands. */
-function capacityFor({ command, idempotency, actor }: CommandEnvelope): number {
-  if (command.kind !== 'put' || idempotency !== null || actor !== undefined) {
+/** Initial capacity in bytes: exact for a put without a condition, lifetime or fence, enough for most other commands. */
+function capacityFor({ command, idempotency, actor, fence }: CommandEnvelope): number {
+  if (command.kind !== 'put') {
     return command.kind === 'restore' && command.step === 'chunk' ? 512 + command.records.length : 512;
   }
-  let bytes = command.condition === null ? putHeadBytes : 512;
+  let bytes = command.condition === null && command.lifetime === undefined && fence === undefined ? putHeadBytes : 512;
+  if (idempotency !== null) {
+    bytes += lengthPrefixesBytes + idempotency.key.length + idempotency.fingerprint.length + retentionBytes;
+  }
+  if (actor !== undefined) {
+    bytes += 1 + lengthPrefixesBytes + actor.tokenId.length + actor.tokenName.length;
+  }
   for (const { key, value } of command.entries) {
     bytes += lengthPrefixesBytes + textBytes(key) + value.length;
   }
@@ -300,51 +314,39 @@ function readFence(reader: ByteReader): Fence {
   return { lock: readLockName(reader), fence: reader.u53() };
 }
 
-function readCommand(reader: ByteReader, kind: number, version: number): Command {
-  const levelled = version === formats.levelled ? readLevelledCommand(reader, kind) : null;
-  if (levelled !== null) {
-    return levelled;
-  }
-  switch (kind) {
-    case kindBytes.put:
-      return readPut(reader);
-    case kindBytes.delete: {
-      const condition = readCondition(reader);
-      return { kind: 'delete', key: readKey(reader), condition };
-    }
-    case kindBytes.deletePrefix:
-      return { kind: 'deletePrefix', prefix: readPrefix(reader) };
-    case kindBytes.restore:
-      return readRestoreCommand(reader);
-    default:
-      throw new NewerFormatError(`a command is of no known kind: ${kind}`);
-  }
-}
+const readers: Readonly<Record<Command['kind'] | 'putFor', (reader: ByteReader) => Command>> = {
+  put: readPut,
+  putFor: (reader) => {
+    const lifetime = readLifetime(reader);
+    return { ...readPut(reader), lifetime };
+  },
+  delete: (reader) => ({ kind: 'delete', condition: readCondition(reader), key: readKey(reader) }),
+  deletePrefix: (reader) => ({ kind: 'deletePrefix', prefix: readPrefix(reader) }),
+  restore: readRestoreCommand,
+  level: readLevelCommand,
+  transaction: (reader) => ({ kind: 'transaction', ...readTransaction(reader) }),
+  history: (reader) => ({
+    kind: 'history',
+    bytesMax: reader.u53(),
+    sinceRevision: reader.u53(),
+    epochMs: reader.u53(),
+  }),
+  lease: readLeaseCommand,
+  lock: readLockCommand,
+  rights: readRightsCommand,
+  quota: readQuotaCommand,
+};
 
-/** Null if format 1 has the kind too. */
-function readLevelledCommand(reader: ByteReader, kind: number): Command | null {
-  switch (kind) {
-    case kindBytes.level:
-      return readLevelCommand(reader);
-    case kindBytes.transaction:
-      return { kind: 'transaction', ...readTransaction(reader) };
-    case kindBytes.history:
-      return { kind: 'history', bytesMax: reader.u53(), sinceRevision: reader.u53(), epochMs: reader.u53() };
-    case kindBytes.lease:
-      return readLeaseCommand(reader);
-    case kindBytes.lock:
-      return readLockCommand(reader);
-    case kindBytes.rights:
-      return readRightsCommand(reader);
-    case kindBytes.quota:
-      return readQuotaCommand(reader);
-    case kindBytes.putFor: {
-      const lifetime = readLifetime(reader);
-      return { ...readPut(reader), lifetime };
-    }
-    default:
-      return null;
+const readersByByte = new Map<number, (reader: ByteReader) => Command>(
+  Object.entries(readers).map(([kind, read]) => [kindBytes[kind as keyof typeof readers], read]),
+);
+
+function readCommand(reader: ByteReader, kind: number, version: number): Command {
+  const read = readersByByte.get(kind);
+  if (read === undefined || (version === formats.plain && kind > lastPlainKindByte)) {
+    throw new NewerFormatError(`a command is of no known kind: ${kind}`);
   }
+  return read(reader);
 }
 
 /** Throws if this program cannot read the level, so that the node stops before it changes anything. */

@@ -26,8 +26,8 @@ export const upgradeMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'src/state-machine/commands/command-codec.ts',
-        before: '  if (isPlain && !levelledKinds.includes(command.kind)) {\n',
-        after: "  if (isPlain && !levelledKinds.includes(command.kind) && command.kind !== 'delete') {\n",
+        before: '  if (isPlain && plainKinds.includes(command.kind)) {\n',
+        after: "  if (isPlain && plainKinds.includes(command.kind) && command.kind !== 'delete') {\n",
       },
     ],
     killers: bySimulator,
