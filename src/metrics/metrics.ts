@@ -146,6 +146,16 @@ export class Metrics {
     'http_connections_refused_total',
     'Connections and requests that were refused because http-connections-max was reached.',
   );
+  readonly httpBytesInFlight = this.gauge(
+    'http_in_flight_bytes',
+    'Bytes that count towards http-request-bytes-max and http-response-bytes-max.',
+    ['direction'],
+  );
+  readonly httpSlowClients = this.counter(
+    'http_slow_clients_total',
+    'Connections that were closed because their client sent or read too slowly.',
+    ['direction'],
+  );
   readonly http = this.histogram(
     'http_request_duration_seconds',
     'From a request to its answer, by method, route and status.',

@@ -207,5 +207,5 @@ test('the byte estimate follows keys, values and remembered results', () => {
   driver.apply(put('a', `"${'x'.repeat(1_000)}"`), 'k');
   expect(driver.store.byteEstimate).toBeGreaterThan(1_000 + driver.store.idempotencyBytes);
   driver.apply(remove('a'));
-  expect(driver.store.byteEstimate).toBe(driver.store.idempotencyBytes);
+  expect(driver.store.byteEstimate).toBe(driver.store.remembered.memoryBytes);
 });

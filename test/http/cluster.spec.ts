@@ -29,6 +29,7 @@ describe('GET /cluster', () => {
     http.raft.configuration = new Configuration([http.raft.self, member('n2'), member('n3', { role: 'learner' })]);
     expect((await http.app.inject('/cluster')).json()).toEqual({
       clusterId: 'cluster-1',
+      quota: { usedBytes: 0, limitBytes: expect.any(Number), limitedBy: null },
       nodeId: 'node01',
       leaderId: 'node01',
       level: 0,

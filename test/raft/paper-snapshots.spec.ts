@@ -119,6 +119,24 @@ describe('sending a snapshot', () => {
     expect(leader.state.log.firstIndex).toBe(6);
   });
 
+  it('§5 they stay while a silent follower may be loading a large snapshot, but not for good', () => {
+    const cluster = clusterWithLaggard();
+    const leader = cluster.node('a');
+    untilFirstChunk(cluster);
+    const transfer = leader.state.progress.get('c')?.snapshot;
+    Object.assign(transfer ?? {}, { nextChunk: 2, metadata: { ...transfer?.metadata, byteCount: 80 * 2 ** 20 } });
+    cluster.crash('c');
+    leader.propose('x5');
+    const firstIndexes = [3, 3].map((timeouts) => {
+      cluster.run(timeouts * electionTicks);
+      leader.takeSnapshot();
+      leader.compact(6);
+      return leader.state.log.firstIndex;
+    });
+
+    expect(firstIndexes).toEqual([6, 7]);
+  });
+
   it('§5 a member that is removed no longer holds the log back', () => {
     const cluster = clusterWithLaggard();
     const leader = cluster.node('a');

@@ -187,9 +187,9 @@ describe('settings that depend on each other', () => {
     });
   });
 
-  it('leave each value at its default where none is given', () => {
-    const settings = settingsOf(['d']);
-    const numbers = settingTable.filter(({ kind }) => kind === 'integer');
+  it('leave each value at its default where none is given and memory is ample', () => {
+    const settings = settingsOf(['--memory-bytes', String(2 ** 40), 'd']);
+    const numbers = settingTable.filter(({ kind, name }) => kind === 'integer' && name !== 'storeBytesMax');
     expect(numbers.map(({ name }) => [name, settings[name]])).toEqual(numbers.map((row) => [row.name, row.default]));
   });
 

@@ -65,6 +65,26 @@ function noteStorage(isFull: boolean): void {
 }
 
 describe('a snapshot', () => {
+  it('is due once after a large state has lost half its size, and the log keeps nothing before it', () => {
+    const begunAt = (index: number, mib: number): number[] => {
+      stateMachine.size = () => ({ records: 1, bytes: mib * 2 ** 20, historyBytes: 0 });
+      applyUpTo(index);
+      return pass(0);
+    };
+    expect([begunAt(4, 100), begunAt(5, 51), begunAt(6, 50)]).toEqual([[], [], [6]]);
+    finish();
+    expect(compacted).toEqual([6]);
+    expect(begunAt(7, 50)).toEqual([]);
+  });
+
+  it('waits until unused memory is freed', () => {
+    applyUpTo(10);
+    stateMachine.reclaim = () => true;
+    expect(pass(0)).toEqual([]);
+    stateMachine.reclaim = () => false;
+    expect(pass(0)).toEqual([10]);
+  });
+
   it('is due by entries, one at a time, and the log keeps some entries before it', () => {
     applyUpTo(9);
     expect(pass(0)).toEqual([]);

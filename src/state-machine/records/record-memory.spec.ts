@@ -142,9 +142,9 @@ describe('garbage', () => {
 
 /** Counts the allocations of a megabyte during `work`. */
 function megabytesAskedFor(work: () => void): number {
-  const { Uint8Array: original } = globalThis;
+  const { ArrayBuffer: original } = globalThis;
   let count = 0;
-  globalThis.Uint8Array = new Proxy(original, {
+  globalThis.ArrayBuffer = new Proxy(original, {
     construct: (target, args: [number]) => {
       count += args[0] === MIB ? 1 : 0;
       return new target(...args);
@@ -153,7 +153,7 @@ function megabytesAskedFor(work: () => void): number {
   try {
     work();
   } finally {
-    globalThis.Uint8Array = original;
+    globalThis.ArrayBuffer = original;
   }
   return count;
 }
@@ -184,7 +184,7 @@ describe('records that are written over again and again', () => {
   });
 });
 
-test('what is frozen reads the same after its records were removed, moved and their slabs let go', () => {
+test('what is frozen reads the same after its records were removed, and is tidied only after its release', () => {
   const driver = new Driver();
   for (let slot = 0; slot < 10_000; slot += 1) {
     driver.write(slot, recordOf(`k${slot}`, `"old ${slot} ${'x'.repeat(200)}"`));
@@ -197,10 +197,14 @@ test('what is frozen reads the same after its records were removed, moved and th
     }
     driver.tidy(4096);
   }
-  const moved = [...addresses].filter(([slot, address]) => slot % 3 === 0 && driver.addresses.get(slot) !== address);
-  expect(moved.length).toBeGreaterThan(1_000);
+  const moved = (): unknown[] =>
+    [...addresses].filter(([slot, address]) => slot % 3 === 0 && driver.addresses.get(slot) !== address);
+  expect(moved()).toEqual([]);
   for (const [slot, address] of addresses) {
     const { key, value } = kept(readKeyRecord(frozen.record(address), 2 ** 40));
     expect([key, value]).toEqual([`k${slot}`, `"old ${slot} ${'x'.repeat(200)}"`]);
   }
+  frozen.release();
+  driver.tidy(Infinity);
+  expect(moved().length).toBeGreaterThan(1_000);
 });

@@ -160,7 +160,12 @@ export class RecordMemory {
   summary(address: RecordAddress): RecordSummary {
     const slab = this.slabOf(address);
     const offset = offsetOf(address);
-    return { bytes: aligned(slab.lengthAt(offset)), cost: slab.costAt(offset), hash: slab.hashAt(offset), extra: slab.extraAt(offset) };
+    return {
+      bytes: aligned(slab.lengthAt(offset)),
+      cost: slab.costAt(offset),
+      hash: slab.hashAt(offset),
+      extra: slab.extraAt(offset),
+    };
   }
 
   hash(address: RecordAddress): Hash64 {
@@ -253,6 +258,7 @@ export class RecordMemory {
   }
 
   private thaw(frozen: readonly (Place | null)[]): void {
+    this.searchInBytes = 0;
     for (const [number, place] of frozen.entries()) {
       if (place !== null) {
         place.readers -= 1;
