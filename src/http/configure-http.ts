@@ -1,26 +1,25 @@
-import type { IncomingMessage } from 'node:http';
+import { Logger } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { SETTINGS } from '../config/config.module.js';
 import type { Settings } from '../config/table/settings.js';
 import { RaftService } from '../consensus/raft.service.js';
 import { assert } from '../lib/assert.js';
+import { QuietLog } from '../lib/quiet-log.js';
 import { Metrics } from '../metrics/metrics.js';
-import { Problem } from '../services/call/problem.js';
-import { problemAnswer } from './answers/problem-answer.js';
+import { isBodyText } from './answers/answer.js';
+import { whenRoom } from './answers/flow/room.js';
 import { ProblemFilter } from './answers/problem.filter.js';
 import type { AnswerSender } from './answers/send-answer.js';
-import { hideContentType, HttpAdapter, tooLargeProblem } from './http-adapter.js';
+import { hideContentType, HttpAdapter } from './http-adapter.js';
 import { ConnectionLimit } from './limits/connection-limit.js';
 import { connectionsAllowed, readLimits } from './limits/open-files.js';
+import { guardBodies } from './limits/request-bodies.js';
 import { refuseWritesWhileFull } from './limits/write-refusals.js';
-import { guardRequest, isContinueExpected } from './requests/request-guards.js';
+import { guardRequest } from './requests/request-guards.js';
 
 /** Label for paths without a route. The path itself would create a series for each typing error. */
 const NO_ROUTE = 'none';
-
-/** Fastify reads no body for these. */
-const METHODS_WITHOUT_BODY = ['GET', 'HEAD', 'TRACE', 'OPTIONS'];
 
 /**
  * Adds the checks of every request, in this order: connection, headers, waiting writes, body. Nest's guards, interceptors and filters
@@ -39,7 +38,8 @@ export function configureHttp(app: NestFastifyApplication): void {
   // A load balancer picks a node for each connection, so a client that kept its own would be refused for good.
   sender.closeWhile((status) => status === 503 && raft.status().exclusion !== null);
   refuseWritesWhileFull(instance, sender, raft);
-  guardBodies(instance, sender, settings.httpRequestTimeoutMs);
+  guardBodies(instance, sender, { budget: adapter.budgets.request, timeoutMs: settings.httpRequestTimeoutMs });
+  observeBudgets(adapter);
   observeAnswers(instance, sender, metrics);
   app.useGlobalFilters(new ProblemFilter(sender));
 }
@@ -58,45 +58,17 @@ function guardRequests(instance: FastifyInstance, limit: ConnectionLimit): void 
   });
 }
 
-/** Refuses a body that is too long before it is requested or read, and one that takes too long. */
-function guardBodies(instance: FastifyInstance, sender: AnswerSender, timeoutMs: number): void {
-  const lateBody = new Problem('REQUEST_TIMEOUT', `Send the whole body within ${timeoutMs} ms.`);
-  instance.addHook('onRoute', (route) => {
-    if ([route.method].flat().every((method) => METHODS_WITHOUT_BODY.includes(method))) {
-      return;
-    }
-    const isStream = route.config?.body === 'stream';
-    const limit = route.bodyLimit ?? instance.initialConfig.bodyLimit ?? Infinity;
-    route.preParsing = (request, reply, payload, done) => {
-      const { 'content-length': length = '0', expect } = request.headers;
-      if (Number(length) > limit) {
-        throw tooLargeProblem(request);
-      }
-      if (isContinueExpected(expect)) {
-        reply.raw.writeContinue();
-      }
-      if (!isStream && !request.raw.complete) {
-        awaitBody(request.raw, timeoutMs, () => {
-          sender.send(reply, problemAnswer(lateBody, request.id));
-        });
-      }
-      done(null, payload);
+function observeBudgets({ budgets }: HttpAdapter): void {
+  const log = new QuietLog(new Logger('Http'), performance);
+  for (const [direction, budget] of Object.entries(budgets)) {
+    budget.onCutOff = (): void => {
+      log.sometimes(
+        'warn',
+        direction,
+        `closed the connection of a client that was too slow with a ${direction}; if clients have slow links, raise http-${direction}-bytes-max`,
+      );
     };
-  });
-}
-
-/** Calls `onLate` if the body is not complete in time. Node's own timeout would apply to every route, streams included. */
-function awaitBody(request: IncomingMessage, timeoutMs: number, onLate: () => void): void {
-  // Most bodies are complete by the next turn of the event loop and need no timer.
-  setImmediate(() => {
-    if (request.complete || request.destroyed) {
-      return;
-    }
-    const timer = setTimeout(onLate, timeoutMs).unref();
-    request.once('end', () => {
-      clearTimeout(timer);
-    });
-  });
+  }
 }
 
 function observeAnswers(instance: FastifyInstance, sender: AnswerSender, { http }: Metrics): void {
@@ -119,6 +91,8 @@ function observeAnswers(instance: FastifyInstance, sender: AnswerSender, { http 
   // Runs only for answers that the framework sends: the explorer and streams.
   instance.addHook('onSend', (_request, reply, payload, done) => {
     sender.complete(reply);
-    done(null, payload);
+    whenRoom(reply.raw, isBodyText(payload) ? payload.length : Number(reply.getHeader('content-length') ?? 0), () => {
+      done(null, payload);
+    });
   });
 }

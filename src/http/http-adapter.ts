@@ -1,17 +1,20 @@
 import { createServer } from 'node:http';
-import type { IncomingMessage, ServerOptions, ServerResponse } from 'node:http';
+import type { IncomingMessage, Server, ServerOptions, ServerResponse } from 'node:http';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify';
 import type { Settings } from '../config/table/settings.js';
 import { Problem } from '../services/call/problem.js';
 import { NodeTls } from '../tls/node-tls.js';
 import { Answer } from './answers/answer.js';
+import { ByteBudget } from './answers/flow/byte-budget.js';
 import { problemAnswer } from './answers/problem-answer.js';
 import { AnswerSender } from './answers/send-answer.js';
 import { answerClientError } from './limits/client-errors.js';
 import { inTurn } from './limits/in-turn.js';
 import type { RequestHandler } from './limits/in-turn.js';
+import { tooLargeProblem } from './limits/request-bodies.js';
 import { certificateProblem, takeTls } from './limits/secure-port.js';
+import { UnreadResponses } from './limits/unread-responses.js';
 import { UnusedConnections } from './limits/unused-connections.js';
 import { requestId } from './requests/api-request.js';
 import { ReadingSites } from './requests/reading-sites.js';
@@ -29,6 +32,8 @@ const SPACE_AROUND_VALUE_BYTES_MAX = 1024;
 /** Replaces the content type of a body that the route reads as a stream. */
 const STREAM_TYPE = 'application/x-stream';
 
+type Budgets = Readonly<Record<'request' | 'response', ByteBudget>>;
+
 type ErrorHandler = Parameters<FastifyAdapter['setErrorHandler']>[0];
 
 /**
@@ -36,37 +41,25 @@ type ErrorHandler = Parameters<FastifyAdapter['setErrorHandler']>[0];
  */
 export class HttpAdapter extends FastifyAdapter {
   readonly sender: AnswerSender;
+  /** Bytes in flight, by direction. */
+  readonly budgets: Budgets;
   private readonly wrongMethods: WrongMethods;
 
   constructor(
     private readonly limits: Settings,
     tls: NodeTls,
   ) {
-    const sender = new AnswerSender();
-    const unused = new UnusedConnections();
+    const sender = new AnswerSender(limits.requestTimeoutMs);
+    const budgets = {
+      request: new ByteBudget(limits.httpRequestBytesMax),
+      response: new ByteBudget(limits.httpResponseBytesMax),
+    };
     const sites = limits.corsOrigins.length === 0 ? null : new ReadingSites(limits.corsOrigins);
     const refuse = (reply: FastifyReply, problem: Problem): void => {
       sender.send(reply, problemAnswer(problem, reply.request.id));
     };
     super({
-      serverFactory: (proceed: RequestHandler) => {
-        const handle = inTurn(proceed);
-        const server = createServer(serverOptions(limits), (request, response) => {
-          unused.delete(request.socket);
-          handle(request, response);
-        });
-        unused.closeWith(server);
-        if (tls.http !== null) {
-          const takesPlain = limits.tlsMode === 'accept';
-          takeTls(server, {
-            certificates: tls.http,
-            takesPlain,
-            handshakeTimeoutMs: limits.httpHeaderTimeoutMs,
-            unused,
-          });
-        }
-        return server;
-      },
+      serverFactory: (proceed: RequestHandler) => limitedServer(proceed, { limits, tls, budgets }),
       bodyLimit: limits.bodyBytesMax,
       return503OnClosing: false,
       genReqId: requestId,
@@ -80,6 +73,7 @@ export class HttpAdapter extends FastifyAdapter {
       skipMiddie: true,
     });
     this.sender = sender;
+    this.budgets = budgets;
     const instance = this.getInstance();
     instance.decorateRequest('identify', () => null);
     instance.decorateRequest('isMember', false);
@@ -186,11 +180,35 @@ function takeAsStream(request: FastifyRequest, _reply: FastifyReply, done: () =>
   done();
 }
 
+function limitedServer(
+  proceed: RequestHandler,
+  { limits, tls, budgets }: { readonly limits: Settings; readonly tls: NodeTls; readonly budgets: Budgets },
+): Server {
+  const unused = new UnusedConnections();
+  const handle = inTurn(proceed, budgets.request);
+  const server = createServer(serverOptions(limits), (request, response) => {
+    unused.delete(request.socket);
+    handle(request, response);
+  });
+  unused.closeWith(server);
+  new UnreadResponses(budgets.response, 2 * limits.httpRequestTimeoutMs).watch(server);
+  if (tls.http !== null) {
+    const takesPlain = limits.tlsMode === 'accept';
+    takeTls(server, {
+      certificates: tls.http,
+      takesPlain,
+      handshakeTimeoutMs: limits.httpHeaderTimeoutMs,
+      unused,
+    });
+  }
+  return server;
+}
+
 function serverOptions({ httpHeaderTimeoutMs, httpRequestTimeoutMs, httpKeepAliveMs }: Settings): ServerOptions {
   return {
     maxHeaderSize: HEADER_BYTES_MAX,
     headersTimeout: Math.min(httpHeaderTimeoutMs, httpRequestTimeoutMs),
-    // The server's own timeout applies to every route: see `guardBodies` in configure-http.ts.
+    // The server's own timeout applies to every route: see `guardBodies` in limits/request-bodies.ts.
     requestTimeout: 0,
     keepAliveTimeout: httpKeepAliveMs,
     connectionsCheckingInterval: Math.min(TIMEOUT_CHECK_MS_MAX, Math.ceil(httpHeaderTimeoutMs / 2)),
@@ -218,11 +236,4 @@ function bodyProblem(error: unknown, request: FastifyRequest): Problem | null {
         ? new Problem('BAD_REQUEST', 'The body ended early. Send it whole.')
         : null;
   }
-}
-
-/** The problem of a body above the limit of its route. */
-export function tooLargeProblem({ routeOptions: { bodyLimit, config } }: FastifyRequest): Problem {
-  return config.body === 'value'
-    ? new Problem('VALUE_TOO_LARGE', `A value with the space around it takes at most ${bodyLimit} bytes.`)
-    : new Problem('BODY_TOO_LARGE', `A body takes at most ${bodyLimit} bytes. Split the write.`);
 }

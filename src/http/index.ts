@@ -1,8 +1,11 @@
 /** What the routes import from the rest of http/. */
 export { Problem } from '../services/call/problem.js';
 export type { ProblemCode } from '../api/problems.js';
-export { Answer, joinBody, jsonAnswer, JSON_CONTENT_TYPE } from './answers/answer.js';
+export { Answer, joinBody, jsonAnswer, JSON_CONTENT_TYPE, ResumableAnswer } from './answers/answer.js';
 export type { BodyText, BodyWriter, HeaderList } from './answers/answer.js';
+export type { Socket } from './answers/flow/kernel-sockets.js';
+export { Outflow } from './answers/flow/outflow.js';
+export { joinIfRoom, reserveRoom, withRoom } from './answers/flow/room.js';
 export { HttpProblem } from './answers/problem.js';
 export * from './openapi/api-docs.js';
 export { jsonSchema } from './openapi/openapi.js';

@@ -3,6 +3,7 @@ import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import { Logger } from '@nestjs/common';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { NoMemberError } from '../../src/consensus/callers/consensus.errors.js';
 import { startHttp } from '../support/http-harness.js';
 import type { HttpHarness } from '../support/http-harness.js';
 import { exchange, listenOnLoopback } from '../support/raw-http.js';
@@ -79,4 +80,15 @@ test('whoever has a connection keeps it, and a place that becomes free is given 
   await seen;
   const answer = await exchange(port, 'GET /status HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n');
   expect(answer.status).toBe(200);
+});
+
+test.each([
+  ['removed', 'close'],
+  [null, 'keep-alive'],
+] as const)('a node whose exclusion is %s sends its 503 with Connection: %s', async (exclusion, connection) => {
+  Object.assign(http.raft, { exclusion, failWith: new NoMemberError('removed') });
+  const [holder] = holders as [Socket];
+  holder.write(get('/key/a'));
+  const response = String(await once(holder, 'data'));
+  expect(response).toMatch(new RegExp(`^HTTP/1.1 503 .*connection: ${connection}`, 'is'));
 });

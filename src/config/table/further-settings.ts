@@ -162,7 +162,7 @@ export const furtherSettings = {
     },
     httpRequestTimeoutMs: {
       ...integer({ unit: 'ms', min: 100, max: HOUR_MS, default: 30_000 }),
-      help: 'How long a whole request may take to arrive. Raise it for large bodies over slow links.',
+      help: 'How long a whole request may take to arrive. Raise it for large bodies over slow links. A client that reads nothing of a response for twice as long is disconnected.',
     },
     httpKeepAliveMs: {
       ...integer({ unit: 'ms', min: 1000, max: HOUR_MS, default: 75_000 }),
@@ -184,11 +184,11 @@ export const furtherSettings = {
     },
     httpRequestBytesMax: {
       ...integer({ unit: 'bytes', min: KIB, max: 64 * GIB, default: 256 * MIB, withMemory: 'shrinks' }),
-      help: 'Total size of the request bodies that this node holds at one time.',
+      help: 'Total size of the request bodies that this node holds at one time. Beyond it, bodies above 16 KiB wait, and the slowest senders get status 503.',
     },
     httpResponseBytesMax: {
       ...integer({ unit: 'bytes', min: KIB, max: 64 * GIB, default: 128 * MIB, withMemory: 'shrinks' }),
-      help: 'Total size of the responses that clients have not read yet.',
+      help: 'Total size of the responses that clients have not read yet, including socket buffers on Linux. Beyond it, responses above 16 KiB wait, and the slowest readers are disconnected.',
     },
   },
   'Log storage and snapshots': {

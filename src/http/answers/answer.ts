@@ -14,6 +14,11 @@ export type BodyText = string | Uint8Array;
 /** Writes a body whose end is not known, for as long as the client reads it. */
 export type BodyWriter = (response: ServerResponse) => void;
 
+/** Stands for the body of a read for which there is no room. The read runs again once there is. */
+export class Postponed {
+  constructor(readonly bytes: number) {}
+}
+
 /** What a route returns. Errors are thrown as `Problem`. */
 export class Answer {
   /**
@@ -22,8 +27,22 @@ export class Answer {
   constructor(
     readonly status: number,
     readonly headers: HeaderList,
-    readonly body: BodyText | Readable | BodyWriter | null,
+    readonly body: BodyText | Readable | BodyWriter | Postponed | null,
   ) {}
+}
+
+/** The answer to a read that begins at the present. If it has to run again, it gets `Last-Event-ID` to begin at the same place. */
+export class ResumableAnswer extends Answer {
+  constructor(
+    { status, headers, body }: Answer,
+    readonly lastEventId: number,
+  ) {
+    super(status, headers, body);
+  }
+}
+
+export function isBodyText(body: unknown): body is BodyText {
+  return typeof body === 'string' || body instanceof Uint8Array;
 }
 
 export const JSON_CONTENT_TYPE = 'application/json; charset=utf-8';
@@ -43,11 +62,16 @@ const STRING_LENGTH_MAX = 4096;
 
 /** Joins `parts` to one body. Bytes are copied, and must not split a character of UTF-8. */
 export function joinBody(parts: readonly BodyText[]): BodyText {
+  return lengthOf(parts) <= STRING_LENGTH_MAX ? joinText(parts) : joinBytes(parts);
+}
+
+/** In characters or bytes, whichever each part has. */
+export function lengthOf(parts: readonly BodyText[]): number {
   let length = 0;
   for (const part of parts) {
     length += part.length;
   }
-  return length <= STRING_LENGTH_MAX ? joinText(parts) : joinBytes(parts);
+  return length;
 }
 
 function joinText(parts: readonly BodyText[]): string {

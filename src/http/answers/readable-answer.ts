@@ -1,9 +1,8 @@
-import { Readable } from 'node:stream';
 import type { FastifyRequest } from 'fastify';
 import { decodeText } from '../../lib/bytes.js';
-import { Answer } from './answer.js';
+import { Answer, isBodyText } from './answer.js';
 
-/** Longer answers, in characters, are not indented: that would delay all other requests. */
+/** Longer answers, in characters or bytes, are not indented: that would delay all other requests. */
 const READABLE_LENGTH_MAX = 1024 * 1024;
 
 const JSON_TYPE = /^application\/(?:problem\+)?json/;
@@ -17,14 +16,13 @@ export function readableAnswer(request: FastifyRequest, answer: Answer): Answer 
   if (
     !isForPerson(request) ||
     !headers.some((value) => JSON_TYPE.test(value)) ||
-    body === null ||
-    body instanceof Readable ||
-    typeof body === 'function'
+    !isBodyText(body) ||
+    body.length > READABLE_LENGTH_MAX
   ) {
     return answer;
   }
   const text = typeof body === 'string' ? body : decodeText(body);
-  return text.length > READABLE_LENGTH_MAX ? answer : new Answer(answer.status, headers, `${indentJson(text)}\n`);
+  return new Answer(answer.status, headers, `${indentJson(text).trimEnd()}\n`);
 }
 
 function isForPerson({ url, headers }: FastifyRequest): boolean {
@@ -33,29 +31,31 @@ function isForPerson({ url, headers }: FastifyRequest): boolean {
 
 /**
  * JSON text with a line for each member and element. Everything but the white space between tokens stays as it was: a number of any
- * length keeps its digits.
+ * length keeps its digits. A text that would get too many lines, or mostly indentation, stays as it is.
  *
  * The explorer runs the text of this function in the browser, so it uses nothing from outside of itself and gives no name to a function.
  */
 export function indentJson(text: string): string {
-  let depth = 0;
-  return text.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|[{[]\s*[}\]]|[{}[\]:,]|\s+/g, (token) => {
-    switch (token) {
-      case '{':
-      case '[':
-        depth += 1;
-        return `${token}\n${'  '.repeat(depth)}`;
-      case '}':
-      case ']':
-        depth -= 1;
-        return `\n${'  '.repeat(depth)}${token}`;
-      case ',':
-        return `,\n${'  '.repeat(depth)}`;
-      case ':':
-        return ': ';
-      default:
-        // A text, an empty array or object, or white space.
-        return token.startsWith('"') ? token : token.replace(/\s+/g, '');
+  const linesMax = 100_000;
+  const lengthMax = text.length + Math.min(8 * text.length + 4096, 1024 * 1024);
+  let [indented, depth, lines] = ['', 0, 0];
+  for (const [token] of text.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"|[{[]\s*[}\]]|[{}[\]:,]|[^\s"{}[\]:,]+/g)) {
+    if (token === '}' || token === ']') {
+      depth -= 1;
+      indented += `\n${'  '.repeat(depth)}${token}`;
+    } else if (token.length === 1 && '{[,'.includes(token)) {
+      depth += Number(token !== ',');
+      lines += 1;
+      indented += `${token}\n${'  '.repeat(depth)}`;
+    } else if (token === ':') {
+      indented += ': ';
+    } else {
+      // Only an empty array or object can hold white space outside of a string.
+      indented += token.startsWith('"') ? token : token.replace(/\s+/, '');
     }
-  });
+    if (lines > linesMax || indented.length > lengthMax) {
+      return text;
+    }
+  }
+  return indented;
 }

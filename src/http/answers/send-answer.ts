@@ -1,8 +1,13 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Readable } from 'node:stream';
-import type { FastifyReply } from 'fastify';
-import type { Answer, BodyText } from './answer.js';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { isBodyText, Postponed, ResumableAnswer } from './answer.js';
+import type { Answer, BodyText, BodyWriter } from './answer.js';
 import { eventSourceAnswer } from './event-source-answer.js';
+import { SMALL_BODY_BYTES } from './flow/byte-budget.js';
+import { Outflow } from './flow/outflow.js';
+import { noRoomProblem, reserveRoom } from './flow/room.js';
+import { problemAnswer } from './problem-answer.js';
 import { readableAnswer } from './readable-answer.js';
 
 /** How long the rest of a refused body is still read, in milliseconds. */
@@ -15,6 +20,9 @@ const LINGER_MS = 5000;
 export class AnswerSender {
   private isDraining = false;
   private readonly closeConditions: ((status: number) => boolean)[] = [];
+
+  /** @param roomTimeoutMs - How long a read waits for room for its response. */
+  constructor(private readonly roomTimeoutMs: number) {}
 
   /** Makes a response close its connection whenever `condition` holds for its status, so that clients move to other nodes. */
   closeWhile(condition: (status: number) => boolean): void {
@@ -33,36 +41,21 @@ export class AnswerSender {
       return;
     }
     const answer = readableAnswer(request, eventSourceAnswer(request, made));
-    if (answer.body instanceof Readable) {
-      sendStream(reply, answer, answer.body);
-      return;
-    }
+    const { body } = answer;
     const isLast = this.closesAfter(made.status);
-    if (typeof answer.body === 'function') {
+    if (body instanceof Readable) {
+      sendStream(reply, answer, body);
+    } else if (typeof body === 'function') {
       raw.writeHead(answer.status, this.headersOf(reply, answer, { body: undefined, isLast }));
-      if (request.method === 'HEAD') {
-        // Nothing else would end it, and the next request on the connection would wait for that.
-        raw.end();
-        return;
-      }
-      raw.flushHeaders();
-      answer.body(raw);
-      return;
-    }
-    const isArriving = isBodyArriving(request.raw);
-    raw.writeHead(answer.status, this.headersOf(reply, answer, { body: answer.body, isLast: isLast || isArriving }));
-    if (!isArriving) {
-      raw.end(answer.body ?? undefined);
-      return;
-    }
-    // The framework must not pass the rest of the body to a handler.
-    reply.hijack();
-    if (answer.body === null) {
-      raw.flushHeaders();
+      beginEndless(raw, body);
+    } else if (body instanceof Postponed) {
+      void this.repeatWithRoom(reply, made, body.bytes);
+    } else if (body !== null && mustWait(request, answer.status, body)) {
+      void this.repeatWithRoom(reply, made, body.length);
     } else {
-      raw.write(answer.body);
+      this.sendWhole(reply, answer, { body, isLast });
+      countIfLarge(request, made, answer);
     }
-    endBehindBody(request.raw, raw);
   }
 
   /** Completes the headers of an answer that the framework sends. */
@@ -74,6 +67,44 @@ export class AnswerSender {
     if (this.closesAfter(reply.statusCode)) {
       reply.header('connection', 'close');
     }
+  }
+
+  /** Runs a read again, guards included. To keep its body until there is room would take the memory that is lacking. */
+  private async repeatWithRoom(reply: FastifyReply, made: Answer, bytes: number): Promise<void> {
+    // Otherwise the framework would send an empty response when the handler returns.
+    const { request } = reply.hijack();
+    if (made instanceof ResumableAnswer) {
+      request.headers['last-event-id'] = String(made.lastEventId);
+    }
+    const outflow = Outflow.of(request.raw.socket);
+    if (outflow === undefined || !(await outflow.waitAtMost(bytes, this.roomTimeoutMs))) {
+      this.send(reply, problemAnswer(noRoomProblem, request.id));
+      return;
+    }
+    reply.raw.once('close', outflow.settle.bind(outflow));
+    await request.routeOptions.handler.call(request.server, request, reply);
+  }
+
+  private sendWhole(
+    reply: FastifyReply,
+    answer: Answer,
+    { body, isLast }: { readonly body: BodyText | null; readonly isLast: boolean },
+  ): void {
+    const { raw, request } = reply;
+    const isArriving = isBodyArriving(request.raw);
+    raw.writeHead(answer.status, this.headersOf(reply, answer, { body, isLast: isLast || isArriving }));
+    if (!isArriving) {
+      raw.end(body ?? undefined);
+      return;
+    }
+    // The framework must not pass the rest of the body to a handler.
+    reply.hijack();
+    if (body === null) {
+      raw.flushHeaders();
+    } else {
+      raw.write(body);
+    }
+    endBehindBody(request.raw, raw);
   }
 
   private closesAfter(status: number): boolean {
@@ -102,7 +133,7 @@ export class AnswerSender {
     if (!all.includes('cache-control')) {
       all.push('cache-control', 'no-store');
     }
-    if (typeof body === 'string' || body instanceof Uint8Array) {
+    if (isBodyText(body)) {
       all.push('content-length', String(Buffer.byteLength(body)));
     } else if (body === null && status !== 304 && reply.request.method !== 'HEAD') {
       all.push('content-length', '0');
@@ -112,6 +143,38 @@ export class AnswerSender {
     }
     return all;
   }
+}
+
+/** Only a successful read can be repeated: the response to a write is always sent. */
+function mustWait(request: FastifyRequest, status: number, { length }: BodyText): boolean {
+  return (
+    length > SMALL_BODY_BYTES &&
+    status === 200 &&
+    request.method === 'GET' &&
+    request.routeOptions.config.isForProbes !== true &&
+    !reserveRoom(request.raw.socket, length)
+  );
+}
+
+/** Room may have been reserved for either form of the answer. */
+function countIfLarge(request: FastifyRequest, made: Answer, sent: Answer): void {
+  if (isLarge(made) || isLarge(sent)) {
+    Outflow.of(request.raw.socket)?.settle();
+  }
+}
+
+function isLarge({ body }: Answer): boolean {
+  return isBodyText(body) && body.length > SMALL_BODY_BYTES;
+}
+
+function beginEndless(response: ServerResponse, write: BodyWriter): void {
+  if (response.req.method === 'HEAD') {
+    // Nothing else would end it, and the next request on the connection would wait for that.
+    response.end();
+    return;
+  }
+  response.flushHeaders();
+  write(response);
 }
 
 function sendStream(reply: FastifyReply, { status, headers }: Answer, body: Readable): void {

@@ -1,16 +1,24 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { ByteBudget } from '../answers/flow/byte-budget.js';
+import { Outflow } from '../answers/flow/outflow.js';
 
 /** What a server of Node calls for each request. */
 export type RequestHandler = (request: IncomingMessage, response: ServerResponse) => void;
 
 type Socket = IncomingMessage['socket'];
 
-/** By connection: the last response that waits for its turn. */
-const lastWaiting = new WeakMap<Socket, ServerResponse>();
+/** Memory of a parsed request that waits, in bytes. One read from a connection can bring two thousand. */
+const WAITING_REQUEST_BYTES = 2048;
+
+/** So many requests may always wait on a connection. */
+const WAITING_REQUESTS_MIN = 16;
+
+/** By connection: how many requests wait for their turn. */
+const waitingCounts = new WeakMap<Socket, number>();
 
 /** Whether nothing is read from the connection because a request on it waits for the one before. */
 export function isHeldBack(socket: Socket): boolean {
-  return lastWaiting.has(socket);
+  return waitingCounts.has(socket);
 }
 
 /**
@@ -19,38 +27,97 @@ export function isHeldBack(socket: Socket): boolean {
  * Node starts each request as soon as its headers have arrived. With pipelining, a write without a body would then overtake one whose body
  * is still arriving (RFC 9112 §9.3.2). While a request waits nothing more is read from its connection, which limits the memory for it.
  *
+ * @param budget - Waiting requests may take half of it. Beyond that a connection with many of them is closed.
  * @returns A handler for a server.
  */
-export function inTurn(proceed: RequestHandler): RequestHandler {
+export function inTurn(proceed: RequestHandler, budget: ByteBudget): RequestHandler {
+  const waiting = new PipelinedRequests(budget);
   return (request, response) => {
-    // A response has no socket while others are before it.
-    if (response.socket !== null) {
+    if (!request.socket.writable) {
+      // No response could be sent.
+      request.socket.destroy();
+    } else if (response.socket !== null) {
+      // A response has no socket while others are before it.
       proceed(request, response);
-      return;
+    } else if (waiting.add(request.socket)) {
+      response.once('socket', (socket: Socket) => {
+        waiting.remove(socket, 1);
+        // Node assigns the connection to the response after this event.
+        process.nextTick(proceedIfRead, proceed, request, response);
+      });
     }
-    noteWaiting(request.socket, response);
-    response.once('socket', (socket: Socket) => {
-      noteTurn(socket, response);
-      // Node assigns the connection to the response after this event.
-      process.nextTick(proceed, request, response);
-    });
   };
 }
 
-function noteWaiting(socket: Socket, response: ServerResponse): void {
-  if (!lastWaiting.has(socket)) {
-    // Node resumes reading whenever a body is consumed, even if it has arrived already.
-    socket.on('resume', stopReading);
-    stopReading.call(socket);
+/** A client that pipelines need not have read the earlier responses. */
+function proceedIfRead(proceed: RequestHandler, request: IncomingMessage, response: ServerResponse): void {
+  const outflow = Outflow.of(request.socket);
+  outflow?.countWritten();
+  if (outflow?.mustPause === true) {
+    outflow.wait(0, () => {
+      proceed(request, response);
+    });
+  } else {
+    proceed(request, response);
   }
-  lastWaiting.set(socket, response);
 }
 
-function noteTurn(socket: Socket, response: ServerResponse): void {
-  if (lastWaiting.get(socket) === response) {
-    lastWaiting.delete(socket);
-    socket.off('resume', stopReading).resume();
+class PipelinedRequests {
+  private bytes = 0;
+  private readonly watched = new WeakSet<Socket>();
+
+  constructor(private readonly budget: ByteBudget) {}
+
+  /** @returns False if the connection was closed instead. */
+  add(socket: Socket): boolean {
+    const count = waitingCounts.get(socket) ?? 0;
+    if (count >= WAITING_REQUESTS_MIN && this.bytes >= this.budget.limitBytes / 2) {
+      // An error response would be taken for the response to an earlier request, which may be a write.
+      socket.destroy();
+      this.budget.onCutOff();
+      return false;
+    }
+    if (!this.watched.has(socket)) {
+      this.watched.add(socket);
+      socket.once('close', () => {
+        this.remove(socket, Infinity);
+      });
+    }
+    if (count === 0) {
+      // Node resumes reading whenever a body is consumed, even if it has arrived already.
+      socket.on('resume', stopReading);
+      stopReading.call(socket);
+    }
+    this.setCount(socket, count + 1);
+    return true;
   }
+
+  remove(socket: Socket, requests: number): void {
+    const count = Math.max(0, (waitingCounts.get(socket) ?? 0) - requests);
+    this.setCount(socket, count);
+    if (count === 0) {
+      socket.off('resume', stopReading).resume();
+      // It counts as held back until the event loop has read from it once more.
+      setImmediate(() => setImmediate(forgetIfFree, socket));
+    }
+  }
+
+  private setCount(socket: Socket, count: number): void {
+    const added = chargeOf(count) - chargeOf(waitingCounts.get(socket) ?? 0);
+    waitingCounts.set(socket, count);
+    this.bytes += added;
+    this.budget.add(added);
+  }
+}
+
+function forgetIfFree(socket: Socket): void {
+  if (waitingCounts.get(socket) === 0) {
+    waitingCounts.delete(socket);
+  }
+}
+
+function chargeOf(requests: number): number {
+  return Math.max(0, requests - WAITING_REQUESTS_MIN) * WAITING_REQUEST_BYTES;
 }
 
 /** A stream that is paused already emits no `pause`, but Node may have started to read again. */

@@ -72,6 +72,10 @@ export class ApiRequest extends HttpCaller implements Call {
     return body instanceof Uint8Array ? withoutByteOrderMark(body) : noBody;
   }
 
+  get socket(): IncomingMessage['socket'] {
+    return this.request.raw.socket;
+  }
+
   get scheme(): 'http' | 'https' {
     return 'encrypted' in this.request.raw.socket ? 'https' : 'http';
   }

@@ -1,7 +1,7 @@
 import { revisionsJson } from '../../../state-machine/index.js';
 import type { KeyChange, KeyChanges } from '../../../state-machine/index.js';
-import { Answer, joinBody } from '../../index.js';
-import type { BodyText, HeaderList } from '../../index.js';
+import { Answer, joinIfRoom } from '../../index.js';
+import type { BodyText, HeaderList, Socket } from '../../index.js';
 import { contentHeaders } from '../shared/content-headers.js';
 
 /** 200 with the changes of one key, newest first. */
@@ -10,13 +10,14 @@ export function historyAnswer(read: {
   readonly changes: KeyChanges;
   readonly revision: number;
   readonly headers: HeaderList;
+  readonly socket: Socket;
 }): Answer {
   const parts: BodyText[] = [`{"key":${JSON.stringify(read.key)},"changes":[`];
   for (const [place, change] of read.changes.changes.entries()) {
     parts.push(place === 0 ? '' : ',', ...changeParts(change));
   }
   parts.push(`],"next":${JSON.stringify(read.changes.next)},"revision":${read.revision}}\n`);
-  return new Answer(200, [...contentHeaders, ...read.headers], joinBody(parts));
+  return new Answer(200, [...contentHeaders, ...read.headers], joinIfRoom(read.socket, parts));
 }
 
 function changeParts({ revision, stored, reason, timeMs, tokenName }: KeyChange): BodyText[] {

@@ -3,8 +3,8 @@ import { decodeText } from '../../../lib/bytes.js';
 import type { WriteResult } from '../../../services/kv/key.service.js';
 import { itemJson, leaseText } from '../../../state-machine/index.js';
 import type { Lifetime, RangeResult, StoredValue } from '../../../state-machine/index.js';
-import { Answer, joinBody, jsonAnswer } from '../../index.js';
-import type { BodyText, HeaderList } from '../../index.js';
+import { Answer, joinIfRoom, jsonAnswer } from '../../index.js';
+import type { BodyText, HeaderList, Socket } from '../../index.js';
 import { contentHeaders, textHeaders } from '../shared/content-headers.js';
 import type { KeyForm } from '../shared/read-options.js';
 import { entityTag } from './conditions.js';
@@ -22,6 +22,7 @@ interface ReadKey {
   /** Null if it stays for good. */
   readonly lifetime: Lifetime | null;
   readonly form: KeyForm;
+  readonly socket: Socket;
 }
 
 /** The answer to a read of one key with conditions. @throws Problem CONDITION_FAILED. */
@@ -41,7 +42,7 @@ function keyAnswer(read: ReadKey & { readonly headers: HeaderList }): Answer {
   const { stored, form } = read;
   const etag = entityTag(stored.modRevision);
   const isText = form === 'raw' && stored.value[0] === quote;
-  const body = joinBody(isText ? [stringContent(stored.value)] : keyParts(read));
+  const body = joinIfRoom(read.socket, isText ? [stringContent(stored.value)] : keyParts(read));
   return new Answer(
     200,
     [...(isText ? textHeaders : contentHeaders), ...read.headers, 'etag', etag, ...asksFirst],
@@ -62,13 +63,14 @@ export function rangeAnswer(page: {
   keysOnly: boolean;
   revision: number;
   headers: HeaderList;
+  socket: Socket;
 }): Answer {
   const parts: BodyText[] = ['{"items":['];
   for (const [place, item] of page.range.items.entries()) {
     parts.push(place === 0 ? '' : ',', ...itemJson(item, page.keysOnly, leftJson(page.lifetimeOf(item.key))));
   }
   parts.push(`],"next":${JSON.stringify(page.range.next)},"revision":${page.revision}}\n`);
-  return new Answer(200, [...contentHeaders, ...page.headers], joinBody(parts));
+  return new Answer(200, [...contentHeaders, ...page.headers], joinIfRoom(page.socket, parts));
 }
 
 /** 200 with a number of keys. */

@@ -68,7 +68,7 @@ export class KeyController {
       }
       return this.keys.list(request, range, at, (page, view) => {
         const headers = this.readHeaders.of(at.freshness, view.revision);
-        return rangeAnswer({ ...view, range: page, keysOnly: range.keysOnly, headers });
+        return rangeAnswer({ ...view, range: page, keysOnly: range.keysOnly, headers, socket: request.socket });
       });
     });
   }
@@ -113,7 +113,7 @@ export class KeyController {
           throw new HttpProblem('KEY_NOT_FOUND', `Nothing ${when}.`, headers);
         }
         const lifetime = form === 'meta' ? view.lifetimeOf(key) : null;
-        return conditionalAnswer(conditions, { key, stored, lifetime, form, headers });
+        return conditionalAnswer(conditions, { key, stored, lifetime, form, headers, socket: request.socket });
       }),
     );
   }
@@ -147,7 +147,7 @@ export class KeyController {
         if (changes.changes.length === 0) {
           throw new HttpProblem('KEY_NOT_FOUND', 'No change of this key is known.', headers);
         }
-        return historyAnswer({ key: query.key, changes, revision, headers });
+        return historyAnswer({ key: query.key, changes, revision, headers, socket: request.socket });
       }),
     );
   }

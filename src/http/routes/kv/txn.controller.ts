@@ -3,14 +3,16 @@ import { ApiTags } from '@nestjs/swagger';
 import { SETTINGS } from '../../../config/config.module.js';
 import type { Settings } from '../../../config/table/settings.js';
 import { TxnService } from '../../../services/kv/txn.service.js';
+import { KeyValueStore } from '../../../state-machine/index.js';
 import type { Result } from '../../../state-machine/index.js';
-import { Answer, ApiRequestId, joinBody, LeaderRouting, ParsedRequest, Traits } from '../../index.js';
+import { Answer, ApiRequestId, joinBody, LeaderRouting, ParsedRequest, Traits, withRoom } from '../../index.js';
 import type { ApiRequest } from '../../index.js';
 import { contentHeaders } from '../shared/content-headers.js';
 import { fenceOf } from '../shared/fence.js';
 import { idempotencyOf } from '../shared/idempotency.js';
 import { refuseCondition } from './conditions.js';
 import { transactionOf } from './txn-body.js';
+import { expectedResponseBytes } from './txn-response-size.js';
 import { ApiRunTransaction } from './txn.api-docs.js';
 
 /** Transactions over HTTP. */
@@ -21,6 +23,7 @@ export class TxnController {
   constructor(
     private readonly transactions: TxnService,
     private readonly routing: LeaderRouting,
+    private readonly store: KeyValueStore,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
@@ -32,8 +35,10 @@ export class TxnController {
     const { valueBytesMax, idempotencyRetentionMs: retentionMs } = this.settings;
     const transaction = transactionOf(request.body, valueBytesMax);
     const options = { idempotency: idempotencyOf(request, { resource: '/txn', retentionMs }), fence: fenceOf(request) };
-    return this.routing.serve(request, async () =>
-      resultAnswer(await this.transactions.run(request, transaction, options)),
+    return this.routing.serve(request, () =>
+      withRoom(request, expectedResponseBytes(transaction, this.store), async () =>
+        resultAnswer(await this.transactions.run(request, transaction, options)),
+      ),
     );
   }
 }

@@ -112,12 +112,21 @@ class LongAnswer implements Outlet {
     if (this.response.writableEnded) {
       return false;
     }
-    const hasRoom = this.outlet.write(this.separator + elementsOf(bytes));
+    if (kind === 'gone') {
+      // The status is sent already. The client asks again, and is then told.
+      this.end();
+      return false;
+    }
+    const hasRoom = this.outlet.send(this.separator + elementsOf(bytes));
     this.separator = ',';
     if (lastId !== null) {
       this.response.end(`],"revision":${lastId}}\n`);
     }
     return hasRoom;
+  }
+
+  mustWait(): boolean {
+    return this.outlet.mustWait(true);
   }
 
   /** The node stops: an answer that is cut short cannot be taken for a whole one. */

@@ -2,6 +2,7 @@ import type { ServerResponse } from 'node:http';
 import type { Begin, WatchHub } from '../../../services/watch/hub/hub.js';
 import type { Outlet, Reader } from '../../../services/watch/hub/reader.js';
 import type { Subscription } from '../../../services/watch/hub/subscription.js';
+import { Outflow, reserveRoom } from '../../index.js';
 
 /** A client that leaves more than this unread gets no more, in bytes. With the batch above it this is what it costs. */
 const unreadBytesMax = 128 * 1024;
@@ -12,12 +13,24 @@ const framedBytesMax = 128 * 1024;
 /** The last batch as a chunk of `Transfer-Encoding: chunked`: all readers of a stream get the same one. */
 let framed: { readonly bytes: Uint8Array; readonly chunk: Uint8Array } | null = null;
 
+/** Reserved for a batch that is not read from the history yet, in bytes, and for how long, in milliseconds. */
+const nextBatch = { bytes: 1024 * 1024, reservedMs: 50 };
+
+/** Batches that wait for room, each with its number of readers. With more than a few, no further ones are made. */
+const heldBatches = new Map<Uint8Array, number>();
+const heldBatchesMax = 8;
+
 /** Sends events as they come, for as long as the client reads. */
 export class StreamOutlet implements Outlet {
   /** Called when the client has read enough to get more. */
   private onRoom: () => void = () => undefined;
+  private readonly outflow: Outflow | undefined;
+  private held: Uint8Array | null = null;
+  private reservation: NodeJS.Timeout | undefined;
 
-  constructor(private readonly response: ServerResponse) {}
+  constructor(private readonly response: ServerResponse) {
+    this.outflow = Outflow.of(response.req.socket);
+  }
 
   /** Follows the changes for as long as the answer is open. @param outlet - Gets the events, and writes them here. */
   follow(
@@ -31,11 +44,49 @@ export class StreamOutlet implements Outlet {
     };
     this.response.once('close', () => {
       hub.remove(reader);
+      this.dropHeld();
+      this.outflow?.stopWaiting();
+      this.settle();
     });
     return reader;
   }
 
-  write(bytes: Uint8Array | string): boolean {
+  mustWait(isBehind: boolean): boolean {
+    const { outflow } = this;
+    // A reader that is up to date mostly gets small batches, which need no room.
+    if (outflow === undefined || outflow.hasRoom || (!isBehind && heldBatches.size < heldBatchesMax)) {
+      return false;
+    }
+    outflow.wait(nextBatch.bytes, () => {
+      // The history may have nothing for this reader.
+      this.reservation = setTimeout(this.settle.bind(this), nextBatch.reservedMs);
+      this.onRoom();
+    });
+    return true;
+  }
+
+  write(bytes: Uint8Array): boolean {
+    if (this.held !== null) {
+      // Only the event that ends a watch comes now, and it would claim that the held batch was sent.
+      this.response.destroy();
+      return false;
+    }
+    if (reserveRoom(this.response.req.socket, bytes.length)) {
+      return this.send(bytes);
+    }
+    this.held = bytes;
+    heldBatches.set(bytes, (heldBatches.get(bytes) ?? 0) + 1);
+    this.outflow?.wait(bytes.length, () => {
+      this.dropHeld();
+      if (this.send(bytes)) {
+        this.onRoom();
+      }
+    });
+    return false;
+  }
+
+  /** As {@link write}, without waiting for room. */
+  send(bytes: Uint8Array | string): boolean {
     const { response } = this;
     const { socket } = response;
     if (socket !== null && typeof bytes !== 'string' && response.chunkedEncoding && bytes.length <= framedBytesMax) {
@@ -44,15 +95,38 @@ export class StreamOutlet implements Outlet {
     } else {
       response.write(bytes);
     }
-    if (socket === null || socket.writableLength <= unreadBytesMax) {
-      return true;
+    this.settle();
+    if (socket !== null && socket.writableLength > unreadBytesMax) {
+      socket.once('drain', this.onRoom);
+      return false;
     }
-    socket.once('drain', this.onRoom);
-    return false;
+    if (this.outflow?.mustPause === true) {
+      this.outflow.wait(0, this.onRoom);
+      return false;
+    }
+    return true;
   }
 
   end(): void {
     this.response.end();
+  }
+
+  private settle(): void {
+    clearTimeout(this.reservation);
+    this.outflow?.settle();
+  }
+
+  private dropHeld(): void {
+    if (this.held === null) {
+      return;
+    }
+    const others = (heldBatches.get(this.held) ?? 1) - 1;
+    if (others === 0) {
+      heldBatches.delete(this.held);
+    } else {
+      heldBatches.set(this.held, others);
+    }
+    this.held = null;
   }
 }
 

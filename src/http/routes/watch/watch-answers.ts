@@ -1,6 +1,6 @@
 import type { Outlet } from '../../../services/watch/hub/reader.js';
 import type { AdmittedWatch } from '../../../services/watch/watch.service.js';
-import { Answer } from '../../index.js';
+import { Answer, ResumableAnswer } from '../../index.js';
 import type { HeaderList } from '../../index.js';
 import { HolderEvents } from './holder-events.js';
 import { OneAnswer } from './one-answer.js';
@@ -26,7 +26,7 @@ export function streamAnswer(watch: AdmittedWatch, options: WatchOptions): Answe
 }
 
 /** The response to a long poll: at the first change, or after `waitMs`. */
-export function pollAnswer(watch: AdmittedWatch, options: WatchOptions, waitMs: number): Promise<Answer> {
+export async function pollAnswer(watch: AdmittedWatch, options: WatchOptions, waitMs: number): Promise<Answer> {
   const one = new OneAnswer(watch.hub, {
     subscription: options.subscription,
     begin: watch.begin,
@@ -46,10 +46,11 @@ export function pollAnswer(watch: AdmittedWatch, options: WatchOptions, waitMs: 
   const offRefused = watch.onRefused((problem) => {
     one.refuse(problem);
   });
-  return one.answer.finally(() => {
+  const answer = await one.answer.finally(() => {
     offDisconnected();
     offRefused();
   });
+  return options.lock === null && !watch.begin.withPresent ? new ResumableAnswer(answer, watch.begin.revision) : answer;
 }
 
 /** A client that watches a lock gets its holders instead of keys. */

@@ -295,14 +295,38 @@ export class WatchHub {
     if (guide !== null && stream.position.revision >= guide.position.revision) {
       return this.follow(stream, guide);
     }
-    const isAtEnd = stream.read(store, isOver, guide?.position.revision);
+    return this.holdsBack(stream) ? 'waits' : this.readOn(stream, guide, isOver);
+  }
+
+  /** Sets readers aside that have no room for a further batch. @returns Whether that were all. */
+  private holdsBack(stream: Stream): boolean {
+    if (stream.isIdle ? stream.position.revision === this.parts.store.revision() : stream.readers.size > 1) {
+      // There is nothing to read, or the readers share a half-made batch.
+      return false;
+    }
+    for (const reader of stream.readers) {
+      if (reader.outlet.mustWait?.(!this.upToDate.has(stream)) !== true) {
+        return false;
+      }
+      this.setAside(reader, stream);
+    }
+    return true;
+  }
+
+  private readOn(stream: Stream, guide: Stream | null, isOver: () => boolean): Next {
+    const isAtEnd = stream.read(this.parts.store, isOver, guide?.position.revision);
     if (this.upToDate.has(stream)) {
       this.wakeFollowers(stream);
+    }
+    if (stream.batch !== null) {
+      // At once: otherwise every busy stream would hold a batch until its next turn.
+      const next = this.send(stream, stream.batch, isOver);
+      return next === 'again' && !isAtEnd ? 'later' : next;
     }
     if (!isAtEnd) {
       return 'later';
     }
-    if (stream.isSending || guide !== null) {
+    if (guide !== null) {
       return 'again';
     }
     this.noteUpToDate(stream);

@@ -14,6 +14,12 @@ export interface Outlet {
    * @returns Whether more may be written. If not, the owner calls `WatchHub.resume` once there is room.
    */
   write(bytes: Uint8Array, info: EventsInfo): boolean;
+  /**
+   * Whether the next events must not be made yet, for lack of memory. If so, the owner calls `WatchHub.resume` later.
+   *
+   * @param isBehind - Whether the reader catches up, so that a large batch is likely.
+   */
+  mustWait?(isBehind: boolean): boolean;
   /** Ends the answer after what was written. */
   end(): void;
 }

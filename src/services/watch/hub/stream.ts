@@ -76,10 +76,6 @@ export class Stream {
     return fork;
   }
 
-  get isSending(): boolean {
-    return this.batch !== null;
-  }
-
   /** Whether everything that was read is in events that were sent or are on their way. */
   get isIdle(): boolean {
     return this.present === null && this.writer.isEmpty;

@@ -1,0 +1,80 @@
+import type { IncomingMessage } from 'node:http';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { Problem } from '../../services/call/problem.js';
+import { SMALL_BODY_BYTES } from '../answers/flow/byte-budget.js';
+import { problemAnswer } from '../answers/problem-answer.js';
+import type { AnswerSender } from '../answers/send-answer.js';
+import { isContinueExpected } from '../requests/request-guards.js';
+import { ArrivingBody } from './arriving-body.js';
+import type { BodyLimits } from './arriving-body.js';
+
+/** Fastify reads no body for these. */
+const METHODS_WITHOUT_BODY = ['GET', 'HEAD', 'TRACE', 'OPTIONS'];
+
+/** Refuses a body that is too long before it is requested or read, and one that takes too long. Large bodies share the budget. */
+export function guardBodies(
+  instance: FastifyInstance,
+  sender: AnswerSender,
+  { budget, timeoutMs }: Pick<BodyLimits, 'budget' | 'timeoutMs'>,
+): void {
+  const lateProblem = new Problem('REQUEST_TIMEOUT', `Send the whole body within ${timeoutMs} ms.`);
+  const limits: BodyLimits = { budget, timeoutMs, lateProblem, waiting: new Set() };
+  instance.addHook('onRoute', (route) => {
+    if ([route.method].flat().every((method) => METHODS_WITHOUT_BODY.includes(method))) {
+      return;
+    }
+    const isStream = route.config?.body === 'stream';
+    const limit = route.bodyLimit ?? instance.initialConfig.bodyLimit ?? Infinity;
+    route.preParsing = (request, reply, payload, done) => {
+      const { 'content-length': length = '0', 'transfer-encoding': encoding, expect } = request.headers;
+      const bytesMax = encoding === undefined ? Number(length) : limit;
+      if (bytesMax > limit) {
+        throw tooLargeProblem(request);
+      }
+      if (isContinueExpected(expect)) {
+        reply.raw.writeContinue();
+      }
+      if (!isStream && bytesMax > SMALL_BODY_BYTES && !request.raw.destroyed) {
+        const body = new ArrivingBody(request.raw, limits, {
+          bytesMax,
+          tooLarge: () => tooLargeProblem(request),
+          onComplete: (whole) => {
+            done(null, whole);
+          },
+          onRefused: (problem) => {
+            sender.send(reply.header('connection', 'close'), problemAnswer(problem, request.id));
+          },
+        });
+        reply.raw.once('close', body.release.bind(body));
+        return;
+      }
+      if (!isStream && !request.raw.complete) {
+        awaitBody(request.raw, timeoutMs, () => {
+          sender.send(reply, problemAnswer(lateProblem, request.id));
+        });
+      }
+      done(null, payload);
+    };
+  });
+}
+
+/** The problem of a body above the limit of its route. */
+export function tooLargeProblem({ routeOptions: { bodyLimit, config } }: FastifyRequest): Problem {
+  return config.body === 'value'
+    ? new Problem('VALUE_TOO_LARGE', `A value with the space around it takes at most ${bodyLimit} bytes.`)
+    : new Problem('BODY_TOO_LARGE', `A body takes at most ${bodyLimit} bytes. Split the write.`);
+}
+
+/** Calls `onLate` if the body is not complete in time. Node's own timeout would apply to every route, streams included. */
+function awaitBody(request: IncomingMessage, timeoutMs: number, onLate: () => void): void {
+  // Most bodies are complete by the next turn of the event loop and need no timer.
+  setImmediate(() => {
+    if (request.complete || request.destroyed) {
+      return;
+    }
+    const timer = setTimeout(onLate, timeoutMs).unref();
+    request.once('end', () => {
+      clearTimeout(timer);
+    });
+  });
+}

@@ -1,0 +1,28 @@
+import { transactionReadBytesMax } from '../../../state-machine/index.js';
+import type { KeyValueStore, Operation, Transaction } from '../../../state-machine/index.js';
+
+/** About how many bytes the reads of a transaction return, judged by the values that this node has now. */
+export function expectedResponseBytes(transaction: Transaction, store: Pick<KeyValueStore, 'get'>): number {
+  let longestPut = 0;
+  function bytesOf(operation: Operation): number {
+    switch (operation.op) {
+      case 'put':
+        // A later operation may read it.
+        longestPut = Math.max(longestPut, operation.value.length);
+        return 0;
+      case 'get':
+        return operation.key.length + Math.max(longestPut, store.get(operation.key)?.value.length ?? 0);
+      case 'list':
+        return transactionReadBytesMax;
+      case 'txn':
+        return largerBranch(operation);
+      case 'delete':
+      case 'deletePrefix':
+        return 0;
+    }
+  }
+  function largerBranch({ then, else: otherwise }: Transaction): number {
+    return Math.max(...[then, otherwise].map((branch) => branch.reduce((sum, each) => sum + bytesOf(each), 0)));
+  }
+  return Math.min(transactionReadBytesMax, largerBranch(transaction));
+}
