@@ -7,20 +7,21 @@ import { HttpProblem, problemKinds } from './problem.js';
 
 /** Details for errors of consensus. Their own messages are for the log of the node. */
 export const consensusDetails = {
-  STARTING: 'The node is loading its data or waits to join a cluster; nothing was changed. Retry, or ask another node.',
+  STARTING:
+    'The node is loading its data or waiting to join a cluster; nothing was changed. Retry, or use another node.',
   NO_LEADER:
-    'No leader was found in time; nothing was changed. Retry once an election or a partition is over; reads with level=stale work meanwhile.',
+    'No leader was found in time; nothing was changed. Retry after the election or network partition ends. Reads with level=stale still work.',
   NO_MEMBER:
-    'The cluster has removed or replaced this node; nothing was changed. Ask another node. Reads with level=stale show what it had.',
-  OVERLOADED: 'A limit on waiting work is reached; nothing was changed. Retry after the time in Retry-After.',
-  SHUTTING_DOWN: 'The node is stopping; nothing was changed. Retry at another node.',
+    'The cluster has removed or replaced this node; nothing was changed. Use another node. Reads with level=stale return its last state.',
+  OVERLOADED: 'Too many requests are pending; nothing was changed. Retry after the time in Retry-After.',
+  SHUTTING_DOWN: 'The node is shutting down; nothing was changed. Retry on another node.',
   OUTCOME_UNKNOWN:
     'The change was proposed and may or may not be applied, now or later. Retry with the same Idempotency-Key; without one, read back first.',
-  TIMEOUT: 'The node did not reach the state that was asked for in time. Retry, or ask with a longer timeout.',
+  TIMEOUT: 'The node did not reach the requested state in time. Retry, or use a longer timeout.',
   CONFLICT:
-    'The id belongs to another instance, or an address to another member; nothing was changed. Choose a free id and address, or send "replace": true if the old instance is gone for good.',
-  CHANGE_IN_PROGRESS: 'Only one change of the members is made at a time; nothing was changed. Retry.',
-  STORAGE_FULL: 'Too little space is free; nothing was changed. Delete keys or enlarge the volume. Reads still work.',
+    'The id belongs to another instance, or an address to another member; nothing was changed. Choose an unused id and address, or send "replace": true if the old instance is permanently lost.',
+  CHANGE_IN_PROGRESS: 'Only one membership change can run at a time; nothing was changed. Retry.',
+  STORAGE_FULL: 'Not enough free disk space; nothing was changed. Delete keys or expand the volume. Reads still work.',
 } as const satisfies Readonly<Partial<Record<ProblemCode, string>>>;
 
 export const PROBLEM_CONTENT_TYPE = 'application/problem+json; charset=utf-8';

@@ -56,7 +56,7 @@ export class ProblemFilter implements ExceptionFilter {
 /** The status and message of the exception, except for a path without a route, which has a better text here. */
 function frameworkAnswer(exception: HttpException, request: FastifyRequest): Answer {
   return request.is404 && exception.getStatus() === 404
-    ? problemAnswer(new Problem('NOT_FOUND', 'No resource has this path. /docs lists all of them.'), request.id)
+    ? problemAnswer(new Problem('NOT_FOUND', 'Unknown path. See /docs for all routes.'), request.id)
     : statusAnswer(exception.getStatus(), exception.message, request.id);
 }
 
@@ -71,7 +71,7 @@ function problemOf(exception: unknown): Problem {
   return detail === undefined
     ? new Problem(
         'INTERNAL',
-        'The node could not answer; a write may or may not be applied. Its log has the reason under the requestId.',
+        "An internal error occurred; a write may or may not be applied. Search the node's log for the requestId.",
       )
     : new Problem(code, detail);
 }
