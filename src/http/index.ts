@@ -8,7 +8,7 @@ export { Outflow } from './answers/flow/outflow.js';
 export { joinIfRoom, reserveRoom, withRoom } from './answers/flow/room.js';
 export { HttpProblem } from './answers/problem.js';
 export * from './openapi/api-docs.js';
-export { jsonSchema } from './openapi/openapi.js';
+export { schemaRef } from './openapi/named-schemas.js';
 export { HttpCaller, ParsedRequest } from './requests/api-request.js';
 export type { ApiRequest } from './requests/api-request.js';
 export { readJsonBody } from './requests/json-body.js';

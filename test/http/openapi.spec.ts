@@ -18,6 +18,8 @@ interface Parameter {
 
 interface Operation {
   readonly operationId: string;
+  readonly tags: readonly string[];
+  readonly security?: readonly object[];
   readonly summary?: string;
   readonly parameters: readonly Parameter[];
   readonly requestBody?: { readonly content: Readonly<Record<string, { readonly schema: object }>> };
@@ -130,11 +132,46 @@ describe('every operation', () => {
     }
   });
 
+  test('has a named schema for its request and response bodies', () => {
+    for (const { route, operation } of operations()) {
+      const media = [operation.requestBody, ...Object.values(operation.responses)].flatMap((body) =>
+        Object.values<object>(body?.content ?? {}),
+      );
+      expect([route, media]).toMatchObject([route, media.map(() => ({ schema: { $ref: expect.any(String) } }))]);
+    }
+  });
+
+  test('has an example for each required parameter', () => {
+    const required = operations().flatMap(({ operation }) =>
+      operation.parameters.filter((one) => one.required === true),
+    );
+    expect(required.filter((one) => !('example' in one || 'example' in one.schema))).toEqual([]);
+  });
+
+  test('takes a token, except for the probes and the logout', () => {
+    const open = operations().filter(({ operation }) => operation.security?.length === 0);
+    expect(open.map(({ route }) => route)).toEqual(['DELETE /session', 'GET /livez', 'GET /readyz']);
+  });
+
+  test('keeps the tag after which generated clients name its class', () => {
+    const roots: Readonly<Record<string, readonly string[]>> = {
+      keys: ['key', 'txn', 'watch'],
+      locks: ['lock'],
+      leases: ['lease'],
+      cluster: ['cluster', 'join', 'status', 'backup', 'restore'],
+      tokens: ['token', 'rights', 'session'],
+      health: ['livez', 'readyz', 'metrics'],
+    };
+    for (const { path, operation } of operations()) {
+      expect(roots[operation.tags.join()]).toContain(path.split('/')[1]);
+    }
+  });
+
   test('answers errors as problems, with the request id', () => {
     for (const { operation } of operations()) {
       for (const [status, response] of Object.entries(operation.responses)) {
         expect(response.headers).toHaveProperty('X-Request-Id');
-        const isError = Number(status) >= 400;
+        const isError = /^[45]/.test(status);
         expect(Object.keys(response.content ?? {}).includes('application/problem+json')).toBe(isError);
       }
     }

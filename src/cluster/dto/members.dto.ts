@@ -22,7 +22,7 @@ export const nodeIdSchema = z
 /** Body of `POST /join`. */
 export const joinSchema = z
   .strictObject({
-    id: nodeIdSchema.meta({ description: 'Id of the node, unique in the cluster.' }),
+    id: nodeIdSchema.meta({ description: 'ID of the node, unique in the cluster.' }),
     httpAddr: address.meta({ description: '`host:port` for clients and other members.' }),
     raftAddr: address.meta({ description: '`host:port` for Raft messages of other members.' }),
     instanceId: z
@@ -30,10 +30,9 @@ export const joinSchema = z
       .regex(/^[\x21-\x7e]{1,128}$/, { error: 'must be 1 to 128 visible ASCII characters' })
       .nullable()
       .default(null)
-      .meta({ description: 'Identifies the data directory of the node. Default: the present instance of this id.' }),
+      .meta({ description: 'Identifies the data directory of the node. Default: the current instance with this ID.' }),
     clusterId: z.string().max(128).nullable().default(null).meta({
-      description:
-        'Cluster of a node that has data. The request is refused if they belong to another cluster or epoch.',
+      description: "The cluster that the node's data belongs to. A different cluster or epoch is rejected.",
     }),
     learner: z
       .boolean()
@@ -44,33 +43,39 @@ export const joinSchema = z
         'Whether the node replaces another instance with the same id. Refused if the remaining voters would have no healthy majority.',
     }),
   })
-  .meta({ examples: [{ id: 'node04', httpAddr: 'host-04:8091', raftAddr: 'host-04:8089' }] });
+  .meta({ id: 'JoinRequest', examples: [{ id: 'node04', httpAddr: 'host-04:8091', raftAddr: 'host-04:8089' }] });
 
-const joinedMemberSchema = z.object({
-  id: z.string(),
-  instanceId: z.string(),
-  httpAddr: z.string(),
-  raftAddr: z.string(),
-  voter: z.boolean(),
-});
+const joinedMemberSchema = z
+  .object({
+    id: z.string(),
+    instanceId: z.string(),
+    httpAddr: z.string(),
+    raftAddr: z.string(),
+    voter: z.boolean(),
+  })
+  .meta({ id: 'Member' });
 
 /** Answer of `POST /join` and `DELETE /cluster/members/{id}`: the members after the change. */
-export const joinedSchema = z.object({ clusterId: z.string(), members: z.array(joinedMemberSchema) });
+export const joinedSchema = z
+  .object({ clusterId: z.string(), members: z.array(joinedMemberSchema) })
+  .meta({ id: 'Membership' });
 
 /** Body of `POST /cluster/leader`; an empty one means the same as an empty object. */
 export const transferSchema = z
   .strictObject({
     id: nodeIdSchema
       .optional()
-      .meta({ description: 'Id of the next leader. Default: the voter with the longest log.' }),
+      .meta({ description: 'ID of the next leader. Default: the voter with the longest log.' }),
   })
-  .meta({ examples: [{ id: 'node02' }, {}] });
+  .meta({ id: 'LeaderTransferRequest', examples: [{ id: 'node02' }, {}] });
 
 /** Answer of `POST /cluster/leader`. */
-export const leaderSchema = z.object({ leaderId: z.string(), term: z.int() });
+export const leaderSchema = z.object({ leaderId: z.string(), term: z.int() }).meta({ id: 'Leader' });
 
 /** Answer of `POST /cluster/level`. */
-export const levelSchema = z.object({ level: z.int().meta({ description: 'Of the cluster from now on.' }) });
+export const levelSchema = z
+  .object({ level: z.int().meta({ description: 'The feature level now in effect.' }) })
+  .meta({ id: 'FeatureLevel' });
 
 export type JoinBody = z.infer<typeof joinSchema>;
 type Joined = z.infer<typeof joinedSchema>;

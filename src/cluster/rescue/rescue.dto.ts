@@ -1,42 +1,49 @@
 import { z } from 'zod';
 
 const lastMeta = {
-  description: 'Of the last entry in its log; null if the member did not answer or its storage is unavailable.',
+  description: 'Refers to its last log entry. Null if the member did not respond or its storage is unavailable.',
 };
 
-const memberSchema = z.object({
-  id: z.string(),
-  httpAddr: z.string(),
-  voter: z.boolean(),
-  state: z.enum(['present', 'unclear', 'absent', 'rescued']).meta({
-    description:
-      'What this node found at `httpAddr`. `present`: the member. `unclear`: the member, while it loads its data or its storage is unavailable. `absent`: nothing, or another node. `rescued`: the member, in a later epoch of the cluster.',
-  }),
-  lastIndex: z.int().nullable().meta(lastMeta),
-  lastTerm: z.int().nullable().meta(lastMeta),
-  commitIndex: z.int().nullable().meta({ description: 'Highest index that the member knows to be committed.' }),
-});
+const memberSchema = z
+  .object({
+    id: z.string(),
+    httpAddr: z.string(),
+    voter: z.boolean(),
+    state: z.enum(['present', 'unclear', 'absent', 'rescued']).meta({
+      description:
+        'What this node found at `httpAddr`. `present`: the member. `unclear`: the member, while it loads its data or its storage is unavailable. `absent`: nothing, or another node. `rescued`: the member, in a later epoch of the cluster.',
+    }),
+    lastIndex: z.int().nullable().meta(lastMeta),
+    lastTerm: z.int().nullable().meta(lastMeta),
+    commitIndex: z.int().nullable().meta({ description: 'Highest index that the member knows to be committed.' }),
+  })
+  .meta({ id: 'RecoveryMember' });
 
 /** Answer of `GET /cluster/recovery`. */
-export const rescueSchema = z.object({
-  clusterId: z.string().nullable().meta({ description: 'Null while the node belongs to no cluster.' }),
-  nodeId: z.string(),
-  lastIndex: z.int(),
-  lastTerm: z.int(),
-  commitIndex: z.int(),
-  term: z.int(),
-  leaderId: z.string().nullable(),
-  quorum: z.int().meta({ description: 'Number of voters that make a majority.' }),
-  members: z.array(memberSchema).meta({ description: 'The members known to this node.' }),
-  isQuorumLost: z
-    .boolean()
-    .meta({ description: 'No leader is known, and the voters that answer, `unclear` ones included, are no majority.' }),
-  choose: z.string().nullable().meta({
-    description:
-      'The present member with the most up-to-date log. Null if no majority is lost, or it is not clear yet.',
-  }),
-  advice: z.string(),
-});
+export const rescueSchema = z
+  .object({
+    clusterId: z.string().nullable().meta({ description: 'Null while the node belongs to no cluster.' }),
+    nodeId: z.string(),
+    lastIndex: z.int(),
+    lastTerm: z.int(),
+    commitIndex: z.int(),
+    term: z.int(),
+    leaderId: z.string().nullable(),
+    quorum: z.int().meta({ description: 'Number of voters that make a majority.' }),
+    members: z.array(memberSchema).meta({ description: 'The members known to this node.' }),
+    isQuorumLost: z
+      .boolean()
+      .meta({
+        description:
+          'True if no leader is known and the responding voters, including `unclear` ones, are not a majority.',
+      }),
+    choose: z.string().nullable().meta({
+      description:
+        'The reachable member with the most up-to-date log. Null if quorum is not lost or the choice is not yet certain.',
+    }),
+    advice: z.string(),
+  })
+  .meta({ id: 'Recovery' });
 
 /** The part of a member's `GET /status` that is read. */
 export const memberStatusSchema = z.object({

@@ -1,8 +1,11 @@
 import { applyDecorators } from '@nestjs/common';
 import { ApiHeader, ApiQuery, ApiResponse } from '@nestjs/swagger';
+import type { z } from 'zod';
 import type { ProblemCode } from '../../api/problems.js';
 import { problemKinds } from '../answers/problem.js';
 import { TIMEOUT_MS_MAX } from '../requests/query-parameters.js';
+import { schemaRef } from './named-schemas.js';
+import { problemSchema } from './problem.dto.js';
 
 /** Errors of every route that reads a JSON body. */
 export const bodyProblems: readonly ProblemCode[] = [
@@ -44,13 +47,38 @@ export function headersOf(descriptions: Readonly<Record<string, string>>): Respo
 }
 
 export const requestIdHeader = headersOf({
-  'X-Request-Id': 'Identifies the request in the log. Repeats the X-Request-Id of the request if that is valid.',
+  'X-Request-Id': "Identifies the request in the log. Echoes the request's `X-Request-Id` if it is valid.",
 });
 
-const retryAfterHeader = headersOf({ 'Retry-After': 'Seconds to wait before the next try.' });
+const retryAfterHeader = headersOf({ 'Retry-After': 'Seconds to wait before retrying.' });
 
-/** Errors of every route that needs a token once tokens are required. */
-const rightsProblems: readonly ProblemCode[] = ['UNAUTHENTICATED', 'FORBIDDEN', 'TOO_MANY_REQUESTS'];
+/** Errors of every route that can need a token. Verifying an unknown token needs the leader. */
+const rightsProblems: readonly ProblemCode[] = [
+  'UNAUTHENTICATED',
+  'FORBIDDEN',
+  'TOO_MANY_REQUESTS',
+  ...waitingProblems,
+];
+
+/** Errors that do not depend on the route. They share one response, `4XX`. */
+const protocolProblems: readonly ProblemCode[] = [
+  'METHOD_NOT_ALLOWED',
+  'REQUEST_TIMEOUT',
+  'BODY_TOO_LARGE',
+  'UNSUPPORTED_MEDIA_TYPE',
+  'EXPECTATION_FAILED',
+  'MISDIRECTED',
+  'HEADERS_TOO_LARGE',
+];
+
+/** The 200 response of a route. */
+export function ApiJsonResponse(
+  description: string,
+  schema: z.ZodType,
+  headers: ResponseHeaders = requestIdHeader,
+): MethodDecorator {
+  return ApiResponse({ status: 200, description, headers, schema: schemaRef(schema) });
+}
 
 /**
  * Documents the errors of a route, grouped by status.
@@ -64,31 +92,47 @@ export function ApiProblems(codes: readonly ProblemCode[], headers: HeadersByCod
 
 /** As {@link ApiProblems}, for a route that never needs a token. */
 export function ApiOpenProblems(codes: readonly ProblemCode[], headers: HeadersByCode = {}): MethodDecorator {
-  const all: readonly ProblemCode[] = [...codes, 'INVALID_PARAMETER', 'INTERNAL'];
+  const all = [...new Set<ProblemCode>([...codes, 'INVALID_PARAMETER', 'BAD_REQUEST', 'INTERNAL'])];
   const statuses = [...new Set(all.map((code) => problemKinds[code].status))].sort((a, b) => a - b);
   return applyDecorators(
     ...statuses.map((status) => {
       const ofStatus = all.filter((code) => problemKinds[code].status === status);
-      return ApiResponse({
-        status,
-        description: ofStatus.map((code) => `\`${code}\`: ${problemKinds[code].title}`).join('. '),
-        headers: Object.assign(
-          {},
-          requestIdHeader,
-          ...ofStatus.map((code) => problemHeaders(code, headers[code])),
-        ) as ResponseHeaders,
-        content: {
-          'application/problem+json': {
-            schema: { $ref: '#/components/schemas/Problem' },
-            examples: Object.fromEntries(ofStatus.map((code) => [code, { $ref: `#/components/examples/${code}` }])),
-          },
-        },
-      });
+      return ApiProblemResponse(status, ofStatus, headers);
     }),
+    ApiProblemResponse(
+      '4XX',
+      protocolProblems.filter((code) => !all.includes(code)),
+      headers,
+    ),
   );
 }
 
+function ApiProblemResponse(
+  status: number | '4XX',
+  codes: readonly ProblemCode[],
+  headers: HeadersByCode,
+): MethodDecorator {
+  return ApiResponse({
+    status,
+    description: codes.map((code) => `\`${code}\`: ${problemKinds[code].title}`).join('. '),
+    headers: Object.assign(
+      {},
+      requestIdHeader,
+      ...codes.map((code) => problemHeaders(code, headers[code])),
+    ) as ResponseHeaders,
+    content: {
+      'application/problem+json': {
+        schema: schemaRef(problemSchema),
+        examples: Object.fromEntries(codes.map((code) => [code, { $ref: `#/components/examples/${code}` }])),
+      },
+    },
+  });
+}
+
 type Schema = NonNullable<Parameters<typeof ApiHeader>[0]['schema']>;
+
+/** A revision or a fencing token as a parameter. */
+export const revisionParameter = { type: 'integer', format: 'int64', minimum: 0 } as const;
 
 /** An optional query parameter, by default a boolean. */
 export function ApiOption(name: string, description: string, schema: Schema = { type: 'boolean' }): MethodDecorator {
@@ -105,16 +149,18 @@ export function ApiOptionalHeader(
 }
 
 /** `Idempotency-Key` and how long its answer is remembered. @param promise - What a repetition with the same key gets. */
-export function ApiIdempotency(promise: string): MethodDecorator {
+export function ApiIdempotency(
+  promise = 'A retry with the same key is applied once and gets the original response, on any node.',
+): MethodDecorator {
   return applyDecorators(
-    ApiOptionalHeader('Idempotency-Key', `1 to 255 visible ASCII characters: ${promise}`, {
+    ApiOptionalHeader('Idempotency-Key', `1 to 255 visible ASCII characters. ${promise}`, {
       type: 'string',
       minLength: 1,
       maxLength: 255,
     }),
     ApiOptionalHeader(
       'Idempotency-Retention',
-      'How long the answer is remembered, such as `30s`: not longer than the setting idempotencyRetentionMs, which is the default.',
+      'How long the response is kept for retries, such as `30s`. The `idempotency-retention-ms` setting is the default and the maximum.',
       { type: 'string', pattern: '^\\d{1,9}(ms|s|m|h|d)$' },
     ),
   );
@@ -122,7 +168,7 @@ export function ApiIdempotency(promise: string): MethodDecorator {
 
 /** `timeout`, for routes that wait for other members. */
 export function ApiTimeout(): MethodDecorator {
-  const description = `How long the node may wait for others: \`500ms\`, \`2s\`, \`1m\` or milliseconds, up to ${TIMEOUT_MS_MAX / 60_000}m. Default: the setting requestTimeoutMs.`;
+  const description = `How long the node may wait for other nodes: \`500ms\`, \`2s\`, \`1m\` or milliseconds, up to ${TIMEOUT_MS_MAX / 60_000}m. Default: the \`request-timeout-ms\` setting.`;
   return ApiOption('timeout', description, { type: 'string', pattern: '^\\d{1,6}(ms|s|m)?$' });
 }
 
@@ -131,13 +177,14 @@ export function ApiReadLevel(): MethodDecorator {
   return applyDecorators(
     ApiOption(
       'level',
-      '`stale`: some state of this node. `default`: the state of the leader, without asking a quorum. `consistent`: linearizable. Upper and lower case are the same.',
+      "Read consistency, case-insensitive. `stale`: this node's local state. `default`: the leader's state, without a quorum check. `consistent`: linearizable.",
       { type: 'string', enum: ['stale', 'default', 'consistent'], default: 'default' },
     ),
-    ApiOption('min-revision', 'Waits until this node has applied the revision; 504 `TIMEOUT` if that takes too long.', {
-      type: 'integer',
-      minimum: 0,
-    }),
+    ApiOption(
+      'min-revision',
+      'Waits until this node has applied the revision; 504 `TIMEOUT` if that takes too long.',
+      revisionParameter,
+    ),
     ApiTimeout(),
   );
 }
@@ -147,16 +194,16 @@ export function ApiRedirect(): MethodDecorator {
   return applyDecorators(
     ApiOption(
       'redirect',
-      'Whether a node that does not lead redirects the client to the leader instead of forwarding the request. Default: the setting routing.',
+      'Makes a follower redirect to the leader instead of forwarding the request. Default: the `routing` setting.',
     ),
     ApiResponse({
       status: 307,
-      description: 'Ask the leader. Only with redirect, from a node that knows another node as the leader.',
+      description: 'Redirect to the leader. Only with `redirect`, from a follower that knows the leader.',
       headers: {
         ...requestIdHeader,
         ...headersOf({
-          Location: 'The same path and query at the leader.',
-          'Raftdb-Known-Leader': 'Id of the leader.',
+          Location: 'The same path and query on the leader.',
+          'Raftdb-Known-Leader': 'ID of the leader.',
         }),
       },
     }),

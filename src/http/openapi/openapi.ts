@@ -1,7 +1,6 @@
 import type { INestApplication } from '@nestjs/common';
 import { DocumentBuilder, SwaggerModule } from '@nestjs/swagger';
 import type { OpenAPIObject } from '@nestjs/swagger';
-import { z } from 'zod';
 import type { ProblemCode } from '../../api/problems.js';
 import { programVersion } from '../../config/reading/program-version.js';
 import { Problem } from '../../services/call/problem.js';
@@ -9,65 +8,57 @@ import { consensusDetails, problemBody } from '../answers/problem-answer.js';
 import { problemKinds } from '../answers/problem.js';
 import { indentJson } from '../answers/readable-answer.js';
 import { showBodiesAsSent } from './explorer-plugin.js';
+import { namedSchemas } from './named-schemas.js';
 
-const description = `A distributed key-value store on Raft.
+const description = `1. **Write a key:** open \`POST /key\` below, click **Try it out**, then **Execute**.
+2. **Read it back** with \`GET /key/{path}\`, then try \`GET /watch\` and \`POST /lock/{path}\`. The examples are prefilled.
+3. **Got a 401?** Click **Authorize** and enter a token. The root token is \`root.\` followed by the secret in the root token file.
 
-Every route reads its body as JSON in UTF-8 whatever the content type says; a charset other than UTF-8 and a compressed
-body are answered 415, a body above the limit 413, headers above 16 KiB 431, a request that arrives too slowly 408.
-A parameter that a route does not take, or takes twice, is answered 400. In a query, \`+\` is a space.
-Every route takes \`pretty\`, which has JSON come in lines; a browser that opens an address as a page gets it so.
-Once tokens are required, a request without one is answered 401, and one that its token does not allow 403.
-A path that exists under other methods is answered 405 with \`Allow\`. A write that a browser makes for a page of
-another site (\`Sec-Fetch-Site: cross-site\`) is answered 403.
+<details><summary>Conventions for all requests</summary>
 
-Errors are \`application/problem+json\`; their \`code\` says which one it is. What an answer of 503 says holds where it has
-a \`code\`: a proxy between answers 503 of its own, after which a write may have happened.`;
+- JSON bodies are parsed as UTF-8 regardless of the content type. Other charsets and compressed bodies return 415.
+- An oversized body returns 413, headers above 16 KiB return 431, and a request that arrives too slowly returns 408.
+- Unknown or duplicate query parameters return 400. In a query string, \`+\` is a space.
+- \`?pretty\` indents JSON. A browser that opens a URL as a page gets indented JSON by default.
+- Once tokens are required, a request without one returns 401, and one without permission returns 403.
+- An unsupported method returns 405 with \`Allow\`. A cross-site write from a browser returns 403.
+- Errors are \`application/problem+json\` with a stable \`code\`. After a 503 with a \`code\`, nothing was changed. A 503 without one comes from a proxy, and the write may have been applied.
 
-/** The OpenAPI document of the application, made from its controllers. */
+</details>`;
+
+/** The OpenAPI document. Generated clients name their classes after its tags and their methods after its operation ids. */
 export function makeDocument(app: INestApplication): OpenAPIObject {
   const base = new DocumentBuilder()
     .setOpenAPIVersion('3.1.0')
     .setTitle('raftdb')
     .setDescription(description)
     .setVersion(programVersion)
-    .addTag('keys', 'Reading and writing.')
-    .addTag('cluster', 'Members and their state.')
-    .addTag('tokens', 'Who may do what.')
-    .addTag('health', 'For probes.')
+    .setLicense('MIT', 'https://opensource.org/license/mit')
+    .addServer('/', 'This node')
+    .addTag('keys', 'Reads, writes, transactions and watches.')
+    .addTag('locks', 'Distributed locks with fencing tokens.')
+    .addTag('leases', 'Expire keys and locks unless a client keeps them alive.')
+    .addTag('cluster', 'Membership, status, backup and recovery.')
+    .addTag('tokens', 'Authentication and permissions.')
+    .addTag('health', 'Probes and metrics.')
     .addBearerAuth(
       {
         type: 'http',
         scheme: 'bearer',
         bearerFormat: 'ID.SECRET',
-        description: 'A token: its id, a dot and its secret.',
+        description: 'A token from `POST /token`, or `root.` followed by the secret in the root token file.',
       },
       'token',
     )
     .addSecurityRequirements('token')
+    // A cluster need not require tokens.
+    .addSecurityRequirements({})
     .build();
-  const document = SwaggerModule.createDocument(app, base, {
-    operationIdFactory: (_controller, method) => method,
-    standardSchemaConverter: (schema, { schemaType }) =>
-      schema instanceof z.ZodType ? withComponents(jsonSchema(schema, schemaType)) : undefined,
-  });
-  Object.values(document.paths).forEach(sortParameters);
-  const components = { ...document.components };
-  components.schemas = { ...components.schemas, Problem: jsonSchema(problemSchema, 'output') };
-  components.examples = Object.fromEntries(problemCodes.map((code) => [code, { value: exampleOf(code) }]));
-  return { ...document, components };
+  const document = SwaggerModule.createDocument(app, base, { operationIdFactory: (_controller, method) => method });
+  Object.values(document.paths).forEach(completeOperations);
+  const examples = Object.fromEntries(problemCodes.map((code) => [code, { value: exampleOf(code) }]));
+  return { ...document, components: { ...document.components, schemas: namedSchemas(), examples } };
 }
-
-/** The body of every error. */
-const problemSchema = z
-  .looseObject({
-    type: z.string().meta({ description: 'A URN made of the code.' }),
-    title: z.string().meta({ description: 'The same for every problem of this code.' }),
-    status: z.int(),
-    detail: z.string().meta({ description: 'What went wrong and what to do about it.' }),
-    code: z.string().meta({ description: 'For programs.', examples: ['KEY_NOT_FOUND'] }),
-    requestId: z.string().meta({ description: 'Under which the log of the node has more; also in X-Request-Id.' }),
-  })
-  .meta({ description: 'An error (RFC 9457). Some have further members.' });
 
 const problemCodes = Object.keys(problemKinds) as ProblemCode[];
 
@@ -81,9 +72,12 @@ function exampleOf(code: ProblemCode): unknown {
 /** The order in which people fill them in. */
 const parameterPlaces = ['path', 'query', 'header'];
 
-function sortParameters(path: OpenAPIObject['paths'][string]): void {
-  for (const operation of [path.get, path.head, path.put, path.post, path.delete]) {
+function completeOperations(path: OpenAPIObject['paths'][string]): void {
+  for (const operation of [path.get, path.head, path.put, path.post, path.patch, path.delete]) {
     operation?.parameters?.sort((left, right) => placeOf(left) - placeOf(right));
+    if (operation !== undefined && !(401 in operation.responses)) {
+      operation.security = [];
+    }
   }
 }
 
@@ -97,39 +91,9 @@ export function setUpExplorer(app: INestApplication): void {
     jsonDocumentUrl: 'docs/openapi.json',
     yamlDocumentUrl: 'docs/openapi.yaml',
     customSiteTitle: 'raftdb',
-    // The bar shows the name of the explorer alone.
-    customCss: '.swagger-ui .topbar { display: none }',
+    // The top bar has only Swagger's logo, and there is only one server to choose.
+    customCss: '.swagger-ui .topbar, .swagger-ui .schemes-server-container { display: none !important }',
     customJsStr: `window.indentJson = ${indentJson.toString()};`,
-    swaggerOptions: { plugins: [showBodiesAsSent] },
+    swaggerOptions: { plugins: [showBodiesAsSent], defaultModelsExpandDepth: 0 },
   });
-}
-
-type SchemaObject = NonNullable<NonNullable<OpenAPIObject['components']>['schemas']>[string];
-
-/** JSON Schema 2020-12, which OpenAPI 3.1 takes as it is. */
-export function jsonSchema(schema: z.ZodType, io: 'input' | 'output'): SchemaObject {
-  const made = z.toJSONSchema(schema, {
-    io,
-    override: ({ jsonSchema: part }) => {
-      forgetWidestBounds(part);
-    },
-  });
-  // The dialect is the one of the document and stands nowhere in it.
-  return Object.fromEntries(Object.entries(made).filter(([name]) => name !== '$schema'));
-}
-
-/** Schemas with an id are components of the document. Only so can they contain themselves. */
-function withComponents(schema: SchemaObject): { schema: SchemaObject; components: Record<string, SchemaObject> } {
-  const { $defs: components = {}, ...rest } = schema as SchemaObject & { $defs?: Record<string, SchemaObject> };
-  return { schema: rest, components };
-}
-
-/** What any whole number of JavaScript keeps is no bound of ours, and the explorer would show it as the example. */
-function forgetWidestBounds(part: { minimum?: number; maximum?: number }): void {
-  if (part.minimum === Number.MIN_SAFE_INTEGER) {
-    delete part.minimum;
-  }
-  if (part.maximum === Number.MAX_SAFE_INTEGER) {
-    delete part.maximum;
-  }
 }

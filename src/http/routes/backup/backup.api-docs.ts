@@ -1,24 +1,30 @@
 import { applyDecorators } from '@nestjs/common';
-import { ApiBody, ApiOperation, ApiProduces, ApiResponse } from '@nestjs/swagger';
+import { ApiBody, ApiConsumes, ApiOperation, ApiProduces, ApiResponse } from '@nestjs/swagger';
 import { z } from 'zod';
 import {
-  ApiOption,
   ApiIdempotency,
+  ApiJsonResponse,
+  ApiOption,
   ApiProblems,
   ApiRedirect,
   ApiTimeout,
   headersOf,
   requestIdHeader,
+  schemaRef,
   waitingProblems,
 } from '../../index.js';
 
-const binary = { type: 'string', format: 'binary' } as const;
+const backupSchema = z.string().meta({ id: 'BackupFile', format: 'binary' });
 
-const restoredSchema = z.object({
-  revision: z.int().meta({ description: 'Of the store and of each restored key: above all that were seen before.' }),
-  keys: z.int().meta({ description: 'How many keys there are now.' }),
-  leftOut: z.int().meta({ description: 'How many keys of the backup had a lease or a ttl: they are not restored.' }),
-});
+const restoredSchema = z
+  .object({
+    revision: z
+      .int()
+      .meta({ description: 'The new revision of the store and of every restored key, higher than any before.' }),
+    keys: z.int().meta({ description: 'Number of keys restored.' }),
+    leftOut: z.int().meta({ description: 'Number of keys skipped because they had a lease or a time to live.' }),
+  })
+  .meta({ id: 'RestoreResult' });
 
 /** `GET /backup`. */
 export function ApiBackup(): MethodDecorator {
@@ -26,10 +32,10 @@ export function ApiBackup(): MethodDecorator {
     ApiOperation({
       summary: 'Back up all keys',
       description:
-        'All keys at one revision, as a stream, while others write. It ends with a SHA-256 of everything before: a restore refuses a truncated file.',
+        'Streams all keys at one revision without blocking writes. The file ends with a SHA-256 checksum, so a restore detects truncation.',
     }),
     ApiProduces('application/octet-stream'),
-    ApiOption('level', 'As of a read of a key. With `stale` it works without a leader.', {
+    ApiOption('level', 'Read consistency, as for keys. `stale` works without a leader.', {
       type: 'string',
       enum: ['stale', 'default', 'consistent'],
       default: 'consistent',
@@ -42,13 +48,13 @@ export function ApiBackup(): MethodDecorator {
       headers: {
         ...requestIdHeader,
         ...headersOf({
-          'Raftdb-Consistency': 'The level of the read.',
-          'Raftdb-Revision': 'Revision of the store that the backup shows.',
-          'Raftdb-Served-By': 'Id of the node that answers.',
-          'Raftdb-Cluster-Id': 'Id of the cluster.',
+          'Raftdb-Consistency': 'Consistency level of the read.',
+          'Raftdb-Revision': 'Revision of the backup.',
+          'Raftdb-Served-By': 'ID of the node that served the request.',
+          'Raftdb-Cluster-Id': 'ID of the cluster.',
         }),
       },
-      content: { 'application/octet-stream': { schema: binary } },
+      content: { 'application/octet-stream': { schema: schemaRef(backupSchema) } },
     }),
     ApiProblems([...waitingProblems, 'INVALID_LEVEL']),
   );
@@ -58,13 +64,18 @@ export function ApiBackup(): MethodDecorator {
 export function ApiRestore(): MethodDecorator {
   return applyDecorators(
     ApiOperation({
-      summary: 'Replace all keys by those of a backup',
+      summary: 'Restore a backup, replacing all keys',
       description:
-        'The keys of the backup are staged through the log and activated in one step; until then clients read and write the present ones. A damaged backup is refused and changes nothing. All restored keys get the new revision of the store, which goes up by 1,000,000,000 above every one before.',
+        'Stages the backup through the log and activates it atomically. Until then, clients read and write the existing keys. A corrupt backup is rejected and changes nothing. All restored keys get the new store revision, which is 1,000,000,000 above any earlier one.',
     }),
-    ApiBody({ required: true, schema: binary, description: 'The answer of `GET /backup`, of any length.' }),
-    ApiIdempotency('the same backup with the same key is restored once.'),
-    ApiResponse({ status: 200, description: 'Restored.', headers: requestIdHeader, standardSchema: restoredSchema }),
+    ApiConsumes('application/octet-stream'),
+    ApiBody({
+      required: true,
+      schema: schemaRef(backupSchema),
+      description: 'A file from `GET /backup`, of any size.',
+    }),
+    ApiIdempotency('A retry with the same key and backup is applied once.'),
+    ApiJsonResponse('Restored.', restoredSchema),
     ApiProblems([
       ...waitingProblems,
       'INVALID_BACKUP',

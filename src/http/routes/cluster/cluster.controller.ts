@@ -1,5 +1,5 @@
 import { Controller, Delete, Get, Param, Post } from '@nestjs/common';
-import { ApiBody, ApiOperation, ApiParam, ApiResponse, ApiTags } from '@nestjs/swagger';
+import { ApiBody, ApiOperation, ApiParam, ApiTags } from '@nestjs/swagger';
 import type { BootstrapReport, Cluster, NodeStatus, Recovery } from '../../../api/cluster.js';
 import { ClusterService } from '../../../cluster/cluster.service.js';
 import { clusterSchema, statusSchema } from '../../../cluster/dto/cluster.dto.js';
@@ -15,15 +15,15 @@ import { peerReportSchema } from '../../../cluster/founding/founding-step.js';
 import { rescueSchema } from '../../../cluster/rescue/rescue.dto.js';
 import { RescueService } from '../../../cluster/rescue/rescue.service.js';
 import {
+  ApiJsonResponse,
   ApiProblems,
   ApiRedirect,
   ApiRequestId,
   ApiTimeout,
   bodyProblems,
   jsonAnswer,
-  jsonSchema,
   ParsedRequest,
-  requestIdHeader,
+  schemaRef,
   Traits,
   waitingProblems,
 } from '../../index.js';
@@ -48,9 +48,9 @@ export class ClusterController {
   @ApiOperation({
     summary: 'Show the cluster',
     description:
-      'As this node sees it. It asks the leader for what only the leader knows; that is null while the leader does not answer. Works without a leader.',
+      'The cluster as this node sees it. Works without a leader; fields that only the leader knows are then null.',
   })
-  @ApiResponse({ status: 200, description: 'The cluster.', headers: requestIdHeader, standardSchema: clusterSchema })
+  @ApiJsonResponse('The cluster.', clusterSchema)
   @ApiProblems([])
   @Get('cluster')
   @Traits({ access: 'member' })
@@ -61,17 +61,12 @@ export class ClusterController {
   @ApiOperation({
     summary: 'Add a member',
     description:
-      'The request that a joining node sends. A new member starts as a learner and becomes a voter when it has caught up. The same id and instance again updates the addresses. Another instance under the same id is refused unless `replace` is true.',
+      'Sent by a joining node. A new member starts as a learner and becomes a voter once it has caught up. Repeating the ID and instance updates the addresses. A different instance with the same ID is rejected unless `replace` is true.',
   })
-  @ApiBody({ required: true, schema: jsonSchema(joinSchema, 'input') })
+  @ApiBody({ required: true, schema: schemaRef(joinSchema) })
   @ApiTimeout()
   @ApiRedirect()
-  @ApiResponse({
-    status: 200,
-    description: 'The node is a member. The answer lists all members.',
-    headers: requestIdHeader,
-    standardSchema: joinedSchema,
-  })
+  @ApiJsonResponse('The node is a member. The response lists all members.', joinedSchema)
   @ApiProblems([...changeProblems, ...bodyProblems, 'CHANGE_IN_PROGRESS', 'NOT_WANTED', 'OUTCOME_UNKNOWN'])
   @Post('join')
   @Traits({ access: 'member' })
@@ -79,8 +74,8 @@ export class ClusterController {
     return this.members.join(request);
   }
 
-  @ApiOperation({ summary: 'Show this node', description: 'For people. Works without a leader.' })
-  @ApiResponse({ status: 200, description: 'The node.', headers: requestIdHeader, standardSchema: statusSchema })
+  @ApiOperation({ summary: 'Show this node', description: 'Diagnostics for operators. Works without a leader.' })
+  @ApiJsonResponse('The node.', statusSchema)
   @ApiProblems([])
   @Get('status')
   @Traits({ access: 'member' })
@@ -93,15 +88,10 @@ export class ClusterController {
     description:
       'Refused if the remaining voters would have no healthy majority. A leader that is to be removed transfers leadership first. The removed node reports its removal; stop it, or start it with `-join` to add it as a new instance.',
   })
-  @ApiParam({ name: 'id', description: 'Id of the member.', schema: { type: 'string' } })
+  @ApiParam({ name: 'id', description: 'ID of the member.', schema: { type: 'string', example: 'retired-node' } })
   @ApiTimeout()
   @ApiRedirect()
-  @ApiResponse({
-    status: 200,
-    description: 'The member is removed. The answer lists the remaining ones.',
-    headers: requestIdHeader,
-    standardSchema: joinedSchema,
-  })
+  @ApiJsonResponse('The member was removed. The response lists the remaining members.', joinedSchema)
   @ApiProblems([...changeProblems, 'NOT_FOUND', 'CHANGE_IN_PROGRESS', 'OUTCOME_UNKNOWN', 'TIMEOUT'])
   @Delete('cluster/members/:id')
   remove(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<Answer> {
@@ -111,17 +101,12 @@ export class ClusterController {
   @ApiOperation({
     summary: 'Transfer leadership',
     description:
-      'To the voter with the given id, or to the one with the longest log. Answers once that voter leads; writes wait meanwhile.',
+      'Transfers leadership to the given voter, or to the one with the longest log. Returns once that voter is the leader. Writes wait during the transfer.',
   })
-  @ApiBody({ required: false, schema: jsonSchema(transferSchema, 'input') })
+  @ApiBody({ required: false, schema: schemaRef(transferSchema) })
   @ApiTimeout()
   @ApiRedirect()
-  @ApiResponse({
-    status: 200,
-    description: 'The new leader.',
-    headers: requestIdHeader,
-    standardSchema: leaderSchema,
-  })
+  @ApiJsonResponse('The new leader.', leaderSchema)
   @ApiProblems([...changeProblems, ...bodyProblems, 'NOT_FOUND', 'TIMEOUT'])
   @Post('cluster/leader')
   // Programs that were made from the API document call it by this name.
@@ -130,18 +115,13 @@ export class ClusterController {
   }
 
   @ApiOperation({
-    summary: 'Raise the level of the cluster',
+    summary: 'Raise the feature level',
     description:
-      'Allows the commands and forms of data that all members can read now. That happens by itself an hour after the last member was upgraded, and at once in a new cluster. Members cannot go back to an older program afterwards. Needs no body.',
+      'Enables the commands and data formats that all members support. This happens automatically an hour after the last member is upgraded, and immediately in a new cluster. Members cannot be downgraded afterwards.',
   })
   @ApiTimeout()
   @ApiRedirect()
-  @ApiResponse({
-    status: 200,
-    description: 'The level of the cluster.',
-    headers: requestIdHeader,
-    standardSchema: levelSchema,
-  })
+  @ApiJsonResponse('The feature level of the cluster.', levelSchema)
   @ApiProblems([...changeProblems, 'UPGRADE_PENDING', 'OUTCOME_UNKNOWN'])
   @Post('cluster/level')
   raiseLevel(@ParsedRequest() request: ApiRequest): Promise<Answer> {
@@ -149,15 +129,11 @@ export class ClusterController {
   }
 
   @ApiOperation({
-    summary: 'Show what this node reports while a cluster is bootstrapped',
-    description: 'Empty nodes that were started with `--bootstrap-expect` ask each other. Works without a leader.',
+    summary: 'Show the bootstrap state',
+    description:
+      'Empty nodes started with `--bootstrap-expect` use this to discover each other. Works without a leader.',
   })
-  @ApiResponse({
-    status: 200,
-    description: 'The node, its cluster, and the empty nodes that it sees.',
-    headers: requestIdHeader,
-    standardSchema: peerReportSchema,
-  })
+  @ApiJsonResponse('The node, its cluster, and the empty nodes that it sees.', peerReportSchema)
   @ApiProblems(['STARTING'])
   @Get('cluster/founding')
   @Traits({ access: 'member' })
@@ -166,16 +142,11 @@ export class ClusterController {
   }
 
   @ApiOperation({
-    summary: 'Show how to recover from the loss of a majority',
+    summary: 'Show how to recover from quorum loss',
     description:
-      'Where the log of this node ends, which members answer, and from which survivor to continue with `raftd recover`. All survivors that reach the same members name the same one. Works without a leader.',
+      'Reports the last log entry of this node, the reachable members, and the survivor on which to run `raftd recover`. Survivors that reach the same members recommend the same one. Works without a leader.',
   })
-  @ApiResponse({
-    status: 200,
-    description: 'The remaining members, and what to do.',
-    headers: requestIdHeader,
-    standardSchema: rescueSchema,
-  })
+  @ApiJsonResponse('The remaining members, and what to do.', rescueSchema)
   @ApiProblems(['STARTING'])
   @Get('cluster/recovery')
   async showRecovery(@ParsedRequest() _request: ApiRequest): Promise<Answer> {

@@ -3,24 +3,30 @@ import { ApiOperation, ApiResponse, ApiTags } from '@nestjs/swagger';
 import { z } from 'zod';
 import {
   Answer,
-  ApiOption,
+  ApiJsonResponse,
   ApiOpenProblems,
+  ApiOption,
+  ApiProblems,
   ApiRequestId,
+  jsonAnswer,
   ParsedRequest,
   Problem,
-  Traits,
-  jsonAnswer,
   requestIdHeader,
+  schemaRef,
+  Traits,
 } from '../../index.js';
 import type { ApiRequest } from '../../index.js';
 import { Metrics } from '../../../metrics/metrics.js';
 import { healthCheckSchema, Readiness } from './readiness.js';
 
-const livenessSchema = z.object({ status: z.literal('alive') });
-const readinessSchema = z.object({
-  status: z.literal('ready'),
-  checks: z.array(healthCheckSchema).optional().meta({ description: 'With verbose.' }),
-});
+const livenessSchema = z.object({ status: z.literal('alive') }).meta({ id: 'Liveness' });
+const readinessSchema = z
+  .object({
+    status: z.literal('ready'),
+    checks: z.array(healthCheckSchema).optional().meta({ description: 'Only with `verbose`.' }),
+  })
+  .meta({ id: 'Readiness' });
+const metricsSchema = z.string().meta({ id: 'MetricsText' });
 
 /** For probes and for Prometheus. */
 @ApiTags('health')
@@ -33,10 +39,11 @@ export class HealthController {
   ) {}
 
   @ApiOperation({
-    summary: 'Is the process alive?',
+    summary: 'Liveness probe',
     description: 'Depends only on this process and never on the quorum: restart it if this fails.',
   })
-  @ApiResponse({ status: 200, description: 'It is.', headers: requestIdHeader, standardSchema: livenessSchema })
+  @ApiJsonResponse('The process is alive.', livenessSchema)
+  @ApiOpenProblems([])
   @Get('livez')
   @Traits({ isOpen: true, isForProbes: true })
   isAlive(): Answer {
@@ -44,12 +51,12 @@ export class HealthController {
   }
 
   @ApiOperation({
-    summary: 'Is the node ready?',
+    summary: 'Readiness probe',
     description:
-      'A leader is known, the storage answers and takes writes, and the node is a voter or a learner for good and has applied what it knows to be committed, up to ready-lag-entries-max. Send it no requests if this fails.',
+      'Succeeds if a leader is known, the storage accepts writes, and the node is a voter or permanent learner at most `ready-lag-entries-max` entries behind. Send it no requests while this fails.',
   })
-  @ApiOption('verbose', 'Names each check.')
-  @ApiResponse({ status: 200, description: 'It is.', headers: requestIdHeader, standardSchema: readinessSchema })
+  @ApiOption('verbose', 'Lists the individual checks.')
+  @ApiJsonResponse('The node is ready.', readinessSchema)
   @ApiOpenProblems(['NOT_READY'])
   @Get('readyz')
   @Traits({ isOpen: true, isForProbes: true })
@@ -68,14 +75,15 @@ export class HealthController {
 
   @ApiOperation({
     summary: 'Show the metrics of this node',
-    description: 'In the text format of Prometheus; docs/metrics.md lists them. Works without a leader.',
+    description: 'Prometheus text format; see docs/metrics.md. Works without a leader.',
   })
   @ApiResponse({
     status: 200,
     description: 'The metrics.',
     headers: requestIdHeader,
-    content: { 'text/plain': { schema: { type: 'string' } } },
+    content: { 'text/plain': { schema: schemaRef(metricsSchema) } },
   })
+  @ApiProblems([])
   @Get('metrics')
   @Traits({ access: 'metrics', isForProbes: true })
   async show(@ParsedRequest() _request: ApiRequest): Promise<Answer> {

@@ -1,8 +1,9 @@
 import { applyDecorators } from '@nestjs/common';
-import { ApiBody, ApiOperation, ApiParam, ApiProduces, ApiQuery, ApiResponse } from '@nestjs/swagger';
+import { ApiBody, ApiOperation, ApiParam, ApiQuery, ApiResponse } from '@nestjs/swagger';
 import {
-  ApiOption,
   ApiIdempotency,
+  ApiJsonResponse,
+  ApiOption,
   ApiOptionalHeader,
   ApiProblems,
   ApiReadLevel,
@@ -10,18 +11,19 @@ import {
   ApiTimeout,
   bodyProblems,
   headersOf,
-  jsonSchema,
   requestIdHeader,
+  revisionParameter,
+  schemaRef,
   waitingProblems,
 } from '../../index.js';
 import type { ProblemCode } from '../../index.js';
 import {
-  countSchema,
   deletedSchema,
-  historySchema,
-  oneMetaKeySchema,
-  plainKeySchema,
-  rangeSchema,
+  listSchema,
+  rawStringSchema,
+  readExamples,
+  readSchema,
+  valueSchema,
   writeKeysSchema,
   writtenSchema,
 } from './key.dto.js';
@@ -37,36 +39,35 @@ export const writeProblems: readonly ProblemCode[] = [
   'OUTCOME_UNKNOWN',
   'STORAGE_FULL',
   'LOCK_LOST',
+  'UPGRADE_PENDING',
 ];
 /** Errors of every body with values. */
 export const valueProblems: readonly ProblemCode[] = ['VALUE_TOO_LARGE', ...bodyProblems];
-
-/** Errors of writes that name a lease. */
-const lifetimeProblems: readonly ProblemCode[] = ['LEASE_NOT_FOUND', 'UPGRADE_PENDING'];
 
 const etag = headersOf({ ETag: 'The `modRevision` of the key in quotes.' });
 const readHeaders = {
   ...requestIdHeader,
   ...headersOf({
-    'Raftdb-Consistency': 'The level of the read.',
-    'Raftdb-Revision': 'Revision that was read: that of the store, or the earlier one that was asked for.',
-    'Raftdb-Served-By': 'Id of the node that answers.',
+    'Raftdb-Consistency': 'Consistency level of the read.',
+    'Raftdb-Revision': 'The revision that was read: the current one, or the one requested.',
+    'Raftdb-Served-By': 'ID of the node that served the request.',
     'Raftdb-Last-Contact-Ms':
       'With level=stale: milliseconds since the last contact with the leader, 0 on the leader; absent if there was none.',
-    'Raftdb-Known-Leader': 'With level=stale: id of the leader; absent if none is known.',
+    'Raftdb-Known-Leader': 'With level=stale: ID of the leader; absent if unknown.',
   }),
 };
+const keyHeaders = { ...readHeaders, ...etag };
 const tagged = { ...requestIdHeader, ...etag };
 
 /** `POST /key`. */
 export function ApiWriteKeys(): MethodDecorator {
   return applyDecorators(
-    ApiOperation({ summary: 'Write keys', description: 'All keys are written in one atomic step and one revision.' }),
-    ApiBody({ required: true, schema: jsonSchema(writeKeysSchema, 'input') }),
-    ApiResponse({ status: 200, description: 'Written.', headers: requestIdHeader, standardSchema: writtenSchema }),
+    ApiOperation({ summary: 'Write keys', description: 'Writes all keys atomically, in one revision.' }),
+    ApiBody({ required: true, schema: schemaRef(writeKeysSchema) }),
+    ApiJsonResponse('Written.', writtenSchema),
     ApiLifetime(),
     ApiWrite(),
-    ApiProblems([...writeProblems, ...valueProblems, ...lifetimeProblems, 'INVALID_KEY', 'EMPTY_WRITE']),
+    ApiProblems([...writeProblems, ...valueProblems, 'LEASE_NOT_FOUND', 'INVALID_KEY', 'EMPTY_WRITE']),
   );
 }
 
@@ -76,26 +77,20 @@ export function ApiListKeys(): MethodDecorator {
     ApiOperation({
       summary: 'List keys',
       description:
-        'A page of the keys that begin with a prefix, in byte order. It has fewer keys if the answer would exceed about 8 MiB; `next` is set then.',
+        'Returns a page of the keys with a prefix, in byte order. A page ends early, with `next` set, at about 8 MiB.',
     }),
-    ApiOption('prefix', 'Default: all keys.', { type: 'string' }),
-    ApiOption('limit', 'Largest number of keys in the page.', {
+    ApiOption('prefix', 'Only keys with this prefix. Default: all keys.', { type: 'string' }),
+    ApiOption('limit', `Maximum number of keys per page. Default: ${LIST_LIMIT_DEFAULT}.`, {
       type: 'integer',
       minimum: 1,
       maximum: LIST_LIMIT_MAX,
-      default: LIST_LIMIT_DEFAULT,
     }),
     ApiOption('after', 'Only keys after this one.', { type: 'string' }),
-    ApiOption('keysOnly', 'Leaves the values out.'),
-    ApiOption('countOnly', 'Answers the number of keys with the prefix; not with limit, after or keysOnly.'),
-    ApiRevision('Give the `revision` of the first page with all later ones: they are of one moment then.'),
+    ApiOption('keysOnly', 'Omits the values.'),
+    ApiOption('countOnly', 'Returns only the number of keys. Cannot be combined with `limit`, `after` or `keysOnly`.'),
+    ApiRevision('Pass the `revision` of the first page with later pages for a consistent listing.'),
     ApiRead(),
-    ApiResponse({
-      status: 200,
-      description: 'The page, or the number of keys.',
-      headers: readHeaders,
-      schema: { anyOf: [jsonSchema(rangeSchema, 'output'), jsonSchema(countSchema, 'output')] },
-    }),
+    ApiJsonResponse('A page of keys, or their count.', listSchema, readHeaders),
     ApiProblems([...readProblems, ...pastProblems, 'INVALID_KEY']),
   );
 }
@@ -103,9 +98,14 @@ export function ApiListKeys(): MethodDecorator {
 /** `DELETE /key`. */
 export function ApiDeletePrefix(): MethodDecorator {
   return applyDecorators(
-    ApiOperation({ summary: 'Delete keys', description: 'Deletes all keys that begin with a prefix, in one step.' }),
-    ApiQuery({ name: 'prefix', required: true, description: 'Not empty.', schema: { type: 'string', minLength: 1 } }),
-    ApiResponse({ status: 200, description: 'Done.', headers: requestIdHeader, standardSchema: deletedSchema }),
+    ApiOperation({ summary: 'Delete keys by prefix', description: 'Atomically deletes all keys with a prefix.' }),
+    ApiQuery({
+      name: 'prefix',
+      required: true,
+      description: 'Must not be empty.',
+      schema: { type: 'string', minLength: 1, example: 'example/' },
+    }),
+    ApiJsonResponse('Deleted.', deletedSchema),
     ApiWrite(),
     ApiProblems([...writeProblems, 'INVALID_KEY']),
   );
@@ -114,33 +114,45 @@ export function ApiDeletePrefix(): MethodDecorator {
 /** `GET /key/{path}`. */
 export function ApiReadKey(): MethodDecorator {
   return applyDecorators(
-    ApiOperation({ summary: 'Read a key', description: 'The value is returned as the text that was written.' }),
-    ApiProduces('application/json', 'text/plain'),
+    ApiOperation({ summary: 'Read a key', description: 'Returns the value exactly as it was written.' }),
+    ApiResponse({
+      status: 200,
+      description: 'The key.',
+      headers: keyHeaders,
+      content: {
+        'application/json': { schema: schemaRef(readSchema), examples: readExamples },
+        'text/plain': { schema: schemaRef(rawStringSchema) },
+      },
+    }),
     ApiReadOneKey(),
   );
 }
 
 /** `HEAD /key/{path}`. */
 export function ApiHeadKey(): MethodDecorator {
-  return applyDecorators(ApiOperation({ summary: 'Read the headers of a key' }), ApiReadOneKey());
+  return applyDecorators(
+    ApiOperation({ summary: 'Read the headers of a key' }),
+    ApiResponse({ status: 200, description: 'The key exists.', headers: keyHeaders }),
+    ApiReadOneKey(),
+  );
 }
 
 /** `PUT /key/{path}`. */
 export function ApiPutKey(): MethodDecorator {
   return applyDecorators(
     ApiOperation({ summary: 'Write a key', description: 'The body is the JSON value itself.' }),
-    ApiBody({ required: true, schema: { description: 'Any JSON value.', example: 'bar' } }),
-    ApiResponse({ status: 200, description: 'Written.', headers: tagged, standardSchema: writtenSchema }),
+    ApiBody({ required: true, schema: schemaRef(valueSchema) }),
+    ApiJsonResponse('Written.', writtenSchema, tagged),
     ApiLifetime(),
-    ApiWriteOneKey([...valueProblems, ...lifetimeProblems]),
+    ApiWriteOneKey([...valueProblems, 'LEASE_NOT_FOUND']),
   );
 }
 
 /** `DELETE /key/{path}`. */
 export function ApiDeleteKey(): MethodDecorator {
   return applyDecorators(
-    ApiOperation({ summary: 'Delete a key', description: 'A key that does not exist is no error: `deleted` is 0.' }),
-    ApiResponse({ status: 200, description: 'Done.', headers: requestIdHeader, standardSchema: deletedSchema }),
+    ApiOperation({ summary: 'Delete a key', description: 'Deleting a missing key succeeds with `deleted: 0`.' }),
+    ApiJsonResponse('Deleted.', deletedSchema),
     ApiWriteOneKey([]),
   );
 }
@@ -148,18 +160,19 @@ export function ApiDeleteKey(): MethodDecorator {
 function ApiReadOneKey(): MethodDecorator {
   return applyDecorators(
     ApiPath(),
-    ApiOption('meta', 'Answers key, value and revisions; not with raw.'),
-    ApiOption('raw', 'Answers the value alone: a string as text/plain, anything else as JSON.'),
-    ApiRevision('Answers the value that the key had then.'),
+    ApiOption('meta', 'Returns the key, value and revisions. Cannot be combined with `raw`.'),
+    ApiOption('raw', 'Returns only the value: a string as `text/plain`, anything else as JSON.'),
+    ApiRevision('Returns the value that the key had then.'),
     ApiOption(
       'history',
-      'Answers the changes of the key that are still known, newest first; not with meta, raw or revision.',
+      'Returns the retained changes of the key, newest first. Cannot be combined with `meta`, `raw` or `revision`.',
     ),
-    ApiOption('before', 'With history: only changes before this revision. Give `next` for the next page.', {
-      type: 'integer',
-      minimum: 0,
-    }),
-    ApiOption('limit', `With history: largest number of changes. Default: ${LIST_LIMIT_DEFAULT}.`, {
+    ApiOption(
+      'before',
+      'With `history`: only changes before this revision. Pass `next` for the next page.',
+      revisionParameter,
+    ),
+    ApiOption('limit', `With \`history\`: maximum number of changes. Default: ${LIST_LIMIT_DEFAULT}.`, {
       type: 'integer',
       minimum: 1,
       maximum: LIST_LIMIT_MAX,
@@ -168,21 +181,9 @@ function ApiReadOneKey(): MethodDecorator {
     ApiOptionalHeader('If-None-Match', 'Entity tags: 304 if the key still has one of them.'),
     ApiRead(),
     ApiResponse({
-      status: 200,
-      description: 'The key.',
-      headers: { ...readHeaders, ...etag },
-      schema: {
-        anyOf: [
-          jsonSchema(plainKeySchema, 'output'),
-          jsonSchema(oneMetaKeySchema, 'output'),
-          jsonSchema(historySchema, 'output'),
-        ],
-      },
-    }),
-    ApiResponse({
       status: 304,
       description: 'The key still has this entity tag.',
-      headers: { ...readHeaders, ...etag },
+      headers: keyHeaders,
     }),
     ApiProblems([...readProblems, ...pastProblems, 'INVALID_KEY', 'KEY_NOT_FOUND', 'CONDITION_FAILED'], {
       KEY_NOT_FOUND: readHeaders,
@@ -208,16 +209,15 @@ function ApiPath(): MethodDecorator {
   return ApiParam({
     name: 'path',
     description: 'The key: 1 to 1,024 bytes of UTF-8 without NUL, percent-encoded once; slashes need no encoding.',
-    schema: { type: 'string', minLength: 1 },
-    example: 'foo',
+    schema: { type: 'string', minLength: 1, example: 'foo' },
   });
 }
 
 function ApiRevision(effect: string): MethodDecorator {
   return ApiOption(
     'revision',
-    `Reads the store as it was at this revision. ${effect} 410 if it is older than the history; if it is newer than the store, the request waits as with min-revision.`,
-    { type: 'integer', minimum: 0 },
+    `Reads the store as it was at this revision. ${effect} A compacted revision returns 410. A future revision is awaited, as with \`min-revision\`.`,
+    revisionParameter,
   );
 }
 
@@ -228,26 +228,25 @@ function ApiRead(): MethodDecorator {
 /** How long written keys stay. */
 function ApiLifetime(): MethodDecorator {
   return applyDecorators(
-    ApiOption(
-      'ttl',
-      'The keys go this long after the write: `30s`, `5m`, `12h`, `7d`. Without it they stay for good.',
-      {
-        type: 'string',
-        pattern: '^\\d{1,9}(ms|s|m|h|d)$',
-      },
-    ),
-    ApiOption('lease', 'The keys go when this lease ends.', { type: 'string', pattern: '^[0-9a-f]{1,14}$' }),
+    ApiOption('ttl', 'Time to live, such as `30s`, `5m`, `12h` or `7d`. Without `ttl` or `lease`, keys never expire.', {
+      type: 'string',
+      pattern: '^\\d{1,9}(ms|s|m|h|d)$',
+    }),
+    ApiOption('lease', 'Attaches the keys to this lease. They are deleted when it expires or is revoked.', {
+      type: 'string',
+      pattern: '^[0-9a-f]{1,14}$',
+    }),
   );
 }
 
 /** What every write of keys takes. */
 export function ApiWrite(): MethodDecorator {
   return applyDecorators(
-    ApiIdempotency('the same request with the same key gets the first answer again, at any node.'),
-    ApiOption('lock', 'The write counts only while this lock is held with `fence`; else 412 `LOCK_LOST`.', {
+    ApiIdempotency(),
+    ApiOption('lock', 'Applies the write only if this lock is held with `fence`. Otherwise returns 412 `LOCK_LOST`.', {
       type: 'string',
     }),
-    ApiOption('fence', 'The fence that came with the lock.', { type: 'integer', minimum: 1 }),
+    ApiOption('fence', 'The fencing token returned when the lock was acquired.', { ...revisionParameter, minimum: 1 }),
     ApiTimeout(),
     ApiRedirect(),
   );

@@ -1,102 +1,116 @@
 import { z } from 'zod';
 
-export const revision = z.int().min(0).meta({ description: 'Counts the writes of the store that changed something.' });
-const jsonValue = z.unknown().meta({ description: 'Any JSON value: its text is kept as it was given.' });
+export const revision = z
+  .int()
+  .min(0)
+  .meta({ description: 'Store revision. Each write that changes something increases it.' });
+export const jsonValue = z.unknown().meta({ description: 'Any JSON value. Its text is stored unchanged.' });
+export const deleteReason = z.enum(['deleted', 'expired', 'revoked']).meta({ id: 'DeleteReason' });
+export const nextKey = z
+  .string()
+  .nullable()
+  .meta({ description: 'Pass it as `after` for the next page. Null on the last page.' });
+
+export const keyRevisions = {
+  createRevision: z.int().min(1).meta({ description: 'Revision at which the key was created.' }),
+  modRevision: z.int().min(1).meta({ description: 'Revision of the last write to the key, and its entity tag.' }),
+  version: z.int().min(1).meta({ description: 'Number of writes since the key was created.' }),
+};
+
+/** Body of `PUT /key/{path}`. */
+export const valueSchema = jsonValue.meta({ id: 'JsonValue', examples: [{ greeting: 'hello' }] });
 
 /** Body of `POST /key`. */
 export const writeKeysSchema = z
   .record(z.string(), jsonValue)
-  .meta({ description: 'Keys with their values, each key once, at least one.', examples: [{ foo: 'bar' }] });
+  .meta({ id: 'KeyValues', description: 'One or more distinct keys with their values.', examples: [{ foo: 'bar' }] });
 
-export const writtenSchema = z.object({ revision }).meta({ examples: [{ revision: 42 }] });
+export const writtenSchema = z.object({ revision }).meta({ id: 'WriteResult', examples: [{ revision: 42 }] });
 
 export const deletedSchema = z
   .object({
     revision,
-    deleted: z.int().min(0).meta({ description: 'How many keys there were; with 0 the revision is no new one.' }),
+    deleted: z.int().min(0).meta({ description: 'Number of keys deleted. If 0, the revision is unchanged.' }),
   })
-  .meta({ examples: [{ revision: 43, deleted: 1 }] });
+  .meta({ id: 'DeleteResult', examples: [{ revision: 43, deleted: 1 }] });
 
-export const plainKeySchema = z
-  .record(z.string(), jsonValue)
-  .meta({ description: 'The key with its value.', examples: [{ foo: 'bar' }] });
+const item = { key: 'foo', value: 'bar', createRevision: 40, modRevision: 42, version: 2 };
 
-const revisions = {
-  createRevision: z.int().min(1).meta({ description: 'Revision of the write that made the key.' }),
-  modRevision: z.int().min(1).meta({ description: 'Revision of its last write; the entity tag.' }),
-  version: z.int().min(1).meta({ description: 'Number of writes since it was made.' }),
-};
+export const itemSchema = z
+  .object({
+    key: z.string(),
+    value: jsonValue.optional().meta({ description: 'Any JSON value. Omitted with `keysOnly`.' }),
+    ...keyRevisions,
+    lease: z.string().optional().meta({ description: 'The lease that the key is attached to, if any.' }),
+    remainingMs: z.int().min(0).optional().meta({ description: 'Remaining time to live, if the key has a `ttl`.' }),
+  })
+  .meta({ id: 'Item', examples: [item] });
 
-const shownKey = { key: 'foo', value: 'bar', createRevision: 40, modRevision: 42, version: 2 };
-
-export const metaKeySchema = z
-  .object({ key: z.string(), value: jsonValue, ...revisions })
-  .meta({ examples: [shownKey] });
-
-/** How long a key stays; neither: for good. */
-const lifetime = {
-  lease: z.string().optional().meta({ description: 'The key goes with this lease.' }),
-  remainingMs: z.int().min(0).optional().meta({ description: 'The key has a ttl, of which this is left.' }),
-};
-
-/** `GET /key/{path}?meta=true`. */
-export const oneMetaKeySchema = metaKeySchema.extend(lifetime);
+/** Response of `GET /key`. As a union of page and count, generated clients could read neither without a cast. */
+export const listSchema = z
+  .object({
+    items: z.array(itemSchema).optional().meta({ description: 'In byte order of the keys.' }),
+    next: nextKey.optional(),
+    count: z.int().min(0).optional().meta({ description: 'With `countOnly`, instead of `items` and `next`.' }),
+    revision,
+  })
+  .meta({ id: 'KeyPage', examples: [{ items: [item], next: null, revision: 42 }] });
 
 const change = {
   revision: z.int().min(1).meta({ description: 'Revision of the change.' }),
-  time: z.iso.datetime().nullable().meta({ description: 'By the clock of the leader; null if it is not known.' }),
-  token: z.string().nullable().meta({ description: 'Name of the token of the request; null if it is not known.' }),
+  time: z.iso.datetime().nullable().meta({ description: "By the leader's clock. Null if unknown." }),
+  token: z.string().nullable().meta({ description: 'Name of the token that made the change. Null if unknown.' }),
 };
 
-export const historySchema = z
-  .object({
-    key: z.string(),
-    changes: z.array(
-      z.union([
-        z.object({ type: z.literal('put'), ...change, value: jsonValue, ...revisions }),
-        z.object({ type: z.literal('delete'), ...change, reason: z.enum(['deleted', 'expired', 'revoked']) }),
-      ]),
-    ),
+const historyEntrySchema = z
+  .discriminatedUnion('type', [
+    z.object({ type: z.literal('put'), ...change, value: jsonValue, ...keyRevisions }).meta({ id: 'HistoryPut' }),
+    z.object({ type: z.literal('delete'), ...change, reason: deleteReason }).meta({ id: 'HistoryDelete' }),
+  ])
+  .meta({ id: 'HistoryEntry' });
+
+const keyDetailsSchema = z
+  .looseObject({
+    ...itemSchema.shape,
+    value: jsonValue,
+    changes: z.array(historyEntrySchema).meta({ description: 'Newest first.' }),
     next: z
       .int()
       .min(1)
       .nullable()
-      .meta({ description: 'Give it as `before` for the next page; null on the last one.' }),
+      .meta({ description: 'Pass it as `before` for the next page. Null on the last page.' }),
     revision,
   })
+  .partial()
   .meta({
-    examples: [
-      {
-        key: 'foo',
-        changes: [
-          { revision: 43, type: 'delete', reason: 'deleted', time: '2026-05-04T12:30:00.000Z', token: null },
-          {
-            revision: 42,
-            type: 'put',
-            value: 'bar',
-            createRevision: 42,
-            modRevision: 42,
-            version: 1,
-            time: '2026-05-04T09:00:00.000Z',
-            token: null,
-          },
-        ],
-        next: null,
-        revision: 43,
-      },
-    ],
+    id: 'KeyDetails',
+    description: 'With `meta`: the fields of an `Item`. With `history`: `key`, `changes`, `next` and `revision`.',
+    type: undefined,
   });
 
-export const rangeSchema = z
-  .object({
-    items: z
-      .array(z.object({ key: z.string(), value: jsonValue.optional(), ...revisions, ...lifetime }))
-      .meta({ description: 'In byte order of the keys; without the values if keysOnly is set.' }),
-    next: z.string().nullable().meta({ description: 'Give it as `after` for the next page; null on the last one.' }),
-    revision,
-  })
-  .meta({ examples: [{ items: [shownKey], next: null, revision: 42 }] });
+/**
+ * JSON response of `GET /key/{path}`. OpenAPI cannot select a schema by a query parameter, and a branch for any JSON value would erase the
+ * types of generated clients. So the second branch admits every object, such as that of a key named `version`, and the first has no
+ * `type`, which admits the numbers and arrays of `raw`.
+ */
+export const readSchema = z
+  .union([
+    keyDetailsSchema,
+    z.object({}).meta({ id: 'KeyValue', description: 'One property: the key with its value.' }),
+  ])
+  .meta({
+    id: 'KeyRead',
+    description: '`KeyValue` by default, `KeyDetails` with `meta` or `history`, and the bare value with `raw`.',
+  });
 
-export const countSchema = z
-  .object({ count: z.int().min(0), revision })
-  .meta({ examples: [{ count: 1, revision: 42 }] });
+export const rawStringSchema = z
+  .string()
+  .meta({ id: 'RawString', description: 'With `raw`: a string value without its quotes.', examples: ['bar'] });
+
+const deletion = { revision: 43, type: 'delete', reason: 'expired', time: '2026-05-04T12:30:00.000Z', token: null };
+
+export const readExamples = {
+  plain: { summary: 'By default', value: { foo: 'bar' } },
+  meta: { summary: 'With meta', value: item },
+  history: { summary: 'With history', value: { key: 'foo', changes: [deletion], next: 43, revision: 43 } },
+};

@@ -11,7 +11,7 @@ export const transactionExamples = {
     },
   },
   transfer: {
-    summary: 'Transfer 30 from one account to the other, if both are as they were read',
+    summary: 'Transfer 30 between two accounts if neither has changed',
     value: {
       if: [
         { key: 'accounts/alice', value: 100 },
@@ -35,7 +35,7 @@ export const transactionExamples = {
     },
   },
   rollBack: {
-    summary: 'Return a key to an old value, unless somebody else has changed it',
+    summary: 'Roll back a key unless another client has changed it',
     description: '`GET /key/config/pool?revision=1` returns the value that the key had at revision 1.',
     value: {
       if: [{ key: 'config/pool', value: 50 }],

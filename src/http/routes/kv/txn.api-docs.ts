@@ -1,11 +1,11 @@
 import { applyDecorators } from '@nestjs/common';
-import { ApiBody, ApiOperation, ApiResponse } from '@nestjs/swagger';
-import { ApiProblems, requestIdHeader } from '../../index.js';
+import { ApiBody, ApiOperation } from '@nestjs/swagger';
+import { ApiJsonResponse, ApiProblems, schemaRef } from '../../index.js';
 import { ApiWrite, valueProblems, writeProblems } from './key.api-docs.js';
 import { transactionResultSchema, transactionSchema } from './txn.dto.js';
 import { transactionExamples } from './txn-examples.js';
 
-const body = { required: true, standardSchema: transactionSchema, examples: transactionExamples };
+const body = { required: true, schema: schemaRef(transactionSchema), examples: transactionExamples };
 
 /** `POST /txn`. */
 export function ApiRunTransaction(): MethodDecorator {
@@ -13,15 +13,10 @@ export function ApiRunTransaction(): MethodDecorator {
     ApiOperation({
       summary: 'Run a transaction',
       description:
-        'If all conditions of `if` hold, the operations of `then` run, otherwise those of `else`, in one atomic step. All conditions, also of inner transactions, are decided before the first write. Each operation sees the writes before it, and all writes get one revision. Only the two branches of one transaction may write the same key.',
+        'Atomically runs `then` if all conditions in `if` hold, and `else` otherwise. All conditions, including nested ones, are evaluated before the first write. Each operation sees earlier writes, and all writes share one revision. Two operations may write the same key only in opposite branches of a transaction.',
     }),
     ApiBody(body),
-    ApiResponse({
-      status: 200,
-      description: 'One of the branches ran.',
-      headers: requestIdHeader,
-      standardSchema: transactionResultSchema,
-    }),
+    ApiJsonResponse('One of the branches ran.', transactionResultSchema),
     ApiWrite(),
     ApiProblems([
       ...writeProblems,
@@ -29,7 +24,7 @@ export function ApiRunTransaction(): MethodDecorator {
       'INVALID_KEY',
       'EMPTY_WRITE',
       'RESULT_TOO_LARGE',
-      'UPGRADE_PENDING',
+      'LEASE_NOT_FOUND',
     ]),
   );
 }

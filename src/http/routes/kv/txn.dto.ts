@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { metaKeySchema, revision } from './key.dto.js';
+import { itemSchema, jsonValue, nextKey, revision } from './key.dto.js';
 import { LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX } from '../shared/read-options.js';
 import {
   transactionConditionsMax,
@@ -8,38 +8,40 @@ import {
 } from '../../../state-machine/index.js';
 
 const key = z.string().min(1).meta({ description: 'The key, not percent-encoded.' });
-const jsonValue = z.unknown().meta({ description: 'Any JSON value.' });
 const number = z.int().min(0).max(Number.MAX_SAFE_INTEGER).optional();
 
 const conditionSchema = z
   .strictObject({
     key,
-    exists: z.boolean().optional().meta({ description: 'Whether there is such a key.' }),
+    exists: z.boolean().optional().meta({ description: 'Whether the key exists.' }),
     value: jsonValue.optional().meta({
-      description:
-        'Compared as JSON text: white space between tokens and the way of escaping do not count, `1.0` is not `1`.',
+      description: 'Compared as JSON text, ignoring whitespace and escaping. `1.0` does not equal `1`.',
     }),
-    modRevision: number.meta({ description: 'Revision of the last write of the key; 0 if there is no such key.' }),
-    createRevision: number.meta({ description: 'Revision of the write that made the key; 0 if there is none.' }),
-    version: number.meta({ description: 'Number of writes since the key was made; 0 if there is none.' }),
-    lease: z.string().nullable().optional().meta({ description: 'The lease that the key has; null: none.' }),
+    modRevision: number.meta({ description: 'Revision of the last write to the key; 0 if it does not exist.' }),
+    createRevision: number.meta({ description: 'Revision at which the key was created; 0 if it does not exist.' }),
+    version: number.meta({ description: 'Number of writes since the key was created; 0 if it does not exist.' }),
+    lease: z
+      .string()
+      .nullable()
+      .optional()
+      .meta({ description: 'The lease that the key is attached to, or null for none.' }),
     is: z
       .enum(['=', '!=', '<', '>'])
       .default('=')
-      .meta({ description: '`<` and `>` only for revisions and versions: less, and more, than what is given.' }),
+      .meta({ description: 'Comparison operator. `<` and `>` apply only to revisions and versions.' }),
   })
   .meta({
     id: 'Condition',
     description:
-      'About one key, and one of exists, value, modRevision, createRevision, version, lease. Without the key none on its value holds.',
+      'Tests one of `exists`, `value`, `modRevision`, `createRevision`, `version` or `lease`. A `value` condition on a missing key is always false.',
   });
 
 const lockConditionSchema = z
   .strictObject({
     lock: z.string().meta({ description: 'Name of a lock.' }),
-    fence: z.int().min(0).meta({ description: 'The fence that came with the lock.' }),
+    fence: z.int().min(0).meta({ description: 'The fencing token returned when the lock was acquired.' }),
   })
-  .meta({ id: 'LockCondition', description: 'The lock is held with this fence.' });
+  .meta({ id: 'LockCondition', description: 'True if the lock is held with this fencing token.' });
 
 const conditionsSchema = z.array(z.union([conditionSchema, lockConditionSchema])).optional();
 
@@ -50,27 +52,27 @@ const operationSchema = z
         op: z.literal('put'),
         key,
         value: jsonValue,
-        ttl: z.string().optional().meta({ description: 'The key goes so long after its last such write: `30s`.' }),
-        lease: z.string().optional().meta({ description: 'The key goes with this lease.' }),
+        ttl: z.string().optional().meta({ description: 'Time to live, such as `30s`.' }),
+        lease: z.string().optional().meta({ description: 'Attaches the key to this lease.' }),
       })
-      .meta({ title: 'put' }),
-    z.strictObject({ op: z.literal('delete'), key }).meta({ title: 'delete' }),
+      .meta({ id: 'PutOperation' }),
+    z.strictObject({ op: z.literal('delete'), key }).meta({ id: 'DeleteOperation' }),
     z
       .strictObject({
         op: z.literal('deletePrefix'),
-        prefix: z.string().min(1).meta({ description: 'All keys that begin with it are deleted.' }),
+        prefix: z.string().min(1).meta({ description: 'Deletes all keys with this prefix.' }),
       })
-      .meta({ title: 'deletePrefix' }),
-    z.strictObject({ op: z.literal('get'), key }).meta({ title: 'get' }),
+      .meta({ id: 'DeletePrefixOperation' }),
+    z.strictObject({ op: z.literal('get'), key }).meta({ id: 'GetOperation' }),
     z
       .strictObject({
         op: z.literal('list'),
-        prefix: z.string().meta({ description: 'Empty: all keys.' }),
+        prefix: z.string().meta({ description: 'An empty prefix matches all keys.' }),
         after: z.string().optional().meta({ description: 'Only keys after this one.' }),
         limit: z.int().min(1).max(LIST_LIMIT_MAX).default(LIST_LIMIT_DEFAULT),
-        keysOnly: z.boolean().default(false).meta({ description: 'Leaves the values out.' }),
+        keysOnly: z.boolean().default(false).meta({ description: 'Omits the values.' }),
       })
-      .meta({ title: 'list' }),
+      .meta({ id: 'ListOperation' }),
     z
       .strictObject({
         op: z.literal('txn'),
@@ -82,40 +84,37 @@ const operationSchema = z
           return z.array(operationSchema).optional();
         },
       })
-      .meta({ title: 'txn', description: 'A transaction inside this one.' }),
+      .meta({ id: 'TxnOperation', description: 'A nested transaction.' }),
   ])
   .meta({ id: 'Operation' });
 
 /** Body of `POST /txn`. */
 export const transactionSchema = z
   .strictObject({
-    if: conditionsSchema.meta({ description: 'Default: none, so that `then` runs.' }),
+    if: conditionsSchema.meta({ description: 'Without conditions, `then` runs.' }),
     then: z.array(operationSchema).optional().meta({ description: 'Runs in order if all conditions hold.' }),
     else: z.array(operationSchema).optional().meta({ description: 'Runs in order if a condition does not hold.' }),
   })
   .meta({
     id: 'Transaction',
-    description: `At most ${transactionOperationsMax} operations and ${transactionConditionsMax} conditions, ${transactionDepthMax} transactions deep, all inner ones included.`,
+    description: `At most ${transactionOperationsMax} operations and ${transactionConditionsMax} conditions in total, nested at most ${transactionDepthMax} deep.`,
   });
 
 const resultSchema = z
   .union([
-    z.object({ revision }).meta({ title: 'put' }),
+    z.object({ revision }).meta({ id: 'PutOperationResult' }),
     z
-      .object({ deleted: z.int().min(0).meta({ description: 'How many keys there were.' }) })
-      .meta({ title: 'delete, deletePrefix' }),
+      .object({ deleted: z.int().min(0).meta({ description: 'Number of keys deleted.' }) })
+      .meta({ id: 'DeleteOperationResult' }),
     z
-      .object({ item: metaKeySchema.nullable().meta({ description: 'Null if there is no such key.' }) })
-      .meta({ title: 'get' }),
+      .object({ item: itemSchema.nullable().meta({ description: 'Null if there is no such key.' }) })
+      .meta({ id: 'GetOperationResult' }),
     z
       .object({
-        items: z.array(metaKeySchema.partial({ value: true })),
-        next: z
-          .string()
-          .nullable()
-          .meta({ description: 'Give it as `after` for the next page; null on the last one.' }),
+        items: z.array(itemSchema),
+        next: nextKey,
       })
-      .meta({ title: 'list' }),
+      .meta({ id: 'ListOperationResult' }),
     z
       .object({
         succeeded: z.boolean(),
@@ -123,18 +122,21 @@ const resultSchema = z
           return z.array(resultSchema);
         },
       })
-      .meta({ title: 'txn' }),
+      .meta({ id: 'TxnOperationResult' }),
   ])
   .meta({ id: 'OperationResult' });
 
 /** Answer of `POST /txn`. */
 export const transactionResultSchema = z
   .object({
-    succeeded: z.boolean().meta({ description: 'Whether all conditions held: `then` ran, otherwise `else`.' }),
+    succeeded: z.boolean().meta({ description: 'True if `then` ran, false if `else` ran.' }),
     revision,
     results: z.array(resultSchema).nullable().meta({
       description:
-        'One for each operation that ran, in order. Null in a repetition under the same Idempotency-Key if they are longer than 1 KiB.',
+        'One result per executed operation, in order. Null on a retry with the same `Idempotency-Key` if the results exceed 1 KiB.',
     }),
   })
-  .meta({ examples: [{ succeeded: true, revision: 42, results: [{ revision: 42 }, { deleted: 1 }, { item: null }] }] });
+  .meta({
+    id: 'TransactionResult',
+    examples: [{ succeeded: true, revision: 42, results: [{ revision: 42 }, { deleted: 1 }, { item: null }] }],
+  });

@@ -1,30 +1,20 @@
 import { applyDecorators } from '@nestjs/common';
-import { ApiBody, ApiOperation, ApiParam, ApiResponse } from '@nestjs/swagger';
-import { z } from 'zod';
+import { ApiBody, ApiOperation, ApiParam } from '@nestjs/swagger';
 import {
   ApiIdempotency,
+  ApiJsonResponse,
   ApiOption,
   ApiProblems,
   ApiReadLevel,
   ApiTimeout,
   bodyProblems,
-  jsonSchema,
   leaseWriteProblems,
-  requestIdHeader,
+  schemaRef,
   waitingProblems,
 } from '../../index.js';
 import type { ProblemCode } from '../../index.js';
-import { leaseBodySchema } from './lease.dto.js';
-
-const lease = z.string().meta({ description: 'Hexadecimal digits.' });
-const ttlMs = z.number().int().meta({ description: 'Its whole time. Count it from the sending of the request.' });
-const grantedSchema = z.object({ lease, ttlMs }).meta({ examples: [{ lease: '04f1c09a77b3e2', ttlMs: 30_000 }] });
-const shownSchema = z.object({ lease, ttlMs, remainingMs: z.number().int() });
-const listSchema = z.object({
-  leases: z.array(shownSchema),
-  next: z.string().nullable().meta({ description: 'The `after` of the next page; null if there is none.' }),
-});
-const revokedSchema = z.object({ revision: z.number().int(), deleted: z.number().int() });
+import { deletedSchema } from '../kv/key.dto.js';
+import { leaseBodySchema, leaseDetailsSchema, leasePageSchema, leaseSchema } from './lease.dto.js';
 
 const problems: readonly ProblemCode[] = [...waitingProblems, 'UPGRADE_PENDING'];
 
@@ -32,13 +22,13 @@ const problems: readonly ProblemCode[] = [...waitingProblems, 'UPGRADE_PENDING']
 export function ApiGrantLease(): MethodDecorator {
   return applyDecorators(
     ApiOperation({
-      summary: 'Get a lease',
-      description: 'Keys that are written with it go when it ends, unless it is kept alive.',
+      summary: 'Grant a lease',
+      description: 'The lease expires unless it is kept alive. Keys attached to it are then deleted.',
     }),
-    ApiBody({ required: true, schema: jsonSchema(leaseBodySchema, 'input') }),
-    ApiIdempotency('the same request with the same key gets the same lease, for as long as it lasts.'),
+    ApiBody({ required: true, schema: schemaRef(leaseBodySchema) }),
+    ApiIdempotency('A retry with the same key returns the same lease until it expires.'),
     ApiTimeout(),
-    ApiResponse({ status: 200, description: 'The lease.', headers: requestIdHeader, standardSchema: grantedSchema }),
+    ApiJsonResponse('The lease.', leaseSchema),
     ApiProblems([...leaseWriteProblems, ...bodyProblems, 'LEASE_NOT_FOUND']),
   );
 }
@@ -46,10 +36,10 @@ export function ApiGrantLease(): MethodDecorator {
 /** `POST /lease/{id}/keepalive`. */
 export function ApiKeepAlive(): MethodDecorator {
   return applyDecorators(
-    ApiOperation({ summary: 'Keep a lease alive', description: 'Its whole time begins again.' }),
+    ApiOperation({ summary: 'Keep a lease alive', description: 'Resets the time to live.' }),
     ApiLeaseId(),
     ApiTimeout(),
-    ApiResponse({ status: 200, description: 'The lease.', headers: requestIdHeader, standardSchema: grantedSchema }),
+    ApiJsonResponse('The lease.', leaseSchema),
     ApiProblems([...leaseWriteProblems, 'LEASE_NOT_FOUND']),
   );
 }
@@ -60,12 +50,7 @@ export function ApiShowLease(): MethodDecorator {
     ApiOperation({ summary: 'Show a lease and its keys' }),
     ApiLeaseId(),
     ApiReadLevel(),
-    ApiResponse({
-      status: 200,
-      description: 'The lease.',
-      headers: requestIdHeader,
-      standardSchema: shownSchema.extend({ keys: z.array(z.string()) }),
-    }),
+    ApiJsonResponse('The lease.', leaseDetailsSchema),
     ApiProblems([...problems, 'INVALID_LEVEL', 'TIMEOUT', 'LEASE_NOT_FOUND']),
   );
 }
@@ -74,14 +59,9 @@ export function ApiShowLease(): MethodDecorator {
 export function ApiListLeases(): MethodDecorator {
   return applyDecorators(
     ApiOperation({ summary: 'List leases' }),
-    ApiOption('after', 'Begins after this lease.', { type: 'string' }),
+    ApiOption('after', 'Only leases after this ID.', { type: 'string' }),
     ApiReadLevel(),
-    ApiResponse({
-      status: 200,
-      description: 'A page of leases.',
-      headers: requestIdHeader,
-      standardSchema: listSchema,
-    }),
+    ApiJsonResponse('A page of leases.', leasePageSchema),
     ApiProblems([...problems, 'INVALID_LEVEL', 'TIMEOUT']),
   );
 }
@@ -89,14 +69,19 @@ export function ApiListLeases(): MethodDecorator {
 /** `DELETE /lease/{id}`. */
 export function ApiRevokeLease(): MethodDecorator {
   return applyDecorators(
-    ApiOperation({ summary: 'End a lease', description: 'Its keys go in one revision.' }),
+    ApiOperation({ summary: 'Revoke a lease', description: 'Deletes all its keys in one revision.' }),
     ApiLeaseId(),
     ApiTimeout(),
-    ApiResponse({ status: 200, description: 'Done.', headers: requestIdHeader, standardSchema: revokedSchema }),
+    ApiIdempotency(),
+    ApiJsonResponse('Revoked.', deletedSchema),
     ApiProblems([...leaseWriteProblems, 'LEASE_NOT_FOUND']),
   );
 }
 
 function ApiLeaseId(): MethodDecorator {
-  return ApiParam({ name: 'id', description: 'The lease.', schema: { type: 'string', pattern: '^[0-9a-f]{1,14}$' } });
+  return ApiParam({
+    name: 'id',
+    description: 'The lease ID returned by `POST /lease` or with a lock.',
+    schema: { type: 'string', pattern: '^[0-9a-f]{1,14}$', example: '04f1c09a77b3e2' },
+  });
 }

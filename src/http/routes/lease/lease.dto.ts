@@ -5,9 +5,27 @@ export const leaseBodySchema = z
   .strictObject({
     ttl: z
       .string({ error: 'Give it with its unit, such as "30s".' })
-      .meta({ description: 'How long it lasts without a keepalive, with a unit.' }),
+      .meta({ description: 'Time to live, with a unit: from `1s` to `365d`.' }),
   })
-  .meta({ examples: [{ ttl: '30s' }] });
+  .meta({ id: 'LeaseRequest', examples: [{ ttl: '30s' }] });
 
 /** Body of a keepalive, if it has one. */
 export const noBodySchema = z.strictObject({});
+
+export const leaseSchema = z
+  .object({
+    lease: z.string().meta({ description: 'Lease ID, in hexadecimal.' }),
+    ttlMs: z.int().meta({ description: 'Time to live. Count it from when you sent the request.' }),
+  })
+  .meta({ id: 'Lease', examples: [{ lease: '04f1c09a77b3e2', ttlMs: 30_000 }] });
+
+const leaseStatusSchema = leaseSchema.extend({ remainingMs: z.int() }).meta({ id: 'LeaseStatus' });
+
+export const leaseDetailsSchema = leaseStatusSchema.extend({ keys: z.array(z.string()) }).meta({ id: 'LeaseDetails' });
+
+export const leasePageSchema = z
+  .object({
+    leases: z.array(leaseStatusSchema),
+    next: z.string().nullable().meta({ description: 'Pass it as `after` for the next page. Null on the last page.' }),
+  })
+  .meta({ id: 'LeasePage' });

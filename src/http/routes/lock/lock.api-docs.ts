@@ -1,51 +1,22 @@
 import { applyDecorators } from '@nestjs/common';
-import { ApiBody, ApiOperation, ApiParam, ApiResponse } from '@nestjs/swagger';
-import { z } from 'zod';
+import { ApiBody, ApiOperation, ApiParam, ApiQuery } from '@nestjs/swagger';
 import {
+  ApiIdempotency,
+  ApiJsonResponse,
   ApiOption,
   ApiOptionalHeader,
-  ApiIdempotency,
   ApiProblems,
   ApiReadLevel,
   ApiTimeout,
   bodyProblems,
-  jsonSchema,
   leaseWriteProblems,
-  requestIdHeader,
+  revisionParameter,
+  schemaRef,
   waitingProblems,
 } from '../../index.js';
 import type { ProblemCode } from '../../index.js';
-
-/** What lock-body.ts reads. */
-const lockBodySchema = z
-  .strictObject({
-    ttl: z
-      .string()
-      .optional()
-      .meta({ description: 'The lock is lost this long after the last keepalive of its lease.' }),
-    lease: z.string().optional().meta({ description: 'Takes the lock with this lease instead of a new one.' }),
-    value: z.unknown().optional().meta({ description: 'For whoever asks who holds the lock.' }),
-  })
-  .meta({ examples: [{ ttl: '30s', value: 'host-7' }] });
-
-const name = z.string();
-const fence = z
-  .number()
-  .int()
-  .meta({ description: 'Grows with each holder. Send it with every write under the lock.' });
-const lockedSchema = z
-  .object({
-    name,
-    fence,
-    lease: z.string().meta({ description: 'Keep it alive, or the lock is lost.' }),
-    ttlMs: z
-      .number()
-      .int()
-      .meta({ description: 'Time of the lease. Count it from the sending of the request plus waitedMs.' }),
-    waitedMs: z.number().int(),
-  })
-  .meta({ examples: [{ name: 'jobs/nightly', fence: 57, lease: '04f1c09a77b3e2', ttlMs: 30_000, waitedMs: 3 }] });
-const holderSchema = z.object({ name, fence, value: z.unknown() });
+import { writtenSchema } from '../kv/key.dto.js';
+import { holderSchema, lockBodySchema, lockSchema } from './lock.dto.js';
 
 const problems: readonly ProblemCode[] = [...waitingProblems, 'UPGRADE_PENDING', 'INVALID_KEY'];
 const writeProblems: readonly ProblemCode[] = [...leaseWriteProblems, 'INVALID_KEY', 'LOCK_LOST'];
@@ -54,24 +25,25 @@ const writeProblems: readonly ProblemCode[] = [...leaseWriteProblems, 'INVALID_K
 export function ApiAcquireLock(): MethodDecorator {
   return applyDecorators(
     ApiOperation({
-      summary: 'Take a lock',
-      description: 'Who asks first gets it first. The same lease gets the same lock again.',
+      summary: 'Acquire a lock',
+      description:
+        "Waiters acquire the lock in order of arrival. A request with the holder's lease returns the same lock.",
     }),
     ApiLockName(),
-    ApiBody({ required: true, schema: jsonSchema(lockBodySchema, 'input') }),
-    ApiOption('wait', 'How long to wait for the lock, besides `timeout`. Default: not at all.', {
+    ApiBody({ required: true, schema: schemaRef(lockBodySchema) }),
+    ApiOption('wait', 'How long to wait for the lock, in addition to `timeout`, such as `20s`. Default: no waiting.', {
       type: 'string',
       pattern: '^\\d{1,6}(ms|s|m)$',
     }),
-    ApiIdempotency('the same request with the same key goes on with the same lease, and keeps its place.'),
+    ApiIdempotency('A retry with the same key keeps its lease and its position in the queue.'),
     ApiOptionalHeader(
       'Raftdb-Last-Attempt',
-      'Cancels the request with this `Idempotency-Key`, unless the response is the lock. Not with `wait`.',
+      'Cancels the request with this `Idempotency-Key`, unless the response grants the lock. Cannot be combined with `wait`.',
       { type: 'string', enum: ['true', 'false'] },
     ),
     ApiTimeout(),
-    ApiResponse({ status: 200, description: 'The lock.', headers: requestIdHeader, standardSchema: lockedSchema }),
-    ApiProblems([...writeProblems, ...bodyProblems, 'LOCKED', 'LEASE_NOT_FOUND']),
+    ApiJsonResponse('The lock.', lockSchema),
+    ApiProblems([...writeProblems, ...bodyProblems, 'VALUE_TOO_LARGE', 'LOCKED', 'LEASE_NOT_FOUND']),
   );
 }
 
@@ -81,7 +53,7 @@ export function ApiShowLock(): MethodDecorator {
     ApiOperation({ summary: 'Show who holds a lock' }),
     ApiLockName(),
     ApiReadLevel(),
-    ApiResponse({ status: 200, description: 'The holder.', headers: requestIdHeader, standardSchema: holderSchema }),
+    ApiJsonResponse('The holder.', holderSchema),
     ApiProblems([...problems, 'INVALID_LEVEL', 'TIMEOUT', 'NOT_LOCKED']),
   );
 }
@@ -89,16 +61,17 @@ export function ApiShowLock(): MethodDecorator {
 /** `DELETE /lock/{path}`. */
 export function ApiReleaseLock(): MethodDecorator {
   return applyDecorators(
-    ApiOperation({ summary: 'Give a lock back', description: 'The next request that waits gets it.' }),
+    ApiOperation({ summary: 'Release a lock', description: 'The next waiter acquires it.' }),
     ApiLockName(),
-    ApiOption('fence', 'The fence that came with the lock. Required.', { type: 'integer', minimum: 1 }),
-    ApiTimeout(),
-    ApiResponse({
-      status: 200,
-      description: 'Done.',
-      headers: requestIdHeader,
-      standardSchema: z.object({ revision: z.number().int() }),
+    ApiQuery({
+      name: 'fence',
+      required: true,
+      description: 'The fencing token returned when the lock was acquired.',
+      schema: { ...revisionParameter, minimum: 1, example: 57 },
     }),
+    ApiIdempotency(),
+    ApiTimeout(),
+    ApiJsonResponse('Released.', writtenSchema),
     ApiProblems([...writeProblems, 'TIMEOUT']),
   );
 }
@@ -106,8 +79,7 @@ export function ApiReleaseLock(): MethodDecorator {
 function ApiLockName(): MethodDecorator {
   return ApiParam({
     name: 'path',
-    description: 'The name of the lock, by the rules of a key.',
-    schema: { type: 'string', minLength: 1 },
-    example: 'jobs/nightly',
+    description: 'The lock name. The rules for keys apply.',
+    schema: { type: 'string', minLength: 1, example: 'locks/report' },
   });
 }

@@ -3,12 +3,14 @@ import { ApiBody, ApiOperation, ApiParam, ApiResponse } from '@nestjs/swagger';
 import type { z } from 'zod';
 import {
   ApiIdempotency,
+  ApiJsonResponse,
+  ApiOpenProblems,
   ApiProblems,
   ApiReadLevel,
   ApiTimeout,
   bodyProblems,
-  jsonSchema,
   requestIdHeader,
+  schemaRef,
   waitingProblems,
 } from '../../index.js';
 import type { ProblemCode } from '../../index.js';
@@ -32,13 +34,13 @@ interface RouteText {
 
 /** A request that changes tokens or rights. @param body - Missing: it has none. */
 export function ApiRightsChange({ answer, ...text }: RouteText, body?: z.ZodType): MethodDecorator {
-  const ofBody = body === undefined ? [] : [ApiBody({ required: true, schema: jsonSchema(body, 'input') })];
+  const ofBody = body === undefined ? [] : [ApiBody({ required: true, schema: schemaRef(body) })];
   return applyDecorators(
     ApiOperation(text),
     ...ofBody,
     ApiTimeout(),
-    ApiIdempotency('a retry with the same key is applied once and gets the same response. Use a random key.'),
-    ApiResponse({ status: 200, description: 'Done.', headers: requestIdHeader, standardSchema: answer }),
+    ApiIdempotency('A retry with the same key is applied once and gets the same response. Use a random key.'),
+    ApiJsonResponse('Done.', answer),
     ApiProblems([...changeProblems, 'NOT_FOUND', ...(body === undefined ? [] : bodyProblems)]),
   );
 }
@@ -48,17 +50,17 @@ export function ApiRightsView({ answer, ...text }: RouteText, hasLevel = false):
   return applyDecorators(
     ApiOperation(text),
     ...(hasLevel ? [ApiReadLevel()] : []),
-    ApiResponse({ status: 200, description: 'As it is now.', headers: requestIdHeader, standardSchema: answer }),
+    ApiJsonResponse('The current state.', answer),
     ApiProblems(hasLevel ? [...waitingProblems, 'INVALID_LEVEL', 'TIMEOUT'] : []),
   );
 }
 
 /** A request about the cookie of a browser. */
-export function ApiSession(summary: string, description: string): MethodDecorator {
+export function ApiSession(summary: string, description: string, { isOpen = false } = {}): MethodDecorator {
   return applyDecorators(
     ApiOperation({ summary, description }),
     ApiResponse({ status: 204, description: 'Done.', headers: requestIdHeader }),
-    ApiProblems(['CROSS_SITE']),
+    isOpen ? ApiOpenProblems(['CROSS_SITE', 'OVERLOADED', 'SHUTTING_DOWN']) : ApiProblems(['CROSS_SITE']),
   );
 }
 
@@ -66,7 +68,7 @@ export function ApiSession(summary: string, description: string): MethodDecorato
 export function ApiTokenId(): MethodDecorator {
   return ApiParam({
     name: 'id',
-    description: 'The id of the token: the part before the dot.',
-    schema: { type: 'string' },
+    description: 'The token ID: the part before the dot.',
+    schema: { type: 'string', example: '3f9a1c0b7d2e' },
   });
 }

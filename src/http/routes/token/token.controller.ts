@@ -1,6 +1,5 @@
 import { Controller, Delete, Get, HttpCode, Inject, Param, Patch, Post, Put } from '@nestjs/common';
 import { ApiTags } from '@nestjs/swagger';
-import { z } from 'zod';
 import { SETTINGS } from '../../../config/config.module.js';
 import type { Settings } from '../../../config/table/settings.js';
 import { digestOf, sessionSecretOf } from '../../../services/auth/credentials.js';
@@ -19,6 +18,7 @@ import {
   createdTokenSchema,
   newTokenSchema,
   requiredSchema,
+  revokedTokenSchema,
   rightsSchema,
   tokenSchema,
   tokensSchema,
@@ -70,8 +70,8 @@ export class TokenController {
 
   @ApiRightsChange(
     {
-      summary: 'Change what a token allows',
-      description: 'It ends watches that it no longer allows.',
+      summary: 'Change the permissions of a token',
+      description: 'Closes the watches that the token no longer permits.',
       answer: tokenSchema,
     },
     changedTokenSchema,
@@ -85,7 +85,7 @@ export class TokenController {
     return jsonAnswer(await this.tokens.changeRules(request, { id, rules }, this.retriesOf(request, `/token/${id}`)));
   }
 
-  @ApiRightsChange({ summary: 'Revoke a token', answer: z.object({ id: z.string() }) })
+  @ApiRightsChange({ summary: 'Revoke a token', answer: revokedTokenSchema })
   @ApiTokenId()
   @Delete('token/:id')
   @Traits({ access: 'rights' })
@@ -97,7 +97,7 @@ export class TokenController {
 
   @ApiRightsView({
     summary: 'Show whether tokens are required',
-    description: 'And who would be refused if they were, at each node.',
+    description: 'Also lists, for each node, the clients that would be rejected if they were.',
     answer: rightsSchema,
   })
   @Get('rights')
@@ -106,7 +106,7 @@ export class TokenController {
     return this.rights.show(request);
   }
 
-  @ApiRightsChange({ summary: 'Require tokens, or let everybody in again', answer: requiredSchema }, requiredSchema)
+  @ApiRightsChange({ summary: 'Enable or disable authentication', answer: requiredSchema }, requiredSchema)
   @Put('rights')
   @Traits({ access: 'rights' })
   async requireTokens(@ParsedRequest() request: ApiRequest): Promise<Answer> {
@@ -115,7 +115,7 @@ export class TokenController {
     return jsonAnswer({ required });
   }
 
-  @ApiRightsView({ summary: 'Show who would be refused by this node', answer: visitorsSchema })
+  @ApiRightsView({ summary: 'List the unauthorized clients of this node', answer: visitorsSchema })
   @Get('rights/visitors')
   @Traits({ access: 'rights' })
   showVisitors(@ParsedRequest() _request: ApiRequest): Answer {
@@ -123,8 +123,8 @@ export class TokenController {
   }
 
   @ApiSession(
-    'Log a browser in',
-    'Sets a read-only session cookie, which is valid as long as the token of this request. An `EventSource` sends no headers.',
+    'Start a browser session',
+    'Sets a read-only session cookie, which is valid as long as the token of this request. Use it for an `EventSource`, which cannot send headers.',
   )
   @Post('session')
   @HttpCode(204)
@@ -135,7 +135,7 @@ export class TokenController {
     return new Answer(204, ['set-cookie', cookie(value, request.scheme)], null);
   }
 
-  @ApiSession('Log a browser out', 'Deletes the cookie.')
+  @ApiSession('End a browser session', 'Deletes the session cookie.', { isOpen: true })
   @Delete('session')
   @HttpCode(204)
   @Traits({ isOpen: true })

@@ -7,39 +7,48 @@ const visibleName = z
   .regex(/^[\x21-\x7e]{1,128}$/, { error: 'must be 1 to 128 visible ASCII characters without spaces' })
   .refine((name) => name !== rootTokenId, { error: 'must not be that of the root token' })
   .meta({
-    description: 'Whose token it is. Tokens of one name share leases and Idempotency-Keys: so a secret is changed.',
+    description:
+      'The owner of the token. Tokens with the same name share leases and idempotency keys, which allows secret rotation.',
   });
 
 /** One rule of a token. */
-export const ruleSchema = z.union(
-  [
-    z.strictObject({ access: z.literal('admin') }),
-    z.strictObject({
-      access,
-      prefix: z.string().refine((text) => validatePrefix(text).kind === 'valid', { error: 'must be a valid prefix' }),
-    }),
-    z.strictObject({
-      access,
-      key: z.string().refine((text) => validateKey(text).kind === 'valid', { error: 'must be a valid key' }),
-    }),
-  ],
-  { error: 'must be like {"prefix": "a/", "access": "read"}, {"key": "a", "access": "write"} or {"access": "admin"}' },
-);
+export const ruleSchema = z
+  .union(
+    [
+      z.strictObject({ access: z.literal('admin') }),
+      z.strictObject({
+        access,
+        prefix: z.string().refine((text) => validatePrefix(text).kind === 'valid', { error: 'must be a valid prefix' }),
+      }),
+      z.strictObject({
+        access,
+        key: z.string().refine((text) => validateKey(text).kind === 'valid', { error: 'must be a valid key' }),
+      }),
+    ],
+    {
+      error: 'must be like {"prefix": "a/", "access": "read"}, {"key": "a", "access": "write"} or {"access": "admin"}',
+    },
+  )
+  .meta({ id: 'TokenRule' });
 
 const rules = z
   .array(ruleSchema)
   .min(1, { error: 'must have at least one rule' })
   .max(rulesPerTokenMax, { error: `must have at most ${rulesPerTokenMax} rules` })
-  .meta({ description: 'What it allows. Rights add up; nothing is allowed that no rule allows.' });
+  .meta({ description: 'Permissions are additive. Anything that no rule allows is denied.' });
 
 /** Body of `POST /token`. */
 export const newTokenSchema = z
   .strictObject({
     name: visibleName,
     rules,
-    ttl: z.string().optional().meta({ description: 'When it ends, such as 90d. Default: never.' }),
+    ttl: z
+      .string()
+      .optional()
+      .meta({ description: 'Time to live, such as `90d`. By default the token never expires.' }),
   })
   .meta({
+    id: 'TokenRequest',
     examples: [
       {
         name: 'billing',
@@ -53,47 +62,59 @@ export const newTokenSchema = z
   });
 
 /** Body of `PATCH /token/{id}`. */
-export const changedTokenSchema = z.strictObject({ rules });
+export const changedTokenSchema = z
+  .strictObject({ rules })
+  .meta({ id: 'TokenUpdate', examples: [{ rules: [{ prefix: 'billing/', access: 'read' }] }] });
 
 /** Body of `PUT /rights`. */
 export const requiredSchema = z
   .strictObject({ required: z.boolean().meta({ description: 'Whether every request needs a token.' }) })
-  .meta({ examples: [{ required: true }] });
+  .meta({ id: 'AuthSetting', examples: [{ required: true }] });
 
 /** A token without its secret. */
-export const tokenSchema = z.object({
-  id: z.string(),
-  name: z.string(),
-  rules: z.array(ruleSchema),
-  ends: z.iso.datetime().nullable().meta({ description: 'Null: never.' }),
-});
+export const tokenSchema = z
+  .object({
+    id: z.string(),
+    name: z.string(),
+    rules: z.array(ruleSchema),
+    ends: z.iso.datetime().nullable().meta({ description: 'Expiry time. Null if the token never expires.' }),
+  })
+  .meta({ id: 'TokenInfo' });
 
-export const createdTokenSchema = tokenSchema.extend({
-  token: z.string().meta({ description: 'What clients send: the id, a dot and the secret. It is shown once.' }),
-});
+export const createdTokenSchema = tokenSchema
+  .extend({
+    token: z.string().meta({ description: 'The bearer token, `ID.SECRET`. It is shown only once.' }),
+  })
+  .meta({ id: 'CreatedToken' });
 
-export const tokensSchema = z.object({ tokens: z.array(tokenSchema) });
+export const revokedTokenSchema = z.object({ id: z.string() }).meta({ id: 'RevokedToken' });
+
+export const tokensSchema = z.object({ tokens: z.array(tokenSchema) }).meta({ id: 'TokenList' });
 
 /** A client that would be refused if tokens were required. */
-const visitorSchema = z.object({
-  from: z.string().meta({ description: 'Address that its last request came from.' }),
-  request: z.string().meta({ description: 'Method and first part of the path of its last request.' }),
-  token: z.string().nullable().meta({ description: 'Name of its token; null: it had none that is valid.' }),
-  count: z.number().int(),
-  last: z.iso.datetime(),
-});
+const visitorSchema = z
+  .object({
+    from: z.string().meta({ description: 'Source address of its last request.' }),
+    request: z.string().meta({ description: 'Method and first path segment of its last request.' }),
+    token: z.string().nullable().meta({ description: 'Name of its token. Null if it had no valid token.' }),
+    count: z.number().int(),
+    last: z.iso.datetime(),
+  })
+  .meta({ id: 'UnauthorizedClient' });
 
-export const visitorsSchema = z.array(visitorSchema);
+export const visitorsSchema = z.array(visitorSchema).meta({ id: 'UnauthorizedClients' });
 
-export const rightsSchema = z.object({
-  required: z.boolean(),
-  hasRootToken: z.boolean(),
-  nodes: z.array(
-    z.object({
-      id: z.string(),
-      refused: visitorsSchema
-        .nullable()
-        .meta({ description: 'Who would be refused, since the node started. Null: it did not answer.' }),
-    }),
-  ),
-});
+export const rightsSchema = z
+  .object({
+    required: z.boolean(),
+    hasRootToken: z.boolean(),
+    nodes: z.array(
+      z.object({
+        id: z.string(),
+        refused: visitorsSchema.nullable().meta({
+          description: 'Clients seen since the node started that would be rejected. Null if the node did not respond.',
+        }),
+      }),
+    ),
+  })
+  .meta({ id: 'AuthStatus' });

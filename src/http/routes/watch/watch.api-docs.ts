@@ -1,5 +1,5 @@
 import { applyDecorators } from '@nestjs/common';
-import { ApiOperation, ApiProduces, ApiResponse } from '@nestjs/swagger';
+import { ApiOperation, ApiResponse } from '@nestjs/swagger';
 import {
   ApiOption,
   ApiOptionalHeader,
@@ -7,64 +7,67 @@ import {
   ApiReadLevel,
   headersOf,
   requestIdHeader,
+  revisionParameter,
+  schemaRef,
   waitingProblems,
 } from '../../index.js';
+import { eventLinesSchema, eventStreamSchema, pollSchema } from './watch.dto.js';
 
 const texts = { type: 'array', items: { type: 'string' } };
 /** The explorer begins with the example, since it shows an answer only when that has ended. */
 const duration = { type: 'string', pattern: '^\\d{1,6}(ms|s|m)$', example: '10s' };
 
-const description = `Every change of the keys, in the order of revisions, none twice and none left out, at any node.
+const description = `Delivers every change to the watched keys in revision order, without gaps or duplicates, from any node.
 
-| event | means |
+| Event | Meaning |
 |---|---|
-| \`change\` | all matching changes of one revision; with \`more\` the rest of the revision follows |
-| \`synced\` | with \`initial\`: all present keys were sent |
-| \`progress\` | everything up to this revision was sent |
-| \`gone\` | the history does not reach back to the cursor: read the keys anew, then go on from here |
-| \`holder\` | with \`lock\`: who holds it now, or null |
-| \`end\` | the node cannot go on, and says why: connect again |
+| \`change\` | The matching changes of one revision. With \`more\`, the next event continues it. |
+| \`synced\` | With \`initial\`: all existing keys have been sent. |
+| \`progress\` | Everything up to this revision has been sent. |
+| \`gone\` | The cursor is older than the history. Read the keys again, then resume from here. |
+| \`holder\` | With \`lock\`: the current holder, or null. |
+| \`end\` | The node is closing the stream for the given reason. Reconnect. |
 
-An event with an \`id\` is a place from which a client can go on at any node: by \`since\` or \`Last-Event-ID\`.`;
-
-const example = `id: 41
-event: progress
-data: {"revision":41}
-
-id: 42
-event: change
-data: {"revision":42,"changes":[{"type":"put","key":"app/a","value":1,"createRevision":40,"modRevision":42,"version":2},{"type":"delete","key":"app/b","reason":"deleted"}]}
-
-`;
+To resume on any node, pass the last event \`id\` as \`since\` or \`Last-Event-ID\`. The explorer cannot display a stream, so keep \`wait\` set there.`;
 
 /** `GET /watch`. */
 export function ApiWatch(): MethodDecorator {
   return applyDecorators(
-    ApiOperation({ summary: 'Follow changes', description }),
-    ApiOption('key', 'A key to follow. May be repeated. Without key and prefix all keys are followed.', texts),
-    ApiOption('prefix', 'Follows all keys that begin with it. May be repeated.', texts),
-    ApiOption('lock', 'Follows the holder of this lock instead of keys: the present one first.', { type: 'string' }),
-    ApiOption('since', 'Begins after this revision instead of now.', { type: 'integer', minimum: 0 }),
-    ApiOption('initial', 'Sends the present keys first.'),
-    ApiOption('previous', 'Adds the former value to each change.'),
-    ApiOption('keysOnly', 'Leaves the values out.'),
+    ApiOperation({ summary: 'Watch keys or a lock', description }),
+    ApiOption('key', 'A key to watch. Repeatable. Without `key` and `prefix`, all keys are watched.', texts),
+    ApiOption('prefix', 'A prefix to watch. Repeatable.', texts),
+    ApiOption(
+      'lock',
+      'Watches the holder of this lock, starting with the current one. Cannot be combined with `key`, `prefix`, `initial`, `previous` or `keysOnly`.',
+      { type: 'string' },
+    ),
+    ApiOption('since', 'Starts after this revision instead of now. Overrides `initial`.', revisionParameter),
+    ApiOption('initial', 'Sends the existing keys first.', { type: 'boolean', example: true }),
+    ApiOption('previous', 'Adds the previous value to each change.'),
+    ApiOption('keysOnly', 'Omits the values.'),
     ApiOption(
       'wait',
-      'Gives one JSON answer instead of a stream: as soon as there is a change, or after this time without one.',
+      'Long polling: returns one JSON response instead of a stream, at the first change or after this time.',
       duration,
     ),
+    ApiOptionalHeader('Last-Event-ID', 'Resumes after the event with this ID. Overrides `since` and `initial`.'),
     ApiOptionalHeader(
-      'Last-Event-ID',
-      'Id of the last event: the stream goes on after it. Wins over since and initial.',
+      'Accept',
+      '`application/x-ndjson` streams one JSON object per line. Default: server-sent events.',
     ),
-    ApiOptionalHeader('Accept', '`application/x-ndjson`: one JSON object a line. Otherwise server-sent events.'),
     ApiReadLevel(),
-    ApiProduces('text/event-stream', 'application/x-ndjson', 'application/json'),
     ApiResponse({
       status: 200,
-      description: 'The events. With wait: `{"revision": CURSOR, "events": [...]}`.',
-      headers: { ...requestIdHeader, ...headersOf({ 'X-Accel-Buffering': '`no`: nginx passes events on at once.' }) },
-      schema: { type: 'string', example },
+      description: 'One JSON object with `wait`, otherwise a stream.',
+      headers: {
+        ...requestIdHeader,
+        ...headersOf({ 'X-Accel-Buffering': '`no`, which disables buffering in nginx.' }),
+      },
+      content: {
+        'application/json': { schema: schemaRef(pollSchema) },
+        'text/event-stream': { schema: schemaRef(eventStreamSchema) },
+        'application/x-ndjson': { schema: schemaRef(eventLinesSchema) },
+      },
     }),
     ApiProblems([...waitingProblems, 'TIMEOUT', 'INVALID_LEVEL', 'INVALID_KEY', 'REVISION_GONE', 'UPGRADE_PENDING']),
   );

@@ -1,0 +1,29 @@
+import { z } from 'zod';
+
+/** The body of every error. */
+export const problemSchema = z
+  .looseObject({
+    type: z.string().meta({ description: 'A URN derived from the code.' }),
+    title: z.string().meta({ description: 'The same for every error with this code.' }),
+    status: z.int(),
+    detail: z.string().meta({ description: 'What went wrong and what to do about it.' }),
+    code: z.string().meta({ description: 'Stable, machine-readable error code.', examples: ['KEY_NOT_FOUND'] }),
+    requestId: z.string().meta({ description: "Identifies the request in the node's log. Same as `X-Request-Id`." }),
+    holder: z
+      .object({ name: z.string(), fence: z.int(), value: z.unknown() })
+      .nullish()
+      .meta({ description: 'With `LOCKED`: the current holder.' }),
+    rule: z
+      .object({ access: z.string(), key: z.string().optional(), prefix: z.string().optional() })
+      .optional()
+      .meta({ description: 'With `FORBIDDEN`: the permission that the token lacks.' }),
+    revision: z.int().optional().meta({ description: 'With `REVISION_GONE`: the current revision.' }),
+    oldest: z.int().optional().meta({ description: 'With `REVISION_GONE`: the oldest readable revision.' }),
+    checks: z
+      .array(z.object({ name: z.string(), ok: z.boolean(), detail: z.string() }))
+      .optional()
+      .meta({ description: 'With `NOT_READY` and `verbose`: the individual checks.' }),
+    usedBytes: z.int().optional().meta({ description: 'With a 507 caused by the quota: bytes in use.' }),
+    limitBytes: z.int().optional().meta({ description: 'With a 507 caused by the quota: the quota in bytes.' }),
+  })
+  .meta({ id: 'Problem', description: 'An error (RFC 9457). Some codes add further fields.' });
