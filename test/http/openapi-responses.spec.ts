@@ -28,7 +28,9 @@ const succeeded = new Set<string>();
 
 beforeAll(async () => {
   node = await TokenNode.start();
+  // The harness lacks what only the bootstrap report and the feature level need.
   Object.assign(node.http.app.get(NodeLifecycle), { identity: { nodeId: 'node01', instanceId: 'instance-1' } });
+  Object.assign(node.http.raft, { noteEvent: () => undefined });
   contract = new Contract((await node.http.app.inject('/docs/openapi.json')).body);
   routes = operations(node.http).map((parts) => parts.join(' '));
 });
