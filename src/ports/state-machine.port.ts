@@ -43,6 +43,14 @@ export abstract class StateMachine {
    */
   abstract apply(command: AppliedCommand): unknown;
 
+  /**
+   * Like {@link apply}, but may return `Steps` instead of the result. Nothing has changed until the first step is taken, and no other
+   * command may begin before the last.
+   */
+  begin(command: AppliedCommand): unknown {
+    return this.apply(command);
+  }
+
   /** The state as of this call, in pieces of at most 64 KiB. Each piece is created when it is taken. */
   abstract snapshot(): SnapshotPieces;
 

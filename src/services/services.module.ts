@@ -52,7 +52,9 @@ export class ServicesModule {
     metrics.onScrape(() => {
       metrics.keys.set(store.keyCount);
       metrics.historyBytes.set(store.historyBytes);
-      metrics.historyOldest.set(store.oldestRevision);
+      if (!store.isBusy) {
+        metrics.historyOldest.set(store.oldestRevision);
+      }
       metrics.leases.set(store.leaseCount);
       metrics.lockWaits.set(locks.waitingCount);
       metrics.watches.set(watches.readerCount);

@@ -1,5 +1,6 @@
 import { extraOf, lifetimeRefusal } from './apply-lease.js';
 import { isHeld } from './apply-lock.js';
+import { inPortions, isBulk } from './bulk-commands.js';
 import type {
   Condition,
   DeleteCommand,
@@ -30,14 +31,19 @@ export function applyPut(state: StoreState, command: PutCommand): GrowthResultOf
         lifetime,
         entries.map(({ key }) => key),
       )) ??
-    growthRefusal(state, writtenBytes(command), () => replacedBytes(state, command));
+    growthRefusal(state, writtenBytes(command), () => state.replacedBytes ?? replacedBytes(state, command));
   if (refusal) {
     return refusal;
   }
-  const extra = extraOf(state, lifetime);
   state.revision += 1;
-  for (const { key, value } of entries) {
-    keys.write({ key, value, extra }, state.revision);
+  if (isBulk(command)) {
+    state.deferred.add(
+      inPortions(command, (portion) => {
+        writeEntries(state, portion);
+      }),
+    );
+  } else {
+    writeEntries(state, command);
   }
   return { kind: 'written', revision: state.revision };
 }
@@ -52,7 +58,7 @@ export function applyDelete(state: StoreState, { key, condition }: DeleteCommand
 }
 
 export function applyDeletePrefix(state: StoreState, { prefix }: DeletePrefixCommand): Result<'deleted'> {
-  return deleted(state, state.keys.deletePrefix(prefix));
+  return deleted(state, deletePrefix(state, prefix));
 }
 
 export function applyTransaction(
@@ -62,6 +68,7 @@ export function applyTransaction(
   const ground = {
     keys: state.keys,
     revision: state.revision,
+    deletePrefix: (prefix: string) => deletePrefix(state, prefix),
     isHeld: (fence: Fence) => isHeld(state, fence),
     refusalOf: (lifetime: Lifetime, keys: readonly string[]) => lifetimeRefusal(state, lifetime, keys),
     growthRefusal: (addedBytes: number, freedBytes: () => number) => growthRefusal(state, addedBytes, freedBytes),
@@ -72,6 +79,19 @@ export function applyTransaction(
     state.revision = result.revision;
   }
   return result;
+}
+
+function writeEntries(state: StoreState, { entries, lifetime }: PutCommand): void {
+  const extra = extraOf(state, lifetime);
+  for (const { key, value } of entries) {
+    state.keys.write({ key, value, extra }, state.revision);
+  }
+}
+
+/** @returns The number of keys that will be deleted. */
+function deletePrefix({ keys, deferred }: StoreState, prefix: string): number {
+  deferred.add(keys.prefixDeletion(prefix));
+  return keys.count(prefix);
 }
 
 function deleted(state: StoreState, count: number): Result<'deleted'> {

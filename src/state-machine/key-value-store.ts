@@ -1,4 +1,5 @@
 import { MalformedBytesError, NewerFormatError } from '../lib/bytes.js';
+import { Steps } from '../lib/steps.js';
 import { applyDelete, applyDeletePrefix, applyPut, applyTransaction } from './apply-keys.js';
 import { applyLease, grantedBefore } from './apply-lease.js';
 import { applyLock, goOnAtLock, grantFreed, holderOf, isHeld } from './apply-lock.js';
@@ -7,6 +8,7 @@ import { applyQuota, hasRoomToRemember, localRefusal } from './apply-quota.js';
 import { accessRefusal, applyRights, commandRefusal } from './apply-rights.js';
 import type { AccessRefusal } from './apply-rights.js';
 import { applyRestore, expireStaging, forgetStaging } from './apply-restore.js';
+import { bulkSteps, isBulk } from './bulk-commands.js';
 import { keyBlocks } from './snapshot/backup-blocks.js';
 import type { BackupContents } from './snapshot/backup-blocks.js';
 import { decodeCommand, freesSpace, isUrgent } from './commands/command-codec.js';
@@ -42,6 +44,12 @@ import type { MemberCapacities } from './state/member-capacities.js';
 import { dataBytes, usedBytes } from './state/usage.js';
 import type { Quota } from './state/usage.js';
 
+interface Applied {
+  readonly index: number;
+  readonly timeMs: number;
+  readonly data: Uint8Array;
+}
+
 /**
  * The replicated key-value data of one node, in memory.
  *
@@ -64,30 +72,36 @@ export class KeyValueStore {
    * @throws NewerFormatError if only a later version knows the command: the state of this node would diverge if it
    *   skipped it.
    */
-  apply(applied: { readonly index: number; readonly timeMs: number; readonly data: Uint8Array }): CommandResult {
-    const envelope = readEnvelope(applied.data);
-    this.state.lastTimeMs = Math.max(this.state.lastTimeMs, applied.timeMs);
-    this.state.entryIndex = applied.index;
-    this.state.tokenName = envelope?.actor?.tokenName ?? '';
-    this.state.requestKey = envelope?.idempotency ? rememberedKey(envelope.idempotency.key, this.state.tokenName) : '';
-    expireStaging(this.state);
-    if (envelope === null) {
-      return { kind: 'malformed' };
-    }
-    const refusal = commandRefusal(this.state, envelope);
-    if (refusal !== null) {
-      return refusal;
-    }
-    this.beginChange();
-    const result =
-      envelope.idempotency === null ? this.execute(envelope) : this.executeOnce(envelope, envelope.idempotency);
-    grantFreed(this.state);
+  apply(applied: Applied): CommandResult {
+    const result = this.decide(applied, readEnvelope(applied.data));
+    this.state.deferred.finish();
     return result;
+  }
+
+  /** Like {@link apply}, but returns the steps of a command that changes many keys. They must end before the next command. */
+  begin(applied: Applied): CommandResult | Steps<CommandResult> {
+    const envelope = readEnvelope(applied.data);
+    return envelope !== null && isBulk(envelope.command)
+      ? new Steps(bulkSteps(this.state, envelope.command, () => this.decide(applied, envelope)))
+      : this.decide(applied, envelope);
+  }
+
+  /**
+   * Whether a command has made only some of its changes. Reading keys, history or checksum then makes the rest at once, which is
+   * correct but stalls the node. Sizes, expiry times and lock places lag instead.
+   */
+  get isBusy(): boolean {
+    return !this.state.deferred.isEmpty;
+  }
+
+  /** Makes a few of the changes that keep the store {@link isBusy}. */
+  step(): void {
+    this.state.deferred.step();
   }
 
   /** The state as of this call, in pieces of at most 64 KiB. Each is created when it is taken, and owns its memory. */
   snapshot(): Iterable<Uint8Array> & { readonly release: () => void } {
-    const frozen = this.state.freeze();
+    const frozen = this.settled.freeze();
     const release = (): void => {
       frozen.keys.release();
       frozen.staging?.keys.release();
@@ -107,7 +121,7 @@ export class KeyValueStore {
   /** All keys as of this call, for a backup. Each block is created when the caller takes it. Replaced values stay until `release`. */
   backup(): BackupContents & { readonly release: () => void } {
     const { revision, level } = this.state;
-    const keys = this.state.keys.freeze();
+    const keys = this.settled.keys.freeze();
     return {
       revision,
       level,
@@ -152,7 +166,7 @@ export class KeyValueStore {
 
   /** 16 hexadecimal digits, equal on all nodes that applied the same commands. Takes constant time. */
   checksum(): string {
-    return this.state.checksum();
+    return this.settled.checksum();
   }
 
   /** Says which commands and formats all members can read, see `levelMax`. Never falls. */
@@ -167,7 +181,7 @@ export class KeyValueStore {
 
   /** The value of a key, undefined if there is no such key. It is a view, valid until the next change. */
   get(key: string): StoredValue | undefined {
-    return this.state.keys.get(key);
+    return this.settled.keys.get(key);
   }
 
   /**
@@ -175,17 +189,17 @@ export class KeyValueStore {
    * Takes time in proportion to the number of items.
    */
   range(request: RangeRequest): RangeResult {
-    return this.state.keys.range(request);
+    return this.settled.keys.range(request);
   }
 
   /** How many keys begin with `prefix`. Visits none of them. */
   count(prefix: string): number {
-    return this.state.keys.count(prefix);
+    return this.settled.keys.count(prefix);
   }
 
   /** The oldest revision that can be read. Below `historyLevel` it is the present one. */
   get oldestRevision(): number {
-    return this.state.hasHistory ? this.state.history.oldest : this.state.revision;
+    return this.state.hasHistory ? this.settled.history.oldest : this.state.revision;
   }
 
   /**
@@ -193,7 +207,7 @@ export class KeyValueStore {
    * {@link oldestRevision} to {@link revision}.
    */
   get past(): Past {
-    return new Past(this.state.keys, this.state.history);
+    return new Past(this.settled.keys, this.state.history);
   }
 
   get keyCount(): number {
@@ -267,14 +281,14 @@ export class KeyValueStore {
 
   /** A lease that has not ended, with the time that is left and its keys in byte order. */
   lease(id: LeaseId): (Lease & { readonly keys: readonly string[] }) | undefined {
-    const { leases, keys, lastTimeMs } = this.state;
+    const { leases, keys, lastTimeMs } = this.settled;
     const lease = leases.find(id, lastTimeMs);
     return lease && { ...lease, keys: keys.lifetimes.withLease(id).map(fromOrderedForm) };
   }
 
   /** When a key goes by itself: with its lease, or after so many milliseconds. Null: it stays for good. */
   lifetimeLeft(key: string): Lifetime | null {
-    const { lease = null, expiresMs = null } = this.state.keys.extraOf(key) ?? {};
+    const { lease = null, expiresMs = null } = this.settled.keys.extraOf(key) ?? {};
     if (lease !== null) {
       return { lease };
     }
@@ -293,7 +307,7 @@ export class KeyValueStore {
 
   /** Who holds a lock; null: nobody. The value is a view, valid until the next change. */
   lockHolder(name: string): (LockHolder & { readonly value: Uint8Array }) | null {
-    const holder = holderOf(this.state, name);
+    const holder = holderOf(this.settled, name);
     const stored = holder === null ? undefined : this.get(holder.key);
     return holder === null || stored === undefined ? null : { ...holder, value: stored.value };
   }
@@ -313,7 +327,10 @@ export class KeyValueStore {
     holder: LockHolder,
     actor: Actor | undefined,
   ): { refusal: AccessRefusal | null; isLeaseBorrowed: boolean } {
-    return { refusal: releaseRefusal(this.state, holder, actor), isLeaseBorrowed: isLeaseBorrowed(this.state, holder) };
+    return {
+      refusal: releaseRefusal(this.settled, holder, actor),
+      isLeaseBorrowed: isLeaseBorrowed(this.state, holder),
+    };
   }
 
   /** The leases that have not ended, by id, from the one after `after` on. */
@@ -340,6 +357,36 @@ export class KeyValueStore {
   /** Size of the remembered results in bytes, as {@link IdempotencyLimits} counts it. */
   get idempotencyBytes(): number {
     return this.state.idempotency.bytes;
+  }
+
+  /** The state with all changes of the present command. */
+  private get settled(): StoreState {
+    this.state.deferred.finish();
+    return this.state;
+  }
+
+  /** Applies a command except for the changes that it defers. */
+  private decide(applied: Applied, envelope: CommandEnvelope | null): CommandResult {
+    const state = this.settled;
+    state.lastTimeMs = Math.max(state.lastTimeMs, applied.timeMs);
+    state.entryIndex = applied.index;
+    state.tokenName = envelope?.actor?.tokenName ?? '';
+    state.requestKey = envelope?.idempotency ? rememberedKey(envelope.idempotency.key, state.tokenName) : '';
+    expireStaging(state);
+    if (envelope === null) {
+      return { kind: 'malformed' };
+    }
+    const refusal = commandRefusal(state, envelope);
+    if (refusal !== null) {
+      return refusal;
+    }
+    this.beginChange();
+    const result =
+      envelope.idempotency === null ? this.execute(envelope) : this.executeOnce(envelope, envelope.idempotency);
+    state.deferred.afterwards(() => {
+      grantFreed(state);
+    });
+    return result;
   }
 
   private executeOnce(envelope: CommandEnvelope, idempotency: Idempotency): CommandResult {

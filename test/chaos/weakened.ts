@@ -69,8 +69,8 @@ export const weakenedBuilds: Readonly<Record<string, WeakenedBuild>> = {
     patches: [
       {
         file: 'state-machine/key-value-store.js',
-        from: 'const frozen = this.state.freeze();',
-        to: 'const frozen = { ...this.state.freeze(), idempotency: new StoreState(this.limits).idempotency };',
+        from: 'const frozen = this.settled.freeze();',
+        to: 'const frozen = { ...this.settled.freeze(), idempotency: new StoreState(this.limits).idempotency };',
       },
     ],
     provoke: {

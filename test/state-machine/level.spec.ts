@@ -168,7 +168,7 @@ describe('records with more than a JSON value', () => {
     const fresh = new StoreState(limits);
     untouched.forEach((record) => fresh.keys.append(record));
     expect(kepts).toEqual([...fresh.keys.freeze().records()]);
-    state.keys.deletePrefix('');
+    Array.from(state.keys.prefixDeletion(''));
     expect(state.keys.checksum).toEqual(new StoreState(limits).keys.checksum);
   });
 

@@ -1,3 +1,4 @@
+import { Steps } from '../../lib/steps.js';
 import type { StateMachine, StateRestore } from '../../ports/state-machine.port.js';
 import type { Entry, LogIndex, SnapshotMetadata, Term } from '../../raft/index.js';
 import { decodeConfiguration, entryBytes } from '../../raft/index.js';
@@ -16,12 +17,20 @@ export interface TermStart {
   readonly revision: number;
 }
 
+/** Identifies the state at one index. */
+interface StateDigest {
+  readonly revision: number;
+  readonly checksum: string;
+}
+
 /** Applies committed entries to the state machine, in order, and answers the callers on this node that waited for them. */
 export class Applier {
   private appliedIndex: LogIndex;
   private bytesSinceSnapshot = 0;
   /** The part of them that the snapshot in progress contains. */
   private bytesInSnapshot = 0;
+  /** The entry after {@link lastApplied} if it is partly applied, and the state before it. */
+  private unfinished: { readonly steps: Steps<unknown>; readonly before: StateDigest } | null = null;
   private capture: Capture | null = null;
   private term: TermStart = { term: 0, revision: 0 };
 
@@ -38,6 +47,18 @@ export class Applier {
     return this.appliedIndex;
   }
 
+  /** Whether the state machine may be ahead of {@link lastApplied}, by one entry. */
+  get isWithinEntry(): boolean {
+    return this.unfinished !== null;
+  }
+
+  /** Of the state at {@link lastApplied}. */
+  get digest(): StateDigest {
+    return (
+      this.unfinished?.before ?? { revision: this.stateMachine.revision(), checksum: this.stateMachine.checksum() }
+    );
+  }
+
   /** The newest term of which this node has applied the first entry. */
   get termStart(): TermStart {
     return this.term;
@@ -51,12 +72,13 @@ export class Applier {
   /**
    * Applies entries that follow each other and the last applied one.
    *
-   * @param mustPause - Asked after each entry; true leaves the rest to a later call.
+   * @param mustPause - Asked after each entry and each step of one; true leaves the rest to a later call.
    */
   apply(entries: readonly Entry[], mustPause?: () => boolean): void {
     for (const entry of entries) {
-      this.applyOne(entry);
-      if (mustPause?.() === true) {
+      // After an entry that took several turns, the reads that waited for it come first.
+      const isResumed = this.isWithinEntry;
+      if (!this.applyOne(entry, mustPause) || isResumed || mustPause?.() === true) {
         break;
       }
     }
@@ -66,6 +88,7 @@ export class Applier {
   /** Installs a received snapshot. @throws MalformedBytesError when it is not valid; the state is unchanged then. */
   install(metadata: SnapshotMetadata, restore: StateRestore): void {
     restore.finish();
+    this.unfinished = null;
     this.appliedIndex = metadata.lastIncludedIndex;
     this.bytesSinceSnapshot = 0;
     this.maybeCapture();
@@ -95,12 +118,22 @@ export class Applier {
     this.bytesSinceSnapshot += this.bytesInSnapshot;
   }
 
-  private applyOne(entry: Entry): void {
-    const result = this.effectOf(entry);
+  /** @returns Whether the entry is applied completely. */
+  private applyOne(entry: Entry, mustPause?: () => boolean): boolean {
+    let result = this.unfinished?.steps ?? this.effectOf(entry);
+    if (result instanceof Steps) {
+      this.unfinished ??= { steps: result, before: this.digest };
+      if (!result.advance(mustPause)) {
+        return false;
+      }
+      result = this.unfinished.steps.result;
+      this.unfinished = null;
+    }
     this.appliedIndex = entry.index;
     this.bytesSinceSnapshot += entryBytes(entry);
     this.maybeCapture();
     this.waiting.proposals.settle(entry, result);
+    return true;
   }
 
   private maybeCapture(): void {
@@ -109,13 +142,13 @@ export class Applier {
       return;
     }
     this.capture = null;
-    capture.take(capture.index === appliedIndex ? this.stateMachine.checksum() : null);
+    capture.take(capture.index === appliedIndex ? this.digest.checksum : null);
   }
 
   private effectOf(entry: Entry): unknown {
     switch (entry.kind) {
       case 'command':
-        return this.stateMachine.apply({ index: entry.index, timeMs: entry.timeMs, data: entry.data });
+        return this.stateMachine.begin({ index: entry.index, timeMs: entry.timeMs, data: entry.data });
       case 'configuration':
         return decodeConfiguration(entry.data);
       case 'noop':

@@ -116,6 +116,11 @@ export class RaftLoop {
     return this.applier.termStart;
   }
 
+  /** See {@link Applier.digest}. */
+  get digest(): Applier['digest'] {
+    return this.applier.digest;
+  }
+
   private take(input: RaftInput): void {
     const { core, ticker } = this.parts;
     const elapsed = ticker.takeElapsed();
@@ -161,7 +166,7 @@ export class RaftLoop {
         return;
       case 'applied':
         core.applied(input.index);
-        if (this.handler.isOutOfTime) {
+        if (this.handler.resume()) {
           // A snapshot begins only between slices, and under load the next slice follows at once.
           this.snapshotter.maybeStart();
         }

@@ -8,8 +8,8 @@ import type { RaftInput } from '../contract/raft-input.js';
 
 /** Carries out a Ready, in its order. */
 export class ReadyHandler {
-  /** Whether the latest slice of entries used up the time for applying. */
-  isOutOfTime = false;
+  /** Whether applying has used up its time and waits for the `applied` input. */
+  private isPaused = false;
 
   /**
    * @param submit - Takes inputs that follow at once; the loop takes them after this Ready.
@@ -67,20 +67,32 @@ export class ReadyHandler {
     return completed.sequence;
   }
 
+  /** Lets applying continue. @returns Whether it had used up its time. */
+  resume(): boolean {
+    const { isPaused } = this;
+    this.isPaused = false;
+    return isPaused;
+  }
+
   private apply(ready: Ready): void {
     if (ready.committed.length === 0) {
       return;
     }
     const { core, applier, effects } = this.parts;
-    const before = applier.lastApplied;
-    this.isOutOfTime = effects.timeApply((mustPause) => {
+    const { lastApplied: before, isWithinEntry: isResumed } = applier;
+    if (this.isPaused) {
+      core.endSliceAt(before);
+      return;
+    }
+    const isOutOfTime = effects.timeApply((mustPause) => {
       applier.apply(ready.committed, mustPause);
       return applier.lastApplied - before;
     });
+    this.isPaused = isOutOfTime || isResumed || applier.isWithinEntry;
     const index = applier.lastApplied;
     core.endSliceAt(index);
     effects.noteApplied();
-    if (this.isOutOfTime || ready.committed.length >= this.applySliceMax) {
+    if (this.isPaused || ready.committed.length >= this.applySliceMax) {
       effects.applyMoreSoon(index);
     } else {
       this.submit({ type: 'applied', index });

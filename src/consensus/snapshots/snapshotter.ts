@@ -63,7 +63,7 @@ export class Snapshotter {
 
   /** Starts a snapshot of the present state if one is due. */
   maybeStart(): void {
-    if (this.isTaking) {
+    if (this.isTaking || this.applier.isWithinEntry) {
       return;
     }
     if (this.isCrowded) {

@@ -1,8 +1,9 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
 import { Injectable } from '@nestjs/common';
 import { ReadTimeoutError, StartingError } from '../../consensus/callers/consensus.errors.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { ReadLevel } from '../../consensus/raft.service.js';
+import { KeyValueStore } from '../../state-machine/index.js';
 import { Deadline } from '../call/call.js';
 import type { Call } from '../call/call.js';
 import { upgradePending } from './refusals.js';
@@ -24,7 +25,13 @@ const pollingIntervalMs = 20;
 /** Waits until the state of this node is current enough for a call. Every method can throw `ConsensusError`. */
 @Injectable()
 export class ReadBarrier {
-  constructor(private readonly raft: RaftService) {}
+  /** Shared by all reads that wait for a busy store. */
+  private settling: Promise<void> | null = null;
+
+  constructor(
+    private readonly raft: RaftService,
+    private readonly store: KeyValueStore,
+  ) {}
 
   /** Resolves in the turn in which the store may be read. @throws Problem UPGRADE_PENDING below `featureLevel`. */
   async wait({ deadline }: Call, { consistency, minRevision }: Freshness, featureLevel = 0): Promise<void> {
@@ -35,6 +42,16 @@ export class ReadBarrier {
     if (minRevision > 0 && this.raft.status().revision < minRevision) {
       await this.raft.waitForRevision(minRevision, deadline);
     }
+    if (this.store.isBusy) {
+      await this.settle();
+      // Refuses if the node has dropped its data meanwhile.
+      await this.raft.read('stale', deadline);
+    }
+  }
+
+  /** Resolves when the store can be read without stalling the node, see `KeyValueStore.isBusy`. */
+  settle(): Promise<void> {
+    return (this.settling ??= this.stepWhileBusy().finally(() => (this.settling = null)));
   }
 
   /** A linearizable wait before a write. It never ends with TIMEOUT, after which a client must assume that the write may have happened. */
@@ -56,6 +73,14 @@ export class ReadBarrier {
     }
     if (this.raft.level < level) {
       throw upgradePending({ current: this.raft.level, required: level });
+    }
+  }
+
+  /** Takes steps itself, because a node that has lost its storage stops applying and still serves stale reads. */
+  private async stepWhileBusy(): Promise<void> {
+    while (this.store.isBusy) {
+      await nextTurn();
+      this.store.step();
     }
   }
 }

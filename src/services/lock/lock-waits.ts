@@ -41,7 +41,9 @@ export class LockWaits implements OnModuleDestroy {
         ({ rights } = store);
         this.requests.stopGone();
       }
-      this.requests.look();
+      if (!store.isBusy) {
+        this.requests.look();
+      }
     });
     this.timer = setInterval(() => {
       this.requests.renew();

@@ -76,7 +76,12 @@ export class LockService {
       asker: randomInt(ASKERS),
       ...(isLast && this.store.level >= lockAttemptsLevel && { isLast: true as const }),
     } as const;
-    const held = this.requireHeld(call, name, await this.attempt(call, command, { ...request, sinceMs }));
+    const outcome = await this.attempt(call, command, { ...request, sinceMs });
+    if (outcome === 'over') {
+      // The refusal names the holder.
+      await this.barrier.settle();
+    }
+    const held = this.requireHeld(call, name, outcome);
     const waitedMs = Math.floor(held.sinceMs - sinceMs);
     return { name, fence: held.fence, lease: leaseText(held.lease), ttlMs: held.ttlMs, waitedMs };
   }

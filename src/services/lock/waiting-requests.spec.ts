@@ -1,4 +1,4 @@
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import { encodeText } from '../../lib/bytes.js';
 import { encodeCommand, KeyValueStore, leaseLevel, lockAttemptsLevel } from '../../state-machine/index.js';
 import type { Command, CommandResult } from '../../state-machine/index.js';
@@ -111,4 +111,35 @@ describe.each([lockAttemptsLevel - 1, lockAttemptsLevel])('at level %d', (level)
     expect(outcomes).toMatchObject([{ fence: 2 }]);
     expect([node.requests.size, node.store.lockHolder('job')?.fence]).toEqual([0, 2]);
   });
+});
+
+test('a change costs only the waiters whose place it concerns', () => {
+  const { node, outcomes } = waitingNode();
+  for (let lease = 3; lease < 200; lease += 1) {
+    const command = { ...request, lease };
+    node.change(command);
+    node.requests.add({ command, sinceMs: 0, isGone: () => false, onEnd: () => undefined });
+  }
+  node.requests.look();
+  node.requests.renew();
+  const lockPlace = jest.spyOn(node.store, 'lockPlace');
+  node.change({ kind: 'put', entries: [{ key: 'other', value: request.value }], condition: null });
+  node.requests.look();
+  expect(lockPlace).not.toHaveBeenCalled();
+  node.change(release);
+  node.requests.look();
+  expect([lockPlace.mock.calls.length, outcomes.length]).toEqual([1, 1]);
+});
+
+test('a waiter notices a grant that arrives in a snapshot', () => {
+  const [{ node, outcomes }, { node: leader }] = [waitingNode(), waitingNode()];
+  node.requests.look();
+  leader.change(release);
+  const reader = node.store.startRestore();
+  for (const piece of leader.store.snapshot()) {
+    reader.add(piece);
+  }
+  reader.finish();
+  node.requests.look();
+  expect(outcomes).toMatchObject([{ fence: 2 }]);
 });

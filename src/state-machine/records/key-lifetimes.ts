@@ -63,6 +63,9 @@ export class KeyLifetimes {
 
   /** Whether a lease stays within {@link keysPerLeaseMax} with these distinct forms added. */
   hasRoomFor(lease: LeaseId, added: readonly string[]): boolean {
+    if (added.length > keysPerLeaseMax) {
+      return false;
+    }
     const forms = this.byLease.get(lease) ?? none;
     const addedForms = new Set(added);
     let excess = forms.size + added.filter((form) => !forms.has(form)).length - keysPerLeaseMax;

@@ -28,6 +28,14 @@ function mapOf(keys: readonly string[]): VersionedMap {
   });
   return map;
 }
+
+/** @returns The number of deleted keys. */
+function deletePrefix(map: VersionedMap, prefix: string): number {
+  const { keyCount } = map;
+  Array.from(map.prefixDeletion(prefix));
+  return keyCount - map.keyCount;
+}
+
 const keyOf = (record: Uint8Array): string => new ByteReader(record).text();
 const keysOf = (map: VersionedMap): string[] => Array.from(map.freeze().records(), keyOf);
 
@@ -153,13 +161,13 @@ describe('prefixes', () => {
   ])('%j is the prefix of %d keys, which go together', (prefix, count) => {
     const map = mapOf(oddKeys);
     expect(map.count(prefix)).toBe(count);
-    expect(map.deletePrefix(prefix)).toBe(count);
+    expect(deletePrefix(map, prefix)).toBe(count);
     expect(keysOf(map)).toEqual(oddKeys.filter((key) => !key.startsWith(prefix)));
     expect(map.keyCount).toBe(oddKeys.length - count);
   });
 
   test('an empty map has none', () => {
-    expect(new VersionedMap().deletePrefix('')).toBe(0);
+    expect(deletePrefix(new VersionedMap(), '')).toBe(0);
     expect(new VersionedMap().count('')).toBe(0);
   });
 });
@@ -173,10 +181,10 @@ describe('checksum and size', () => {
     map.put('d', encodeText('1'), 5);
     expect(map.checksum).not.toEqual(checksum);
     map.delete('d');
-    map.deletePrefix('pre/');
+    deletePrefix(map, 'pre/');
     expect(map.checksum).toEqual(checksum);
     expect(map.byteEstimate).toBe(bytes);
-    map.deletePrefix('');
+    deletePrefix(map, '');
     expect(map.checksum).toEqual(new VersionedMap().checksum);
     expect(map.byteEstimate).toBe(0);
   });
@@ -193,7 +201,7 @@ test('what is frozen stays as it was', () => {
   const map = mapOf(oddKeys);
   const frozen = map.freeze();
   map.put('new', encodeText('1'), 99);
-  map.deletePrefix('a');
+  deletePrefix(map, 'a');
   map.put('ab', encodeText('2'), 100);
   map.delete('constructor');
   expect(Array.from(frozen.records(), keyOf)).toEqual(oddKeys);
@@ -244,7 +252,7 @@ test('what a prefix leaves behind is tidied by the changes after it, however sma
   for (let number = 0; number < 5_500; number += 1) {
     map.put(number % 11 === 0 ? `b${number}` : `a${number}`, value, number + 1);
   }
-  map.deletePrefix('a');
+  deletePrefix(map, 'a');
   for (let revision = 6_000; revision < 6_060; revision += 1) {
     map.put('counter', encodeText('1'), revision);
   }

@@ -234,8 +234,11 @@ export class VersionedMap {
     return this.deleteForms(this.index.expired(nowMs, countMax));
   }
 
-  /** Visits only keys that the observer records and leaves with lock holders. @returns The number of deleted keys. */
-  deletePrefix(prefix: string): number {
+  /**
+   * The steps that delete a prefix. The map must not be read or written between them. They visit only the keys that the observer
+   * records, and leaves with lock holders.
+   */
+  *prefixDeletion(prefix: string): Generator<void, void> {
     const { totals } = this.index;
     const { count, bytes } = totals;
     const leaves = this.index.removePrefix(toOrderedForm(prefix));
@@ -244,11 +247,11 @@ export class VersionedMap {
     for (const leaf of leaves) {
       if (observer !== null || leaf.totals.holderCount > 0) {
         this.reportDeleted(leaf, observer);
+        yield;
       }
       this.garbage.addUnlinked(leaf);
     }
     this.garbage.noteChange(deleted.bytes);
-    return deleted.count;
   }
 
   /** Takes one short step in returning the memory of deleted keys. Invalidates views. @returns Whether there is more to do. */

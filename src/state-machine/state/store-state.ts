@@ -1,3 +1,4 @@
+import { DeferredChanges } from './deferred-changes.js';
 import { IdempotencyTable } from './idempotency-table.js';
 import type { IdempotencyLimits } from './idempotency-table.js';
 import { MemberCapacities } from './member-capacities.js';
@@ -63,6 +64,9 @@ export class StoreState {
   requestKey = '';
   /** Name of the token of the present command; empty if it has none. */
   tokenName = '';
+  /** The cost of the keys that the present put replaces, if it was measured beforehand. */
+  replacedBytes: number | null = null;
+  readonly deferred = new DeferredChanges();
 
   constructor(limits: IdempotencyLimits) {
     this.idempotency = new IdempotencyTable(limits);

@@ -80,7 +80,7 @@ export class PendingWrites {
   }
 
   /** Lets the writes take effect. @returns Whether there were any. */
-  commit(): boolean {
+  commit(deletePrefix: (prefix: string) => void): boolean {
     for (const [key, pending] of this.keys) {
       if (pending === null) {
         this.stored.delete(key);
@@ -89,7 +89,7 @@ export class PendingWrites {
       }
     }
     for (const prefix of this.prefixes) {
-      this.stored.deletePrefix(prefix);
+      deletePrefix(prefix);
     }
     return this.keys.size + this.prefixes.length > 0;
   }

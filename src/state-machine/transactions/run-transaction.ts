@@ -25,6 +25,8 @@ export interface TransactionGround {
   readonly keys: VersionedMap;
   /** That of the store before the transaction. */
   readonly revision: number;
+  /** May take effect only after the transaction has returned. */
+  readonly deletePrefix: (prefix: string) => void;
   readonly isHeld: (fence: Fence) => boolean;
   /** Why these keys cannot be written with this lifetime; null: they can. */
   readonly refusalOf: (lifetime: Lifetime, keys: readonly string[]) => Result<'leaseNotFound' | 'leaseFull'> | null;
@@ -59,7 +61,12 @@ export function runTransaction(
   }
   const results = run.results.take();
   const { succeeded } = decided;
-  return { kind: 'transaction', revision: writes.commit() ? revision + 1 : revision, succeeded, results };
+  return {
+    kind: 'transaction',
+    revision: writes.commit(ground.deletePrefix) ? revision + 1 : revision,
+    succeeded,
+    results,
+  };
 }
 
 /** The keys that are written with leases. */

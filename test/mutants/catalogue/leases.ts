@@ -112,8 +112,8 @@ export const leaseMutants: readonly Mutant[] = [
     edits: [
       {
         file: places,
-        before: '    places.set(place.lease, place);\n',
-        after: '    places.delete(place.lease);\n    places.set(place.lease, place);\n',
+        before: '  set(place: Place): void {\n',
+        after: '  set(place: Place): void {\n    this.delete(place);\n',
       },
     ],
     killers: bySimulator,

@@ -35,10 +35,9 @@ export const rightsMutants: readonly Mutant[] = [
     bug: 'Whoever may read a part of a prefix may list all of it.',
     edits: [
       {
-        file: 'src/state-machine/rights/rights.ts',
-        before: "return ('key' in need ? need.key : need.prefix).startsWith(rule.prefix);",
-        after:
-          "return 'key' in need ? need.key.startsWith(rule.prefix) : need.prefix.startsWith(rule.prefix) || rule.prefix.startsWith(need.prefix);",
+        file: 'src/state-machine/rights/rule-index.ts',
+        before: 'return coveringPrefix(prefixes, need.prefix) !== undefined;',
+        after: 'return prefixes.some((prefix) => need.prefix.startsWith(prefix) || prefix.startsWith(need.prefix));',
       },
     ],
     killers: [byTest(spec, '{"access":"read","prefix":"a"}: false')],

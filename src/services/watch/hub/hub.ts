@@ -134,7 +134,7 @@ export class WatchHub {
    * make the batches of writes smaller.
    */
   wake(): void {
-    if (this.streams.size === 0 || this.turns.isScheduled) {
+    if (this.streams.size === 0 || this.turns.isScheduled || this.parts.store.isBusy) {
       return;
     }
     this.lookForChanges(() => true);
@@ -196,6 +196,10 @@ export class WatchHub {
   }
 
   private doNext(isOver: () => boolean): 'now' | 'later' | 'done' {
+    if (this.parts.store.isBusy) {
+      // `wake` follows when the command is complete.
+      return 'done';
+    }
     const hasMore = this.lookForChanges(isOver) || this.serveNext(isOver);
     return !hasMore ? 'done' : this.halfSent === null ? 'later' : 'now';
   }

@@ -8,7 +8,7 @@ import type { Subscription } from './subscription.js';
 /** What the hub reads of the store. */
 export type FollowedStore = Pick<
   KeyValueStore,
-  'past' | 'revision' | 'oldestRevision' | 'historyWritten' | 'historyNotes'
+  'past' | 'revision' | 'oldestRevision' | 'historyWritten' | 'historyNotes' | 'isBusy'
 >;
 
 /** How events are joined and cut, in bytes. */

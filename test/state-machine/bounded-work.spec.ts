@@ -1,0 +1,243 @@
+import { createHash } from 'node:crypto';
+import { afterEach, describe, expect, jest, test } from '@jest/globals';
+import { decodeText, encodeText } from '../../src/lib/bytes.js';
+import { Steps } from '../../src/lib/steps.js';
+import { ChangeMemory } from '../../src/state-machine/history/change-memory.js';
+import { encodeCommand, keysPerLeaseMax, KeyValueStore } from '../../src/state-machine/index.js';
+import type { Command, CommandResult, PutCommand } from '../../src/state-machine/index.js';
+import { JsonMatcher } from '../../src/state-machine/json/same-json.js';
+import { KeyIndex } from '../../src/state-machine/records/key-index.js';
+import { KeyLifetimes } from '../../src/state-machine/records/key-lifetimes.js';
+import { RecordMemory } from '../../src/state-machine/records/record-memory.js';
+import { EntryHasher } from '../../src/state-machine/records/state-checksum.js';
+import { VersionedMap } from '../../src/state-machine/records/versioned-map.js';
+import { largeCommands } from './large-commands.js';
+
+class Replica {
+  readonly store = new KeyValueStore();
+  timeMs = 0;
+  private index = 0;
+
+  constructor(level = 5) {
+    this.apply({ kind: 'level', level, revisionBump: 0 });
+  }
+
+  apply(command: Command): CommandResult {
+    return this.store.apply(this.entryOf(command));
+  }
+
+  /** Applies as a node does, until `mustPause`. */
+  inSteps(command: Command, mustPause?: () => boolean): CommandResult | undefined {
+    const begun = this.store.begin(this.entryOf(command));
+    if (!(begun instanceof Steps)) {
+      return begun;
+    }
+    begun.advance(mustPause);
+    return begun.result;
+  }
+
+  private entryOf(command: Command): Parameters<KeyValueStore['apply']>[0] {
+    this.index += 1;
+    return { index: this.index, timeMs: this.timeMs, data: encodeCommand({ idempotency: null, command }) };
+  }
+}
+
+const value = encodeText('1');
+const expire: Command = { kind: 'lease', step: 'expire' };
+const numbers = (length: number): number[] => Array.from({ length }, (_, index) => index + 1);
+const history = (bytesMax: number): Command => ({ kind: 'history', bytesMax, sinceRevision: 0, epochMs: 0 });
+
+function put(prefix: string, count: number): PutCommand {
+  return {
+    kind: 'put',
+    entries: numbers(count).map((number) => ({ key: `${prefix}${number}`, value })),
+    condition: null,
+  };
+}
+
+function acquire(name: string, lease: number): Command {
+  return { kind: 'lock', step: 'acquire', name, lease, ttlMs: 60_000, value, waits: true, asker: 0 };
+}
+
+afterEach(() => {
+  jest.restoreAllMocks();
+});
+
+test('at level 4, large commands lead through the checksums that version 0.2.0 computes for them', () => {
+  const replica = new Replica(4);
+  const checksums = createHash('sha256');
+  for (const command of largeCommands(1, 200)) {
+    replica.timeMs += 100;
+    replica.inSteps(command);
+    checksums.update(replica.store.checksum());
+  }
+  expect(checksums.digest('hex').slice(0, 16)).toBe('a4c4b67aa55a80cf');
+});
+
+describe.each<[string, Command]>([
+  ['a wide put', put('k/', 2001)],
+  ['the deletion of a prefix', { kind: 'deletePrefix', prefix: 'k/' }],
+  ['a transaction', { kind: 'transaction', if: [], then: [{ op: 'deletePrefix', prefix: 'k/' }], else: [] }],
+])('%s', (_name, command) => {
+  function filled(): Replica {
+    const replica = new Replica();
+    [put('k/', 600), acquire('k/z', 1), acquire('k/z', 2)].forEach((each) => replica.apply(each));
+    return replica;
+  }
+
+  test('records at most 256 changes in a step', () => {
+    const replica = filled();
+    const append = jest.spyOn(ChangeMemory.prototype, 'append');
+    const counts: number[] = [];
+    replica.inSteps(command, () => counts.push(append.mock.calls.splice(0).length) < 0);
+    expect(Math.max(...counts, append.mock.calls.length)).toBeLessThanOrEqual(256);
+  });
+
+  test.each<[string, (store: KeyValueStore) => unknown]>([
+    ['get', (store) => store.get('k/599')?.version],
+    ['count', (store) => store.count('k/')],
+    ['range', (store) => store.range({ prefix: 'k/599', after: null, limit: 1 }).items[0]?.version],
+    ['past', (store) => store.past.count('k/', store.revision())],
+    ['lockHolder', (store) => store.lockHolder('k/z')?.lease],
+    ['checksum', (store) => store.checksum()],
+    ['backup', (store) => store.backup().keyCount],
+    ['snapshot', (store) => Buffer.concat([...store.snapshot()]).length],
+  ])('is seen whole by %s between two steps', (_reader, read) => {
+    const [stepped, direct] = [filled(), filled()];
+    direct.apply(command);
+    stepped.inSteps(command, () => stepped.store.isBusy);
+    stepped.store.step();
+    expect(stepped.store.isBusy).toBe(true);
+    expect(read(stepped.store)).toBe(read(direct.store));
+  });
+});
+
+test.each([
+  ['k/', 'written'],
+  ['new/', 'quotaExceeded'],
+])('in a full store a wide put of %s is measured in steps: %s', (prefix, kind) => {
+  const replica = new Replica();
+  replica.apply(put('k/', 3000));
+  const capacity = { id: 'a', storeBytes: 1024, idempotencyBytes: 0, historyBytes: 0 };
+  replica.apply({ kind: 'quota', step: 'announce', capacity });
+  const costOf = jest.spyOn(VersionedMap.prototype, 'costOf');
+  const counts: number[] = [];
+  expect(replica.inSteps(put(prefix, 3000), () => counts.push(costOf.mock.calls.splice(0).length) < 0)?.kind).toBe(
+    kind,
+  );
+  expect(Math.max(...counts, costOf.mock.calls.length)).toBe(256);
+  expect(replica.apply(put('other', 1)).kind).toBe('quotaExceeded');
+});
+
+test('a deletion that exceeds the history copies nothing, and frees its records later', () => {
+  const replica = new Replica();
+  replica.apply(history(100_000));
+  replica.apply({ ...put('k/', 20_000), lifetime: { ttlMs: 5000 } });
+  const append = jest.spyOn(ChangeMemory.prototype, 'append');
+  const remove = jest.spyOn(RecordMemory.prototype, 'remove');
+  expect(replica.apply({ kind: 'deletePrefix', prefix: 'k/' })).toMatchObject({ deleted: 20_000 });
+  expect([append.mock.calls.length, replica.store.byteEstimate, replica.store.nextEndMs]).toEqual([0, 0, null]);
+  expect(remove.mock.calls.length).toBeLessThan(5000);
+  numbers(10).forEach(() => replica.store.reclaim());
+  expect(remove.mock.calls).toHaveLength(20_000);
+});
+
+test('keys that were deleted by prefix leave their lease before their records are freed', () => {
+  const replica = new Replica();
+  const leased = (prefix: string, count: number): string =>
+    replica.apply({ ...put(prefix, count), lifetime: { lease: 1 } }).kind;
+  replica.apply({ kind: 'lease', step: 'grant', id: 1, ttlMs: 5000 });
+  leased('k/a', keysPerLeaseMax);
+  replica.apply(put('k/b', 20_000));
+  replica.apply({ kind: 'deletePrefix', prefix: 'k/' });
+  replica.apply(put('k/a', 5));
+  expect([leased('k/a', 2), leased('x', 1), leased('y', keysPerLeaseMax - 2)]).toEqual([
+    'written',
+    'written',
+    'leaseFull',
+  ]);
+  expect(replica.apply({ kind: 'lease', step: 'revoke', id: 1 })).toMatchObject({ deleted: 3 });
+  expect(replica.store.keyCount).toBe(3);
+});
+
+test('a list passes over a prefix that its transaction has deleted by one search', () => {
+  const replica = new Replica();
+  [put('k/', 1000), put('z', 1)].forEach((each) => replica.apply(each));
+  const entries = jest.spyOn(KeyIndex.prototype, 'entries');
+  const list = { op: 'list', prefix: '', after: null, limit: 9, keysOnly: true } as const;
+  const result = replica.apply({
+    kind: 'transaction',
+    if: [],
+    then: [{ op: 'deletePrefix', prefix: 'k/' }, list],
+    else: [],
+  });
+  const results = result.kind === 'transaction' ? result.results : null;
+  expect(JSON.parse(decodeText(results ?? value))).toMatchObject([{ deleted: 1000 }, { items: [{ key: 'z1' }] }]);
+  expect(entries.mock.calls).toEqual([[''], ['k0']]);
+});
+
+test('conditions read the white space of a value once, and of its strings only what could match', () => {
+  let bytesRead = 0;
+  const stored = new Proxy(encodeText(`[${' '.repeat(10_000)}"${'x'.repeat(10_000)}"]`), {
+    get(bytes, property): unknown {
+      bytesRead += Number(/^\d/.test(String(property)));
+      const subarray = (from: number, until: number): Uint8Array => {
+        bytesRead += until - from;
+        return bytes.subarray(from, until);
+      };
+      return property === 'subarray' ? subarray : Reflect.get(bytes, property);
+    },
+  });
+  const matcher = new JsonMatcher(stored);
+  expect(numbers(100).filter((number) => matcher.matches(encodeText(`["x${number}"]`)))).toEqual([]);
+  expect(bytesRead).toBeLessThan(20_000);
+  expect(matcher.matches(encodeText(`["\\u0078${'x'.repeat(9999)}" ]`))).toBe(true);
+});
+
+describe.each([
+  [4, 0],
+  [5, 100],
+])('at level %i one command leaves %i of 2,100', (level, left) => {
+  const ids = numbers(2100);
+
+  test('leases to the next expiry', () => {
+    const replica = new Replica(level);
+    ids.forEach((id) => replica.apply({ kind: 'lease', step: 'grant', id, ttlMs: 1000 }));
+    replica.timeMs = 1000;
+    expect([replica.apply(expire), replica.store.leaseCount]).toEqual([{ kind: 'expired', hasMore: left > 0 }, left]);
+  });
+
+  test('abandoned places to the next expiry, which is due at once', () => {
+    const replica = new Replica(level);
+    ids.forEach((lease) => replica.apply(acquire('job', lease)));
+    replica.timeMs = 13_000;
+    expect(replica.apply(expire)).toEqual({ kind: 'expired', hasMore: left > 0 });
+    expect(ids.filter((lease) => replica.store.lockPlace({ name: 'job', lease }))).toHaveLength(left);
+    expect(replica.store.nextEndMs).toBe(left > 0 ? 13_000 : 60_000);
+  });
+
+  test('freed locks to the renewal of their waiters, whom nobody overtakes', () => {
+    const replica = new Replica(level);
+    const waiters = ids.map((id) => ({ name: `job/${id}`, lease: 10_000 + id }));
+    ids.forEach((id) => replica.apply(acquire(`job/${id}`, id)));
+    waiters.forEach(({ name, lease }) => replica.apply(acquire(name, lease)));
+    const unserved = (): typeof waiters =>
+      waiters.filter(({ name, lease }) => replica.store.lockHolder(name)?.lease !== lease);
+    replica.apply({ kind: 'deletePrefix', prefix: 'job/' });
+    expect(unserved()).toHaveLength(left);
+    expect(replica.apply(acquire('job/999', 99_999)).kind).toBe('lockHeld');
+    replica.apply({ kind: 'lock', step: 'renew', places: unserved() });
+    expect(unserved()).toEqual([]);
+  });
+});
+
+test("a renewal does not hash a waiter's value again, and a release sorts the keys of its lease once", () => {
+  const replica = new Replica();
+  [acquire('job', 1), acquire('job', 2)].forEach((each) => replica.apply(each));
+  const raw = jest.spyOn(EntryHasher.prototype, 'raw');
+  replica.apply({ kind: 'lock', step: 'renew', places: [{ name: 'job', lease: 2 }] });
+  expect(raw).not.toHaveBeenCalled();
+  const sorted = jest.spyOn(KeyLifetimes.prototype, 'withLease');
+  replica.apply({ kind: 'lock', step: 'release', name: 'job', fence: 1 });
+  expect(sorted.mock.calls.filter(([lease]) => lease === 1)).toHaveLength(1);
+});
