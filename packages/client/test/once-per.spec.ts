@@ -183,6 +183,30 @@ describe('periods', () => {
   });
 });
 
+it('runs once at a node whose quota is used up, and records the run after a deletion', async () => {
+  const node = await startNode({ storeBytesMax: 1024 * 1024 });
+  const store = new RaftdbClient(node.url);
+  try {
+    const [first, second] = [
+      await startReplica(Job, { endpoints: node.url }),
+      await startReplica(Job, { endpoints: node.url }),
+    ];
+    for (let bytes = 512 * 1024; bytes >= 1; bytes /= 2) {
+      await Promise.allSettled(['a', 'b'].map((name) => store.put(`fill/${name}${bytes}`, 'x'.repeat(bytes))));
+    }
+    const work = jest.fn();
+    await expect(first.run(work)).rejects.toMatchObject({ status: 507 });
+    const waiting = second.run(work);
+    expect(await store.lock('other', () => 'granted')).toBe('granted');
+    await store.deletePrefix('fill/');
+    expect([await waiting, work.mock.calls.length]).toEqual([undefined, 1]);
+  } finally {
+    await closeReplicas();
+    await store.close();
+    await node.stop();
+  }
+});
+
 describe('tokens', () => {
   let folder: string;
   let node: RunningNode;

@@ -84,6 +84,18 @@ await store.close();`;
   expect([stdout, stderr]).toEqual(['undefined\n', '']);
 });
 
+it('exits although a response was never read', async () => {
+  const program = `import { TestServer } from 'raftdb-client/testing';
+const server = await TestServer.start();
+const { endpoints, transport } = server.options();
+const limits = { signal: null, patienceMs: 600_000, wholeMs: 600_000 };
+await transport.send({ method: 'GET', base: new URL(endpoints), path: '/key', headers: {}, body: null, ...limits });
+transport.close();
+await server.stop();`;
+  await writeFile(join(folder, 'unread.mjs'), program);
+  expect((await run(process.execPath, ['unread.mjs'], { cwd: folder, timeout: 60_000 })).stderr).toBe('');
+});
+
 it('follows the store also after an error of a listener', async () => {
   const program = `import { once } from 'node:events';
 import { RaftdbClient } from 'raftdb-client';

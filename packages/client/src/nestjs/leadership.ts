@@ -6,6 +6,7 @@ import { untilAborted } from '../pause.js';
 import { Running } from '../running.js';
 import { CallQueue } from './call-queue.js';
 import { runHolding } from './held-lock.js';
+import { completeLock } from './mock-client.js';
 
 /** Takes part in one election for as long as the application runs. */
 export class Leadership {
@@ -35,7 +36,7 @@ export class Leadership {
     };
     try {
       await this.client.elect(this.name, { ttl: this.ttl, value: hostname(), signal, onWait }, (held) =>
-        this.lead(held),
+        this.lead(completeLock(this.client, this.name, held)),
       );
     } finally {
       this.decision.abort();
