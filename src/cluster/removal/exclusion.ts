@@ -9,7 +9,7 @@ const viewSchema = z.object({
   leaderId: z.string().nullable(),
   commitIndex: z.int(),
   configurationIndex: z.int(),
-  members: z.array(z.object({ id: z.string(), instanceId: z.string() })),
+  members: z.array(z.object({ id: z.string(), instanceId: z.string(), httpAddr: z.string().optional() })),
 });
 
 /** The node that asks, and the index of the last change of the members that it knows. */
@@ -45,4 +45,10 @@ export function exclusionIn(text: string, asker: Asker): Exclusion | 'member' | 
     return 'removed';
   }
   return member.instanceId === asker.instanceId ? 'member' : 'replaced';
+}
+
+/** The HTTP address of the leader in a response to `GET /cluster`; null if it names none. */
+export function leaderAddressIn(text: string | null): string | null {
+  const view = parseAnswer(viewSchema, text);
+  return view?.members.find(({ id }) => id === view.leaderId)?.httpAddr ?? null;
 }

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Logger } from '@nestjs/common';
 import type { Settings } from '../../config/table/settings.js';
@@ -139,3 +140,26 @@ test('only the leader confirms the membership', async () => {
   }
   expect(isMembershipConfirmed).toBe(true);
 });
+
+test.each([
+  ['own', null],
+  ['successor', 'replaced'],
+])(
+  'a node that has just joined asks the leader, which lists %s, instead of a follower that lags',
+  async (instance, exclusion) => {
+    instanceAtLeader = instance;
+    const members = [status.configuration.member('n1')];
+    const view = { clusterId: 'c', nodeId: 'n3', leaderId: 'n1', commitIndex: 3, configurationIndex: 3, members };
+    const follower = createServer((_request, response) => response.end(JSON.stringify(view)));
+    await once(follower.listen(0, '127.0.0.1'), 'listening');
+    const address = `127.0.0.1:${(follower.address() as AddressInfo).port}`;
+    status = {
+      leaderId: null,
+      exclusion: 'leftBehind',
+      configuration: new Configuration([member('n3', 'third', address)]),
+    };
+    const found = noted().finally(() => follower.close());
+    watch.start();
+    expect(await found).toBe(exclusion);
+  },
+);

@@ -7,7 +7,7 @@ import { Deferred } from '../../lib/deferred.js';
 import { Watch } from '../../services/call/watch.js';
 import { textOf } from '../asking/ask-member.js';
 import { MemberClient } from '../asking/member-client.js';
-import { exclusionIn } from './exclusion.js';
+import { exclusionIn, leaderAddressIn } from './exclusion.js';
 import { MembersFile } from './members-file.js';
 
 /** Election timeouts between two looks. */
@@ -98,12 +98,22 @@ export class MembershipWatch extends Watch {
     const asker = { clusterId, nodeId, instanceId, configurationIndex };
     const answers = await Promise.all(
       targets.map(async (target) => {
-        const { electionTimeoutMs: timeoutMs } = this.settings;
-        const text = await textOf(target, '/cluster', { timeoutMs, signal: this.stopping.signal, client: this.client });
+        // Until the entry that admits this node arrives, no index tells whether a follower lags behind that entry.
+        const text = await (configuration.knows(nodeId, instanceId) ? this.viewAt(target) : this.leaderViewBy(target));
         return text === null ? null : exclusionIn(text, asker);
       }),
     );
     return answers.find((answer) => answer !== null) ?? null;
+  }
+
+  private async leaderViewBy(target: string): Promise<string | null> {
+    const leader = leaderAddressIn(await this.viewAt(target));
+    return leader === null ? null : this.viewAt(leader);
+  }
+
+  private viewAt(target: string): Promise<string | null> {
+    const { electionTimeoutMs: timeoutMs } = this.settings;
+    return textOf(target, '/cluster', { timeoutMs, signal: this.stopping.signal, client: this.client });
   }
 
   private note(exclusion: Exclusion | null, before: RaftStatus): void {
