@@ -8,6 +8,7 @@ import { BackupController } from './routes/backup/backup.controller.js';
 import { BackupService } from './routes/backup/backup.service.js';
 import { RestoreService } from './routes/backup/restore.service.js';
 import { ClusterController } from './routes/cluster/cluster.controller.js';
+import { SizeController } from './routes/cluster/size.controller.js';
 import { MembersService } from './routes/cluster/members.service.js';
 import { HealthController } from './routes/health/health.controller.js';
 import { Readiness } from './routes/health/readiness.js';
@@ -34,6 +35,7 @@ import { WatchController } from './routes/watch/watch.controller.js';
     WatchController,
     BackupController,
     ClusterController,
+    SizeController,
     TokenController,
     HealthController,
   ],

@@ -7,6 +7,7 @@ export type { Socket } from './answers/flow/kernel-sockets.js';
 export { Outflow } from './answers/flow/outflow.js';
 export { joinIfRoom, reserveRoom, withRoom } from './answers/flow/room.js';
 export { HttpProblem } from './answers/problem.js';
+export type { HttpAdapter } from './http-adapter.js';
 export * from './openapi/api-docs.js';
 export { schemaRef } from './openapi/named-schemas.js';
 export { HttpCaller, ParsedRequest } from './requests/api-request.js';

@@ -91,6 +91,7 @@ const operations: readonly (readonly [weight: number, operation: string, draw: D
   // Without `raftAddr` no member is added, so the node never connects to a generated address.
   [1, 'POST /join', (inputs) => ({ body: JSON.stringify({ id: inputs.key(), httpAddr: inputs.value(512) }) })],
   [1, 'POST /cluster/leader', (inputs) => ({ body: `{"id":${inputs.value(16 * 1024)}}` })],
+  [1, 'PUT /cluster/size', (inputs) => ({ body: `{"drainOnly":true,"members":${inputs.value(512)}}` })],
   [1, 'DELETE /cluster/members/{id}', (inputs) => ({ name: inputs.key() })],
   ...withoutInput.map((operation) => [1, operation, (): Parts => ({})] as const),
 ];

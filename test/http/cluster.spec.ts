@@ -201,7 +201,7 @@ describe('POST /join', () => {
     [
       'an id that another instance has',
       { id: 'n3' },
-      'another -id. If it is that member and its data are lost, start it once with -replace',
+      'run `raftctl member replace n3` or start it once with -replace',
       'send "replace": true',
     ],
     ['the HTTP address of a member', { httpAddr: 'n3.test:8091' }, '-haddr is the address of n3', 'httpAddr is the'],

@@ -150,6 +150,7 @@ describe.each([4, 5])('a lagging node at level %i', (level) => {
       ['GET', '/key'],
       ['GET', '/backup'],
       ['POST', '/cluster/level'],
+      ['PUT', '/cluster/size'],
     ] as const;
     const writes = [
       ['PUT', '/key/{path}'],

@@ -100,6 +100,7 @@ test('every route is in the document, and nothing else', () => {
     'POST /session',
     'POST /token',
     'POST /txn',
+    'PUT /cluster/size',
     'PUT /key/{path}',
     'PUT /rights',
   ]);

@@ -22,6 +22,7 @@ export function requestOf(method: string, path: string): { url: string; body?: u
     'POST /txn': { then: [{ op: 'get', key: 'other' }] },
     'POST /lease': { ttl: '30s' },
     'POST /lock/{path}': { ttl: '30s' },
+    'PUT /cluster/size': { members: 3, drainOnly: true },
     'PUT /rights': { required: true },
     'POST /token': { name: 'n', rules: [{ access: 'admin' }] },
     'PATCH /token/{id}': { rules: [{ access: 'admin' }] },

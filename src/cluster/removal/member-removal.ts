@@ -68,9 +68,9 @@ export class MemberRemoval extends Watch {
   }
 
   private async removeSurplus(progress: readonly MemberProgress[] | null): Promise<void> {
-    const { count } = this.file;
+    const { count, isDraining } = this.file;
     const status = this.raft.status();
-    if (count === null || progress === null || status.leaderId !== status.nodeId) {
+    if (count === null || isDraining || progress === null || status.leaderId !== status.nodeId) {
       this.events.forget('surplus');
       return;
     }

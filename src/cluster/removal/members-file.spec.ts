@@ -76,3 +76,16 @@ it('is not looked at where it is not given', async () => {
   const file = await look('db-0', null);
   expect([file.isGiven, file.count]).toEqual([false, null]);
 });
+
+it('an announced size overrides the file for three minutes', async () => {
+  const file = await look('db-2', '3');
+  const now = jest.spyOn(performance, 'now').mockReturnValue(0);
+  const stateAt = async (ms: number): Promise<unknown[]> => {
+    now.mockReturnValue(ms);
+    await file.look();
+    return [file.count, file.hasPlace, file.isLeaving, file.isDraining];
+  };
+  file.announce({ members: 1, drainOnly: true });
+  expect(await stateAt(179_000)).toEqual([1, false, true, true]);
+  expect(await stateAt(180_000)).toEqual([3, true, false, false]);
+});

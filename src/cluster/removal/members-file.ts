@@ -14,11 +14,22 @@ const intervalMs = 1000;
 /** Characters of an unusable content that are shown. */
 const shownTextMax = 40;
 
+/** How long an announced size overrides the file: longer than a kubelet takes to update a mounted ConfigMap. */
+const announcementMs = 180_000;
+
+/** The number that the file is about to have (ADR 10). */
+export interface AnnouncedSize {
+  readonly members: number;
+  /** Surplus members turn clients away, but stay members. */
+  readonly drainOnly: boolean;
+}
+
 /** Follows the file that says how many members are wanted. */
 @Injectable()
 export class MembersFile extends Watch {
   private readonly log = new QuietLog(new Logger('Node'), performance);
   private current: number | null = null;
+  private announced: (AnnouncedSize & { readonly untilMs: number }) | null = null;
 
   constructor(@Inject(SETTINGS) private readonly settings: Settings) {
     super();
@@ -31,18 +42,36 @@ export class MembersFile extends Watch {
 
   /** How many members are wanted; null if the file does not say. */
   get count(): number | null {
-    return this.current;
+    return this.announced?.members ?? this.current;
+  }
+
+  /** Whether removals wait for clients to move. */
+  get isDraining(): boolean {
+    return this.announced?.drainOnly === true;
+  }
+
+  /** Whether clients should leave this node, because the announced size has no place for it. */
+  get isLeaving(): boolean {
+    return this.announced !== null && this.hasNoPlaceFor(this.settings.id);
+  }
+
+  /** Overrides the file for a while. If the file never follows, the cluster returns to its former size. */
+  announce(size: AnnouncedSize): void {
+    this.announced = { ...size, untilMs: performance.now() + announcementMs };
+    const line = `a size of ${size.members} is announced${size.drainOnly ? ': surplus members are draining' : ''}`;
+    this.log.onChange('log', line, { subject: 'announcement' });
   }
 
   /** Whether the file has no place for the member `id`. */
   hasNoPlaceFor(id: string): boolean {
-    return this.current !== null && isSurplus(id, { nodeId: this.settings.id, count: this.current });
+    const { count } = this;
+    return count !== null && isSurplus(id, { nodeId: this.settings.id, count });
   }
 
   /** Whether the file has a place for this node. */
   get hasPlace(): boolean {
     const { id } = this.settings;
-    return this.current !== null && parseOrdinalName(id) !== null && !this.hasNoPlaceFor(id);
+    return this.count !== null && parseOrdinalName(id) !== null && !this.hasNoPlaceFor(id);
   }
 
   /** Resolves after the first look. */
@@ -54,6 +83,10 @@ export class MembersFile extends Watch {
   }
 
   protected override async lookOnce(): Promise<void> {
+    if (this.announced !== null && performance.now() >= this.announced.untilMs) {
+      this.announced = null;
+      this.log.forget('announcement');
+    }
     const path = this.settings.membersFile ?? '';
     try {
       const text = await readFile(path, 'utf8');

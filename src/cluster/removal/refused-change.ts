@@ -47,6 +47,6 @@ function conflictDetail(request: JoinBody, configuration: Configuration): string
     return null;
   }
   return isNode
-    ? 'A member with other data has this id. Give this node another -id. If it is that member and its data are lost, start it once with -replace.'
+    ? `A member has this id. If its data is lost, run \`raftctl member replace ${request.id}\` or start it once with -replace. Otherwise use another -id.`
     : 'Another instance has this id. Choose another id or, if that instance is gone for good, send "replace": true.';
 }

@@ -2,7 +2,7 @@ import type { MemberProgress, RaftStatus } from '../../consensus/reports/raft-st
 import { parseOrdinalName } from '../../lib/ordinal-name.js';
 
 /** More members than this are a mistake in the file. */
-const MEMBER_COUNT_MAX = 99;
+export const MEMBER_COUNT_MAX = 99;
 
 /** The id of this node, and how many members are wanted. */
 interface Wanted {

@@ -6,6 +6,7 @@ import { joined, joinSchema, nodeIdSchema, transferSchema } from '../../../clust
 import { versionOfLevel } from '../../../cluster/level/held-back.js';
 import { LevelWatch } from '../../../cluster/level/level-watch.js';
 import { MembersFile } from '../../../cluster/removal/members-file.js';
+import type { AnnouncedSize } from '../../../cluster/removal/members-file.js';
 import { joinProblem, removalProblem } from '../../../cluster/removal/refused-change.js';
 import { LeadershipNotTransferredError } from '../../../consensus/callers/consensus.errors.js';
 import { RaftService } from '../../../consensus/raft.service.js';
@@ -123,6 +124,18 @@ export class MembersService {
     } catch (error) {
       throw error instanceof LeadershipNotTransferredError ? new Problem('CONFLICT', notTransferred) : error;
     }
+  }
+
+  /** Overrides the members file of this node. @throws Problem CONFLICT; ConsensusError. */
+  async announceSize(size: AnnouncedSize, request: ApiRequest): Promise<void> {
+    await this.requireAdmin(request, request.deadline);
+    if (!this.membersFile.isGiven) {
+      throw new Problem('CONFLICT', 'This node runs without --members-file. Add and remove members one by one.');
+    }
+    await this.audit.during(request, { action: 'cluster size', on: { ...size } }, () => {
+      this.membersFile.announce(size);
+      return Promise.resolve();
+    });
   }
 
   /** Proposes a change, or has the leader do so. */

@@ -3,6 +3,7 @@ import type { OnModuleDestroy } from '@nestjs/common';
 import { z } from 'zod';
 import { SETTINGS } from '../../../config/config.module.js';
 import type { Settings } from '../../../config/table/settings.js';
+import { MembersFile } from '../../../cluster/removal/members-file.js';
 import { RaftService } from '../../../consensus/raft.service.js';
 import { exclusionWords, shownPhase } from '../../../consensus/reports/raft-status.js';
 import type { RaftStatus } from '../../../consensus/reports/raft-status.js';
@@ -23,6 +24,7 @@ export class Readiness implements OnModuleDestroy {
     @Inject(SETTINGS) private readonly settings: Settings,
     private readonly store: KeyValueStore,
     private readonly secrets: NodeSecrets,
+    private readonly membersFile: MembersFile,
   ) {}
 
   /** From here on the node is not ready, for good. */
@@ -45,7 +47,7 @@ export class Readiness implements OnModuleDestroy {
       check('phase', status.phase === 'running', { ok: 'running', failed: shownPhase(status.phase) }),
       check('leader', status.leaderId !== null, { ok: 'known', failed: 'unknown' }),
       lagCheck(status, this.settings.readyLagEntriesMax),
-      membershipCheck(status),
+      membershipCheck(status, this.membersFile.isLeaving),
       ...(this.secrets.rootDigest === null ? [] : [this.tokenCheck()]),
     ];
   }
@@ -76,10 +78,13 @@ function lagCheck({ commitIndex, lagEntries }: RaftStatus, lagEntriesMax: number
   return check('lag', hasCaughtUp, { ok: `${lagEntries} entries`, failed });
 }
 
-function membershipCheck(status: RaftStatus): HealthCheck {
+function membershipCheck(status: RaftStatus, isLeaving: boolean): HealthCheck {
   const { nodeId, instanceId, configuration, exclusion } = status;
   if (exclusion !== null) {
     return check('membership', false, { ok: '', failed: exclusionWords[exclusion] });
+  }
+  if (isLeaving) {
+    return check('membership', false, { ok: '', failed: 'draining before its removal' });
   }
   const member = configuration.knows(nodeId, instanceId) ? configuration.member(nodeId) : undefined;
   if (member === undefined) {

@@ -1,0 +1,64 @@
+import { Controller, Put } from '@nestjs/common';
+import type { OnModuleInit } from '@nestjs/common';
+import { HttpAdapterHost } from '@nestjs/core';
+import { ApiBody, ApiOperation, ApiTags } from '@nestjs/swagger';
+import { z } from 'zod';
+import { MembersFile } from '../../../cluster/removal/members-file.js';
+import { MEMBER_COUNT_MAX } from '../../../cluster/removal/surplus-members.js';
+import {
+  ApiJsonResponse,
+  ApiProblems,
+  ApiRequestId,
+  ApiTimeout,
+  ParsedRequest,
+  bodyProblems,
+  jsonAnswer,
+  readJsonBody,
+  schemaRef,
+  waitingProblems,
+} from '../../index.js';
+import type { Answer, ApiRequest, HttpAdapter } from '../../index.js';
+import { MembersService } from './members.service.js';
+
+const sizeSchema = z
+  .strictObject({
+    members: z.int().min(1).max(MEMBER_COUNT_MAX).meta({ description: 'The number of members.', example: 3 }),
+    drainOnly: z
+      .boolean()
+      .meta({ description: 'Surplus members turn clients away, but are not removed yet.', example: true }),
+  })
+  .meta({ id: 'ClusterSize' });
+
+/** Lets an orchestrator shrink the cluster before it stops any node. */
+@ApiTags('cluster')
+@ApiRequestId()
+@Controller()
+export class SizeController implements OnModuleInit {
+  constructor(
+    private readonly members: MembersService,
+    private readonly membersFile: MembersFile,
+    private readonly host: HttpAdapterHost<HttpAdapter>,
+  ) {}
+
+  onModuleInit(): void {
+    if (this.membersFile.isGiven) {
+      this.host.httpAdapter.sender.closeWhile(() => this.membersFile.isLeaving);
+    }
+  }
+
+  @ApiOperation({
+    summary: 'Announce the number of members',
+    description:
+      'Overrides `--members-file` on this node for three minutes. A surplus node reports not ready and closes its client connections. The Helm chart sends this to every member before it scales.',
+  })
+  @ApiBody({ schema: schemaRef(sizeSchema) })
+  @ApiTimeout()
+  @ApiJsonResponse('The announced size.', sizeSchema)
+  @ApiProblems(['CROSS_SITE', 'CONFLICT', ...waitingProblems, ...bodyProblems, 'TIMEOUT'])
+  @Put('cluster/size')
+  async announceSize(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+    const size = readJsonBody(request.body, { schema: sizeSchema, hint: 'with members and drainOnly' });
+    await this.members.announceSize(size, request);
+    return jsonAnswer(size);
+  }
+}
