@@ -19,6 +19,7 @@ import { LevelWatch } from './level/level-watch.js';
 import { MemberRemoval } from './removal/member-removal.js';
 import { MembersFile } from './removal/members-file.js';
 import { MembershipWatch } from './removal/membership-watch.js';
+import { RecoveryWatch } from './rescue/recovery-watch.js';
 
 /** How a node becomes a member: by its data, by joining through `-join`, or by bootstrapping a cluster. */
 @Injectable()
@@ -34,6 +35,7 @@ export class Admission implements BeforeApplicationShutdown {
     private readonly watch: MembershipWatch,
     private readonly membersFile: MembersFile,
     private readonly removal: MemberRemoval,
+    private readonly recovery: RecoveryWatch,
     private readonly alarms: AlarmWatch,
     private readonly level: LevelWatch,
     private readonly historyNotes: HistoryNotes,
@@ -65,6 +67,7 @@ export class Admission implements BeforeApplicationShutdown {
     }
     this.watch.start();
     this.removal.start();
+    this.recovery.start();
     this.alarms.start();
     await this.level.start();
     await this.tokens.start();

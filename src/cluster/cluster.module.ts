@@ -9,6 +9,7 @@ import { LevelWatch } from './level/level-watch.js';
 import { MemberRemoval } from './removal/member-removal.js';
 import { MembersFile } from './removal/members-file.js';
 import { MembershipWatch } from './removal/membership-watch.js';
+import { RecoveryWatch } from './rescue/recovery-watch.js';
 import { RescueService } from './rescue/rescue.service.js';
 
 const exported = [
@@ -19,6 +20,7 @@ const exported = [
   MemberClient,
   MembersFile,
   MembershipWatch,
+  RecoveryWatch,
   RescueService,
 ];
 

@@ -14,6 +14,11 @@ import { encodeCommand, KeyValueStore, rightsLevel } from '../state-machine/inde
 import { logFile } from '../storage/sqlite/data-files.js';
 import type { StorageOptions } from '../storage/storage.module.js';
 
+interface NextEpoch {
+  readonly clusterId: string;
+  readonly uncommittedCount: number;
+}
+
 /**
  * Makes a stopped member the only voter of a new epoch of a cluster that has lost its majority for good. Then the process
  * ends. The node is started with its usual flags, and the others join it with empty disks.
@@ -22,7 +27,7 @@ import type { StorageOptions } from '../storage/storage.module.js';
  */
 export async function recoverData(request: RecoverRequest, settings: Settings): Promise<void> {
   await runOffline('Recover', settings, async (logger) => {
-    const { clusterId, uncommittedCount } = await withStores(existing(settings), (stores) => rewrite(stores, request));
+    const { clusterId, uncommittedCount } = await startNextEpoch(request, settings);
     const [self, ...others] = request.keep;
     logger.log(
       `every entry is kept, ${uncommittedCount} of which may never have been acknowledged: ${self.id} is the only voter of cluster ${clusterId}`,
@@ -32,6 +37,11 @@ export async function recoverData(request: RecoverRequest, settings: Settings): 
       `start it with its own flags; let ${awaited} join with empty disks, -join ${self.httpAddr}. Data of the former epoch are refused`,
     );
   });
+}
+
+/** The change to the data alone. Their stores must be closed. */
+export function startNextEpoch(request: RecoverRequest, settings: Settings): Promise<NextEpoch> {
+  return withStores(existing(settings), (stores) => rewrite(stores, request));
 }
 
 /** Does not create a missing directory or schema, because its name is probably mistyped. */
@@ -46,13 +56,13 @@ function existing(settings: Settings): StorageOptions {
   return options;
 }
 
-async function rewrite(
-  stores: Stores,
-  { keep, bump: revisionBump }: RecoverRequest,
-): Promise<{ readonly clusterId: string; readonly uncommittedCount: number }> {
+async function rewrite(stores: Stores, { keep, bump: revisionBump }: RecoverRequest): Promise<NextEpoch> {
   const [self] = keep;
+  const store = new KeyValueStore();
   // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- the port is met by structure
-  const found = await loadState(stores, new KeyValueStore(), self.id);
+  const found = await loadState(stores, store, self.id);
+  // It was loaded only for verification, and a node may start in this process next.
+  store.reset();
   const { clusterId } = found.identity;
   if (clusterId === null) {
     throw new RescueRefusedError(`the data of ${self.id} belong to no cluster: there is nothing to recover`);

@@ -5,6 +5,8 @@ import type { MicroserviceOptions } from '@nestjs/microservices';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Admission } from '../cluster/admission.js';
 import { MembershipWatch } from '../cluster/removal/membership-watch.js';
+import { RecoveryWatch } from '../cluster/rescue/recovery-watch.js';
+import type { Restart } from '../cluster/rescue/recovery-watch.js';
 import type { Settings } from '../config/table/settings.js';
 import { storageOptions } from '../consensus/consensus.module.js';
 import { NodeLifecycle } from '../consensus/node-lifecycle.js';
@@ -12,6 +14,8 @@ import type { Shown } from '../consensus/node-lifecycle.js';
 import { createNode, untilServing } from './create-node.js';
 import { exitCodeOf } from './exit-codes.js';
 import { setUpExplorer } from '../http/openapi/openapi.js';
+import { revisionBump } from '../lib/revision-bump.js';
+import { StateMachine } from '../ports/state-machine.port.js';
 import { onLostReader } from '../process/log-readers.js';
 import { createLogger } from '../process/node-logger.js';
 import { openPorts, planPorts, withPeerAddress } from './open-ports.js';
@@ -97,21 +101,25 @@ export async function startOn(host: NodeHost, shown?: Shown): Promise<void> {
   void Promise.race([lifecycle.whenFailed, app.get(StorageFailure).happened]).then((error) => {
     host.fail(error);
   });
-  void app.get(MembershipWatch).whenToJoinAnew.then((instanceId) => joinAnew(app, host, instanceId));
+  const removed = app
+    .get(MembershipWatch)
+    .whenToJoinAnew.then((instanceId): Restart => ({ kind: 'rejoin', instanceId }));
+  void Promise.race([removed, app.get(RecoveryWatch).whenToRestart]).then((cause) => restart(app, host, cause));
   await app.get(Admission).enter();
   if (await untilServing(app)) {
     logger.log(`ready: requests are answered at ${tls.scheme}://${settings.haddr}`, 'Node');
   }
 }
 
-/** The cluster has removed this instance of the node. The node joins again as a new instance, with empty data. */
-async function joinAnew(app: NestFastifyApplication, host: NodeHost, instanceId: string): Promise<void> {
+/** Closes the node, changes its data, and starts it again in this process. */
+async function restart(app: NestFastifyApplication, host: NodeHost, cause: Restart): Promise<void> {
   const { settings, logger } = host;
   try {
     await app.close();
     const shown = app.get(NodeLifecycle).shown();
-    const place = await setAside(storageOptions(settings), instanceId);
-    logger.warn(`the cluster has removed ${settings.id}: its data are set aside in ${place}`, 'Node');
+    // The memory may not hold the data twice.
+    app.get(StateMachine).reset();
+    logger.warn(await changeData(settings, cause), 'Node');
     if (host.mayRejoin()) {
       await startOn(host, shown);
     }
@@ -120,6 +128,18 @@ async function joinAnew(app: NestFastifyApplication, host: NodeHost, instanceId:
       host.fail(error);
     }
   }
+}
+
+/** @returns What was done, for the log. */
+async function changeData(settings: Settings, { kind, instanceId }: Restart): Promise<string> {
+  const { id, haddr: httpAddr } = settings;
+  if (kind === 'rejoin') {
+    const place = await setAside(storageOptions(settings), instanceId);
+    return `the cluster has removed ${id}: its data are set aside in ${place}`;
+  }
+  const { startNextEpoch } = await import('./recover-data.js');
+  const { clusterId } = await startNextEpoch({ keep: [{ id, httpAddr }], bump: revisionBump }, settings);
+  return `the recovery ticket is applied: ${id} is the only voter of cluster ${clusterId}`;
 }
 
 /** Ends the process with a last line that says why, and an exit code for the kind of reason. */

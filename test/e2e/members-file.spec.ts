@@ -128,3 +128,46 @@ it('members that stop before the number is read are removed, as far as the other
   });
   expect(code).toBe(0);
 });
+
+it('an announced size drains a member before it removes it', async () => {
+  const [three, last] = [nodes.slice(0, 3), at(nodes, 2)];
+  await writeFile(file, '3');
+  three.forEach((node) => {
+    node.start(...args);
+  });
+  await Promise.all(three.map((node) => node.ready()));
+  const announce = (drainOnly: boolean): Promise<unknown> =>
+    Promise.all(
+      three.map((node) =>
+        node.json('/cluster/size', { method: 'PUT', body: JSON.stringify({ members: 2, drainOnly }) }),
+      ),
+    );
+  await announce(true);
+  expect(await Promise.all(three.map(async (node) => (await node.json('/readyz')).status))).toEqual([200, 200, 503]);
+  const written = await fetch(`${last.url}/key/a`, { method: 'PUT', body: '1' });
+  expect([written.ok, written.headers.get('connection')]).toEqual([true, 'close']);
+  expect((await view()).members).toHaveLength(3);
+  await announce(false);
+  await settle(2);
+});
+
+it('a ticket recovers the cluster from one survivor, and the other survivor joins it', async () => {
+  await writeFile(file, '5');
+  nodes.forEach((node) => {
+    node.start('-bootstrap-expect', '5', '-join', nodes.map(({ addresses }) => addresses.http).join(','));
+  });
+  await Promise.all(nodes.map((node) => node.ready()));
+  const [first, second] = [at(nodes, 0), at(nodes, 1)];
+  expect(await tryPut(first, 'a', 'kept')).toBe('acknowledged');
+  const { clusterId } = await view();
+  await Promise.all(nodes.slice(2).map((node) => node.stop('SIGKILL')));
+  await first.until(async () => (await view()).leaderId === null, 'without a leader');
+  const { advice } = (await first.json('/cluster/recovery')).body as { advice: string };
+  const [, ticket = '', survivorId] = /recovery=(([^:]+)\S+)/.exec(advice) ?? [];
+  await writeFile(`${file}.recovery`, ticket);
+  await (survivorId === first.id ? second : first).says('its data are set aside in');
+  await Promise.all([first.ready(), second.ready()]);
+  await settle(2);
+  expect((await view()).clusterId).toContain(`${clusterId}.2-`);
+  expect(await read(second, 'a', 'consistent')).toBe('kept');
+});

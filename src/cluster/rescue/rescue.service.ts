@@ -36,7 +36,7 @@ export class RescueService {
     const status = this.raft.status();
     const { quorumSize: quorum } = configuration;
     const voters = members.filter(({ state, voter }) => voter && (state === 'present' || state === 'unclear')).length;
-    const findings = { status, members, voters, quorum };
+    const findings = { status, members, voters, quorum, takesTicket: this.settings.membersFile !== null };
     const against = reasonAgainst(findings);
     const isClear = members.every(({ state }) => state !== 'unclear');
     const chosen = against === null && isClear ? chooseSurvivor(members.filter(isKnown)) : null;

@@ -1,6 +1,7 @@
 import { exclusionWords } from '../../consensus/reports/raft-status.js';
 import type { RaftStatus } from '../../consensus/reports/raft-status.js';
 import { isLaterEpoch } from '../../lib/cluster-epoch.js';
+import { formatTicket } from './recovery-ticket.js';
 import type { MemberStatus, RescueView } from './rescue.dto.js';
 
 type MemberView = RescueView['members'][number];
@@ -63,6 +64,8 @@ export interface Findings {
   /** Number of voters that answer. */
   readonly voters: number;
   readonly quorum: number;
+  /** Whether the nodes look for a recovery ticket. */
+  readonly takesTicket: boolean;
 }
 
 /** Why no rescue is needed or possible from this node; null if one may be. */
@@ -88,7 +91,10 @@ export function reasonAgainst({ status, members, voters, quorum }: Findings): st
 }
 
 /** What to do if no majority answers. @param chosen - The survivor to continue from; null: none is known. */
-export function adviceOn({ members, voters, quorum }: Findings, chosen: MemberView | null): string {
+export function adviceOn(
+  { status, members, voters, quorum, takesTicket }: Findings,
+  chosen: (MemberView & LogEnd) | null,
+): string {
   const unclear = members.filter(({ state }) => state === 'unclear').map(({ id }) => id);
   if (unclear.length > 0) {
     return `${unclear.join(', ')} cannot say yet where its log ends. Wait until its data are loaded or its storage is back: it may have entries that the others lack.`;
@@ -96,8 +102,10 @@ export function adviceOn({ members, voters, quorum }: Findings, chosen: MemberVi
   if (chosen === null) {
     return 'No member with a log answers. Ask the remaining members.';
   }
+  const ticket = formatTicket({ survivorId: chosen.id, lastTerm: chosen.lastTerm, clusterId: status.clusterId ?? '' });
   return (
     `${voters} voters answer, and ${quorum} are a majority. Bring the others back if there is any way. Only if they are gone for good: ` +
+    (takesTicket ? `with the Helm chart, upgrade with --set recovery=${ticket} and wait. Without it, ` : '') +
     `stop all members, and run on the data of ${chosen.id}: raftd recover --keep ${chosen.id}=${chosen.httpAddr} DATA_DIR. ` +
     `Start it, and let the others join it with empty disks. Entries that only the lost members had are gone.`
   );
