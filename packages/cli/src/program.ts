@@ -6,6 +6,7 @@ import { addLeaderCommands } from './commands/leader.js';
 import { addLockCommands } from './commands/lock.js';
 import { addMemberCommands } from './commands/members.js';
 import { addMoveCommands } from './commands/move.js';
+import { addRolloutCommand } from './commands/rollout.js';
 import { addStatusCommands } from './commands/status.js';
 import { addTokenCommands } from './commands/token.js';
 import { addWatchCommands } from './commands/watch.js';
@@ -44,6 +45,7 @@ export function makeProgram(version: string): Command {
   addStatusCommands(program);
   addMemberCommands(program);
   addLeaderCommands(program);
+  addRolloutCommand(program);
   addTokenCommands(program);
   program.commandsGroup('Data:');
   addBackupCommands(program);
