@@ -1,14 +1,23 @@
-# A node of raftdb: Node.js, the compiled program and what it needs at run time. Nothing in the last stage runs a shell.
+# Node.js with raftd and raftctl on the PATH. Nothing in the last stage runs a shell.
 
 # The program is the same on every platform: it is compiled on that of the builder.
 FROM --platform=$BUILDPLATFORM node:24.21.0-trixie-slim@sha256:8ec5d7557396cfe32d21c3f9c13072355ceab22b584578ca4bb28af31120cffe AS program
 WORKDIR /build
 COPY package.json package-lock.json ./
+COPY packages/cli/package.json ./packages/cli/
 RUN npm ci --ignore-scripts --no-audit --no-fund
-COPY nest-cli.json tsconfig.json tsconfig.build.json ./
+COPY LICENSE nest-cli.json tsconfig.json tsconfig.build.json ./
 COPY scripts/bundle.mjs scripts/bundled-packages.mjs scripts/bundling.mjs scripts/declare-types.mjs ./scripts/
+COPY packages/cli/build.mjs ./packages/cli/
+COPY packages/cli/src ./packages/cli/src
+COPY packages/client/src ./packages/client/src
 COPY src ./src
-RUN npm run build
+RUN npm run build \
+ && node packages/cli/build.mjs \
+ && chmod +x dist/main.js packages/cli/dist/raftctl.js \
+ && mkdir /links \
+ && ln -s /opt/raftdb/dist/main.js /links/raftd \
+ && ln -s /opt/raftdb/raftctl/dist/raftctl.js /links/raftctl
 
 # SQLite is compiled from the sources in its package, for the Node.js that runs it; no binary is downloaded.
 FROM node:24.21.0-trixie-slim@sha256:8ec5d7557396cfe32d21c3f9c13072355ceab22b584578ca4bb28af31120cffe AS dependencies
@@ -16,14 +25,13 @@ WORKDIR /build
 RUN apt-get update \
  && apt-get install -y --no-install-recommends g++ make python3 \
  && rm -rf /var/lib/apt/lists/*
-ENV npm_config_build_from_source=true \
-    npm_config_nodedir=/usr/local
 COPY package.json package-lock.json ./
-COPY scripts/prepare.mjs ./scripts/prepare.mjs
-# What is removed is needed by nobody at run time: sources, and what the compiler left.
-RUN npm ci --omit=dev --no-audit --no-fund \
- && node -e "new (require('better-sqlite3'))(':memory:')" \
- && rm -rf node_modules/better-sqlite3/deps node_modules/better-sqlite3/build/Release/obj \
+RUN npm ci --omit=dev --ignore-scripts --no-audit --no-fund \
+ && npm --prefix node_modules/better-sqlite3 run build-release -- --nodedir=/usr/local
+COPY scripts/bundling.mjs scripts/copy-unbundled.mjs ./scripts/
+# All other packages are bundled in dist/.
+RUN node scripts/copy-unbundled.mjs /runtime \
+ && node -e "new (require('/runtime/node_modules/better-sqlite3'))(':memory:')" \
  && install -d -o 65532 -g 65532 -m 0700 /data
 
 FROM node:24.21.0-trixie-slim@sha256:8ec5d7557396cfe32d21c3f9c13072355ceab22b584578ca4bb28af31120cffe
@@ -34,11 +42,16 @@ LABEL org.opencontainers.image.title="raftdb" \
       org.opencontainers.image.licenses="MIT" \
       org.opencontainers.image.version="$VERSION" \
       org.opencontainers.image.revision="$REVISION"
+# Fewer malloc arenas keep freed memory from piling up per thread.
 ENV NODE_ENV=production \
+    MALLOC_ARENA_MAX=2 \
     RAFTDB_DATA_DIR=/var/lib/raftdb
 WORKDIR /opt/raftdb
-COPY --from=dependencies /build/node_modules ./node_modules
+COPY --from=dependencies /runtime/node_modules ./node_modules
 COPY --from=program /build/dist ./dist
+COPY --from=program /build/packages/cli/dist ./raftctl/dist
+COPY --from=program /build/packages/cli/package.json ./raftctl/package.json
+COPY --from=program /links /usr/local/bin
 COPY package.json LICENSE ./
 # A new volume that is mounted here takes over this owner.
 COPY --from=dependencies --chown=65532:65532 /data /var/lib/raftdb

@@ -1,4 +1,4 @@
-# Three nodes on this machine: docker compose up --build. The first one founds the cluster, the others join it.
+# Three nodes on this machine: docker compose up --build. The first one bootstraps the cluster, the others join it.
 #
 # From this machine they are at 127.0.0.1:8091, :8092 and :8093. Among themselves they go by the names of the services, which
 # this machine does not know: leave ?redirect=true out here.

@@ -32,6 +32,7 @@ jobs:
       - name: The tag names the version of the package
         run: test "v$(node --print 'require("./package.json").version')" = "$GITHUB_REF_NAME"
       - run: npm ci
+      - run: .ci/install-programs "$RUNNER_TEMP/programs" >> "$GITHUB_ENV"
       - run: npm run verify
       - name: Name this repository in the packages, for their provenance and for the links of their pages
         run: |
@@ -118,6 +119,10 @@ jobs:
           registry: ${{ env.REGISTRY }}
           username: ${{ github.actor }}
           password: ${{ secrets.GITHUB_TOKEN }}
+      - name: Point the chart at the image that was pushed
+        run: |
+          sed -i "s|^  repository: raftdb$|  repository: $REGISTRY/${GITHUB_REPOSITORY,,}|" helm/values.yaml
+          grep -qxF "  repository: $REGISTRY/${GITHUB_REPOSITORY,,}" helm/values.yaml
       - name: Package the chart with the version of the release
         run: helm package helm --version "${GITHUB_REF_NAME#v}" --app-version "${GITHUB_REF_NAME#v}" --destination packaged
       - uses: actions/attest-build-provenance@e8998f949152b193b063cb0ec769d69d929409be # v2.4.0

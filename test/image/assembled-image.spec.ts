@@ -7,10 +7,11 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { freePorts } from '../../scripts/cluster/ports.js';
+import { checkCapability } from '../support/optional.js';
 import { assembleImage, imagePlan } from './assembled-image.js';
 
 const plan = imagePlan();
-const mayChangeUser = process.getuid?.() === 0;
+const mayChangeUser = checkCapability('root', process.getuid?.() === 0);
 let root: string;
 let node: ChildProcess | null = null;
 

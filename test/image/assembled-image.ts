@@ -1,10 +1,9 @@
 import { execFile } from 'node:child_process';
-import { chmodSync, cpSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { chmodSync, cpSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { copyStep, instructionsOf, lastStage, stagesOf, wordsOf } from './dockerfile.js';
-import type { Stage } from './dockerfile.js';
+import { copyStep, instructionsOf, lastStage, wordsOf } from './dockerfile.js';
 
 const run = promisify(execFile);
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -41,9 +40,9 @@ export async function assembleImage(folder: string): Promise<void> {
     for (const source of sources) {
       const name = from === null ? source : relative('/build', source);
       const place = join(folder, plan.workingFolder, target.endsWith('/') ? join(target, source) : target);
-      if (name === 'node_modules') {
-        await copyProductionPackages(dirname(place));
-      } else if (source !== '/data') {
+      if (source === '/runtime/node_modules') {
+        await run(process.execPath, [join(root, 'scripts/copy-unbundled.mjs'), dirname(place)]);
+      } else if (!target.startsWith('/')) {
         cpSync(join(root, name), place, { recursive: true });
       }
     }
@@ -52,30 +51,6 @@ export async function assembleImage(folder: string): Promise<void> {
   chmodSync(folder, 0o755);
   const dataDir = join(folder, plan.env.RAFTDB_DATA_DIR ?? '');
   mkdirSync(dataDir, { recursive: true });
-}
-
-/** Folders that the stages remove from the packages they install. */
-export function removedFolders(): string[] {
-  const runs = stagesOf(dockerfileText()).flatMap((stage: Stage) => instructionsOf(stage, 'RUN'));
-  const words = runs.flatMap((run) => (run.getArgumentsContent() ?? '').split(/\s+/));
-  return words.filter((word) => word.startsWith('node_modules/'));
-}
-
-/** A package inside another one belongs to it: it goes with it. */
-async function copyProductionPackages(folder: string): Promise<void> {
-  const { stdout } = await run('npm', ['ls', '--omit=dev', '--all', '--parseable', '--workspaces=false'], {
-    cwd: root,
-  });
-  const paths = stdout
-    .trim()
-    .split('\n')
-    .map((path) => relative(root, path));
-  const packages = paths.filter((path) => path !== '' && path.split('node_modules/').length === 2);
-  mkdirSync(folder, { recursive: true });
-  await run('cp', ['--archive', '--parents', ...packages, folder], { cwd: root });
-  for (const removed of removedFolders()) {
-    rmSync(join(folder, removed), { recursive: true, force: true });
-  }
 }
 
 function dockerfileText(): string {

@@ -26,10 +26,10 @@ describe('the Dockerfile', () => {
     expect(findings(dockerfile)).toEqual([]);
   });
 
-  it('starts a node as npm start does', () => {
+  it('starts a node as start:prod does', () => {
     const { scripts } = JSON.parse(read('package.json')) as { scripts: Record<string, string> };
     const entrypoint = /^ENTRYPOINT (.*)$/m.exec(dockerfile)?.[1] ?? '[]';
-    expect(JSON.parse(entrypoint)).toEqual(scripts.start?.split(' '));
+    expect(JSON.parse(entrypoint)).toEqual(scripts['start:prod']?.split(' '));
   });
 
   it.each<[string, string | RegExp, string, RegExp]>([
@@ -82,7 +82,9 @@ describe('.dockerignore', () => {
     ['src/main.ts', false],
     ['src/raft/raft-core.ts', false],
     ['src/raft/facts/raft-log.spec.ts', true],
-    ['scripts/prepare.mjs', false],
+    ['scripts/copy-unbundled.mjs', false],
+    ['packages/cli/src/raftctl.ts', false],
+    ['packages/cli/dist/raftctl.js', true],
     ['scripts/bundle.mjs', false],
     ['scripts/cluster.ts', true],
     ['node_modules/pg/package.json', true],
