@@ -1,252 +1,276 @@
-# Number of nodes: 1, 3, 5 or 7. Three survive the loss of one, five of two. Change it with `helm upgrade`, never with
-# `kubectl scale`: the members of the cluster follow this number.
+# Number of nodes: 1, 3, 5 or 7. Three tolerate one failure, five tolerate two. Never change it with `kubectl scale`.
 replicaCount: 3
 
-# Accepts 2, 4 or 6 nodes, which survive no more losses than one node less.
+# Allows 2, 4 or 6 nodes, which tolerate no more failures than one node fewer.
 allowEvenReplicas: false
 
-# Number of members where it is to be smaller than the number of nodes: the leader removes the others while they still
-# run, which is how to scale down by half of the nodes or more. 0: all nodes are members, as it must be at first.
+# Number of members, if fewer than `replicaCount`. Only needed to scale down without the guard. 0: all nodes, as
+# required at installation.
 memberCount: 0
 
+guard:
+  # Runs a hook that refuses unsafe upgrades and rollbacks, and removes members before a scale-down.
+  enabled: true
+
+# Ticket from `raftctl recovery` that restarts the cluster from one survivor after quorum loss. It takes effect once.
+recovery: ''
+
 image:
-  # Name of the image, with its registry.
+  # Image name, including the registry.
   repository: raftdb
-  # Tag of the image. Empty: the version of the program that the chart belongs to.
+  # Image tag. Empty: the chart's `appVersion`.
   tag: ''
-  # Digest of the image, `sha256:...`; it wins over the tag.
+  # Image digest, `sha256:...`. Overrides the tag.
   digest: ''
-  # When the image is pulled.
+  # Image pull policy.
   pullPolicy: IfNotPresent
 
-# Secrets for the registry of the image, as `- name: NAME`.
+# Registry credentials, as `- name: NAME`.
 imagePullSecrets: []
 
-# Part of the names of all objects, in place of the name of the chart.
+# Replaces the chart name in object names and labels. Cannot be changed later.
 nameOverride: ''
 
-# Names of all objects begin with this instead of the name of the release. It cannot be changed later: it is part of the
-# names of the members.
+# Prefix of all object names. Cannot be changed later, because it is part of the member IDs.
 fullnameOverride: ''
 
-# Domain of the Kubernetes cluster, as its DNS was set up.
+# DNS domain of the Kubernetes cluster.
 clusterDomain: cluster.local
 
-# Where both ports listen in the pod: `[::]` where pods have IPv6 addresses.
+# Address that both ports listen on. Use `[::]` for IPv6 pods.
 bindAddress: 0.0.0.0
 
 ports:
   # Port for clients, probes and metrics.
   http: 8091
-  # Port for the other nodes. Without `tls` it has no authentication: see `networkPolicy`.
+  # Peer port. Without `tls` it has no authentication: see `networkPolicy`.
   raft: 8089
 
-# Settings of the node by the names of their flags without dashes, for instance `election-timeout-ms: 2000`;
-# docs/configuration.md lists them. A change restarts the nodes one after the other.
+# Node settings by flag name, such as `election-timeout-ms: 2000` (docs/configuration.md). A change causes a rolling
+# restart.
 settings: {}
 
 tls:
-  # Secret with `tls.crt`, `tls.key` and `ca.crt`: both ports use TLS then. One certificate serves all nodes: "TLS" above
-  # lists its names. Empty: no TLS, unless `tls.certificate.enabled` is true.
+  # Secret with `tls.crt`, `tls.key` and `ca.crt`, shared by all nodes. Enables TLS on both ports.
   existingSecret: ''
-  # `require`, or `accept`: both ports also take connections without TLS, for an upgrade that brings a running release to it.
-  # The Ingress, Prometheus and the backups use HTTP with `accept`.
+  # `require`, or `accept` to allow plaintext too while migrating. With `accept`, the Ingress, Prometheus and backups
+  # use HTTP.
   mode: require
   certificate:
-    # Makes a Certificate for all nodes; for cert-manager.
+    # Creates a cert-manager Certificate for all nodes and enables TLS.
     enabled: false
-    # Name of the issuer. It must be one that writes its own certificate into `ca.crt`, such as one of the kind CA.
+    # Name of the issuer. It must provide `ca.crt`, as CA issuers do.
     issuerName: ''
     # Kind of the issuer: `Issuer` or `ClusterIssuer`.
     issuerKind: Issuer
 
 tokens:
-  # Secret with the root token; it must exist, and "Tokens" above says how to make it. Clients need a token then: in a new
-  # cluster from the start, in one that ran without once you require them. Empty: no tokens.
+  # Secret with the root token. A new cluster then requires tokens; an existing one after `raftctl token require`.
   existingSecret: ''
   # Key of the root token in that secret.
   rootKey: root-token
 
 storage:
-  # `sqlite`: files on a volume of each node. `postgres`: a schema for each node at one Postgres server.
+  # `sqlite`: a volume per node. `postgres`: a schema per node on one Postgres server.
   kind: sqlite
-  # Size of the volume of each node: four times the data and 512 MiB. `helm upgrade` alone cannot change it later: see "Larger volumes" in docs/operations.md.
+  # Volume size per node: four times the data plus 512 MiB. To change it, see "Resize volumes" in docs/kubernetes.md.
   size: 8Gi
-  # Storage class of the volumes. Empty: the default of the Kubernetes cluster; `-`: none.
+  # Storage class. Empty: the default class. `-`: none.
   storageClassName: ''
-  # How the volumes are attached.
+  # Access modes of the volumes.
   accessModes: [ReadWriteOnce]
   # Annotations of the volume claims.
   annotations: {}
-  # What becomes of a volume when its node is scaled away: `Retain` or `Delete`.
+  # Volume retention after a scale-down: `Retain` or `Delete`.
   whenScaled: Retain
-  # What becomes of the volumes when the release is uninstalled: `Retain` or `Delete`.
+  # Volume retention after `helm uninstall`: `Retain` or `Delete`.
   whenDeleted: Retain
 
 postgres:
-  # Secret with the URL of the server, `postgres://user@host:port/database`. It must exist; for `storage.kind: postgres`.
+  # Secret with the URL `postgres://user@host:port/database`. Required for `storage.kind: postgres`.
   existingSecret: ''
   # Key of the URL in that secret.
   urlKey: url
-  # Key of the password in that secret, where the URL holds none. Empty: the URL holds it, or none is needed.
+  # Key of the password in that secret. Empty: the URL contains it, or none is needed.
   passwordKey: ''
 
 resources:
   requests:
-    # Processor time that each node is sure of.
+    # CPU request per node.
     cpu: 250m
-    # Memory that each node is sure of: all keys are held in memory.
+    # Memory request per node. Set it to the limit in production: a node that uses more can be evicted.
     memory: 512Mi
   limits:
-    # Most memory of each node; the heap of Node.js is set from it.
+    # Memory limit per node. The store quota follows from it.
     memory: 1Gi
 
-# Part of the memory limit, in percent, that the heap of Node.js may take. Without a memory limit Node.js decides.
+# Ceiling of the Node.js heap, in percent of the memory limit. Keys are stored outside the heap and limited by the
+# quota.
 heapPercent: 70
 
-# Further options of Node.js.
+# Additional Node.js options.
 nodeOptions: ''
 
 probes:
   startup:
-    # Seconds between two looks at `/livez` while the node starts.
+    # Seconds between probes of `/livez` during startup.
     periodSeconds: 2
-    # Looks that may fail before the container is restarted.
+    # Failed probes allowed before a restart.
     failureThreshold: 60
-    # Seconds that an answer may take.
+    # Probe timeout in seconds.
     timeoutSeconds: 2
   liveness:
-    # Seconds between two looks at `/livez`. It depends on the process alone, never on the other nodes.
+    # Seconds between probes of `/livez`, which never depends on other nodes.
     periodSeconds: 10
-    # Looks that may fail before the container is restarted. Generous: a restart cures little and costs an election.
+    # Failed probes allowed before a restart. Generous, because a restart rarely helps and costs an election.
     failureThreshold: 6
-    # Seconds that an answer may take.
+    # Probe timeout in seconds.
     timeoutSeconds: 5
   readiness:
-    # Seconds between two looks at `/readyz`: a leader is known, the storage works, the node is a member.
+    # Seconds between probes of `/readyz`: a leader is known, storage works, the node is a member.
     periodSeconds: 5
-    # Looks that may fail before the node gets no more requests.
+    # Failed probes allowed before the node leaves the service.
     failureThreshold: 2
-    # Seconds that an answer may take.
+    # Probe timeout in seconds.
     timeoutSeconds: 2
 
 termination:
-  # Seconds between the deletion of a pod and the signal to the node: services take it off their lists meanwhile.
+  # Seconds between pod deletion and SIGTERM, so that services drop the pod first.
   preStopSeconds: 5
-  # Seconds for the node to hand leadership over and to answer what it has accepted.
+  # Seconds to transfer leadership and finish accepted requests.
   shutdownSeconds: 20
-  # Seconds from the deletion of a pod to its forced end; more than the two above together.
+  # Seconds between pod deletion and SIGKILL. Must exceed the sum of the two above.
   gracePeriodSeconds: 45
 
 service:
-  # Type of the service for clients.
+  # Type of the client service.
   type: ClusterIP
-  # Port of the service for clients.
+  # Port of the client service.
   port: 8091
-  # Annotations of the service for clients.
+  # Annotations of the client service.
   annotations: {}
-  # Addresses that a load balancer lets in, as `- 192.0.2.0/24`; for `service.type: LoadBalancer`. Empty: everybody.
+  # Source ranges allowed by a `LoadBalancer` service, as `- 192.0.2.0/24`. Empty: all.
   loadBalancerSourceRanges: []
 
 staleService:
-  # Makes a second service, `...-stale`, that lists nodes which are not ready too: for reads with `level=stale` while
-  # there is no leader.
+  # Creates the service `...-stale`, which includes unready nodes, for `level=stale` reads without a leader.
   enabled: true
   # Annotations of that service.
   annotations: {}
 
 ingress:
-  # Makes an Ingress. Without `tokens` the API has no authentication of its own: put one in front.
+  # Creates an Ingress. Without `tokens`, put your own authentication in front of it.
   enabled: false
-  # Class of the Ingress. Empty: the default of the Kubernetes cluster.
+  # Ingress class. Empty: the default class.
   className: ''
   # Annotations of the Ingress.
   annotations: {}
-  # Hosts, as `- host: NAME`, with `paths: [/key]` where one has paths of its own. A change restarts the nodes one after the
-  # other: they refuse browsers that ask for hosts which they do not know.
+  # Hosts, as `- host: NAME` with optional `paths`. A change causes a rolling restart, because nodes refuse unknown
+  # hosts.
   hosts: []
-  # Paths of the hosts that name none. `/` lets out everything, also `/restore`, `/join` and the removal of members. Empty:
-  # `/key`, the keys alone, and with `tokens` all that a token for keys is good for: `/key`, `/txn`, `/lease`, `/lock`, `/watch`
-  # and `/token/self`. A host that has `/` when `helm upgrade` finds it keeps that until paths are named.
+  # Default paths of the hosts. Empty: `/key`, and with `tokens` all data routes. `/` also exposes administration.
   paths: []
   # TLS of the Ingress, as `- secretName: NAME` and `hosts: [NAME]`; the secrets must exist.
   tls: []
 
 podDisruptionBudget:
-  # Makes a PodDisruptionBudget that keeps a majority; a node that is not ready may be evicted where enough others are.
+  # Creates a PodDisruptionBudget that keeps a majority ready.
   enabled: true
 
 networkPolicy:
-  # Makes a NetworkPolicy: the port for the other nodes is open to pods of this release alone.
+  # Creates a NetworkPolicy that restricts the peer port to the nodes.
   enabled: true
-  # Who may reach the port for clients, as `from` of a NetworkPolicy: also Prometheus and the controller of the Ingress.
-  # Empty: everybody.
+  # NetworkPolicy `from` rules for the client port. Include Prometheus and the Ingress controller. Empty: everyone.
   httpFrom: []
 
 backup:
-  # Makes a CronJob that writes a backup of all keys into a volume, in clear text.
+  # Creates a CronJob that writes unencrypted backups to S3 or to a volume.
   enabled: false
-  # When it runs, in the fields of cron.
+  # Cron schedule.
   schedule: '17 3 * * *'
   # Time zone of the schedule.
   timeZone: Etc/UTC
-  # Number of backups that are kept; the oldest ones are deleted once a new one is whole.
+  # Number of backups to keep. Older ones are deleted only after a new one is complete.
   keep: 7
-  # Volume claim that takes the backups. Empty: the chart makes one, which stays when the release is uninstalled.
+  # Claim for the backups, unless they go to S3. Empty: the chart creates one that survives `helm uninstall`.
   existingClaim: ''
-  # Size of the volume that the chart makes.
+  # Size of the volume that the chart creates.
   size: 8Gi
-  # Storage class of that volume. Empty: the default of the Kubernetes cluster; `-`: none.
+  # Storage class of that volume. Empty: the default class. `-`: none.
   storageClassName: ''
-  # Secret with an admin's token, `ID.SECRET`, for the backups. Empty: they use the root token, where there is one.
+  # Secret with an admin token, `ID.SECRET`, for backups. Empty: the root token, if there is one.
   tokenSecret: ''
   # Key of the token in that secret.
   tokenKey: token
+  # Existing service account of the backup jobs, for IRSA or EKS Pod Identity.
+  serviceAccountName: ''
+  # Hours without a successful backup before `RaftdbBackupMissing` fires. Must exceed the schedule's interval.
+  alertAfterHours: 26
+  s3:
+    # Destination, as `s3://bucket/prefix`. Use one prefix per cluster. Empty: a volume.
+    url: ''
+    # URL of an S3-compatible server. Empty: AWS.
+    endpoint: ''
+    # Region of the bucket.
+    region: ''
+    # Secret whose keys become variables, such as `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`.
+    existingSecret: ''
+    # Secret with the `ca.crt` of a server that uses a private CA.
+    caSecret: ''
+
+jobs:
+  # Image with `raftctl` for the guard, backups and `helm test`. Empty: the nodes' image, or the chart's version if
+  # their tag is below 0.3.0.
+  image: ''
+  # Resources of these jobs. Backups and restores stream, so they need no more for more data.
+  resources: { requests: { cpu: 50m, memory: 128Mi }, limits: { memory: 256Mi } }
+  # Labels of their pods.
+  podLabels: {}
+  # Annotations of their pods.
+  podAnnotations: {}
 
 metrics:
   serviceMonitor:
-    # Makes a ServiceMonitor; for the Prometheus operator.
+    # Creates a ServiceMonitor for the Prometheus operator.
     enabled: false
-    # How often the metrics are fetched.
+    # Scrape interval.
     interval: 15s
     # Labels by which Prometheus finds the ServiceMonitor.
     labels: {}
-    # Secret with an admin's token, `ID.SECRET`, for Prometheus. Empty: `/metrics` needs no token, also where `tokens` closes
-    # the rest. It shows no keys, and with a token Prometheus could read and change everything. `networkPolicy.httpFrom` says
-    # who reaches it.
+    # Secret with an admin token, `ID.SECRET`, for Prometheus. Empty: `/metrics`, which shows no keys, needs no token.
     tokenSecret: ''
     # Key of the token in that secret.
     tokenKey: token
   rules:
-    # Makes a PrometheusRule with alerts that say what to do; for the Prometheus operator.
+    # Creates a PrometheusRule with alerts.
     enabled: false
     # Labels by which Prometheus finds the PrometheusRule.
     labels: {}
-    # Seconds that an alert about one node lasts before it fires.
+    # Seconds that a condition on one node must last before its alert fires.
     forSeconds: 300
   dashboard:
-    # Makes a ConfigMap with a Grafana dashboard.
+    # Creates a ConfigMap with a Grafana dashboard.
     enabled: false
     # Labels by which Grafana finds the ConfigMap.
     labels:
       grafana_dashboard: '1'
 
-# How the nodes keep off each other's machines: `soft` (where it can be), `hard` (always) or `none`.
+# Keeps nodes on separate machines: `soft` (preferred), `hard` (required) or `none`.
 podAntiAffinity: soft
 
-# Further affinity of the nodes, in the fields of Kubernetes: `nodeAffinity`, `podAffinity`, `podAntiAffinity`.
+# Additional `nodeAffinity`, `podAffinity` or `podAntiAffinity`.
 affinity: {}
 
-# Spreads the nodes over zones as evenly as can be.
+# Spreads the nodes evenly over zones where possible.
 spreadOverZones: true
 
-# Further constraints of the spread over the topology; their label selector is that of the nodes where it is left out.
+# Additional topology spread constraints. Their label selector defaults to the nodes.
 topologySpreadConstraints: []
 
-# Labels of the machines that are taken.
+# Node selector of all pods.
 nodeSelector: {}
 
-# Taints of machines that are tolerated.
+# Tolerations of all pods.
 tolerations: []
 
 # Priority class of the pods.
@@ -270,30 +294,30 @@ podSecurityContext:
   fsGroup: 65532
 
 serviceAccount:
-  # Makes a service account; nothing of Kubernetes is asked, and no token is mounted.
+  # Creates a service account. It has no permissions, and no token is mounted.
   create: true
-  # Name of the service account. Empty: the name of the release, or `default` where none is made.
+  # Name of the service account. Empty: the release name, or `default` if none is created.
   name: ''
   # Annotations of the service account.
   annotations: {}
 
-# Further variables of the nodes, as `- name: NAME` and `value: VALUE` or `valueFrom: ...`.
+# Additional environment variables of the nodes.
 extraEnv: []
 
-# Further variables of the nodes from `configMapRef` or `secretRef`.
+# Additional variables from a `configMapRef` or `secretRef`.
 extraEnvFrom: []
 
-# Further arguments of the nodes.
+# Additional arguments of the nodes.
 extraArgs: []
 
-# Further containers of the pods, beside the node.
+# Sidecar containers.
 extraContainers: []
 
-# Containers that run to their end before the node starts.
+# Init containers.
 extraInitContainers: []
 
-# Further volumes of the pods.
+# Additional volumes.
 extraVolumes: []
 
-# Where the further volumes are mounted in the nodes.
+# Additional volume mounts of the nodes.
 extraVolumeMounts: []

@@ -4,93 +4,100 @@
   for: 1m
   labels: { severity: critical }
   annotations:
-    summary: No node of raftdb knows a leader
-    description: Nothing can be written. Bring nodes back until a majority runs; where that is impossible, see "Lose the quorum" in docs/operations.md.
+    summary: No raftdb node knows a leader
+    description: Writes fail. Bring nodes back until a majority runs. If that is impossible, see "Recover from quorum loss" in docs/kubernetes.md.
 - alert: RaftdbNodeMissing
   expr: count by (job) (raftdb_info{SELECTOR}) < on (job) max by (job) (sum by (job, pod) (raftdb_cluster_members{SELECTOR}))
   for: HOLD
   labels: { severity: warning }
   annotations:
-    summary: A member of raftdb shows no metrics
-    description: Fewer nodes are heard than the cluster has members. Look at the pods, and at the last line of the log of one that restarts.
+    summary: A raftdb member reports no metrics
+    description: Fewer nodes are scraped than the cluster has members. Check the pods, and the last log line of any that restarts.
 - alert: RaftdbNoFailureTolerated
   expr: raftdb_cluster_failures_tolerated{SELECTOR} < 1 and on (job, pod) raftdb_cluster_members{SELECTOR, role="voter"} > 2
   for: HOLD
   labels: { severity: warning }
   annotations:
-    summary: The loss of one more node of raftdb would stop it
-    description: The voters that are healthy are just a majority. GET /cluster shows who is not.
+    summary: One more failure would stop raftdb
+    description: The healthy voters are a bare majority. raftctl status shows the unhealthy ones.
 - alert: RaftdbMemberSilent
   expr: raftdb_peer_last_contact_seconds{SELECTOR} > 60
   for: HOLD
   labels: { severity: warning }
   annotations:
-    summary: '{{ $labels.peer }} is not heard by the leader of raftdb'
-    description: Look at its pod, its machine and the network between them. Where its data are lost for good, see "Replace a node" in docs/operations.md, for a pod "On Kubernetes" there.
+    summary: 'The raftdb leader has no contact with {{ $labels.peer }}'
+    description: Check its pod, machine and network. If its data is lost, see "Replace a lost volume" in docs/kubernetes.md.
 - alert: RaftdbMemberLags
   expr: raftdb_peer_lag_entries{SELECTOR} > 10000
   for: HOLD
   labels: { severity: warning }
   annotations:
     summary: '{{ $labels.peer }} lags behind the leader of raftdb by {{ $value }} entries'
-    description: Its disk, its processor or its network is slower than the writes that come in.
+    description: Its disk, CPU or network cannot keep up with the writes.
 - alert: RaftdbLeaderChangesOften
   expr: max by (job) (increase(raftdb_raft_leader_changes_total{SELECTOR}[15m])) > 4
   labels: { severity: warning }
   annotations:
     summary: The leader of raftdb changes often
-    description: Writes wait at each change. Look at processor time, disks and network; on slow links raise election-timeout-ms.
+    description: Writes pause at each change. Check CPU, disks and network. On slow links, raise election-timeout-ms.
 - alert: RaftdbStateDiverged
   expr: raftdb_state_divergences{SELECTOR} > 0
   labels: { severity: critical }
   annotations:
     summary: Members of raftdb have different states
-    description: A member unlike a majority stops by itself. GET /cluster names them under alarms; see "When a disk fails or lies" in docs/operations.md.
+    description: A member that differs from the majority stops itself. raftctl status names it; see "Troubleshooting" in docs/operations.md.
+- alert: RaftdbStoreNearlyFull
+  expr: max by (job) (raftdb_store_used_bytes{SELECTOR} / (raftdb_store_limit_bytes{SELECTOR} > 0)) >= 0.8
+  for: HOLD
+  labels: { severity: warning }
+  annotations:
+    summary: raftdb uses at least 80% of its quota
+    description: At 100%, writes that add data are refused with 507. Delete keys or raise resources.limits.memory; see "Memory" in docs/kubernetes.md.
 - alert: RaftdbStorageFull
   expr: raftdb_storage_full{SELECTOR} > 0
   for: 1m
   labels: { severity: critical }
   annotations:
     summary: The storage of {{ $labels.pod }} is full
-    description: Writes are refused with 507. Enlarge the volume or delete keys; the node goes on by itself.
+    description: Writes are refused with 507. Enlarge the volume or delete keys; writes then resume automatically.
 - alert: RaftdbStorageFillsUp
   expr: predict_linear(raftdb_storage_free_bytes{SELECTOR}[6h], 86400) < 0
   for: 1h
   labels: { severity: warning }
   annotations:
-    summary: The storage of {{ $labels.pod }} is full within a day
-    description: It will be if it goes on as in the last six hours. Enlarge the volume or delete keys.
+    summary: The storage of {{ $labels.pod }} will be full within a day
+    description: The estimate is based on the last six hours. Enlarge the volume or delete keys.
 - alert: RaftdbStorageStalled
   expr: raftdb_storage_stalled{SELECTOR} > 0 or raftdb_storage_away{SELECTOR} > 0
   for: 1m
   labels: { severity: warning }
   annotations:
-    summary: The storage of {{ $labels.pod }} does not answer
-    description: A write takes longer than an election timeout, or the storage is unavailable. Look at the disk or the Postgres server.
+    summary: The storage of {{ $labels.pod }} is not responding
+    description: A write takes longer than an election timeout, or the storage is unavailable. Check the disk or the Postgres server.
 - alert: RaftdbLogWritesSlow
   expr: histogram_quantile(0.99, sum by (job, pod, le) (rate(raftdb_log_write_duration_seconds_bucket{SELECTOR}[5m]))) > 0.5
   for: HOLD
   labels: { severity: warning }
   annotations:
     summary: Writes to the log of {{ $labels.pod }} are slow
-    description: One in a hundred takes longer than half a second. Every write waits for those of a majority.
+    description: The 99th percentile exceeds 500 ms. Every write waits for the disks of a majority.
 - alert: RaftdbRequestsRefused
   expr: sum by (job, reason) (rate(raftdb_requests_refused_total{SELECTOR}[5m])) > 1
   for: HOLD
   labels: { severity: warning }
   annotations:
-    summary: raftdb refuses requests over {{ $labels.reason }}
-    description: These requests certainly were not carried out, and clients retry them. The reason is a code of the error table in the documentation of the API.
+    summary: raftdb is refusing requests ({{ $labels.reason }})
+    description: These requests were not executed, and clients can retry them. The reason is an error code from docs/api.md.
 - alert: RaftdbSnapshotsFail
   expr: increase(raftdb_snapshots_failed_total{SELECTOR}[1h]) > 0
   labels: { severity: warning }
   annotations:
-    summary: '{{ $labels.pod }} could take no snapshot'
-    description: The log grows until one is taken. The log of the node names the reason, most often space.
+    summary: '{{ $labels.pod }} failed to take a snapshot'
+    description: The Raft log grows until one succeeds. The node logs the reason, usually lack of disk space.
 - alert: RaftdbEventLoopBlocked
   expr: nodejs_eventloop_lag_p99_seconds{SELECTOR} > 0.5
   for: HOLD
   labels: { severity: warning }
   annotations:
-    summary: '{{ $labels.pod }} is short of processor time'
-    description: Heartbeats are late then, which costs elections. Give it more, or send it less.
+    summary: 'The event loop of {{ $labels.pod }} is lagging'
+    description: Late heartbeats cause elections. Give the pod more CPU or reduce its load.

@@ -8,7 +8,7 @@
   queries:
     - { expr: 'max(raftdb_cluster_failures_tolerated{SELECTOR})', legend: tolerated }
     - { expr: 'max by (role) (raftdb_cluster_members{SELECTOR})', legend: '{{role}}' }
-- title: Elections and changes of the leader
+- title: Elections and leader changes
   unit: short
   queries:
     - { expr: 'sum(increase(raftdb_raft_elections_started_total{SELECTOR}[5m]))', legend: elections }
@@ -21,32 +21,32 @@
   unit: reqps
   queries:
     - { expr: 'sum by (status) (rate(raftdb_http_request_duration_seconds_count{SELECTOR}[5m]))', legend: '{{status}}' }
-- title: Time of requests, 99 of 100
+- title: Request latency, p99
   unit: s
   queries:
     - {
         expr: 'histogram_quantile(0.99, sum by (le, method, route) (rate(raftdb_http_request_duration_seconds_bucket{SELECTOR}[5m])))',
         legend: '{{method}} {{route}}',
       }
-- title: Time of writes, from proposal to outcome
+- title: Write latency, from proposal to outcome
   unit: s
   queries:
     - {
         expr: 'histogram_quantile(0.5, sum by (le) (rate(raftdb_proposal_duration_seconds_bucket{SELECTOR}[5m])))',
-        legend: half,
+        legend: p50,
       }
     - {
         expr: 'histogram_quantile(0.99, sum by (le) (rate(raftdb_proposal_duration_seconds_bucket{SELECTOR}[5m])))',
-        legend: 99 of 100,
+        legend: p99,
       }
-- title: Waiting of reads, 99 of 100
+- title: Read wait, p99
   unit: s
   queries:
     - {
         expr: 'histogram_quantile(0.99, sum by (le, level) (rate(raftdb_read_wait_duration_seconds_bucket{SELECTOR}[5m])))',
         legend: '{{level}}',
       }
-- title: Writes to the log, 99 of 100
+- title: Log write latency, p99
   description: Time until a batch of entries is durable.
   unit: s
   queries:
@@ -54,7 +54,7 @@
         expr: 'histogram_quantile(0.99, sum by (le, pod) (rate(raftdb_log_write_duration_seconds_bucket{SELECTOR}[5m])))',
         legend: '{{pod}}',
       }
-- title: Entries in one write to the log
+- title: Entries per log write
   unit: short
   queries:
     - {
@@ -71,6 +71,12 @@
   unit: short
   queries:
     - { expr: 'max(raftdb_store_keys{SELECTOR})', legend: keys }
+- title: Store quota
+  description: Writes that add data are refused at the limit.
+  unit: bytes
+  queries:
+    - { expr: 'max(raftdb_store_used_bytes{SELECTOR})', legend: used }
+    - { expr: 'min(raftdb_store_limit_bytes{SELECTOR})', legend: limit }
 - title: Free space
   unit: bytes
   queries:
@@ -79,12 +85,13 @@
   unit: bytes
   queries:
     - { expr: 'process_resident_memory_bytes{SELECTOR}', legend: '{{pod}}' }
+    - { expr: 'min(raftdb_memory_limit_bytes{SELECTOR})', legend: limit }
     - { expr: 'raftdb_raft_log_bytes{SELECTOR}', legend: 'log of {{pod}}' }
-- title: Event-loop lag, 99 of 100
+- title: Event-loop lag, p99
   unit: s
   queries:
     - { expr: 'nodejs_eventloop_lag_p99_seconds{SELECTOR}', legend: '{{pod}}' }
-- title: Bytes between the nodes
+- title: Peer traffic
   unit: Bps
   queries:
     - { expr: 'sum by (pod, direction) (rate(raftdb_peer_bytes_total{SELECTOR}[5m]))', legend: '{{pod}} {{direction}}' }

@@ -2,16 +2,17 @@
 {{- define "raftdb.check" -}}
 {{- $count := int .Values.replicaCount }}
 {{- if and (eq (mod $count 2) 0) (not .Values.allowEvenReplicas) }}
-{{- fail (printf "replicaCount is %d: an even number survives no more losses than %d nodes do. Take an odd number, or set allowEvenReplicas: true" $count (sub $count 1)) }}
+{{- fail (printf "replicaCount is %d: an even number tolerates no more failures than %d nodes do. Use an odd number, or set allowEvenReplicas: true" $count (sub $count 1)) }}
 {{- end }}
 {{- $members := int (include "raftdb.memberCount" .) }}
 {{- if gt $members $count }}
 {{- fail (printf "memberCount is %d and replicaCount %d: there cannot be more members than nodes" $members $count) }}
 {{- end }}
 {{- include "raftdb.checkScaleDown" . }}
+{{- include "raftdb.checkStorage" . }}
 {{- $stop := add (int .Values.termination.preStopSeconds) (int .Values.termination.shutdownSeconds) }}
 {{- if le (int .Values.termination.gracePeriodSeconds) $stop }}
-{{- fail (printf "termination.gracePeriodSeconds is %d: it takes more than preStopSeconds and shutdownSeconds together (%d)" (int .Values.termination.gracePeriodSeconds) $stop) }}
+{{- fail (printf "termination.gracePeriodSeconds is %d: it must exceed preStopSeconds and shutdownSeconds together (%d)" (int .Values.termination.gracePeriodSeconds) $stop) }}
 {{- end }}
 {{- if and (eq .Values.storage.kind "postgres") (not .Values.postgres.existingSecret) }}
 {{- fail "storage.kind is postgres: name the secret with the URL of the server in postgres.existingSecret" }}
@@ -22,11 +23,11 @@
 {{- fail "tls.certificate.enabled is true: name the issuer in tls.certificate.issuerName" }}
 {{- end }}
 {{- if and $certificate.enabled $tls.existingSecret }}
-{{- fail "tls.certificate.enabled is true and tls.existingSecret names a secret: the nodes take one of them" }}
+{{- fail "tls.certificate.enabled is true and tls.existingSecret names a secret: set only one of them" }}
 {{- end }}
 {{- include "raftdb.checkTokens" . }}
 {{- if eq (int .Values.ports.http) (int .Values.ports.raft) }}
-{{- fail (printf "ports.http and ports.raft are both %d: they take two ports" (int .Values.ports.http)) }}
+{{- fail (printf "ports.http and ports.raft are both %d: they must differ" (int .Values.ports.http)) }}
 {{- end }}
 {{- if and .Values.ingress.enabled (not .Values.ingress.hosts) }}
 {{- fail "ingress.enabled is true: name at least one host in ingress.hosts" }}
@@ -36,7 +37,11 @@
 {{- end }}
 {{- $backup := default dict .Values.backup }}
 {{- if and $backup.enabled (not $backup.schedule) }}
-{{- fail "backup.schedule is missing, as after `helm upgrade --reuse-values` from an earlier chart: take --reset-then-reuse-values" }}
+{{- fail "backup.schedule is missing, as after `helm upgrade --reuse-values` from an earlier chart: use --reset-then-reuse-values" }}
+{{- end }}
+{{- $s3 := default dict $backup.s3 }}
+{{- if and (not $s3.url) (or $s3.endpoint $s3.existingSecret $s3.region $s3.caSecret) }}
+{{- fail "backup.s3 has no url, so backups would stay in the cluster: set backup.s3.url to s3://BUCKET/PREFIX" }}
 {{- end }}
 {{- end }}
 
@@ -55,14 +60,22 @@
 {{- end }}
 {{- end }}
 
-{{/*
-Kubernetes ends all nodes that are scaled away at once. Where they are half of the members or more, the others have no
-majority to remove them with. Only an upgrade of a release that runs can be looked at.
-*/}}
+{{/* Without the guard, nothing removes members before Kubernetes stops their pods. */}}
 {{- define "raftdb.checkScaleDown" -}}
 {{- $name := include "raftdb.fullname" . }}
 {{- $members := dig "data" "members" "" (lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-members" $name)) }}
-{{- if and $members (le (mul 2 (int .Values.replicaCount)) (int $members)) }}
-{{- fail (printf "replicaCount is %d and the cluster has %s members: the nodes that stay would have no majority. Set memberCount: %d first and leave replicaCount; once GET /cluster shows %d members, lower replicaCount" (int .Values.replicaCount) $members (int .Values.replicaCount) (int .Values.replicaCount)) }}
+{{- if and (not (include "raftdb.isGuarded" .)) $members (le (mul 2 (int .Values.replicaCount)) (int $members)) }}
+{{- fail (printf "replicaCount is %d and the cluster has %s members: without the guard, the remaining nodes would have no quorum. Scale down with guard.enabled=true and without settings.root-token-reset" (int .Values.replicaCount) $members) }}
+{{- end }}
+{{- end }}
+
+{{/* Kubernetes would refuse the StatefulSet only after Helm has applied the other objects. The guard covers tools without `lookup`. */}}
+{{- define "raftdb.checkStorage" -}}
+{{- with (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "raftdb.fullname" .)) }}
+{{- $deployed := include "raftdb.describeClaims" (default list .spec.volumeClaimTemplates) }}
+{{- $target := include "raftdb.describeStorage" $ }}
+{{- if ne $deployed $target }}
+{{- fail (printf "storage cannot change from (%s) to (%s) in an existing StatefulSet. Keep the values, or see \"Resize volumes\" in docs/kubernetes.md" $deployed $target) }}
+{{- end }}
 {{- end }}
 {{- end }}

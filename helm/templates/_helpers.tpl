@@ -31,7 +31,7 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 app.kubernetes.io/component: node
 {{- end }}
 
-{{/* Labels of the pod of `helm test` beside the common ones. */}}
+{{/* Labels of the test pod. The guard has them too: the NetworkPolicy of every chart version admits them. */}}
 {{- define "raftdb.testLabels" -}}
 app.kubernetes.io/name: {{ include "raftdb.name" . }}
 app.kubernetes.io/instance: {{ .Release.Name }}
@@ -87,10 +87,10 @@ the upgrade has not reached yet too. Those have no TLS while the mode becomes `a
 {{ include "raftdb.scheme" . }}://{{ include "raftdb.clientAddress" . }}
 {{- end }}
 
-{{/* Variables, mounts and volumes by which the programs of the chart trust the nodes. */}}
+{{/* The variable and the mount that give raftctl the CA of the nodes. */}}
 {{- define "raftdb.trustEnvironment" -}}
 {{- if include "raftdb.tlsSecret" . }}
-- name: NODE_EXTRA_CA_CERTS
+- name: RAFTDB_CACERT
   value: /etc/raftdb-tls/ca.crt
 {{- end }}
 {{- end }}
@@ -103,18 +103,6 @@ the upgrade has not reached yet too. Those have no TLS while the mode becomes `a
 {{- end }}
 {{- end }}
 
-{{- define "raftdb.trustVolume" -}}
-{{- with include "raftdb.tlsSecret" . }}
-- name: tls
-  secret:
-    secretName: {{ . }}
-    # The certificate of the authority alone.
-    items:
-      - key: ca.crt
-        path: ca.crt
-{{- end }}
-{{- end }}
-
 {{/* Name of the secret with the root token; empty without tokens. */}}
 {{- define "raftdb.tokenSecret" -}}
 {{- default "" (default dict .Values.tokens).existingSecret }}
@@ -123,29 +111,6 @@ the upgrade has not reached yet too. Those have no TLS while the mode becomes `a
 {{/* Its key there; releases that know no newer values have none. */}}
 {{- define "raftdb.rootKey" -}}
 {{- default "root-token" (default dict .Values.tokens).rootKey }}
-{{- end }}
-
-{{/*
-Variables by which a program of the chart shows a token: that which `own` names, else the root token. A cluster that requires none
-yet takes it too.
-*/}}
-{{- define "raftdb.tokenEnvironment" -}}
-{{- $own := default dict .own }}
-{{- if $own.tokenSecret }}
-- name: TOKEN
-  valueFrom:
-    secretKeyRef:
-      name: {{ $own.tokenSecret }}
-      key: {{ default "token" $own.tokenKey }}
-{{- else if include "raftdb.tokenSecret" .root }}
-- name: ROOT_SECRET
-  valueFrom:
-    secretKeyRef:
-      name: {{ include "raftdb.tokenSecret" .root }}
-      key: {{ include "raftdb.rootKey" .root }}
-- name: TOKEN
-  value: root.$(ROOT_SECRET)
-{{- end }}
 {{- end }}
 
 {{/* Labels of every object. */}}
@@ -181,22 +146,26 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- int (default .Values.replicaCount .Values.memberCount) }}
 {{- end }}
 
-{{/* Nodes that may be away by intention: a majority stays, and a single node does not block the drain of its machine. */}}
-{{- define "raftdb.maxUnavailable" -}}
-{{- max 1 (div (sub (int .Values.replicaCount) 1) 2) }}
+{{/* A majority of the nodes. One or two nodes cannot spare any, and must not block a drain forever. */}}
+{{- define "raftdb.minAvailable" -}}
+{{- min (sub .Values.replicaCount 1) (add1 (div .Values.replicaCount 2)) }}
 {{- end }}
 
 {{/* The heap in MiB from the memory limit, empty where there is none. */}}
 {{- define "raftdb.heapMib" -}}
-{{- $limit := toString (dig "limits" "memory" "" .Values.resources) }}
-{{- if $limit }}
-{{- $number := float64 (regexFind "^[0-9.]+" $limit) }}
-{{- $unit := regexFind "[A-Za-z]*$" $limit }}
-{{- $bytes := dict "" 1.0 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024.0 "Mi" 1048576.0 "Gi" 1073741824.0 "Ti" 1099511627776.0 }}
-{{- if not (hasKey $bytes $unit) }}
-{{- fail (printf "resources.limits.memory is %q: take a number with Mi or Gi" $limit) }}
+{{- with dig "limits" "memory" "" .Values.resources }}
+{{- div (mul (include "raftdb.bytes" .) $.Values.heapPercent) 104857600 }}
 {{- end }}
-{{- $mib := divf (mulf $number (get $bytes $unit)) 1048576.0 }}
-{{- floor (divf (mulf $mib .Values.heapPercent) 100.0) | int }}
 {{- end }}
+
+{{/* What the guard of the next upgrade or rollback compares with its target, as JSON. */}}
+{{- define "raftdb.release" -}}
+{{- $release := dict "replicas" (int .Values.replicaCount) "members" (int (include "raftdb.memberCount" .)) "httpPort" (int .Values.ports.http) }}
+{{- $_ := set $release "podTemplate" (include "raftdb.nodePod" . | fromYaml | toJson | sha256sum) }}
+{{- set $release "storage" (include "raftdb.describeStorage" .) | toJson }}
+{{- end }}
+
+{{/* Not empty if the guard runs. During a reset of the root token, the secret has a token that the cluster does not know yet. */}}
+{{- define "raftdb.isGuarded" -}}
+{{- if and (dig "enabled" true (default dict .Values.guard)) (ne (toString (index .Values.settings "root-token-reset")) "true") }}true{{ end }}
 {{- end }}

@@ -38,12 +38,26 @@ values name one.
   valueFrom:
     fieldRef:
       fieldPath: metadata.name
-# How many empty nodes found the cluster; a node with data, or beside a cluster, ignores it.
-- name: RAFTDB_BOOTSTRAP_EXPECT
+# How many empty nodes bootstrap the cluster. A node that has data, or finds a cluster, ignores it.
+- name: MEMBER_COUNT
   valueFrom:
     configMapKeyRef:
       name: {{ include "raftdb.fullname" . }}-members
       key: members
+{{- if eq .Values.storage.kind "sqlite" }}
+- name: RAFTDB_DATA_DIR
+  value: /var/lib/raftdb/data
+{{- end }}
+{{- if not (include "raftdb.lacksRaftctl" .) }}
+# For `kubectl exec POD -- raftctl`. The pod's own name is in /etc/hosts and in the certificate.
+- name: RAFTDB_ENDPOINTS
+  value: {{ include "raftdb.scheme" . }}://$(POD_NAME).{{ include "raftdb.peersHost" . }}:{{ .Values.ports.http }}
+{{- include "raftdb.trustEnvironment" . }}
+{{- if include "raftdb.tokenSecret" . }}
+- name: RAFTDB_TOKEN_FILE
+  value: /etc/raftdb-tokens/root-token
+{{- end }}
+{{- end }}
 {{- $heap := include "raftdb.heapMib" . }}
 {{- if or $heap .Values.nodeOptions }}
 - name: NODE_OPTIONS

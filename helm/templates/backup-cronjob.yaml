@@ -1,5 +1,6 @@
 {{- with .Values.backup }}
 {{- if .enabled }}
+{{- $s3 := default dict .s3 }}
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -15,73 +16,83 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 3
+      # A job that hangs would block all later ones.
+      activeDeadlineSeconds: 21600
       template:
         metadata:
-          labels:
-            {{- include "raftdb.backupLabels" $ | nindent 12 }}
+          {{- include "raftdb.jobMetadata" (dict "root" $ "labels" "raftdb.backupLabels") | nindent 10 }}
         spec:
-          restartPolicy: Never
-          automountServiceAccountToken: false
-          enableServiceLinks: false
-          securityContext:
-            {{- include "raftdb.podSecurityContext" $ | nindent 12 }}
-          {{- with $.Values.imagePullSecrets }}
-          imagePullSecrets:
-            {{- toYaml . | nindent 12 }}
-          {{- end }}
-          {{- with $.Values.nodeSelector }}
-          nodeSelector:
-            {{- toYaml . | nindent 12 }}
-          {{- end }}
-          {{- with $.Values.tolerations }}
-          tolerations:
-            {{- toYaml . | nindent 12 }}
+          {{- include "raftdb.jobPod" $ | nindent 10 }}
+          {{- with .serviceAccountName }}
+          serviceAccountName: {{ . | quote }}
           {{- end }}
           containers:
             - name: backup
-              image: {{ include "raftdb.image" $ }}
-              imagePullPolicy: {{ $.Values.image.pullPolicy }}
-              command: [node, --input-type=module, --eval]
+              image: {{ include "raftdb.jobImage" $ }}
+              command: [sh, -ec]
+              # With RESTORE the job restores instead: once, even if Kubernetes starts a second pod for it.
               args:
                 - |
-                  {{- $.Files.Get "files/back-up.mjs" | nindent 18 }}
+                  if [ -n "$RESTORE" ]; then
+                    exec raftctl restore "$BACKUPS/$RESTORE" --yes --idempotency-key "$JOB_UID"
+                  fi
+                  exec raftctl backup "$BACKUPS/" --keep "$KEEP"
+              {{- include "raftdb.jobContainer" $ | nindent 14 }}
+              {{- with $s3.existingSecret }}
+              envFrom:
+                - secretRef:
+                    name: {{ . | quote }}
+              {{- end }}
               env:
-                - name: BASE_URL
+                - name: RAFTDB_ENDPOINTS
                   value: {{ include "raftdb.steadyScheme" $ }}://{{ include "raftdb.clientAddress" $ }}
-                {{- with trim (include "raftdb.trustEnvironment" $) }}
-                {{- . | nindent 16 }}
+                {{- if eq (include "raftdb.steadyScheme" $) "https" }}
+                {{- include "raftdb.trustEnvironment" $ | trim | nindent 16 }}
                 {{- end }}
                 {{- with trim (include "raftdb.tokenEnvironment" (dict "root" $ "own" .)) }}
                 {{- . | nindent 16 }}
                 {{- end }}
                 - name: BACKUPS
-                  value: /backups
+                  value: {{ default "/backups" $s3.url | trimSuffix "/" | quote }}
                 - name: KEEP
                   value: {{ .keep | quote }}
                 - name: JOB_UID
                   valueFrom:
                     fieldRef:
                       fieldPath: metadata.labels['batch.kubernetes.io/controller-uid']
-              resources:
-                requests:
-                  cpu: 50m
-                  memory: 128Mi
-                limits:
-                  memory: 256Mi
-              securityContext:
-                {{- include "raftdb.securityContext" $ | nindent 16 }}
-              volumeMounts:
-                - name: backups
-                  mountPath: /backups
-                {{- with trim (include "raftdb.trustMount" $) }}
-                {{- . | nindent 16 }}
+                {{- with $s3.endpoint }}
+                - name: AWS_ENDPOINT_URL_S3
+                  value: {{ . | quote }}
                 {{- end }}
+                {{- with $s3.region }}
+                - name: AWS_REGION
+                  value: {{ . | quote }}
+                {{- end }}
+                {{- if $s3.existingSecret }}
+                # An incomplete secret must fail instead of falling back to the role of the machine.
+                - name: AWS_EC2_METADATA_DISABLED
+                  value: 'true'
+                {{- end }}
+                {{- if $s3.caSecret }}
+                - name: AWS_CA_BUNDLE
+                  value: /etc/raftdb-s3/ca.crt
+                {{- end }}
+          {{- $mounts := include "raftdb.trustMount" $ | fromYamlArray | default list }}
+          {{- $volumes := include "raftdb.trustVolume" (dict "root" $) | fromYamlArray | default list }}
+          {{- if not $s3.url }}
+          {{- $claim := default (printf "%s-backups" (include "raftdb.fullname" $)) .existingClaim }}
+          {{- $mounts = append $mounts (dict "name" "backups" "mountPath" "/backups") }}
+          {{- $volumes = append $volumes (dict "name" "backups" "persistentVolumeClaim" (dict "claimName" $claim)) }}
+          {{- end }}
+          {{- with $s3.caSecret }}
+          {{- $mounts = append $mounts (dict "name" "s3-ca" "mountPath" "/etc/raftdb-s3" "readOnly" true) }}
+          {{- $volumes = append $volumes (dict "name" "s3-ca" "secret" (dict "secretName" . "items" (list (dict "key" "ca.crt" "path" "ca.crt")))) }}
+          {{- end }}
+          {{- if $volumes }}
+              volumeMounts:
+                {{- toYaml $mounts | nindent 16 }}
           volumes:
-            {{- with trim (include "raftdb.trustVolume" $) }}
-            {{- . | nindent 12 }}
-            {{- end }}
-            - name: backups
-              persistentVolumeClaim:
-                claimName: {{ default (printf "%s-backups" (include "raftdb.fullname" $)) .existingClaim }}
+            {{- toYaml $volumes | nindent 12 }}
+          {{- end }}
 {{- end }}
 {{- end }}

@@ -1,5 +1,24 @@
+{{- define "raftdb.bindPod" -}}
+metadata:
+  {{- include "raftdb.jobMetadata" (dict "root" . "labels" "raftdb.backupLabels") | nindent 2 }}
+spec:
+  {{- include "raftdb.jobPod" . | nindent 2 }}
+  containers:
+    - name: bind
+      image: {{ include "raftdb.jobImage" . }}
+      command: [test, -w, /backups]
+      {{- include "raftdb.jobContainer" . | nindent 6 }}
+      volumeMounts:
+        - name: backups
+          mountPath: /backups
+  volumes:
+    - name: backups
+      persistentVolumeClaim:
+        claimName: {{ include "raftdb.fullname" . }}-backups
+{{- end }}
+
 {{- with .Values.backup }}
-{{- if and .enabled (not .existingClaim) }}
+{{- if and .enabled (not .existingClaim) (not (default dict .s3).url) }}
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -21,5 +40,19 @@ spec:
   resources:
     requests:
       storage: {{ .size }}
+---
+# A WaitForFirstConsumer class binds the claim only once a pod uses it, and `helm --wait` waits for that.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  # The template of a job is immutable, so another template needs another name.
+  name: {{ include "raftdb.fullname" $ }}-bind-{{ include "raftdb.bindPod" $ | sha256sum | trunc 8 }}
+  namespace: {{ $.Release.Namespace }}
+  labels:
+    {{- include "raftdb.labels" $ | nindent 4 }}
+    app.kubernetes.io/component: backup
+spec:
+  template:
+    {{- include "raftdb.bindPod" $ | nindent 4 }}
 {{- end }}
 {{- end }}

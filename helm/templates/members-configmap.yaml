@@ -1,4 +1,4 @@
-# How many members the cluster is to have. The nodes read it anew every second where it is mounted.
+# The nodes reread the member count and a recovery ticket while they run. The guard reads release.json.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -8,3 +8,7 @@ metadata:
     {{- include "raftdb.labels" . | nindent 4 }}
 data:
   members: {{ include "raftdb.memberCount" . | quote }}
+  release.json: {{ include "raftdb.release" . | quote }}
+  {{- with .Values.recovery }}
+  members.recovery: {{ . | quote }}
+  {{- end }}

@@ -22,7 +22,7 @@ spec:
           protocol: TCP
         - port: http
           protocol: TCP
-    # Clients, Prometheus, and the pods of `helm test` and of the backups.
+    # Clients, Prometheus, and the pods of `helm test`, the guard and the backups.
     - ports:
         - port: http
           protocol: TCP

@@ -7,8 +7,8 @@ metadata:
   labels:
     {{- include "raftdb.labels" . | nindent 4 }}
 spec:
-  # What a majority can spare.
-  maxUnavailable: {{ include "raftdb.maxUnavailable" . }}
+  # Unlike maxUnavailable, this holds however many pods the StatefulSet has after a failed upgrade or `kubectl scale`.
+  minAvailable: {{ include "raftdb.minAvailable" . }}
   # A node that is not ready can still be one of the majority: it may go only where enough others are ready.
   unhealthyPodEvictionPolicy: IfHealthyBudget
   selector:

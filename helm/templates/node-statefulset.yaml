@@ -1,5 +1,4 @@
 {{- include "raftdb.check" . }}
-{{- $host := include "raftdb.peersHost" . }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -11,10 +10,13 @@ metadata:
 spec:
   replicas: {{ .Values.replicaCount }}
   serviceName: {{ include "raftdb.peersName" . }}
-  # Empty nodes found the cluster together, so that none can wait for another to be ready.
+  # Empty nodes bootstrap the cluster together, so none can wait for another to be ready.
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
+    # Without this block, Kubernetes recreates a deleted pod from the old template until the rollout reaches it.
+    rollingUpdate:
+      partition: 0
   selector:
     matchLabels:
       {{- include "raftdb.selectorLabels" . | nindent 6 }}
@@ -23,166 +25,7 @@ spec:
     whenScaled: {{ .Values.storage.whenScaled }}
     whenDeleted: {{ .Values.storage.whenDeleted }}
   volumeClaimTemplates:
-    - apiVersion: v1
-      kind: PersistentVolumeClaim
-      metadata:
-        name: data
-        labels:
-          {{- include "raftdb.selectorLabels" . | nindent 10 }}
-        {{- with .Values.storage.annotations }}
-        annotations:
-          {{- toYaml . | nindent 10 }}
-        {{- end }}
-      spec:
-        accessModes:
-          {{- toYaml .Values.storage.accessModes | nindent 10 }}
-        {{- if eq .Values.storage.storageClassName "-" }}
-        storageClassName: ''
-        {{- else if .Values.storage.storageClassName }}
-        storageClassName: {{ .Values.storage.storageClassName }}
-        {{- end }}
-        resources:
-          requests:
-            storage: {{ .Values.storage.size }}
+    {{- include "raftdb.claimTemplates" . | nindent 4 }}
   {{- end }}
-  # Nothing below depends on replicaCount: a change of it restarts nobody.
   template:
-    metadata:
-      labels:
-        {{- with .Values.podLabels }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
-        {{- with .Values.commonLabels }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
-        {{- include "raftdb.selectorLabels" . | nindent 8 }}
-      annotations:
-        kubectl.kubernetes.io/default-container: raftdb
-        {{- with .Values.podAnnotations }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
-    spec:
-      serviceAccountName: {{ include "raftdb.serviceAccountName" . }}
-      automountServiceAccountToken: false
-      enableServiceLinks: false
-      terminationGracePeriodSeconds: {{ .Values.termination.gracePeriodSeconds }}
-      securityContext:
-        {{- include "raftdb.podSecurityContext" . | nindent 8 }}
-      {{- include "raftdb.scheduling" . | nindent 6 }}
-      {{- with .Values.imagePullSecrets }}
-      imagePullSecrets:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.extraInitContainers }}
-      initContainers:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      containers:
-        - name: raftdb
-          image: {{ include "raftdb.image" . }}
-          imagePullPolicy: {{ .Values.image.pullPolicy }}
-          args:
-            - --id=$(POD_NAME)
-            - --haddr=$(POD_NAME).{{ $host }}:{{ .Values.ports.http }}
-            - --raddr=$(POD_NAME).{{ $host }}:{{ .Values.ports.raft }}
-            - {{ printf "--http-bind=%s" .Values.bindAddress | quote }}
-            - {{ printf "--raft-bind=%s" .Values.bindAddress | quote }}
-            - --join={{ $host }}:{{ .Values.ports.http }}
-            - --members-file=/etc/raftdb/members
-            - --shutdown-timeout-ms={{ mul 1000 (int .Values.termination.shutdownSeconds) }}
-            - --log-format=json
-            {{- if include "raftdb.tlsSecret" . }}
-            - --tls-dir=/etc/raftdb-tls
-            - --tls-mode={{ include "raftdb.tlsMode" . }}
-            - --peer-tls-mode={{ include "raftdb.tlsMode" . }}
-            # The authority may sign the certificates of others too: those are no members.
-            - --peer-tls-names=*.{{ $host }}
-            {{- end }}
-            {{- if eq .Values.storage.kind "postgres" }}
-            - --storage=postgres
-            {{- end }}
-            {{- if include "raftdb.tokenSecret" . }}
-            - --root-token-file=/etc/raftdb-tokens/root-token
-            {{- end }}
-            {{- range $name, $value := include "raftdb.settings" . | fromYaml }}
-            - {{ printf "--%s=%s" $name (include "raftdb.plain" $value) | quote }}
-            {{- end }}
-            {{- with .Values.extraArgs }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
-            {{- if eq .Values.storage.kind "sqlite" }}
-            - /var/lib/raftdb/data
-            {{- end }}
-          env:
-            {{- include "raftdb.environment" . | nindent 12 }}
-          {{- with .Values.extraEnvFrom }}
-          envFrom:
-            {{- toYaml . | nindent 12 }}
-          {{- end }}
-          ports:
-            - name: http
-              containerPort: {{ .Values.ports.http }}
-            - name: raft
-              containerPort: {{ .Values.ports.raft }}
-          {{- include "raftdb.probes" . | nindent 10 }}
-          lifecycle:
-            preStop:
-              # Services take the pod off their lists before its ports close.
-              sleep:
-                seconds: {{ .Values.termination.preStopSeconds }}
-          resources:
-            {{- toYaml .Values.resources | nindent 12 }}
-          securityContext:
-            {{- include "raftdb.securityContext" . | nindent 12 }}
-          volumeMounts:
-            - name: members
-              mountPath: /etc/raftdb
-              readOnly: true
-            - name: tmp
-              mountPath: /tmp
-            {{- with trim (include "raftdb.trustMount" .) }}
-            {{- . | nindent 12 }}
-            {{- end }}
-            {{- if include "raftdb.tokenSecret" . }}
-            - name: tokens
-              mountPath: /etc/raftdb-tokens
-              readOnly: true
-            {{- end }}
-            {{- if eq .Values.storage.kind "sqlite" }}
-            - name: data
-              mountPath: /var/lib/raftdb
-            {{- end }}
-            {{- with .Values.extraVolumeMounts }}
-            {{- toYaml . | nindent 12 }}
-            {{- end }}
-        {{- with .Values.extraContainers }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
-      volumes:
-        # The whole ConfigMap, so that a change of it comes through: what is mounted by subPath stays as it was.
-        - name: members
-          configMap:
-            name: {{ include "raftdb.fullname" . }}-members
-        - name: tmp
-          emptyDir: {}
-        {{- with include "raftdb.tlsSecret" . }}
-        # The whole secret: a renewed certificate comes through, and the nodes take it over.
-        - name: tls
-          secret:
-            secretName: {{ . }}
-            # 0440 in octal digits.
-            defaultMode: 288
-        {{- end }}
-        {{- with include "raftdb.tokenSecret" . }}
-        - name: tokens
-          secret:
-            secretName: {{ . }}
-            defaultMode: 288
-            # The secret may hold tokens for others too.
-            items:
-              - key: {{ include "raftdb.rootKey" $ }}
-                path: root-token
-        {{- end }}
-        {{- with .Values.extraVolumes }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
+    {{- include "raftdb.nodePod" . | nindent 4 }}

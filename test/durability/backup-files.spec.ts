@@ -41,13 +41,17 @@ withStrace('a backup is on the disk before an older one is gone', () => {
     expect(calls).toEqual(['fsync a.new', 'rename a.new', 'fsync .']);
   });
 
-  it('with the CronJob of the chart', async () => {
-    writeFileSync(join(folder, 'raftdb-0.backup'), '');
-    const calls = await traced(['helm/files/back-up.mjs'], {
-      BASE_URL: cluster.node('node01').url,
-      BACKUPS: folder,
-      KEEP: '1',
+  it('with retention, as in the CronJob of the chart', async () => {
+    const older = 'raftdb-2020-01-01T00-00-00.000Z.backup';
+    writeFileSync(join(folder, older), '');
+    const calls = await traced(['packages/cli/dist/raftctl.js', 'backup', `${folder}/`, '--keep', '1'], {
+      RAFTDB_ENDPOINTS: cluster.node('node01').url,
     });
-    expect(calls).toEqual(['fsync unfinished', 'rename unfinished', 'fsync .', 'unlink raftdb-0.backup']);
+    expect(calls).toEqual([
+      expect.stringMatching(/^fsync .*\.new$/),
+      expect.stringMatching(/^rename .*\.new$/),
+      'fsync .',
+      `unlink ${older}`,
+    ]);
   });
 });

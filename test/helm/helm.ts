@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parseAllDocuments } from 'yaml';
 import type { Manifest } from './manifests.js';
-import { describeIf } from '../support/optional.js';
+import { checkProgram, describeIf } from '../support/optional.js';
 
 /** Folder of the chart. */
 export const chart = fileURLToPath(new URL('../../helm', import.meta.url));
@@ -11,16 +11,14 @@ export const chart = fileURLToPath(new URL('../../helm', import.meta.url));
 /** The program that renders the chart: what `HELM` names, else `helm` on the path; null where it does not run. */
 const helm = usable(process.env.HELM ?? 'helm');
 
-if (helm === null) {
-  // Jest shows nothing that a wholly skipped file says to the console.
-  process.stderr.write('helm is missing: the tests of the chart were left out\n');
-}
-
 /** `describe` where the chart can be rendered. */
-export const describeWithHelm = describeIf(helm !== null);
+export const describeWithHelm = describeIf(checkProgram('helm', helm !== null, 'install it, or set HELM to its path'));
 
 /** Names of the sets of values in helm/ci, without their ending. */
 export const variants = readdirSync(`${chart}/ci`).map((file) => file.replace(/-values\.yaml$/, ''));
+
+/** By the arguments of helm: many tests look at the same rendering. */
+const outputs = new Map<string, string>();
 
 /** What the chart is rendered with. */
 export interface Values {
@@ -68,7 +66,11 @@ function run(
   const files = variant === undefined ? [] : ['--values', `${chart}/ci/${variant}-values.yaml`];
   const single = Object.entries(set).flatMap(([path, value]) => ['--set', `${path}=${value}`]);
   const args = [...command, folder, '--namespace', 'data', ...files, ...single, ...flags];
-  return execFileSync(helm ?? '', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });
+  const key = JSON.stringify(args);
+  const output =
+    outputs.get(key) ?? execFileSync(helm ?? '', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });
+  outputs.set(key, output);
+  return output;
 }
 
 function usable(program: string): string | null {

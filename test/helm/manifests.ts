@@ -121,11 +121,12 @@ interface Kinds {
       };
     };
   };
+  readonly Job: Manifest & { readonly spec: Pick<StatefulSet['spec'], 'template'> };
   readonly PersistentVolumeClaim: Manifest & { readonly spec: unknown };
   readonly Pod: Manifest & { readonly spec: PodSpec };
   readonly PodDisruptionBudget: Manifest & {
     readonly spec: {
-      readonly maxUnavailable: number;
+      readonly minAvailable: number;
       readonly unhealthyPodEvictionPolicy: string;
       readonly selector: { readonly matchLabels: Labels };
     };

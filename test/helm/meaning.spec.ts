@@ -1,4 +1,5 @@
 import { expect, it } from '@jest/globals';
+import { readVariables } from '../../src/config/reading/read-variables.js';
 import { settingTable } from '../../src/config/table/settings.js';
 import { describeWithHelm, render, renderNotes, variants } from './helm.js';
 import type { Values } from './helm.js';
@@ -39,7 +40,8 @@ describeWithHelm('every variant', () => {
       ...(template.spec.topologySpreadConstraints ?? []).map(({ labelSelector }) => labelSelector.matchLabels),
     ];
     const backups = all(objects, 'CronJob').map(({ spec }) => spec.jobTemplate.spec.template.metadata.labels);
-    for (const others of [one(objects, 'Pod').metadata.labels, ...backups]) {
+    const jobs = all(objects, 'Job').map(({ spec }) => spec.template.metadata.labels);
+    for (const others of [one(objects, 'Pod').metadata.labels, ...jobs, ...backups]) {
       for (const each of selectors) {
         expect([selects(each, labels), selects(each, others)]).toEqual([true, false]);
       }
@@ -86,7 +88,8 @@ describeWithHelm('every variant', () => {
 
   it.each(rendered)('%s: pods and the test may do nothing that they need not', (_variant, make) => {
     const objects = make();
-    for (const pod of [podOf(objects), one(objects, 'Pod').spec, ...all(objects, 'CronJob').map(backupPod)]) {
+    const jobs = all(objects, 'Job').map(({ spec }) => spec.template.spec);
+    for (const pod of [podOf(objects), ...jobs, one(objects, 'Pod').spec, ...all(objects, 'CronJob').map(backupPod)]) {
       expect(pod.automountServiceAccountToken).toBe(false);
       expect(pod.securityContext).toMatchObject({ runAsNonRoot: true, seccompProfile: { type: 'RuntimeDefault' } });
       // Without a user the platform chooses one, which `runAsNonRoot` holds it to.
@@ -108,7 +111,7 @@ describeWithHelm('every variant', () => {
     const flags = args.filter((arg) => arg.startsWith('--')).map((arg) => arg.replace(/=.*/, ''));
     expect(settingTable.map(({ flag }) => flag)).toEqual(expect.arrayContaining(flags));
     const variables = env.map(({ name }) => name).filter((name) => name.startsWith('RAFTDB_'));
-    expect(settingTable.map((setting) => setting.env)).toEqual(expect.arrayContaining(variables));
+    expect(() => readVariables(Object.fromEntries(variables.map((name) => [name, ''])))).not.toThrow();
     const host = `${serviceName}.data.svc.cluster.local`;
     const [http, raft] = ['http', 'raft'].map((name) => ports?.find((port) => port.name === name)?.containerPort ?? 0);
     expect(args).toEqual(
@@ -145,26 +148,23 @@ const componentLabel = 'app.kubernetes.io/component';
 
 describeWithHelm('the number of nodes', () => {
   it.each([
-    [1, 1],
-    [3, 1],
-    [5, 2],
-    [7, 3],
-  ])(
-    '%d: at most %d are evicted at a time, and one that is not ready only where a majority is',
-    (replicaCount, maxUnavailable) => {
-      const objects = render({ set: { replicaCount } });
-      expect(nodes(objects).spec).toMatchObject({ replicas: replicaCount, podManagementPolicy: 'Parallel' });
-      const { spec } = one(objects, 'PodDisruptionBudget');
-      expect(spec).toMatchObject({ maxUnavailable, unhealthyPodEvictionPolicy: 'IfHealthyBudget' });
-    },
-  );
+    [1, 0],
+    [3, 2],
+    [5, 3],
+    [7, 4],
+  ])('%d: evictions leave %d ready, and that holds for unready pods too', (replicaCount, minAvailable) => {
+    const objects = render({ set: { replicaCount } });
+    expect(nodes(objects).spec).toMatchObject({ replicas: replicaCount, podManagementPolicy: 'Parallel' });
+    const { spec } = one(objects, 'PodDisruptionBudget');
+    expect(spec).toMatchObject({ minAvailable, unhealthyPodEvictionPolicy: 'IfHealthyBudget' });
+  });
 
   it('restarts nobody when it changes: it is in the ConfigMap alone', () => {
     const [three, five] = [3, 5].map((replicaCount) => render({ set: { replicaCount } }));
     const [before, after] = [three, five].map((objects) => ({ ...nodes(objects ?? []).spec, replicas: 0 }));
     expect(after).toEqual(before);
-    expect(one(three ?? [], 'ConfigMap', 'raftdb-members').data).toEqual({ members: '3' });
-    expect(one(five ?? [], 'ConfigMap', 'raftdb-members').data).toEqual({ members: '5' });
+    expect(one(three ?? [], 'ConfigMap', 'raftdb-members').data).toMatchObject({ members: '3' });
+    expect(one(five ?? [], 'ConfigMap', 'raftdb-members').data).toMatchObject({ members: '5' });
   });
 });
 

@@ -11,7 +11,7 @@ describeWithHelm('the chart refuses, and says what would be right:', () => {
     [
       'an even number',
       { replicaCount: 4 },
-      'an even number survives no more losses than 3 nodes do. Take an odd number',
+      'an even number tolerates no more failures than 3 nodes do. Use an odd number',
     ],
     ['Postgres without its secret', { 'storage.kind': 'postgres' }, 'name the secret with the URL of the server'],
     [
@@ -22,7 +22,7 @@ describeWithHelm('the chart refuses, and says what would be right:', () => {
     [
       'two certificates',
       { 'tls.certificate.enabled': true, 'tls.certificate.issuerName': 'ca', 'tls.existingSecret': 'own' },
-      'tls.existingSecret names a secret: the nodes take one of them',
+      'tls.existingSecret names a secret: set only one of them',
     ],
     [
       'a token for backups of nodes that have none',
@@ -39,18 +39,19 @@ describeWithHelm('the chart refuses, and says what would be right:', () => {
       { 'settings.root-token-reset': true },
       'settings.root-token-reset takes the new root token from a secret: name it in tokens.existingSecret',
     ],
-    ['one port for both', { 'ports.raft': 8091 }, 'ports.http and ports.raft are both 8091: they take two ports'],
+    ['one port for both', { 'ports.raft': 8091 }, 'ports.http and ports.raft are both 8091: they must differ'],
     ['an Ingress for nobody', { 'ingress.enabled': true }, 'name at least one host in ingress.hosts'],
     [
       'ranges for a load balancer that is none',
       { 'service.loadBalancerSourceRanges[0]': '192.0.2.0/24' },
       'service.loadBalancerSourceRanges needs service.type: LoadBalancer',
     ],
+    ['S3 without a bucket', { 'backup.s3.existingSecret': 'keys' }, 'set backup.s3.url'],
     ['more members than nodes', { memberCount: 5 }, 'there cannot be more members than nodes'],
     [
       'an end before the node has stopped',
       { 'termination.gracePeriodSeconds': 20 },
-      'it takes more than preStopSeconds and shutdownSeconds together (25)',
+      'it must exceed preStopSeconds and shutdownSeconds together (25)',
     ],
   ])('%s', (_what, set, message) => {
     expect(refusal(set)).toContain(message);
@@ -61,6 +62,7 @@ describeWithHelm('the chart refuses, and says what would be right:', () => {
 describeWithHelm('the schema refuses', () => {
   it.each<[string, Single, RegExp]>([
     ['no nodes', { replicaCount: 0 }, /replicaCount.*\b1\b/],
+    ['a recovery without its ticket', { recovery: 'raftdb-0' }, /recovery.*pattern/],
     ['too many', { replicaCount: 11 }, /replicaCount.*\b9\b/],
     ['a number that is a text', { replicaCount: 'three' }, /replicaCount.*integer/],
     ['a value that it does not know', { replicas: 3 }, /replicas.* not allowed/],
@@ -82,7 +84,7 @@ describeWithHelm('the schema refuses', () => {
 describeWithHelm('the chart takes', () => {
   it('an even number where it is asked for', () => {
     const objects = render({ set: { replicaCount: 4, allowEvenReplicas: true } });
-    expect(one(objects, 'PodDisruptionBudget').spec.maxUnavailable).toBe(1);
+    expect(one(objects, 'PodDisruptionBudget').spec.minAvailable).toBe(3);
   });
 
   it('every setting of a node but those that it makes itself', () => {

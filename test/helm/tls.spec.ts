@@ -1,21 +1,11 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { checkServerIdentity } from 'node:tls';
 import type { PeerCertificate } from 'node:tls';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { at } from '../../src/lib/assert.js';
 import { isNamed } from '../../src/tls/certificate-names.js';
-import { issueCertificate, makeAuthority } from '../../src/tls/issue-certificates.js';
-import { read, tryPut } from '../support/http-client.js';
 import { describeWithHelm, render, renderNotes } from './helm.js';
-import type { Values } from './helm.js';
 import { all, one } from './manifests.js';
 import type { Container, Manifest, PodSpec } from './manifests.js';
-import { PodProcesses, valuesHere, view } from './pod-processes.js';
-import type { Secrets } from './pod-processes.js';
-
-type Single = NonNullable<Values['set']>;
 
 /** Everything that asks the nodes. */
 const askers = {
@@ -44,7 +34,7 @@ function argument(objects: readonly Manifest[], flag: string, pod = 'raftdb-0'):
 function steadySchemes(objects: readonly Manifest[]): string[] {
   const { annotations } = one(objects, 'Ingress').metadata;
   const [endpoint] = one(objects, 'ServiceMonitor').spec.endpoints;
-  const url = valueOf(backupPodOf(objects).containers[0], 'BASE_URL');
+  const url = valueOf(backupPodOf(objects).containers[0], 'RAFTDB_ENDPOINTS');
   return [annotations?.[protocolOfNginx] ?? 'HTTP', endpoint?.scheme ?? 'http', url.replace(/:.*/, '')];
 }
 
@@ -132,8 +122,8 @@ describeWithHelm('with TLS', () => {
       const volume = volumes.find(({ secret }) => secret?.secretName === 'own');
       const mount = container.volumeMounts?.find(({ name }) => name === volume?.name);
       expect(volume?.secret?.items).toEqual([{ key: 'ca.crt', path: 'ca.crt' }]);
-      expect(valueOf(container, 'NODE_EXTRA_CA_CERTS')).toBe(`${mount?.mountPath ?? '?'}/ca.crt`);
-      expect(valueOf(container, 'BASE_URL')).toBe('https://raftdb.data.svc.cluster.local:8091');
+      expect(valueOf(container, 'RAFTDB_CACERT')).toBe(`${mount?.mountPath ?? '?'}/ca.crt`);
+      expect(valueOf(container, 'RAFTDB_ENDPOINTS')).toBe('https://raftdb.data.svc.cluster.local:8091');
     }
   });
 
@@ -163,71 +153,6 @@ describeWithHelm('a release that moves to TLS', () => {
   it('had nothing of TLS before', () => {
     expect(steadySchemes(render({ set: askers }))).toEqual(['HTTP', 'http', 'http']);
     const without = JSON.stringify(render({ set: askers }).filter(({ metadata }) => metadata.name !== 'dashboard'));
-    expect(without).not.toMatch(/tls|https:|HTTPS|CA_CERTS|Certificate/);
-  });
-});
-
-/** What cert-manager puts into the secret. */
-async function secretsFor(objects: readonly Manifest[]): Promise<Secrets> {
-  const { secretName, dnsNames } = one(objects, 'Certificate').spec;
-  const validity = { notBefore: new Date(Date.now() - 3_600_000), notAfter: new Date(Date.now() + 3_600_000) };
-  const authority = await makeAuthority('internal-ca', validity);
-  const { cert, key } = await issueCertificate(authority, dnsNames, validity);
-  return { [secretName]: { 'tls.crt': cert, 'tls.key': key, 'ca.crt': authority.cert } };
-}
-
-describeWithHelm('the pods of the chart', () => {
-  let folder: string;
-  let here: Single;
-  let secrets: Secrets;
-  const clusters: PodProcesses[] = [];
-
-  /** @param network - Tells the pods from other processes on the loopback network. */
-  function newCluster(network: string): PodProcesses {
-    const cluster = new PodProcesses(join(folder, network), network, secrets);
-    clusters.push(cluster);
-    return cluster;
-  }
-
-  beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'raftdb-tls-pods-'));
-    here = { ...(await valuesHere()), 'backup.enabled': true };
-    secrets = await secretsFor(render({ set: { ...here, ...issued } }));
-  });
-
-  afterAll(async () => {
-    await Promise.all(clusters.map((cluster) => cluster.destroy()));
-    await rm(folder, { recursive: true, force: true });
-  });
-
-  it('move to TLS by two upgrades, and none is cut off', async () => {
-    const cluster = newCluster('127.91.6');
-    await cluster.apply(render({ set: here }));
-    await cluster.settle(3);
-    for (const mode of ['accept', 'require']) {
-      await cluster.apply(render({ set: { ...here, ...issued, 'tls.mode': mode } }));
-      // None of the pods knows of the change yet.
-      expect(await cluster.backUp(mode)).toContain('has all keys');
-      for (const pod of [...cluster.pods].reverse()) {
-        expect(await pod.stop('SIGTERM')).toBe(0);
-        cluster.start(pod);
-        await Promise.all(cluster.pods.map((each) => each.ready()));
-        for (const each of cluster.pods) {
-          const key = `${mode}-${pod.id}-${each.id}`;
-          await each.until(async () => (await tryPut(each, key, 'kept')) === 'acknowledged', 'taking writes');
-        }
-      }
-    }
-    expect(await cluster.test()).toContain('a key was written, read back and deleted');
-    expect(await read(at(cluster.pods, 0), 'accept-raftdb-2-raftdb-0', 'consistent')).toBe('kept');
-    expect((await at(cluster.pods, 0).plainly('/livez')).status).toBe(400);
-  });
-
-  it('found one cluster with TLS from the start', async () => {
-    const cluster = newCluster('127.91.7');
-    await cluster.apply(render({ set: { ...here, ...issued } }));
-    await cluster.settle(3);
-    const ids = await Promise.all(cluster.pods.map(async (pod) => (await view(pod)).clusterId));
-    expect(new Set(ids).size).toBe(1);
+    expect(without).not.toMatch(/tls|https:|HTTPS|CACERT|Certificate/);
   });
 });

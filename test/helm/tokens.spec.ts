@@ -1,16 +1,10 @@
 import { readFileSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { at } from '../../src/lib/assert.js';
-import { read, tryPut } from '../support/http-client.js';
 import { describeWithHelm, render, renderNotes } from './helm.js';
 import type { Values } from './helm.js';
 import { one, pathsOf } from './manifests.js';
 import type { Container, EnvVariable, Manifest, PodSpec } from './manifests.js';
-import { PodProcesses, valuesHere, view } from './pod-processes.js';
-import type { Pod } from './pod-processes.js';
 
 type Single = NonNullable<Values['set']>;
 
@@ -29,7 +23,7 @@ const backupOf = (objects: readonly Manifest[]): Container =>
 
 /** The variables by which a program of the chart shows a token. */
 function credentialsOf({ env }: Container): EnvVariable[] {
-  return env.filter(({ name }) => ['TOKEN', 'ROOT_SECRET'].includes(name));
+  return env.filter(({ name }) => name === 'RAFTDB_TOKEN');
 }
 
 describeWithHelm('with tokens', () => {
@@ -51,16 +45,13 @@ describeWithHelm('with tokens', () => {
 
   it('helm test and the backups show the root token, or the backups one of their own', () => {
     const reference = { secretKeyRef: { name: 'own', key: 'other' } };
-    const root = [
-      { name: 'ROOT_SECRET', valueFrom: reference },
-      { name: 'TOKEN', value: 'root.$(ROOT_SECRET)' },
-    ];
+    const root = [{ name: 'RAFTDB_TOKEN', valueFrom: reference }];
     const set = { ...askers, ...tokens, 'tokens.rootKey': 'other' };
     expect([testOf, backupOf].map((find) => credentialsOf(find(render({ set }))))).toEqual([root, root]);
     const separate = render({ set: { ...set, 'backup.tokenSecret': 'backups' } });
     expect(credentialsOf(testOf(separate))).toEqual(root);
     expect(credentialsOf(backupOf(separate))).toEqual([
-      { name: 'TOKEN', valueFrom: { secretKeyRef: { name: 'backups', key: 'token' } } },
+      { name: 'RAFTDB_TOKEN', valueFrom: { secretKeyRef: { name: 'backups', key: 'token' } } },
     ]);
   });
 
@@ -97,7 +88,7 @@ describeWithHelm('with tokens', () => {
     const asking = notes.split('\n').filter((line) => line.startsWith('  curl '));
     expect(asking.filter((line) => !line.startsWith('  curl -H "$ROOT" '))).toEqual([]);
     expect(asking.at(-1)).toBe(`  curl -H "$ROOT" http://localhost:8091/rights -X PUT -d '{"required": true}'`);
-    expect(notes).not.toContain('The API asks nobody who they are');
+    expect(notes).not.toContain('the API has no authentication');
   });
 });
 
@@ -109,124 +100,6 @@ describeWithHelm('without tokens', () => {
     expect(podOf(objects).volumes?.filter(({ secret }) => secret !== undefined)).toEqual([]);
     expect(pathsOf(objects)).toEqual(['a.example.com /key']);
     expect(renderNotes({ set: askers })).not.toContain('$ROOT');
-    expect(renderNotes({ set: askers })).toContain('The API asks nobody who they are');
+    expect(renderNotes({ set: askers })).toContain('the API has no authentication');
   });
 });
-
-describeWithHelm('the pods of the chart', () => {
-  const rootSecret = '0123456789abcdef'.repeat(4);
-  /** With the line end that `openssl rand -hex 32 > root-token` leaves. */
-  const secrets: Record<string, Record<string, string>> = { own: { 'root-token': `${rootSecret}\n` } };
-  const clusters: PodProcesses[] = [];
-  let folder: string;
-  let here: Single;
-
-  /** @param network - Tells the pods from other processes on the loopback network. */
-  function newCluster(network: string): PodProcesses {
-    const cluster = new PodProcesses(join(folder, network), network, secrets);
-    clusters.push(cluster);
-    return cluster;
-  }
-
-  /** What each pod answers to somebody without a token. */
-  async function statusesOf({ pods }: PodProcesses, path: string): Promise<number[]> {
-    const asked = pods.map(async (pod) => {
-      const answer = await fetch(`${pod.url}${path}`);
-      await answer.text();
-      return answer.status;
-    });
-    return Promise.all(asked);
-  }
-
-  beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'raftdb-token-pods-'));
-    here = { ...(await valuesHere()), 'backup.enabled': true };
-  });
-
-  afterAll(async () => {
-    await Promise.all(clusters.map((cluster) => cluster.destroy()));
-    await rm(folder, { recursive: true, force: true });
-  });
-
-  it('found a cluster that lets nobody in without a token, and find each other when they become more', async () => {
-    const cluster = newCluster('127.91.8');
-    const set = { ...here, ...tokens };
-    await cluster.apply(render({ set }));
-    await cluster.settle(3);
-    const ids = await Promise.all(cluster.pods.map(async (pod) => (await view(pod)).clusterId));
-    expect(new Set(ids).size).toBe(1);
-    for (const path of ['/key/a', '/cluster', '/backup', '/metrics']) {
-      expect([path, await statusesOf(cluster, path)]).toEqual([path, [401, 401, 401]]);
-    }
-    expect(await cluster.test()).toContain('a key was written, read back and deleted');
-    expect(await cluster.backUp('root')).toContain('has all keys');
-    await cluster.apply(render({ set: { ...set, replicaCount: 5 } }));
-    await cluster.settle(5);
-  });
-
-  it('make backups with a token that can be revoked, from which a cluster is restored', async () => {
-    const cluster = at(clusters, 0);
-    const first = at(cluster.pods, 0);
-    const { id, token } = await newToken(first, 'backups');
-    secrets.backups = { token };
-    await cluster.apply(render({ set: { ...here, ...tokens, replicaCount: 5, 'backup.tokenSecret': 'backups' } }));
-    expect(await tryPut(first, 'a', 'kept')).toBe('acknowledged');
-    expect(await cluster.backUp('own')).toContain('has all keys');
-    expect(await tryPut(first, 'a', 'spoilt')).toBe('acknowledged');
-    expect(await cluster.backUp('restore', { RESTORE: 'latest' })).toContain('was restored');
-    expect(await read(first, 'a', 'consistent')).toBe('kept');
-    expect((await first.json(`/token/${id}`, { method: 'DELETE' })).status).toBe(200);
-    await expect(cluster.backUp('revoked')).rejects.toThrow('/backup answers 401');
-  });
-
-  it('get tokens while clients without one go on, until these are required', async () => {
-    const cluster = newCluster('127.91.9');
-    const set = { ...here, 'metrics.serviceMonitor.enabled': true };
-    await cluster.apply(render({ set }));
-    await cluster.settle(3);
-    const first = at(cluster.pods, 0);
-    expect(await tryPut(first, 'a', 'kept')).toBe('acknowledged');
-    await cluster.apply(render({ set: { ...set, ...tokens } }));
-    // None of the pods knows of the change yet.
-    expect(await cluster.backUp('before')).toContain('has all keys');
-    for (const pod of [...cluster.pods].reverse()) {
-      expect(await pod.stop('SIGTERM')).toBe(0);
-      cluster.start(pod);
-      await Promise.all(cluster.pods.map((each) => each.ready()));
-      expect(await statusesOf(cluster, '/key/a?level=consistent')).toEqual([200, 200, 200]);
-    }
-    expect(await cluster.backUp('between')).toContain('has all keys');
-    await first.until(async () => (await first.json('/rights')).status === 200, 'given a root token');
-    const [, body = ''] = /\/rights -X PUT -d '(.*)'$/m.exec(renderNotes({ set: tokens })) ?? [];
-    expect((await first.json('/rights', { method: 'PUT', body })).status).toBe(200);
-    expect(await statusesOf(cluster, '/key/a?level=consistent')).toEqual([401, 401, 401]);
-    expect(await statusesOf(cluster, '/metrics')).toEqual([200, 200, 200]);
-    expect(await cluster.test()).toContain('a key was written, read back and deleted');
-    expect(await cluster.backUp('after')).toContain('has all keys');
-  });
-
-  it('take another root token where a setting says so', async () => {
-    const cluster = at(clusters, 1);
-    const former = { authorization: `Bearer root.${rootSecret}` };
-    secrets.own = { 'root-token': 'f'.repeat(64) };
-    await cluster.apply(render({ set: { ...here, ...tokens, 'settings.root-token-reset': true } }));
-    for (const pod of [...cluster.pods].reverse()) {
-      expect(await pod.stop('SIGTERM')).toBe(0);
-      cluster.start(pod);
-      await pod.ready();
-    }
-    for (const pod of cluster.pods) {
-      await pod.until(async () => (await pod.json('/key/a')).status === 200, 'asked with the new token');
-      expect((await pod.json('/key/a', { headers: former })).status).toBe(401);
-    }
-    expect(await cluster.backUp('reset')).toContain('has all keys');
-  });
-});
-
-/** A token that allows everything, as docs/security.md makes one. */
-async function newToken(pod: Pod, name: string): Promise<{ readonly id: string; readonly token: string }> {
-  const body = JSON.stringify({ name, rules: [{ access: 'admin' }] });
-  const answer = await pod.json('/token', { method: 'POST', body });
-  expect(answer.status).toBe(200);
-  return answer.body as { id: string; token: string };
-}

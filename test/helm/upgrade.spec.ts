@@ -49,7 +49,7 @@ describeWithHelm('a release of chart 0.1.0 that is upgraded', () => {
     const golden = readFileSync(new URL('golden/0.1.0-values.yaml', import.meta.url), 'utf8');
     const reusing = chartWith('reused', 'values.yaml', () => golden);
     // These ask for newer values.
-    const older = variants.filter((variant) => !['backup', 'certificate', 'tokens'].includes(variant));
+    const older = variants.filter((variant) => !['backup', 'certificate', 's3', 'tokens'].includes(variant));
     for (const variant of older) {
       expect(render({ variant, folder: reusing })).toEqual(render({ variant }));
     }
@@ -57,7 +57,7 @@ describeWithHelm('a release of chart 0.1.0 that is upgraded', () => {
     const certificate = { 'tls.certificate.enabled': true, 'tls.certificate.issuerName': 'ca' };
     const set = { ...certificate, ...monitored, 'tokens.existingSecret': 'tokens' };
     expect(render({ set, folder: reusing })).toEqual(render({ set }));
-    expect(refusal({ 'backup.enabled': true }, reusing)).toContain('take --reset-then-reuse-values');
+    expect(refusal({ 'backup.enabled': true }, reusing)).toContain('use --reset-then-reuse-values');
   });
 
   it('goes on to let out everything where its Ingress does, until paths are named', () => {
@@ -70,5 +70,49 @@ describeWithHelm('a release of chart 0.1.0 that is upgraded', () => {
     expect(pathsOf(render({ folder: beside, set }))).toEqual(['a.example.com /', 'b.example.com /key']);
     const named = { ...set, 'ingress.paths[0]': '/key' };
     expect(pathsOf(render({ folder: beside, set: named }))).toEqual(['a.example.com /key', 'b.example.com /key']);
+  });
+});
+
+describeWithHelm('a release of chart 0.2.0 that is upgraded', () => {
+  it('renders the same with --reuse-values', () => {
+    const golden = readFileSync(new URL('golden/0.2.0-values.yaml', import.meta.url), 'utf8');
+    const reusing = chartWith('reused-0.2.0', 'values.yaml', () => golden);
+    for (const variant of variants) {
+      expect(render({ variant, folder: reusing })).toEqual(render({ variant }));
+    }
+  });
+});
+
+/** `helm template` looks nothing up, so the result of `lookup` is put in its place. */
+describeWithHelm('beside a deployed release', () => {
+  const beside = (kind: string, found: object): string =>
+    chartWith(kind, 'templates/_checks.tpl', (text) =>
+      text.replace(
+        new RegExp(`\\(lookup "\\S+" "${kind}" .*\\)`),
+        `(fromJson ${JSON.stringify(JSON.stringify(found))})`,
+      ),
+    );
+
+  it('stopping half of the members needs the guard', () => {
+    const six = beside('ConfigMap', { data: { members: '6' } });
+    expect(refusal({ replicaCount: 3, 'guard.enabled': false }, six)).toContain('would have no quorum');
+    expect(() => render({ folder: six, set: { replicaCount: 5, 'guard.enabled': false } })).not.toThrow();
+    expect(() => render({ folder: six, set: { replicaCount: 1 } })).not.toThrow();
+  });
+
+  it('immutable storage values are refused, but not another spelling of them', () => {
+    const deployed = beside('StatefulSet', one(render(), 'StatefulSet'));
+    const changes = {
+      size: '9Gi',
+      storageClassName: '-',
+      'accessModes[0]': 'ReadWriteOncePod',
+      'annotations.a': 'b',
+      kind: 'postgres',
+    };
+    for (const [name, value] of Object.entries(changes)) {
+      const set = { [`storage.${name}`]: value, 'postgres.existingSecret': 'server' };
+      expect(refusal(set, deployed)).toContain('storage cannot change');
+    }
+    expect(() => render({ folder: deployed, set: { 'storage.size': '8192Mi' } })).not.toThrow();
   });
 });

@@ -3,19 +3,22 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { startSeaweed, weed } from '../../packages/cli/test/support/seaweed.js';
 import { RetryingWriters } from '../../scripts/cluster/retrying-writers.js';
 import { read, readAll, tryPut } from '../support/http-client.js';
+import { describeIf, hasProgram } from '../support/optional.js';
 import type { ClusterView } from '../support/process-cluster.js';
 import { Machines } from './machines.js';
 import type { Machine } from './machines.js';
 import { blocks } from './page.js';
 
 const bump = 1_000_000_000;
+const s3Section = 'Back up to S3';
 
 let folder: string;
 let machines: Machines;
 /** Blocks that were not run yet, in the order of the page. */
-const ahead = blocks.filter(({ section, language }) => section !== 'On Kubernetes' && language === 'sh');
+const ahead = blocks.filter(({ section, language }) => section !== s3Section && language === 'sh');
 
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'raftdb-operations-'));
@@ -55,7 +58,7 @@ describe('the commands of docs/operations.md, one section after the other', () =
     expect(await follow('# Operations')).toEqual([]);
     const outputs = await follow('Install');
     expect(outputs).toContain('world');
-    expect(outputs.at(-1)).toMatch(/^The cluster is well\. It survives the loss of 1 more\.$/m);
+    expect(outputs.at(-1)).toMatch(/^The cluster is healthy\. It tolerates 1 node failure\.$/m);
     expect(await voters(host(1))).toEqual(three);
     // That section is of root alone: see service.spec.ts.
     expect(await follow('As a service')).toEqual([]);
@@ -98,6 +101,18 @@ describe('the commands of docs/operations.md, one section after the other', () =
     expect(existsSync(join(folder, 'desk', 'raftdb.backup'))).toBe(true);
   });
 
+  describeIf(hasProgram(weed, ['version']))(s3Section, () => {
+    it('a backup is uploaded, listed and restored', async () => {
+      const s3 = await startSeaweed();
+      const variables = Object.entries({ ...s3.env, AWS_EC2_METADATA_DISABLED: 'true' });
+      const commands = blocks.filter(({ section }) => section === s3Section).flatMap((block) => block.lines);
+      const lines = [...variables.map(([name, value]) => `export ${name}=${value}`), ...commands];
+      const outputs = await machines.run({ section: s3Section, language: 'sh', lines }).finally(() => s3.stop());
+      expect(outputs[1]).toMatch(/raftdb-.*\.backup/);
+      expect((await view(host(1))).revision).toBeGreaterThan(bump);
+    });
+  });
+
   it('Restore: into the running cluster', async () => {
     const { revision } = await view(host(1));
     expect(await tryPut(host(2), 'hello', 'spoilt')).toBe('acknowledged');
@@ -133,7 +148,7 @@ describe('the commands of docs/operations.md, one section after the other', () =
     expect(await read(host(3), 'hello', 'stale')).toBe('world');
   });
 
-  it('Lose the quorum: the survivor goes on, and the others join it', async () => {
+  it('Recover from quorum loss: the survivor goes on, and the others join it', async () => {
     const before = await view(host(1));
     await host(2).stop('SIGKILL');
     await lose(host(3));
@@ -141,13 +156,13 @@ describe('the commands of docs/operations.md, one section after the other', () =
       ((await host(1).json('/cluster/recovery')).body as { isQuorumLost: boolean }).isQuorumLost;
     await host(1).until(isLost, 'aware of the loss');
     expect(await tryPut(host(1), 'refused', 'x')).toBe('refused');
-    expect((await follow('Lose the quorum', 1)).at(-1)).toContain('raftd recover --keep node01=host-01:8091 ');
-    expect((await follow('Lose the quorum', 1)).join('')).toMatch(
+    expect((await follow('Recover from quorum loss', 1)).at(-1)).toContain('raftd recover --keep node01=host-01:8091 ');
+    expect((await follow('Recover from quorum loss', 1)).join('')).toMatch(
       /node01 is the only voter of cluster [0-9a-f]{32}\.2-/,
     );
-    await follow('Lose the quorum', 1);
+    await follow('Recover from quorum loss', 1);
     expect(await tryPut(host(1), 'alone', 'served')).toBe('acknowledged');
-    expect((await follow('Lose the quorum')).at(-1)).toMatch(/^The cluster is well\..*^node01 +leader /ms);
+    expect((await follow('Recover from quorum loss')).at(-1)).toMatch(/^The cluster is healthy\..*^node01 +leader /ms);
     expect(await voters(host(3))).toEqual(three);
     expect((await view(host(3))).clusterId).toContain(`${before.clusterId}.`);
     for (const key of ['hello', 'scaled', 'alone']) {

@@ -2,6 +2,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
 import { environmentWithoutSettings } from '../support/node-process.js';
+import { checkCapability, hasProgram } from '../support/optional.js';
 
 /**
  * Lays a file system over that of this machine, in a mount namespace of its own: what is changed there is seen there alone, and
@@ -29,11 +30,11 @@ export class MachineCopy {
   /** Whether this machine lets us make a copy, and has systemd; where not, what is left out is said. */
   static isAllowed(folder: string, copied: string): boolean {
     const probe = ['--mount', 'sh', '-c', prepare, 'copy', folder, copied];
-    const { status } = spawnSync('unshare', probe, { input: 'command -v systemctl useradd setpriv' });
-    if (status !== 0) {
-      process.stderr.write('this machine lets no copy of it be made: the commands of root were left out\n');
-    }
-    return status === 0;
+    const isCopied = (): boolean => spawnSync('unshare', probe, { input: 'command -v useradd' }).status === 0;
+    return (
+      ['unshare', 'systemctl', 'setpriv'].every((program) => hasProgram(program)) &&
+      checkCapability('permission to mount an overlay of this machine', isCopied())
+    );
   }
 
   /**

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Hosts, hostsEnvironment } from '../support/named-cluster.js';
 import { NodeProcess, environmentWithoutSettings, program } from '../support/node-process.js';
-import { notRunHere, programOf, runOnCopy, turnsOf } from './page.js';
+import { programOf, runOnCopy, turnsOf } from './page.js';
 import type { Block, Turn } from './page.js';
 
 const hostsMax = 20;
@@ -96,7 +96,7 @@ export class Machines {
       throw new Error(`the node of ${machine.id} does not stop well; see ${machine.logFile}`);
     }
     const outputs: string[] = [];
-    for (const line of lines.filter((each) => !notRunHere.has(programOf(each)))) {
+    for (const line of lines) {
       if (line.startsWith('raftd -')) {
         this.startNode(machine, host, line);
       } else if (programOf(line) === 'export') {

@@ -42,7 +42,7 @@ it('the table in docs/storage.md has every message that ends a node', () => {
 });
 
 it('what docs/operations.md says that is seen with an exit code is in the table of docs/storage.md with that code', () => {
-  const ends = tableRows('seen').flatMap(([seen = '']) => {
+  const ends = tableRows('symptom').flatMap(([seen = '']) => {
     const [, code] = /^exit (\d)/.exec(seen) ?? [];
     return code === undefined ? [] : quotedIn(seen).map((shown) => `${code} ${shown}`);
   });

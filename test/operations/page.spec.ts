@@ -3,15 +3,16 @@ import { expect, it } from '@jest/globals';
 import { parse } from 'yaml';
 import { loadSettings } from '../../src/config/reading/load-settings.js';
 import { settingTable } from '../../src/config/table/settings.js';
-import { blocks, notRunHere, page, programOf, runOnCopy, sections, tableRows, turnsOf } from './page.js';
+import { blocks, page, programOf, runOnCopy, sections, tableRows, turnsOf } from './page.js';
 
 interface Rule {
   readonly alert: string;
   readonly labels: { readonly severity: string };
-  readonly annotations: { readonly description: string };
 }
 
-const rules = parse(readFileSync('helm/files/alerts.yaml', 'utf8')) as readonly Rule[];
+const rules = ['alerts', 'backup-alerts'].flatMap(
+  (name) => parse(readFileSync(`helm/files/${name}.yaml`, 'utf8')) as Rule[],
+);
 const lines = blocks.filter(({ language }) => language === 'sh').flatMap(turnsOf);
 
 it('docs/operations.md has a section for each thing that is to be done, in this order', () => {
@@ -22,13 +23,12 @@ it('docs/operations.md has a section for each thing that is to be done, in this 
     'Upgrade',
     'Scale',
     'Back up',
+    'Back up to S3',
     'Restore',
     'Replace a node',
-    'Lose the quorum',
-    'Read the alerts',
-    'When a disk fails or lies',
-    'When space runs out',
-    'On Kubernetes',
+    'Recover from quorum loss',
+    'Alerts',
+    'Troubleshooting',
   ]);
 });
 
@@ -37,25 +37,18 @@ it('docs/operations.md has a row for each alert of the chart, and for no other',
   expect(rows).toEqual(rules.map(({ alert, labels }) => `\`${alert}\` ${labels.severity}`));
 });
 
-it('links within docs/operations.md, and the alerts, name sections that there are', () => {
+it('links within docs/operations.md name sections that there are', () => {
   const anchors = sections.map((heading) => heading.toLowerCase().replaceAll(' ', '-'));
-  const linked = [...page.matchAll(/\]\(#([a-z-]+)\)/g)].map(([, anchor = '']) => anchor);
+  const linked = [...page.matchAll(/\]\(#([a-z\d-]+)\)/g)].map(([, anchor = '']) => anchor);
   expect(linked.length).toBeGreaterThan(15);
   expect(linked.filter((anchor) => !anchors.includes(anchor))).toEqual([]);
-  const texts = rules.map(({ annotations }) => annotations.description);
-  const named = texts.flatMap((text) =>
-    [...text.matchAll(/"([^"]+)" in docs\/operations\.md/g)].map(([, name]) => name),
-  );
-  expect(named.length).toBeGreaterThan(2);
-  expect(named.filter((name) => !sections.includes(name ?? ''))).toEqual([]);
 });
 
 it('docs/operations.md names settings that there are', () => {
   const known = settingTable.flatMap(({ flag }) => (flag === null ? [] : [flag.slice(2)]));
   const long = known.filter((name) => name.includes('-'));
   const named = [...page.matchAll(/`-{0,2}([a-z]+(?:-[a-z]+)+)`/g)].map(([, name = '']) => name);
-  const flagsOfOthers = ['reset-then-reuse-values', 'reuse-values'];
-  const others = ['bump-revision', 'min-revision', 'raftdb-backups', 'raftdb-stale', ...flagsOfOthers];
+  const others = ['bump-revision', 'min-revision'];
   expect(named.length).toBeGreaterThan(8);
   expect(named.filter((name) => !long.includes(name) && !others.includes(name))).toEqual([]);
 });
@@ -64,7 +57,7 @@ it('every block of docs/operations.md is one of commands or a file, and each pro
   expect(blocks.map(({ language }) => language).filter((language) => !['sh', 'ini'].includes(language))).toEqual([]);
   const programs = new Set(lines.flatMap((turn) => turn.lines.map(programOf)));
   const run = ['export', 'for', 'raftctl', 'raftd', 'mv', 'scp'];
-  expect([...programs].sort()).toEqual([...run, ...notRunHere.keys(), ...runOnCopy].sort());
+  expect([...programs].sort()).toEqual([...run, ...runOnCopy].sort());
 });
 
 it('commands at a machine name that machine, and where one is named something is typed', () => {

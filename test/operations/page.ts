@@ -26,16 +26,6 @@ export interface Turn {
   readonly lines: readonly string[];
 }
 
-/**
- * Why lines that begin with these programs are not run.
- * Those of the section about Kubernetes are looked at by kubernetes.spec.ts.
- */
-export const notRunHere: ReadonlyMap<string, string> = new Map([
-  ['docker', 'it needs a container engine; test/image/ puts together what the image holds'],
-  ['helm', 'it needs a cluster of Kubernetes; what it would send there is rendered'],
-  ['kubectl', 'it needs a cluster of Kubernetes; the names in it are those that the chart gives'],
-]);
-
 /** Programs by which root changes a machine: service.spec.ts runs them on a copy of this one. */
 export const runOnCopy = ['getent', 'install', 'ln', 'mkdir', 'sed', 'sha256sum', 'systemctl', 'tar', 'useradd'];
 
@@ -44,18 +34,22 @@ const headings = page.match(/^## .*$/gm) ?? [];
 /** Headings of the page in their order. */
 export const sections: readonly string[] = headings.map((line) => line.slice('## '.length));
 
-/** Every block of the page in its order. @throws where a fence is not closed. */
-export const blocks: readonly Block[] = page.split(/^## /m).flatMap((text) => {
-  const [section = ''] = text.split('\n');
-  const parts = text.split(/^```/m);
-  if (parts.length % 2 === 0) {
-    throw new Error(`a block of "${section}" has no end`);
-  }
-  return parts.flatMap((part, place) => {
-    const [language = '', ...lines] = part.trimEnd().split('\n');
-    return place % 2 === 1 ? [{ section, language, lines }] : [];
+export const blocks = blocksOf(page);
+
+/** Every block of a page in its order. @throws where a fence is not closed. */
+export function blocksOf(markdown: string): readonly Block[] {
+  return markdown.split(/^## /m).flatMap((text) => {
+    const [section = ''] = text.split('\n');
+    const parts = text.split(/^```/m);
+    if (parts.length % 2 === 0) {
+      throw new Error(`a block of "${section}" has no end`);
+    }
+    return parts.flatMap((part, place) => {
+      const [language = '', ...lines] = part.trimEnd().split('\n');
+      return place % 2 === 1 ? [{ section, language, lines }] : [];
+    });
   });
-});
+}
 
 /** The first word of a line. */
 export function programOf(line: string): string {
@@ -79,9 +73,9 @@ export function turnsOf({ lines }: Block): Turn[] {
 }
 
 /** The values that a line of helm gives by `--set`, as a shell reads it. */
-export function valuesOf(line: string): Record<string, string> {
-  const words = execFileSync('sh', ['-c', `printf '%s\\n' ${line}`], { encoding: 'utf8' }).split('\n');
-  const given = words.filter((_, place) => words[place - 1] === '--set');
+export function valuesOf(line: string, env: NodeJS.ProcessEnv): Record<string, string> {
+  const words = execFileSync('sh', ['-c', `printf '%s\\n' ${line}`], { encoding: 'utf8', env }).split('\n');
+  const given = words.filter((_, place) => words[place - 1]?.startsWith('--set') === true);
   return Object.fromEntries(given.map((word) => [word.replace(/=.*/, ''), word.replace(/^[^=]*=/, '')]));
 }
 

@@ -4,32 +4,36 @@ kind: Pod
 metadata:
   name: {{ include "raftdb.fullname" . }}-test
   namespace: {{ .Release.Namespace }}
+  {{- $metadata := include "raftdb.jobMetadata" (dict "root" . "labels" "raftdb.testLabels") | fromYaml }}
   labels:
-    {{- include "raftdb.labels" . | nindent 4 }}
-    app.kubernetes.io/component: test
+    {{- merge $metadata.labels (include "raftdb.labels" . | fromYaml) | toYaml | nindent 4 }}
   annotations:
     helm.sh/hook: test
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-spec:
-  restartPolicy: Never
-  automountServiceAccountToken: false
-  enableServiceLinks: false
-  securityContext:
-    {{- include "raftdb.podSecurityContext" . | nindent 4 }}
-  {{- with .Values.imagePullSecrets }}
-  imagePullSecrets:
+    # The pod stays until the next test, because Helm 3 reads `--logs` after it has deleted hooks.
+    helm.sh/hook-delete-policy: before-hook-creation
+    {{- with $metadata.annotations }}
     {{- toYaml . | nindent 4 }}
-  {{- end }}
+    {{- end }}
+spec:
+  {{- include "raftdb.jobPod" . | nindent 2 }}
   containers:
     - name: test
-      image: {{ include "raftdb.image" . }}
-      imagePullPolicy: {{ .Values.image.pullPolicy }}
-      command: [node, --input-type=module, --eval]
+      image: {{ include "raftdb.jobImage" . }}
+      command: [sh, -ec]
       args:
         - |
-          {{- .Files.Get "files/write-and-read.mjs" | nindent 10 }}
+          raftctl status --wait 4m
+          raftctl put helm-test "$POD_UID"
+          raftctl get helm-test --level consistent | grep -Fx "$POD_UID"
+          raftctl del helm-test
+          echo 'a key was written, read back and deleted'
+      {{- include "raftdb.jobContainer" . | nindent 6 }}
       env:
-        - name: BASE_URL
+        - name: POD_UID
+          valueFrom:
+            fieldRef:
+              fieldPath: metadata.uid
+        - name: RAFTDB_ENDPOINTS
           value: {{ include "raftdb.clientUrl" . }}
         {{- with trim (include "raftdb.trustEnvironment" .) }}
         {{- . | nindent 8 }}
@@ -37,19 +41,11 @@ spec:
         {{- with trim (include "raftdb.tokenEnvironment" (dict "root" .)) }}
         {{- . | nindent 8 }}
         {{- end }}
-      resources:
-        requests:
-          cpu: 50m
-          memory: 64Mi
-        limits:
-          memory: 128Mi
-      securityContext:
-        {{- include "raftdb.securityContext" . | nindent 8 }}
       {{- with trim (include "raftdb.trustMount" .) }}
       volumeMounts:
         {{- . | nindent 8 }}
       {{- end }}
-  {{- with trim (include "raftdb.trustVolume" .) }}
+  {{- with trim (include "raftdb.trustVolume" (dict "root" .)) }}
   volumes:
     {{- . | nindent 4 }}
   {{- end }}

@@ -1,0 +1,76 @@
+{{/* Not empty if the nodes run a release whose image has no raftctl. */}}
+{{- define "raftdb.lacksRaftctl" -}}
+{{- if regexMatch "^v?0\\.[12]\\.[0-9]+$" .Values.image.tag }}true{{ end }}
+{{- end }}
+
+{{- define "raftdb.jobImage" -}}
+{{- $ofChart := printf "%s:%s" .Values.image.repository .Chart.AppVersion }}
+{{- (default dict .Values.jobs).image | default (ternary (include "raftdb.image" .) $ofChart (empty (include "raftdb.lacksRaftctl" .))) }}
+{{- end }}
+
+{{/* Metadata of a job's pod. `labels` names the template of its own labels. */}}
+{{- define "raftdb.jobMetadata" -}}
+{{- $jobs := default dict .root.Values.jobs -}}
+labels:
+  {{- merge (include .labels .root | fromYaml) (default dict $jobs.podLabels) (default dict .root.Values.commonLabels) | toYaml | nindent 2 }}
+{{- with $jobs.podAnnotations }}
+annotations:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}
+
+{{/* The pod fields that all jobs share. */}}
+{{- define "raftdb.jobPod" -}}
+restartPolicy: Never
+automountServiceAccountToken: false
+enableServiceLinks: false
+securityContext:
+  {{- include "raftdb.podSecurityContext" . | nindent 2 }}
+{{- range $field := list "imagePullSecrets" "nodeSelector" "tolerations" }}
+{{- with index $.Values $field }}
+{{ $field }}:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The container fields that all jobs share. The default of `resources` is repeated for --reuse-values. */}}
+{{- define "raftdb.jobContainer" -}}
+{{- $resources := dict "requests" (dict "cpu" "50m" "memory" "128Mi") "limits" (dict "memory" "256Mi") -}}
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+terminationMessagePolicy: FallbackToLogsOnError
+resources:
+  {{- dig "resources" $resources (default dict .Values.jobs) | toYaml | nindent 2 }}
+securityContext:
+  {{- include "raftdb.securityContext" . | nindent 2 }}
+{{- end }}
+
+{{/* The CA of the nodes, without their key. `optional`: the secret may not exist yet. */}}
+{{- define "raftdb.trustVolume" -}}
+{{- with include "raftdb.tlsSecret" .root }}
+- name: tls
+  secret:
+    secretName: {{ . }}
+    {{- if $.optional }}
+    optional: true
+    {{- end }}
+    items:
+      - key: ca.crt
+        path: ca.crt
+{{- end }}
+{{- end }}
+
+{{/* The token of a job: the one that `own` names, else the root token. A cluster that requires no tokens yet accepts it too. */}}
+{{- define "raftdb.tokenEnvironment" -}}
+{{- $own := default dict .own }}
+{{- with default (include "raftdb.tokenSecret" .root) $own.tokenSecret }}
+- name: RAFTDB_TOKEN
+  valueFrom:
+    secretKeyRef:
+      name: {{ . }}
+      key: {{ ternary (include "raftdb.rootKey" $.root) (default "token" $own.tokenKey) (empty $own.tokenSecret) }}
+      {{- if $.optional }}
+      optional: true
+      {{- end }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,144 @@
+{{/* The pod template of the nodes. It does not depend on replicaCount, so scaling restarts no pod. */}}
+{{- define "raftdb.nodePod" -}}
+{{- $host := include "raftdb.peersHost" . -}}
+metadata:
+  labels:
+    {{- with .Values.podLabels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+    {{- with .Values.commonLabels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+    {{- include "raftdb.selectorLabels" . | nindent 4 }}
+  annotations:
+    kubectl.kubernetes.io/default-container: raftdb
+    {{- with .Values.podAnnotations }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+spec:
+  serviceAccountName: {{ include "raftdb.serviceAccountName" . }}
+  automountServiceAccountToken: false
+  enableServiceLinks: false
+  terminationGracePeriodSeconds: {{ .Values.termination.gracePeriodSeconds }}
+  securityContext:
+    {{- include "raftdb.podSecurityContext" . | nindent 4 }}
+  {{- include "raftdb.scheduling" . | nindent 2 }}
+  {{- with .Values.imagePullSecrets }}
+  imagePullSecrets:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+  {{- with .Values.extraInitContainers }}
+  initContainers:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
+  containers:
+    - name: raftdb
+      image: {{ include "raftdb.image" . }}
+      imagePullPolicy: {{ .Values.image.pullPolicy }}
+      args:
+        - --id=$(POD_NAME)
+        - --haddr=$(POD_NAME).{{ $host }}:{{ .Values.ports.http }}
+        - --raddr=$(POD_NAME).{{ $host }}:{{ .Values.ports.raft }}
+        - {{ printf "--http-bind=%s" .Values.bindAddress | quote }}
+        - {{ printf "--raft-bind=%s" .Values.bindAddress | quote }}
+        - --join={{ $host }}:{{ .Values.ports.http }}
+        - --bootstrap-expect=$(MEMBER_COUNT)
+        - --members-file=/etc/raftdb/members
+        - --shutdown-timeout-ms={{ mul 1000 (int .Values.termination.shutdownSeconds) }}
+        - --log-format=json
+        {{- if include "raftdb.tlsSecret" . }}
+        - --tls-dir=/etc/raftdb-tls
+        - --tls-mode={{ include "raftdb.tlsMode" . }}
+        - --peer-tls-mode={{ include "raftdb.tlsMode" . }}
+        # The authority may sign the certificates of others too: those are no members.
+        - --peer-tls-names=*.{{ $host }}
+        {{- end }}
+        {{- if eq .Values.storage.kind "postgres" }}
+        - --storage=postgres
+        {{- end }}
+        {{- if include "raftdb.tokenSecret" . }}
+        - --root-token-file=/etc/raftdb-tokens/root-token
+        {{- end }}
+        {{- range $name, $value := include "raftdb.settings" . | fromYaml }}
+        - {{ printf "--%s=%s" $name (include "raftdb.plain" $value) | quote }}
+        {{- end }}
+        {{- with .Values.extraArgs }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+        {{- if eq .Values.storage.kind "sqlite" }}
+        - /var/lib/raftdb/data
+        {{- end }}
+      env:
+        {{- include "raftdb.environment" . | nindent 8 }}
+      {{- with .Values.extraEnvFrom }}
+      envFrom:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      ports:
+        - name: http
+          containerPort: {{ .Values.ports.http }}
+        - name: raft
+          containerPort: {{ .Values.ports.raft }}
+      {{- include "raftdb.probes" . | nindent 6 }}
+      lifecycle:
+        preStop:
+          # Services take the pod off their lists before its ports close.
+          sleep:
+            seconds: {{ .Values.termination.preStopSeconds }}
+      resources:
+        {{- toYaml .Values.resources | nindent 8 }}
+      securityContext:
+        {{- include "raftdb.securityContext" . | nindent 8 }}
+      volumeMounts:
+        - name: members
+          mountPath: /etc/raftdb
+          readOnly: true
+        - name: tmp
+          mountPath: /tmp
+        {{- with trim (include "raftdb.trustMount" .) }}
+        {{- . | nindent 8 }}
+        {{- end }}
+        {{- if include "raftdb.tokenSecret" . }}
+        - name: tokens
+          mountPath: /etc/raftdb-tokens
+          readOnly: true
+        {{- end }}
+        {{- if eq .Values.storage.kind "sqlite" }}
+        - name: data
+          mountPath: /var/lib/raftdb
+        {{- end }}
+        {{- with .Values.extraVolumeMounts }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+    {{- with .Values.extraContainers }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+  volumes:
+    # The whole ConfigMap, so that a change of it comes through: what is mounted by subPath stays as it was.
+    - name: members
+      configMap:
+        name: {{ include "raftdb.fullname" . }}-members
+    - name: tmp
+      emptyDir: {}
+    {{- with include "raftdb.tlsSecret" . }}
+    # The whole secret: a renewed certificate comes through, and the nodes take it over.
+    - name: tls
+      secret:
+        secretName: {{ . }}
+        # 0440 in octal digits.
+        defaultMode: 288
+    {{- end }}
+    {{- with include "raftdb.tokenSecret" . }}
+    - name: tokens
+      secret:
+        secretName: {{ . }}
+        defaultMode: 288
+        # The secret may hold tokens for others too.
+        items:
+          - key: {{ include "raftdb.rootKey" $ }}
+            path: root-token
+    {{- end }}
+    {{- with .Values.extraVolumes }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+{{- end }}
