@@ -1,0 +1,66 @@
+import { parseArgs } from 'node:util';
+
+export const usage = `Usage: npm run test:kubernetes -- --context NAME --image NAME:TAG [options] [scenario...]
+
+  --context NAME             kubectl context of the cluster; the current context is never used
+  --image NAME:TAG           image of this checkout, available to the cluster
+  --previous-image NAME:TAG  image of the previous release
+  --previous-chart FOLDER    chart of the previous release
+  --host-address IP          address at which pods reach this machine, for Postgres and SeaweedFS
+  --pause-ms-max MS          longest pause that a planned operation may cause (default: 2000)
+  --jobs COUNT               scenarios that run at the same time (default: 3)
+  --keep                     keep the namespace of a failed scenario
+
+Needs kubectl, helm, bash and openssl on the PATH, Postgres, and SeaweedFS (weed on the PATH, or WEED).`;
+
+export interface Options {
+  readonly context: string;
+  readonly image: string;
+  /** Empty if not given, like the next two. */
+  readonly 'previous-image': string;
+  readonly 'previous-chart': string;
+  readonly 'host-address': string;
+  readonly pauseMsMax: number;
+  readonly jobs: number;
+  readonly keep: boolean;
+  readonly scenarios: readonly string[];
+}
+
+/** @throws Error that says what is missing or wrong. */
+export function readOptions(args: string[]): Options {
+  const text = { type: 'string', default: '' } as const;
+  const { values, positionals } = parseArgs({
+    args,
+    allowPositionals: true,
+    options: {
+      context: text,
+      image: text,
+      'previous-image': text,
+      'previous-chart': text,
+      'host-address': text,
+      'pause-ms-max': { type: 'string', default: '2000' },
+      jobs: { type: 'string', default: '3' },
+      keep: { type: 'boolean', default: false },
+    },
+  });
+  if (values.context === '' || values.image === '') {
+    throw new Error('--context and --image are required');
+  }
+  splitImage(values.image);
+  const positive = (name: 'pause-ms-max' | 'jobs'): number => {
+    if (!/^[1-9]\d*$/.test(values[name])) {
+      throw new Error(`--${name} takes a positive whole number`);
+    }
+    return Number(values[name]);
+  };
+  return { ...values, pauseMsMax: positive('pause-ms-max'), jobs: positive('jobs'), scenarios: positionals };
+}
+
+/** The variables by which the manual names an image. */
+export function splitImage(image: string): { readonly REPOSITORY: string; readonly TAG: string } {
+  const [, repository, tag] = /^([\w.:/-]+):([\w.-]+)$/.exec(image) ?? [];
+  if (repository === undefined || tag === undefined) {
+    throw new Error(`${image} is not NAME:TAG`);
+  }
+  return { REPOSITORY: repository, TAG: tag };
+}

@@ -1,0 +1,85 @@
+import assert from 'node:assert/strict';
+import type { Namespace } from './namespace.js';
+import type { Options } from './options.js';
+import type { Steps } from './steps.js';
+import type { Writer } from './writer/writer.js';
+
+export interface Context {
+  readonly shell: Namespace;
+  readonly writer: Writer;
+  readonly steps: Steps;
+  readonly options: Options;
+  /** Registers what to stop when the scenario ends. */
+  readonly defer: (stop: () => Promise<void> | void) => void;
+}
+
+export interface Scenario {
+  readonly name: string;
+  readonly needs?: readonly ('previous-image' | 'previous-chart' | 'host-address')[];
+  /** It loads the machine so much that it would cause pauses in other scenarios. */
+  readonly runsAlone?: boolean;
+  run(context: Context): Promise<void>;
+}
+
+export const helmInstall =
+  'helm install raftdb ./helm --set image.repository="$REPOSITORY" --set-string image.tag="$TAG"';
+export const helmUpgrade = 'helm upgrade raftdb ./helm --reset-then-reuse-values';
+export const raftctl = 'kubectl exec raftdb-0 -- raftctl';
+export const nodePods = 'pods --selector app.kubernetes.io/component=node';
+
+/** Installs the chart and starts the writer. */
+export async function install({ shell, writer }: Context, command = `${helmInstall} --wait`): Promise<void> {
+  await shell.run(command);
+  await writer.connect();
+  await writer.check();
+}
+
+interface Member {
+  readonly id: string;
+  readonly role: string;
+  readonly voter: boolean;
+  readonly healthy: boolean | null;
+}
+
+async function membersOf(shell: Namespace): Promise<Member[]> {
+  return JSON.parse(await shell.run(`${raftctl} member list --output json`)) as Member[];
+}
+
+export async function leaderOf(shell: Namespace): Promise<string> {
+  const leader = (await membersOf(shell)).find(({ role }) => role === 'leader');
+  assert.ok(leader !== undefined, 'there is no leader');
+  return leader.id;
+}
+
+/** The members are exactly the first `count` pods, and all vote. */
+export async function expectVoters(shell: Namespace, count: number): Promise<void> {
+  assert.deepEqual(
+    (await membersOf(shell)).map(({ id, voter }) => (voter ? id : `${id} (learner)`)).sort(),
+    Array.from({ length: count }, (_, ordinal) => `raftdb-${ordinal}`),
+  );
+}
+
+/** Waits until exactly `count` pods exist, all ready and none terminating. */
+export function untilReady(shell: Namespace, count: number): Promise<void> {
+  return shell.until(`kubectl get ${nodePods} --no-headers`, new RegExp(`^(\\S+ +1/1 +Running .*\\n){${count}}$`));
+}
+
+/** Changes when a pod is replaced or its container restarts. */
+export function incarnationOf(shell: Namespace, pods = nodePods): Promise<string> {
+  return shell.run(`kubectl get ${pods} --output jsonpath='{..containerStatuses[*].containerID}'`);
+}
+
+/** Helm or the guard refuses the command for this reason, and no object has changed. */
+export async function expectRefusal(shell: Namespace, command: string, reason: RegExp): Promise<void> {
+  const applied = `kubectl get statefulset/raftdb pdb/raftdb configmap/raftdb-members --output jsonpath='{..generation} {..data}'`;
+  const before = await shell.run('kubectl delete job raftdb-guard --ignore-not-found', applied);
+  const message = await shell.refused(command);
+  assert.match(message + (await shell.attempt('kubectl logs job/raftdb-guard')).stdout, reason);
+  assert.equal(await shell.run(applied), before);
+}
+
+/** The request that `kubectl drain` sends for a pod. */
+export function eviction(shell: Namespace, pod: string): string {
+  const body = JSON.stringify({ apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name: pod } });
+  return `echo '${body}' | kubectl create --raw /api/v1/namespaces/${shell.name}/pods/${pod}/eviction --filename -`;
+}
