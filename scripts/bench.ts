@@ -2,6 +2,7 @@
 import { UsageError } from './bench/command.js';
 import type { Command } from './bench/command.js';
 import { client } from './bench/client.js';
+import { compare } from './bench/compare.js';
 import { growth } from './bench/growth.js';
 import { kills } from './bench/kills.js';
 import { leases } from './bench/leases.js';
@@ -24,6 +25,9 @@ Flags are shown with their defaults.
 
              requests of every kind, beside etcd and a bare HTTP server; --quick gives a first impression
              --only put,get,values,many,txn,mixed,open --blocks 5 --seconds 2 --storage sqlite
+  compare    this build beside the builds in --from FOLDER,FOLDER and etcd (JSON, and gRPC by h2load), as ratios; needs wrk
+             --only write1,write64,write256,read64,put64,idempotent64 --rounds 5 --seconds 2 --warm-up 6
+             --node PROGRAM runs the nodes with another Node.js; --no-etcd; --chart FILE.svg draws the rates
   growth     rates and memory by number of keys, size of values and number of nodes
              --only keys,values,nodes --keys-max 1000000 --blocks 3 --seconds 2
   memory     memory of empty, filled and busy nodes, beside etcd
@@ -56,6 +60,7 @@ Flags are shown with their defaults.
 
 const commands: Readonly<Record<string, Command>> = {
   suite,
+  compare,
   growth,
   memory,
   limits,

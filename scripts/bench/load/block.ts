@@ -44,7 +44,13 @@ export async function runBlock(system: System, workload: Workload, seconds: numb
     const parts = await Promise.all(
       aims.map((url, place) => {
         const clients = Math.floor((workload.clients + place) / aims.length);
-        return sendInTurn({ url, clients, seconds, requests });
+        return sendInTurn({
+          url,
+          clients,
+          seconds,
+          requests,
+          hasIdempotencyKeys: workload.hasIdempotencyKeys === true,
+        });
       }),
     );
     const cpuUs = (cpuTimeUs(system.pids) - cpuBefore) / parts.reduce((sum, { count }) => sum + count, 0);
@@ -67,14 +73,24 @@ export async function inTurns<const Subjects extends readonly unknown[], Figure 
   rounds: number,
   run: (subject: Subjects[number]) => Promise<Readonly<Record<Figure, number>>>,
 ): Promise<{ [Place in keyof Subjects]: Record<Figure, number> }> {
-  const runs = subjects.map((): Readonly<Record<Figure, number>>[] => []);
+  const runs = await roundsInTurns(subjects, rounds, run);
+  return runs.map(medians) as { [Place in keyof Subjects]: Record<Figure, number> };
+}
+
+/** As {@link inTurns}. @returns For each subject the result of each round. */
+export async function roundsInTurns<Subject, Result>(
+  subjects: readonly Subject[],
+  rounds: number,
+  run: (subject: Subject) => Promise<Result>,
+): Promise<Result[][]> {
+  const runs = subjects.map((): Result[] => []);
   for (let round = 0; round < rounds; round += 1) {
     const order = [...subjects.entries()];
     for (const [place, subject] of round % 2 === 0 ? order : order.reverse()) {
       runs[place]?.push(await run(subject));
     }
   }
-  return runs.map(medians) as { [Place in keyof Subjects]: Record<Figure, number> };
+  return runs;
 }
 
 /** Sends requests until the rate no longer grows: code is compiled while it runs, and caches fill. @returns The rates. */

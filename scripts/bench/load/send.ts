@@ -17,6 +17,8 @@ export interface Load {
   /** Connections with one request at a time. */
   readonly clients: number;
   readonly seconds: number;
+  /** Whether each request gets an Idempotency-Key of its own, as from the client package. Only wrk sends them. */
+  readonly hasIdempotencyKeys?: boolean;
 }
 
 /** Of answers of the same kind. */
@@ -151,7 +153,7 @@ class Tally {
   }
 }
 
-function latenciesOf(milliseconds: readonly number[]): Latencies {
+export function latenciesOf(milliseconds: readonly number[]): Latencies {
   const sorted = Float64Array.from(milliseconds).sort();
   return { count: sorted.length, p50Ms: percentile(sorted, 50), p99Ms: percentile(sorted, 99) };
 }

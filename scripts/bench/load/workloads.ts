@@ -21,6 +21,7 @@ export interface Workload {
   readonly draw: (dialect: Dialect, random: Random) => BenchRequest | null;
   /** How many requests are made before a block. */
   readonly requests: number;
+  readonly hasIdempotencyKeys?: boolean;
 }
 
 export const workloads: readonly Workload[] = [

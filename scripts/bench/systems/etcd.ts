@@ -2,6 +2,7 @@ import { spawn, spawnSync } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
 import { freePorts } from '../../cluster/ports.js';
 import { etcdDialect } from '../load/requests.js';
@@ -82,7 +83,14 @@ function startMember({ name, clientUrl, peerUrl }: Member, members: readonly Mem
     logger: 'zap',
   };
   const args = Object.entries(flags).flatMap(([flag, value]) => [`--${flag}`, value]);
-  return spawn('etcd', args, { stdio: ['ignore', 'ignore', 'inherit'], detached: true });
+  const child = spawn('etcd', args, { stdio: ['ignore', 'ignore', 'pipe'], detached: true });
+  createInterface(child.stderr).on('line', (line) => {
+    // gRPC warns of each call that is open at the end of a block.
+    if (!line.includes('transport is closing')) {
+      console.error(line);
+    }
+  });
+  return child;
 }
 
 /** Waits until all members answer and one of them leads. */

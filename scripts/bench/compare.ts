@@ -1,0 +1,122 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync, writeFileSync } from 'node:fs';
+import { cpus } from 'node:os';
+import { basename, resolve } from 'node:path';
+import { mainFile } from '../cluster/build.js';
+import { command, readNames, UsageError } from './command.js';
+import { chartOf } from './compare/chart.js';
+import { comparedWorkloads } from './compare/compared-workloads.js';
+import { hasH2load, runGrpcBlock } from './compare/etcd-grpc.js';
+import { comparisonTables } from './compare/ratios.js';
+import type { Comparison } from './compare/ratios.js';
+import { fill, roundsInTurns, runBlock } from './load/block.js';
+import type { Block } from './load/block.js';
+import { KEYS } from './load/workloads.js';
+import type { Workload } from './load/workloads.js';
+import { hasWrk } from './load/wrk.js';
+import { startEtcd } from './systems/etcd.js';
+import { RaftdbCluster } from './systems/raftdb.js';
+import type { System } from './systems/system.js';
+
+const names = Object.keys(comparedWorkloads) as (keyof typeof comparedWorkloads)[];
+
+const defaults = {
+  from: '',
+  only: names.join(','),
+  rounds: 5,
+  seconds: 2,
+  'warm-up': 6,
+  node: process.execPath,
+  'no-etcd': false,
+  chart: '',
+};
+
+/** A system, and the protocol by which it is measured. */
+interface Contender {
+  readonly name: string;
+  readonly system: System;
+  readonly run: typeof runBlock;
+}
+
+/** This build beside other builds and etcd, three nodes each, in alternating blocks. */
+export const compare = command(defaults, async (flags) => {
+  const workloads = readNames(flags.only, names).map((name) => comparedWorkloads[name]);
+  const builds = buildsIn(flags.from);
+  if (flags.rounds === 0 || flags.seconds === 0) {
+    throw new UsageError('--rounds and --seconds are at least 1');
+  }
+  if (!hasWrk()) {
+    throw new UsageError('compare needs wrk on the PATH');
+  }
+  const nodeVersion = execFileSync(flags.node, ['--version'], { encoding: 'utf8' }).trim();
+  const caption = `3 nodes and their clients on ${cpus().length} cores, values of 256 bytes, Node.js ${nodeVersion}`;
+  console.log(caption);
+  const contenders: Contender[] = [];
+  try {
+    for (const [name, program] of builds) {
+      const system = await RaftdbCluster.start({ program, launchers: Array.from({ length: 3 }, () => [flags.node]) });
+      contenders.push({ name, system, run: runBlock });
+    }
+    contenders.push(...(flags['no-etcd'] ? [] : await etcdContenders()));
+    const comparison = await measure(contenders, workloads, flags);
+    if (flags.chart !== '') {
+      writeFileSync(flags.chart, chartOf(comparison, caption));
+    }
+    return { tables: comparisonTables(comparison) };
+  } finally {
+    await Promise.all(systemsOf(contenders).map((system) => system.stop()));
+  }
+});
+
+/** Programs by name, that of this checkout first. @param from - Folders, separated by commas. */
+function buildsIn(from: string): Map<string, string> {
+  const builds = new Map([['raftdb', mainFile]]);
+  for (const folder of from.split(',').filter((each) => each !== '')) {
+    const program = resolve(folder, 'dist', 'main.js');
+    if (!existsSync(program)) {
+      throw new UsageError(`there is no ${program}: run npm ci and npm run build in ${folder}`);
+    }
+    const name = `raftdb ${basename(resolve(folder))}`;
+    builds.set(builds.has(name) ? `raftdb ${folder}` : name, program);
+  }
+  return builds;
+}
+
+async function etcdContenders(): Promise<Contender[]> {
+  const system = await startEtcd();
+  if (system === null) {
+    console.log('etcd is left out: it is not on the PATH.');
+    return [];
+  }
+  const gateway = { name: system.name, system, run: runBlock };
+  if (!hasH2load()) {
+    console.log("etcd's gRPC is left out: h2load (nghttp2-client) is not on the PATH.");
+    return [gateway];
+  }
+  return [{ name: system.name.replace('JSON', 'gRPC'), system, run: runGrpcBlock }, gateway];
+}
+
+async function measure(
+  contenders: readonly Contender[],
+  workloads: readonly Workload[],
+  { rounds, seconds, 'warm-up': warmUpSeconds }: typeof defaults,
+): Promise<Comparison> {
+  for (const system of systemsOf(contenders)) {
+    await fill(system, { from: 0, until: KEYS, valueBytes: 256 });
+  }
+  const comparison: Record<string, Record<string, Block[]>> = {};
+  for (const workload of workloads) {
+    console.log(`${workload.name} ...`);
+    for (const { system, run } of warmUpSeconds > 0 ? contenders : []) {
+      // One client would take minutes to get the code compiled.
+      await run(system, { ...workload, clients: 64 }, warmUpSeconds);
+    }
+    const blocks = await roundsInTurns(contenders, rounds, ({ system, run }) => run(system, workload, seconds));
+    comparison[workload.name] = Object.fromEntries(contenders.map(({ name }, place) => [name, blocks[place] ?? []]));
+  }
+  return comparison;
+}
+
+function systemsOf(contenders: readonly Contender[]): System[] {
+  return [...new Set(contenders.map(({ system }) => system))];
+}
