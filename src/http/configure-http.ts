@@ -39,7 +39,7 @@ export function configureHttp(app: NestFastifyApplication): void {
   sender.closeWhile((status) => status === 503 && raft.status().exclusion !== null);
   refuseWritesWhileFull(instance, sender, raft);
   guardBodies(instance, sender, { budget: adapter.budgets.request, timeoutMs: settings.httpRequestTimeoutMs });
-  observeBudgets(adapter);
+  observeBudgets(adapter, metrics);
   observeAnswers(instance, sender, metrics);
   app.useGlobalFilters(new ProblemFilter(sender));
 }
@@ -58,10 +58,15 @@ function guardRequests(instance: FastifyInstance, limit: ConnectionLimit): void 
   });
 }
 
-function observeBudgets({ budgets }: HttpAdapter): void {
+function observeBudgets({ budgets }: HttpAdapter, metrics: Metrics): void {
   const log = new QuietLog(new Logger('Http'), performance);
   for (const [direction, budget] of Object.entries(budgets)) {
+    metrics.httpSlowClients.inc({ direction }, 0);
+    metrics.onScrape(() => {
+      metrics.httpBytesInFlight.set({ direction }, budget.usedBytes);
+    });
     budget.onCutOff = (): void => {
+      metrics.httpSlowClients.inc({ direction });
       log.sometimes(
         'warn',
         direction,

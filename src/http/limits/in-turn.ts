@@ -41,9 +41,11 @@ export function inTurn(proceed: RequestHandler, budget: ByteBudget): RequestHand
       proceed(request, response);
     } else if (waiting.add(request.socket)) {
       response.once('socket', (socket: Socket) => {
-        waiting.remove(socket, 1);
-        // Node assigns the connection to the response after this event.
-        process.nextTick(proceedIfRead, proceed, request, response);
+        // In the next turn of the event loop, which a long pipeline would otherwise keep to itself.
+        setImmediate(() => {
+          waiting.remove(socket, 1);
+          proceedIfRead(proceed, request, response);
+        });
       });
     }
   };

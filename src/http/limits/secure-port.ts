@@ -35,7 +35,7 @@ export function takeTls(
       listener.call(server, socket);
     });
   };
-  const plain = new Problem('BAD_REQUEST', 'This port speaks HTTPS. Ask it with https:// and not with http://.');
+  const plain = new Problem('BAD_REQUEST', 'This port requires HTTPS. Use https:// instead of http://.');
   const port = new MixedPort({
     certificates,
     // Whether a certificate is asked for and counts is decided for each request, so that the client gets an answer.
@@ -48,7 +48,7 @@ export function takeTls(
           refuseOnSocket(socket, plain);
         },
     onFailure: (reason, from) => {
-      log.sometimes('warn', reason, `a client at ${from} did not agree on TLS: ${reason}`);
+      log.sometimes('warn', reason, `TLS handshake with a client at ${from} failed: ${reason}`);
     },
   });
   server.on('connection', (socket: Socket) => {
@@ -67,10 +67,10 @@ export function certificateProblem({ raw, routeOptions }: FastifyRequest): Probl
     return null;
   }
   const reason = socket instanceof TLSSocket ? faultOf(socket) : 'the connection is not secure';
-  return new Problem('UNAUTHENTICATED', `Show a certificate that the authority of the clients has signed (${reason}).`);
+  return new Problem('UNAUTHENTICATED', `A client certificate signed by the client CA is required (${reason}).`);
 }
 
 function faultOf(socket: TLSSocket): string {
   const code = String(socket.authorizationError);
-  return socket.getPeerX509Certificate() === undefined ? 'none was shown' : (certificateFault(code) ?? code);
+  return socket.getPeerX509Certificate() === undefined ? 'none was presented' : (certificateFault(code) ?? code);
 }
