@@ -31,7 +31,7 @@ export function applyPut(state: StoreState, command: PutCommand): GrowthResultOf
         lifetime,
         entries.map(({ key }) => key),
       )) ??
-    growthRefusal(state, writtenBytes(command), () => state.replacedBytes ?? replacedBytes(state, command));
+    growthRefusal(state, writtenBytes(command), () => state.prepared.replacedBytes ?? replacedBytes(state, command));
   if (refusal) {
     return refusal;
   }
@@ -69,6 +69,7 @@ export function applyTransaction(
     keys: state.keys,
     revision: state.revision,
     deletePrefix: (prefix: string) => deletePrefix(state, prefix),
+    compared: state.prepared.compared,
     isHeld: (fence: Fence) => isHeld(state, fence),
     refusalOf: (lifetime: Lifetime, keys: readonly string[]) => lifetimeRefusal(state, lifetime, keys),
     growthRefusal: (addedBytes: number, freedBytes: () => number) => growthRefusal(state, addedBytes, freedBytes),

@@ -1,38 +1,42 @@
-import type { Command, PutCommand } from './commands/commands.js';
+import { commandRefusal } from './apply-rights.js';
+import type { Command, CommandEnvelope, PutCommand } from './commands/commands.js';
 import type { CommandResult } from './commands/results.js';
 import type { Transaction } from './commands/transactions.js';
-import type { StoreState } from './state/store-state.js';
+import type { Prepared, StoreState } from './state/store-state.js';
 import { growthRefusal, replacedBytes, writtenBytes } from './state/usage.js';
+import { compareValues, valueConditionsOf } from './transactions/compare-values.js';
 
 /** A put of more keys is applied in steps. */
 const directKeysMax = 2000;
 
+/** So is a transaction with more conditions on values: each may scan a megabyte of white space. */
+const directComparisonsMax = 8;
+
 /** Keys that one step looks up or writes. */
 const keysPerStep = 256;
 
-/** Whether a command can change so many keys that it is applied in steps. */
+/** Whether a command can touch so many keys that it is applied in steps (ADR 27). */
 export function isBulk(command: Command): boolean {
   if (command.kind === 'put') {
     return command.entries.length > directKeysMax;
   }
-  return command.kind === 'deletePrefix' || (command.kind === 'transaction' && mayDeletePrefix(command));
+  if (command.kind === 'transaction') {
+    return mayDeletePrefix(command) || valueConditionsOf(command).length > directComparisonsMax;
+  }
+  return command.kind === 'deletePrefix';
 }
 
 /** @param decide - Applies the command except for the changes that it defers. */
 export function* bulkSteps(
   state: StoreState,
-  command: Command,
+  envelope: CommandEnvelope,
   decide: () => CommandResult,
 ): Generator<void, CommandResult> {
   // Decoding may have used up the turn.
   yield;
-  if (command.kind === 'put' && growthRefusal(state, writtenBytes(command), () => 0) !== null) {
-    let bytes = 0;
-    yield* inPortions(command, (portion) => (bytes += replacedBytes(state, portion)));
-    state.replacedBytes = bytes;
-  }
+  state.prepared = yield* prepare(state, envelope);
   const result = decide();
-  state.replacedBytes = null;
+  state.prepared = {};
   while (!state.deferred.isEmpty) {
     yield;
     state.deferred.step();
@@ -46,6 +50,19 @@ export function* inPortions(command: PutCommand, each: (portion: PutCommand) => 
     each({ ...command, entries: command.entries.slice(from, from + keysPerStep) });
     yield;
   }
+}
+
+function* prepare(state: StoreState, envelope: CommandEnvelope): Generator<void, Prepared> {
+  const { command } = envelope;
+  if (command.kind === 'transaction' && commandRefusal(state, envelope) === null) {
+    return { compared: yield* compareValues(state.keys, command) };
+  }
+  if (command.kind !== 'put' || growthRefusal(state, writtenBytes(command), () => 0) === null) {
+    return {};
+  }
+  let bytes = 0;
+  yield* inPortions(command, (portion) => (bytes += replacedBytes(state, portion)));
+  return { replacedBytes: bytes };
 }
 
 function mayDeletePrefix({ then, else: otherwise }: Transaction): boolean {

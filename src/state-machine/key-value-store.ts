@@ -78,11 +78,11 @@ export class KeyValueStore {
     return result;
   }
 
-  /** Like {@link apply}, but returns the steps of a command that changes many keys. They must end before the next command. */
+  /** Like {@link apply}, but returns the steps of a command that touches many keys. They must end before the next command. */
   begin(applied: Applied): CommandResult | Steps<CommandResult> {
     const envelope = readEnvelope(applied.data);
     return envelope !== null && isBulk(envelope.command)
-      ? new Steps(bulkSteps(this.state, envelope.command, () => this.decide(applied, envelope)))
+      ? new Steps(bulkSteps(this.state, envelope, () => this.decide(applied, envelope)))
       : this.decide(applied, envelope);
   }
 

@@ -176,6 +176,23 @@ test('a list passes over a prefix that its transaction has deleted by one search
   expect(entries.mock.calls).toEqual([[''], ['k0']]);
 });
 
+test.each([
+  [' 1', true],
+  ['2', false],
+])('many values are compared with %j one key per step', (text, succeeded) => {
+  const replica = new Replica();
+  const { entries } = put('k/', 20);
+  replica.apply(put('k/', 20));
+  const conditions = entries.map(({ key }) => ({ key, field: 'value', is: '=', value: encodeText(text) }) as const);
+  const matches = jest.spyOn(JsonMatcher.prototype, 'matches');
+  const counts: number[] = [];
+  const command: Command = { kind: 'transaction', if: conditions, then: [], else: [] };
+  expect(replica.inSteps(command, () => counts.push(matches.mock.calls.splice(0).length) < 0)).toMatchObject({
+    succeeded,
+  });
+  expect([Math.max(...counts), matches.mock.calls.length]).toEqual([1, 0]);
+});
+
 test('conditions read the white space of a value once, and of its strings only what could match', () => {
   let bytesRead = 0;
   const stored = new Proxy(encodeText(`[${' '.repeat(10_000)}"${'x'.repeat(10_000)}"]`), {

@@ -4,6 +4,7 @@ import type { IdempotencyLimits } from './idempotency-table.js';
 import { MemberCapacities } from './member-capacities.js';
 import type { RestoreStaging, StagingPosition } from './restore-staging.js';
 import { historyLevel, leaseLevel, lockAttemptsLevel, rightsLevel } from '../commands/commands.js';
+import type { TransactionCondition } from '../commands/transactions.js';
 import { History } from '../history/history.js';
 import type { FrozenHistory } from '../history/history.js';
 import { LeaseTable } from '../leases/lease-table.js';
@@ -16,6 +17,14 @@ import type { FrozenKeys } from '../records/versioned-map.js';
 
 /** Distinguishes the hash of the counters from those of the other parts of the state. */
 const hashDomain = 3;
+
+/** What was read in steps before the present command is decided. It saves time and changes no result. */
+export interface Prepared {
+  /** The cost of the keys that a put replaces. */
+  readonly replacedBytes?: number;
+  /** Whether the keys have the values that these conditions name. */
+  readonly compared?: ReadonlyMap<TransactionCondition, boolean>;
+}
 
 /** The whole replicated state at one moment. */
 export interface FrozenState extends Pick<StoreState, 'level' | 'revision' | 'lastTimeMs' | 'capacities'> {
@@ -64,8 +73,7 @@ export class StoreState {
   requestKey = '';
   /** Name of the token of the present command; empty if it has none. */
   tokenName = '';
-  /** The cost of the keys that the present put replaces, if it was measured beforehand. */
-  replacedBytes: number | null = null;
+  prepared: Prepared = {};
   readonly deferred = new DeferredChanges();
 
   constructor(limits: IdempotencyLimits) {

@@ -6,9 +6,10 @@ import type { RangeItem } from '../commands/results.js';
 import { transactionReadBytesMax } from '../commands/transactions.js';
 import type { NumberCondition, Operation, Transaction, TransactionCondition } from '../commands/transactions.js';
 import { itemJson } from '../json/item-json.js';
-import { JsonMatcher } from '../json/same-json.js';
+import { sameJson } from '../json/same-json.js';
 import type { RecordExtra } from '../records/key-record.js';
 import type { VersionedMap } from '../records/versioned-map.js';
+import type { ComparedValues } from './compare-values.js';
 import { PendingWrites } from './pending-writes.js';
 
 /** A transaction after its conditions: the branch that runs, and whether it is `then`. */
@@ -17,9 +18,6 @@ interface Decided {
   readonly operations: readonly (Exclude<Operation, { op: 'txn' }> | ({ readonly op: 'txn' } & Decided))[];
 }
 
-/** The stored values that conditions have compared so far, by key. */
-type Matchers = Map<string, JsonMatcher>;
-
 /** What a transaction runs on. */
 export interface TransactionGround {
   readonly keys: VersionedMap;
@@ -27,6 +25,8 @@ export interface TransactionGround {
   readonly revision: number;
   /** May take effect only after the transaction has returned. */
   readonly deletePrefix: (prefix: string) => void;
+  /** Undefined unless the values were compared beforehand. */
+  readonly compared: ComparedValues | undefined;
   readonly isHeld: (fence: Fence) => boolean;
   /** Why these keys cannot be written with this lifetime; null: they can. */
   readonly refusalOf: (lifetime: Lifetime, keys: readonly string[]) => Result<'leaseNotFound' | 'leaseFull'> | null;
@@ -42,7 +42,7 @@ export function runTransaction(
   transaction: Transaction,
 ): Result<'transaction' | 'transactionTooLarge' | 'leaseNotFound' | 'leaseFull' | 'quotaExceeded'> {
   const { keys, revision } = ground;
-  const decided = decide(ground, transaction, new Map());
+  const decided = decide(ground, transaction);
   for (const [lease, written] of leasedKeys(decided.operations)) {
     const refusal = ground.refusalOf({ lease }, written);
     if (refusal !== null) {
@@ -85,18 +85,18 @@ function leasedKeys(
   return found;
 }
 
-function decide(ground: TransactionGround, transaction: Transaction, matchers: Matchers): Decided {
-  const succeeded = transaction.if.every((condition) => holds(ground, condition, matchers));
+function decide(ground: TransactionGround, transaction: Transaction): Decided {
+  const succeeded = transaction.if.every((condition) => holds(ground, condition));
   const branch = succeeded ? transaction.then : transaction.else;
   return {
     succeeded,
     operations: branch.map((operation) =>
-      operation.op === 'txn' ? { op: 'txn', ...decide(ground, operation, matchers) } : operation,
+      operation.op === 'txn' ? { op: 'txn', ...decide(ground, operation) } : operation,
     ),
   };
 }
 
-function holds({ keys, isHeld }: TransactionGround, condition: TransactionCondition, matchers: Matchers): boolean {
+function holds({ keys, isHeld, compared }: TransactionGround, condition: TransactionCondition): boolean {
   if (condition.field === 'fence') {
     return isHeld({ lock: condition.key, fence: condition.number }) === (condition.is === '=');
   }
@@ -110,9 +110,7 @@ function holds({ keys, isHeld }: TransactionGround, condition: TransactionCondit
   if (stored === undefined) {
     return false;
   }
-  const matcher = matchers.get(condition.key) ?? new JsonMatcher(stored.value);
-  matchers.set(condition.key, matcher);
-  return matcher.matches(condition.value) === (condition.is === '=');
+  return (compared?.get(condition) ?? sameJson(stored.value, condition.value)) === (condition.is === '=');
 }
 
 function compares(found: number, { is, number }: Pick<NumberCondition, 'is' | 'number'>): boolean {
