@@ -3,6 +3,7 @@ import eslint from '@eslint/js';
 import { defineConfig } from 'eslint/config';
 import jest from 'eslint-plugin-jest';
 import tsdoc from 'eslint-plugin-tsdoc';
+import globals from 'globals';
 import tseslint from 'typescript-eslint';
 
 /** Names that would let time, randomness or I/O into the deterministic folders. */
@@ -21,7 +22,7 @@ const impureGlobals = [
 ];
 
 export default defineConfig(
-  { ignores: ['build', '**/dist', 'coverage', '**/*.mjs'] },
+  { ignores: ['build', '**/dist', 'coverage'] },
   eslint.configs.recommended,
   tseslint.configs.strictTypeChecked,
   tseslint.configs.stylisticTypeChecked,
@@ -43,6 +44,13 @@ export default defineConfig(
       '@typescript-eslint/no-extraneous-class': ['error', { allowWithDecorator: true }],
       '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true, allowBoolean: true }],
     },
+  },
+  {
+    // Node runs these as they are: their types are in JSDoc comments, which the compiler does not check.
+    files: ['**/*.{js,mjs,cjs}'],
+    extends: [tseslint.configs.disableTypeChecked],
+    languageOptions: { globals: globals.nodeBuiltin },
+    rules: { 'tsdoc/syntax': 'off', '@typescript-eslint/explicit-module-boundary-types': 'off' },
   },
   {
     files: ['src/**/*.ts'],
