@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
+import { bundledNest } from './test/support/bundle-nest.mjs';
 
 const { $schema: _schema, ...swc } = JSON.parse(readFileSync(new URL('./.swcrc', import.meta.url), 'utf8'));
 
@@ -39,7 +40,13 @@ const common = {
 /** @type {import('jest').Config} */
 export default {
   projects: [
-    { ...common, displayName: 'fast', testRegex: `^${root}/(?=${fastSpec}).*[.]spec[.]ts$` },
+    {
+      ...common,
+      displayName: 'fast',
+      globalSetup: '<rootDir>/test/support/bundle-nest.mjs',
+      moduleNameMapper: { ...common.moduleNameMapper, ...bundledNest },
+      testRegex: `^${root}/(?=${fastSpec}).*[.]spec[.]ts$`,
+    },
     { ...common, displayName: 'e2e', testRegex: `^${root}/(?!${fastSpec}).*[.]spec[.]ts$` },
   ],
   coverageProvider: 'v8',

@@ -12,7 +12,7 @@ import { basename, dirname, extname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { build } from 'esbuild';
 import { bundledPackages, licencesOf, materialsOf } from './bundled-packages.mjs';
-import { leaveOptional, nameClassesAlone, unbundled } from './bundling.mjs';
+import { leaveOptional, nameClassesAlone, requireBanner, unbundled } from './bundling.mjs';
 
 const { values } = parseArgs({
   options: {
@@ -75,7 +75,8 @@ const { outputFiles, metafile } = await build({
   format: 'esm',
   platform: 'node',
   target: 'node20.19',
-  external: unbundled,
+  // `debug` works without supports-color, which only development tools install.
+  external: [...unbundled, 'supports-color'],
   plugins: [leaveOptional, rewrite],
   keepNames: true,
   write: false,
@@ -84,10 +85,7 @@ const { outputFiles, metafile } = await build({
   sourcemap: 'linked',
   sourcesContent: false,
   legalComments: 'external',
-  // CommonJS packages require modules of Node.
-  banner: {
-    js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);",
-  },
+  banner: requireBanner,
   logLevel: 'warning',
 });
 

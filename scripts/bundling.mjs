@@ -10,6 +10,11 @@ export const unbundled = [
   'reflect-metadata',
 ];
 
+/** Lets the CommonJS packages in an ES module require Node's modules. */
+export const requireBanner = {
+  js: "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);",
+};
+
 /** Optional packages of other packages, which ask for them where they are used. What is not there stays an import. */
 export const leaveOptional = {
   name: 'leave-optional',
