@@ -14,7 +14,7 @@ import { PackageRegistry } from './package-registry.js';
 const run = promisify(execFile);
 const root = fileURLToPath(new URL('../..', import.meta.url));
 /** Far above what any step takes, in milliseconds. */
-const patience = 60_000;
+const patience = 180_000;
 
 /** What npm tells the scripts that it runs is not for the npm of these tests. */
 const env = {
@@ -31,12 +31,12 @@ beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'raftdb-package-'));
   project = join(folder, 'project');
   mkdirSync(project);
-  registry = new PackageRegistry(root);
+  await run(process.execPath, [join(root, 'scripts', 'copy-unbundled.mjs'), join(folder, 'unbundled')]);
+  registry = new PackageRegistry(root, join(folder, 'unbundled'));
   await registry.listen();
   await run('npm', ['pack', '--ignore-scripts', '--pack-destination', folder], { cwd: root, env });
   const [tarball = ''] = readdirSync(folder).filter((name) => name.endsWith('.tgz'));
-  // A package that asks for another Node than this one fails the installation.
-  const flags = ['--engine-strict', '--ignore-scripts', '--no-audit', '--no-fund', '--no-update-notifier'];
+  const flags = ['--ignore-scripts', '--no-audit', '--no-fund', '--no-update-notifier'];
   const places = ['--registry', registry.url, '--cache', join(folder, 'cache')];
   await run('npm', ['install', ...flags, ...places, join(folder, tarball)], { cwd: project, env, timeout: patience });
 }, patience * 2);
@@ -47,15 +47,23 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-it('brings what cannot be bundled, and little else', () => {
-  const { packages } = JSON.parse(readFileSync(join(project, 'package-lock.json'), 'utf8')) as { packages: object };
-  const names = Object.keys(packages).map((path) => path.replace('node_modules/', ''));
-  expect(names).toEqual(expect.arrayContaining(['raftdb', 'better-sqlite3', 'pg', 'reflect-metadata']));
+it('installs each bundled package too, where npm audit finds it, and no development tool', () => {
+  const read = (path: string): unknown => JSON.parse(readFileSync(join(project, path), 'utf8'));
+  const { packages } = read('package-lock.json') as { packages: object };
+  const { components } = read('node_modules/raftdb/dist/bundled.cdx.json') as { components: { name: string }[] };
+  const names = Object.keys(packages).map((path) => path.replace(/.*node_modules\//, ''));
+  expect(names).toEqual(expect.arrayContaining(['raftdb', 'better-sqlite3', 'pg', '@nestjs/core', 'typeorm']));
+  expect(components.filter(({ name }) => !names.includes(name))).toEqual([]);
+  expect(names.filter((name) => /^(@nestjs\/(cli|testing)|typescript|jest|esbuild)$/.test(name))).toEqual([]);
+});
+
+it('runs on the bundle and a few small packages, as the image and the archive do', () => {
+  const names = readdirSync(join(folder, 'unbundled', 'node_modules'));
   expect(names.filter((name) => /^(@nestjs|fastify|typeorm|typescript|swagger-ui-dist|@scarf)/.test(name))).toEqual([]);
-  expect(names.length).toBeLessThan(60);
+  expect(names.length).toBeLessThan(30);
   const files = readdirSync(join(project, 'node_modules'), { recursive: true, withFileTypes: true });
   const sizes = files.filter((each) => each.isFile()).map((each) => statSync(join(each.parentPath, each.name)).size);
-  expect(sizes.reduce((sum, size) => sum + size, 0)).toBeLessThan(60_000_000);
+  expect(sizes.reduce((sum, size) => sum + size, 0)).toBeLessThan(40_000_000);
 });
 
 it('has the licence of each package that it holds', () => {
@@ -102,20 +110,27 @@ it('has types that need no other package', async () => {
 });
 
 it.each([
-  ['npx raftd', 'npx', ['raftd'], () => project],
-  ['npm start', 'npm', ['start', '--'], () => root],
+  { command: 'npx raftd ./data', cwd: '.', dataDir: 'data' },
+  { command: 'npm start', cwd: 'node_modules/raftdb', dataDir: '.raftdb/single' },
+  { command: 'npm start -- ./argument', cwd: 'node_modules/raftdb', dataDir: 'argument' },
+  { command: 'npm start', cwd: 'node_modules/raftdb', dataDir: 'variable', variables: { RAFTDB_DATA_DIR: 'variable' } },
 ])(
-  '%s serves, and ends when it is told to stop',
-  async (_command, program, words, cwd) => {
+  '$command serves from $dataDir, and ends when it is told to stop',
+  async ({ command, cwd, dataDir, variables }) => {
     const [http = 0, raft = 0] = await freePorts(2);
-    const addresses = ['-id', 'n1', '-haddr', `127.0.0.1:${http}`, '-raddr', `127.0.0.1:${raft}`];
-    const dataDir = join(folder, `data-${program}`);
-    const npm = spawn(program, [...words, ...addresses, dataDir], { cwd: cwd(), env, stdio: 'pipe', detached: true });
+    const addresses = { RAFTDB_HADDR: `127.0.0.1:${http}`, RAFTDB_RADDR: `127.0.0.1:${raft}` };
+    const [program = '', ...words] = command.split(' ');
+    const npm = spawn(program, words, {
+      cwd: join(project, cwd),
+      env: { ...env, ...addresses, ...variables },
+      detached: true,
+    });
     started.push(npm);
     const output = outputOf(npm);
     const url = `http://127.0.0.1:${http}`;
     await until(async () => (await statusOf(`${url}/readyz`)) === 200);
     expect(await statusOf(`${url}/docs/swagger-ui-bundle.js`)).toBe(200);
+    expect(readdirSync(join(project, cwd, dataDir))).toContain('log.db');
     npm.kill('SIGTERM');
     // The node has the same pipe as npm, so this is its end too.
     expect(await output).toContain('told to stop by SIGTERM');

@@ -1,7 +1,6 @@
 import { execFile } from 'node:child_process';
-import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -10,17 +9,13 @@ import { promisify } from 'node:util';
 
 const run = promisify(execFile);
 
-/** Sources and what a compiler left: a compiled module runs without them, and they are most of its bytes. */
-const leftOut = ['node_modules', 'deps', 'obj', 'obj.target'];
-
 interface Manifest {
   readonly name: string;
   readonly version: string;
 }
 
 /**
- * A registry that has the packages of a checkout, as they lie in its node_modules: what npm installs from it is what the lock file names,
- * with native modules compiled, and needs no network.
+ * A registry with the packages of a checkout's lock file, which needs no network.
  */
 export class PackageRegistry {
   private readonly folders: readonly string[];
@@ -31,7 +26,14 @@ export class PackageRegistry {
     );
   });
 
-  constructor(private readonly root: string) {
+  /**
+   * @param contents - A folder whose node_modules has the packages that are served with their files. All others have only their
+   * manifests, so a program that loads one of them fails.
+   */
+  constructor(
+    private readonly root: string,
+    private readonly contents: string,
+  ) {
     const lock = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8')) as { packages: object };
     this.folders = Object.keys(lock.packages).filter((folder) => folder !== '');
   }
@@ -58,7 +60,7 @@ export class PackageRegistry {
     }
     const name = path.slice(1);
     const folders = this.folders.filter((folder) => folder.endsWith(`node_modules/${name}`));
-    const versions = await Promise.all(folders.map((folder) => this.describe(folder)));
+    const versions = folders.map((folder) => this.describe(folder));
     if (versions.length === 0) {
       return null;
     }
@@ -69,19 +71,17 @@ export class PackageRegistry {
     });
   }
 
-  private async describe(folder: string): Promise<Manifest & { readonly dist: object }> {
+  private describe(folder: string): Manifest & { readonly dist: object } {
     const manifest = JSON.parse(readFileSync(join(this.root, folder, 'package.json'), 'utf8')) as Manifest;
-    const digest = createHash('sha512').update(await this.tarball(folder));
-    return {
-      ...manifest,
-      dist: { tarball: `${this.url}/tarball/${folder}`, integrity: `sha512-${digest.digest('base64')}` },
-    };
+    return { ...manifest, dist: { tarball: `${this.url}/tarball/${folder}` } };
   }
 
   /** npm leaves the first part of each name out, whatever it is called. */
   private async tarball(folder: string): Promise<Buffer> {
-    const place = join(this.root, folder);
-    const words = ['--create', ...leftOut.map((name) => `--exclude=${name}`), '-C', dirname(place), basename(place)];
+    const hasFiles = existsSync(join(this.contents, folder));
+    const place = join(hasFiles ? this.contents : this.root, folder);
+    const packed = join(basename(place), hasFiles ? '' : 'package.json');
+    const words = ['--create', '--exclude=node_modules', '-C', dirname(place), packed];
     const { stdout } = await run('tar', words, { encoding: 'buffer', maxBuffer: 64 * 1024 * 1024 });
     return stdout;
   }
