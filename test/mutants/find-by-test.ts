@@ -7,7 +7,7 @@ import { makeScratchFolder, removeScratchFolder } from './scratch-folder.js';
 import { projectRoot, readSource } from './sources.js';
 
 /** What a test needs besides its dependencies. */
-const copied = ['src', 'test', 'package.json', 'tsconfig.json', 'jest.config.mjs', '.swcrc'];
+const copied = ['src', 'test', 'scripts', 'package.json', 'tsconfig.json', 'jest.config.mjs', '.swcrc'];
 
 /** A test may take this long on a busy machine, in milliseconds. */
 const testTimeoutMs = 180_000;
@@ -62,7 +62,7 @@ async function runTest(root: string, { file, name }: TestKiller): Promise<JestRe
   const output = await runJest(root, [
     ...[file, '--testNamePattern', name.replace(/[^\w\s]/g, '.')],
     ...['--json', '--outputFile', reportFile],
-    ...['--runInBand', '--cacheDirectory', join(root, 'cache')],
+    ...['--roots', 'src', 'test', '--runInBand', '--cacheDirectory', join(root, 'cache')],
   ]);
   const report = JSON.parse(readFileSync(reportFile, 'utf8')) as JestReport;
   if (report.numRuntimeErrorTestSuites > 0) {
