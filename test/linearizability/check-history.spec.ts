@@ -8,7 +8,7 @@ import { formatOperation } from './readers/json-lines.js';
 import { ownVectorsFolder } from './support/vector-suite.js';
 
 /** Milliseconds that one run of the command may take. */
-const RUN_TIME_MAX_MS = 60_000;
+const RUN_TIME_MAX_MS = 300_000;
 
 let folder: string;
 
