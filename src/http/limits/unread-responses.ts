@@ -21,6 +21,8 @@ export class UnreadResponses implements OutflowOwner {
   private measuredMs = 0;
   private isMeasuring = false;
   private pauseMs = 1;
+  /** The shortest pause: a measurement takes longer the more sockets the system has. */
+  private restMs = 1;
   private timer: NodeJS.Timeout | null = null;
 
   /** @param stallMs - How long a client may read nothing while nobody needs the room. */
@@ -55,7 +57,7 @@ export class UnreadResponses implements OutflowOwner {
   }
 
   measureSoon(): void {
-    this.measureIn(1);
+    this.measureIn(this.restMs);
   }
 
   private add(socket: Socket, server: Server): void {
@@ -105,6 +107,7 @@ export class UnreadResponses implements OutflowOwner {
   private async measure(): Promise<void> {
     this.timer = null;
     this.isMeasuring = true;
+    const startMs = performance.now();
     this.unmeasuredBytes = 0;
     const holding = [...this.outflows].filter(({ heldBytes }) => heldBytes > 0);
     for (const outflow of holding) {
@@ -122,6 +125,7 @@ export class UnreadResponses implements OutflowOwner {
       }
     }
     this.measuredMs = nowMs;
+    this.restMs = Math.min(PAUSE_MS_MAX, Math.ceil(4 * (nowMs - startMs)) || 1);
     this.isMeasuring = false;
     if (this.budget.isFull) {
       this.measureIn(Math.min(PAUSE_MS_MAX, 2 * this.pauseMs));
