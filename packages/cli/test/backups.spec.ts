@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { ListMultipartUploadsCommand, ListObjectsV2Command, PutObjectCommand } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { inJobs } from '../../../test/support/in-jobs.js';
 import { describeIf, hasProgram } from '../../../test/support/optional.js';
 import { ProcessCluster } from '../../../test/support/process-cluster.js';
 import { RaftdbClient } from '../../client/src/index.js';
@@ -78,7 +79,7 @@ function itStoresBackups(storage: Storage): void {
       nameOf(9999),
     ];
     const old = Array.from({ length: 1010 }, (_, index) => nameOf(1000 + index));
-    await Promise.all([...foreign, ...old].map((name) => storage.put(`kept/${name}`, 'x')));
+    await inJobs([...foreign, ...old], 16, (name) => storage.put(`kept/${name}`, 'x'));
     await storage.put(`kept-too/${nameOf(1000)}`, 'x');
     expect(JSON.parse((await raftctl(['backups', `${root}/kept`, '-o', 'json'])).out)).toHaveLength(1011);
     const { out } = await raftctl(['backup', `${root}/kept`, '--keep', '2', '-o', 'json']);
