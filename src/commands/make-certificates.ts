@@ -58,11 +58,11 @@ export async function makeCertificates({ hosts, folder }: CertificatesRequest): 
   }
   const [first = ''] = hosts;
   return [
-    `Each folder in ${folder} has the certificate of one host, for ${certificateDays} days. Copy it there, and start the node with`,
+    `Each folder in ${folder} has the certificate of one host, for ${certificateDays} days. Copy it to that host, and start the node with`,
     `  raftd -tls-dir ${join(folder, first)} ...`,
-    `Clients trust the nodes by ${join(folder, 'ca.crt')}:`,
+    `Clients verify the nodes with ${join(folder, 'ca.crt')}:`,
     `  curl --cacert ${join(folder, 'ca.crt')} https://${first}:8091/livez`,
-    `Keep ${join(folder, 'ca.key')} on no node: whoever has it can take part in the cluster.`,
+    `Keep ${join(folder, 'ca.key')} off the nodes: anyone who has it can join the cluster.`,
     '',
   ].join('\n');
 }
@@ -77,7 +77,7 @@ async function readOrMakeAuthority(folder: string): Promise<IssuedCertificate> {
   if (hasCert || hasKey) {
     const [there, missing] = hasCert ? [certPath, 'ca.key'] : [keyPath, 'ca.crt'];
     throw new CertificateError(
-      `${there} is there without ${missing}: put that beside it, or name a new folder to make a new authority`,
+      `${there} is there without ${missing}: put that beside it, or name a new folder to create a new CA`,
     );
   }
   const made = await makeAuthority('raftdb', validFor(authorityDays));

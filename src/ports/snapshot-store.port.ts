@@ -38,7 +38,7 @@ export abstract class SnapshotStore {
   /** Starts a draft and discards an unfinished one of the same kind. */
   abstract begin(draft: SnapshotDraft): Promise<void>;
 
-  /** Adds chunk number `chunk`, counting from 0 without gaps. Not durable before {@link commit}. */
+  /** Adds chunk number `chunk`, counting from 0 without gaps. Keeps no view of `data`. Not durable before {@link commit}. */
   abstract write(draft: SnapshotDraft, chunk: number, data: Uint8Array): Promise<void>;
 
   /** Makes the draft the newest snapshot and drops the third newest. Durable when the promise resolves. */

@@ -1,4 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { withinTime } from '../../src/consensus/callers/within-time.js';
+import { Deferred } from '../../src/lib/deferred.js';
+import { MemoryGuard } from '../../src/services/quota/memory-guard.js';
 import { QuotaService } from '../../src/services/quota/quota.service.js';
 import { asking, raiseLevel, startHttp } from '../support/http-harness.js';
 import type { HttpHarness } from '../support/http-harness.js';
@@ -10,7 +13,7 @@ let http: HttpHarness;
 const ask = asking(() => http);
 
 beforeEach(async () => {
-  http = await startHttp({ storeBytesMax: 50_000 });
+  http = await startHttp({ storeBytesMax: 50_000, memoryBytes: 2 ** 20 });
 });
 
 afterEach(() => http.close());
@@ -87,4 +90,22 @@ it('below the level of quotas, a node refuses growth once it is above its own li
   expect((await ask('PUT', '/key/a', 1)).status).toBe(200);
   // A retry of the first write, which would be growth by now.
   await write('a');
+});
+
+it('a node without memory aborts only the backups that keep replaced values', async () => {
+  const guard = http.app.get(MemoryGuard);
+  const warned = new Deferred<string>();
+  Object.assign(http.raft, {
+    noteWarning: (text: string) => {
+      warned.resolve(text);
+    },
+  });
+  const aborted: string[] = [];
+  guard.superviseBackup(() => aborted.push('before the write'));
+  guard.superviseBackup(() => aborted.push('finished'))();
+  await write('a');
+  guard.superviseBackup(() => aborted.push('after the write'));
+  guard.start();
+  expect(await withinTime(warned.promise, 10_000)).toContain('a backup was aborted');
+  expect(aborted).toEqual(['before the write']);
 });

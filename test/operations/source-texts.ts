@@ -29,7 +29,7 @@ const endings: Readonly<Record<string, number>> = {
 
 /** Elsewhere such an error gets other words before it ends anything. */
 const onlyIn: Readonly<Record<string, string>> = {
-  MalformedBytesError: 'backup/',
+  MalformedBytesError: 'services/backup/',
   NewerFormatError: 'state-machine/key-value-store.ts',
 };
 

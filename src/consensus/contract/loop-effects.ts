@@ -8,6 +8,8 @@ export interface SnapshotPlan {
   readonly position: Omit<SnapshotMetadata, 'chunkCount' | 'byteCount'>;
   /** Produced while it is read; contains the state at `position`, also where entries are applied meanwhile. */
   readonly pieces: SnapshotPieces;
+  /** Whether writes are about to wait for this snapshot, so that pausing for them gains nothing. */
+  readonly isUrgent?: () => boolean;
 }
 
 /**

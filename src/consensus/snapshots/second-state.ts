@@ -7,11 +7,21 @@ const expansionMax = 6;
 /** A state below this part of the budget fits into the memory that is left for snapshots. */
 const negligiblePart = 1 / 16;
 
+/** A snapshot above this part of the memory leaves too little for the program. */
+const loadablePart = 0.85;
+
+interface Sizes {
+  readonly snapshotBytes: number;
+  readonly memoryBytes: number;
+}
+
+/** False if loading the snapshot would get the node killed, whatever else it drops. */
+export function fitsAlone({ snapshotBytes, memoryBytes }: Sizes): boolean {
+  return snapshotBytes <= memoryBytes * loadablePart;
+}
+
 /** Whether a node has the memory to load a snapshot of `snapshotBytes` beside its present state. */
-export function fitsBeside(
-  present: StateSize,
-  { snapshotBytes, memoryBytes }: { readonly snapshotBytes: number; readonly memoryBytes: number },
-): boolean {
+export function fitsBeside(present: StateSize, { snapshotBytes, memoryBytes }: Sizes): boolean {
   const budget = budgetOf('storeBytesMax', memoryBytes);
   const presentBytes = present.bytes + present.historyBytes;
   return presentBytes <= budget * negligiblePart || presentBytes + snapshotBytes * expansionMax <= budget;

@@ -71,10 +71,10 @@ function take(): Promise<RaftInput> {
 }
 
 /** The leader sends the first chunk of its snapshot. */
-function receive(): Promise<RaftInput> {
+function receive(byteCount = 1000): Promise<RaftInput> {
   ended = new Deferred();
   const [data = new Uint8Array()] = newStateMachine().snapshot();
-  const metadata: SnapshotMetadata = { ...position, chunkCount: 2, byteCount: 2 * data.length };
+  const metadata: SnapshotMetadata = { ...position, chunkCount: 2, byteCount };
   worker.run({ kind: 'storeChunk', metadata, chunk: 0, data });
   return ended.promise;
 }
@@ -98,6 +98,10 @@ describe('without space for it', () => {
     disk.failNext(new StorageError('IO', 'EIO'));
     await expect(take()).rejects.toThrow('EIO');
   });
+});
+
+it('a snapshot that is as large as the memory is refused at its first chunk', async () => {
+  expect(await receive(64 * 2 ** 20)).toEqual({ type: 'snapshotRejected' });
 });
 
 describe('a quarter of the reserve', () => {

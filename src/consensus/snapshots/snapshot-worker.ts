@@ -1,6 +1,7 @@
 import { Logger } from '@nestjs/common';
 import { assert } from '../../lib/assert.js';
 import { MalformedBytesError } from '../../lib/bytes.js';
+import { sizeText } from '../../lib/size-text.js';
 import type { Metrics } from '../../metrics/metrics.js';
 import type { FreeSpace } from '../../ports/free-space.port.js';
 import type { PassingError } from '../../ports/outage.js';
@@ -10,7 +11,7 @@ import type { StateMachine, StateRestore } from '../../ports/state-machine.port.
 import type { SnapshotMetadata, SnapshotTask } from '../../raft/index.js';
 import type { SnapshotPlan } from '../contract/loop-effects.js';
 import type { RaftInput } from '../contract/raft-input.js';
-import { fitsBeside, ReloadRequired } from './second-state.js';
+import { fitsAlone, fitsBeside, ReloadRequired } from './second-state.js';
 import { writeSnapshot } from './write-snapshot.js';
 
 /** Chunks of a snapshot between two checks of the free space. */
@@ -96,6 +97,11 @@ export class SnapshotWorker {
     await this.maybeRequireRoom(task.chunk);
     if (task.chunk === 0) {
       const sizes = { snapshotBytes: task.metadata.byteCount, memoryBytes: this.room.memoryBytes };
+      if (!fitsAlone(sizes)) {
+        throw new NoRoomError(
+          `it has ${sizeText(sizes.snapshotBytes)}; this node needs more than its ${sizeText(sizes.memoryBytes)} of memory`,
+        );
+      }
       this.restore = fitsBeside(this.stateMachine.size(), sizes) ? this.stateMachine.startRestore() : null;
       this.receiver = this.restore ?? this.stateMachine.startVerification();
       await this.store.begin('received');

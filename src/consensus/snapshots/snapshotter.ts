@@ -31,6 +31,9 @@ const fullStorageTimeouts = 30;
 /** A state that has lost half its size and this many bytes gets a snapshot: a restart would load the deleted data otherwise. */
 const shrunkBytesMin = 16 * 2 ** 20;
 
+/** A snapshot hurries once this part of the log is used. */
+const urgentLogPart = 3 / 4;
+
 /** Decides when to take a snapshot, one at a time, and how far to compact the log then. */
 export class Snapshotter {
   private isTaking = false;
@@ -94,6 +97,7 @@ export class Snapshotter {
         configuration: log.configurationAsOf(index),
       },
       pieces: this.parts.stateMachine.snapshot(),
+      isUrgent: () => log.bytes > this.parts.limits.logBytesMax * urgentLogPart,
     });
   }
 

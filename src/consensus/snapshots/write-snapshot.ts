@@ -25,7 +25,7 @@ export async function writeSnapshot(
   let chunkCount = 0;
   let byteCount = 0;
   await store.begin('local');
-  for await (const chunk of chunksOf(plan.pieces)) {
+  for await (const chunk of chunksOf(plan)) {
     await beforeChunk(chunkCount);
     await store.write('local', chunkCount, chunk);
     chunkCount += 1;
@@ -36,25 +36,25 @@ export async function writeSnapshot(
   return metadata;
 }
 
-/** Joins the pieces to chunks, with pauses. */
-async function* chunksOf(pieces: Iterable<Uint8Array>): AsyncGenerator<Uint8Array, void> {
+/** Joins the pieces to chunks, with pauses. Each chunk overwrites the one before it. */
+async function* chunksOf({ pieces, isUrgent }: SnapshotPlan): AsyncGenerator<Uint8Array, void> {
   const share = new LoopShare();
-  let chunk = new ByteWriter(chunkBytesMax);
+  const chunk = new ByteWriter(chunkBytesMax);
   let workMs = 0;
   for (const [piece, pieceMs] of timed(pieces)) {
     if (chunk.size > 0 && chunk.size + piece.length > chunkBytesMax) {
-      yield chunk.take();
-      chunk = new ByteWriter(chunkBytesMax);
+      yield chunk.finish();
+      chunk.clear();
     }
     chunk.raw(piece);
     workMs += pieceMs;
     if (workMs >= WORK_MS) {
-      await share.rest(workMs);
+      await share.rest(isUrgent?.() === true ? 0 : workMs);
       workMs = 0;
     }
   }
   if (chunk.size > 0) {
-    yield chunk.take();
+    yield chunk.finish();
   }
 }
 

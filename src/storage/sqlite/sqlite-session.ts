@@ -23,6 +23,7 @@ const pragmas = [
   'checkpoint_fullfsync = ON',
   'wal_autocheckpoint = 0',
   'temp_store = MEMORY',
+  'cache_size = -2048',
 ] as const;
 
 /**
@@ -36,6 +37,7 @@ const pragmas = [
  *   not affected, and must not be written before the owner of the data is known.
  * - In WAL mode the driver's default is NORMAL, under which a power cut loses commits.
  * - {@link SqliteSession} runs the checkpoints: automatic ones run inside a commit and delay it.
+ * - The driver's page cache of 16 MiB would fill with rows that are never read again.
  * - Without `fullfsync` a sync on macOS ends in the drive's cache.
  */
 export function prepareSqlite(connection: SqliteConnection): void {

@@ -1,5 +1,5 @@
 import 'reflect-metadata';
-import { parentPort, workerData } from 'node:worker_threads';
+import { MessageChannel, parentPort, workerData } from 'node:worker_threads';
 import { assert } from '../../lib/assert.js';
 import type { NodeId } from '../../raft/index.js';
 import { closed } from '../errors/storage.errors.js';
@@ -13,16 +13,22 @@ import type { WorkerReply, WorkerRequest, WorkerSettings } from './worker-protoc
 
 /** Entry file of the storage worker. The tables have their own thread, so a slow disk never stops the main thread. */
 
+const freedBytesMin = 64 * 1024;
+
 const port = parentPort;
 assert(port !== null, 'this file is the entry of a worker thread');
 const { dataDir } = workerData as WorkerSettings;
 const window = new VerificationWindow();
 let tables: NodeTables | null = null;
+/** A buffer that is transferred to a closed port is freed at once. */
+const { port1: closedPort } = new MessageChannel();
+closedPort.close();
 
 port.on('message', (request: WorkerRequest) => {
   answer(request).then(
     (result) => {
-      reply({ kind: 'done', id: request.id, result });
+      reply({ kind: 'done', id: request.id, result }, result instanceof Uint8Array ? ownMemory(result) : []);
+      freeWritten(request);
     },
     (error: unknown) => {
       reply({ kind: 'failed', id: request.id, error: toWireError(error) });
@@ -65,6 +71,20 @@ async function open(requestId: number, nodeId: NodeId): Promise<OpenedLog> {
       await current.close();
     }
     throw error;
+  }
+}
+
+/** The garbage collector would let tens of megabytes of written data pile up. Small writes are left to it. */
+function freeWritten(request: WorkerRequest): void {
+  const written =
+    request.name === 'writeChunk'
+      ? [request.values[2]]
+      : request.name === 'writeLog'
+        ? request.values[0].batches.map(({ payload }) => payload)
+        : [];
+  const buffers = written.filter(({ length }) => length >= freedBytesMin).flatMap(ownMemory);
+  if (buffers.length > 0) {
+    closedPort.postMessage(null, buffers);
   }
 }
 
