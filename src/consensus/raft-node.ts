@@ -1,5 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { Logger } from '@nestjs/common';
+import { followerLogBytesMax } from '../config/table/memory-budget.js';
 import type { Settings } from '../config/table/settings.js';
 import { Random } from '../lib/random.js';
 import type { Metrics } from '../metrics/metrics.js';
@@ -10,7 +11,6 @@ import type { Divergence, PeerMessage } from '../ports/member-messages.js';
 import { isFull } from '../ports/outage.js';
 import type { PeerTransport } from '../ports/peer-transport.port.js';
 import type { StateMachine } from '../ports/state-machine.port.js';
-import { isMemoryPressure } from '../process/memory.js';
 import type { LogIndex, NodeId, SnapshotTask, StatusChange } from '../raft/index.js';
 import { proposalOrigin, RaftCore } from '../raft/index.js';
 import { coreConfig, loopLimits } from './consensus-options.js';
@@ -47,9 +47,6 @@ export interface NodeParts {
 
 /** Interval in milliseconds at which callers whose deadline has passed are rejected. */
 const expireIntervalMs = 50;
-
-/** A follower accepts this multiple of `logBytesMax`, which covers the urgent commands that a leader adds to a full log. */
-const followerLogFactor = 9 / 8;
 
 /**
  * The loop of one node with its stores, its peers and the clock, from the start or the return of the storage until it stops or fails.
@@ -259,12 +256,7 @@ export class RaftNode implements LoopEffects {
    */
   private isLogOverfull(): boolean {
     const { log, commitIndex } = this.core.state;
-    const { logBytesMax, memoryBytes } = this.parts.settings;
-    return (
-      log.bytes > logBytesMax * followerLogFactor &&
-      commitIndex > log.snapshotIndex &&
-      isMemoryPressure('short', memoryBytes)
-    );
+    return log.bytes > followerLogBytesMax(this.parts.settings) && commitIndex > log.snapshotIndex;
   }
 
   private tick(): void {

@@ -2,16 +2,16 @@ import { MIB } from '../values/setting-row.js';
 import { settingOf } from './settings.js';
 import type { NumberName, SettingName, Settings } from './settings.js';
 
-/** Memory of a busy node without data: code, the heaps of two threads, SQLite, and garbage that awaits collection. */
-const runtimeBytes = 176 * MIB;
+/** Memory of a busy node without data: code, the heaps of two threads, SQLite, garbage, and what malloc keeps. */
+const runtimeBytes = 224 * MIB;
 
 /**
  * The share of {@link usableBytes} that each limit gets by default. What the shares leave is for fragmentation and for the old
  * values that a snapshot or a backup still reads (ADR 25).
  */
 const shares = {
-  storeBytesMax: 0.665,
-  logBytesMax: 0.09,
+  storeBytesMax: 0.52,
+  logBytesMax: 0.12,
   historyBytesMax: 0.04,
   idempotencyReserveBytes: 0.03,
   httpRequestBytesMax: 0.03,
@@ -29,13 +29,18 @@ const storeBytesPerHeapByte = 2;
 
 /** The memory that is left for everything that grows. */
 export function usableBytes(memoryBytes: number): number {
-  return Math.max(memoryBytes - runtimeBytes, memoryBytes / 8);
+  return Math.max(memoryBytes - runtimeBytes, memoryBytes / 5);
 }
 
 /** The default of a limit on a node with this much memory: its share in whole MiB, at most the default of its row. */
 export function budgetOf(name: BudgetName, memoryBytes: number): number {
   const share = { ...shares, ...sharesWithinLog }[name] * usableBytes(memoryBytes);
   return Math.min(Number(settingOf(name).default), Math.max(1, Math.floor(share / MIB)) * MIB);
+}
+
+/** How long the log of a follower may grow while it takes a snapshot. The excess covers the urgent commands of a full leader. */
+export function followerLogBytesMax({ logBytesMax, memoryBytes }: Settings): number {
+  return (Math.max(logBytesMax, shares.logBytesMax * usableBytes(memoryBytes)) * 9) / 8;
 }
 
 /** Derives the limits that were not given from `memoryBytes`. */
