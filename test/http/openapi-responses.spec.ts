@@ -27,7 +27,7 @@ let routes: readonly string[];
 const succeeded = new Set<string>();
 
 beforeAll(async () => {
-  node = await TokenNode.start();
+  node = await TokenNode.start({ membersFile: '/dev/null' });
   // The harness lacks what only the bootstrap report and the feature level need.
   Object.assign(node.http.app.get(NodeLifecycle), { identity: { nodeId: 'node01', instanceId: 'instance-1' } });
   Object.assign(node.http.raft, { noteEvent: () => undefined });
@@ -185,6 +185,7 @@ test('the cluster and the node', async () => {
     '/metrics',
   );
   await ok('POST /cluster/level');
+  await ok('PUT /cluster/size', { members: 3, drainOnly: true });
   await ok('POST /cluster/leader', { id: 'node01' });
   await ok('POST /join', { id: 'n2', httpAddr: '127.0.0.2:1', raftAddr: '127.0.0.2:2' });
   await ok('DELETE /cluster/members/n2');

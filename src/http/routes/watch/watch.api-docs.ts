@@ -35,7 +35,7 @@ export function ApiWatch(): MethodDecorator {
   return applyDecorators(
     ApiOperation({ summary: 'Watch keys or a lock', description }),
     ApiOption('key', 'A key to watch. Repeatable. Without `key` and `prefix`, all keys are watched.', texts),
-    ApiOption('prefix', 'A prefix to watch. Repeatable.', texts),
+    ApiOption('prefix', 'A prefix to watch. Repeatable.', { ...texts, example: ['foo'] }),
     ApiOption(
       'lock',
       'Watches the holder of this lock, starting with the current one. Cannot be combined with `key`, `prefix`, `initial`, `previous` or `keysOnly`.',
