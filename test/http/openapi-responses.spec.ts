@@ -10,6 +10,7 @@ import {
   StartingError,
 } from '../../src/consensus/callers/consensus.errors.js';
 import { NodeLifecycle } from '../../src/consensus/node-lifecycle.js';
+import { QuotaService } from '../../src/services/quota/quota.service.js';
 import { operations, requestOf } from '../support/api-operations.js';
 import { listenOnLoopback } from '../support/raw-http.js';
 import { bearer, TokenNode } from '../support/token-node.js';
@@ -27,7 +28,7 @@ let routes: readonly string[];
 const succeeded = new Set<string>();
 
 beforeAll(async () => {
-  node = await TokenNode.start({ membersFile: '/dev/null' });
+  node = await TokenNode.start({ membersFile: '/dev/null', storeBytesMax: 50_000 });
   // The harness lacks what only the bootstrap report and the feature level need.
   Object.assign(node.http.app.get(NodeLifecycle), { identity: { nodeId: 'node01', instanceId: 'instance-1' } });
   Object.assign(node.http.raft, { noteEvent: () => undefined });
@@ -159,6 +160,11 @@ test('backup and restore', async () => {
   await expectStatus(400, 'POST /restore', { body: Buffer.from('no backup') });
   await expectStatus(410, 'GET /watch?since=1');
   await expectStatus(410, 'GET /key?revision=1');
+});
+
+test('a write beyond the quota', async () => {
+  await node.http.app.get(QuotaService).look();
+  await expectStatus(507, 'PUT /key/large', { body: 'x'.repeat(60_000) });
 });
 
 test('tokens', async () => {
