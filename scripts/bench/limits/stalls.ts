@@ -63,6 +63,7 @@ async function measureCases(cluster: RaftdbCluster, keys: number): Promise<Recor
     ]);
     await sleep(LAG_TICKS_MS);
     found[name] = { lagMs: await longestLagMs(url), cpuMs: progress.cpuMs };
+    console.log(`  ${name}: ${found[name].lagMs.toFixed(0)} ms, ${progress.cpuMs.toFixed(0)} ms of processor time`);
   }
   return found;
 }
