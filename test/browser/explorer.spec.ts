@@ -21,13 +21,18 @@ async function tryOut(operation: string): Promise<Locator> {
   return box;
 }
 
-/** Sends the request. @returns Status and body as the page shows them. */
-async function execute(box: Locator): Promise<{ status: string; body: string }> {
+/** Sends the request. @returns The status that the page shows. */
+async function send(box: Locator): Promise<string> {
   await box.getByRole('button', { name: 'Execute' }).click();
-  const answer = box.locator('.live-responses-table .response').first();
-  const status = (await answer.locator('.response-col_status').textContent()) ?? '';
-  const body = (await answer.locator('.highlight-code code, .highlight-code pre').first().textContent()) ?? '';
-  return { status: status.trim(), body };
+  const status = await box.locator('.live-responses-table .response .response-col_status').textContent();
+  return status?.trim() ?? '';
+}
+
+/** As {@link send}, with the body. */
+async function execute(box: Locator): Promise<{ status: string; body: string }> {
+  const status = await send(box);
+  const body = await box.locator('.live-responses-table .highlight-code').locator('code, pre').first().textContent();
+  return { status, body: body ?? '' };
 }
 
 function parameter(box: Locator, name: string): Locator {
@@ -71,6 +76,18 @@ describeWithBrowser('the explorer of a follower', () => {
     expect(new Set(shown.map((path) => path.replaceAll('\u200b', '')))).toEqual(new Set(Object.keys(paths)));
   });
 
+  it('opens with three steps, and lists data before administration', async () => {
+    const introduction = await page.locator('.info .description, .info .info__description').first().innerText();
+    expect(introduction.trim().split(/\n+/)).toEqual([
+      expect.stringContaining('POST /key'),
+      expect.stringContaining('GET /watch'),
+      expect.stringContaining('root.'),
+      'Conventions for all requests',
+    ]);
+    const tags = await page.locator('.opblock-tag > a').allTextContents();
+    expect(tags).toEqual(['keys', 'locks', 'leases', 'cluster', 'tokens', 'health']);
+  });
+
   it('writes a key, reads it back and shows the answers', async () => {
     const writing = await tryOut('writeKeys');
     await writing.locator('textarea').fill('{"foo": "bar", "app/db/url": {"port": 5432}}');
@@ -111,6 +128,22 @@ describeWithBrowser('the explorer of a follower', () => {
     const { SCREENSHOT: file } = process.env;
     if (file !== undefined) {
       await page.screenshot({ path: file, fullPage: true });
+    }
+  });
+
+  it('runs every data operation that needs no earlier id as it is prefilled, from top to bottom', async () => {
+    await leader.json('/key/foo', { method: 'DELETE' });
+    await page.goto(`${follower.url}/docs`);
+    await page.locator('.opblock').first().waitFor();
+    const ids = await Promise.all((await page.locator('.opblock').all()).map((box) => box.getAttribute('id')));
+    const operations = ids
+      .flatMap((id) => /^operations-(?:keys|locks|leases)-(.*)/.exec(id ?? '')?.[1] ?? [])
+      .filter((name) => !['releaseLock', 'keepAlive', 'showLease', 'revokeLease'].includes(name));
+    expect(operations).toHaveLength(13);
+    for (const operation of operations) {
+      const box = await tryOut(operation);
+      expect([operation, await send(box)]).toEqual([operation, '200']);
+      await box.locator('.opblock-summary').click();
     }
   });
 
