@@ -13,7 +13,8 @@ import type { RaftdbCluster } from '../systems/raftdb.js';
 
 /** What is required, and the goal. */
 const BOUNDS = [0.8, 0.95];
-const ARRIVING_AT_ONCE = 500;
+/** Fewer than the clients that write: a busy node refuses a larger burst as overload. */
+const ARRIVING_AT_ONCE = 50;
 const SETTLE_TIMEOUT_MS = 60_000;
 
 const workload = workloadNamed('PUT, 64 clients');
@@ -24,8 +25,8 @@ type Size = Record<'waiters' | 'blocks' | 'seconds', number> & { readonly scales
 export function waiters({ waiters: usual, scales, blocks, seconds }: Size): Promise<Required<Findings>> {
   const counts = readNames(scales, ['1', '10']).map((scale) => Number(scale) * usual);
   return withRaftdb({ flags: ['--http-connections-max', String(2 * Math.max(...counts) + 1000)] }, async (cluster) => {
-    await fetch(`${urlOf(await cluster.leader())}/lock/held`, { method: 'POST', body: '{"ttl":"1h"}' });
     await warmUp(cluster, workload);
+    await holdLock(urlOf(await cluster.leader()));
     console.log(`PUT beside ${counts.join(' and ')} lock waiters ...`);
     const [alone, ...beside] = await inTurns([0, ...counts], blocks, (count) => putBeside(cluster, count, seconds));
     const rows = beside.map((block, place) => [`${counts[place] ?? 0} lock waiters`, block] as const);
@@ -38,24 +39,32 @@ export function waiters({ waiters: usual, scales, blocks, seconds }: Size): Prom
   });
 }
 
+async function holdLock(url: string): Promise<void> {
+  const response = await fetch(`${url}/lock/held?timeout=60s`, { method: 'POST', body: '{"ttl":"1h"}' });
+  if (!response.ok) {
+    throw new Error(`the lock was not acquired: ${await response.text()}`);
+  }
+}
+
 async function putBeside(cluster: RaftdbCluster, count: number, seconds: number): Promise<Block> {
   const url = urlOf(await cluster.leader());
   const acquire = { method: 'POST', path: '/lock/held?wait=5m&timeout=60s', body: '{"ttl":"30s"}' } as const;
   const request = Buffer.from(rawRequest(new URL(url).host, acquire));
   const clients: Client[] = [];
+  const ended: string[] = [];
   try {
-    await untilWaiting(url, 0);
+    await untilWaiting(url, 0, ended);
     while (clients.length < count) {
       for (const client of await openClients(url, Math.min(ARRIVING_AT_ONCE, count - clients.length))) {
-        client.send(request, () => undefined);
+        client.send(request, ({ text }) => ended.push(text || 'its connection closed; check ulimit -n'));
         clients.push(client);
       }
-      await untilWaiting(url, clients.length);
+      await untilWaiting(url, clients.length, ended);
     }
     // Not measured: the waiters of the previous block may still be leaving.
     await runBlock(cluster, workload, 1);
     const block = await runBlock(cluster, workload, seconds);
-    await untilWaiting(url, count);
+    await untilWaiting(url, count, ended);
     return block;
   } finally {
     for (const client of clients) {
@@ -64,11 +73,12 @@ async function putBeside(cluster: RaftdbCluster, count: number, seconds: number)
   }
 }
 
-async function untilWaiting(url: string, count: number): Promise<void> {
+/** @param ended - Responses to requests that should still wait. */
+async function untilWaiting(url: string, count: number, ended: readonly string[]): Promise<void> {
   const untilMs = Date.now() + SETTLE_TIMEOUT_MS;
   while ((await metricOf(url, 'raftdb_lock_waits')) !== count) {
-    if (Date.now() > untilMs) {
-      throw new Error(`the number of lock waiters did not reach ${count}; check the limit of open files (ulimit -n)`);
+    if (ended.length > 0 || Date.now() > untilMs) {
+      throw new Error(`the number of lock waiters did not reach ${count}: ${ended[0] ?? 'timeout'}`);
     }
     await sleep(50);
   }
