@@ -1,4 +1,5 @@
 import { expect, jest, test } from '@jest/globals';
+import { expectedResponseBytes } from '../../src/http/routes/kv/txn-response-size.js';
 import { encodeText } from '../../src/lib/bytes.js';
 import { Steps } from '../../src/lib/steps.js';
 import { encodeCommand } from '../../src/state-machine/index.js';
@@ -12,6 +13,9 @@ test('a read waits for a partly applied command turn by turn, even if nothing el
     const data = encodeCommand({ idempotency: null, command: { kind: 'put', entries, condition: null } });
     const begun = store.begin({ index: 100, timeMs: 0, data });
     expect(begun instanceof Steps && !begun.advance(() => store.isBusy)).toBe(true);
+    expectedResponseBytes({ if: [], then: [{ op: 'get', key: 'k1' }], else: [] }, store);
+    await app.inject('/metrics');
+    expect(store.isBusy).toBe(true);
     const step = jest.spyOn(store, 'step');
     const response = await app.inject('/key?prefix=k&countOnly=true&level=stale');
     expect(response.json()).toMatchObject({ count: entries.length });

@@ -42,10 +42,13 @@ export class ReadBarrier {
     if (minRevision > 0 && this.raft.status().revision < minRevision) {
       await this.raft.waitForRevision(minRevision, deadline);
     }
-    if (this.store.isBusy) {
+    while (this.store.isBusy) {
+      const revision = this.store.revision();
       await this.settle();
-      // Refuses if the node has dropped its data meanwhile.
-      await this.raft.read('stale', deadline);
+      // Only if the node has dropped its data meanwhile: the check takes a turn, in which the next large command could begin.
+      if (this.store.revision() < revision) {
+        await this.raft.read('stale', deadline);
+      }
     }
   }
 

@@ -163,6 +163,7 @@ export class LockService {
       return release;
     }
     await this.barrier.catchUp(call.deadline);
+    await this.barrier.settle();
     const holder = this.store.lockHolder(fence.lock);
     if (holder?.fence !== fence.fence || this.hasLostAccess(call, fence.lock)) {
       return release;

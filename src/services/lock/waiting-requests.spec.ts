@@ -143,3 +143,13 @@ test('a waiter notices a grant that arrives in a snapshot', () => {
   node.requests.look();
   expect(outcomes).toMatchObject([{ fence: 2 }]);
 });
+
+test('a waiter delivers its grant only when the store is no longer busy', () => {
+  const { node, outcomes } = waitingNode();
+  node.change(release);
+  jest.spyOn(node.store, 'isBusy', 'get').mockReturnValueOnce(true);
+  node.requests.look();
+  expect(outcomes).toEqual([]);
+  node.requests.look();
+  expect(outcomes).toMatchObject([{ fence: 2 }]);
+});

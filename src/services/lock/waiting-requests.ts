@@ -61,7 +61,7 @@ const unknownPart = 1 / 10;
 export interface WaitingRequestsOptions {
   /** Replicates a step, for a client where it asks for a lock. `onEnd` gets null if it is not known to be applied: a later renewal repeats it, or the lease ends. */
   readonly propose: (command: LockCommand, onEnd: (result: CommandResult | null) => void, origin?: Origin) => void;
-  readonly store: Pick<KeyValueStore, 'level' | 'lease' | 'lockHolder' | 'lockPlace' | 'takeChangedPlaces'>;
+  readonly store: Pick<KeyValueStore, 'isBusy' | 'level' | 'lease' | 'lockHolder' | 'lockPlace' | 'takeChangedPlaces'>;
   readonly nowMs: () => number;
 }
 
@@ -160,6 +160,15 @@ export class WaitingRequests {
   }
 
   private check(waiting: Waiting): void {
+    if (this.options.store.isBusy) {
+      // Reading the holder would stall the node. `look` follows when the command is complete.
+      this.waiting.markDue(waiting);
+    } else {
+      this.checkPlace(waiting);
+    }
+  }
+
+  private checkPlace(waiting: Waiting): void {
     const { store, nowMs } = this.options;
     const { lockedAfterMs: sinceMs, command } = waiting;
     const place = store.lockPlace(command);
