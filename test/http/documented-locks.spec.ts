@@ -10,6 +10,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { at } from '../../src/lib/assert.js';
 import { raiseLevel, startHttp } from '../support/http-harness.js';
 import type { HttpHarness } from '../support/http-harness.js';
+import { blocksOf } from '../support/documented-commands.js';
 import { itWith } from '../support/optional.js';
 
 let http: HttpHarness;
@@ -67,4 +68,16 @@ itWith('curl')('the script runs the job once a day', async () => {
   const held = await http.app.inject({ method: 'POST', url: '/lock/locks/nightly', payload: { ttl: '1m' } });
   expect(held.statusCode).toBe(200);
   expect(await promisify(execFile)('sh', ['-c', script], { cwd: folder })).toMatchObject({ stdout: '' });
+});
+
+itWith('curl')('the commands for locks and leases work as they are written', async () => {
+  const commands = ['Acquire and release a lock', 'Keys that expire'].flatMap((heading) =>
+    blocksOf('docs/locks.md', { language: 'sh', heading }),
+  );
+  const script = commands.join('\n').replaceAll('localhost:8091', new URL(origin).host);
+  const { stdout } = await promisify(execFile)('sh', ['-ec', script]);
+  expect(stdout).not.toContain('"code"');
+  expect((await http.app.inject('/key/report')).json()).toEqual({ report: 'done' });
+  expect((await http.app.inject('/key/services/web/host-7?raw=true')).body).toBe('host-7:8080');
+  expect(http.store.lockHolder('locks/report')).toBeNull();
 });

@@ -43,8 +43,9 @@ itWithCurl('the transactions of docs/api.md run one after the other, each with t
     { revision: 1 },
     { succeeded: true, revision: 2, results: [{ revision: 2 }, { revision: 2 }] },
     { succeeded: true, revision: 3, results: [{ revision: 3 }, { revision: 3 }, { deleted: 0 }] },
-    // The old value.
-    10,
+    expect.objectContaining({
+      changes: [expect.objectContaining({ value: 50 }), expect.objectContaining({ value: 10 })],
+    }),
     { succeeded: true, revision: 4, results: [{ revision: 4 }] },
   ]);
   const keys = ['accounts/alice', 'accounts/bob', 'config/pool', 'config/url'];

@@ -1,0 +1,65 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, it } from '@jest/globals';
+
+interface Link {
+  readonly source: string;
+  readonly target: string;
+  readonly anchor: string | undefined;
+}
+
+const ignored = /^(node_modules|build|dist|coverage|\.(?!github$).*)$/;
+const files = filesIn('.');
+
+it('every relative link in a Markdown file leads to a file and a heading that exist', () => {
+  const links = files
+    .filter((file) => file.endsWith('.md'))
+    .flatMap((source) =>
+      [...proseOf(source).matchAll(/(?:\]\(|^\[[^\]]+\]: )(?![a-z]+:)([^\s)#]*)(?:#([^\s)]+))?/gm)].map(
+        ([, path = '', anchor]) => ({ source, target: path === '' ? source : join(dirname(source), path), anchor }),
+      ),
+    );
+  expect(links.length).toBeGreaterThan(100);
+  expect(links.filter(isBroken)).toEqual([]);
+});
+
+it('every page and section that the chart or the source code names exists', () => {
+  const reference = /(?:"([\w ]+)\\?" in )?\b(docs\/[\w/-]+\.md)(?:#([\w-]+))?/g;
+  const links = files
+    .filter((file) => /^(helm|src|scripts|packages)\b/.test(file))
+    .flatMap((source) =>
+      [...readFileSync(source, 'utf8').matchAll(reference)].map(([, heading, target = '', anchor]) => ({
+        source,
+        target,
+        anchor: heading === undefined ? anchor : anchorOf(heading),
+      })),
+    );
+  expect(links.length).toBeGreaterThan(20);
+  expect(links.filter(isBroken)).toEqual([]);
+});
+
+function filesIn(folder: string): string[] {
+  return readdirSync(folder, { withFileTypes: true })
+    .filter(({ name }) => !ignored.test(name))
+    .flatMap((entry) => (entry.isDirectory() ? filesIn(join(folder, entry.name)) : [join(folder, entry.name)]));
+}
+
+function proseOf(file: string): string {
+  return readFileSync(file, 'utf8').replace(/^ *```.*?^ *```/gms, '');
+}
+
+function isBroken({ target, anchor }: Link): boolean {
+  return !existsSync(target) || (anchor !== undefined && !anchorsOf(target).includes(anchor));
+}
+
+function anchorsOf(file: string): string[] {
+  return [...proseOf(file).matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) => anchorOf(heading));
+}
+
+/** The anchor that GitHub gives a heading. */
+function anchorOf(heading: string): string {
+  return heading
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N} _-]/gu, '')
+    .replaceAll(' ', '-');
+}
