@@ -66,7 +66,7 @@ describe('an error of the database or the file system', () => {
   it('names the disk where that failed, and otherwise nothing but its own cause', () => {
     const messageOf = (code: string) => toStorageError(withCode(code)).message;
 
-    expect([messageOf('SQLITE_IOERR_READ'), messageOf('EIO')].every((text) => text.includes('look at the disk'))).toBe(
+    expect([messageOf('SQLITE_IOERR_READ'), messageOf('EIO')].every((text) => text.includes('check the disk'))).toBe(
       true,
     );
     for (const code of ['SQLITE_NOMEM', 'EMFILE', 'ERR_INVALID_ARG_TYPE', '']) {

@@ -41,7 +41,7 @@ const advice: Partial<Record<StorageErrorCode, string>> = {
   FULL: 'no space is left for the data; free some',
   LOCKED: 'another process uses this data directory; stop it, or give this node a directory of its own',
   UNUSABLE: 'the data directory cannot be used; make it a directory that this user may read and write',
-  IO: 'the storage failed; look at the disk, then start the node again',
+  IO: 'the storage failed; check the disk, then start the node again',
 };
 
 /**
@@ -56,7 +56,7 @@ export function toStorageError(cause: unknown): StorageError | InvariantViolatio
   if (native.error instanceof MalformedBytesError) {
     return corrupt(native.message, { cause });
   }
-  return serverError(native, cause) ?? fileError(native, cause);
+  return addonError(native, cause) ?? serverError(native, cause) ?? fileError(native, cause);
 }
 
 /** The error of the database or the system, without TypeORM's wrapper. `code` and `syscall` are empty if unknown. */
@@ -70,6 +70,20 @@ export function nativeError(thrown: unknown): NativeError {
   };
 }
 
+/** The addon is missing after `npm install --ignore-scripts`, and does not load under another major version of Node. */
+function addonError({ code, message }: NativeError, cause: unknown): StorageError | null {
+  const isMissing = message.startsWith('Could not locate the bindings file');
+  if (!isMissing && code !== 'ERR_DLOPEN_FAILED') {
+    return null;
+  }
+  return new StorageError(
+    'UNUSABLE',
+    'the native module of SQLite cannot be loaded; run "npm rebuild better-sqlite3" with install scripts enabled ' +
+      `(${isMissing ? 'missing' : message})`,
+    { cause },
+  );
+}
+
 function fileError({ code: nativeCode, message }: NativeError, cause: unknown): StorageError {
   const code = damagedSchema.test(message) ? 'CORRUPT' : classOf(nativeCode);
   const suffix = nativeCode === '' || message.includes(nativeCode) ? '' : `${nativeCode}: `;
@@ -77,7 +91,7 @@ function fileError({ code: nativeCode, message }: NativeError, cause: unknown): 
     return corrupt(`${suffix}${message}`, { cause });
   }
   if (code === 'IO' && !diskCodes.some((each) => nativeCode.startsWith(each))) {
-    const text = `the storage failed unexpectedly; look at the cause, then start the node again (${suffix}${message})`;
+    const text = `the storage failed unexpectedly; check the cause, then start the node again (${suffix}${message})`;
     return new StorageError('IO', text, { cause });
   }
   return new StorageError(code, `${advice[code] ?? 'the storage failed'} (${suffix}${message})`, { cause });
