@@ -29,7 +29,7 @@ Runs three nodes on this machine until Ctrl-C; their data and logs stay in a fol
 
   --data DIR      the folder, default .raftdb
   --fresh         removes the data of an earlier run first
-  --tls           makes certificates in the folder, and lets both ports use them
+  --tls           creates certificates and enables TLS on both ports
   --storage KIND  sqlite (default), or postgres: a server that is started here, with a database for each node
   --http-port N   HTTP ports N, N+1 and N+2, default 8091
   --peer-port N   peer ports N, N+1 and N+2, default 8081
@@ -54,9 +54,7 @@ async function main(): Promise<number> {
   const plans = plansOf(options);
   const taken = await takenPort(plans);
   if (taken !== null) {
-    console.error(
-      `${taken} is in use. Stop what listens there, or choose others by --http-port, --peer-port and --data.`,
-    );
+    console.error(`${taken} is in use. Stop the process that uses it, or set --http-port, --peer-port and --data.`);
     return 1;
   }
   const objection = await objectionTo(options.data, options, options.fresh);
@@ -137,8 +135,8 @@ async function reportEnds(nodes: readonly NodeProcess[], stop: Promise<void>): P
       if (!isStopping) {
         const isQuorum = nodes.filter(({ isRunning }) => isRunning).length > nodes.length / 2;
         const others = isQuorum
-          ? 'The others go on.'
-          : 'The majority is lost: nothing can be written until it is back.';
+          ? 'The other nodes keep running.'
+          : 'Quorum is lost: writes fail until a majority is running again.';
         console.error(
           `${node.plan.id} ended (${end}).\n${logOf(node)}\n${others} To start it again:\n  ${node.commandLine}`,
         );

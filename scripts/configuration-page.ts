@@ -54,7 +54,7 @@ export function configurationPage(): string {
     '  password can contain quotes and spaces, and the log mentions them.',
     '- A variable that is set but empty is refused: leave it out.',
     '- `--learner false` and `--learner=false` mean the same.',
-    '- The last argument wins over `RAFTDB_DATA_DIR`, and the log says so. A word that is hardly meant as a folder (`status`, `true`,',
+    '- The last argument wins over `RAFTDB_DATA_DIR`, and the log says so. An unlikely directory name (`status`, `true`,',
     '  `id=node01`, `host:8091`) is refused, unless the folder contains data. Write `./status` for a folder with such a name.',
     '- A variable with a similar prefix (`RAFTD_LOG_LEVEL`) is not read, and the log warns of it.',
     '',
@@ -66,7 +66,7 @@ export function configurationPage(): string {
     'The last line of the output says why the program ended.',
     '',
     ...[
-      '- 0: it was told to stop, or answered `--help` or `--version`.',
+      '- 0: graceful shutdown, `--help` or `--version`.',
       '- 2: the command line or a variable is wrong.',
       ...codeNames.map((name) => `- ${exitCodes[name]}: ${exitMeanings[name]}.`),
     ].sort(),

@@ -14,9 +14,9 @@ import { RetryingWriters } from './cluster/retrying-writers.js';
 const USAGE = `Usage: npm run try -- [--program FILE]
 
 Starts three nodes, writes, kills the leader and starts it again, stops all and starts them on their data, takes a backup
-and restores it, there and into a new cluster. Ends with 0 where each step did what it should.
+and restores it, there and into a new cluster. Exits with 0 if every step succeeds.
 
-  --program FILE  the program of a node, default dist/main.js of this checkout, which is built where it is older than src/
+  --program FILE  the program of a node, default dist/main.js of this checkout, which is rebuilt if it is older than src/
 `;
 
 const READY_MS = 60_000;
@@ -41,7 +41,7 @@ if (values.help === true) {
   const folder = mkdtempSync(join(tmpdir(), FOLDER));
   try {
     await tryCluster(folder, resolve(values.program ?? mainFile));
-    console.log(`All of it works on ${process.platform} with Node ${process.version}.`);
+    console.log(`All steps passed on ${process.platform} with Node ${process.version}.`);
   } finally {
     // Windows gives the files of a process up a moment after its end.
     rmSync(folder, { recursive: true, force: true, maxRetries: 10, retryDelay: 200 });
@@ -92,7 +92,7 @@ async function killTheLeader(cluster: NodeCluster): Promise<readonly string[]> {
   await writers.stop();
   deepStrictEqual(writers.failed, []);
   await requireKeys(cluster, writers.acknowledged);
-  say(`${writers.acknowledged.length} writes outlived the end of the leader`);
+  say(`${writers.acknowledged.length} writes survived the loss of the leader`);
   return writers.acknowledged;
 }
 

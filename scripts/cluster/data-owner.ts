@@ -22,11 +22,11 @@ export async function objectionTo(folder: string, ports: FirstPorts, fresh: bool
   }
   const flags = `--http-port ${former.httpPort} --peer-port ${former.peerPort}`;
   if (await isPortInUse({ host: 'localhost', port: former.httpPort })) {
-    return `${folder} has the data of a cluster that runs with ${flags}. Choose another folder by --data.`;
+    return `${folder} has the data of a cluster that runs with ${flags}. Choose another folder with --data.`;
   }
   return fresh
     ? null
-    : `${folder} has the data of a cluster with ${flags}. Use these, or choose another folder by --data.`;
+    : `${folder} has the data of a cluster with ${flags}. Use these, or choose another folder with --data.`;
 }
 
 export function notePorts(folder: string, { httpPort, peerPort }: FirstPorts): void {

@@ -7,7 +7,7 @@ const DEBIAN_FOLDER = '/usr/lib/postgresql';
 
 /** What to do where {@link postgresFolder} finds none. */
 export const POSTGRES_MISSING =
-  'Postgres is missing: install it (Debian: apt-get install postgresql), or name the folder of its programs by POSTGRES_BIN';
+  'Postgres is missing: install it (Debian: apt-get install postgresql), or set POSTGRES_BIN to the directory of its binaries';
 
 /**
  * The folder with `initdb` and `postgres`: the one that POSTGRES_BIN names, else one of the PATH, else Debian's newest.

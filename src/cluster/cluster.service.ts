@@ -139,7 +139,7 @@ function changesInProgress({ configuration, configurationIndex, commitIndex }: R
   }
   for (const { id, instanceId, role, promote } of configuration.members) {
     if (role === 'learner' && promote) {
-      const detail = instanceId === unknownInstance ? 'waits for its node to join' : 'catches up';
+      const detail = instanceId === unknownInstance ? 'waiting for its node to join' : 'catches up';
       list.push({ kind: 'promotion', id, detail });
     }
   }

@@ -40,7 +40,7 @@ export async function makeCertificates({ hosts, folder }: CertificatesRequest): 
     // Not with all folders above it: a typing error would make a new place, and /proc would keep Node busy for ever.
     await mkdir(folder).catch((error: unknown) => {
       const reason = error instanceof Error ? error.message : String(error);
-      throw new CertificateError(`${folder} cannot be made (${reason}): create the folder that it is in`);
+      throw new CertificateError(`${folder} cannot be created (${reason}): create its parent directory`);
     });
   }
   const authority = await readOrMakeAuthority(folder);
@@ -77,7 +77,7 @@ async function readOrMakeAuthority(folder: string): Promise<IssuedCertificate> {
   if (hasCert || hasKey) {
     const [there, missing] = hasCert ? [certPath, 'ca.key'] : [keyPath, 'ca.crt'];
     throw new CertificateError(
-      `${there} is there without ${missing}: put that beside it, or name a new folder to create a new CA`,
+      `${there} exists without ${missing}: restore that file, or use a new directory to create a new CA`,
     );
   }
   const made = await makeAuthority('raftdb', validFor(authorityDays));

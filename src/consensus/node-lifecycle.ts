@@ -205,7 +205,7 @@ export class NodeLifecycle {
     const hardState = write.hardState ?? loaded.durable.hardState;
     this.loaded = { ...loaded, durable: { hardState, snapshot: null, entries: write.entries }, isEmpty: false };
     const names = founders.map(({ id }) => id).join(', ');
-    this.logger.log(`founded cluster ${clusterId} with ${names}: there were no data in ${this.place}`);
+    this.logger.log(`bootstrapped cluster ${clusterId} with ${names}: there were no data in ${this.place}`);
     this.run(clusterId);
   }
 
@@ -436,7 +436,7 @@ function requireEmpty(isEmpty: boolean): void {
 function foundingRefusal(nodeId: string, greeting: ForeignGreeting): string {
   return (
     `cluster ${greeting.clusterId} lists ${nodeId} with other data and its member ${greeting.fromNodeId} is calling: ` +
-    `this node does not found a second cluster. Start it with -join ADDRESS of a member, after POST /join with ` +
+    `this node does not bootstrap a second cluster. Start it with -join ADDRESS of a member, after POST /join with ` +
     `"replace": true or under a new id.`
   );
 }

@@ -345,7 +345,7 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
       this.runningNode();
     }
     if (this.stateMachine.revision() < this.lifecycle.shownRevision) {
-      throw new StartingError('this node reads back what it has shown before');
+      throw new StartingError('this node is replaying its log');
     }
   }
 
@@ -358,7 +358,7 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
       throw new NoMemberError(`this node was ${exclusionWords[exclusion]}`);
     }
     if (node === null) {
-      throw new StartingError(idleWords[phase] ?? 'this node is reading back its data');
+      throw new StartingError(idleWords[phase] ?? 'this node is loading its data');
     }
     return node;
   }

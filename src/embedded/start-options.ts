@@ -38,7 +38,7 @@ export function settingsOf(options: StartOptions): Settings {
 function variableOf(name: string): string {
   const setting = settingTable.find((candidate) => candidate.name === name);
   if (setting === undefined) {
-    throw new SettingsError(`${JSON.stringify(name)} is no option; docs/configuration.md has the names`);
+    throw new SettingsError(`${JSON.stringify(name)} is not an option; docs/configuration.md has the names`);
   }
   return setting.env;
 }

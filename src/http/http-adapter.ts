@@ -229,11 +229,11 @@ function bodyProblem(error: unknown, request: FastifyRequest): Problem | null {
     case 'FST_ERR_CTP_BODY_TOO_LARGE':
       return tooLargeProblem(request);
     case 'FST_ERR_CTP_INVALID_CONTENT_LENGTH':
-      return new Problem('BAD_REQUEST', 'The body does not have the length that Content-Length says.');
+      return new Problem('BAD_REQUEST', 'The body length does not match Content-Length.');
     default:
       // An error of the stream that the body is read from.
       return error instanceof Error && !(error instanceof Problem) && statusCode === 400
-        ? new Problem('BAD_REQUEST', 'The body ended early. Send it whole.')
+        ? new Problem('BAD_REQUEST', 'The body is truncated. Send the complete body.')
         : null;
   }
 }

@@ -12,17 +12,14 @@ export class Metrics {
   readonly registry = new Registry();
   private readonly collectors: (() => void | Promise<void>)[] = [];
 
-  readonly info = this.gauge('info', 'Always 1; the labels say who the node is.', ['node', 'version', 'storage']);
+  readonly info = this.gauge('info', 'Always 1; the labels identify the node.', ['node', 'version', 'storage']);
 
-  readonly isLeader = this.gauge('raft_is_leader', 'Whether this node leads: 1 or 0.');
+  readonly isLeader = this.gauge('raft_is_leader', 'Whether this node is the leader: 1 or 0.');
   readonly hasLeader = this.gauge('raft_has_leader', 'Whether this node knows a leader: 1 or 0.');
   readonly term = this.gauge('raft_term', 'Current term.');
   readonly commitIndex = this.gauge('raft_commit_index', 'Highest index known to be committed.');
-  readonly appliedIndex = this.gauge('raft_applied_index', 'Highest index whose effect is in the state of this node.');
-  readonly lag = this.gauge(
-    'raft_lag_entries',
-    'Entries known to be committed whose effect is not in the state of this node.',
-  );
+  readonly appliedIndex = this.gauge('raft_applied_index', 'Highest index applied on this node.');
+  readonly lag = this.gauge('raft_lag_entries', 'Committed entries not yet applied on this node.');
   readonly lastLogIndex = this.gauge('raft_last_log_index', 'Index of the last entry of the log.');
   readonly snapshotIndex = this.gauge('raft_snapshot_index', 'Index of the last entry that the newest snapshot holds.');
   readonly logBytes = this.gauge('raft_log_bytes', 'Bytes of the entries that are held in memory.');
@@ -30,12 +27,12 @@ export class Metrics {
     'raft_leader_last_contact_seconds',
     'Time since the last contact with a leader; 0 on the leader.',
   );
-  readonly elections = this.counter('raft_elections_started_total', 'Elections that this node held.');
+  readonly elections = this.counter('raft_elections_started_total', 'Elections that this node started.');
   readonly electionsWon = this.counter('raft_elections_won_total', 'Elections that this node won.', ['reason']);
-  readonly leaderChanges = this.counter('raft_leader_changes_total', 'Leaders that this node saw come.');
+  readonly leaderChanges = this.counter('raft_leader_changes_total', 'Leader changes seen by this node.');
   readonly heartbeatRounds = this.counter(
     'raft_heartbeat_rounds_total',
-    'Rounds of heartbeats, those for reads among them.',
+    'Heartbeat rounds, including those for reads.',
   );
 
   readonly members = this.gauge('cluster_members', 'Members as this node knows them.', ['role']);
@@ -43,11 +40,9 @@ export class Metrics {
     'cluster_failures_tolerated',
     'Healthy voters beyond those that a quorum needs; only on the leader.',
   );
-  readonly peerLag = this.gauge(
-    'peer_lag_entries',
-    'Entries that a member lacks of those of the leader; only on the leader.',
-    ['peer'],
-  );
+  readonly peerLag = this.gauge('peer_lag_entries', 'Replication lag of a member in entries; only on the leader.', [
+    'peer',
+  ]);
   readonly peerContact = this.gauge(
     'peer_last_contact_seconds',
     'Time since the last contact of the leader with a member; only on the leader.',
@@ -56,10 +51,10 @@ export class Metrics {
   readonly peerUp = this.gauge('peer_up', 'Whether this node is connected to a member that it dials: 1 or 0.', [
     'peer',
   ]);
-  readonly peerConnections = this.gauge('peer_connections', 'Open connections that other nodes dialled.');
+  readonly peerConnections = this.gauge('peer_connections', 'Open inbound peer connections.');
   readonly peerConnectionsRefused = this.counter(
     'peer_connections_refused_total',
-    'Connections of other nodes that were refused, over their greeting or because peer-connections-max was reached.',
+    'Inbound peer connections rejected during the handshake or because peer-connections-max was reached.',
     ['reason'],
   );
   readonly peerConnectionsFailed = this.counter(
@@ -75,13 +70,13 @@ export class Metrics {
 
   readonly proposals = this.histogram(
     'proposal_duration_seconds',
-    'From a write that reaches this node to its outcome, by outcome.',
+    'Latency of the writes received by this node, by outcome.',
     secondsBuckets,
     ['outcome'],
   );
   readonly reads = this.histogram(
     'read_wait_duration_seconds',
-    'How long a read waits until this node may answer it, by level and outcome.',
+    'Time that a read waits before it can be served, by level and outcome.',
     secondsBuckets,
     ['level', 'outcome'],
   );
@@ -90,12 +85,12 @@ export class Metrics {
     'Reads and writes that were refused and had no effect, by reason.',
     ['reason'],
   );
-  readonly proposalsPending = this.gauge('proposals_pending', 'Writes that wait for their outcome on this node.');
-  readonly readsPending = this.gauge('reads_pending', 'Reads that wait on this node.');
+  readonly proposalsPending = this.gauge('proposals_pending', 'Pending writes on this node.');
+  readonly readsPending = this.gauge('reads_pending', 'Pending reads on this node.');
 
   readonly logWrite = this.histogram(
     'log_write_duration_seconds',
-    'From the start of a durable write to the log to its end, the sync of the disk or the server included.',
+    'Latency of durable log writes, including the sync.',
     secondsBuckets,
   );
   readonly logWriteEntries = this.histogram(
@@ -103,35 +98,35 @@ export class Metrics {
     'Entries in one durable write to the log.',
     countBuckets,
   );
-  readonly applied = this.counter('entries_applied_total', 'Entries whose effect was put into the state.');
-  readonly applySeconds = this.counter('apply_seconds_total', 'Time that applying entries took.');
+  readonly applied = this.counter('entries_applied_total', 'Entries applied to the state machine.');
+  readonly applySeconds = this.counter('apply_seconds_total', 'Time spent applying entries.');
   readonly snapshotDuration = this.histogram(
     'snapshot_duration_seconds',
-    'From the start of a snapshot to its end.',
+    'Duration of snapshots.',
     [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60, 120],
   );
   readonly snapshotBytes = this.gauge('snapshot_bytes', 'Size of the newest snapshot that this process took.');
-  readonly snapshotsFailed = this.counter('snapshots_failed_total', 'Snapshots that found no space.');
+  readonly snapshotsFailed = this.counter('snapshots_failed_total', 'Snapshots that failed for lack of space.');
   readonly storageUsedBytes = this.gauge(
     'storage_used_bytes',
-    'Space that log and snapshots take where they are stored; absent if the storage does not answer.',
+    'Stored size of the log and snapshots; absent if the storage does not respond.',
   );
   readonly storageFreeBytes = this.gauge('storage_free_bytes', 'Free space for the data; absent if it is unknown.');
-  readonly storageFull = this.gauge('storage_full', 'Whether less than the reserve is free: 1 or 0.');
+  readonly storageFull = this.gauge('storage_full', 'Whether free space is below the reserve: 1 or 0.');
   readonly storageStalled = this.gauge(
     'storage_stalled',
     'Whether a write takes longer than an election timeout: 1 or 0.',
   );
   readonly storageAway = this.gauge('storage_away', 'Whether the storage failed or is unavailable: 1 or 0.');
 
-  readonly revision = this.gauge('store_revision', 'Revision of the store as this node has it.');
-  readonly keys = this.gauge('store_keys', 'Keys in the store as this node has it.');
+  readonly revision = this.gauge('store_revision', 'Current revision on this node.');
+  readonly keys = this.gauge('store_keys', 'Number of keys on this node.');
   readonly storeUsedBytes = this.gauge('store_used_bytes', 'Bytes that count towards the quota.');
   readonly storeLimitBytes = this.gauge('store_limit_bytes', 'The quota: the lowest store-bytes-max of all members.');
   readonly idempotencyBytes = this.gauge('idempotency_bytes', 'Memory of the remembered responses.');
   readonly memoryLimitBytes = this.gauge('memory_limit_bytes', 'Memory that this node may use.');
-  readonly watches = this.gauge('watches', 'Clients that follow changes at this node.');
-  readonly leases = this.gauge('leases', 'Leases as this node has them, those of locks included.');
+  readonly watches = this.gauge('watches', 'Open watches on this node.');
+  readonly leases = this.gauge('leases', 'Number of leases on this node, including those of locks.');
   readonly lockWaits = this.gauge('lock_waits', 'Requests that wait for locks at this node.');
   readonly historyBytes = this.gauge('history_bytes', 'Memory of the history of all keys.');
   readonly historyOldest = this.gauge('history_oldest_revision', 'The oldest revision that can be read.');
@@ -158,7 +153,7 @@ export class Metrics {
   );
   readonly http = this.histogram(
     'http_request_duration_seconds',
-    'From a request to its answer, by method, route and status.',
+    'HTTP request latency, by method, route and status.',
     secondsBuckets,
     ['method', 'route', 'status'],
   );

@@ -1,7 +1,7 @@
 /** The meaning of the error codes that concern the address. */
 const causes: Readonly<Record<string, string>> = {
   EADDRINUSE: 'the port is in use',
-  EADDRNOTAVAIL: 'the address is not one of this machine',
+  EADDRNOTAVAIL: 'the address does not belong to this machine',
   EACCES: 'this user may not listen on that port',
   ENOTFOUND: 'the name does not resolve',
   EAI_AGAIN: 'the name does not resolve now',
@@ -34,7 +34,7 @@ export async function orListenError<T>(
     }
     const { what, host, port, settings } = place;
     const shown = host.includes(':') ? `[${host}]` : host;
-    throw new ListenError(`cannot listen for ${what} on ${shown}:${port}: ${cause}; ${settings} choose it`, {
+    throw new ListenError(`cannot listen for ${what} on ${shown}:${port}: ${cause}; check ${settings}`, {
       cause: error,
     });
   }

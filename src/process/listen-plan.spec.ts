@@ -25,14 +25,14 @@ describe('a name that is a loopback address on this machine', () => {
     expect(hosts).toEqual(['0.0.0.0', '::']);
     expect(note).toEqual({
       level: 'log',
-      text: expect.stringContaining(`${name} is 127.0.1.1 on this machine, whose`),
+      text: expect.stringContaining(`${name} is 127.0.1.1 on this machine, and is its host name`),
     });
   });
 
   it('is not opened to others where it is not the name of the machine, and the log says so', async () => {
     const { hosts, note } = await plan({ name: 'local.test', found: ['127.0.0.1'] });
     expect(hosts).toEqual(['127.0.0.1']);
-    expect(note).toEqual({ level: 'warn', text: expect.stringContaining('the node listens there alone') });
+    expect(note).toEqual({ level: 'warn', text: expect.stringContaining('the node listens only there') });
   });
 
   it('is what the settings say where they say where to listen, or where it is localhost', async () => {

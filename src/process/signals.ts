@@ -21,12 +21,12 @@ export function handleOtherSignals(): void {
       tell('the terminal was closed');
       process.kill(process.pid, 'SIGTERM');
     } else {
-      tell('SIGHUP changes nothing: settings are read at the start, and the log goes to the standard output');
+      tell('SIGHUP is ignored: settings are read at the start, and the log goes to the standard output');
     }
   });
   for (const signal of ['SIGUSR1', 'SIGUSR2']) {
     process.on(signal, () => {
-      tell(`${signal} changes nothing`);
+      tell(`${signal} is ignored`);
     });
   }
 }
@@ -86,7 +86,7 @@ export class Shutdown {
       return;
     }
     this.isAsked = true;
-    this.logger.log(`told to stop by ${signal}`, 'Node');
+    this.logger.log(`shutting down on ${signal}`, 'Node');
     process.once('exit', () => {
       this.logger.log('stopped', 'Node');
     });

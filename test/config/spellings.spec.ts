@@ -153,17 +153,17 @@ describe('a refusal says what to write', () => {
     ['RAFTDB_JOIN', '${MEMBERS}'],
     ['RAFTDB_TICK_MS', '$TICK'],
   ])('and that nothing has replaced a variable: %s=%s', (name, text) => {
-    expect(refusalOf(['d'], { [name]: text })).toMatch(/; it has a variable that was not replaced$/);
+    expect(refusalOf(['d'], { [name]: text })).toMatch(/; it has an unexpanded variable$/);
   });
 
   it.each([
-    ['https://app.example.com/', 'a path or a slash behind the host'],
+    ['https://app.example.com/', 'a path or a trailing slash'],
     ['https://App.example.com', 'upper case letters'],
-    ['http://app.example.com:80', 'a port or letters that browsers write otherwise'],
+    ['http://app.example.com:80', 'a port or characters that browsers normalize'],
     ['app.example.com', 'no scheme'],
-    ['ftp://app.example.com', 'something else than the address of a site'],
-    ['https://*.example.com', 'a pattern, and each site has to be named'],
-    ['https://app.example.com,*', 'a "*" beside other sites, and that stands alone'],
+    ['ftp://app.example.com', 'something other than an origin'],
+    ['https://*.example.com', 'a wildcard, but each origin must be listed'],
+    ['https://app.example.com,*', 'a "*" together with other origins, but it must be used alone'],
     ['null', '"null", which browsers send for files and sandboxed pages, and only "*" allows those'],
   ])('and why no browser sends the origin %s', (text, cause) => {
     expect(refusalOf(['--cors-origins', text, 'd'])).toContain(`; it has ${cause}`);
@@ -208,8 +208,8 @@ it('a text that may be meant is taken, and the log says what is odd about it', (
   const { settings, notes } = acceptedOf([], env);
   expect(settings.postgresSchema).toBe('node_$(POD_NAME)');
   expect(notes.map(({ text }) => text)).toEqual([
-    'RAFTDB_POSTGRES_PASSWORD is used although it has a variable that was not replaced',
-    'RAFTDB_POSTGRES_SCHEMA is used although it has a variable that was not replaced',
+    'RAFTDB_POSTGRES_PASSWORD is used although it has an unexpanded variable',
+    'RAFTDB_POSTGRES_SCHEMA is used although it has an unexpanded variable',
   ]);
 });
 

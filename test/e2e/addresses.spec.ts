@@ -103,7 +103,7 @@ it('a node is reached at each address that its name has', async () => {
   node.start();
   try {
     await node.says('ready: requests are answered');
-    await node.says('both.test is 127.0.1.1 and 127.0.1.2 on this machine: the node listens there alone');
+    await node.says('both.test is 127.0.1.1 and 127.0.1.2 on this machine: the node listens only there');
     for (const ip of ['127.0.1.1', '127.0.1.2']) {
       expect((await fetch(`http://${ip}:${http}/readyz`)).status).toBe(200);
       const peer = connect(raft, ip);

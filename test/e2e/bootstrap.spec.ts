@@ -61,7 +61,7 @@ describe('three empty nodes with the same arguments', () => {
   it('wait for the one that is missing, say so, and found nothing without it', async () => {
     node(0).start(...args);
     node(1).start(...args);
-    await node(0).says('waiting to bootstrap the cluster: 2 of 3 nodes answer');
+    await node(0).says('waiting to bootstrap the cluster: 2 of 3 nodes respond');
     expect((await node(0).json('/cluster')).body).toMatchObject({ clusterId: null });
     expect((await node(0).json('/readyz')).status).toBe(503);
     expect((await node(0).json('/cluster/founding')).body).toMatchObject({

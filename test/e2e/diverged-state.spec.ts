@@ -42,12 +42,12 @@ async function hasAlarm(node: NodeProcess, odd: NodeProcess): Promise<boolean> {
 async function expectStopped(odd: NodeProcess, others: readonly NodeProcess[]): Promise<void> {
   expect(await odd.exited()).toBe(dataRefused);
   expect(await readFile(odd.logFile, 'utf8')).toMatch(
-    /the state of this node is not that of the others: at index \d+ its checksum is [0-9a-f]{16}, a majority of the voters has [0-9a-f]{16}.*replace the node/,
+    /the state of this node differs from the others: at index \d+ its checksum is [0-9a-f]{16}, a majority of the voters has [0-9a-f]{16}.*replace the node/,
   );
   for (const node of others) {
     await node.until(() => hasAlarm(node, odd), 'aware of the alarm');
     expect(await readFile(node.logFile, 'utf8')).toMatch(
-      new RegExp(`the state of a member is not that of the others at index \\d+: ${odd.id} has`),
+      new RegExp(`the state of a member differs from the others at index \\d+: ${odd.id} has`),
     );
     await node.until(async () => (await tryPut(node, `by-${node.id}`, 'x')) === 'acknowledged', 'served');
     expect(await read(node, 'second', 'consistent')).toBe('sound');
@@ -102,7 +102,7 @@ describe('a node whose log is not what was written, with checksums that fit', ()
     await expectStopped(odd, others);
     const log = await readFile(odd.logFile, 'utf8');
     expect(log.lastIndexOf('role leader')).toBeGreaterThan(log.lastIndexOf('role candidate'));
-    expect(log.slice(log.lastIndexOf('role leader'))).toContain('the state of this node is not that of the others');
+    expect(log.slice(log.lastIndexOf('role leader'))).toContain('the state of this node differs from the others');
     expect((await cluster.view(others[0] ?? odd)).leaderId).not.toBe(odd.id);
   });
 });

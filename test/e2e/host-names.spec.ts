@@ -55,7 +55,7 @@ async function startHost(name: string, join_: readonly string[], port: number): 
   for (const [index, name] of others.entries()) {
     await startHost(name, ['-join', `${first ?? ''}:${at(ports, 0)}`], at(ports, index + 1));
   }
-  await founder.says('cluster-host-01 is 127.0.1.1 on this machine, whose name it is');
+  await founder.says('cluster-host-01 is 127.0.1.1 on this machine, and is its host name');
   await Promise.all(nodes.map((node) => node.says('ready: requests are answered')));
   await Promise.all(
     nodes.map((node) => node.says(`members are now ${names.map((name) => `${name} (voter)`).join(', ')}`)),

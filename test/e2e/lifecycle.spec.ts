@@ -185,7 +185,7 @@ describe('signals that do not stop a node', () => {
     await node.ready();
     for (const signal of ['SIGHUP', 'SIGUSR1', 'SIGUSR2'] as const) {
       node.signal(signal);
-      await node.says(`${signal} changes nothing`);
+      await node.says(`${signal} is ignored`);
     }
     node.signal('SIGPIPE');
     expect((await node.json('/key/a', { method: 'PUT', body: '1' })).status).toBe(200);

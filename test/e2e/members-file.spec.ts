@@ -57,7 +57,7 @@ it('the number in the members file lets nodes in and takes them out, while resta
   });
   // Two too many: they are kept out, by what the leader reads.
   await Promise.all(nodes.slice(0, 3).map((node) => node.ready()));
-  await fourth.says('NOT_WANTED: 3 members are wanted');
+  await fourth.says('NOT_WANTED: The configured cluster size is 3');
   await settle(3);
 
   await writeFile(file, '5');

@@ -45,7 +45,9 @@ it('of three members one is lost, then two: each loss is told, and nobody who is
   for (const node of [leader, needed]) {
     await alarmed(node, { code: 'MEMBER_MISSING', members: [lost.id] });
   }
-  await leader.says(`missing: ${lost.id}. Reads and writes go on, but with one more voter lost nothing can be written`);
+  await leader.says(
+    `missing: ${lost.id}. Reads and writes continue, but with one more voter lost nothing can be written`,
+  );
 
   for (const through of [leader, needed]) {
     for (const target of [leader, needed]) {
@@ -66,7 +68,7 @@ it('of three members one is lost, then two: each loss is told, and nobody who is
 
   leader.start();
   await leader.ready();
-  await needed.says('leads: reads and writes go on');
+  await needed.says('is the leader: reads and writes continue');
   lost.start();
   await lost.ready();
   await alarmed(needed, null);

@@ -115,7 +115,9 @@ describe('a cluster that lost its majority', () => {
     expect(await recovery(third)).toMatchObject({ isQuorumLost: false, choose: null });
     expect(await read(third, 'k1', 'stale')).toBe('value 1');
     expect(await third.stop('SIGTERM')).toBe(0);
-    expect(await readFile(third.logFile, 'utf8')).toContain('the cluster was rescued from the data of another member');
+    expect(await readFile(third.logFile, 'utf8')).toContain(
+      'the cluster was recovered from the data of another member',
+    );
     expect(await cluster.view(first)).toMatchObject({ term, leaderId: one });
 
     await rm(third.dataDir, { recursive: true });
@@ -137,7 +139,7 @@ describe('raftd recover', () => {
     expect(await keep('node05=h.test:1', dataDir)).toMatchObject({ code: 5 });
     expect(await keep('node04=h.test:2,node09=h.test:1', dataDir)).toMatchObject({
       code: 3,
-      output: expect.stringContaining('node09 is no member (node01, node02, node03, node04, node05 are)'),
+      output: expect.stringContaining('node09 is not a member (node01, node02, node03, node04, node05 are)'),
     });
     expect(await keep('node04', dataDir)).toMatchObject({ code: 2 });
     // Untouched: it still belongs to the epoch from before.

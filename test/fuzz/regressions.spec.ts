@@ -27,7 +27,7 @@ const permanent = { isBytes: false, lease: null, expiresMs: null };
 
 test.each([
   ['revision is too high', Number.MAX_SAFE_INTEGER - revisionBump, null, '1'],
-  ['a value is no JSON text', 1, { ...permanent, isBytes: true }, '"\\x'],
+  ['a value is not valid JSON', 1, { ...permanent, isBytes: true }, '"\\x'],
   ['a lock holder has no lease', 1, { ...permanent, isHolder: true }, '1'],
 ])('a backup with a correct digest is refused: %s', async (reason, revision, extra, value) => {
   const record = new ByteWriter().u32(keyHeadOf(1, extra)).u8(0x61).text(value).u53(1).u53(1).u53(1).take();

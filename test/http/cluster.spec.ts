@@ -103,7 +103,7 @@ describe('GET /cluster', () => {
       changes: [
         { kind: 'members', id: null, detail: 'the list of entry 7 is not committed yet' },
         { kind: 'promotion', id: 'n2', detail: 'catches up' },
-        { kind: 'promotion', id: 'n3', detail: 'waits for its node to join' },
+        { kind: 'promotion', id: 'n3', detail: 'waiting for its node to join' },
       ],
     });
   });
@@ -136,7 +136,7 @@ describe('GET /cluster', () => {
           code: 'STATE_DIVERGED',
           index: 17,
           members: ['n2'],
-          detail: 'the state of a member is not that of the others at index 17: n2 has bb, a majority has aa',
+          detail: 'the state of a member differs from the others at index 17: n2 has bb, a majority has aa',
           sinceMs: 250,
         },
         {

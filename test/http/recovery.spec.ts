@@ -116,13 +116,13 @@ describe('GET /cluster/recovery', () => {
     expect(await recovery()).toMatchObject({
       isQuorumLost: false,
       choose: null,
-      advice: expect.stringContaining('was rescued already'),
+      advice: expect.stringContaining('was already recovered'),
       members: [{ state: 'rescued' }, {}, {}],
     });
     http.raft.exclusion = 'leftBehind';
     expect(await recovery()).toMatchObject({
       choose: null,
-      advice: expect.stringContaining('left behind by a rescue'),
+      advice: expect.stringContaining('left behind by a quorum recovery'),
     });
   });
 
@@ -138,7 +138,10 @@ describe('GET /cluster/recovery', () => {
     http.raft.leaderId = 'n3';
     expect(await recovery()).toMatchObject({ isQuorumLost: false, advice: 'There is a leader: nothing is lost.' });
     http.raft.leaderId = null;
-    expect(await recovery()).toMatchObject({ isQuorumLost: false, advice: expect.stringContaining('2 voters answer') });
+    expect(await recovery()).toMatchObject({
+      isQuorumLost: false,
+      advice: expect.stringContaining('2 voters respond'),
+    });
     expect((await http.app.inject('/cluster/recovery?x=1')).statusCode).toBe(400);
     http.raft.phase = 'starting';
     expect(await recovery()).toMatchObject({ status: 503, code: 'STARTING' });

@@ -233,7 +233,7 @@ describe('a place that cannot be served', () => {
     const revision = http.store.revision();
     expect(await get(`?since=${revision + 1}`)).toMatchObject({
       status: 400,
-      body: { code: 'INVALID_PARAMETER', detail: expect.stringContaining(`has revision ${revision} only`) },
+      body: { code: 'INVALID_PARAMETER', detail: expect.stringContaining(`is only at revision ${revision}.`) },
     });
     const follower = await follow(`?since=${revision + 1}`, forPage);
     expect(await follower.next()).toMatchObject({ event: 'gone', id: revision });

@@ -61,7 +61,9 @@ it('every sentence and every code of the program that the pages quote is one', (
     return detail.length > 0 && texts.some(({ text }) => text === name) && exists(detail.join(': '));
   };
   expect(sentences.filter((shown) => !exists(shown) && !isOfCheck(shown))).toEqual([]);
-  const codes = quoted.filter((each) => /^[A-Z]+(_[A-Z]+)*$/.test(each) && !/^(RAFTDB|DATA)_/.test(each));
+  const codes = quoted.filter(
+    (each) => /^[A-Z]+(_[A-Z]+)*$/.test(each) && !/^(RAFTDB_|DATA_|NODE_OPTIONS$)/.test(each),
+  );
   expect(codes.length).toBeGreaterThan(3);
   expect(codes.filter((code) => !texts.some(({ text }) => text === code))).toEqual([]);
 });

@@ -133,7 +133,7 @@ it.each([
     expect(readdirSync(join(project, cwd, dataDir))).toContain('log.db');
     npm.kill('SIGTERM');
     // The node has the same pipe as npm, so this is its end too.
-    expect(await output).toContain('told to stop by SIGTERM');
+    expect(await output).toContain('shutting down on SIGTERM');
     expect(await statusOf(`${url}/livez`)).toBe(0);
   },
   patience,

@@ -296,21 +296,21 @@ describe('damage is refused:', () => {
   test.each<[string, KeyRecord[], string]>([
     ['keys in the order of UTF-16', [record('\u{1f600}'), record('\ufeff')], 'keys are not in order'],
     ['a key twice', [record('a'), record('a')], 'keys are not in order'],
-    ['an empty key', [record('')], 'at least one byte'],
+    ['an empty key', [record('')], 'must not be empty'],
     ['a key of 1,025 bytes', [record('k'.repeat(1_025))], 'at most 1024 bytes'],
     ['a key with NUL', [record('a\0')], 'NUL'],
     ['an empty value', [record('a', { value: '' })], 'a value has 0 bytes'],
     ['a revision of the future', [record('a', { modRevision: 10, version: 1 })], 'revisions are not in order'],
     ['a creation after the last write', [record('a', { createRevision: 2 })], 'revisions are not in order'],
     ['a creation at revision 0', [record('a', { createRevision: 0 })], 'revisions are not in order'],
-    ['version 0', [record('a', { version: 0 })], 'a version is not one'],
-    ['more versions than revisions', [record('a', { version: 2 })], 'a version is not one'],
+    ['version 0', [record('a', { version: 0 })], 'a version is invalid'],
+    ['more versions than revisions', [record('a', { version: 2 })], 'a version is invalid'],
   ])('%s', (_name, records, message) => {
     refused(handMade(records), message);
   });
 
   test('the hand-made form is right where the records are', () => {
-    expect(() => restore([handMade([record('\ufeff'), record('\u{1f600}')])])).toThrow('the checksum is another one');
+    expect(() => restore([handMade([record('\ufeff'), record('\u{1f600}')])])).toThrow('the checksum does not match');
   });
 });
 

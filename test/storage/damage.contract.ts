@@ -191,7 +191,7 @@ export function describeDamagedRows(name: string, create: () => DamageFixture): 
       await log.open('n1');
       await log.close();
       const before = await fixture.content();
-      const message = expect.stringMatching(/belong to node n1, not to n2; start that node, or name another/);
+      const message = expect.stringMatching(/belong to node n1, not to n2; start that node, or use another/);
 
       await expect(fixture.start().log.open('n2')).rejects.toMatchObject({ code: 'FOREIGN', message });
       expect(await fixture.content()).toEqual(before);
@@ -255,7 +255,7 @@ export function describeDamagedRows(name: string, create: () => DamageFixture): 
         `UPDATE snapshot_chunk SET data = ${fixture.flipped('data')} WHERE snapshot_id = 3`,
       );
 
-      await isRefused('CORRUPT', new RegExp(`the log begins after entry ${index} and no whole snapshot`));
+      await isRefused('CORRUPT', new RegExp(`the log begins after entry ${index} and no intact snapshot`));
     });
 
     it('without the snapshot that the log begins after are refused and stay as they are', async () => {
@@ -293,7 +293,7 @@ export function describeDamagedRows(name: string, create: () => DamageFixture): 
     it('without any whole snapshot are refused and stay as they are', async () => {
       await fixture.change('snapshot', `UPDATE snapshot_chunk SET data = ${fixture.flipped('data')}`);
 
-      await isRefused('CORRUPT', /no snapshot is whole/);
+      await isRefused('CORRUPT', /no snapshot is intact/);
     });
 
     it('show a chunk that is damaged when it is read', async () => {

@@ -104,7 +104,7 @@ describe('files that were changed while the node stood still', () => {
   it('a term that is no number is refused', async () => {
     await fixture.change('log', "UPDATE log_batch SET last_term = 'x'");
 
-    await isRefused(/holds x, which is no index/);
+    await isRefused(/holds x, which is not a valid index/);
   });
 
   // The header of the file, then every table of it: whatever byte is hit, entries are those that were written.

@@ -238,7 +238,7 @@ describe.each([
   it('are refused where the log has freed what they held', async () => {
     await crashWithSnapshots(5);
 
-    await expect(found()).rejects.toThrow(/the log begins after entry 5 and no whole snapshot holds what came before/);
+    await expect(found()).rejects.toThrow(/the log begins after entry 5 and no intact snapshot holds what came before/);
   });
 
   it('are not missed where the log still has all of it', async () => {

@@ -42,7 +42,7 @@ describe('a snapshot that cannot be loaded', () => {
 
   it.each<[string, (bytes: Uint8Array) => Uint8Array, string]>([
     ['that is something else', (bytes) => bytes.with(0, 0), 'not a snapshot'],
-    ['whose checksum is another one', (bytes) => bytes.with(-1, 0), 'the checksum is another one'],
+    ['whose checksum does not match', (bytes) => bytes.with(-1, 0), 'the checksum does not match'],
     ['that is cut', (bytes) => bytes.slice(0, -1), 'the header is missing'],
     ['that goes on behind its end', (bytes) => Uint8Array.of(...bytes, 1), 'the end is missing'],
   ])('%s ends the node with words that say what to do', async (_what, change, words) => {

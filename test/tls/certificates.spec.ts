@@ -123,8 +123,8 @@ describe('raftd certs', () => {
   });
 
   it.each<[string, readonly string[], RegExp]>([
-    ['an authority without its key', ['ca.crt'], /ca\.crt is there without ca\.key/],
-    ['a key without its authority', ['ca.key'], /ca\.key is there without ca\.crt/],
+    ['an authority without its key', ['ca.crt'], /ca\.crt exists without ca\.key/],
+    ['a key without its authority', ['ca.key'], /ca\.key exists without ca\.crt/],
   ])('refuses %s', async (name, there, message) => {
     const place = join(folder, name);
     await mkdir(place);
@@ -133,6 +133,8 @@ describe('raftd certs', () => {
   });
 
   it('refuses a folder in a folder that there is not', async () => {
-    await expect(makeCertificates({ hosts: ['a'], folder: join(folder, 'no/such') })).rejects.toThrow(/cannot be made/);
+    await expect(makeCertificates({ hosts: ['a'], folder: join(folder, 'no/such') })).rejects.toThrow(
+      /cannot be created/,
+    );
   });
 });

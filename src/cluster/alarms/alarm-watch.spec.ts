@@ -124,7 +124,7 @@ describe('a node without a leader', () => {
     down = [];
     expect(alarms()).toEqual([]);
     await watch.look();
-    expect(said.slice(1)).toEqual(['b leads: reads and writes go on']);
+    expect(said.slice(1)).toEqual(['b is the leader: reads and writes continue']);
   });
 
   test('says something else where a majority answers', async () => {

@@ -116,7 +116,7 @@ export class AlarmWatch extends Watch {
     } else if (alarm === null && reported?.code === 'MEMBER_MISSING' && leaderId === nodeId) {
       this.raft.noteEvent('no member is missing any more');
     } else if (alarm === null && reported !== null && reported.code !== 'MEMBER_MISSING') {
-      this.raft.noteEvent(`${leaderId ?? 'another node'} leads: reads and writes go on`);
+      this.raft.noteEvent(`${leaderId ?? 'another node'} is the leader: reads and writes continue`);
     }
   }
 }

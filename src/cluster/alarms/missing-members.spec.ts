@@ -62,13 +62,13 @@ describe('missingAlarm', () => {
       3,
       [voter('n3')],
       'MEMBER_MISSING',
-      'missing: n3. Reads and writes go on, but with one more voter lost nothing can be written: 2 of 3 voters are reached, and a majority takes 2',
+      'missing: n3. Reads and writes continue, but with one more voter lost nothing can be written: 2 of 3 voters are reachable, and a quorum needs 2',
     ],
     [
       5,
       [voter('n3')],
       'MEMBER_MISSING',
-      'missing: n3. Reads and writes go on, also with 1 more lost: 4 of 5 voters are reached, and a majority takes 3',
+      'missing: n3. Reads and writes continue, even with 1 more lost: 4 of 5 voters are reachable, and a quorum needs 3',
     ],
     [
       3,
@@ -77,19 +77,19 @@ describe('missingAlarm', () => {
         { ...voter('n3'), hasLostData: true },
       ],
       'MEMBER_MISSING',
-      'missing: n4 (a learner), n3 (lost its data: replace it). Reads and writes go on, but with one more voter lost nothing can be written: 2 of 3 voters are reached, and a majority takes 2',
+      'missing: n4 (a learner), n3 (lost its data: replace it). Reads and writes continue, but with one more voter lost nothing can be written: 2 of 3 voters are reachable, and a quorum needs 2',
     ],
     [
       3,
       [voter('n2'), voter('n3')],
       'QUORUM_LOST',
-      'missing: n2, n3. Until 1 of them is back nothing can be written here, and only reads with level=stale are answered: 1 of 3 voters is reached, and a majority takes 2. GET /cluster/recovery says what to do if that is impossible',
+      'missing: n2, n3. Until 1 of them is back nothing can be written here, and only reads with level=stale are answered: 1 of 3 voters is reachable, and a quorum needs 2. GET /cluster/recovery says what to do if that is impossible',
     ],
     [
       2,
       [voter('n2')],
       'QUORUM_LOST',
-      'missing: n2. Until it is back nothing can be written here, and only reads with level=stale are answered: 1 of 2 voters is reached, and a majority takes 2. GET /cluster/recovery says what to do if that is impossible',
+      'missing: n2. Until it is back nothing can be written here, and only reads with level=stale are answered: 1 of 2 voters is reachable, and a quorum needs 2. GET /cluster/recovery says what to do if that is impossible',
     ],
   ])('of %i voters and who is missing of them', (voters, missing, code, detail) => {
     expect(missingAlarm(voters, missing)).toEqual({ code, members: missing.map(({ id }) => id), detail });

@@ -77,7 +77,7 @@ export function missingAlarm(voters: number, missing: readonly MissingMember[]):
   }
   const quorum = Math.floor(voters / 2) + 1;
   const reached = voters - missing.filter(({ isVoter }) => isVoter).length;
-  const count = `${reached} of ${voters} voters ${reached === 1 ? 'is' : 'are'} reached, and a majority takes ${quorum}`;
+  const count = `${reached} of ${voters} voters ${reached === 1 ? 'is' : 'are'} reachable, and a quorum needs ${quorum}`;
   const members = missing.map(({ id }) => id);
   const who = `missing: ${missing.map(nameOf).join(', ')}`;
   if (reached >= quorum) {
@@ -108,6 +108,6 @@ function lossOf(lacking: number, missing: number): string {
 /** @param spare - Voters beyond a majority. */
 function outlook(spare: number): string {
   return spare === 0
-    ? 'Reads and writes go on, but with one more voter lost nothing can be written'
-    : `Reads and writes go on, also with ${spare} more lost`;
+    ? 'Reads and writes continue, but with one more voter lost nothing can be written'
+    : `Reads and writes continue, even with ${spare} more lost`;
 }

@@ -47,9 +47,9 @@ describe('empty nodes', () => {
   });
 
   it.each<[string, readonly PeerReport[], Partial<FoundingView>, string]>([
-    ['one is missing', agreeing(three.slice(0, 2)), { addressCount: 3 }, '2 of 3 nodes answer'],
-    ['an address does not answer', agreeing(three), { addressCount: 4 }, 'of 4 addresses 3 answer'],
-    ['there are too many', agreeing([...three, empty('d')]), {}, '4 empty nodes answer, but 3'],
+    ['one is missing', agreeing(three.slice(0, 2)), { addressCount: 3 }, '2 of 3 nodes respond'],
+    ['an address does not answer', agreeing(three), { addressCount: 4 }, '3 of 4 addresses respond'],
+    ['there are too many', agreeing([...three, empty('d')]), {}, '4 empty nodes respond, but 3'],
     [
       'one founds with another number',
       agreeing([...three.slice(0, 2), empty('c', { expect: 5 })]),

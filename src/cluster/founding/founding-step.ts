@@ -94,7 +94,7 @@ function stepOfEmpty({ own, expect, addressCount, reports }: FoundingView): Foun
   const names = founders.map(nameOf);
   const problem =
     countProblem(founders.length, expect) ??
-    (reports.length < addressCount ? `of ${addressCount} addresses ${reports.length} answer` : null) ??
+    (reports.length < addressCount ? `${reports.length} of ${addressCount} addresses respond` : null) ??
     likenessProblem(founders, expect) ??
     (names.includes(nameOf({ nodeId: own.id, instanceId: own.instanceId }))
       ? null
@@ -114,9 +114,9 @@ function asFounder({ nodeId: id, instanceId, httpAddr, raftAddr }: PeerReport): 
 
 function countProblem(count: number, expect: number): string | null {
   if (count < expect) {
-    return `${count} of ${expect} nodes answer`;
+    return `${count} of ${expect} nodes respond`;
   }
-  return count > expect ? `${count} empty nodes answer, but ${expect} are to bootstrap the cluster` : null;
+  return count > expect ? `${count} empty nodes respond, but ${expect} are to bootstrap the cluster` : null;
 }
 
 /** Founders must differ in their ids and addresses, and agree about how many they are. */

@@ -53,7 +53,7 @@ export interface JoinOptions {
 
 /** Members of an earlier version name the field of the API, but the operator of a node types a flag. */
 const replaceField = '"replace": true';
-const replaceFlagAdvice = ' For a node that joins that is the flag -replace.';
+const replaceFlagAdvice = ' On a joining node, use the flag -replace.';
 
 type Outcome =
   | { readonly kind: 'joined'; readonly clusterId: string }
@@ -124,12 +124,12 @@ function outcomeOf(status: number, text: string): Outcome {
   if (status === 200) {
     const joined = parseAnswer(joinedSchema, text);
     return joined === null
-      ? { kind: 'retry', reason: 'it answers 200 without a list of members' }
+      ? { kind: 'retry', reason: 'it returned 200 without a list of members' }
       : { kind: 'joined', clusterId: joined.clusterId };
   }
   const problem = parseAnswer(problemShape, text);
   if (problem === null) {
-    return { kind: 'retry', reason: `it answers ${status} and does not understand the request` };
+    return { kind: 'retry', reason: `it returned ${status} and does not understand the request` };
   }
   const { code, detail } = problem;
   const isFinal = code === 'CONFLICT' || code === 'INVALID_PARAMETER';

@@ -123,7 +123,7 @@ export class MembershipWatch extends Watch {
     this.raft.noteExclusion(exclusion);
     if (exclusion !== null && !this.maybeJoinAnew(this.raft.status())) {
       const text = this.isKeptOut(before) ? keptOutText : exclusionTexts[exclusion];
-      this.logger.warn(`${text(before.nodeId)} Reads with level=stale go on.`);
+      this.logger.warn(`${text(before.nodeId)} Reads with level=stale still work.`);
     }
   }
 
@@ -153,7 +153,7 @@ const exclusionTexts: Readonly<Record<Exclusion, (nodeId: string) => string>> = 
   removed: (nodeId) =>
     `the cluster has removed ${nodeId}. Stop it; started with -join ADDRESS of a member it sets its data aside and joins as a new instance.`,
   leftBehind: (nodeId) =>
-    `the cluster was rescued from the data of another member, and the data of ${nodeId} belong to the epoch before. Stop it, set its data aside, and start it with -join ADDRESS of a member.`,
+    `the cluster was recovered from the data of another member, and the data of ${nodeId} belong to the previous epoch. Stop it, set its data aside, and start it with -join ADDRESS of a member.`,
   replaced: (nodeId) =>
-    `the cluster knows ${nodeId} as another instance, which has replaced it. Stop it; its data are of no use any more.`,
+    `the cluster knows ${nodeId} as another instance, which has replaced it. Stop it; its data are obsolete.`,
 };

@@ -48,5 +48,5 @@ function conflictDetail(request: JoinBody, configuration: Configuration): string
   }
   return isNode
     ? `A member has this id. If its data is lost, run \`raftctl member replace ${request.id}\` or start it once with -replace. Otherwise use another -id.`
-    : 'Another instance has this id. Choose another id or, if that instance is gone for good, send "replace": true.';
+    : 'Another instance has this id. Choose another id or, if that instance is permanently lost, send "replace": true.';
 }

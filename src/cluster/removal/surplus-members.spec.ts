@@ -82,7 +82,7 @@ describe('the leader', () => {
   });
 
   it('waits while the members change, and while one that stays is not promoted', () => {
-    const reason = 'another change of the members is in progress';
+    const reason = 'another membership change is in progress';
     expect(step(3, { configurationIndex: 10 })).toEqual({ kind: 'wait', reason });
     const learner = member('db-1', { role: 'learner' });
     const members = [...five.filter(({ id }) => id !== 'db-1'), learner];

@@ -55,7 +55,7 @@ export function nextSurplusStep({ status, progress, count }: SurplusLook): Surpl
     return { kind: 'none' };
   }
   if (configurationIndex > commitIndex) {
-    return { kind: 'wait', reason: 'another change of the members is in progress' };
+    return { kind: 'wait', reason: 'another membership change is in progress' };
   }
   const learner = configuration.members.find((member) => !goes(member) && member.role === 'learner' && member.promote);
   if (learner !== undefined) {

@@ -79,13 +79,13 @@ export function reasonAgainst({ status, members, voters, quorum }: Findings): st
     return `This node was ${exclusionWords[status.exclusion]}: it has nothing to recover.`;
   }
   if (members.some(({ state }) => state === 'rescued')) {
-    return 'The cluster was rescued already, in a later epoch. Move the data of this node elsewhere and let it join that cluster.';
+    return 'The cluster was already recovered, in a later epoch. Move the data of this node elsewhere and let it join that cluster.';
   }
   if (status.leaderId !== null) {
     return 'There is a leader: nothing is lost.';
   }
   if (voters >= quorum) {
-    return `${voters} voters answer, and ${quorum} are a majority: nothing is lost. Either they elect a leader in a moment, or they cannot connect to each other at their peer addresses.`;
+    return `${voters} voters respond, and ${quorum} are a majority: nothing is lost. Either they elect a leader in a moment, or they cannot connect to each other at their peer addresses.`;
   }
   return null;
 }
@@ -100,11 +100,11 @@ export function adviceOn(
     return `${unclear.join(', ')} cannot say yet where its log ends. Wait until its data are loaded or its storage is back: it may have entries that the others lack.`;
   }
   if (chosen === null) {
-    return 'No member with a log answers. Ask the remaining members.';
+    return 'No member with a log responds. Ask the remaining members.';
   }
   const ticket = formatTicket({ survivorId: chosen.id, lastTerm: chosen.lastTerm, clusterId: status.clusterId ?? '' });
   return (
-    `${voters} voters answer, and ${quorum} are a majority. Bring the others back if there is any way. Only if they are gone for good: ` +
+    `${voters} voters respond, and ${quorum} are a majority. Bring the others back if there is any way. Only if they are permanently lost: ` +
     (takesTicket ? `with the Helm chart, upgrade with --set recovery=${ticket} and wait. Without it, ` : '') +
     `stop all members, and run on the data of ${chosen.id}: raftd recover --keep ${chosen.id}=${chosen.httpAddr} DATA_DIR. ` +
     `Start it, and let the others join it with empty disks. Entries that only the lost members had are gone.`

@@ -21,12 +21,12 @@ Each flag has an environment variable: RAFTDB_HTTP_BIND for --http-bind. The fla
 const commands = `restore creates the data of the first node of a new cluster from a backup, and exits.
 Then start the node with the same flags. The revision grows by N (default ${revisionBump}).
 
-recover is for a cluster that has lost the majority of its voters for good. It makes a
+recover is for a cluster that has permanently lost its quorum. It makes a
 stopped member the only voter of a new epoch of the cluster, and exits. Other nodes then
 join it with empty disks. GET /cluster/recovery on each survivor says which one to choose.
-The revision grows by N (default ${revisionBump}), so that none is given out twice.
+The revision grows by N (default ${revisionBump}), so that none is reused.
 
-certs makes an authority and a folder with a certificate for each host, for --tls-dir.
+certs creates a CA and a directory with a certificate for each host, for --tls-dir.
 `;
 
 /**
@@ -43,7 +43,7 @@ export function helpPage(isAll: boolean): string {
     '',
   ]);
   const end = isAll
-    ? ['--help prints the most used settings alone, --version prints the version.']
+    ? ['--help prints only the most used settings, --version prints the version.']
     : [
         `These are the most used of ${settingTable.length} settings. --version prints the version.`,
         'To see all settings, run: raftd --help all',

@@ -7,22 +7,22 @@ export const commonSettings = {
     id: {
       kind: 'id',
       default: null,
-      help: 'Name of this node. It is unique in the cluster and stays the same as long as the data exist.',
+      help: 'Name of this node. It must be unique in the cluster and cannot change once the node has data.',
     },
     dataDir: {
       kind: 'directory',
       default: null,
-      help: 'Folder for the data of this node. It is created if it is missing. One process at a time can use it. Not used with Postgres.',
+      help: 'Data directory of this node, created if missing. Only one process can use it at a time. Not used with Postgres.',
     },
     haddr: {
       kind: 'address',
       default: 'localhost:8091',
-      help: 'HTTP address that clients and joining nodes dial. Use a name that resolves on every other machine.',
+      help: 'HTTP address advertised to clients and joining nodes. Use a name that resolves on every other machine.',
     },
     raddr: {
       kind: 'address',
       default: 'localhost:8089',
-      help: 'Address that the other members dial for Raft. Use a name that resolves on every other machine.',
+      help: 'Raft address advertised to the other members. Use a name that resolves on every other machine.',
     },
     httpBind: {
       kind: 'bind',
@@ -32,7 +32,7 @@ export const commonSettings = {
     raftBind: {
       kind: 'bind',
       default: null,
-      help: 'Where the node listens for the other members, if not on the address of --raddr. Without TLS whoever reaches this port can take part.',
+      help: 'Where the node listens for the other members, if not on the address of --raddr. Without TLS, anyone who can reach this port can act as a member.',
     },
   },
   'Joining a cluster': {
@@ -44,7 +44,7 @@ export const commonSettings = {
     },
     bootstrapExpect: {
       ...integer({ unit: 'nodes', min: 0, max: 9, default: 0 }),
-      help: 'Bootstraps a cluster of this many empty nodes. --join lists all of them, this one included, and both settings are the same on each. If a cluster exists already, the node joins it. If some nodes do not answer, it waits for them. A node with data ignores this setting. 0: the node only joins.',
+      help: 'Bootstraps a cluster of this many empty nodes. --join lists all of them, this one included, and both settings are the same on each. If a cluster exists already, the node joins it. If some nodes do not respond, it waits for them. A node with data ignores this setting. 0: the node only joins.',
     },
     learner: {
       kind: 'flag',
@@ -68,15 +68,15 @@ export const commonSettings = {
     },
     shutdownTimeoutMs: {
       ...integer({ unit: 'ms', min: 100, max: HOUR_MS, default: 10_000 }),
-      help: 'How long a node may take to stop. It transfers leadership and answers open requests, then exits in any case.',
+      help: 'Time limit for a graceful shutdown. The node transfers leadership and completes pending requests, and exits when the limit is reached.',
     },
     removeDeadAfterMs: {
       ...integer({ unit: 'ms', min: 0, max: 7 * DAY_MS, default: 0 }),
-      help: 'The leader removes a member that it has not heard from for this long. 0 removes nobody. Use the same value on every node. A removed node that returns joins again if it is started with --join.',
+      help: 'The leader removes a member that it has not heard from for this long. 0 disables removal. Use the same value on every node. A removed node that returns joins again if it is started with --join.',
     },
     valueBytesMax: {
       ...integer({ unit: 'bytes', min: KIB, max: 16 * MIB, default: MIB }),
-      help: 'Largest value of a key. Use the same value on every member.',
+      help: 'Maximum size of a value. Use the same setting on every member.',
     },
   },
   TLS: {
@@ -84,15 +84,15 @@ export const commonSettings = {
       kind: 'text',
       form: 'folder',
       default: null,
-      help: 'Folder with tls.crt, tls.key and ca.crt, as Kubernetes and "raftd certs" name them. Both ports use TLS then, and members show each other their certificates. Renewed files are taken over within seconds.',
+      help: 'Directory with tls.crt, tls.key and ca.crt, as Kubernetes and "raftd certs" name them. Enables TLS on both ports, with mutual TLS between members. Renewed files are reloaded within seconds.',
     },
   },
-  'Tokens and rights': {
+  Authentication: {
     rootTokenFile: {
       kind: 'text',
       form: 'secretFile',
       default: null,
-      help: 'File that contains a secret of 32 characters or more. The token "root.SECRET" allows everything. A new cluster asks every request for a token from the start, an older one after PUT /rights. Use the same file on every node.',
+      help: 'File that contains a secret of 32 characters or more. The token "root.SECRET" has all permissions. A new cluster requires tokens from the start, an existing one after PUT /rights. Use the same file on every node.',
     },
   },
   Storage: {
@@ -120,7 +120,7 @@ export const commonSettings = {
       kind: 'choice',
       choices: ['error', 'warn', 'info', 'debug'],
       default: 'info',
-      help: 'Least important log lines to write.',
+      help: 'Minimum severity of the messages to log.',
     },
     logFormat: {
       kind: 'choice',

@@ -14,11 +14,11 @@ export const furtherSettings = {
     },
     appendBytesMax: {
       ...integer({ unit: 'bytes', min: 4 * KIB, max: 64 * MIB, default: MIB }),
-      help: 'Bytes of entries in one message to a follower. A single larger entry is still sent. Lower it on slow links. Use the same value on every member.',
+      help: 'Maximum size of the entries in one message to a follower. A single larger entry is still sent. Lower it on slow links. Use the same value on every member.',
     },
     inflightBatchesMax: {
       ...integer({ unit: 'batches', min: 1, max: 1024, default: 16 }),
-      help: 'Messages with entries that the leader sends to a follower before the first one is answered. Raise it on links with a long delay.',
+      help: 'Maximum number of unacknowledged append messages per follower. Raise it on high-latency links.',
     },
     checksumIntervalMs: {
       ...integer({ unit: 'ms', min: 0, max: DAY_MS, default: 10_000 }),
@@ -40,77 +40,77 @@ export const furtherSettings = {
       kind: 'text',
       form: 'file',
       default: null,
-      help: 'File that contains the wanted number of members. It is read every second. The leader removes members whose ordinal is not below that number (raftdb-3 if the number is 3), one at a time, and does not admit them again. Only members that are named like the leader, with a hyphen and an ordinal, are affected. Nothing happens while the file is missing or contains no number. Use the same file on every node.',
+      help: 'File that contains the desired number of members. It is read every second. The leader removes members whose ordinal is not below that number (raftdb-3 if the number is 3), one at a time, and does not admit them again. Only members that are named like the leader, with a hyphen and an ordinal, are affected. Nothing happens while the file is missing or contains no number. Use the same file on every node.',
     },
   },
-  'TLS in detail': {
+  'Advanced TLS': {
     tlsMode: {
       kind: 'choice',
       choices: ['require', 'accept'],
       default: 'require',
-      help: 'Whether clients must use TLS. accept: the port also takes plain HTTP, while a cluster moves to TLS. It has an effect only with a certificate.',
+      help: 'Whether clients must use TLS. accept: the port also accepts plain HTTP, while a cluster migrates to TLS. It has an effect only with a certificate.',
     },
     peerTlsMode: {
       kind: 'choice',
       choices: ['require', 'accept'],
       default: 'require',
-      help: 'Whether the other members must use TLS. accept: the port also takes members without, and dials them without if need be. Use it only while a cluster moves to TLS: whoever reaches the port can take part.',
+      help: 'Whether the other members must use TLS. accept: also allow unencrypted connections in both directions. Use it only while a cluster migrates to TLS: anyone who can reach the port can act as a member.',
     },
     tlsCert: {
       kind: 'text',
       form: 'file',
       default: null,
-      help: 'Certificate for clients in PEM form, followed by those between it and its authority. Instead of the one in --tls-dir.',
+      help: 'Server certificate of the HTTP port in PEM format, followed by any intermediate certificates. Overrides the one in --tls-dir.',
     },
-    tlsKey: { kind: 'text', form: 'file', default: null, help: 'Key of --tls-cert.' },
+    tlsKey: { kind: 'text', form: 'file', default: null, help: 'Private key of --tls-cert.' },
     tlsClientCa: {
       kind: 'text',
       form: 'file',
       default: null,
-      help: 'Certificates of an authority. Clients must show a certificate that it signed, except for /livez and /readyz.',
+      help: 'CA bundle for client certificates. Clients must present a certificate signed by it, except for /livez and /readyz.',
     },
     peerTlsCert: {
       kind: 'text',
       form: 'file',
       default: null,
-      help: 'Certificate that this node shows to the other members, for both directions. Instead of the one in --tls-dir.',
+      help: 'Certificate that this node presents to other members, as both server and client. Overrides the one in --tls-dir.',
     },
-    peerTlsKey: { kind: 'text', form: 'file', default: null, help: 'Key of --peer-tls-cert.' },
+    peerTlsKey: { kind: 'text', form: 'file', default: null, help: 'Private key of --peer-tls-cert.' },
     peerTlsCa: {
       kind: 'text',
       form: 'file',
       default: null,
-      help: 'Certificates of the authority of all members. Whoever has a certificate of it can take part in the cluster.',
+      help: 'CA bundle for peer certificates. Anyone with a certificate signed by it can act as a member.',
     },
     peerTlsNames: {
       kind: 'list',
       form: 'names',
       default: [],
-      help: 'Names in the certificates of members, if the authority also signs those of others. *.example.com stands for one label.',
+      help: 'Names allowed in peer certificates, if the CA also signs other certificates. In *.example.com, * matches one label.',
     },
   },
-  'Tokens in detail': {
+  'Advanced authentication': {
     rootTokenReset: {
       kind: 'flag',
       default: false,
-      help: 'Makes the content of --root-token-file the root token in place of the present one. Use it once, by hand, if the root token is lost or known to others.',
+      help: 'Replaces the root token with the content of --root-token-file. Use it once, manually, if the root token is lost or compromised.',
     },
     joinTokenFile: {
       kind: 'text',
       form: 'secretFile',
       default: null,
-      help: 'File that contains the secret by which nodes know each other when they join or ask for the state of the cluster. Default: made from --root-token-file. Use the same file on every node.',
+      help: 'File with the shared secret that authenticates nodes when they join or query the cluster state. Default: derived from --root-token-file. Use the same file on every node.',
     },
     auditFile: {
       kind: 'text',
       form: 'file',
       default: null,
-      help: 'File to which the node adds a JSON line for each change that a client asks it for: who, from where, what, and whether it was allowed. It has no values. /dev/stdout writes to the log.',
+      help: 'File to which the node appends one JSON line per requested change: token, client address, operation, and whether it was allowed. Values are not logged. /dev/stdout writes to the log.',
     },
     metricsOpen: {
       kind: 'flag',
       default: false,
-      help: 'Whether /metrics needs no token, where others do.',
+      help: 'Serves /metrics without a token even if authentication is enabled.',
     },
   },
   'Requests and HTTP': {
@@ -118,35 +118,35 @@ export const furtherSettings = {
       kind: 'choice',
       choices: ['forward', 'redirect'],
       default: 'forward',
-      help: 'What a follower does with a request that only the leader can answer: forward it to the leader, or redirect the client there with status 307.',
+      help: 'What a follower does with a request that only the leader can serve: forward it to the leader, or redirect the client there with status 307.',
     },
     httpHosts: {
       kind: 'list',
       form: 'names',
       default: [],
-      help: 'Host names, besides those of the members, under which browsers reach this node without a token. *.example.com stands for one label.',
+      help: 'Host names, besides those of the members, under which browsers reach this node without a token. In *.example.com, * matches one label.',
     },
     corsOrigins: {
       kind: 'list',
       form: 'origins',
       default: [],
-      help: 'Web sites whose pages may read all data of this node in the browsers of people who can reach it. They can never write. Use the same value on every node.',
+      help: 'Origins whose pages may read all data of this node from any browser that can reach it (CORS). They cannot write. Use the same value on every node.',
     },
     bodyBytesMax: {
       ...integer({ unit: 'bytes', min: KIB, max: 256 * MIB, default: 2 * MIB }),
-      help: 'Largest body of a request. Raise it to write more keys in one atomic step. Use the same value on every member.',
+      help: 'Maximum size of a request body. Raise it to write more keys in one atomic step. Use the same value on every member.',
     },
     proposalsPendingMax: {
       ...integer({ unit: 'requests', min: 1, max: 1_000_000, default: 384 }),
-      help: 'Writes that may wait for their result on this node. Further writes are refused as overloaded.',
+      help: 'Maximum number of pending writes on this node. Further writes get 503 OVERLOADED.',
     },
     proposalsPendingBytesMax: {
       ...integer({ unit: 'bytes', min: 64 * KIB, max: GIB, default: 16 * MIB, withMemory: 'shrinks' }),
-      help: 'Total size of the writes that may wait for their result on this node. Further writes are refused as overloaded.',
+      help: 'Maximum total size of the pending writes on this node. Further writes get 503 OVERLOADED.',
     },
     readsPendingMax: {
       ...integer({ unit: 'requests', min: 1, max: 10_000_000, default: 65_536 }),
-      help: 'Reads that may wait on this node. Further reads are refused as overloaded.',
+      help: 'Maximum number of pending reads on this node. Further reads get 503 OVERLOADED.',
     },
     idempotencyRetentionMs: {
       ...integer({ unit: 'ms', min: MINUTE_MS, max: 7 * DAY_MS, default: 10 * MINUTE_MS }),
@@ -154,7 +154,7 @@ export const furtherSettings = {
     },
     httpConnectionsMax: {
       ...integer({ unit: 'connections', min: 1, max: 1_000_000, default: 4096 }),
-      help: 'Open HTTP connections. Further connections are closed. The process must be allowed to open as many files.',
+      help: 'Maximum number of open HTTP connections. Further connections get status 503 and are closed, but /livez, /readyz and /metrics are still served. The open file limit (ulimit -n) must be higher.',
     },
     httpHeaderTimeoutMs: {
       ...integer({ unit: 'ms', min: 100, max: HOUR_MS, default: 10_000 }),
@@ -166,7 +166,7 @@ export const furtherSettings = {
     },
     httpKeepAliveMs: {
       ...integer({ unit: 'ms', min: 1000, max: HOUR_MS, default: 75_000 }),
-      help: 'How long an idle client connection stays open. Keep it longer than the idle timeout of any proxy in front of the node (usually 60 s). Otherwise a request can arrive just as the node closes the connection, and gets no answer.',
+      help: 'How long an idle client connection stays open. Keep it longer than the idle timeout of any proxy in front of the node (usually 60 s). Otherwise a request can arrive just as the node closes the connection, and gets no response.',
     },
   },
   Memory: {
@@ -194,15 +194,15 @@ export const furtherSettings = {
   'Log storage and snapshots': {
     snapshotEntries: {
       ...integer({ unit: 'entries', min: 100, max: 100_000_000, default: 50_000 }),
-      help: 'Entries applied since the last snapshot that start the next one, or an eighth of the number of keys if that is more. If the history is larger than an eighth of --snapshot-bytes, the entries must also be twice as long as it. Lower it for faster restarts of a small store. Each node subtracts a random part, up to a quarter, so that members do not take their snapshots at the same time.',
+      help: 'Number of applied entries that triggers a snapshot, or an eighth of the number of keys if that is more. If the history is larger than an eighth of --snapshot-bytes, the entries must also be twice its size. Lower it for faster restarts of a small store. Each node subtracts a random part, up to a quarter, so that members do not take their snapshots at the same time.',
     },
     snapshotBytes: {
       ...integer({ unit: 'bytes', min: 64 * KIB, max: 16 * GIB, default: 64 * MIB, withMemory: 'shrinks' }),
-      help: 'Bytes of entries since the last snapshot that start the next one, or an eighth of the size of all keys if that is more.',
+      help: 'Total size of applied entries that triggers a snapshot, or an eighth of the size of all keys if that is more.',
     },
     historyBytesMax: {
       ...integer({ unit: 'bytes', min: 0, max: 16 * GIB, default: 64 * MIB, withMemory: 'shrinks' }),
-      help: 'Memory for replaced and deleted values, which clients can still read by their revision. The setting of the leader holds for the cluster: use the same value on every member, because a smaller one discards history for good. Snapshots contain the history.',
+      help: 'Memory for replaced and deleted values, which clients can still read by their revision. The setting of the leader applies to the cluster: use the same value on every member, because a smaller one discards history permanently. Snapshots contain the history.',
     },
     logKeepEntries: {
       ...integer({ unit: 'entries', min: 0, max: 100_000_000, default: 5000 }),
@@ -244,11 +244,11 @@ export const furtherSettings = {
   'Connections between members': {
     frameBytesMax: {
       ...integer({ unit: 'bytes', min: MIB, max: GIB, default: 8 * MIB }),
-      help: 'Largest message that another member may send. A larger one closes the connection. Use the same value on every member.',
+      help: 'Maximum size of a message from another member. A larger one closes the connection. Use the same value on every member.',
     },
     outboxBytesMax: {
       ...integer({ unit: 'bytes', min: MIB, max: 16 * GIB, default: 64 * MIB, withMemory: 'shrinks' }),
-      help: 'Bytes that may wait to be sent to one member. Further messages are dropped, and Raft sends them again.',
+      help: 'Maximum size of the send queue for each member. Further messages are dropped, and Raft sends them again.',
     },
     dialTimeoutMs: {
       ...integer({ unit: 'ms', min: 10, max: 10 * MINUTE_MS, default: 2000, withElectionTimeout: 'grows' }),
@@ -256,11 +256,11 @@ export const furtherSettings = {
     },
     dialBackoffMaxMs: {
       ...integer({ unit: 'ms', min: 10, max: 10 * MINUTE_MS, default: 1000 }),
-      help: 'Longest pause between two attempts to connect to another member. An empty node without --join waits 1.5 times this before it bootstraps a cluster. Use the same value on every member.',
+      help: 'Maximum delay between two attempts to connect to another member. An empty node without --join waits 1.5 times this before it bootstraps a cluster. Use the same value on every member.',
     },
     helloTimeoutMs: {
       ...integer({ unit: 'ms', min: 10, max: 10 * MINUTE_MS, default: 5000, withElectionTimeout: 'grows' }),
-      help: 'How long a new connection from another member may stay without its first message.',
+      help: 'How long to wait for the first message on a new connection from another member.',
     },
     frameTimeoutMs: {
       ...integer({ unit: 'ms', min: 100, max: HOUR_MS, default: 30_000, withElectionTimeout: 'grows' }),
@@ -268,7 +268,7 @@ export const furtherSettings = {
     },
     peerConnectionsMax: {
       ...integer({ unit: 'connections', min: 8, max: 65_536, default: 256 }),
-      help: 'Open connections from other members. Further connections are closed.',
+      help: 'Maximum number of connections from other members. Further connections are closed.',
     },
   },
 } as const satisfies Record<string, Record<string, SettingRow>>;

@@ -107,7 +107,7 @@ function checkSecrets({ rootTokenFile, joinTokenFile, rootTokenReset }: Settings
     Object.entries(given).find(([, secret]) => secret !== null && !/^[\x21-\x7e]{32,512}$/.test(secret)) ?? [];
   if (wrong !== undefined) {
     throw new SettingsError(
-      `${wrong} takes a file with 32 to 512 letters, digits and signs without spaces, such as "openssl rand -hex 32" prints`,
+      `${wrong} takes a file with 32 to 512 letters, digits and symbols without spaces, such as "openssl rand -hex 32" prints`,
     );
   }
   if (rootTokenReset && rootTokenFile === null) {

@@ -35,7 +35,7 @@ function textRemedy(form: TextForm, text: string): string {
     case 'postgresUrl':
       return `; ${faultOfPostgresUrl(text) ?? ''}`;
     case 'secret':
-      return endsWithLineEnd(text) ? '; it has a line end behind it: leave that out' : '';
+      return endsWithLineEnd(text) ? '; it has a trailing newline: remove it' : '';
     case 'secretFile':
       return pathRemedy(text) || fileRemedy(text);
     case 'file':

@@ -44,7 +44,7 @@ export function strayWord(word: string, { isFirst, behind, isSpare }: WordPlace)
   const lower = word.toLowerCase();
   if (new RegExp(`^[${dashes}]`).test(word)) {
     const name = word.replace(new RegExp(`^[-${dashes}]+`), '');
-    return `it starts with the dash of a word processor: write --${quoteUnlessPlain(name)}`;
+    return `it starts with a typographic dash: write --${quoteUnlessPlain(name)}`;
   }
   const isTruth = /^(?:true|false|yes|no|on|off)$/.test(lower) || (isSpare && /^[01yntf]$/.test(lower));
   if (behind !== null && isTruth) {

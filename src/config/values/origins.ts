@@ -20,10 +20,10 @@ export function faultOfOrigins(text: string): string | null {
     return null;
   }
   if (wrong === EVERY_SITE) {
-    return 'a "*" beside other sites, and that stands alone';
+    return 'a "*" together with other origins, but it must be used alone';
   }
   if (wrong.includes('*')) {
-    return 'a pattern, and each site has to be named';
+    return 'a wildcard, but each origin must be listed';
   }
   if (wrong === 'null') {
     return '"null", which browsers send for files and sandboxed pages, and only "*" allows those';
@@ -33,12 +33,12 @@ export function faultOfOrigins(text: string): string | null {
   }
   const origin = originOf(wrong);
   if (origin === null) {
-    return 'something else than the address of a site';
+    return 'something other than an origin';
   }
   if (/[/?#]/.test(wrong.replace(SCHEME, ''))) {
-    return 'a path or a slash behind the host';
+    return 'a path or a trailing slash';
   }
-  return origin === wrong.toLowerCase() ? 'upper case letters' : 'a port or letters that browsers write otherwise';
+  return origin === wrong.toLowerCase() ? 'upper case letters' : 'a port or characters that browsers normalize';
 }
 
 /** The texts of people as origins: `App.example.com/page` is `https://app.example.com`. Empty if one is not clear. */

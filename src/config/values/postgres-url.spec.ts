@@ -41,7 +41,7 @@ describe('the URL of a Postgres server', () => {
     ['postgres://db/app?sslrootcert=/none/ca.pem', '"/none/ca.pem", which cannot be read (ENOENT)'],
     ['postgres://db/app?sslkey=/none/key.pem', 'sslkey names'],
     ['postgres://db-1:5432,db-2:5432/app', 'name one'],
-    ['postgres://db/app # for now', 'a comment'],
+    ['postgres://db/app # for now', 'a trailing comment'],
     ['"postgres://db/app"', 'quotes around it'],
     ['jdbc:postgresql://db/app', 'must begin with postgres://'],
     ['mysql://db/app', 'must begin with postgres://'],

@@ -69,7 +69,7 @@ export function faultOfPostgresUrl(text: string): string | null {
     return slip === null ? 'it must begin with postgres://' : `it has ${slip.cause}`;
   }
   if (/\s#/.test(trimmed)) {
-    return 'it has a comment behind it, which only a shell removes';
+    return 'it has a trailing comment, which only a shell removes';
   }
   if (hostsOf(trimmed).includes(',')) {
     return 'it names several hosts: name one';
@@ -182,7 +182,7 @@ function faultOfFile(name: string, path: string): string | null {
     return null;
   } catch (error) {
     const advice =
-      name === 'sslrootcert' && path === 'system' ? ': leave it out to use the authorities that Node knows' : '';
+      name === 'sslrootcert' && path === 'system' ? ': leave it out to use the default CAs of Node.js' : '';
     const reason = typeof error === 'object' && error !== null && 'code' in error ? String(error.code) : 'no file';
     return `its parameter ${name} names ${quote(path)}, which cannot be read (${reason})${advice}`;
   }

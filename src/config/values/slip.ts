@@ -7,7 +7,7 @@ export interface Slip {
 }
 
 /** To follow "it has": the text contains the name of a variable instead of its value. */
-export const unreplaced = 'a variable that was not replaced';
+export const unreplaced = 'an unexpanded variable';
 
 /** Whether a text contains `${NAME}` of a shell or `$(NAME)` of Kubernetes. */
 export function hasVariable(text: string): boolean {
@@ -20,12 +20,12 @@ const closing = '["\'`\u201d\u201c\u2019\u2018\u00bb]';
 
 /** They are removed in this order, again and again until none is left, since each can hide another. */
 const kinds: readonly (readonly [cause: string, find: RegExp, replacement: string])[] = [
-  ['a line end behind it', /[\r\n]+$/, ''],
-  ['a space or an invisible character before or behind it', new RegExp(`^${blank}+|${blank}+$`, 'g'), ''],
-  ['a comment behind it, which only a shell removes', /\s+#(?:\s.*)?$/s, ''],
+  ['a trailing newline', /[\r\n]+$/, ''],
+  ['a leading or trailing space or invisible character', new RegExp(`^${blank}+|${blank}+$`, 'g'), ''],
+  ['a trailing comment, which only a shell removes', /\s+#(?:\s.*)?$/s, ''],
   ['quotes around it, which only a shell removes', new RegExp(`^${opening}(.*)${closing}$`, 's'), '$1'],
   ['a quote at one end', /^["'`\u201c\u201e]|["\u201d]$/, ''],
-  ['a ";" or "," behind it', /[;,]+$/, ''],
+  ['a trailing ";" or ","', /[;,]+$/, ''],
 ];
 
 /** What a text has at its ends by accident. Null if there is nothing. */

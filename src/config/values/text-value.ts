@@ -10,7 +10,7 @@ export const postgresNameBytesMax = 63;
 /** What each form accepts, to follow "takes". */
 export const acceptedTexts: Readonly<Record<TextForm, string>> = {
   postgresUrl: 'postgres://user@host:port/database, and parameters after a "?"',
-  secret: 'a text that is not empty',
+  secret: 'a non-empty string',
   secretFile: 'the path of a file that can be read and is not empty',
   file: 'the path of a file',
   folder: 'the path of a folder',
@@ -75,7 +75,7 @@ export function readSecretFile(text: string): SecretFile {
   if (secret === '') {
     return { fault: 'it is empty' };
   }
-  return /[\r\n]$/.test(secret) ? { fault: 'it has more than one line end after the secret' } : { secret };
+  return /[\r\n]$/.test(secret) ? { fault: 'it has more than one newline after the secret' } : { secret };
 }
 
 /** The text without a byte-order mark, which belongs to the file and not to the secret. Null if the bytes are not UTF-8. */

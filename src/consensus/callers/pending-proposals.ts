@@ -76,7 +76,7 @@ export class PendingProposals {
   add(content: Content, caller: Caller<unknown>, deadlineMs: number): void {
     const bytes = content.kind === 'command' ? content.data.length : 0;
     if (content.kind === 'command' && !this.hasRoomFor(bytes) && !this.mayPass(content.data)) {
-      caller.reject(new OverloadedError('too many writes wait on this node'));
+      caller.reject(new OverloadedError('too many writes are pending on this node'));
       return;
     }
     this.bytesWaiting += bytes;
@@ -176,7 +176,7 @@ export class PendingProposals {
     for (const waiting of overdue) {
       this.drop(waiting, new NoLeaderError('no leader was found in time; the request was not proposed'));
     }
-    this.failSent((waiting) => waiting.deadlineMs <= nowMs, 'no answer came in time');
+    this.failSent((waiting) => waiting.deadlineMs <= nowMs, 'no response arrived in time');
   }
 
   /** The node stops: rejects all callers. */

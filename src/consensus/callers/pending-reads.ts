@@ -46,7 +46,7 @@ export class PendingReads {
   /** Adds a reader; rejects it at once where too many wait. */
   add(confirmation: ReadConfirmation, caller: Caller<void>, deadlineMs: number): void {
     if (this.size >= this.countMax) {
-      caller.reject(new OverloadedError('too many reads wait on this node'));
+      caller.reject(new OverloadedError('too many reads are pending on this node'));
       return;
     }
     this.queued.push({ caller, deadlineMs, confirmation });
@@ -57,7 +57,7 @@ export class PendingReads {
     if (this.applied.revision >= revision) {
       caller.resolve();
     } else if (this.revisionWaits.length >= this.countMax) {
-      caller.reject(new OverloadedError('too many reads wait on this node'));
+      caller.reject(new OverloadedError('too many reads are pending on this node'));
     } else {
       this.revisionWaits.push({ caller, deadlineMs, revision });
     }

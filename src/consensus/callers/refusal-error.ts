@@ -14,11 +14,11 @@ export function refusalError(reason: ProposalRefusal): ConsensusError | null {
     case 'overloaded':
       return new OverloadedError('the log of the leader is full until it is compacted');
     case 'storageFull':
-      return new StorageFullError('less than the reserve of storage is free');
+      return new StorageFullError('free disk space is below the reserve');
     case 'changeInProgress':
-      return new ChangeInProgressError('another change of the members is in progress');
+      return new ChangeInProgressError('another membership change is in progress');
     case 'conflict':
-      return new MembershipConflictError('the change contradicts the members of the cluster');
+      return new MembershipConflictError('the change conflicts with the current membership');
     case 'unknownMember':
     case 'lastVoter':
     case 'quorumAtRisk':

@@ -7,7 +7,7 @@ export function describeDivergence({ index, majorityChecksum, members }: Diverge
   const found = members.map(({ id, checksum }) => `${id} has ${checksum}`).join(', ');
   return majorityChecksum === null
     ? `the states of the members differ at index ${index} and no majority agrees: ${found}`
-    : `the state of a member is not that of the others at index ${index}: ${found}, a majority has ${majorityChecksum}`;
+    : `the state of a member differs from the others at index ${index}: ${found}, a majority has ${majorityChecksum}`;
 }
 
 /** The error of a node whose state differs from that of a majority of the voters; says what to do. */
@@ -17,8 +17,8 @@ export function divergedState(found: {
   readonly majorityChecksum: string;
 }): CorruptStateError {
   return new CorruptStateError(
-    `the state of this node is not that of the others: at index ${found.index} its checksum is ${found.ownChecksum}, ` +
-      `a majority of the voters has ${found.majorityChecksum}. If it stops so again after a start, replace the node: ` +
+    `the state of this node differs from the others: at index ${found.index} its checksum is ${found.ownChecksum}, ` +
+      `a majority of the voters has ${found.majorityChecksum}. If this happens again after a restart, replace the node: ` +
       `set its data aside and start it empty with -join, under a new id, or under this one once POST /join named its ` +
       `new instance with "replace": true.`,
   );

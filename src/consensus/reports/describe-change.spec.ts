@@ -71,9 +71,9 @@ describe('a change of the members', () => {
   const learner = { role: 'learner' } as const;
   it.each<[string, readonly Member[], readonly Member[]]>([
     ['n3 joined at n3.test:8091, as a learner until it has caught up', [], [member('n3', learner)]],
-    ['n3 joined at n3.test:8091, as a learner for good', [], [member('n3', { ...learner, promote: false })]],
+    ['n3 joined at n3.test:8091, as a permanent learner', [], [member('n3', { ...learner, promote: false })]],
     ['n3 was promoted to a voter: it has caught up', [member('n3', learner)], [member('n3')]],
-    ['the promotion of n3 was taken back', [member('n3')], [member('n3', learner)]],
+    ['the promotion of n3 was reverted', [member('n3')], [member('n3', learner)]],
     ['n3 was removed', [member('n3')], []],
     ['n3 moved to n3.new:8091', [member('n3')], [member('n3', { httpAddr: 'n3.new:8091' })]],
     [
@@ -86,11 +86,7 @@ describe('a change of the members', () => {
       [member('n3')],
       [member('n3', { ...learner, instanceId: '' })],
     ],
-    [
-      'n3 came for the place that was kept for it',
-      [member('n3', { ...learner, instanceId: '' })],
-      [member('n3', learner)],
-    ],
+    ['n3 joined in its reserved place', [member('n3', { ...learner, instanceId: '' })], [member('n3', learner)]],
   ])('%s', (line, before, after) => {
     const was = status({ configuration: new Configuration([...two.members, ...before]) });
     const lines = describeChange(was, status({ configuration: new Configuration([...two.members, ...after]) }));

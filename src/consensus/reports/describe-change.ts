@@ -25,7 +25,7 @@ export function describeChange(before: StatusChange | null, after: StatusChange)
 
 /** A voter becomes a learner only if the entry that promoted it is overwritten before it was committed. */
 function describeRank({ id, role }: Member): string {
-  return role === 'voter' ? `${id} was promoted to a voter: it has caught up` : `the promotion of ${id} was taken back`;
+  return role === 'voter' ? `${id} was promoted to a voter: it has caught up` : `the promotion of ${id} was reverted`;
 }
 
 /** Whether this is one of many unsuccessful elections. */
@@ -61,7 +61,7 @@ function describeMembers(before: Configuration | null, after: Configuration): st
 
 function describeMember(before: Member | undefined, after: Member): string[] {
   const { id, role, promote, httpAddr } = after;
-  const comes = promote ? 'as a learner until it has caught up' : 'as a learner for good';
+  const comes = promote ? 'as a learner until it has caught up' : 'as a permanent learner';
   if (before === undefined) {
     return [`${id} joined at ${httpAddr}, ${role === 'voter' ? 'as a voter' : comes}`];
   }
@@ -70,7 +70,7 @@ function describeMember(before: Member | undefined, after: Member): string[] {
     return [`${id} was replaced by ${who}, ${comes}`];
   }
   return [
-    ...(before.instanceId === after.instanceId ? [] : [`${id} came for the place that was kept for it`]),
+    ...(before.instanceId === after.instanceId ? [] : [`${id} joined in its reserved place`]),
     ...(before.role === role ? [] : [describeRank(after)]),
     ...(before.httpAddr === httpAddr && before.raftAddr === after.raftAddr ? [] : [`${id} moved to ${httpAddr}`]),
   ];

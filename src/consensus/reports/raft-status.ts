@@ -31,7 +31,7 @@ export type Exclusion = 'removed' | 'replaced' | 'leftBehind';
 export const exclusionWords: Readonly<Record<Exclusion, string>> = {
   removed: 'removed',
   replaced: 'replaced',
-  leftBehind: 'left behind by a rescue',
+  leftBehind: 'left behind by a quorum recovery',
 };
 
 /** One moment of a node, for people, health checks and metrics. */

@@ -136,7 +136,7 @@ export class SnapshotWorker {
       if (!(error instanceof MalformedBytesError) && !isFull(error)) {
         throw error;
       }
-      this.logger.warn(`a snapshot of the leader was not taken over: ${error.message}`);
+      this.logger.warn(`a snapshot from the leader was not installed: ${error.message}`);
       this.receiver = this.restore = null;
       await this.discard('received');
       this.report.submit({ type: 'snapshotRejected' });
@@ -151,7 +151,7 @@ export class SnapshotWorker {
       if (!isFull(error)) {
         throw error;
       }
-      this.logger.warn(`no snapshot was taken, it is tried again later: ${error.message}`);
+      this.logger.warn(`the snapshot failed and will be retried: ${error.message}`);
       await this.discard('local');
       return null;
     } finally {

@@ -87,7 +87,10 @@ describe('a rescue', () => {
   });
 
   it.each<[string, () => unknown]>([
-    ['n9 is no member (n1, n2, n3 are)', () => rescue(found(), [keep, { id: 'n9', httpAddr: 'n9.test:1' }], command)],
+    [
+      'n9 is not a member (n1, n2, n3 are)',
+      () => rescue(found(), [keep, { id: 'n9', httpAddr: 'n9.test:1' }], command),
+    ],
     [
       'not those of a member',
       () => rescue({ ...found(), identity: { ...identity, instanceId: 'wiped' } }, [keep], command),

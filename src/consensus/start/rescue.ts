@@ -44,7 +44,7 @@ export function rescue(
     const member = before.member(kept.id);
     if (member === undefined) {
       const known = before.members.map(({ id }) => id).join(', ');
-      throw new RescueRefusedError(`${kept.id} is no member (${known} are): leave it out and let it join later`);
+      throw new RescueRefusedError(`${kept.id} is not a member (${known} are): leave it out and let it join later`);
     }
     return kept.id === self.id ? survivor(member, kept) : awaited(member, kept);
   });

@@ -46,7 +46,7 @@ function problemOf({ code, rawPacket }: ParserError): Problem {
     case 'ERR_HTTP_REQUEST_TIMEOUT':
       return new Problem('REQUEST_TIMEOUT', 'Send the whole request faster.');
     case 'HPE_HEADER_OVERFLOW':
-      return new Problem('HEADERS_TOO_LARGE', 'Request line and headers together take at most 16 KiB.');
+      return new Problem('HEADERS_TOO_LARGE', 'The request line and headers must not exceed 16 KiB.');
     default:
       return new Problem('BAD_REQUEST', causeOf(rawPacket instanceof Uint8Array ? rawPacket : new Uint8Array(0)));
   }
@@ -58,16 +58,16 @@ const TLS_HANDSHAKE = 0x16;
 /** The likely mistake, by the first bytes. */
 function causeOf(packet: Uint8Array): string {
   if (packet[0] === TLS_HANDSHAKE) {
-    return 'This port speaks plain HTTP. Ask it with http:// and not with https://.';
+    return 'This port uses plain HTTP. Use http:// instead of https://.';
   }
   const text = Buffer.from(packet).toString('latin1');
   if (text.startsWith('PRI * HTTP/2')) {
-    return 'This port speaks HTTP/1.1 and not HTTP/2.';
+    return 'This port supports HTTP/1.1, not HTTP/2.';
   }
   const [line = ''] = text.split(/\r?\n/, 1);
   const target = /^[A-Z]+ (.*) HTTP\/\d/.exec(line)?.[1];
   return target !== undefined && /[^\x21-\x7e]/.test(target)
-    ? "Percent-encode spaces and what is not ASCII in the address: é is %C3%A9, a space %20. With curl: -G --data-urlencode 'prefix=café'."
+    ? "Percent-encode spaces and non-ASCII characters in the URL: é is %C3%A9, a space %20. With curl: -G --data-urlencode 'prefix=café'."
     : 'The bytes on the connection are not an HTTP/1.1 request.';
 }
 

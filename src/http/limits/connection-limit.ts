@@ -56,7 +56,7 @@ export class ConnectionLimit {
     this.metrics.httpConnectionsRefused.inc();
     return new Problem(
       'OVERLOADED',
-      `This node has its ${this.connectionsMax} connections, by ${this.bound}; nothing was changed. Retry later or at another node, and keep connections for several requests.`,
+      `This node has reached its limit of ${this.connectionsMax} connections, set by ${this.bound}; nothing was changed. Retry later or on another node, and reuse connections.`,
     );
   }
 

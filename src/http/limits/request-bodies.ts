@@ -61,8 +61,8 @@ export function guardBodies(
 /** The problem of a body above the limit of its route. */
 export function tooLargeProblem({ routeOptions: { bodyLimit, config } }: FastifyRequest): Problem {
   return config.body === 'value'
-    ? new Problem('VALUE_TOO_LARGE', `A value with the space around it takes at most ${bodyLimit} bytes.`)
-    : new Problem('BODY_TOO_LARGE', `A body takes at most ${bodyLimit} bytes. Split the write.`);
+    ? new Problem('VALUE_TOO_LARGE', `A value, including surrounding whitespace, must be at most ${bodyLimit} bytes.`)
+    : new Problem('BODY_TOO_LARGE', `The body must be at most ${bodyLimit} bytes. Split the write.`);
 }
 
 /** Calls `onLate` if the body is not complete in time. Node's own timeout would apply to every route, streams included. */

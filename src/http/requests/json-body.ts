@@ -21,7 +21,7 @@ interface BodyForm<T> {
  */
 export function readJsonBody<T>(body: Uint8Array, { schema, hint }: BodyForm<T>): T {
   if (body.length > BODY_BYTES_MAX) {
-    throw new Problem('BODY_TOO_LARGE', `The body takes at most ${BODY_BYTES_MAX} bytes.`);
+    throw new Problem('BODY_TOO_LARGE', `The body must be at most ${BODY_BYTES_MAX} bytes.`);
   }
   const parsed = schema.safeParse(parseJson(body, hint), { reportInput: false });
   if (!parsed.success) {
@@ -45,6 +45,6 @@ function issueText(
 ): string {
   const field = issue.path.map(String).join('.');
   return issue.code === 'unrecognized_keys' || field === ''
-    ? `Send an object ${hint} alone`
+    ? `Send only an object ${hint}`
     : `${field}: ${issue.message}`;
 }

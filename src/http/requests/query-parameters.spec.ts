@@ -33,7 +33,10 @@ describe('reading', () => {
 
   test('an unknown name is refused and the known ones are named', () => {
     const problem = problemOf(() => QueryParameters.parse('/?x=1', ['a', 'b']));
-    expect([problem.code, problem.detail]).toEqual(['INVALID_PARAMETER', 'This route takes a, b behind the path.']);
+    expect([problem.code, problem.detail]).toEqual([
+      'INVALID_PARAMETER',
+      'This route accepts a, b in the query string.',
+    ]);
   });
 
   test('names of the prototype are unknown names', () => {

@@ -44,7 +44,7 @@ export class QueryParameters {
         if (repeatable.includes(name)) {
           lists.set(name, [...(lists.get(name) ?? []), value]);
         } else if (values.has(name)) {
-          throw invalid(name, `Give ${name} once.`);
+          throw invalid(name, `Specify ${name} only once.`);
         } else {
           values.set(name, value);
         }
@@ -86,7 +86,7 @@ export class QueryParameters {
       case 'false':
         return false;
       default:
-        throw invalid(name, `Give ${name}=true or ${name}=false.`);
+        throw invalid(name, `Use ${name}=true or ${name}=false.`);
     }
   }
 
@@ -98,7 +98,7 @@ export class QueryParameters {
     }
     const value = /^\d{1,16}$/.test(text) ? Number(text) : NaN;
     if (!(value >= bounds.min && value <= bounds.max)) {
-      throw invalid(name, `Give ${name} as a whole number from ${bounds.min} to ${bounds.max}.`);
+      throw invalid(name, `${name} must be an integer from ${bounds.min} to ${bounds.max}.`);
     }
     return value;
   }
@@ -117,7 +117,7 @@ export class QueryParameters {
   waitMs(): number | null {
     const text = this.text('wait');
     if (text !== null && /^\d+$/.test(text)) {
-      throw invalid('wait', 'Give wait with its unit as 500ms, 2s or 1m.');
+      throw invalid('wait', 'wait must be a duration with a unit, such as 500ms, 2s or 1m.');
     }
     return this.durationMs('wait');
   }
@@ -130,7 +130,7 @@ export class QueryParameters {
     }
     const value = /^\d+$/.test(text) ? Number(text) : durationMs(text);
     if (value === null || value < 1 || value > TIMEOUT_MS_MAX) {
-      throw invalid(name, `Give ${name} as 500ms, 2s or 1m, at most ${TIMEOUT_MS_MAX / 60_000}m.`);
+      throw invalid(name, `${name} must be a duration such as 500ms, 2s or 1m, at most ${TIMEOUT_MS_MAX / 60_000}m.`);
     }
     return value;
   }
@@ -147,7 +147,10 @@ function readPair(pair: string, known: readonly string[]): { readonly name: stri
   const equals = pair.indexOf('=');
   const name = decode(equals === -1 ? pair : pair.slice(0, equals), '');
   if (!known.includes(name) && !EVERYWHERE.includes(name)) {
-    throw invalid('', `This route takes ${known.length === 0 ? 'no parameters' : known.join(', ')} behind the path.`);
+    throw invalid(
+      '',
+      `This route accepts ${known.length === 0 ? 'no parameters' : known.join(', ')} in the query string.`,
+    );
   }
   return { name, value: equals === -1 ? '' : decode(pair.slice(equals + 1), name) };
 }

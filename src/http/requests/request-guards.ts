@@ -26,7 +26,7 @@ export function refuseCrossSiteWrite(request: RequestHead): void {
   if (isWrite(request.method) && isFromForeignPage(request)) {
     throw new Problem(
       'CROSS_SITE',
-      'A page of another origin asked the browser for this write. If the page and the node are behind one proxy, have the proxy send X-Forwarded-Host with the port.',
+      'This write came from a page of another origin. If the page and the node are behind one proxy, have the proxy send X-Forwarded-Host with the port.',
     );
   }
 }
@@ -54,7 +54,7 @@ function requirePlainUtf8({ headers }: RequestHead): void {
 
 function requireKnownExpectation({ headers: { expect } }: RequestHead): void {
   if (expect !== undefined && !isContinueExpected(expect)) {
-    throw new Problem('EXPECTATION_FAILED', 'Only Expect: 100-continue is understood.');
+    throw new Problem('EXPECTATION_FAILED', 'Only Expect: 100-continue is supported.');
   }
 }
 

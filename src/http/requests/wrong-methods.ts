@@ -19,7 +19,7 @@ export class WrongMethods {
   addRoutes(): void {
     for (const [url, taken] of [...this.methodsOf]) {
       const allow = [...taken].sort().join(', ');
-      const problem = new HttpProblem('METHOD_NOT_ALLOWED', `This path takes ${allow}.`, ['allow', allow]);
+      const problem = new HttpProblem('METHOD_NOT_ALLOWED', `Allowed methods: ${allow}.`, ['allow', allow]);
       const method = this.instance.supportedMethods.filter((name) => !taken.has(name));
       const refuse = (_request: FastifyRequest, reply: FastifyReply): void => {
         this.refuse(reply, problem);

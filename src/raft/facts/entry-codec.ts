@@ -82,7 +82,7 @@ export function entryBytes(entry: Entry): number {
 function decodeEntry(reader: ByteReader, index: number, before: Entry['proposal']): Entry {
   const kind = kinds[reader.u8()];
   if (kind === undefined) {
-    throw new MalformedBytesError(`entry ${index} is of no known kind`);
+    throw new MalformedBytesError(`entry ${index} has an unknown type`);
   }
   const term = reader.u53();
   const timeMs = reader.u53();

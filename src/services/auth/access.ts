@@ -72,9 +72,9 @@ export function accessProblem(refusal: AccessRefusal): Problem {
   }
   const { need } = refusal;
   if ('lease' in need) {
-    const detail = `The lease ${leaseText(need.lease)} belongs to a token of another name. Nothing was changed.`;
+    const detail = `The lease ${leaseText(need.lease)} belongs to a token with a different name. Nothing was changed.`;
     return new Problem('FORBIDDEN', detail);
   }
-  const detail = `The token does not allow this; nothing was changed. This rule would: ${JSON.stringify(need)}`;
+  const detail = `The token does not allow this; nothing was changed. Required rule: ${JSON.stringify(need)}`;
   return new Problem('FORBIDDEN', detail, { members: { rule: need } });
 }

@@ -144,7 +144,7 @@ export class Authenticator {
   /** @throws Problem TOO_MANY_REQUESTS; ConsensusError. */
   private async askLeader(address: string): Promise<void> {
     if (this.failed.note(address)) {
-      throw new Problem('TOO_MANY_REQUESTS', 'Too many wrong tokens came from this address. Check the token.', {
+      throw new Problem('TOO_MANY_REQUESTS', 'Too many invalid tokens came from this address. Check the token.', {
         retryAfterSeconds: 10,
       });
     }
@@ -158,7 +158,7 @@ export class Authenticator {
     }
     await this.catchUp();
     if (this.secrets.isRootAwaited(this.store)) {
-      throw new StartingError('the new cluster has not got its root token yet');
+      throw new StartingError('the new cluster has not stored its root token yet');
     }
     this.isInformed = true;
   }

@@ -138,7 +138,7 @@ export class BackupReader {
     requireThat(this.expects !== 'nothing', 'bytes follow its end');
     if (this.expects === 'digest') {
       this.sum = new Uint8Array(this.hash.digest());
-      requireThat(equalBytes(this.sum, piece), 'its checksum is another one');
+      requireThat(equalBytes(this.sum, piece), 'its checksum does not match');
       this.expect('nothing', 0);
       return null;
     }
@@ -197,7 +197,7 @@ export class BackupReader {
 function readPreamble(preamble: Uint8Array): number {
   requireThat(
     magic.every((byte, index) => byte === preamble[index]),
-    'it is no backup of raftdb',
+    'it is not a raftdb backup',
   );
   const version = preamble[magic.length] ?? 0;
   const { plain, levelled } = backupFormats;

@@ -13,7 +13,7 @@ const problems = {
   idempotencyKeyReused: () =>
     new Problem('IDEMPOTENCY_KEY_REUSED', 'Nothing was changed. Use a new Idempotency-Key for a new request.'),
   idempotencyTableFull: () =>
-    new Problem('OVERLOADED', 'No more answers can be remembered; nothing was changed. Retry later.'),
+    new Problem('OVERLOADED', 'No more idempotency keys can be stored; nothing was changed. Retry later.'),
   quotaExceeded: ({ usedBytes, limitBytes }) => {
     const detail = `The write would exceed the quota: the store uses ${sizeText(usedBytes)} of ${sizeText(limitBytes)}. Nothing was changed. ${quotaRemedy}`;
     return new Problem('STORAGE_FULL', detail, { members: { usedBytes, limitBytes } });
@@ -22,7 +22,7 @@ const problems = {
   lockTableFull: () => new Problem('OVERLOADED', 'Too many requests wait for locks. Nothing was changed.'),
   leaseNotFound,
   leaseFull: () =>
-    new Problem('INVALID_PARAMETER', `A lease has ${keysPerLeaseMax} keys at most. Nothing was changed.`),
+    new Problem('INVALID_PARAMETER', `A lease can have at most ${keysPerLeaseMax} keys. Nothing was changed.`),
   leaseTableFull: () => new Problem('OVERLOADED', 'There are too many leases. Nothing was changed.'),
 } satisfies Partial<ResultHandlers<CommandResult['kind'], Problem>>;
 
@@ -49,7 +49,10 @@ export function lockLost(): Problem {
 }
 
 export function leaseNotFound(): Problem {
-  return new Problem('LEASE_NOT_FOUND', 'The lease has ended, or never was. Nothing was changed; ask for a new one.');
+  return new Problem(
+    'LEASE_NOT_FOUND',
+    'The lease has expired, was revoked or never existed. Nothing was changed; create a new lease.',
+  );
 }
 
 export function upgradePending({

@@ -148,7 +148,7 @@ export class KeyService {
       return { revision: this.store.revision(), lifetimeOf: this.currentLifetime };
     }
     if (revision < this.store.oldestRevision) {
-      throw revisionGone(this.store, 'history-bytes-max says how much is kept.');
+      throw revisionGone(this.store, 'history-bytes-max sets how much is kept.');
     }
     return { revision, lifetimeOf: () => null };
   }

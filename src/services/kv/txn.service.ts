@@ -25,6 +25,6 @@ export class TxnService {
 function tooLargeProblem(): Problem {
   return new Problem(
     'RESULT_TOO_LARGE',
-    `What get and list return takes at most ${transactionReadBytesMax} bytes together; nothing was changed. Read less, or list with keysOnly.`,
+    `The results of get and list must total at most ${transactionReadBytesMax} bytes; nothing was changed. Read less, or list with keysOnly.`,
   );
 }

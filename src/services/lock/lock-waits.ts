@@ -69,7 +69,7 @@ export class LockWaits implements OnModuleDestroy {
     });
     clearTimeout(timer);
     if (outcome === 'over' && this.isStopping) {
-      throw new ShuttingDownError('the node is stopping; ask for the lock at another one');
+      throw new ShuttingDownError('the node is stopping; retry the lock request on another node');
     }
     return outcome;
   }

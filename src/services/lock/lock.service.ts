@@ -148,7 +148,7 @@ export class LockService {
       const found = this.store.lockHolder(name);
       const holder =
         found && ({ name, fence: found.fence, value: JSON.parse(decodeText(found.value)) } satisfies Holder);
-      throw new Problem('LOCKED', 'Somebody else holds the lock.', { members: { holder } });
+      throw new Problem('LOCKED', 'Another client holds the lock.', { members: { holder } });
     }
     if ('kind' in outcome) {
       throw refusalProblem(outcome);

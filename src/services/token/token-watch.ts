@@ -72,7 +72,7 @@ export class TokenWatch extends Watch {
     if (rootDigest !== null && digest !== undefined && !this.isCompared) {
       this.isCompared = true;
       if (digest !== rootDigest) {
-        this.logger.warn('the cluster has another root token than --root-token-file: --root-token-reset replaces it');
+        this.logger.warn("the cluster's root token differs from --root-token-file: --root-token-reset replaces it");
       }
     }
   }

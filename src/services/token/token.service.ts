@@ -161,14 +161,14 @@ function refusal(reason: RightsRefusal): Problem {
     case 'noRoot':
       return new Problem(
         'NO_ROOT_TOKEN',
-        'Start the nodes with --root-token-file first: without a root token nobody could change rights. Nothing was changed.',
+        'Start the nodes with --root-token-file first: without a root token nobody could change permissions. Nothing was changed.',
       );
     case 'unknown':
       return new Problem('NOT_FOUND', 'No token has this id. GET /token lists all.');
     case 'root':
       return new Problem('FORBIDDEN', 'The root token comes from a file: --root-token-reset replaces it.');
     case 'full':
-      return new Problem('INVALID_PARAMETER', `There are ${tokensMax} tokens. Delete those that nobody uses.`);
+      return new Problem('INVALID_PARAMETER', `There are ${tokensMax} tokens. Revoke unused ones.`);
     case 'taken':
       return new Problem('INTERNAL', 'The new id was in use. Try again.');
   }

@@ -51,7 +51,7 @@ export class WatchBegin {
       return { revision: nowhere, withPresent: false };
     }
     if (cursor > revision) {
-      const detail = `The store has revision ${revision} only. Read the keys anew, and go on from the revision of that answer.`;
+      const detail = `The store is only at revision ${revision}. Read the keys again, and resume from the revision of that response.`;
       throw new Problem('INVALID_PARAMETER', detail);
     }
     throw this.gone();
@@ -59,6 +59,6 @@ export class WatchBegin {
 
   /** The refusal of a place that the history does not reach back to. */
   gone(): Problem {
-    return revisionGone(this.store, 'Read the keys anew, and go on from the revision of that answer.');
+    return revisionGone(this.store, 'Read the keys again, and resume from the revision of that response.');
   }
 }

@@ -344,7 +344,7 @@ const readersByByte = new Map<number, (reader: ByteReader) => Command>(
 function readCommand(reader: ByteReader, kind: number, version: number): Command {
   const read = readersByByte.get(kind);
   if (read === undefined || (version === formats.plain && kind > lastPlainKindByte)) {
-    throw new NewerFormatError(`a command is of no known kind: ${kind}`);
+    throw new NewerFormatError(`a command has an unknown type: ${kind}`);
   }
   return read(reader);
 }
@@ -386,6 +386,6 @@ function readCondition(reader: ByteReader): Condition | null {
     case conditionBytes.ifNoneMatch:
       return { kind: 'ifNoneMatch' };
     default:
-      throw new MalformedBytesError(`a condition is of no known kind: ${condition}`);
+      throw new MalformedBytesError(`a condition has an unknown type: ${condition}`);
   }
 }

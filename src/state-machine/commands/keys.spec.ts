@@ -20,7 +20,7 @@ describe('validateKey', () => {
   });
 
   test.each([
-    ['', 'at least one byte'],
+    ['', 'must not be empty'],
     ['a\0b', 'NUL'],
     ['\ud800', 'surrogate'],
     ['\udc00\ud800', 'surrogate'],

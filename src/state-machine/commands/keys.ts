@@ -8,7 +8,7 @@ const valid: KeyCheck = { kind: 'valid' };
 
 /** A key is 1 to {@link keyBytesMax} bytes of UTF-8 without NUL. All others are allowed, and none is normalised. */
 export function validateKey(key: string): KeyCheck {
-  return key === '' ? invalid('A key has at least one byte.') : validatePrefix(key);
+  return key === '' ? invalid('A key must not be empty.') : validatePrefix(key);
 }
 
 /** A prefix follows the rules of a key but may be empty: every key begins with the empty prefix. */
@@ -17,11 +17,11 @@ export function validatePrefix(prefix: string): KeyCheck {
   for (let index = 0; index < prefix.length; index += 1) {
     const unit = prefix.charCodeAt(index);
     if (unit === 0) {
-      return invalid('A key holds no NUL.');
+      return invalid('A key must not contain NUL.');
     }
     if (isSurrogate(unit)) {
       if (!isPair(unit, prefix.charCodeAt(index + 1))) {
-        return invalid('A key is well-formed Unicode: a surrogate stands in a pair.');
+        return invalid('A key must be well-formed Unicode, without unpaired surrogates.');
       }
       index += 1;
       bytes += 4;
@@ -29,7 +29,7 @@ export function validatePrefix(prefix: string): KeyCheck {
       bytes += unit < 0x80 ? 1 : unit < 0x800 ? 2 : 3;
     }
     if (bytes > keyBytesMax) {
-      return invalid(`A key has at most ${keyBytesMax} bytes of UTF-8.`);
+      return invalid(`A key must be at most ${keyBytesMax} bytes of UTF-8.`);
     }
   }
   return valid;
@@ -42,7 +42,7 @@ const holderSuffixBytes = 15;
 export function validateLockName(name: string): KeyCheck {
   const check = validateKey(name);
   const isLong = check.kind === 'valid' && validatePrefix(name + '/'.repeat(holderSuffixBytes)).kind === 'invalid';
-  return isLong ? invalid(`The name of a lock has at most ${keyBytesMax - holderSuffixBytes} bytes of UTF-8.`) : check;
+  return isLong ? invalid(`A lock name must be at most ${keyBytesMax - holderSuffixBytes} bytes of UTF-8.`) : check;
 }
 
 function invalid(reason: string): KeyCheck {

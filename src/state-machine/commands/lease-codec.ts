@@ -44,7 +44,7 @@ export function readLeaseCommand(reader: ByteReader): LeaseCommand {
     case leaseStepBytes.expire:
       return { kind: 'lease', step: 'expire' };
     default:
-      throw new NewerFormatError(`a step of a lease is of no known kind: ${step}`);
+      throw new NewerFormatError(`a step of a lease has an unknown type: ${step}`);
   }
 }
 
@@ -66,7 +66,7 @@ export function readLifetime(reader: ByteReader): Lifetime {
     case lifetimeBytes.ttl:
       return { ttlMs: readTtl(reader) };
     default:
-      throw new NewerFormatError(`a lifetime is of no known kind: ${kind}`);
+      throw new NewerFormatError(`a lifetime has an unknown type: ${kind}`);
   }
 }
 

@@ -64,7 +64,7 @@ export function readLockCommand(reader: ByteReader): LockCommand {
     case lockStepBytes.release:
       return { kind: 'lock', step: 'release', name: readLockName(reader), fence: reader.u53() };
     default:
-      throw new NewerFormatError(`a step at a lock is of no known kind: ${step}`);
+      throw new NewerFormatError(`a step at a lock has an unknown type: ${step}`);
   }
 }
 

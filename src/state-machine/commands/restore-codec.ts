@@ -40,7 +40,7 @@ export function readRestoreCommand(reader: ByteReader): RestoreCommand {
   const step = reader.u8();
   const id = reader.text();
   if (!isRestoreId(id)) {
-    throw new MalformedBytesError('the id of a restore is not one');
+    throw new MalformedBytesError('the id of a restore is invalid');
   }
   const base = { kind: 'restore', id } as const;
   switch (step) {

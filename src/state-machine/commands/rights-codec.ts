@@ -63,7 +63,7 @@ export function readRightsCommand(reader: ByteReader): RightsCommand {
     case stepBytes.expire:
       return { kind: 'rights', step: 'expire', nowMs: reader.u53() };
     default:
-      throw new NewerFormatError(`a change of rights is of no known kind: ${step}`);
+      throw new NewerFormatError(`a change of rights has an unknown type: ${step}`);
   }
 }
 
@@ -82,7 +82,7 @@ export function writeToken(writer: ByteWriter, { id, name, digest, endsMs, rules
 /** @throws MalformedBytesError, NewerFormatError. */
 export function readToken(reader: ByteReader): Token {
   const [id, name, digest, endsMs] = [readTokenId(reader), reader.text(), readDigest(reader), reader.u53()];
-  requireThat(isVisibleAscii(name, tokenTextLengthMax), 'the name of a token is not one');
+  requireThat(isVisibleAscii(name, tokenTextLengthMax), 'the name of a token is invalid');
   return { id, name, digest, endsMs: endsMs === 0 ? null : endsMs, rules: readRules(reader) };
 }
 
@@ -114,7 +114,7 @@ function readRule(reader: ByteReader): Rule {
     case accessBytes.write:
       return readScope(reader, 'write');
     default:
-      throw new NewerFormatError(`a rule is of no known kind: ${byte}`);
+      throw new NewerFormatError(`a rule has an unknown type: ${byte}`);
   }
 }
 
@@ -126,19 +126,19 @@ function readScope(reader: ByteReader, access: Access): Rule {
     case scopeBytes.prefix:
       return { access, prefix: requireValid(reader.text(), validatePrefix) };
     default:
-      throw new NewerFormatError(`the scope of a rule is of no known kind: ${byte}`);
+      throw new NewerFormatError(`the scope of a rule has an unknown type: ${byte}`);
   }
 }
 
 function readTokenId(reader: ByteReader): string {
   const id = reader.text();
-  requireThat(tokenId.test(id), 'the id of a token is not one');
+  requireThat(tokenId.test(id), 'the id of a token is invalid');
   return id;
 }
 
 function readDigest(reader: ByteReader): string {
   const digest = reader.text();
-  requireThat(digestForm.test(digest), 'the digest of a secret is not one');
+  requireThat(digestForm.test(digest), 'the digest of a secret is invalid');
   return digest;
 }
 

@@ -143,7 +143,7 @@ class TransactionReader {
       case operationBytes.txn:
         return { op: 'txn', ...this.read(depth + 1) };
       default:
-        throw new NewerFormatError(`an operation of a transaction is of no known kind: ${kind}`);
+        throw new NewerFormatError(`an operation of a transaction has an unknown type: ${kind}`);
     }
   }
 }
@@ -152,7 +152,7 @@ class TransactionReader {
 function knownOf<Item>(list: readonly Item[], byte: number): Item {
   const item = list[byte];
   if (item === undefined) {
-    throw new NewerFormatError(`a condition of a transaction is of no known kind: ${byte}`);
+    throw new NewerFormatError(`a condition of a transaction has an unknown type: ${byte}`);
   }
   return item;
 }

@@ -152,7 +152,7 @@ export function readChange(
   const nameStart = offset + nameOffset + 1;
   const tokenName = nameStart === recordStart ? '' : readName(bytes, nameStart, recordStart);
   if (kind < changeKinds.created || kind > changeKinds.revoked || !areSafe(revision, timeMs)) {
-    throw new MalformedBytesError('a change is not one');
+    throw new MalformedBytesError('a change is invalid');
   }
   if (kind === changeKinds.created) {
     const end = recordStart + lengthBytes + view.getUint32(recordStart);

@@ -116,7 +116,7 @@ export class RecordReader implements KeyRecord {
       throw new MalformedBytesError('revisions are not in order');
     }
     if (this.version < 1 || this.version > this.modRevision - this.createRevision + 1) {
-      throw new MalformedBytesError('a version is not one');
+      throw new MalformedBytesError('a version is invalid');
     }
   }
 

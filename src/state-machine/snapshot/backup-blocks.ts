@@ -81,6 +81,6 @@ function requireJson(value: Uint8Array): void {
   requireUtf8(value);
   const scanned = scanValue(value, { depthMax: valueDepthMax });
   if (scanned.kind !== 'value' || scanned.value.length !== value.length) {
-    throw new MalformedBytesError('a value is no JSON text');
+    throw new MalformedBytesError('a value is not valid JSON');
   }
 }

@@ -90,7 +90,7 @@ export class SnapshotReader {
     requireThat((this.tokenCount !== null) === this.state.hasRights, 'the rights are missing');
     requireThat((this.tokenCount ?? 0) === this.state.rights.size, 'tokens are missing');
     requireThat((this.state.staging?.map.keyCount ?? 0) === this.stagedCount, 'staged keys are missing');
-    requireThat(this.state.checksum() === totals.checksum, 'the checksum is another one');
+    requireThat(this.state.checksum() === totals.checksum, 'the checksum does not match');
     this.phase = 'open';
   }
 
@@ -184,7 +184,7 @@ export class SnapshotReader {
           this.state.rights = this.state.rights.with(readToken(page));
         };
       default:
-        throw new NewerFormatError(`a snapshot has a page of no known kind: ${kind}`);
+        throw new NewerFormatError(`a snapshot has a page of an unknown type: ${kind}`);
     }
   }
 
@@ -284,7 +284,7 @@ export class SnapshotReader {
     requireThat(keys.keyCount === totals.keyCount, 'an idempotency entry precedes a key');
     const key = page.text();
     const fingerprint = page.text();
-    requireThat(isRememberedKey(key) && isFingerprint(fingerprint), 'an idempotency key or fingerprint is not one');
+    requireThat(isRememberedKey(key) && isFingerprint(fingerprint), 'an idempotency key or fingerprint is invalid');
     const untilMs = page.u53();
     const result = this.readResult(page);
     requireThat(idempotency.append({ key, fingerprint, untilMs, result }), 'idempotency entries are not in order');
@@ -293,7 +293,7 @@ export class SnapshotReader {
   private readStaging(page: ByteReader): void {
     requireThat(this.state.staging === null && this.totals !== null, 'a restore precedes the header or another one');
     const id = page.text();
-    requireThat(isRestoreId(id), 'the id of a restore is not one');
+    requireThat(isRestoreId(id), 'the id of a restore is invalid');
     const [backupRevision, targetRevision] = [page.u53(), page.u53()];
     requireThat(backupRevision < targetRevision, 'the revision of a restore is not above that of its backup');
     const position = { id, backupRevision, targetRevision, untilMs: page.u53(), nextChunk: page.u53() };
@@ -320,7 +320,7 @@ export class SnapshotReader {
         return { kind: 'transaction', revision, succeeded, results: hasResults ? page.block().slice() : null };
       }
       default:
-        throw new MalformedBytesError(`a result is of no known kind: ${kind}`);
+        throw new MalformedBytesError(`a result has an unknown type: ${kind}`);
     }
   }
 }

@@ -7,7 +7,7 @@ export const safeInteger: ValueTransformer = {
   from: (value: unknown): number => {
     const number = Number(value);
     if (!Number.isSafeInteger(number)) {
-      throw corrupt(`a column holds ${String(value)}, which is no index, term or time`);
+      throw corrupt(`a column holds ${String(value)}, which is not a valid index, term or time`);
     }
     return number;
   },

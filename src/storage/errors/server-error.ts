@@ -50,8 +50,8 @@ const serverAdvice: Partial<Record<StorageErrorCode, string>> = {
   FULL: 'no space is left at the Postgres server; free some',
   DISCONNECTED: 'the Postgres server cannot be reached',
   LOCKED: 'another process holds a lock in the schema of this node; stop it',
-  UNUSABLE: 'Postgres refuses this node; look at --postgres-url, the role and its rights',
-  IO: 'the Postgres server failed; look at its log, then start the node again',
+  UNUSABLE: 'Postgres refuses this node; check --postgres-url, the role and its privileges',
+  IO: 'the Postgres server failed; check its log, then start the node again',
 };
 
 /**

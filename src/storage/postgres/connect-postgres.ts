@@ -152,7 +152,7 @@ async function useSchema(
 ): Promise<void> {
   if (!(await schemaExists(runner, schema))) {
     if (mustExist) {
-      throw new StorageError('UNUSABLE', `there is no schema ${schema}; name that of the node`);
+      throw new StorageError('UNUSABLE', `there is no schema ${schema}; specify the schema of the node`);
     }
     await makeSchema(runner, schema);
   }

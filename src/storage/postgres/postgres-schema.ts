@@ -35,8 +35,8 @@ export async function makeSchema(connection: Connection, schema: string): Promis
   if (other !== undefined) {
     throw new StorageError(
       'UNUSABLE',
-      `there is no schema ${JSON.stringify(schema)}, but ${JSON.stringify(other.name)} holds the data of a node; name ` +
-        'that one by --postgres-schema, or make the other one first where both are meant',
+      `there is no schema ${JSON.stringify(schema)}, but ${JSON.stringify(other.name)} holds the data of a node; ` +
+        'select it with --postgres-schema, or create the other one first if you want both',
     );
   }
   await connection.query(`CREATE SCHEMA IF NOT EXISTS ${quoted(schema)}`);
@@ -54,7 +54,7 @@ export async function enterSchema(dataSource: DataSource, runner: QueryRunner, s
   if (rows[0]?.name !== schema) {
     throw new StorageError(
       'UNUSABLE',
-      `Postgres does not let this role use the schema ${schema}; look at its rights, or name another one`,
+      `Postgres does not let this role use the schema ${schema}; check its privileges, or use another schema`,
     );
   }
   Object.assign(dataSource.driver, { schema, searchSchema: schema } satisfies Partial<PostgresDriver>);

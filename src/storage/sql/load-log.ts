@@ -75,7 +75,7 @@ function requireNext(lastIndex: LogIndex, row: LogBatchEntity, batch: EntryBatch
     row.entryCount > 0 &&
     row.byteLength === batch.payload.length;
   if (!isWhole) {
-    throw corrupt(`the entries from ${batch.firstIndex} to ${batch.lastIndex} are not whole`);
+    throw corrupt(`the entries from ${batch.firstIndex} to ${batch.lastIndex} are incomplete`);
   }
   requireChecksum(batch);
 }

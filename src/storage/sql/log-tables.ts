@@ -80,7 +80,7 @@ export class LogTables {
       const position = await loadLog(this.session, take);
       requireKept(this.known, position);
       if (found === null && (position.hardState !== null || position.lastIndex > 0)) {
-        throw corrupt('the log does not say whose it is');
+        throw corrupt('the log has no node identity');
       }
       await approve({ instanceId: found?.instanceId ?? null, base: position.base });
       const identity = await this.countStart(found, nodeId);
@@ -245,11 +245,11 @@ function requireOwner(found: NodeIdentityEntity | null, nodeId: NodeId): void {
   if (found === null) {
     return;
   }
-  requireRowChecksum(found.checksum, identityChecksum(found), 'the row that says whose the data are');
+  requireRowChecksum(found.checksum, identityChecksum(found), 'the node identity row');
   if (found.nodeId !== nodeId) {
     throw new StorageError(
       'FOREIGN',
-      `the data belong to node ${found.nodeId}, not to ${nodeId}; start that node, or name another data directory`,
+      `the data belong to node ${found.nodeId}, not to ${nodeId}; start that node, or use another data directory`,
     );
   }
 }
@@ -269,6 +269,6 @@ function requireKept(known: readonly LogPosition[], found: LogPosition): void {
       hardState?.commitIndex ?? 0,
     ]);
   if (known.length > 0 && !known.some((position) => place(position) === place(found))) {
-    throw corrupt(`the log ends at entry ${found.lastIndex}, and something else had been stored for good`);
+    throw corrupt(`the log ends at entry ${found.lastIndex}, which differs from what was durably stored`);
   }
 }

@@ -67,7 +67,7 @@ export class SnapshotTables {
     });
     const newest = await this.latest();
     if ((newest?.lastIncludedIndex ?? 0) < base.index) {
-      throw corrupt(`the log begins after entry ${base.index} and no whole snapshot holds what came before`);
+      throw corrupt(`the log begins after entry ${base.index} and no intact snapshot holds what came before`);
     }
   }
 
@@ -106,7 +106,7 @@ export class SnapshotTables {
       }
     }
     if (this.damaged.size > 0) {
-      throw corrupt('no snapshot is whole');
+      throw corrupt('no snapshot is intact');
     }
     return null;
   }
@@ -253,7 +253,7 @@ export class SnapshotTables {
       await setImmediate();
     }
     if (bytes !== row.byteCount) {
-      throw corrupt(`the snapshot at entry ${row.lastIncludedIndex} is not whole`);
+      throw corrupt(`the snapshot at entry ${row.lastIncludedIndex} is incomplete`);
     }
     await this.onVerification({ kind: 'end' });
   }

@@ -82,7 +82,7 @@ export function makeLevel(directory: string): void {
 function requireWritable(directory: string, warn: (message: string) => void): void {
   const stats = statSync(directory);
   if (!stats.isDirectory()) {
-    throw new StorageError('UNUSABLE', `${directory} is no directory; name another data directory`);
+    throw new StorageError('UNUSABLE', `${directory} is not a directory; use another data directory`);
   }
   accessSync(directory, constants.R_OK | constants.W_OK | constants.X_OK);
   if (hasModes && (stats.mode & writableByAll) !== 0) {

@@ -73,7 +73,7 @@ export class SqliteSession extends SqlSession<SqliteConnection> {
     if (journalMode !== 'wal' || lockingMode !== 'exclusive' || Number(synchronous) < synchronousFull) {
       throw new StorageError(
         'UNUSABLE',
-        `SQLite would not keep commits over a crash (journal_mode=${String(journalMode)}, locking_mode=${String(lockingMode)}, synchronous=${String(synchronous)}); keep the data on a local file system`,
+        `SQLite could lose commits in a crash (journal_mode=${String(journalMode)}, locking_mode=${String(lockingMode)}, synchronous=${String(synchronous)}); keep the data on a local file system`,
       );
     }
   }
@@ -83,7 +83,7 @@ export class SqliteSession extends SqlSession<SqliteConnection> {
     const level = durable ? synchronousFull : synchronousFull - 1;
     this.connection.pragma(`synchronous = ${level}`);
     if (readValue(this.connection, 'PRAGMA synchronous') !== level) {
-      throw new StorageError('UNUSABLE', `SQLite does not take synchronous=${level}`);
+      throw new StorageError('UNUSABLE', `SQLite does not accept synchronous=${level}`);
     }
     return Promise.resolve();
   }

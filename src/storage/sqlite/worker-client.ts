@@ -75,7 +75,7 @@ export class WorkerClient extends StorageClient {
     });
     worker.on('exit', (code) => {
       if (this.worker === worker) {
-        this.lose(new StorageError('IO', `the storage worker ended by itself (exit code ${code})`));
+        this.lose(new StorageError('IO', `the storage worker exited unexpectedly (exit code ${code})`));
       }
     });
     return worker;

@@ -110,7 +110,7 @@ export class PeerClient {
     const reason = endText(end);
     this.publish('down', reason);
     if (this.isAwaited(end)) {
-      this.log.onChange('log', `peer ${this.name} does not take part yet: ${reason}`, {
+      this.log.onChange('log', `peer ${this.name} is not ready yet: ${reason}`, {
         subject: 'peer',
         state: 'awaited',
       });

@@ -85,7 +85,7 @@ export function encodeRefusal(reason: RefusalReason): Uint8Array {
 export function decodeGreeting(bytes: Uint8Array, own: ProtocolVersions = ownVersions): Greeting {
   const reader = new ByteReader(bytes);
   if (reader.u32() !== magic) {
-    throw new MalformedBytesError('not the greeting of a peer');
+    throw new MalformedBytesError('not a peer handshake');
   }
   const kind = reader.u8();
   const versions = { min: reader.u8(), max: reader.u8() };
@@ -93,7 +93,7 @@ export function decodeGreeting(bytes: Uint8Array, own: ProtocolVersions = ownVer
     return { kind: 'refusal', reason: refusalReasons[reader.u8()] ?? 'protocolVersion' };
   }
   if (kind !== kindHello || versions.min > versions.max) {
-    throw new MalformedBytesError('not the greeting of a peer');
+    throw new MalformedBytesError('not a peer handshake');
   }
   if (versions.min > own.max || versions.max < own.min) {
     return { kind: 'otherVersion', versions };
@@ -139,7 +139,7 @@ function readHello(reader: ByteReader, versions: ProtocolVersions): Hello {
   const toInstanceId = readText(reader, nameBytesMax);
   const channel = channels[reader.u8()];
   if (channel === undefined) {
-    throw new MalformedBytesError('the channel is of no known kind');
+    throw new MalformedBytesError('the channel has an unknown type');
   }
   return {
     versions,

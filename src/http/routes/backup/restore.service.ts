@@ -141,7 +141,7 @@ export class RestoreService {
     if (level > this.raft.level) {
       throw new Problem(
         'UPGRADE_PENDING',
-        `The backup is of a cluster at level ${level}, this one is at level ${this.raft.level}; nothing was changed. POST /cluster/level raises it once all members run the same program.`,
+        `The backup is from a cluster at level ${level}, this one is at level ${this.raft.level}; nothing was changed. POST /cluster/level raises it once all members run the same version.`,
       );
     }
   }
@@ -233,10 +233,10 @@ function sentence(text: string): string {
 /** @param pauseMs - Milliseconds that a client may send nothing. */
 async function nextWithin(pieces: AsyncIterator<unknown>, pauseMs: number): Promise<IteratorResult<unknown, unknown>> {
   const next = await withinTime(pieces.next(), pauseMs).catch(() => {
-    throw new Problem('BAD_REQUEST', 'The body ended early. Send it whole.');
+    throw new Problem('BAD_REQUEST', 'The body is truncated. Send the complete body.');
   });
   if (next === null) {
-    throw new Problem('REQUEST_TIMEOUT', 'No more of the body arrived for too long; nothing was changed.');
+    throw new Problem('REQUEST_TIMEOUT', 'Timed out waiting for the rest of the body; nothing was changed.');
   }
   return next;
 }

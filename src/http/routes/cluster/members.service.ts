@@ -63,7 +63,10 @@ export class MembersService {
       return redirect;
     }
     if (this.membersFile.hasNoPlaceFor(id) && !this.raft.status().configuration.knows(id, instanceId ?? '')) {
-      throw new Problem('NOT_WANTED', `${this.membersFile.count ?? 0} members are wanted; nothing was changed.`);
+      throw new Problem(
+        'NOT_WANTED',
+        `The configured cluster size is ${this.membersFile.count ?? 0}; nothing was changed.`,
+      );
     }
     if (!request.isMember) {
       await this.requireAdmin(request, deadline);
@@ -274,7 +277,7 @@ async function forwardChange(
   } catch {
     throw new Problem(
       'OUTCOME_UNKNOWN',
-      'The leader did not answer: the members may or may not have changed. GET /cluster shows the members.',
+      'The leader did not respond: the members may or may not have changed. GET /cluster shows the members.',
     );
   }
 }

@@ -68,7 +68,7 @@ function storageCheck({ failure, phase, isStorageStalled }: RaftStatus, doesAnsw
   if (isStorageStalled) {
     return check('storage', false, { ok: '', failed: 'stalled' });
   }
-  return check('storage', doesAnswer || phase === 'starting', { ok: 'works', failed: 'does not answer' });
+  return check('storage', doesAnswer || phase === 'starting', { ok: 'works', failed: 'not responding' });
 }
 
 /** A node that does not know of any committed entry does not know how far it lags. */
@@ -94,7 +94,7 @@ function membershipCheck(status: RaftStatus, isLeaving: boolean): HealthCheck {
     return check('membership', false, { ok: '', failed: 'not confirmed by a leader yet' });
   }
   const isWaiting = member.role === 'learner' && member.promote;
-  return check('membership', !isWaiting, { ok: member.role, failed: 'learner that waits for its promotion' });
+  return check('membership', !isWaiting, { ok: member.role, failed: 'learner awaiting promotion' });
 }
 
 function check(name: string, ok: boolean, texts: { readonly ok: string; readonly failed: string }): HealthCheck {

@@ -91,7 +91,10 @@ export class Preconditions implements Precondition {
   /** The problem if they do not hold. @param modRevision - Of the key; null if it does not exist. */
   failure(modRevision: number | null): Problem {
     if (modRevision === null) {
-      return new Problem('CONDITION_FAILED', 'The key does not exist; nothing was changed. Read it again and decide.');
+      return new Problem(
+        'CONDITION_FAILED',
+        'The key does not exist; nothing was changed. Read it again before retrying.',
+      );
     }
     const tag = entityTag(modRevision);
     return new HttpProblem('CONDITION_FAILED', this.reason(modRevision, tag), ['etag', tag]);
@@ -99,11 +102,11 @@ export class Preconditions implements Precondition {
 
   private reason(modRevision: number, tag: string): string {
     if (this.match?.weak.includes(modRevision) === true) {
-      return `If-Match never matches a weak tag, and W/${tag} is one: a proxy that compresses answers puts W/ before it. Nothing was changed; send ${tag}.`;
+      return `If-Match never matches a weak tag, and W/${tag} is one: a proxy that compresses responses puts W/ before it. Nothing was changed; send ${tag}.`;
     }
     return this.noneMatch?.isAny === true
       ? `The key exists, with revision ${modRevision}; nothing was changed.`
-      : `The key has revision ${modRevision}; nothing was changed. Read it again and decide.`;
+      : `The key has revision ${modRevision}; nothing was changed. Read it again before retrying.`;
   }
 }
 
@@ -115,7 +118,7 @@ export class Preconditions implements Precondition {
  */
 export function refuseCondition(request: ApiRequest, remedy = 'use PUT or DELETE /key/{path}'): void {
   if (request.headers['if-match'] !== undefined || request.headers['if-none-match'] !== undefined) {
-    throw new Problem('INVALID_PARAMETER', `If-Match and If-None-Match go with one key: ${remedy}.`);
+    throw new Problem('INVALID_PARAMETER', `If-Match and If-None-Match apply to a single key: ${remedy}.`);
   }
 }
 
@@ -127,7 +130,7 @@ function tagList(name: string, header: string | undefined): TagList | null {
     return { isAny: true, strong: [], weak: [] };
   }
   if (!ENTITY_TAGS.test(header)) {
-    throw new Problem('INVALID_PARAMETER', `Give ${name} entity tags in quotes, as a read returned them: "41". Or *.`);
+    throw new Problem('INVALID_PARAMETER', `${name} must be * or quoted entity tags, such as "41".`);
   }
   const tags = [...header.matchAll(ENTITY_TAG)].map(([, weak, tag = '']) => ({
     isWeak: weak !== undefined,

@@ -80,7 +80,7 @@ export class KeyController {
     refuseCondition(request);
     const prefix = checkedPrefix(request.query.text('prefix') ?? '');
     if (prefix === '') {
-      throw new Problem('INVALID_PARAMETER', 'Give the prefix of the keys to delete; the empty one is refused.');
+      throw new Problem('INVALID_PARAMETER', 'A non-empty prefix is required.');
     }
     return this.write(request, severalKeys, (options) => this.keys.deletePrefix(request, prefix, options));
   }

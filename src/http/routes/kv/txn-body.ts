@@ -95,7 +95,7 @@ class TransactionReader {
 
   read(fields: Fields, depth: number): Transaction {
     if (depth > transactionDepthMax) {
-      throw problemAt(fields.place, `Transactions are nested ${transactionDepthMax} deep at most. Flatten them.`);
+      throw problemAt(fields.place, `Transactions can be nested at most ${transactionDepthMax} deep. Flatten them.`);
     }
     const operations = (part: Part): readonly Operation[] =>
       elementsOf(part).map((element) => this.operation(element, depth));
@@ -109,7 +109,7 @@ class TransactionReader {
   private condition(part: Part): TransactionCondition {
     this.conditionCount += 1;
     if (this.conditionCount > transactionConditionsMax) {
-      throw problemAt(part.place, `A transaction has ${transactionConditionsMax} conditions at most. Send fewer.`);
+      throw problemAt(part.place, `A transaction can have at most ${transactionConditionsMax} conditions.`);
     }
     const fields = Fields.of(part);
     if (fields.has('lock')) {
@@ -119,7 +119,7 @@ class TransactionReader {
     const key = fields.required('key', keyOf);
     const [field, ...others] = subjects.filter((name) => fields.has(name));
     if (field === undefined || others.length > 0) {
-      throw problemAt(part.place, `A condition is about one thing. Send one of ${subjects.join(', ')}.`);
+      throw problemAt(part.place, `A condition must have exactly one of ${subjects.join(', ')}.`);
     }
     const is = fields.optional('is', comparisonOf, '=');
     return field === 'exists' || field === 'value' || field === 'lease'
@@ -130,7 +130,7 @@ class TransactionReader {
   /** A condition on what has no size. */
   private equality(part: Part, { fields, key, field, is }: Equality): TransactionCondition {
     if (is === '<' || is === '>') {
-      throw problemAt(`${part.place}.is`, `Only revisions and versions are compared by size. Send "=" or "!=".`);
+      throw problemAt(`${part.place}.is`, 'Only revisions and versions support "<" and ">". Use "=" or "!=".');
     }
     if (field === 'value') {
       return { key, field, is, value: fields.required(field, (value) => this.value(value)) };
@@ -146,7 +146,7 @@ class TransactionReader {
   private operation(part: Part, depth: number): Operation {
     this.operationCount += 1;
     if (this.operationCount > transactionOperationsMax) {
-      const detail = `A transaction has ${transactionOperationsMax} operations at most, inner ones included. Send fewer.`;
+      const detail = `A transaction can have at most ${transactionOperationsMax} operations, including nested ones.`;
       throw problemAt(part.place, detail);
     }
     const fields = Fields.of(part);
@@ -196,7 +196,7 @@ function lockConditionOf(fields: Fields): TransactionCondition {
 
 function lifetimeIn(fields: Fields): { readonly lifetime?: Lifetime } {
   if (fields.has('ttl') && fields.has('lease')) {
-    throw problemAt(fields.place, 'A key goes with its lease or after its ttl. Send one of them.');
+    throw problemAt(fields.place, 'Specify either ttl or lease, not both.');
   }
   if (fields.has('ttl')) {
     const ttlMs = fields.required('ttl', (part) => checkedAt(part.place, () => parseTtl(textOrEmpty(part))));
@@ -227,7 +227,7 @@ function prefixOf(part: Part): string {
 function deletedPrefixOf(part: Part): string {
   const prefix = prefixOf(part);
   if (prefix === '') {
-    throw problemAt(part.place, 'Send the prefix of the keys to delete; the empty one is refused.');
+    throw problemAt(part.place, 'A non-empty prefix is required.');
   }
   return prefix;
 }

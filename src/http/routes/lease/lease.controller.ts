@@ -46,7 +46,7 @@ export class LeaseController {
   async keepAlive(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<Answer> {
     const lease = parseLease(id);
     if (request.body.length > 0) {
-      readJsonBody(request.body, { schema: noBodySchema, hint: 'without members: a lease keeps its ttl' });
+      readJsonBody(request.body, { schema: noBodySchema, hint: 'without fields: a lease keeps its ttl' });
     }
     return jsonAnswer(await this.leases.keepAlive(request, lease));
   }

@@ -4,7 +4,7 @@ import { z } from 'zod';
 export const leaseBodySchema = z
   .strictObject({
     ttl: z
-      .string({ error: 'Give it with its unit, such as "30s".' })
+      .string({ error: 'must be a duration with a unit, such as "30s"' })
       .meta({ description: 'Time to live, with a unit: from `1s` to `365d`.' }),
   })
   .meta({ id: 'LeaseRequest', examples: [{ ttl: '30s' }] });

@@ -16,7 +16,7 @@ export function lockBodyOf(body: Uint8Array): Pick<LockRequest, 'lease' | 'ttlMs
   const fields = Fields.of(rootOf(body, outline));
   fields.requireOnly(['ttl', 'lease', 'value']);
   if (fields.has('ttl') === fields.has('lease')) {
-    throw problemAt('', 'Send ttl such as {"ttl": "30s"}, or a lease that you have.');
+    throw problemAt('', 'Specify a ttl, such as {"ttl": "30s"}, or an existing lease.');
   }
   const value = fields.optional('value', valueOf, noValue);
   requireSize(value, VALUE_BYTES_MAX);

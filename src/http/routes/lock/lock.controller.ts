@@ -50,7 +50,7 @@ export class LockController {
     const lock = checkedLockName(request.rest);
     const fence = request.query.revision('fence');
     if (fence === null) {
-      throw new Problem('INVALID_PARAMETER', 'Give the fence that came with the lock.');
+      throw new Problem('INVALID_PARAMETER', 'Specify the fence that was returned with the lock.');
     }
     return jsonAnswer(await this.locks.release(request, { lock, fence }, this.idempotencyOf(request, lock)));
   }

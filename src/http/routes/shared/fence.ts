@@ -12,7 +12,7 @@ export function fenceOf({ query }: Pick<ApiRequest, 'query'>): Fence | undefined
     return undefined;
   }
   if (lock === null || fence === null) {
-    throw new Problem('INVALID_PARAMETER', 'A write under a lock names both: lock, and the fence that came with it.');
+    throw new Problem('INVALID_PARAMETER', 'lock and fence must be specified together.');
   }
   return { lock: checkedLockName(lock), fence };
 }

@@ -29,7 +29,7 @@ export function rootOf(body: Uint8Array, options: JsonOutlineOptions): Part {
     case 'outline':
       return { place: '', part: scanned.root };
     case 'duplicateKey':
-      throw problemAt(placeOf(scanned.path), 'The object has it twice. Send it once.', 'INVALID_JSON');
+      throw problemAt(placeOf(scanned.path), 'This field occurs twice. Send it once.', 'INVALID_JSON');
     case 'tooDeep':
       throw problemAt(placeOf(scanned.path), faultText(body, scanned), 'INVALID_JSON');
     case 'notJson':
@@ -60,7 +60,7 @@ export class Fields {
   requireOnly(names: readonly string[]): void {
     for (const name of this.members.keys()) {
       if (!names.includes(name)) {
-        throw problemAt(placeIn(this.place, name), `There is no such member here. Known are ${names.join(', ')}.`);
+        throw problemAt(placeIn(this.place, name), `Unknown field. Valid fields: ${names.join(', ')}.`);
       }
     }
   }
@@ -69,7 +69,7 @@ export class Fields {
   required<Value>(name: string, read: (part: Part) => Value): Value {
     const part = this.members.get(name);
     if (part === undefined) {
-      throw problemAt(placeIn(this.place, name), 'It is missing. Send it.');
+      throw problemAt(placeIn(this.place, name), 'This required field is missing.');
     }
     return read({ place: placeIn(this.place, name), part });
   }
@@ -106,7 +106,7 @@ export function textOrEmpty(part: Part): string {
 export function textOf(part: Part): string {
   const value = valueOf(part);
   if (value[0] !== quote) {
-    throw problemAt(part.place, 'Send a text in quotes.');
+    throw problemAt(part.place, 'Send a string in quotes.');
   }
   return decodeString(value);
 }
@@ -126,7 +126,7 @@ export function wholeNumber({ min, max }: { readonly min: number; readonly max: 
     const text = scalarOf(part);
     const number = /^\d+$/.test(text) ? Number(text) : NaN;
     if (!(number >= min && number <= max)) {
-      throw problemAt(part.place, `Send a whole number from ${min} to ${max}, without a point or an exponent.`);
+      throw problemAt(part.place, `Send an integer from ${min} to ${max}, without a decimal point or an exponent.`);
     }
     return number;
   };

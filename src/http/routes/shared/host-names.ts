@@ -45,7 +45,7 @@ export class HostNames {
     } else if (this.isLocal || isFromBrowser(headers)) {
       throw new Problem(
         'MISDIRECTED',
-        'No member has the host name of this request: a foreign page may have made it up. Ask by the address of the node, or name the host in --http-hosts. Nothing was changed.',
+        'The Host header matches no member, which may indicate DNS rebinding. Use the address of the node, or add the host to --http-hosts. Nothing was changed.',
       );
     }
   }

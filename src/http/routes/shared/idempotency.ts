@@ -37,7 +37,7 @@ function wantedRetentionMs({ headers }: Fingerprinted): number | null {
   const text = headers[retentionHeader];
   const retentionMs = typeof text === 'string' ? durationMs(text.trim()) : null;
   if (text !== undefined && (retentionMs === null || retentionMs === 0)) {
-    throw new Problem('INVALID_PARAMETER', 'Idempotency-Retention is a time with its unit, such as 30s.');
+    throw new Problem('INVALID_PARAMETER', 'Idempotency-Retention must be a duration with a unit, such as 30s.');
   }
   return retentionMs;
 }

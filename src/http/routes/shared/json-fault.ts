@@ -5,13 +5,13 @@ import { decodeText } from '../../../lib/bytes.js';
 const causes: readonly (readonly [begins: RegExp, cause: string])[] = [
   [/^[\u201c-\u201f\u2018-\u201b\u00ab\u00bb]/, 'a typographic quote. JSON takes the straight quote "'],
   [/^'/, 'a single quote. JSON takes the double quote "'],
-  [/^[}\]]/, 'a bracket that closes too early: a value is missing, or a comma stands before it'],
+  [/^[}\]]/, 'a bracket that closes too early: a value is missing, or there is a trailing comma'],
   [/^(\/[/*]|#)/, 'a comment. JSON has none'],
-  [/^(NaN|[+-]?Infinity|undefined|None)\b/, 'a word that JSON does not know. Send null, or a text in quotes'],
+  [/^(NaN|[+-]?Infinity|undefined|None)\b/, 'an unknown literal. Send null, or a quoted string'],
   [/^(True|False)\b/, 'a word that JSON writes in lower case'],
-  [/^[+.0-9]/, 'a number in a form that JSON does not know: 0.5 and 5, not .5, +5 or 05'],
-  [/^[\p{L}_$]/u, 'a text without quotes. A text needs quotes of its own, inside those of the shell: -d \'"hello"\''],
-  [/^"/, 'a quote that JSON does not expect: a comma or a colon is missing, or a line break stands in a text'],
+  [/^[+.0-9]/, 'an invalid number: write 0.5 and 5, not .5, +5 or 05'],
+  [/^[\p{L}_$]/u, 'an unquoted string. A string needs quotes of its own, inside those of the shell: -d \'"hello"\''],
+  [/^"/, 'an unexpected quote: a comma or a colon is missing, or a string contains a line break'],
 ];
 
 /**
@@ -35,17 +35,17 @@ export function describeFault(body: Uint8Array, offset: number): string {
   const before = decodeText(body.subarray(0, startOfCharacter(body, offset)));
   const place = placeAfter(before);
   if (offset >= body.length) {
-    return `The body ends too early, ${place}: a quote or a bracket that closes is missing.`;
+    return `The body ends too early, ${place}: a closing quote or bracket is missing.`;
   }
   const escape = /\\u[dD][89a-fA-F][0-9a-fA-F]{2}$/.exec(before.slice(-6));
   if (escape !== null) {
-    return `The body has half of a character ${place}: ${escape[0]} is a surrogate without its other half. The text was cut within a character.`;
+    return `The body has an incomplete character ${place}: ${escape[0]} is an unpaired surrogate. The string was cut within a character.`;
   }
   const rest = decodeText(body.subarray(startOfCharacter(body, offset))).slice(0, 16);
   const cause = causes.find(([begins]) => begins.test(rest))?.[1];
   return cause === undefined
-    ? `The body is no longer JSON ${place}. Send one JSON text.`
-    : `The body is no longer JSON ${place}: there is ${cause}.`;
+    ? `The body is not valid JSON ${place}. Send one JSON text.`
+    : `The body is not valid JSON ${place}: there is ${cause}.`;
 }
 
 function isSpace(byte: number): boolean {

@@ -35,14 +35,14 @@ export function membersOf(body: Uint8Array, valueBytesMax: number): readonly Jso
       }
       return scanned.members;
     case 'emptyObject':
-      throw new Problem('EMPTY_WRITE', 'The object has no members. Send at least one key with its value.');
+      throw new Problem('EMPTY_WRITE', 'The object is empty. Send at least one key with its value.');
     case 'notAnObject':
       throw new Problem(
         'INVALID_JSON',
         'Send an object of keys with their values; PUT /key/{path} takes a bare value.',
       );
     case 'duplicateKey':
-      throw ofKey(scanned.key, 'INVALID_JSON', 'The object has it twice. Send each key once.');
+      throw ofKey(scanned.key, 'INVALID_JSON', 'This key occurs twice. Send each key once.');
     default:
       throw scanned.key === undefined
         ? new Problem('INVALID_JSON', faultText(body, scanned))
@@ -83,7 +83,7 @@ function isTooLarge(value: Uint8Array, valueBytesMax: number): boolean {
 }
 
 function tooLargeText(valueBytesMax: number): string {
-  return `A value takes at most ${Math.min(valueBytesMax, storableBytesMax)} bytes. Split it over several keys.`;
+  return `A value must be at most ${Math.min(valueBytesMax, storableBytesMax)} bytes. Split it over several keys.`;
 }
 
 /** What is wrong with a body that {@link valueDepthMax} applies to. */

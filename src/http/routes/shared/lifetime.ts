@@ -8,7 +8,7 @@ import type { ApiRequest } from '../../index.js';
 export function lifetimeOf({ query }: Pick<ApiRequest, 'query'>): Lifetime | undefined {
   const [ttl, lease] = [query.text('ttl'), query.text('lease')];
   if (ttl !== null && lease !== null) {
-    throw new Problem('INVALID_PARAMETER', 'A key goes with its lease or after its ttl: send one of them.');
+    throw new Problem('INVALID_PARAMETER', 'Specify either ttl or lease, not both.');
   }
   return ttl === null ? (lease === null ? undefined : { lease: parseLease(lease) }) : { ttlMs: parseTtl(ttl) };
 }
@@ -22,7 +22,10 @@ export function lifetimeOf({ query }: Pick<ApiRequest, 'query'>): Lifetime | und
 export function parseTtl(text: string): number {
   const ttlMs = durationMs(text);
   if (ttlMs === null || ttlMs < ttlMsMin || ttlMs > ttlMsMax) {
-    throw new Problem('INVALID_PARAMETER', 'Give ttl with its unit as 30s, 5m, 12h or 7d, from 1s to 365d.');
+    throw new Problem(
+      'INVALID_PARAMETER',
+      'ttl must be a duration with a unit, such as 30s, 5m, 12h or 7d, from 1s to 365d.',
+    );
   }
   return ttlMs;
 }
@@ -31,7 +34,7 @@ export function parseTtl(text: string): number {
 export function parseLease(text: string): LeaseId {
   const id = /^[0-9a-f]{1,14}$/i.test(text) ? parseInt(text, 16) : 0;
   if (id === 0 || !Number.isSafeInteger(id)) {
-    throw new Problem('INVALID_PARAMETER', 'A lease is what POST /lease has answered: up to 14 hexadecimal digits.');
+    throw new Problem('INVALID_PARAMETER', 'A lease ID has up to 14 hexadecimal digits, as returned by POST /lease.');
   }
   return id;
 }

@@ -24,7 +24,7 @@ export function keyForm(query: QueryParameters): KeyForm {
   const meta = query.flag('meta');
   const raw = query.flag('raw');
   if (meta && raw) {
-    throw new Problem('INVALID_PARAMETER', 'Ask for meta or for raw: a raw answer is the value alone.');
+    throw new Problem('INVALID_PARAMETER', 'Specify either meta or raw, not both.');
   }
   return meta ? 'meta' : raw ? 'raw' : 'plain';
 }
@@ -34,10 +34,7 @@ export function listOptions(query: QueryParameters): ListOptions {
   const after = query.text('after');
   const countOnly = query.flag('countOnly');
   if (countOnly && ['limit', 'after', 'keysOnly'].some((name) => query.has(name))) {
-    throw new Problem(
-      'INVALID_PARAMETER',
-      'countOnly counts all keys of the prefix: leave limit, after and keysOnly out.',
-    );
+    throw new Problem('INVALID_PARAMETER', 'countOnly cannot be combined with limit, after or keysOnly.');
   }
   return {
     prefix: checkedPrefix(query.text('prefix') ?? ''),
@@ -61,9 +58,7 @@ export function historyOptions(query: QueryParameters): HistoryOptions | null {
   const others = isWanted ? ['meta', 'raw', 'revision'] : ['before', 'limit'];
   const wrong = others.find((name) => query.has(name));
   if (wrong !== undefined) {
-    const detail = isWanted
-      ? `history lists changes with all that is known of them: leave ${wrong} out.`
-      : `${wrong} belongs to history=true.`;
+    const detail = isWanted ? `history cannot be combined with ${wrong}.` : `${wrong} requires history=true.`;
     throw new Problem('INVALID_PARAMETER', detail);
   }
   const limit = query.integer('limit', { min: 1, max: LIST_LIMIT_MAX }) ?? LIST_LIMIT_DEFAULT;
@@ -103,6 +98,6 @@ function levelOf(query: QueryParameters, defaultLevel: ReadLevel): ReadLevel {
     case 'consistent':
       return level;
     default:
-      throw new Problem('INVALID_LEVEL', 'Give level=stale, level=default or level=consistent.');
+      throw new Problem('INVALID_LEVEL', 'Use level=stale, level=default or level=consistent.');
   }
 }

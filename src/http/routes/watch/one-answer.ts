@@ -67,7 +67,7 @@ export class OneAnswer implements Outlet {
   end(): void {
     const { revision, withPresent } = this.options.begin;
     if (withPresent) {
-      this.answered.reject(new Problem('NO_LEADER', 'The node stopped following the changes. Ask again, at any node.'));
+      this.answered.reject(new Problem('NO_LEADER', 'The node closed the watch. Retry on any node.'));
     } else {
       this.resolve(`{"revision":${this.hub.reachedBy(this.reader) ?? revision},"events":[]}\n`);
     }

@@ -47,11 +47,11 @@ function keySubscription(query: ApiRequest['query'], form: EventForm): Subscript
   const keys = query.all('key').map(checkedKey);
   const prefixes = query.all('prefix').map(checkedPrefix);
   if (keys.length + prefixes.length > WATCHED_PARTS_MAX) {
-    throw invalid(`A watch takes ${WATCHED_PARTS_MAX} keys and prefixes at most. Watch a common prefix.`);
+    throw invalid(`A watch can have at most ${WATCHED_PARTS_MAX} keys and prefixes. Watch a common prefix.`);
   }
   const [hasPrevious, keysOnly] = [query.flag('previous'), query.flag('keysOnly')];
   if (hasPrevious && keysOnly) {
-    throw invalid('previous adds former values, and keysOnly leaves all values out: send one of them.');
+    throw invalid('Specify either previous or keysOnly, not both.');
   }
   return {
     keys,
@@ -81,7 +81,9 @@ function lastEventId(header: string | string[] | undefined): number | null {
     return null;
   }
   if (typeof header !== 'string' || !REVISION.test(header) || !Number.isSafeInteger(Number(header))) {
-    throw invalid('Last-Event-ID is the id of an event that this store has sent. Leave it out to begin now.');
+    throw invalid(
+      'Last-Event-ID must be the id of an event from this cluster. Omit it to start at the current revision.',
+    );
   }
   return Number(header);
 }
