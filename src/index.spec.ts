@@ -103,7 +103,7 @@ it('each line of the log says which node it is of, and the lines of the program 
 
 it('what keeps a node from starting is told to the caller', async () => {
   await expect(startNode({ tickMs: 0 })).rejects.toThrow('tickMs takes an integer from 1 to 1000 ms, not "0"');
-  await expect(startNode({ port: 1 } as StartOptions)).rejects.toThrow('"port" is no option');
+  await expect(startNode({ port: 1 } as StartOptions)).rejects.toThrow('"port" is not an option');
   const port = await freePort();
   const holder = createServer().listen(port, '127.0.0.1');
   await once(holder, 'listening');

@@ -184,7 +184,7 @@ describe('every operation', () => {
       const documented = operation.parameters.filter((parameter) => parameter.in === 'query').map(({ name }) => name);
       const url = `${path.replace('{path}', 'some')}?no-such-parameter=1`;
       const refused = await http.app.inject({ method: route.split(' ')[0] as 'GET', url });
-      const taken = /takes (.*) behind/.exec(refused.json<{ detail: string }>().detail)?.[1]?.split(', ');
+      const taken = /accepts (.*) in the query/.exec(refused.json<{ detail: string }>().detail)?.[1]?.split(', ');
       expect(taken?.sort()).toEqual(documented.length === 0 ? ['no parameters'] : documented.sort());
     }
   });
