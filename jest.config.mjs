@@ -18,7 +18,8 @@ const optedOut = [
   '.*[.]e2e[.]spec',
   'src/index',
   'test/config/(data-directory|folder-in-log)',
-  'test/http/documented-',
+  'test/http/(documented-|in-turn|open-requests)',
+  'test/(founding/founding-model|raft/partial-connectivity|state-machine/snapshot[.]|watch/hub[.])',
 ];
 
 const fastSpec = `(?!${optedOut.join('|')})(${fastFolders.join('|')})/`;
