@@ -14,6 +14,7 @@ import type { GrowthResultOf, Result, ResultOf } from './commands/result-handler
 import type { StoreState } from './state/store-state.js';
 import { growthRefusal, replacedBytes, writtenBytes } from './state/usage.js';
 import { runTransaction } from './transactions/run-transaction.js';
+import type { TransactionGround } from './transactions/run-transaction.js';
 
 export function applyPut(state: StoreState, command: PutCommand): GrowthResultOf<PutCommand> {
   const { entries, condition, lifetime } = command;
@@ -65,7 +66,15 @@ export function applyTransaction(
   state: StoreState,
   transaction: TransactionCommand,
 ): GrowthResultOf<TransactionCommand> {
-  const ground = {
+  const result = runTransaction(groundOf(state), transaction);
+  if (result.kind === 'transaction') {
+    state.revision = result.revision;
+  }
+  return result;
+}
+
+export function groundOf(state: StoreState): TransactionGround {
+  return {
     keys: state.keys,
     revision: state.revision,
     deletePrefix: (prefix: string) => deletePrefix(state, prefix),
@@ -75,11 +84,6 @@ export function applyTransaction(
     growthRefusal: (addedBytes: number, freedBytes: () => number) => growthRefusal(state, addedBytes, freedBytes),
     extraOf: (lifetime: Lifetime | undefined) => extraOf(state, lifetime),
   };
-  const result = runTransaction(ground, transaction);
-  if (result.kind === 'transaction') {
-    state.revision = result.revision;
-  }
-  return result;
 }
 
 function writeEntries(state: StoreState, { entries, lifetime }: PutCommand): void {
@@ -103,7 +107,7 @@ function deleted(state: StoreState, count: number): Result<'deleted'> {
 }
 
 /** @param modRevision - That of the key, null if there is no such key. */
-function holds(condition: Condition | null, modRevision: number | null): boolean {
+export function holds(condition: Condition | null, modRevision: number | null): boolean {
   switch (condition?.kind) {
     case undefined:
       return true;

@@ -1,9 +1,10 @@
 import { textBytes } from '../lib/bytes.js';
+import { groundOf, holds } from './apply-keys.js';
 import { commandRefusal } from './apply-rights.js';
 import { quotaLevel } from './commands/commands.js';
 import type { Command, CommandEnvelope, Idempotency, QuotaCommand } from './commands/commands.js';
 import type { Result, ResultOf } from './commands/result-handlers.js';
-import { mayPut, rememberedResultsBytesMax } from './commands/transactions.js';
+import { rememberedResultsBytesMax } from './commands/transactions.js';
 import type { Operation, Transaction } from './commands/transactions.js';
 import { rememberedKey } from './commands/visible-ascii.js';
 import { keyCost } from './records/key-cost.js';
@@ -11,12 +12,12 @@ import { entryMemoryBytes } from './state/idempotency-table.js';
 import type { StoreState } from './state/store-state.js';
 import { dataBytes, replacedBytes, usedBytes, writtenBytes } from './state/usage.js';
 import type { Quota } from './state/usage.js';
+import { takenOperations } from './transactions/run-transaction.js';
 
 /** Remembered responses that one `expire` removes, which takes a few milliseconds. */
 const expiredResponsesMax = 2000;
 
-/** Deletes and lock requests may exceed the room for remembered responses by this part of its reserve. */
-const deleteReservePart = 1 / 2;
+const overdraftPart = 1 / 2;
 
 export function applyQuota(state: StoreState, command: QuotaCommand): ResultOf<QuotaCommand> {
   switch (command.step) {
@@ -35,43 +36,62 @@ export function applyQuota(state: StoreState, command: QuotaCommand): ResultOf<Q
 }
 
 /**
- * Whether the response to a command can be remembered. Responses have their reserve and what the data leave of the quota. Commands
- * that make room are admitted beyond that.
+ * Why the response to a command cannot be remembered; null if it can. Responses have their reserve and what the data leave of the
+ * quota. Commands that make room are admitted beyond that.
  */
-export function hasRoomToRemember(
+export function rememberRefusal(
   state: StoreState,
   command: Command,
   entry: Pick<Idempotency, 'key' | 'fingerprint'>,
-): boolean {
+): Result<'idempotencyTableFull' | 'quotaExceeded'> | null {
   const { idempotency: table } = state;
   const resultBytes = command.kind === 'transaction' ? rememberedResultsBytesMax : 0;
   const quota = state.capacities.lowest;
   if (quota === null) {
-    return table.hasRoomFor(entry, resultBytes);
+    return table.hasRoomFor(entry, resultBytes) ? null : { kind: 'idempotencyTableFull' };
   }
   const needed = entryMemoryBytes(entry, resultBytes);
   const room = quota.idempotencyBytes + Math.max(0, quota.storeBytes - dataBytes(state)) - table.memoryBytes;
   if (needed <= room && table.hasRoomFor(entry, resultBytes)) {
-    return true;
+    return null;
   }
-  const freed = removedBytes(state, command);
-  return freed !== null && (freed >= needed || needed <= room + quota.idempotencyBytes * deleteReservePart);
+  const growth = growthOf(state, command);
+  if (growth + needed <= 0 || needed <= room + overdraft(command, growth, quota)) {
+    return null;
+  }
+  return growth > 0 && needed > room
+    ? { kind: 'quotaExceeded', usedBytes: usedBytes(state, quota), limitBytes: quota.storeBytes }
+    : { kind: 'idempotencyTableFull' };
 }
 
-/** What a command is certain to free; null if it may not use the room that is kept for deletes and locks. */
-function removedBytes({ keys }: StoreState, command: Command): number | null {
+/** By how much a command may exceed the room for responses. A small key takes less memory than the response to its delete. */
+function overdraft({ kind }: Command, growth: number, quota: Quota): number {
+  if (-growth >= keyCost(0, 0, false)) {
+    return (quota.idempotencyBytes + quota.storeBytes) * overdraftPart;
+  }
+  return growth < 0 || ['delete', 'deletePrefix', 'lock'].includes(kind)
+    ? quota.idempotencyBytes * overdraftPart
+    : -Infinity;
+}
+
+/** By how much a command would grow the keys now; negative if it frees bytes. */
+function growthOf(state: StoreState, command: Command): number {
+  const { keys, prepared } = state;
   switch (command.kind) {
+    case 'put': {
+      const { condition, entries } = command;
+      const isMet = condition === null || entries.every(({ key }) => holds(condition, keys.modRevision(key)));
+      return isMet ? writtenBytes(command) - (prepared.replacedBytes ?? replacedBytes(state, command)) : 0;
+    }
     case 'delete':
-      return command.condition === null ? keys.costOf(command.key) : 0;
+      return holds(command.condition, keys.modRevision(command.key)) ? -keys.costOf(command.key) : 0;
     case 'deletePrefix':
-      return keys.prefixBytes(command.prefix);
+      return -keys.prefixBytes(command.prefix);
     case 'transaction':
-      return mayPut(command) ? null : 0;
-    case 'lock':
-      return command.step === 'release' ? Infinity : 0;
+      return branchGrowth(state, takenOperations(groundOf(state), command));
     default:
-      // These are remembered only if they succeed, which is once for each lease, token or restore.
-      return 'step' in command && ['revoke', 'remove', 'commit'].includes(command.step) ? Infinity : null;
+      // These are remembered only if they succeed, which is once for each lease, lock, token or restore.
+      return 'step' in command && ['revoke', 'release', 'remove', 'commit'].includes(command.step) ? -Infinity : 0;
   }
 }
 
@@ -114,9 +134,11 @@ function estimateGrowth(state: StoreState, command: Command): number {
 
 /** The growth by the branch that adds more. */
 function transactionGrowth(state: StoreState, transaction: Transaction): number {
-  const sum = (branch: readonly Operation[]): number =>
-    branch.reduce((bytes, operation) => bytes + operationGrowth(state, operation), 0);
-  return Math.max(sum(transaction.then), sum(transaction.else));
+  return Math.max(branchGrowth(state, transaction.then), branchGrowth(state, transaction.else));
+}
+
+function branchGrowth(state: StoreState, branch: readonly Operation[]): number {
+  return branch.reduce((bytes, operation) => bytes + operationGrowth(state, operation), 0);
 }
 
 function operationGrowth(state: StoreState, operation: Operation): number {

@@ -4,7 +4,7 @@ import { applyDelete, applyDeletePrefix, applyPut, applyTransaction } from './ap
 import { applyLease, grantedBefore } from './apply-lease.js';
 import { applyLock, goOnAtLock, grantFreed, holderOf, isHeld } from './apply-lock.js';
 import type { LockHolder } from './records/lock-holders.js';
-import { applyQuota, hasRoomToRemember, localRefusal } from './apply-quota.js';
+import { applyQuota, localRefusal, rememberRefusal } from './apply-quota.js';
 import { accessRefusal, applyRights, commandRefusal } from './apply-rights.js';
 import type { AccessRefusal } from './apply-rights.js';
 import { applyRestore, expireStaging, forgetStaging } from './apply-restore.js';
@@ -405,8 +405,9 @@ export class KeyValueStore {
     }
     const { requestKey: key } = this.state;
     const { fingerprint, retentionMs } = idempotency;
-    if (!hasRoomToRemember(this.state, command, { key, fingerprint })) {
-      return { kind: 'idempotencyTableFull' };
+    const refusal = rememberRefusal(this.state, command, { key, fingerprint });
+    if (refusal !== null) {
+      return refusal;
     }
     const result = this.execute(envelope);
     const remembered = rememberedOf(command, result, this.state.revision);

@@ -168,6 +168,21 @@ test('remembered responses borrow unused quota until they expire', () => {
   expect(store.usedBytes(quota)).toBe(300);
 });
 
+test.each<[string, (key: string) => Command]>([
+  ['plain deletes', (key) => ({ kind: 'delete', key, condition: null })],
+  ['conditional deletes', (key) => ({ kind: 'delete', key, condition: { kind: 'ifMatch', modRevision: null } })],
+  ['transactions', (key) => ({ kind: 'transaction', if: [], then: [{ op: 'delete', key }], else: [] })],
+])(
+  'small keys that were written with idempotency keys until the quota was full can be removed by %s',
+  (_name, remove) => {
+    expect(repeatWhile('written', (n) => apply(put(`k${n}`, 250), `p${n}`)).kind).toBe('quotaExceeded');
+    for (let n = store.keyCount; n > 0; n -= 1) {
+      apply(remove(`k${n}`), `d${n}`);
+    }
+    expect(store.keyCount).toBe(0);
+  },
+);
+
 test('the checksum covers the capacities', () => {
   const before = store.checksum();
   apply(announce('b', 200_000));

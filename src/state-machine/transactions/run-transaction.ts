@@ -69,6 +69,13 @@ export function runTransaction(
   };
 }
 
+/** The operations that a transaction would run now, with inner transactions resolved. */
+export function takenOperations(ground: TransactionGround, transaction: Transaction): Operation[] {
+  const flatten = ({ operations }: Decided): Operation[] =>
+    operations.flatMap((operation) => (operation.op === 'txn' ? flatten(operation) : [operation]));
+  return flatten(decide(ground, transaction));
+}
+
 /** The keys that are written with leases. */
 function leasedKeys(
   operations: Decided['operations'],
