@@ -1,8 +1,11 @@
+import { once } from 'node:events';
+import type { ServerResponse } from 'node:http';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { withinTime } from '../../src/consensus/callers/within-time.js';
 import { Deferred } from '../../src/lib/deferred.js';
 import { MemoryGuard } from '../../src/services/quota/memory-guard.js';
 import { QuotaService } from '../../src/services/quota/quota.service.js';
+import { encodeCommand } from '../../src/state-machine/index.js';
 import { asking, raiseLevel, startHttp } from '../support/http-harness.js';
 import type { HttpHarness } from '../support/http-harness.js';
 
@@ -60,15 +63,34 @@ describe('a cluster with a quota', () => {
     await write('a', 'b', 'c', 'd', 'e');
     const { rawPayload: payload } = await http.app.inject({ url: '/backup' });
     const restore = async (): Promise<unknown> =>
-      (await http.app.inject({ method: 'POST', url: '/restore', payload })).json();
+      (await http.app.inject({ method: 'POST', url: '/restore', payload, headers: { 'idempotency-key': 'r' } })).json();
     expect(await restore()).toMatchObject({
       status: 507,
       usedBytes: 50_000,
-      detail: expect.stringContaining('backup does not fit'),
+      detail: expect.stringContaining('fits into an empty store'),
     });
     expect(http.store.revision()).toBe(5);
     await Promise.all(['a', 'b', 'c', 'd', 'e'].map((key) => ask('DELETE', `/key/${key}`)));
-    expect(await restore()).toMatchObject({ keys: 5 });
+    const restored = await restore();
+    expect(restored).toMatchObject({ keys: 5 });
+    expect(await restore()).toEqual(restored);
+  });
+
+  it('does not advise deleting keys for a backup above the quota', async () => {
+    await write('a', 'b', 'c');
+    const { rawPayload: payload } = await http.app.inject({ url: '/backup' });
+    const capacity = { id: 'small', storeBytes: 29_999, idempotencyBytes: 1e6, historyBytes: 0 };
+    await http.raft.propose(
+      encodeCommand({ idempotency: null, command: { kind: 'quota', step: 'announce', capacity } }),
+      { timeoutMs: 1000 },
+    );
+    const { body } = await http.app.inject({ method: 'POST', url: '/restore', payload });
+    expect(body).toContain('Deleting keys will not help');
+  });
+
+  it('lets no lock request wait with a large body', async () => {
+    const payload = '{"ttl": "5s"}'.padEnd(20_000);
+    expect((await http.app.inject({ method: 'POST', url: '/lock/l?wait=1s', payload })).statusCode).toBe(413);
   });
 
   it('removes expired responses while no client writes', async () => {
@@ -108,4 +130,24 @@ it('a node without memory aborts only the backups that keep replaced values', as
   guard.start();
   expect(await withinTime(warned.promise, 10_000)).toContain('a backup was aborted');
   expect(aborted).toEqual(['before the write']);
+});
+
+it('releases a backup whose client left before the response began', async () => {
+  const [gate, released] = [new Deferred<void>(), new Deferred<boolean>()];
+  const contents = http.store.backup();
+  http.store.backup = () => ({
+    ...contents,
+    release: () => {
+      released.resolve(true);
+    },
+  });
+  http.raft.gate = gate.promise;
+  await http.app.listen(0, '127.0.0.1');
+  const arrived = once(http.app.getHttpServer(), 'request');
+  const failed = fetch(`${await http.app.getUrl()}/backup`).catch(() => undefined);
+  const [, response] = (await arrived) as [unknown, ServerResponse];
+  response.destroy();
+  await failed;
+  gate.resolve();
+  expect(await withinTime(released.promise, 10_000)).toBe(true);
 });

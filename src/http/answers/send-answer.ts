@@ -38,6 +38,7 @@ export class AnswerSender {
   send(reply: FastifyReply, made: Answer): void {
     const { raw, request } = reply;
     if (raw.headersSent || raw.destroyed) {
+      discard(made);
       return;
     }
     const answer = readableAnswer(request, eventSourceAnswer(request, made));
@@ -204,4 +205,11 @@ function endBehindBody(request: IncomingMessage, response: ServerResponse): void
     response.end();
   }
   request.once('end', end).once('close', end).resume();
+}
+
+/** A stream that nobody reads would keep what it holds. */
+function discard({ body }: Answer): void {
+  if (body instanceof Readable) {
+    body.destroy();
+  }
 }

@@ -77,6 +77,8 @@ function framed(block: Uint8Array): Uint8Array {
  * Every method throws MalformedBytesError if the backup is damaged or incomplete.
  */
 export class BackupReader {
+  /** What the keys so far will count towards the quota. */
+  usedBytes = 0;
   private readonly hash: Hash = createHash('sha256');
   private expects: 'preamble' | 'length' | 'block' | 'digest' | 'nothing' = 'preamble';
   private readonly collector = new PieceCollector(new Uint8Array(preambleBytes));
@@ -181,7 +183,8 @@ export class BackupReader {
       this.found = header;
       return null;
     }
-    const { records, keyCount, leftOut } = restorableOf(block, this.found);
+    const { records, keyCount, leftOut, usedBytes } = restorableOf(block, this.found);
+    this.usedBytes += usedBytes;
     this.keys += keyCount;
     this.leftOutKeys += leftOut;
     return records.length === 0 ? null : records;

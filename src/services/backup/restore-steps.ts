@@ -42,6 +42,11 @@ export class RestoreSteps {
     return this.reader.leftOut;
   }
 
+  /** What the keys so far will count towards the quota. */
+  get usedBytes(): number {
+    return this.reader.usedBytes;
+  }
+
   /** Of how many; null before the header was read. */
   get keyTotal(): number | null {
     return this.reader.header?.keyCount ?? null;

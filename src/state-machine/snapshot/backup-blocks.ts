@@ -1,6 +1,7 @@
 import { ByteWriter, MalformedBytesError, requireUtf8 } from '../../lib/bytes.js';
 import { valueBytesMax, valueDepthMax } from '../commands/commands.js';
 import { scanValue } from '../json/json-scanner.js';
+import { recordCost } from '../records/key-cost.js';
 import { isForGood, RecordReader } from '../records/key-record.js';
 import { keyBytesMax } from '../commands/keys.js';
 import type { FrozenKeys } from '../records/versioned-map.js';
@@ -44,6 +45,8 @@ export interface RestorableBlock {
   readonly keyCount: number;
   /** How many of them are left out: they had a lease or a time to live, which mean nothing any more. */
   readonly leftOut: number;
+  /** What `records` count towards the quota. */
+  readonly usedBytes: number;
 }
 
 /**
@@ -59,7 +62,7 @@ export function restorableOf(
 ): RestorableBlock {
   const reader = new RecordReader(block, store);
   const kept = new ByteWriter(block.length);
-  let [keyCount, leftOut] = [0, 0];
+  let [keyCount, leftOut, usedBytes] = [0, 0, 0];
   while (!reader.isAtEnd) {
     reader.next();
     requireJson(reader.value);
@@ -69,12 +72,13 @@ export function restorableOf(
     }
     keyCount += 1;
     if (isForGood(reader.extra)) {
+      usedBytes += recordCost(reader);
       kept.raw(block.subarray(reader.start, reader.end));
     } else {
       leftOut += 1;
     }
   }
-  return { records: leftOut === 0 ? block : kept.finish(), keyCount, leftOut };
+  return { records: leftOut === 0 ? block : kept.finish(), keyCount, leftOut, usedBytes };
 }
 
 function requireJson(value: Uint8Array): void {

@@ -92,6 +92,8 @@ export class BackupService {
       }
     }
     const body = Readable.from(watched(), { objectMode: false });
+    // Without a listener, an abort before the response has begun would end the process.
+    body.on('error', () => undefined);
     body.once('close', () => {
       clearTimeout(timer);
       this.underWay -= 1;

@@ -77,31 +77,35 @@ export class RestoreService {
       if (steps.hasBegun) {
         await this.giveUp(request, id);
       }
-      throw this.explain(error);
+      throw error instanceof MalformedBytesError ? new Problem('INVALID_BACKUP', sentence(error.message)) : error;
     } finally {
       this.isBusy = false;
     }
   }
 
-  private explain(error: unknown): unknown {
-    if (error instanceof MalformedBytesError) {
-      return new Problem('INVALID_BACKUP', sentence(error.message));
-    }
-    if (!(error instanceof Problem) || error.code !== 'STORAGE_FULL') {
-      return error;
-    }
+  /** Advises deleting keys only if the backup, which is verified by now, would fit then. */
+  private tooLarge({ usedBytes: backupBytes }: RestoreSteps): Problem {
     const { usedBytes, limitBytes } = this.quota.usage();
-    const detail = `The backup does not fit beside the present data, which use ${sizeText(usedBytes)} of the quota of ${sizeText(limitBytes)}; nothing was changed. Delete the present keys first, give every member more memory, or create a new cluster with "raftd restore".`;
+    const remedy =
+      backupBytes <= limitBytes
+        ? 'It is valid and fits into an empty store: delete the current keys first, or raise the quota.'
+        : 'Deleting keys will not help: give every member more memory or a higher --store-bytes-max.';
+    const detail = `The backup does not fit: it needs ${sizeText(backupBytes)}, and the store uses ${sizeText(usedBytes)} of ${sizeText(limitBytes)}. Nothing was changed. ${remedy}`;
     return new Problem('STORAGE_FULL', detail, { members: { usedBytes, limitBytes } });
   }
 
-  /** @returns The revision with the restored keys. */
+  /**
+   * A backup that does not fit is still read to its end. That gives its size, and a retry of a finished restore its response.
+   *
+   * @returns The revision with the restored keys.
+   */
   private async run(request: ApiRequest, steps: RestoreSteps, body: Readable): Promise<number> {
+    let fits = true;
     let shownMs = performance.now();
     for await (const piece of this.bodyPieces(request, body)) {
       for (const step of steps.add(piece)) {
         this.requireLevel(steps);
-        await this.stage(request, step);
+        fits &&= await this.stage(request, step);
       }
       if (performance.now() - shownMs > progressMs) {
         shownMs = performance.now();
@@ -112,9 +116,12 @@ export class RestoreService {
       this.requireLevel(steps);
       if (step.step === 'commit') {
         const commit = { command: step, idempotency: this.idempotency(request, step.id, steps.digest) };
-        return this.send(request, commit, { written: ({ revision }) => revision, restoreRefused: refuseWith(refusal) });
+        return this.send(request, commit, {
+          written: ({ revision }) => revision,
+          restoreRefused: refuseWith(fits ? refusal : () => this.tooLarge(steps)),
+        });
       }
-      await this.stage(request, step);
+      fits &&= await this.stage(request, step);
     }
     throw new Error('a restore ends with its commit');
   }
@@ -160,9 +167,17 @@ export class RestoreService {
     );
   }
 
-  private async stage(request: ApiRequest, command: StagingStep): Promise<void> {
-    const handlers = { staged: () => undefined, restoreRefused: refuseWith(refusal) };
-    await this.send(request, { idempotency: null, command }, handlers);
+  /** @returns False if the quota has no room for the step. */
+  private async stage(request: ApiRequest, command: StagingStep): Promise<boolean> {
+    const handlers = { staged: () => true, restoreRefused: refuseWith(refusal) };
+    return this.send<StagingStep, boolean>(request, { idempotency: null, command }, handlers).catch(
+      (error: unknown) => {
+        if (error instanceof Problem && error.code === 'STORAGE_FULL') {
+          return false;
+        }
+        throw error;
+      },
+    );
   }
 
   /**

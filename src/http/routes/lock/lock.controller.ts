@@ -13,6 +13,9 @@ import { freshnessOf } from '../shared/read-options.js';
 import { lockBodyOf } from './lock-body.js';
 import { ApiAcquireLock, ApiReleaseLock, ApiShowLock } from './lock.api-docs.js';
 
+/** A larger body would hold its part of `http-request-bytes-max` for the whole wait. Only padding makes one that long. */
+const WAITING_BODY_BYTES_MAX = 16 * 1024;
+
 /** Locks over HTTP. */
 @ApiTags('locks')
 @ApiRequestId()
@@ -30,6 +33,12 @@ export class LockController {
     const name = checkedLockName(request.rest);
     const body = lockBodyOf(request.body);
     const waitMs = request.query.waitMs() ?? 0;
+    if (waitMs > 0 && request.body.length > WAITING_BODY_BYTES_MAX) {
+      throw new Problem(
+        'BODY_TOO_LARGE',
+        `With wait, the body must not exceed ${WAITING_BODY_BYTES_MAX} bytes. Remove its whitespace.`,
+      );
+    }
     const isLast = isLastAttempt(request, waitMs);
     const idempotency = this.idempotencyOf(request, name);
     return jsonAnswer(await this.locks.acquire(request, { ...body, name, waitMs, isLast, idempotency }));
