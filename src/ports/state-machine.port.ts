@@ -23,6 +23,8 @@ export interface SnapshotPieces extends Iterable<Uint8Array> {
 
 /** Reads the chunks of a snapshot in order, then activates the whole state at once. */
 export interface StateRestore {
+  /** Estimated memory of the records so far, if it is known. */
+  readonly loadedBytes?: number;
   /** @throws MalformedBytesError if the chunk cannot follow. The active state is unchanged. */
   add(chunk: Uint8Array): void;
   /** @throws MalformedBytesError if chunks are missing or a total is wrong. The active state is unchanged. */

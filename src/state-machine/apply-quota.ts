@@ -69,7 +69,7 @@ function overdraft({ kind }: Command, growth: number, quota: Quota): number {
   if (-growth >= keyCost(0, 0, false)) {
     return (quota.idempotencyBytes + quota.storeBytes) * overdraftPart;
   }
-  return growth < 0 || ['delete', 'deletePrefix', 'lock'].includes(kind)
+  return growth < 0 || ['delete', 'deletePrefix', 'lease', 'lock'].includes(kind)
     ? quota.idempotencyBytes * overdraftPart
     : -Infinity;
 }
@@ -103,12 +103,20 @@ export function localRefusal(
   state: StoreState,
   envelope: CommandEnvelope,
   quota: Quota,
-): Result<'quotaExceeded'> | null {
+): Result<'quotaExceeded' | 'idempotencyTableFull'> | null {
   const { command } = envelope;
   const staged = command.kind === 'restore' ? (state.staging?.map.usedBytes ?? 0) : 0;
   const used = usedBytes(state, quota) + staged;
-  return used > quota.storeBytes && estimateGrowth(state, command) > 0 && !isDecided(state, envelope)
-    ? { kind: 'quotaExceeded', usedBytes: used, limitBytes: quota.storeBytes }
+  if (used <= quota.storeBytes || isDecided(state, envelope)) {
+    return null;
+  }
+  const growth = estimateGrowth(state, command);
+  if (growth > 0) {
+    return { kind: 'quotaExceeded', usedBytes: used, limitBytes: quota.storeBytes };
+  }
+  const addsResponse = envelope.idempotency !== null && growth === 0 && ['put', 'transaction'].includes(command.kind);
+  return addsResponse && state.idempotency.memoryBytes > quota.idempotencyBytes
+    ? { kind: 'idempotencyTableFull' }
     : null;
 }
 

@@ -139,7 +139,7 @@ export class KeyValueStore {
   }
 
   /** Like {@link startRestore} without building the state. */
-  startVerification(): Pick<SnapshotReader, 'add' | 'verify'> {
+  startVerification(): Pick<SnapshotReader, 'add' | 'verify' | 'loadedBytes'> {
     return createSnapshotVerifier();
   }
 
@@ -231,7 +231,7 @@ export class KeyValueStore {
   }
 
   /** Checks a command against the quota of this node while the cluster has none. */
-  localRefusal(envelope: CommandEnvelope, quota: Quota): Result<'quotaExceeded'> | null {
+  localRefusal(envelope: CommandEnvelope, quota: Quota): Result<'quotaExceeded' | 'idempotencyTableFull'> | null {
     return this.state.capacities.lowest === null ? localRefusal(this.state, envelope, quota) : null;
   }
 

@@ -61,6 +61,7 @@ function reloaded(): KeyValueStore {
   }
   pieces.release();
   verifier.verify();
+  expect(verifier.loadedBytes).toBe(reader.loadedBytes);
   reader.finish();
   return copy;
 }
@@ -145,6 +146,21 @@ describe('a full store', () => {
     expect(apply(put('all', 1000), 'again').kind).toBe('written');
     expect(apply(remove('all'), 'last')).toEqual(deleted);
     expect(store.keyCount).toBe(1);
+  });
+
+  test('keeps the headroom for locks while responses exceed their reserve', () => {
+    apply(announce('a', quota.storeBytes, 50_000));
+    repeatWhile('deleted', (n) => apply({ kind: 'delete', key: 'none', condition: null }, `d${n}`));
+    expect(apply(acquire(1)).kind).toBe('locked');
+  });
+
+  test('without a replicated quota, stops overwrites whose responses exceed the reserve', () => {
+    apply({ kind: 'quota', step: 'forget', id: 'a' });
+    const command = put('all', 100_000);
+    const overwrite = (n: number): CommandResult =>
+      store.localRefusal({ command, idempotency: { key: `p${n}`, fingerprint: 'f', retentionMs } }, quota) ??
+      apply(command, `p${n}`);
+    expect(repeatWhile('written', overwrite).kind).toBe('idempotencyTableFull');
   });
 
   test('discards staged keys rather than refuse the writes of clients', () => {

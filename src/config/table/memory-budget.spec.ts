@@ -16,6 +16,7 @@ test('a given limit wins, and takes its excess from the default quota', () => {
   const usual = settingsOf(node);
   const historyBytesMax = usual.historyBytesMax + 100 * MIB;
   const changed = settingsOf({ ...node, historyBytesMax });
+  expect([usual.isHistorySizeGiven, changed.isHistorySizeGiven]).toEqual([undefined, true]);
   expect(changed.historyBytesMax).toBe(historyBytesMax);
   expect((usual.storeBytesMax - changed.storeBytesMax) / MIB).toBeCloseTo(100, -1);
   expect(settingsOf({ ...node, historyBytesMax, storeBytesMax: 2 * GIB }).storeBytesMax).toBe(2 * GIB);

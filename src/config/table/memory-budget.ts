@@ -49,7 +49,11 @@ export function withMemoryBudget(settings: Settings, isGiven: (name: SettingName
   const derived = names
     .filter((name) => !isGiven(name))
     .map((name) => [name, budgetOf(name, settings.memoryBytes)] as const);
-  return { ...settings, ...Object.fromEntries(derived) };
+  return {
+    ...settings,
+    ...Object.fromEntries(derived),
+    ...(isGiven('historyBytesMax') && { isHistorySizeGiven: true }),
+  };
 }
 
 /** The default quota. Other limits that exceed their share reduce it, down to a quarter. */

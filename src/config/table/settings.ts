@@ -31,7 +31,10 @@ type ValueOf<Row> = Row extends { kind: 'integer' }
           : string;
 
 /** The settings of a node as plain data. Every value is within its bounds and fits the others. */
-export type Settings = { readonly [Name in SettingName]: ValueOf<RowOf<Name>> };
+export type Settings = { readonly [Name in SettingName]: ValueOf<RowOf<Name>> } & {
+  /** Only the default size of the history yields to a member with less memory. */
+  readonly isHistorySizeGiven?: true;
+};
 
 /** The names of the settings that are numbers. */
 export type NumberName = { [Name in SettingName]: Settings[Name] extends number ? Name : never }[SettingName];

@@ -7,8 +7,8 @@ const expansionMax = 6;
 /** A state below this part of the budget fits into the memory that is left for snapshots. */
 const negligiblePart = 1 / 16;
 
-/** A snapshot above this part of the memory leaves too little for the program. */
-const loadablePart = 0.85;
+/** What a node takes besides its state while it does nothing but load it. */
+const loadingBytes = 128 * 2 ** 20;
 
 interface Sizes {
   readonly snapshotBytes: number;
@@ -17,7 +17,7 @@ interface Sizes {
 
 /** False if loading the snapshot would get the node killed, whatever else it drops. */
 export function fitsAlone({ snapshotBytes, memoryBytes }: Sizes): boolean {
-  return snapshotBytes <= memoryBytes * loadablePart;
+  return snapshotBytes <= Math.max(memoryBytes - loadingBytes, memoryBytes / 2);
 }
 
 /** Whether a node has the memory to load a snapshot of `snapshotBytes` beside its present state. */

@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
 import { SimStateMachine } from '../../../test/simulation/sim-state-machine.js';
 import { InMemoryDisk } from '../../../test/support/in-memory-stores.js';
@@ -102,6 +102,12 @@ describe('without space for it', () => {
 
 it('a snapshot that is as large as the memory is refused at its first chunk', async () => {
   expect(await receive(64 * 2 ** 20)).toEqual({ type: 'snapshotRejected' });
+});
+
+it('a short snapshot is refused once its keys outgrow the memory', async () => {
+  const restore = { loadedBytes: 64 * 2 ** 20, add: jest.fn(), verify: jest.fn(), finish: jest.fn() };
+  jest.spyOn(SimStateMachine.prototype, 'startRestore').mockReturnValueOnce(restore);
+  expect(await receive()).toEqual({ type: 'snapshotRejected' });
 });
 
 describe('a quarter of the reserve', () => {

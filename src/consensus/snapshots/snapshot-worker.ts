@@ -95,19 +95,17 @@ export class SnapshotWorker {
 
   private async storeChunk(task: Extract<SnapshotTask, { kind: 'storeChunk' }>): Promise<void> {
     await this.maybeRequireRoom(task.chunk);
+    this.requireMemory(task.metadata.byteCount);
     if (task.chunk === 0) {
       const sizes = { snapshotBytes: task.metadata.byteCount, memoryBytes: this.room.memoryBytes };
-      if (!fitsAlone(sizes)) {
-        throw new NoRoomError(
-          `it has ${sizeText(sizes.snapshotBytes)}; this node needs more than its ${sizeText(sizes.memoryBytes)} of memory`,
-        );
-      }
       this.restore = fitsBeside(this.stateMachine.size(), sizes) ? this.stateMachine.startRestore() : null;
       this.receiver = this.restore ?? this.stateMachine.startVerification();
       await this.store.begin('received');
     }
     assert(this.receiver !== null, 'a snapshot is received from its first chunk on');
     this.receiver.add(task.data);
+    // Small keys take several times their size in the snapshot.
+    this.requireMemory(this.receiver.loadedBytes ?? 0);
     await this.store.write('received', task.chunk, task.data);
     const { lastIncludedIndex: index, lastIncludedTerm: term } = task.metadata;
     this.report.submit({ type: 'chunkStored', index, term, chunk: task.chunk });
@@ -127,6 +125,15 @@ export class SnapshotWorker {
       throw new ReloadRequired();
     }
     this.report.submit({ type: 'snapshotReceived', metadata, restore });
+  }
+
+  private requireMemory(snapshotBytes: number): void {
+    const { memoryBytes } = this.room;
+    if (!fitsAlone({ snapshotBytes, memoryBytes })) {
+      throw new NoRoomError(
+        `its data take at least ${sizeText(snapshotBytes)}; give this node more than ${sizeText(memoryBytes)} of memory`,
+      );
+    }
   }
 
   private async orReject(work: () => Promise<void>): Promise<void> {

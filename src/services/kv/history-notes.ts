@@ -1,6 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { SETTINGS } from '../../config/config.module.js';
-import { budgetOf } from '../../config/table/memory-budget.js';
 import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { historyLevel, KeyValueStore } from '../../state-machine/index.js';
@@ -63,10 +62,8 @@ export class HistoryNotes extends Watch {
 
   /** The setting of this node; its default yields to a member with less memory. */
   private bytesMax(): number {
-    const { historyBytesMax, memoryBytes } = this.settings;
-    const isDefault = historyBytesMax === budgetOf('historyBytesMax', memoryBytes);
-    return isDefault
-      ? Math.min(historyBytesMax, this.store.capacities.lowest?.historyBytes ?? Infinity)
-      : historyBytesMax;
+    const { historyBytesMax, isHistorySizeGiven } = this.settings;
+    const { lowest } = this.store.capacities;
+    return isHistorySizeGiven || lowest === null ? historyBytesMax : Math.min(historyBytesMax, lowest.historyBytes);
   }
 }

@@ -59,6 +59,11 @@ export class SnapshotReader {
     private readonly stagedKeys?: StoreState['keys'],
   ) {}
 
+  /** The memory of the keys so far, as the quota counts it. */
+  get loadedBytes(): number {
+    return this.state.keys.usedBytes;
+  }
+
   /**
    * Reads the next chunk and keeps no view of it.
    *

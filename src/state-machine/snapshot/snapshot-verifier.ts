@@ -1,3 +1,4 @@
+import { recordCost } from '../records/key-cost.js';
 import { toOrderedForm } from '../records/key-order.js';
 import type { RecordReader } from '../records/key-record.js';
 import { hashReadRecord } from '../records/record-hash.js';
@@ -10,18 +11,23 @@ import { StoreState } from '../state/store-state.js';
 import { SnapshotReader } from './snapshot-reader.js';
 
 /** Verifies a snapshot without keeping its keys and remembered responses, for a node that has no memory for a second state. */
-export function createSnapshotVerifier(): Pick<SnapshotReader, 'add' | 'verify'> {
+export function createSnapshotVerifier(): Pick<SnapshotReader, 'add' | 'verify' | 'loadedBytes'> {
   const state = new StoreState(idempotencyLimits);
   state.keys = new KeyDigest();
   state.idempotency = new ResponseDigest(idempotencyLimits);
   return new SnapshotReader(state, () => undefined, new KeyDigest());
 }
 
-/** Keeps only the number and the checksum of the keys that a reader appends. */
+/** Keeps only the number, the cost and the checksum of the keys that a reader appends. */
 class KeyDigest extends VersionedMap {
   private readonly digest = new Checksum();
   private appended = 0;
   private lastForm = '';
+  private cost = 0;
+
+  override get usedBytes(): number {
+    return this.cost;
+  }
 
   override get keyCount(): number {
     return this.appended;
@@ -37,6 +43,7 @@ class KeyDigest extends VersionedMap {
     this.lastForm = form;
     this.digest.add(hashReadRecord(form, record));
     this.appended += 1;
+    this.cost += recordCost(record);
     return isInOrder;
   }
 }

@@ -51,14 +51,14 @@ export function growthRefusal(
     : { kind: 'quotaExceeded', usedBytes: used, limitBytes: quota.storeBytes };
 }
 
-/** Like {@link growthRefusal} for a lease or a lock request. */
+/** Like {@link growthRefusal} for a lease or a lock request. Remembered responses take nothing from the headroom. */
 export function leaseRefusal(state: StoreState, addedBytes: number): Result<'quotaExceeded'> | null {
   const refusal = growthRefusal(state, addedBytes, () => 0);
   if (refusal === null) {
     return null;
   }
   const headroom = Math.max(lockHeadroom.bytesMin, refusal.limitBytes * lockHeadroom.part);
-  return refusal.usedBytes + addedBytes <= refusal.limitBytes + headroom ? null : refusal;
+  return dataBytes(state) + addedBytes <= refusal.limitBytes + headroom ? null : refusal;
 }
 
 /** The cost of the keys that a put writes. */
