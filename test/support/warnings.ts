@@ -3,7 +3,7 @@ import { assert } from '../../src/lib/assert.js';
 import type { NodeProcess } from './node-process.js';
 
 /** What a node warns of where the machine is slow: it waits for others for more than ten seconds. */
-const ofSlowMachine = /^waiting to |^peer .* is down: it reads back its data/;
+const ofSlowMachine = /^waiting to |^peer .* is down: it is loading its data/;
 
 /** What the nodes say above info, but for what a slow machine brings about. Their logs are JSON. */
 export async function warnings(nodes: readonly NodeProcess[]): Promise<string[]> {
