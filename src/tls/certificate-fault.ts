@@ -4,6 +4,7 @@ const notTrusted = 'its certificate is not signed by a CA that this node trusts'
 const texts = new Map([
   ['CERT_HAS_EXPIRED', 'its certificate has expired'],
   ['CERT_NOT_YET_VALID', 'its certificate is not valid yet, or the clock of this node is wrong'],
+  ['CERT_REJECTED', 'the extended key usage of its CA lacks clientAuth or serverAuth'],
   ['CERT_SIGNATURE_FAILURE', notTrusted],
   ['DEPTH_ZERO_SELF_SIGNED_CERT', notTrusted],
   ['ERR_TLS_CERT_ALTNAME_INVALID', 'its certificate does not match the host name'],

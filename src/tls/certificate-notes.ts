@@ -2,11 +2,8 @@ import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { isOver } from './certificates.js';
 import type { CertificateFiles, Certificates } from './certificates.js';
-import { certificatesIn } from './pem.js';
+import { allowsUsage, certificatesIn, tlsUsages } from './pem.js';
 import type { PemCertificate } from './pem.js';
-
-/** Extended key usages (RFC 5280 §4.2.1.12). */
-const usageIds = { serverAuth: '1.3.6.1.5.5.7.3.1', clientAuth: '1.3.6.1.5.5.7.3.2' } as const;
 
 /** An operator is reminded this long before the end of a certificate, or in the last tenth of its time if that is shorter. In milliseconds. */
 const reminderMsMax = 14 * 24 * 3_600_000;
@@ -42,10 +39,8 @@ export function endNote({ cert }: CertificateFiles, certificates: Certificates):
 
 /** Names the extended key usages that a certificate lacks. Members both accept and open connections with theirs. */
 export function usageNote({ cert }: CertificateFiles, { own }: Certificates, by: 'clients' | 'members'): string | null {
-  // Without the extension, every usage is allowed.
-  const allowed = own.keyUsage as readonly string[] | undefined;
   const needed = by === 'members' ? (['serverAuth', 'clientAuth'] as const) : (['serverAuth'] as const);
-  const missing = needed.filter((usage) => allowed?.includes(usageIds[usage]) === false);
+  const missing = needed.filter((usage) => !allowsUsage(own, tlsUsages[usage]));
   return missing.length === 0
     ? null
     : `${cert} lacks the extended key usage ${missing.join(' and ')}, so ${by} will reject it: issue a certificate with ${needed.join(' and ')}`;

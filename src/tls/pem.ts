@@ -17,8 +17,16 @@ type Content = string | Uint8Array;
 /** First byte of anything in DER format, PKCS #12 included. */
 const derSequence = 0x30;
 
-/** What `openssl x509 -addtrust serverAuth -addtrust clientAuth` appends to a certificate. */
-const trustedForTls = Buffer.from('3016301406082b0601050507030106082b06010505070302', 'hex');
+/** Extended key usages (RFC 5280 §4.2.1.12): their object identifiers, dotted and in DER. */
+export const tlsUsages = {
+  serverAuth: { id: '1.3.6.1.5.5.7.3.1', der: '06082b06010505070301' },
+  clientAuth: { id: '1.3.6.1.5.5.7.3.2', der: '06082b06010505070302' },
+} as const;
+
+/** Without the extension, every usage is allowed. */
+export function allowsUsage(certificate: X509Certificate, { id }: { readonly id: string }): boolean {
+  return (certificate.keyUsage as readonly string[] | undefined)?.includes(id) ?? true;
+}
 
 /** The certificates in their order, at least one. @param name - The file or option, for messages. @throws CertificateError. */
 export function certificatesIn(name: string, content: Content): readonly PemCertificate[] {
@@ -52,11 +60,20 @@ export function trustAnchorsIn(name: string, content: Content): string {
       certificate.ca &&
       !pem.startsWith('-----BEGIN TRUSTED') &&
       !all.some((issuer) => certificate.checkIssued(issuer.certificate));
-    return needsMark
-      ? formatBlock('TRUSTED CERTIFICATE', Buffer.concat([certificate.raw, trustedForTls]).toString('base64'))
-      : pem;
+    return needsMark ? markTrusted({ certificate, pem }) : pem;
   });
   return anchors.join('');
+}
+
+/** As `openssl x509 -addtrust` does. The mark overrides the CA's extended key usage, so it names only what that allows. */
+function markTrusted({ certificate, pem }: PemCertificate): string {
+  const allowed = Object.values(tlsUsages).filter((usage) => allowsUsage(certificate, usage));
+  if (allowed.length === 0) {
+    return pem;
+  }
+  const usages = Buffer.from(allowed.map(({ der }) => der).join(''), 'hex');
+  const header = Buffer.of(derSequence, usages.length + 2, derSequence, usages.length);
+  return formatBlock('TRUSTED CERTIFICATE', Buffer.concat([certificate.raw, header, usages]).toString('base64'));
 }
 
 /** A key and its chain, which begins with the key's certificate `own` whatever the order was. @throws CertificateError. */

@@ -119,3 +119,14 @@ it.each([
   expect((await handshake(node, peerOptions(node)))[0]).toBe(false);
   expect(warn.mock.calls).toEqual([[expect.stringMatching(cause)]]);
 });
+
+it.each([
+  ['serverAuth', [false, true]],
+  ['clientAuth', [true, false]],
+  ['codeSigning', [false, false]],
+])('trusts an intermediate CA that is limited to %s for nothing else', async (usage, trusted) => {
+  issue('limited', 'root', ['basicConstraints=CA:true', `extendedKeyUsage=${usage}`]);
+  issue('issued', 'limited', ['basicConstraints=CA:false', 'subjectAltName=IP:127.0.0.1']);
+  const node = await nodeWith(['issued'], ['limited']);
+  expect(await handshake(node, peerOptions(node))).toEqual(trusted);
+});
