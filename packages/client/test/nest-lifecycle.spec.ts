@@ -159,6 +159,18 @@ describe('a mocked client', () => {
     await unit.close();
   });
 
+  it.each([
+    ['an object without locks in production', 'production', { endpoints: 'localhost' }],
+    ['a client that was not awaited', 'test', Promise.resolve({})],
+  ])('is not assumed for %s', async (_name, NODE_ENV, client) => {
+    const env = jest.replaceProperty(process, 'env', { ...process.env, NODE_ENV });
+    const service = attachClient(new Service(), client);
+    const results = await Promise.allSettled([service.locked(), service.leading()]);
+    env.restore();
+    const refused = { reason: { message: expect.stringContaining('RaftdbClient') } };
+    expect(results).toMatchObject([refused, refused]);
+  });
+
   it('can supply the lock, also without Nest', async () => {
     const lock = (_name: string, _options: object, work: (held: object) => unknown): unknown => work({ fence: 7 });
     expect(await attachClient(new Service(), { lock }).locked(() => heldLock().fence)).toBe(7);

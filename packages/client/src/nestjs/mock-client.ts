@@ -8,8 +8,16 @@ export function lacks(client: Partial<RaftdbClient>, method: 'lock' | 'elect' | 
   return client[method] === undefined;
 }
 
-/** Runs a decorated method as if it held its lock. */
+/** Runs a decorated method as if it held its lock. @throws Error where the object is a mistake rather than a mock. */
 export function runMocked(client: RaftdbClient, name: string, work: () => unknown): Promise<unknown> {
+  if (client instanceof Promise) {
+    throw new Error(`Cannot acquire ${name}: got a Promise instead of a RaftdbClient. Await it first.`);
+  }
+  if (process.env.NODE_ENV === 'production') {
+    throw new Error(
+      `Cannot acquire ${name}: the client lacks lock() or elect(). Provide a RaftdbClient; with NODE_ENV=production, a mock needs these methods.`,
+    );
+  }
   return runHolding({ held: completeLock(client, name), client, nested: new CallQueue(), isExclusive: true }, work);
 }
 
