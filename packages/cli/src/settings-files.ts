@@ -14,9 +14,15 @@ export function readFlagFile(flag: string, file: string): Buffer {
   }
 }
 
-export function readTokenFile(file: string): string {
+/** Deployments without tokens may mount an empty file. */
+export function readTokenFile(file: string): string | undefined {
   const name = `--token-file ${file}`;
-  return tokenOf(decodeText(readFlagFile('--token-file', file), name), name);
+  const text = decodeText(readFlagFile('--token-file', file), name);
+  if (text.trim() === '') {
+    process.stderr.write(`Warning: ${name} is empty. Continuing without a token.\n`);
+    return undefined;
+  }
+  return tokenOf(text, name);
 }
 
 /** Accepts `ID.SECRET`, or the bare root secret as the nodes' `--root-token-file` has it: 32 characters or more, which may be dots. */

@@ -96,7 +96,7 @@ describe('files as people save them', () => {
     expect(clientOptions({ tokenFile: saved(content) }).token).toBe(expected);
   });
 
-  it.each(['', `# production\n${token}`])('refuses the token file %j', (content) => {
+  it.each([`Bearer ${token}`, `# production\n${token}`])('refuses the token file %j', (content) => {
     expect(() => clientOptions({ tokenFile: saved(content) })).toThrow(/--token-file .* only the token/);
   });
 

@@ -10,7 +10,7 @@ import { RaftdbClient } from '../../client/src/index.js';
 import type { Item } from '../../client/src/index.js';
 import { classifiedItems } from '../src/moving/export.js';
 import { exportOf, keysWithJson } from './support/json-texts.js';
-import { endOf, program, startIn } from './support/raftctl.js';
+import { endOf, program, startIn, withServer } from './support/raftctl.js';
 import type { Environment, Run } from './support/raftctl.js';
 
 let cluster: ProcessCluster;
@@ -128,11 +128,41 @@ it('exports one revision while keys come and go', async () => {
   }
   const busy = new BusyClient(cluster.node('node01').url);
   const exported: string[] = [];
-  for await (const [{ key }, isExpiring] of classifiedItems(busy, '')) {
-    exported.push(...(isExpiring ? [] : [key]));
+  for await (const [{ key }, lifetime] of classifiedItems(busy, '')) {
+    exported.push(...(lifetime === 'permanent' ? [key] : []));
   }
   await busy.close();
   expect(exported.slice(1000)).toEqual(['z/new', 'z/old']);
+});
+
+it('drops no permanent key in silence while keys are written and deleted', async () => {
+  await client.putMany(numbered(5001));
+  // By the number of the request that they follow: a first page, two pages of the scan, then the listing.
+  const writes = new Map<number, () => Promise<unknown>>([
+    [2, () => client.put('z/scanned', 1)],
+    [3, () => client.put('z/unseen', 1)],
+    [4, () => client.deletePrefix('z/')],
+  ]);
+  let requests = 0;
+  const forward = async (path = ''): Promise<string> => {
+    const page = await client.request('GET', path);
+    requests += 1;
+    await writes.get(requests)?.();
+    return JSON.stringify(page);
+  };
+  await withServer(
+    (request, response) => void forward(request.url).then((page) => response.end(page)),
+    async (endpoint) => {
+      const { out, errors } = await raftctl(['export', '--endpoints', endpoint]);
+      expect([out.includes('z/scanned'), errors]).toEqual([true, expect.stringMatching(/^Skipped "z\/unseen".*\n$/)]);
+    },
+  );
+});
+
+it('accepts an empty token file where no token is required', async () => {
+  writeFileSync(join(folder, 'no-token'), '\n');
+  const { code, errors } = await raftctl(['ls', '--token-file', 'no-token']);
+  expect([code, errors]).toEqual([0, expect.stringContaining('no-token is empty')]);
 });
 
 it('lists keys, changes and leases beyond the first page', async () => {

@@ -80,6 +80,7 @@ it.each([
 it.each([
   ['[{"key":"a","value":"text","modRevision":3}]', 'raftctl export'],
   ['[{"key":"a","flags":0,"value":443}]', 'base64'],
+  ['[{"key":"a","flags":0,"value":"my-value"}]', 'base64'],
   ['[{"key":"a","flags":0,"value":"plain text!"}]', 'base64'],
   [JSON.stringify({ header, kvs: [], more: true }), '--partial'],
   ['{\n"a": 1,\n"b": x}', 'line 3'],
@@ -120,4 +121,8 @@ it.each([
 ])('--json keeps the spelling of %j', async (text, json) => {
   const kvs = [{ key: base64('a'), value: base64(text) }];
   expect(await read(JSON.stringify({ header, kvs }), { json: true })).toEqual([{ key: 'a', json }]);
+});
+
+it.each(['Pz8/Pj4+', 'Pz8_Pj4-'])('reads either base64 alphabet: %s', async (value) => {
+  expect(await read(JSON.stringify([{ key: 'a', flags: 0, value }]))).toEqual([{ key: 'a', json: '"???>>>"' }]);
 });

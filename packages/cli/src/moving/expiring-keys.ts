@@ -4,15 +4,19 @@ import { queryOf } from '../../../client/src/keys.js';
 
 const scanPageKeys = 5000;
 
+/** `unknown`: the listed version of the key was replaced or deleted before any current page showed it. */
+export type Lifetime = 'permanent' | 'expiring' | 'unknown';
+
 interface ScannedPage {
+  readonly revision: number;
   /** The last key that the page covers; null: it reaches the end. */
   readonly next: string | null;
   /** Its expiring keys, separated by NUL, which no key contains. A set of a million strings would take several times the memory. */
   readonly keys: Buffer;
 }
 
-export function expires({ lease, remainingMs }: Item): boolean {
-  return lease !== undefined || remainingMs !== undefined;
+export function lifetimeOf({ lease, remainingMs }: Item): Lifetime {
+  return lease === undefined && remainingMs === undefined ? 'permanent' : 'expiring';
 }
 
 /** A page of the current state. Only such pages show leases and TTLs: those read at a revision do not. */
@@ -23,11 +27,9 @@ export function currentPage(client: RaftdbClient, query: Parameters<typeof query
 /** Tells which keys of a listing have a lease or a TTL. Scan first, and start the listing afterwards. */
 export class ExpiringKeys {
   private readonly scanned: ScannedPage[] = [];
-  /** The scan saw every key that was last written at or before this revision. */
-  private scanRevision = Infinity;
   /** The keys of `scanned[0]`. */
   private unpacked: ReadonlySet<string> | null = null;
-  private recent: { readonly next: string | null; readonly permanent: ReadonlySet<string> } | null = null;
+  private recent: { readonly next: string | null; readonly items: ReadonlyMap<string, Item> } | null = null;
   private previousKey: string | undefined;
 
   constructor(
@@ -39,38 +41,47 @@ export class ExpiringKeys {
     let after: string | undefined;
     do {
       const { items, next, revision } = await this.keysAfter(after);
-      this.scanRevision = Math.min(this.scanRevision, revision);
-      const keys = items.filter(expires).map(({ key }) => key);
-      this.scanned.push({ next, keys: Buffer.from(keys.join('\0')) });
+      const keys = items.filter((item) => lifetimeOf(item) === 'expiring').map(({ key }) => key);
+      this.scanned.push({ revision, next, keys: Buffer.from(keys.join('\0')) });
       after = next ?? undefined;
     } while (after !== undefined);
   }
 
   /** Call it for each item of the listing, in order. */
-  async includes({ key, modRevision }: Item): Promise<boolean> {
-    const found = modRevision <= this.scanRevision ? this.wasExpiring(key) : !(await this.isPermanentNow(key));
-    this.previousKey = key;
-    return found;
+  async classify(item: Item): Promise<Lifetime> {
+    const lifetime = this.asScanned(item) ?? (await this.lookUp(item));
+    this.previousKey = item.key;
+    return lifetime;
   }
 
-  private wasExpiring(key: string): boolean {
+  /** Null if the key was written after its page was scanned. */
+  private asScanned({ key, modRevision }: Item): Lifetime | null {
     while (isBeyond(key, this.scanned[0]?.next ?? null)) {
       this.scanned.shift();
       this.unpacked = null;
     }
-    this.unpacked ??= new Set(this.scanned[0]?.keys.toString().split('\0'));
-    return this.unpacked.has(key);
+    const [page] = this.scanned;
+    if (page === undefined || modRevision > page.revision) {
+      return null;
+    }
+    this.unpacked ??= new Set(page.keys.toString().split('\0'));
+    return this.unpacked.has(key) ? 'expiring' : 'permanent';
   }
 
-  /** For a key that was written during the scan. If it is already gone it counts as expiring, so that no lock becomes permanent. */
-  private async isPermanentNow(key: string): Promise<boolean> {
+  /** A key that is permanent now counts as permanent, whatever its version. */
+  private async lookUp({ key, modRevision }: Item): Promise<Lifetime> {
     let after = this.previousKey;
     while (this.recent === null || isBeyond(key, this.recent.next)) {
       const { items, next } = await this.keysAfter(after);
-      this.recent = { next, permanent: new Set(items.filter((item) => !expires(item)).map((item) => item.key)) };
+      this.recent = { next, items: new Map(items.map((item) => [item.key, item])) };
       after = next ?? undefined;
     }
-    return this.recent.permanent.has(key);
+    const current = this.recent.items.get(key);
+    if (current === undefined) {
+      return 'unknown';
+    }
+    const lifetime = lifetimeOf(current);
+    return lifetime === 'permanent' || current.modRevision === modRevision ? lifetime : 'unknown';
   }
 
   private keysAfter(after: string | undefined): Promise<Page> {

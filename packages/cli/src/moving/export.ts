@@ -3,16 +3,22 @@ import type { Context } from '../command.js';
 import { exactJson } from '../exact-json.js';
 import { writeAll } from '../output/listing.js';
 import { counted } from '../output/output.js';
-import { currentPage, expires, ExpiringKeys } from './expiring-keys.js';
+import { currentPage, ExpiringKeys, lifetimeOf } from './expiring-keys.js';
+import type { Lifetime } from './expiring-keys.js';
 
 /** `raftctl export`. It skips keys with a lease or a TTL, because an import would make them permanent. */
 export async function exportKeys({ client, output }: Context<unknown>, prefix = ''): Promise<void> {
   let skipped = 0;
   async function* lines(): AsyncGenerator<string, void> {
     let before = '{';
-    for await (const [{ key, value }, isExpiring] of classifiedItems(client, prefix)) {
-      if (isExpiring) {
+    for await (const [{ key, value }, lifetime] of classifiedItems(client, prefix)) {
+      if (lifetime === 'expiring') {
         skipped += 1;
+      } else if (lifetime === 'unknown') {
+        output.note(
+          `Skipped ${JSON.stringify(key)}: it changed during the export, so it is unknown whether it was permanent. Use \`raftctl backup\` for an exact copy.`,
+        );
+        await output.notesDrained();
       } else {
         yield `${before}\n  ${JSON.stringify(key)}: ${exactJson.stringify(value)}`;
         before = ',';
@@ -30,15 +36,15 @@ export async function exportKeys({ client, output }: Context<unknown>, prefix = 
 export async function* classifiedItems(
   client: RaftdbClient,
   prefix: string,
-): AsyncGenerator<readonly [item: Item, isExpiring: boolean], void> {
+): AsyncGenerator<readonly [item: Item, lifetime: Lifetime], void> {
   const first = await currentPage(client, { prefix });
   if (first.next === null) {
-    yield* first.items.map((item) => [item, expires(item)] as const);
+    yield* first.items.map((item) => [item, lifetimeOf(item)] as const);
     return;
   }
   const expiring = new ExpiringKeys(client, prefix);
   await expiring.scan();
   for await (const item of client.list(prefix, { level: 'consistent' })) {
-    yield [item, await expiring.includes(item)];
+    yield [item, await expiring.classify(item)];
   }
 }

@@ -120,7 +120,9 @@ function fromBase64(record: ForeignRecord, field: 'key' | 'value'): string | nul
   const bytes = Buffer.from(typeof encoded === 'string' ? encoded : '', 'base64');
   // Node skips what is not base64. `base64` wraps its lines, and some encoders omit the padding.
   const bare = (text: string): string => text.replace(/[\r\n]/g, '').replace(/={1,2}$/, '');
-  if (typeof encoded !== 'string' || bare(encoded) !== bare(bytes.toString('base64'))) {
+  // Plain words such as `my-value` fit the URL-safe alphabet, so it counts only if the result is text.
+  const alphabets: readonly BufferEncoding[] = isUtf8(bytes) ? ['base64', 'base64url'] : ['base64'];
+  if (typeof encoded !== 'string' || !alphabets.some((alphabet) => bare(encoded) === bare(bytes.toString(alphabet)))) {
     throw new CommandFailure(
       `The ${field} of the entry ${JSON.stringify(record.key)} must be a base64 string.`,
       exitCodes.wrongUse,
