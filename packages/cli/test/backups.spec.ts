@@ -70,6 +70,20 @@ function itStoresBackups(storage: Storage): void {
     expect(await client.get('state')).toBe('later');
   });
 
+  it('lets a new cluster evict only empty backups', async () => {
+    const fresh = await ProcessCluster.start(1);
+    const backUp = (series: string): Promise<Run> =>
+      raftctl(['backup', `${root}/${series}/`, '--keep', '1', '--endpoints', fresh.node('node01').url]);
+    try {
+      await storage.put(`lost/${nameOf(2020)}`, whole);
+      expect(await backUp('lost')).toMatchObject({ code: 1, errors: expect.stringContaining('Restore it first') });
+      expect(await storage.names('lost/')).toEqual([nameOf(2020)]);
+      expect([await backUp('unused'), await backUp('unused')]).toMatchObject([{ code: 0 }, { code: 0 }]);
+    } finally {
+      await fresh.destroy();
+    }
+  });
+
   it('applies retention to more than 1,000 backups, and to nothing else', async () => {
     const foreign = [
       'notes',

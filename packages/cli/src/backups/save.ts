@@ -4,9 +4,10 @@ import type { Context } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { counted, write } from '../output/output.js';
 import { withByteProgress } from '../output/progress.js';
+import type { BackupStore } from './backup-store.js';
 import { withLocation } from './location.js';
 import type { S3Flags } from './s3-client.js';
-import { applyRetention, backupName } from './series.js';
+import { applyRetention, backupName, listBackups } from './series.js';
 import { verified } from './verified.js';
 
 export interface SaveFlags extends S3Flags, Pick<ReadOptions, 'level'> {
@@ -36,7 +37,8 @@ export async function save({ client, output, options, interruption }: Context<Sa
     const { revision, bytes } = await client.backup({ level, signal });
     const name = given ?? backupName(new Date());
     const file = given === null ? store.locate(name) : target;
-    await store.write(name, withByteProgress('backup', verified(bytes), null)).catch((error: unknown) => {
+    const content = revision === 0 && keep !== undefined ? unlessHidingData(bytes, store) : bytes;
+    await store.write(name, withByteProgress('backup', verified(content), null)).catch((error: unknown) => {
       throw new CommandFailure(`The backup to ${file} failed: ${messageOf(error)}`);
     });
     const saved = `Saved revision ${revision} to ${file}`;
@@ -52,6 +54,24 @@ export async function save({ client, output, options, interruption }: Context<Sa
       () => `${saved} and deleted ${counted(deleted.length, 'old backup')}`,
     );
   });
+}
+
+/** The scheduled backup of a new cluster that awaits its restore must neither become the latest nor evict a backup with data. */
+async function* unlessHidingData(
+  empty: AsyncIterable<Uint8Array>,
+  store: BackupStore,
+): AsyncGenerator<Uint8Array, void> {
+  let emptyBytes = 0;
+  for await (const chunk of empty) {
+    emptyBytes += chunk.length;
+    yield chunk;
+  }
+  const latest = (await listBackups(store)).at(-1);
+  if (latest !== undefined && latest.bytes > emptyBytes) {
+    throw new Error(
+      `the cluster was never written to, but ${latest.name} has data. Restore it first, or use another location.`,
+    );
+  }
 }
 
 function checkKeep(keep: number | undefined, isSeries: boolean): void {
