@@ -186,6 +186,8 @@ networkPolicy:
 backup:
   # Creates a CronJob that writes unencrypted backups to S3 or to a volume.
   enabled: false
+  # Pauses the schedule. Jobs that you create from the CronJob still run.
+  suspend: false
   # Cron schedule.
   schedule: '17 3 * * *'
   # Time zone of the schedule.

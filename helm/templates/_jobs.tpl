@@ -1,6 +1,6 @@
 {{/* Not empty if the nodes run a release whose image has no raftctl. */}}
 {{- define "raftdb.lacksRaftctl" -}}
-{{- if regexMatch "^v?0\\.[12]\\.[0-9]+$" .Values.image.tag }}true{{ end }}
+{{- if regexMatch "^v?0\\.[12]\\.[0-9]+$" (default "" .Values.image.tag) }}true{{ end }}
 {{- end }}
 
 {{- define "raftdb.jobImage" -}}
@@ -26,6 +26,14 @@ automountServiceAccountToken: false
 enableServiceLinks: false
 securityContext:
   {{- include "raftdb.podSecurityContext" . | nindent 2 }}
+{{- with .Values.priorityClassName }}
+priorityClassName: {{ . }}
+{{- end }}
+{{- with (default dict .Values.affinity).nodeAffinity }}
+affinity:
+  nodeAffinity:
+    {{- toYaml . | nindent 4 }}
+{{- end }}
 {{- range $field := list "imagePullSecrets" "nodeSelector" "tolerations" }}
 {{- with index $.Values $field }}
 {{ $field }}:

@@ -12,6 +12,9 @@ metadata:
 spec:
   schedule: {{ .schedule | quote }}
   timeZone: {{ .timeZone }}
+  {{- if .suspend }}
+  suspend: true
+  {{- end }}
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:

@@ -2,6 +2,7 @@
 {{- $name := include "raftdb.fullname" . }}
 {{- $plan := dict "name" $name "domain" (include "raftdb.peersHost" .) "target" (include "raftdb.release" . | fromJson) }}
 {{- $_ := set $plan "allowHttp" (eq (include "raftdb.steadyScheme" .) "http") }}
+{{- $_ = set $plan "recovery" (default "" .Values.recovery) }}
 {{- $readiness := .Values.probes.readiness }}
 {{- $settleSeconds := add .Values.termination.preStopSeconds (mul $readiness.periodSeconds $readiness.failureThreshold) }}
 {{- $_ = set $plan "settleMs" (mul 1000 $settleSeconds) }}

@@ -17,7 +17,7 @@ describeWithHelm('the guard', () => {
 
   it('can tell which values restart the pods', () => {
     const { podTemplate } = planOf({}).target;
-    const set = { replicaCount: 5, 'backup.enabled': true, recovery: 'raftdb-0:2:ab' };
+    const set = { replicaCount: 5, 'backup.enabled': true, recovery: 'raftdb-0:2:9:ab' };
     expect(planOf({ set }).target.podTemplate).toBe(podTemplate);
     expect(planOf({ set: { 'podLabels.a': 'b' } }).target.podTemplate).not.toBe(podTemplate);
   });
@@ -55,6 +55,10 @@ describeWithHelm('the jobs', () => {
     // That release refuses variables that it does not know.
     expect(node.env.map(({ name }) => name)).not.toContain('RAFTDB_ENDPOINTS');
     expect(one(objects, 'Pod').spec.containers[0].image).toBe(one(render(), 'Pod').spec.containers[0].image);
+  });
+
+  it('accept a tag of null, as earlier charts did', () => {
+    expect(render({ set: { 'image.tag': 'null' } })).toEqual(render());
   });
 
   it('back up to S3 without a volume, under an alert', () => {

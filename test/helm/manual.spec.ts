@@ -6,7 +6,7 @@ import { page, valuesOf } from '../operations/page.js';
 import { describeWithHelm, render } from './helm.js';
 import { one, pathsOf } from './manifests.js';
 
-const env = { PATH: process.env.PATH, REPOSITORY: 'example.com/raftdb', TAG: 'next', TICKET: 'raftdb-0:2:ab' };
+const env = { PATH: process.env.PATH, REPOSITORY: 'example.com/raftdb', TAG: 'next', TICKET: 'raftdb-0:2:9:ab' };
 
 /** `npm run test:kubernetes` runs them, except for those that need an Ingress controller or Prometheus. */
 describeWithHelm('the commands of docs/kubernetes.md', () => {

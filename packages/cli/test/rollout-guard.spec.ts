@@ -13,6 +13,7 @@ interface Case {
   readonly target: Partial<Release>;
   readonly deployed?: Partial<Release>;
   readonly observe?: (nowMs: number) => Observation;
+  readonly recovery?: string;
   readonly response?: Announced;
 }
 
@@ -20,7 +21,7 @@ function up(health: string): Observation {
   const members = health
     .split('')
     .map((mark, ordinal) => ({ id: `db-${ordinal}`, voter: true, healthy: mark === '+' }));
-  return { kind: 'up', cluster: { members, commitIndex: 1, configurationIndex: 1 } };
+  return { kind: 'up', cluster: { clusterId: 'ab.2-0f', members, commitIndex: 1, configurationIndex: 1 } };
 }
 
 /** Runs the guard in virtual time. @returns Its announcements, each with the time of its first sending. */
@@ -29,6 +30,7 @@ async function guard({
   target,
   deployed,
   observe,
+  recovery = '',
   response = 'accepted',
 }: Case): Promise<Record<string, number>> {
   let [nowMs, count] = [0, health.length];
@@ -49,6 +51,7 @@ async function guard({
   const plan = {
     name: 'db',
     domain: '',
+    recovery,
     approvedStorage: 'resized',
     allowHttp: true,
     settleMs,
@@ -59,14 +62,14 @@ async function guard({
 }
 
 it.each(['+', '++', '+++', '++-', '-++++', '+-++-', '+++--'])('allows a rolling restart of %s', async (health) => {
-  expect(await guard({ health, target: restart })).toEqual({});
+  expect(await guard({ health, target: restart })).toEqual({ [`resize ${health.length}`]: settleMs });
 });
 
 it.each(['-++', '+-+', '-+++', '--+++', '+-+-+'])(
   'refuses a rolling restart of %s, but no other change',
   async (health) => {
     await expect(guard({ health, target: restart })).rejects.toThrow(/would cost the quorum.*--no-hooks/s);
-    expect(await guard({ health, target: {} })).toEqual({});
+    expect(await guard({ health, target: {} })).toEqual({ [`resize ${health.length}`]: 0 });
   },
 );
 
@@ -74,6 +77,12 @@ it.each<[string, Partial<Case>, string]>([
   ['a restart while a pod is terminating', { observe: (ms) => up(ms < 5000 ? '+++' : '+-+') }, 'cost the quorum'],
   ['a restart while a pod flaps', { observe: (ms) => up(ms % 8000 < 4000 ? '+++' : '+-+') }, 'keep stopping'],
   ['what it cannot check', { observe: () => ({ kind: 'unknown', reason: 'timeout' }) }, 'cannot be checked: timeout'],
+  ['a recovery beside a leader', { recovery: 'db-0:2:9:ab.2-0f' }, 'would split it'],
+  [
+    'stopping possible voters without a leader',
+    { deployed: { members: 1 }, target: sized(1), observe: () => ({ kind: 'down' }) },
+    'no leader',
+  ],
   ['other storage', { target: { storage: '9Gi' } }, 'Resize volumes'],
   ['a scale-down without a leader', { target: sized(1), observe: () => ({ kind: 'down' }) }, 'no leader'],
   ['a scale-down to a pod that is down', { health: '-++', target: sized(1) }, 'db-0, which would remain'],
@@ -95,7 +104,12 @@ it.each<[string, Partial<Case>, Record<string, number>]>([
   ['announces a scale-up', { target: sized(5) }, { 'resize 5': 0 }],
   ['leaves memberCount to old nodes', { target: { members: 1 }, response: 'unsupported' }, { 'drain 1': 0 }],
   ['allows the repair of a cluster that is down', { observe: () => ({ kind: 'down' }) }, {}],
-  ['allows a resize that the chart has approved', { deployed: { storage: 'resized' }, target: { storage: '9Gi' } }, {}],
+  [
+    'allows a resize that the chart has approved',
+    { deployed: { storage: 'resized' }, target: { storage: '9Gi' } },
+    { 'resize 3': 0 },
+  ],
+  ['ignores a used ticket', { recovery: 'db-0:2:9:ab', target: {} }, { 'resize 3': 0 }],
 ])('%s', async (_what, change, announced) => {
   expect(await guard({ health: '+++', target: restart, ...change })).toEqual(announced);
 });

@@ -56,6 +56,9 @@ export class RecoveryWatch extends Watch {
     if (step.kind === 'refuse') {
       const line = `the recovery ticket is not applied: ${step.reason}; see raftctl recovery`;
       this.log.onChange('warn', line, { subject: 'ticket' });
+    } else if (step.kind === 'invalidate') {
+      // An idle cluster would leave the ticket valid for a later outage. A new leader appends an entry; a failure is retried.
+      await this.raft.transferLeadership(null, { timeoutMs: 2 * this.settings.electionTimeoutMs }).catch(() => null);
     } else if (step.kind !== 'wait' && !this.stopping.signal.aborted) {
       this.restart.resolve({ kind: step.kind, instanceId });
     }

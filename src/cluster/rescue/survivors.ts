@@ -102,7 +102,12 @@ export function adviceOn(
   if (chosen === null) {
     return 'No member with a log responds. Ask the remaining members.';
   }
-  const ticket = formatTicket({ survivorId: chosen.id, lastTerm: chosen.lastTerm, clusterId: status.clusterId ?? '' });
+  const ticket = formatTicket({
+    survivorId: chosen.id,
+    lastTerm: chosen.lastTerm,
+    lastIndex: chosen.lastIndex,
+    clusterId: status.clusterId ?? '',
+  });
   return (
     `${voters} voters respond, and ${quorum} are a majority. Bring the others back if there is any way. Only if they are permanently lost: ` +
     (takesTicket ? `with the Helm chart, upgrade with --set recovery=${ticket} and wait. Without it, ` : '') +

@@ -21,13 +21,15 @@ export const lostCluster: Scenario = {
       keys.reduce((command, key) => command.replace(`$${key}`, s3.env[key] ?? ''), at(manual('Back up'), 0)),
     );
     await install(context, `${helmInstall} --set backup.keep=2 --wait`);
-    const keptCount = await steps.planned('enable backups; nothing to restore yet', async () => {
+    await steps.planned('enable backups; nothing to restore yet', async () => {
       await shell.run(...manual('Back up', 1), at(manual('Restore'), 0));
       await shell.until('kubectl logs job/raftdb-restore', /no backup/i);
       await shell.run('kubectl delete job raftdb-restore --cascade=foreground');
     });
-    await steps.planned('back up to S3 three times, keeping two', async () => {
-      await shell.run(...[1, 2, 3].flatMap(() => manual('Back up', 2)));
+    const backUp = manual('Back up', 2);
+    const keptCount = await steps.planned('back up to S3 twice', () => shell.run(...backUp, ...backUp));
+    await steps.planned('a third backup evicts the first', async () => {
+      await shell.run(...backUp);
       const listed = await s3.client.send(new ListObjectsV2Command({ Bucket: bucket, Prefix: 'raftdb/' }));
       assert.equal(listed.Contents?.length, 2);
     });
@@ -50,7 +52,7 @@ export const fullStore: Scenario = {
     const keptCount = await steps.fault('fill until refused, then make room', async () => {
       assert.equal(await writer.fill(), await count());
       assert.match((await shell.attempt(`${raftctl} status`)).stdout, /STORE_NEARLY_FULL/);
-      await shell.run(`${raftctl} del --prefix fill/99`, `${raftctl} del --prefix fill/50`);
+      await shell.run(`${raftctl} del --prefix fill/50`);
     });
     const filled = await count();
     await steps.planned(`back up ${filled} values of 500 kB to a volume`, () => shell.run(...manual('Back up', 2)));

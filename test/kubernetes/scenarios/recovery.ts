@@ -51,7 +51,7 @@ export const lostQuorum: Scenario = {
     const keptCount = await steps.planned('helm test with TLS and tokens', () => shell.run('helm test raftdb'));
     await steps.disaster('recover from the loss of two volumes', keptCount, async () => {
       await shell.run('kubectl delete pvc/data-raftdb-1 pod/raftdb-1 pvc/data-raftdb-2 pod/raftdb-2');
-      await shell.until('kubectl get pods raftdb-0 raftdb-1 raftdb-2 --no-headers', /^(\S+ +0\/1 +Running .*\n){3}$/);
+      await shell.until('kubectl get pods raftdb-0 raftdb-1 raftdb-2 --no-headers', /^raftdb-0 +0\/1/);
       const advice = await shell.run(...manual('Recover from quorum loss'));
       shell.env.TICKET = /recovery=(\S+)/.exec(advice)?.[1] ?? assert.fail(`no ticket in: ${advice}`);
       await shell.run(...manual('Recover from quorum loss', 1));

@@ -33,14 +33,19 @@ export class Guard {
       this.checkWithoutLeader();
       return;
     }
+    if (this.plan.recovery.endsWith(`:${cluster.clusterId}`)) {
+      throw refusal(
+        'The cluster has a leader, so a recovery would split it. Remove the ticket with --set recovery=null.',
+      );
+    }
     const staying = cluster.members.filter((member) => !this.isSurplus(member));
     if (restarts) {
       this.checkRestart(staying.filter(({ voter }) => voter));
     }
     if (staying.length < cluster.members.length || target.members < this.deployed.members) {
       await this.shrink(cluster);
-    } else if (target.members > this.deployed.members) {
-      // Only saves time: the kubelet delivers the same number within two minutes.
+    } else {
+      // Only saves time, in a scale-up or after an abandoned scale-down: the members file follows within minutes.
       await this.announce(cluster, { members: target.members, drainOnly: false });
     }
     this.world.log('The change is safe to apply.');
@@ -83,7 +88,8 @@ export class Guard {
   }
 
   private checkWithoutLeader(): void {
-    if (this.plan.target.members < this.deployed.members) {
+    const { members, replicas } = this.plan.target;
+    if (members < this.deployed.members || replicas < this.deployed.replicas) {
       throw refusal(
         'The cluster has no leader, so it cannot remove members. Bring its pods back, or see "Recover from quorum loss" in docs/kubernetes.md.',
       );

@@ -20,6 +20,8 @@ export interface Plan {
   readonly target: Release;
   /** Deployed storage that may differ from the target, because the chart has checked the StatefulSet itself. */
   readonly approvedStorage: string;
+  /** The recovery ticket, which ends in a cluster id; empty without one. */
+  readonly recovery: string;
   /** Whether the deployed nodes may lack TLS. */
   readonly allowHttp: boolean;
   /** How long Kubernetes takes to act on a change of a pod's readiness. */

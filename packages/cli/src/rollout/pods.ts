@@ -15,6 +15,7 @@ export interface MemberState {
 
 /** The part of `GET /cluster` that the guard reads. */
 export interface ClusterState {
+  readonly clusterId: string;
   readonly members: readonly MemberState[];
   readonly commitIndex: number;
   readonly configurationIndex: number;
