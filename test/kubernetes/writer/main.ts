@@ -7,7 +7,7 @@ import type { Connection, Order, Report } from './protocol.js';
 
 /** Each keeps its own connection, so that the service spreads them over the pods. */
 const clientCount = 8;
-const intervalMs = 250;
+const intervalMs = 500;
 const fillValueBytes = 500_000;
 const fillKeysMax = 4000;
 
