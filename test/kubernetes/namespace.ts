@@ -85,12 +85,14 @@ export class Namespace {
 
   /** Repeats a command until it succeeds with matching output. */
   async until(command: string, expected = /^/): Promise<void> {
-    for (const endMs = performance.now() + conditionMsMax; ; await sleep(1000)) {
+    const endMs = performance.now() + conditionMsMax;
+    for (;;) {
       const { isSuccess, stdout, stderr } = await this.attempt(command);
       if (isSuccess && expected.test(stdout)) {
         return;
       }
       assert.ok(performance.now() < endMs, `${command}\nnever printed ${String(expected)}: ${stderr}${stdout}`);
+      await sleep(1000);
     }
   }
 

@@ -148,11 +148,13 @@ export class Guard {
 
   private async until(failure: string, holds: (cluster: ClusterState) => Promise<boolean>): Promise<ClusterState> {
     const { pods, now, sleep } = this.world;
-    for (const endMs = now() + patienceMs; now() < endMs; await sleep(pollMs)) {
+    const endMs = now() + patienceMs;
+    while (now() < endMs) {
       const seen = await pods.observe();
       if (seen.kind === 'up' && (await holds(seen.cluster))) {
         return seen.cluster;
       }
+      await sleep(pollMs);
     }
     throw refusal(`${failure} Check \`raftctl status\`. The cluster returns to its former size within five minutes.`);
   }
