@@ -145,7 +145,8 @@ describe('the commands of docs/operations.md, one section after the other', () =
     await follow('Replace a node');
     expect(await voters(host(2))).toEqual(three);
     expect(await read(host(2), 'hello', 'consistent')).toBe('world');
-    expect(await read(host(3), 'hello', 'stale')).toBe('world');
+    // A ready node may still lag. A consistent read waits, and is served from its own state too.
+    expect(await read(host(3), 'hello', 'consistent')).toBe('world');
   });
 
   it('Recover from quorum loss: the survivor goes on, and the others join it', async () => {
