@@ -96,7 +96,7 @@ const keyDetailsSchema = z
 export const readSchema = z
   .union([
     keyDetailsSchema,
-    z.object({}).meta({ id: 'KeyValue', description: 'One property: the key with its value.' }),
+    z.looseObject({}).meta({ id: 'KeyValue', description: 'One property: the key with its value.' }),
   ])
   .meta({
     id: 'KeyRead',
