@@ -17,17 +17,9 @@ import {
   waitingProblems,
 } from '../../index.js';
 import type { ProblemCode } from '../../index.js';
-import {
-  deletedSchema,
-  listSchema,
-  rawStringSchema,
-  readExamples,
-  readSchema,
-  valueSchema,
-  writeKeysSchema,
-  writtenSchema,
-} from './key.dto.js';
+import { deletedSchema, writtenSchema } from '../shared/common.dto.js';
 import { LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX } from '../shared/read-options.js';
+import { listSchema, rawStringSchema, readExamples, readSchema, valueSchema, writeKeysSchema } from './key.dto.js';
 
 const readProblems: readonly ProblemCode[] = [...waitingProblems, 'INVALID_LEVEL', 'TIMEOUT'];
 const pastProblems: readonly ProblemCode[] = ['REVISION_GONE', 'UPGRADE_PENDING'];

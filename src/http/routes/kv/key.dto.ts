@@ -1,21 +1,10 @@
 import { z } from 'zod';
+import { deleteReason, jsonValue, keyRevisions, revision } from '../shared/common.dto.js';
 
-export const revision = z
-  .int()
-  .min(0)
-  .meta({ description: 'Store revision. Each write that changes something increases it.' });
-export const jsonValue = z.unknown().meta({ description: 'Any JSON value. Its text is stored unchanged.' });
-export const deleteReason = z.enum(['deleted', 'expired', 'revoked']).meta({ id: 'DeleteReason' });
 export const nextKey = z
   .string()
   .nullable()
   .meta({ description: 'Pass it as `after` for the next page. Null on the last page.' });
-
-export const keyRevisions = {
-  createRevision: z.int().min(1).meta({ description: 'Revision at which the key was created.' }),
-  modRevision: z.int().min(1).meta({ description: 'Revision of the last write to the key, and its entity tag.' }),
-  version: z.int().min(1).meta({ description: 'Number of writes since the key was created.' }),
-};
 
 /** Body of `PUT /key/{path}`. */
 export const valueSchema = jsonValue.meta({ id: 'JsonValue', examples: [{ greeting: 'hello' }] });
@@ -24,15 +13,6 @@ export const valueSchema = jsonValue.meta({ id: 'JsonValue', examples: [{ greeti
 export const writeKeysSchema = z
   .record(z.string(), jsonValue)
   .meta({ id: 'KeyValues', description: 'One or more distinct keys with their values.', examples: [{ foo: 'bar' }] });
-
-export const writtenSchema = z.object({ revision }).meta({ id: 'WriteResult', examples: [{ revision: 42 }] });
-
-export const deletedSchema = z
-  .object({
-    revision,
-    deleted: z.int().min(0).meta({ description: 'Number of keys deleted. If 0, the revision is unchanged.' }),
-  })
-  .meta({ id: 'DeleteResult', examples: [{ revision: 43, deleted: 1 }] });
 
 const item = { key: 'foo', value: 'bar', createRevision: 40, modRevision: 42, version: 2 };
 

@@ -1,11 +1,12 @@
 import { z } from 'zod';
-import { itemSchema, jsonValue, nextKey, revision } from './key.dto.js';
-import { LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX } from '../shared/read-options.js';
 import {
   transactionConditionsMax,
   transactionDepthMax,
   transactionOperationsMax,
 } from '../../../state-machine/index.js';
+import { jsonValue, revision } from '../shared/common.dto.js';
+import { LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX } from '../shared/read-options.js';
+import { itemSchema, nextKey } from './key.dto.js';
 
 const key = z.string().min(1).meta({ description: 'The key, not percent-encoded.' });
 const number = z.int().min(0).max(Number.MAX_SAFE_INTEGER).optional();

@@ -13,7 +13,7 @@ import {
   waitingProblems,
 } from '../../index.js';
 import type { ProblemCode } from '../../index.js';
-import { deletedSchema } from '../kv/key.dto.js';
+import { deletedSchema } from '../shared/common.dto.js';
 import { leaseBodySchema, leaseDetailsSchema, leasePageSchema, leaseSchema } from './lease.dto.js';
 
 const problems: readonly ProblemCode[] = [...waitingProblems, 'UPGRADE_PENDING'];

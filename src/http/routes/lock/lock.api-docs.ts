@@ -15,8 +15,8 @@ import {
   waitingProblems,
 } from '../../index.js';
 import type { ProblemCode } from '../../index.js';
-import { writtenSchema } from '../kv/key.dto.js';
-import { holderSchema, lockBodySchema, lockSchema } from './lock.dto.js';
+import { holderSchema, writtenSchema } from '../shared/common.dto.js';
+import { lockBodySchema, lockSchema } from './lock.dto.js';
 
 const problems: readonly ProblemCode[] = [...waitingProblems, 'UPGRADE_PENDING', 'INVALID_KEY'];
 const writeProblems: readonly ProblemCode[] = [...leaseWriteProblems, 'INVALID_KEY', 'LOCK_LOST'];

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { fence } from '../shared/common.dto.js';
 
 /** Describes what lock-body.ts parses. */
 export const lockBodySchema = z
@@ -9,14 +10,9 @@ export const lockBodySchema = z
   })
   .meta({ id: 'LockRequest', examples: [{ ttl: '30s', value: 'host-7' }] });
 
-const name = z.string();
-const fence = z
-  .int()
-  .meta({ description: 'Fencing token. It increases with each holder. Send it with every write under the lock.' });
-
 export const lockSchema = z
   .object({
-    name,
+    name: z.string(),
     fence,
     lease: z.string().meta({ description: 'Keep this lease alive, or the lock is lost.' }),
     ttlMs: z.int().meta({ description: 'Time to live. Count it from when you sent the request, plus `waitedMs`.' }),
@@ -26,7 +22,3 @@ export const lockSchema = z
     id: 'Lock',
     examples: [{ name: 'locks/report', fence: 57, lease: '04f1c09a77b3e2', ttlMs: 30_000, waitedMs: 3 }],
   });
-
-export const holderSchema = z
-  .object({ name, fence, value: z.unknown() })
-  .meta({ id: 'LockHolder', examples: [{ name: 'locks/report', fence: 57, value: 'host-7' }] });

@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import { deleteReason, jsonValue, keyRevisions, revision } from '../kv/key.dto.js';
-import { holderSchema } from '../lock/lock.dto.js';
+import { deleteReason, holderSchema, jsonValue, keyRevisions, revision } from '../shared/common.dto.js';
 
 const previous = jsonValue
   .optional()
