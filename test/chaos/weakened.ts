@@ -126,7 +126,7 @@ export const weakenedBuilds: Readonly<Record<string, WeakenedBuild>> = {
   'lost-on-the-way': {
     patches: [
       {
-        file: 'watch/hub/hub.js',
+        file: 'services/watch/hub/hub.js',
         from: 'new Position(begin.revision)',
         to: 'new Position(Math.max(begin.revision, this.front.revision))',
       },
@@ -137,8 +137,8 @@ export const weakenedBuilds: Readonly<Record<string, WeakenedBuild>> = {
   'early-cursor': {
     patches: [
       {
-        file: 'watch/watch-begin.js',
-        from: 'await this.routing.startReadHere(request, deadline);',
+        file: 'services/watch/watch-begin.js',
+        from: 'await this.barrier.wait(call, freshness, lock === null ? historyLevel : leaseLevel);',
         to: `if (cursor !== null) {
           return { revision: Math.min(cursor, this.store.revision()), withPresent: false };
         }`,

@@ -97,7 +97,9 @@ describe('a node that cannot start', () => {
     expect(await node.exited()).toBe(4);
     await new Promise((resolve) => holder.close(resolve));
     const log = await readFile(node.logFile, 'utf8');
-    expect(log).toContain(`on 127.0.0.1:${port}: the port is in use; -${which === 'http' ? 'haddr' : 'raddr'} and`);
+    expect(log).toContain(
+      `on 127.0.0.1:${port}: the port is in use; check -${which === 'http' ? 'haddr' : 'raddr'} and`,
+    );
     expect(log).not.toContain('    at ');
     expect(log).not.toContain('EADDRINUSE');
   });

@@ -50,7 +50,7 @@ export function checkTransactionBody(inputs: Inputs): void {
   if (transaction !== null) {
     parse(body);
     const envelope = { idempotency: null, command: { kind: 'transaction', ...transaction } } as const;
-    deepStrictEqual(decodeCommand(encodeCommand(envelope)), envelope);
+    deepStrictEqual(decodeCommand(encodeCommand(envelope)), { ...envelope, actor: undefined, fence: undefined });
   }
 }
 

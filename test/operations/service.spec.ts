@@ -68,7 +68,7 @@ describeWhereAllowed('what root types on a machine, one section after the other'
     const outputs = await follow('Install');
     expect(outputs.join('')).toMatch(/^127\.78\.\d+\.1 +host-01\n127\.78\.\d+\.2 +host-02\n127\.78\.\d+\.3 +host-03\n/);
     expect(outputs.at(-1)).toContain('0.3.0');
-    expect(await copy.run('raftctl --help')).toContain('The command line of raftdb.');
+    expect(await copy.run('raftctl --help')).toContain('The command-line client for raftdb.');
   });
 
   it('As a service: systemd takes the unit, whose program runs as its user and waits for the others', async () => {
