@@ -224,7 +224,9 @@ test('deleted values are freed, but only after the last backup that reads them',
   keys.forEach((key) => apply(put(key, 200_000)));
   const views = keys.map((key) => store.get(key)?.value);
   const keptAfterReclaim = (): number => {
-    while (store.reclaim());
+    while (store.reclaim()) {
+      // Each call frees a portion.
+    }
     return views.filter((view) => view?.length !== 0).length;
   };
   const [first, second] = [store.backup(), store.backup()];

@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Logger } from '@nestjs/common';
 import type { Settings } from '../../config/table/settings.js';
@@ -152,7 +151,7 @@ test.each([
     const view = { clusterId: 'c', nodeId: 'n3', leaderId: 'n1', commitIndex: 3, configurationIndex: 3, members };
     const follower = createServer((_request, response) => response.end(JSON.stringify(view)));
     await once(follower.listen(0, '127.0.0.1'), 'listening');
-    const address = `127.0.0.1:${(follower.address() as AddressInfo).port}`;
+    const address = `127.0.0.1:${(follower.address() as { port: number }).port}`;
     status = {
       leaderId: null,
       exclusion: 'leftBehind',

@@ -31,12 +31,10 @@ export const rescueSchema = z
     leaderId: z.string().nullable(),
     quorum: z.int().meta({ description: 'Number of voters that make a majority.' }),
     members: z.array(memberSchema).meta({ description: 'The members known to this node.' }),
-    isQuorumLost: z
-      .boolean()
-      .meta({
-        description:
-          'True if no leader is known and the responding voters, including `unclear` ones, are not a majority.',
-      }),
+    isQuorumLost: z.boolean().meta({
+      description:
+        'True if no leader is known and the responding voters, including `unclear` ones, are not a majority.',
+    }),
     choose: z.string().nullable().meta({
       description:
         'The reachable member with the most up-to-date log. Null if quorum is not lost or the choice is not yet certain.',

@@ -1,6 +1,6 @@
 import { sizeText } from '../../lib/size-text.js';
-import { handleResult, keysPerLeaseMax, KeyValueStore } from '../../state-machine/index.js';
-import type { CommandResult, ResultHandlers } from '../../state-machine/index.js';
+import { handleResult, keysPerLeaseMax } from '../../state-machine/index.js';
+import type { CommandResult, ResultHandlers, KeyValueStore } from '../../state-machine/index.js';
 import { accessProblem } from '../auth/access.js';
 import { Problem } from '../call/problem.js';
 

@@ -4,7 +4,7 @@ import { withinTime } from '../../consensus/callers/within-time.js';
 import type { RequestOptions } from '../../consensus/raft.service.js';
 import type { LeaseId } from '../../state-machine/index.js';
 import type { Client } from '../call/call.js';
-import { Gateway } from '../gateway/gateway.js';
+import type { Gateway } from '../gateway/gateway.js';
 
 /**
  * Shortest time between the entries of a node, in milliseconds. A keepalive after a pause does not wait. An entry costs all nodes

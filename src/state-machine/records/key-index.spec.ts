@@ -21,7 +21,12 @@ class Modelled {
 
   write(form: string, seed: number): void {
     const extra = { isBytes: false, lease: null, expiresMs: seed % 17, isHolder: seed % 5 === 0 };
-    const after = { bytes: seed, cost: 2 * seed, hash: { high: seed, low: ~seed }, extra: seed % 3 === 0 ? extra : null };
+    const after = {
+      bytes: seed,
+      cost: 2 * seed,
+      hash: { high: seed, low: ~seed },
+      extra: seed % 3 === 0 ? extra : null,
+    };
     const cursor = this.index.findEnd(form) ?? this.index.find(form);
     if (cursor.slot === undefined) {
       const slot = this.records.push(after) - 1;
