@@ -158,6 +158,16 @@ export class Metrics {
     ['method', 'route', 'status'],
   );
 
+  readonly logLinesDropped = this.counter(
+    'log_lines_dropped_total',
+    'Log lines that were dropped because their reader was too slow or gone.',
+  );
+  readonly traceSpans = this.counter(
+    'trace_spans_total',
+    'Sampled spans, by outcome: exported, or dropped because the receiver was slow or unavailable.',
+    ['outcome'],
+  );
+
   constructor() {
     collectDefaultMetrics({ register: this.registry });
   }

@@ -132,6 +132,7 @@ export const furtherSettings = {
       default: [],
       help: 'Origins whose pages may read all data of this node from any browser that can reach it (CORS). They cannot write. Use the same value on every node.',
     },
+    ui: { kind: 'flag', default: true, help: 'Serves the web console at /ui. --ui=false disables it.' },
     bodyBytesMax: {
       ...integer({ unit: 'bytes', min: KIB, max: 256 * MIB, default: 2 * MIB }),
       help: 'Maximum size of a request body. Raise it to write more keys in one atomic step. Use the same value on every member.',
@@ -167,6 +168,18 @@ export const furtherSettings = {
     httpKeepAliveMs: {
       ...integer({ unit: 'ms', min: 1000, max: HOUR_MS, default: 75_000 }),
       help: 'How long an idle client connection stays open. Keep it longer than the idle timeout of any proxy in front of the node (usually 60 s). Otherwise a request can arrive just as the node closes the connection, and gets no response.',
+    },
+  },
+  'Request log': {
+    logRequests: {
+      kind: 'choice',
+      choices: ['off', 'errors', 'slow', 'all'],
+      default: 'off',
+      help: 'Which requests get a line in the log, whatever the log level. errors: those that failed. slow: those that took at least --log-slow-ms.',
+    },
+    logSlowMs: {
+      ...integer({ unit: 'ms', min: 1, max: HOUR_MS, default: 100 }),
+      help: 'Duration from which a request is slow; its log line then says where the time went. Waiting for a lock or a change does not count.',
     },
   },
   Memory: {

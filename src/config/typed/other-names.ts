@@ -39,6 +39,8 @@ const otherNames: readonly (readonly [names: string, advice: string])[] = [
     '{corsOrigins} names the sites whose pages may read',
   ],
   ['c config config-file conf f', 'there is no configuration file: each setting is a flag or a variable'],
+  ['console web-ui dashboard disable-ui no-console', '{ui}=false disables the web console'],
+  ['access-log request-log', '{logRequests} takes off, errors, slow or all'],
   ['v', '--version prints the version, {logLevel} debug writes more to the log'],
   ['verbose debug q quiet log loglevel', '{logLevel} takes error, warn, info or debug'],
   ['log-file log-dir logfile', 'the log goes to the standard output: redirect it'],

@@ -60,7 +60,7 @@ type ValueRow =
   /** One of a few words. */
   | { readonly kind: 'choice'; readonly choices: readonly string[]; readonly default: string }
   /** On if the flag stands alone. A variable says `true` or `false`. */
-  | { readonly kind: 'flag'; readonly default: false }
+  | { readonly kind: 'flag'; readonly default: boolean }
   | IntegerRow;
 
 /** A setting. `help` says what it does and when to change it, in whole sentences. */

@@ -72,7 +72,7 @@ export function describeDefault(row: SettingRow): string {
     case 'integer':
       return describeNumber(row);
     case 'flag':
-      return 'off';
+      return row.default ? 'on' : 'off';
     case 'address':
     case 'choice':
       return row.default;
