@@ -23,7 +23,7 @@ import type { ClusterEvent } from './reports/event-log.js';
 import { NodeLifecycle } from './node-lifecycle.js';
 import { lastContactMs, nodeStatus } from './node-status.js';
 import type { NodeStatus } from './node-status.js';
-import type { Caller, Content } from './callers/pending-proposals.js';
+import type { Caller, Content, ProposalObserver } from './callers/pending-proposals.js';
 import type { RaftNode } from './raft-node.js';
 import { exclusionWords } from './reports/raft-status.js';
 import { refusalError } from './callers/refusal-error.js';
@@ -90,8 +90,10 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
    *
    * @throws OutcomeUnknownError when the command may or may not be applied; after every other ConsensusError it is not.
    */
-  propose(command: Uint8Array, options: RequestOptions): Promise<unknown> {
-    return this.replicate({ kind: 'command', data: command }, options, (caller) => this.meter.proposal(caller));
+  propose(command: Uint8Array, options: RequestOptions, observer?: ProposalObserver): Promise<unknown> {
+    return this.replicate({ kind: 'command', data: command, observer }, options, (caller) =>
+      this.meter.proposal(caller),
+    );
   }
 
   /** Like {@link propose}, for a command that no client asked for: it counts in no metric of writes. */

@@ -20,14 +20,20 @@ export interface Caller<T> {
   readonly reject: (error: ConsensusError) => void;
 }
 
+/** Learns how far a command has come. It is called within the loop, maybe repeatedly for one stage, and must not throw. */
+export interface ProposalObserver {
+  enter(stage: 'wait' | 'replicate' | 'apply'): void;
+}
+
 /** What is replicated for a caller. */
 export type Content =
-  | { readonly kind: 'command'; readonly data: Uint8Array }
+  | { readonly kind: 'command'; readonly data: Uint8Array; readonly observer?: ProposalObserver | undefined }
   | { readonly kind: 'change'; readonly change: MembershipChange };
 
 interface Waiting {
   readonly content: Content;
   readonly caller: Caller<unknown>;
+  readonly observer: ProposalObserver | undefined;
   readonly deadlineMs: number;
   readonly bytes: number;
   /** The term in which it is appended or never; null before it is proposed. */
@@ -65,6 +71,8 @@ export class PendingProposals {
   private readonly sent = new Numbered<Waiting>();
   private highestAppliedTerm: Term = 0;
   private bytesWaiting = 0;
+  /** Whether any caller has had an observer. */
+  private isObserved = false;
 
   /** @param origin - Names this process in proposal ids. */
   constructor(
@@ -80,7 +88,9 @@ export class PendingProposals {
       return;
     }
     this.bytesWaiting += bytes;
-    this.queued.push({ content, caller, deadlineMs, bytes, term: null, index: null });
+    const observer = content.kind === 'command' ? content.observer : undefined;
+    this.isObserved ||= observer !== undefined;
+    this.queued.push({ content, caller, observer, deadlineMs, bytes, term: null, index: null });
   }
 
   /** Whether a further command would be refused, however short it is. */
@@ -99,6 +109,7 @@ export class PendingProposals {
     const proposals: Proposal[] = [];
     for (const waiting of queued) {
       if (waiting.content.kind === 'command') {
+        waiting.observer?.enter('replicate');
         proposals.push({ id: this.number(waiting), data: waiting.content.data });
       }
     }
@@ -133,6 +144,18 @@ export class PendingProposals {
           this.sent.take(outcome.sequence);
           this.refuse(waiting, outcome.reason);
         }
+    }
+  }
+
+  /** These entries are the next to be applied. */
+  noteCommitted(entries: readonly Entry[]): void {
+    if (!this.isObserved) {
+      return;
+    }
+    for (const { proposal } of entries) {
+      if (proposal?.origin === this.origin) {
+        this.sent.get(proposal.sequence)?.observer?.enter('apply');
+      }
     }
   }
 
@@ -213,6 +236,7 @@ export class PendingProposals {
   private queueAgain(waiting: Waiting): void {
     waiting.term = null;
     waiting.index = null;
+    waiting.observer?.enter('wait');
     this.queued.push(waiting);
   }
 

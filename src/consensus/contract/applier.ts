@@ -75,6 +75,7 @@ export class Applier {
    * @param mustPause - Asked after each entry and each step of one; true leaves the rest to a later call.
    */
   apply(entries: readonly Entry[], mustPause?: () => boolean): void {
+    this.waiting.proposals.noteCommitted(entries);
     for (const entry of entries) {
       // After an entry that took several turns, the reads that waited for it come first.
       const isResumed = this.isWithinEntry;

@@ -1,3 +1,5 @@
+import type { Timeline } from './timeline.js';
+
 /** Who makes a request, whatever protocol it came by. */
 export interface Caller {
   /** Null: it has no token that this node knows. Read it again after a wait, since a lagging node can learn the token meanwhile. */
@@ -11,6 +13,8 @@ export interface Caller {
 /** One request to a service. */
 export interface Call extends Caller {
   readonly deadline: Deadline;
+  /** Undefined unless requests are logged or traced. */
+  readonly timeline?: Timeline | undefined;
   /** Whether the client has disconnected. */
   isGone(): boolean;
 }
@@ -49,6 +53,7 @@ export function withTimeout(call: Call, timeoutMs: number): Call {
     address: call.address,
     operation: call.operation,
     deadline: new Deadline(timeoutMs),
+    timeline: call.timeline,
     isGone: () => call.isGone(),
   };
 }

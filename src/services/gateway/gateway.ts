@@ -104,7 +104,8 @@ export class Gateway {
 
   /** The checks of {@link propose} around work that reaches the log in a batch. @throws Problem UPGRADE_PENDING. */
   async onBehalfOf<R>(call: Call, { level, attempt, isRefused }: ClientWork<R>): Promise<R> {
-    const { deadline } = call;
+    const { deadline, timeline } = call;
+    timeline?.enter('wait');
     if (this.raft.level < level) {
       await this.barrier.requireLevel(level, deadline);
     }
@@ -114,6 +115,7 @@ export class Gateway {
     }
     const client = this.access.validClient(call);
     const result = await attempt(client);
+    timeline?.enter('handle');
     // This node has caught up by applying the refusal, and may know the token now.
     const learned = client === null && isRefused(result) ? this.access.validClient(call) : null;
     return learned === null ? result : attempt(learned);
@@ -125,7 +127,7 @@ export class Gateway {
       this.capacity ??= ownCapacity(this.settings);
       const refusal = this.store.localRefusal(envelope, this.capacity);
       return refusal === null
-        ? (this.raft.propose(encodeCommand(envelope), call.deadline) as Promise<CommandResult>)
+        ? (this.raft.propose(encodeCommand(envelope), call.deadline, call.timeline) as Promise<CommandResult>)
         : Promise.resolve(refusal);
     };
     const described = this.audit.isOn ? describeCommand(proposal.command) : null;

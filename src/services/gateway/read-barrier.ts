@@ -34,7 +34,8 @@ export class ReadBarrier {
   ) {}
 
   /** Resolves in the turn in which the store may be read. @throws Problem UPGRADE_PENDING below `featureLevel`. */
-  async wait({ deadline }: Call, { consistency, minRevision }: Freshness, featureLevel = 0): Promise<void> {
+  async wait({ deadline, timeline }: Call, { consistency, minRevision }: Freshness, featureLevel = 0): Promise<void> {
+    timeline?.enter('read');
     if (this.raft.level < featureLevel) {
       await this.requireLevel(featureLevel, deadline);
     }
@@ -50,6 +51,7 @@ export class ReadBarrier {
         await this.raft.read('stale', deadline);
       }
     }
+    timeline?.enter('handle');
   }
 
   /** Resolves when the store can be read without stalling the node, see `KeyValueStore.isBusy`. */
