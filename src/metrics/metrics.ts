@@ -158,6 +158,17 @@ export class Metrics {
     ['method', 'route', 'status'],
   );
 
+  readonly clientRequests = this.counter(
+    'client_requests_total',
+    'Requests by token name, including refused ones; only while a per-client limit is set.',
+    ['token'],
+  );
+  readonly clientRefusals = this.counter(
+    'client_refusals_total',
+    'Requests refused by a per-client limit, by token name and limit.',
+    ['token', 'limit'],
+  );
+
   readonly logLinesDropped = this.counter(
     'log_lines_dropped_total',
     'Log lines that were dropped because their reader was too slow or gone.',

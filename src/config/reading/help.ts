@@ -81,7 +81,13 @@ function placeholder(setting: Setting): string {
     case 'bind':
       return 'HOST[:PORT]';
     case 'list':
-      return { addresses: 'HOST:PORT,...', origins: 'ORIGIN,...', names: 'NAME,...' }[setting.form];
+      return {
+        addresses: 'HOST:PORT,...',
+        origins: 'ORIGIN,...',
+        names: 'NAME,...',
+        networks: 'CIDR,...',
+        clientOverrides: 'CLIENT:LIMIT=N,...',
+      }[setting.form];
     case 'directory':
       return 'DATA_DIR';
     case 'text':

@@ -170,6 +170,32 @@ export const furtherSettings = {
       help: 'How long an idle client connection stays open. Keep it longer than the idle timeout of any proxy in front of the node (usually 60 s). Otherwise a request can arrive just as the node closes the connection, and gets no response.',
     },
   },
+  'Per-client limits': {
+    clientRequestsPerSecond: {
+      ...integer({ unit: 'requests', min: 0, max: 1_000_000, default: 0 }),
+      help: 'Maximum requests per second of each client at this node; further ones get status 429. A client is a token name, or an address if it has no token. Probes, keepalives, releases and administration always pass. 0: unlimited.',
+    },
+    clientWatchesMax: {
+      ...integer({ unit: 'requests', min: 0, max: 1_000_000, default: 0 }),
+      help: 'Maximum number of open watches of each client at this node. 0: unlimited.',
+    },
+    clientLockWaitsMax: {
+      ...integer({ unit: 'requests', min: 0, max: 1_000_000, default: 0 }),
+      help: 'Maximum number of lock requests that each client may have waiting at this node. 0: unlimited.',
+    },
+    clientOverrides: {
+      kind: 'list',
+      form: 'clientOverrides',
+      default: [],
+      help: 'Different limits for individual token names or IP addresses, such as batch:requests=100,web:watches=0. 0: unlimited.',
+    },
+    trustedProxies: {
+      kind: 'list',
+      form: 'networks',
+      default: [],
+      help: 'Proxies whose X-Forwarded-For header gives the address of a client, for limits and logs.',
+    },
+  },
   'Request log': {
     logRequests: {
       kind: 'choice',

@@ -1,4 +1,6 @@
 import { isDialable, parseAddress } from '../../lib/address.js';
+import { parseClientOverrides } from './client-overrides.js';
+import { parseNetworks } from './networks.js';
 import { parseOrigins } from './origins.js';
 import type { ListForm } from './setting-row.js';
 
@@ -7,6 +9,8 @@ export const acceptedLists: Readonly<Record<ListForm, string>> = {
   addresses: 'one or more host:port, or _service._tcp.name with SRV records, separated by commas',
   origins: 'one or more origins such as https://app.example.com, separated by commas, or * for all sites',
   names: 'one or more host names such as *.raftdb.svc, separated by commas',
+  networks: 'one or more IP addresses or CIDR ranges such as 10.0.0.0/8, separated by commas',
+  clientOverrides: 'one or more CLIENT:requests=N, CLIENT:watches=N or CLIENT:lock-waits=N, separated by commas',
 };
 
 const hostName = /^(?:\*\.)?[a-z\d_](?:[a-z\d_.-]{0,251}[a-z\d])?$/i;
@@ -18,6 +22,10 @@ export function parseList(form: ListForm, text: string): readonly string[] | und
       return parseAddresses(text);
     case 'origins':
       return parseOrigins(text);
+    case 'networks':
+      return parseNetworks(text);
+    case 'clientOverrides':
+      return parseClientOverrides(text);
     case 'names': {
       const names = text.split(',').map((name) => name.trim().toLowerCase());
       return names.every((name) => hostName.test(name)) ? names : undefined;

@@ -21,8 +21,10 @@ export type TextForm = 'postgresUrl' | 'secret' | 'secretFile' | 'file' | 'folde
  * - `addresses`: members to dial.
  * - `origins`: web sites as browsers name them, or `*` for all.
  * - `names`: host names in certificates; the first label can be `*`.
+ * - `networks`: IP addresses and CIDR ranges.
+ * - `clientOverrides`: `CLIENT:LIMIT=N`.
  */
-export type ListForm = 'addresses' | 'origins' | 'names';
+export type ListForm = 'addresses' | 'origins' | 'names' | 'networks' | 'clientOverrides';
 
 /** A whole number. */
 export interface IntegerRow {
