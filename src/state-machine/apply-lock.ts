@@ -329,6 +329,7 @@ function grant(state: StoreState, place: Pick<Place, 'name' | 'lease' | 'ttlMs' 
   history.setTokenName(owner);
   // The fence is the create revision: that of a former key with this name would be an old one.
   keys.write({ key, value, extra }, state.changeRevision, true);
+  keys.holders.noteGranted(name, lastTimeMs);
   state.noteChange(1);
   return true;
 }

@@ -63,6 +63,8 @@ export { handleResult } from './commands/result-handlers.js';
 export type { Result, ResultHandlers, ResultKindOf, ResultOf } from './commands/result-handlers.js';
 export { decodeCommand, encodeCommand } from './commands/command-codec.js';
 export type { FollowedChange } from './state/past.js';
+export type { FolderResult } from './state/folder-listing.js';
+export type { ListedLock } from './lock-listing.js';
 export type { Lease } from './leases/lease-table.js';
 export { placeKeptMs } from './leases/lock-places.js';
 export { leaseText } from './apply-lock.js';

@@ -31,6 +31,8 @@ import type { CommandResult, RangeRequest, RangeResult, StoredValue } from './co
 import type { Lease } from './leases/lease-table.js';
 import { placeKeptMs } from './leases/lock-places.js';
 import type { Place } from './leases/lock-places.js';
+import { heldLocks } from './lock-listing.js';
+import type { ListedLock } from './lock-listing.js';
 import { isLeaseBorrowed, releaseRefusal } from './lock-release.js';
 import type { Rights } from './rights/rights.js';
 import { fromOrderedForm } from './records/key-order.js';
@@ -286,6 +288,10 @@ export class KeyValueStore {
     return lease && { ...lease, keys: keys.lifetimes.withLease(id).map(fromOrderedForm) };
   }
 
+  leaseKeyCount(id: LeaseId): number {
+    return this.settled.keys.leaseKeyCount(id);
+  }
+
   /** When a key goes by itself: with its lease, or after so many milliseconds. Null: it stays for good. */
   lifetimeLeft(key: string): Lifetime | null {
     const { lease = null, expiresMs = null } = this.settled.keys.extraOf(key) ?? {};
@@ -310,6 +316,11 @@ export class KeyValueStore {
     const holder = holderOf(this.settled, name);
     const stored = holder === null ? undefined : this.get(holder.key);
     return holder === null || stored === undefined ? null : { ...holder, value: stored.value };
+  }
+
+  /** See {@link heldLocks}. Valid until the next change. */
+  locks(range: Record<'prefix' | 'after', string>): Iterable<ListedLock> {
+    return heldLocks(this.settled, range);
   }
 
   /** The place of a request at a lock; undefined if it has none. */

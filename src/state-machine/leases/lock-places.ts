@@ -148,6 +148,15 @@ export class LockPlaces {
     return this.byName.has(name);
   }
 
+  /** How many requests still wait for a lock. */
+  waitingCount(name: string, nowMs: number): number {
+    let count = 0;
+    for (const { place } of this.byName.get(name)?.entries.values() ?? []) {
+      count += Number(place.phase === 'waiting' && place.renewedMs + placeFreshMs >= nowMs);
+    }
+    return count;
+  }
+
   /** The first place of a lock at which a request still waits. @param nowMs - Never falls from call to call. */
   next(name: string, nowMs: number): Place | undefined {
     const start = { lock: this.byName.get(name)?.lock ?? 0, arrival: 0 };

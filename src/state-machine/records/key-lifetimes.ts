@@ -61,6 +61,11 @@ export class KeyLifetimes {
     }
   }
 
+  /** Unlike the other methods, this includes stale entries. */
+  entryCount(lease: LeaseId): number {
+    return this.byLease.get(lease)?.size ?? 0;
+  }
+
   /** Whether a lease stays within {@link keysPerLeaseMax} with these distinct forms added. */
   hasRoomFor(lease: LeaseId, added: readonly string[]): boolean {
     if (added.length > keysPerLeaseMax) {

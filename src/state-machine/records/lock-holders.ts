@@ -2,6 +2,7 @@ import type { PlaceName } from '../commands/commands.js';
 import type { LeaseId } from '../commands/lifetimes.js';
 import type { RecordExtra } from './key-record.js';
 import { fromOrderedForm, toOrderedForm } from './key-order.js';
+import { compareUnits, SortedTree } from './sorted-tree.js';
 
 /** Who holds a lock. */
 export interface LockHolder {
@@ -15,19 +16,22 @@ export interface LockHolder {
  * a map, so no snapshot has it, and no write under a lock searches a prefix.
  */
 export class LockHolders {
-  private readonly byName = new Map<string, string>();
+  private readonly byName = new SortedTree<string, { readonly form: string; grantedMs: number | null }>(
+    undefined,
+    compareUnits,
+  );
   /** Locks that lost their holder since they were taken last, and its lease. */
   private freed: PlaceName[] = [];
 
   add(form: string, { isHolder }: RecordExtra): void {
     if (isHolder === true) {
-      this.byName.set(nameOf(form), form);
+      this.byName.set(nameOf(form), { form, grantedMs: null });
     }
   }
 
   delete(form: string, { isHolder }: RecordExtra): void {
     const name = isHolder === true ? nameOf(form) : null;
-    if (name !== null && this.byName.get(name) === form) {
+    if (name !== null && this.byName.get(name)?.form === form) {
       this.byName.delete(name);
       this.freed.push({ name: fromOrderedForm(name), lease: parseInt(form.slice(name.length + 1), 16) });
     }
@@ -35,8 +39,37 @@ export class LockHolders {
 
   /** The key that holds a lock. */
   keyOf(name: string): string | undefined {
-    const form = this.byName.get(toOrderedForm(name));
+    const form = this.byName.get(toOrderedForm(name))?.form;
     return form === undefined ? undefined : fromOrderedForm(form);
+  }
+
+  noteGranted(name: string, timeMs: number): void {
+    const holder = this.byName.get(toOrderedForm(name));
+    if (holder !== undefined) {
+      holder.grantedMs = timeMs;
+    }
+  }
+
+  /** Null if the holder came from a snapshot. It differs between nodes, so no command may depend on it. */
+  grantedMs(name: string): number | null {
+    return this.byName.get(toOrderedForm(name))?.grantedMs ?? null;
+  }
+
+  /** The locks after `after`, in byte order, that a permission for `prefix` covers: `a/` covers the lock `a` too. */
+  *names(range: Record<'prefix' | 'after', string>): Generator<string, void> {
+    const [prefix, after] = [toOrderedForm(range.prefix), toOrderedForm(range.after)];
+    const parent = prefix.slice(0, -1);
+    if (prefix.endsWith('/') && parent > after && this.byName.has(parent)) {
+      yield fromOrderedForm(parent);
+    }
+    for (const name of this.byName.keys(after > prefix ? after : prefix)) {
+      if (!name.startsWith(prefix)) {
+        return;
+      }
+      if (name !== after) {
+        yield fromOrderedForm(name);
+      }
+    }
   }
 
   get hasFreed(): boolean {

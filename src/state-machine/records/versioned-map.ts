@@ -1,5 +1,6 @@
 import { at } from '../../lib/assert.js';
 import { textBytes } from '../../lib/bytes.js';
+import type { LeaseId } from '../commands/lifetimes.js';
 import { keyCost } from './key-cost.js';
 import { KeyIndex } from './key-index.js';
 import type { KeyCursor } from './key-index.js';
@@ -257,6 +258,13 @@ export class VersionedMap {
   /** Takes one short step in returning the memory of deleted keys. Invalidates views. @returns Whether there is more to do. */
   reclaim(isTight = false): boolean {
     return (this.garbage.hasUnlinked && this.garbage.step()) || this.memory.reclaim(this.slots, isTight);
+  }
+
+  /** Takes constant time, except while the keys of a deleted prefix are being reclaimed. */
+  leaseKeyCount(lease: LeaseId): number {
+    return this.garbage.hasUnlinked
+      ? [...this.lifetimes.inInsertionOrder(lease)].length
+      : this.lifetimes.entryCount(lease);
   }
 
   count(prefix: string): number {

@@ -24,10 +24,16 @@ import type { History } from '../history/history.js';
 import { fromOrderedForm, toOrderedForm } from '../records/key-order.js';
 import { mergeOrdered } from '../records/merge-ordered.js';
 import { pageOf } from '../records/page.js';
+import { compareUnits, SortedTree } from '../records/sorted-tree.js';
 import type { VersionedMap } from '../records/versioned-map.js';
+import { listFolder } from './folder-listing.js';
+import type { FolderRequest, FolderResult, FormsFrom } from './folder-listing.js';
 
 /** Keys that one page looks at, whether they existed at its revision or not. This takes about 20 ms. */
 const keysPerPageMax = 50_000;
+
+/** Most changes that a folder listing reads to find the keys that were deleted after its revision. */
+const recentChangesMax = 10_000;
 
 /** A change for those who follow all changes. Values are views, valid until the next change. */
 export class FollowedChange {
@@ -84,6 +90,13 @@ export class Past {
     return pageOf(this.items(request, revision), request);
   }
 
+  /** The keys and folders directly under a prefix. The revision may be the current one at any feature level. */
+  folder(request: FolderRequest, revision: number): FolderResult {
+    const existing: FormsFrom = (first) => this.keys.slotsFrom(first);
+    const sources = [existing, this.deletedAfter(revision, request.prefix)];
+    return listFolder({ sources, get: (key) => this.get(key, revision) }, request);
+  }
+
   /** Takes time in proportion to the changes after the revision. */
   count(prefix: string, revision: number): number {
     const prefixBytes = encodeText(prefix);
@@ -122,6 +135,26 @@ export class Past {
     for (const place of this.history.changesAfter(revision, skipped)) {
       yield new FollowedChange(this, place);
     }
+  }
+
+  /**
+   * At least the keys with a prefix that were deleted after a revision. For a recent one, such as that of a listing's first page, it is
+   * exactly those, so that earlier deletions cost nothing.
+   */
+  private deletedAfter(revision: number, prefix: string): FormsFrom {
+    const prefixBytes = encodeText(prefix);
+    const deleted = new SortedTree<string, undefined>(undefined, compareUnits);
+    let count = 0;
+    for (const place of this.history.changesAfter(revision)) {
+      count += 1;
+      if (count > recentChangesMax) {
+        return (first) => this.history.deletionsFrom(first, toOrderedForm(prefix));
+      }
+      if (isDeletion(kindAt(place.bytes, place.offset)) && hasPrefixAt(place, place.offset, prefixBytes)) {
+        deleted.set(toOrderedForm(keyAt(place, place.offset)), undefined);
+      }
+    }
+    return (first) => deleted.entries(first);
   }
 
   private *changesOf(key: string, before: number | null): Generator<KeyChange, void> {
