@@ -10,6 +10,7 @@ const requiredByCommonJs = ['content-disposition', 'cookie'].join('|');
 /** The fast tier, `npm test`, needs no build and no program but Node. Every other spec belongs to `npm run test:e2e`. */
 const fastFolders = [
   'src',
+  'packages/console',
   'test/(config|founding|http|raft|services|state-machine|support|tls|transport|watch|workflows)',
 ];
 
@@ -45,7 +46,11 @@ export default {
       ...common,
       displayName: 'fast',
       globalSetup: '<rootDir>/test/support/bundle-nest.mjs',
-      moduleNameMapper: { ...common.moduleNameMapper, ...bundledNest },
+      moduleNameMapper: {
+        ...common.moduleNameMapper,
+        ...bundledNest,
+        '^raftdb-client$': '<rootDir>/packages/client/src/index.ts',
+      },
       testRegex: `^${root}/(?=${fastSpec}).*[.]spec[.]ts$`,
     },
     { ...common, displayName: 'e2e', testRegex: `^${root}/(?!${fastSpec}).*[.]spec[.]ts$` },

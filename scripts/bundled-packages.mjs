@@ -11,10 +11,15 @@ const licenceFile = /^(licen[cs]e|copying|notice)/i;
  * @param others - Folders of packages whose files lie beside the bundle.
  * @returns Name, version, licence and the texts of the licences of each package, by name.
  */
-export async function bundledPackages(metafile, others) {
+export function bundledPackages(metafile, others) {
   const used = Object.values(metafile.outputs).flatMap(({ inputs }) =>
     Object.entries(inputs).flatMap(([path, { bytesInOutput }]) => (bytesInOutput > 0 ? [path] : [])),
   );
+  return packagesOf(used, others);
+}
+
+/** Like {@link bundledPackages}, from the paths of the bundled modules. */
+export async function packagesOf(used, others) {
   const folders = new Set([...used.flatMap((path) => packageFolder.exec(path) ?? []), ...others]);
   const packages = new Map();
   for (const folder of folders) {

@@ -172,6 +172,7 @@ async function greeting(cluster: NodeCluster, data: string): Promise<string> {
     `  ${curl} ${String(second)}/key/foo`,
     '',
     `See the members:  ${curl} ${String(third)}/cluster`,
+    `Open the console: ${caFile === undefined ? 'http://' : ''}${String(first)}/ui`,
     `Try every request: ${caFile === undefined ? 'http://' : ''}${String(first)}/docs`,
     '',
     `Ctrl-C stops the nodes. The data stay in ${shown(data)}; --fresh starts over.`,

@@ -2,6 +2,8 @@ import type { INestApplication } from '@nestjs/common';
 import { DocumentBuilder, SwaggerModule } from '@nestjs/swagger';
 import type { OpenAPIObject } from '@nestjs/swagger';
 import type { ProblemCode } from '../../api/problems.js';
+import { SETTINGS } from '../../config/config.module.js';
+import type { Settings } from '../../config/table/settings.js';
 import { programVersion } from '../../config/reading/program-version.js';
 import { Problem } from '../../services/call/problem.js';
 import { consensusDetails, problemBody } from '../answers/problem-answer.js';
@@ -85,15 +87,23 @@ function placeOf(parameter: object): number {
   return 'in' in parameter ? parameterPlaces.indexOf(String(parameter.in)) : -1;
 }
 
+/** A script, because the explorer's path can have a proxy's prefix and a trailing slash. */
+const consoleLink = String.raw`document.body.prepend(Object.assign(document.createElement('a'), {
+  textContent: 'Open the console',
+  href: location.origin + location.pathname.replace(/docs(\/|\/index\.html)?$/, 'ui/'),
+  style: 'position: absolute; top: 16px; right: 20px; font: 600 16px sans-serif; color: #2b6cb0',
+}));`;
+
 /** Serves the explorer at `/docs` and the document at `/docs/openapi.json`; both work without a leader. */
 export function setUpExplorer(app: INestApplication): void {
+  const { ui } = app.get<Settings>(SETTINGS, { strict: false });
   SwaggerModule.setup('docs', app, () => makeDocument(app), {
     jsonDocumentUrl: 'docs/openapi.json',
     yamlDocumentUrl: 'docs/openapi.yaml',
     customSiteTitle: 'raftdb',
     // The top bar has only Swagger's logo, and there is only one server to choose.
     customCss: '.swagger-ui .topbar, .swagger-ui .schemes-server-container { display: none !important }',
-    customJsStr: `window.indentJson = ${indentJson.toString()};`,
+    customJsStr: `window.indentJson = ${indentJson.toString()};${ui ? consoleLink : ''}`,
     swaggerOptions: { plugins: [showBodiesAsSent], defaultModelsExpandDepth: 0 },
   });
 }
