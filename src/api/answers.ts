@@ -21,6 +21,12 @@ export interface Page<Value = unknown> {
   readonly revision: number;
 }
 
+/** A page of a listing with a delimiter. `items` has only the keys that are in no folder. */
+export interface FolderPage<Value = unknown> extends Page<Value> {
+  /** The folders, in byte order. Each begins with the prefix and ends with the delimiter. */
+  readonly prefixes: readonly string[];
+}
+
 export interface Count {
   readonly count: number;
   readonly revision: number;
@@ -85,12 +91,19 @@ export interface LeaseStatus extends Lease {
   readonly remainingMs: number;
 }
 
+/** Nodes before 0.3.0 omit the optional fields. */
+export interface ListedLease extends LeaseStatus {
+  readonly keyCount?: number;
+  /** Name of the token that owns the lease. */
+  readonly token?: string | null;
+}
+
 export interface LeaseDetails extends LeaseStatus {
   readonly keys: readonly string[];
 }
 
 export interface LeasePage {
-  readonly leases: readonly LeaseStatus[];
+  readonly leases: readonly ListedLease[];
   /** `after` of the next page; null: this is the last one. */
   readonly next: string | null;
 }
@@ -107,6 +120,22 @@ export interface Holder<Value = unknown> {
   readonly name: string;
   readonly fence: number;
   readonly value: Value;
+}
+
+export interface LockStatus<Value = unknown> extends Holder<Value>, Lease {
+  readonly remainingMs: number;
+  /** Time since the lock was acquired; null if the node does not know it. */
+  readonly heldMs: number | null;
+  /** Name of the token that owns the lease. */
+  readonly token: string | null;
+  readonly waiters: number;
+}
+
+export interface LockPage<Value = unknown> {
+  readonly locks: readonly LockStatus<Value>[];
+  /** `after` of the next page; null: this is the last one. */
+  readonly next: string | null;
+  readonly revision: number;
 }
 
 /** A backup that was restored. */

@@ -14,6 +14,7 @@ import { KeyService } from './kv/key.service.js';
 import { TxnService } from './kv/txn.service.js';
 import { LeaseClock } from './lease/lease-clock.js';
 import { LeaseService } from './lease/lease.service.js';
+import { LockListService } from './lock/lock-list.service.js';
 import { LockWaits } from './lock/lock-waits.js';
 import { LockService } from './lock/lock.service.js';
 import { MemoryGuard } from './quota/memory-guard.js';
@@ -32,6 +33,7 @@ const exported = [
   KeyService,
   LeaseClock,
   LeaseService,
+  LockListService,
   LockService,
   MemoryGuard,
   NodeSecrets,

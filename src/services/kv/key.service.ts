@@ -6,6 +6,7 @@ import type {
   Condition,
   DeleteCommand,
   DeletePrefixCommand,
+  FolderResult,
   KeyChanges,
   Lifetime,
   Need,
@@ -84,13 +85,16 @@ export class KeyService {
 
   async list<T>(
     call: Call,
-    range: Omit<RangeRequest, 'bytesMax'>,
+    { delimiter = '', ...range }: Omit<RangeRequest, 'bytesMax'> & { readonly delimiter?: string },
     at: ReadAt,
-    render: Render<RangeResult, T>,
+    render: Render<RangeResult | FolderResult, T>,
   ): Promise<T> {
     await this.waitFor(call, at);
     const view = this.view(call, { access: 'read', prefix: range.prefix }, at);
     const page = { ...range, bytesMax: pageBytesMax };
+    if (delimiter !== '') {
+      return render(this.store.past.folder({ ...page, delimiter }, view.revision), view);
+    }
     return render(at.revision === null ? this.store.range(page) : this.store.past.range(page, at.revision), view);
   }
 

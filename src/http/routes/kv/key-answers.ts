@@ -2,7 +2,7 @@ import type { Count, Deleted } from '../../../api/answers.js';
 import { decodeText } from '../../../lib/bytes.js';
 import type { WriteResult } from '../../../services/kv/key.service.js';
 import { itemJson, leaseText } from '../../../state-machine/index.js';
-import type { Lifetime, RangeResult, StoredValue } from '../../../state-machine/index.js';
+import type { FolderResult, Lifetime, RangeResult, StoredValue } from '../../../state-machine/index.js';
 import { Answer, joinIfRoom, jsonAnswer } from '../../index.js';
 import type { BodyText, HeaderList, Socket } from '../../index.js';
 import { contentHeaders, textHeaders } from '../shared/content-headers.js';
@@ -57,7 +57,7 @@ function notModifiedAnswer(stored: StoredValue, headers: HeaderList): Answer {
 
 /** 200 with a page of keys. */
 export function rangeAnswer(page: {
-  range: RangeResult;
+  range: RangeResult | FolderResult;
   /** Null if the key stays for good. */
   lifetimeOf: (key: string) => Lifetime | null;
   keysOnly: boolean;
@@ -69,7 +69,8 @@ export function rangeAnswer(page: {
   for (const [place, item] of page.range.items.entries()) {
     parts.push(place === 0 ? '' : ',', ...itemJson(item, page.keysOnly, leftJson(page.lifetimeOf(item.key))));
   }
-  parts.push(`],"next":${JSON.stringify(page.range.next)},"revision":${page.revision}}\n`);
+  const folders = 'prefixes' in page.range ? `,"prefixes":${JSON.stringify(page.range.prefixes)}` : '';
+  parts.push(`]${folders},"next":${JSON.stringify(page.range.next)},"revision":${page.revision}}\n`);
   return new Answer(200, [...contentHeaders, ...page.headers], joinIfRoom(page.socket, parts));
 }
 

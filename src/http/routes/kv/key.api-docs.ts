@@ -72,14 +72,22 @@ export function ApiListKeys(): MethodDecorator {
         'Returns a page of the keys with a prefix, in byte order. A page ends early, with `next` set, at about 8 MiB.',
     }),
     ApiOption('prefix', 'Only keys with this prefix. Default: all keys.', { type: 'string' }),
-    ApiOption('limit', `Maximum number of keys per page. Default: ${LIST_LIMIT_DEFAULT}.`, {
+    ApiOption(
+      'delimiter',
+      'Lists one level. Keys that contain this after the prefix, such as `/`, are grouped into folders, which are returned as `prefixes`.',
+      { type: 'string' },
+    ),
+    ApiOption('limit', `Maximum number of keys and folders per page. Default: ${LIST_LIMIT_DEFAULT}.`, {
       type: 'integer',
       minimum: 1,
       maximum: LIST_LIMIT_MAX,
     }),
-    ApiOption('after', 'Only keys after this one.', { type: 'string' }),
+    ApiOption('after', 'Only keys after this key or folder.', { type: 'string' }),
     ApiOption('keysOnly', 'Omits the values.'),
-    ApiOption('countOnly', 'Returns only the number of keys. Cannot be combined with `limit`, `after` or `keysOnly`.'),
+    ApiOption(
+      'countOnly',
+      'Returns only the number of keys. Cannot be combined with `limit`, `after`, `delimiter` or `keysOnly`.',
+    ),
     ApiRevision('Pass the `revision` of the first page with later pages for a consistent listing.'),
     ApiRead(),
     ApiJsonResponse('A page of keys, or their count.', listSchema, readHeaders),
@@ -152,6 +160,9 @@ export function ApiDeleteKey(): MethodDecorator {
 function ApiReadOneKey(): MethodDecorator {
   return applyDecorators(
     ApiPath(),
+    ApiOption('key', 'The key, if the path is just `/key/`. For `.` and `..`, which browsers remove from paths.', {
+      type: 'string',
+    }),
     ApiOption('meta', 'Returns the key, value and revisions. Cannot be combined with `raw`.'),
     ApiOption('raw', 'Returns only the value: a string as `text/plain`, anything else as JSON.'),
     ApiRevision('Returns the value that the key had then.'),

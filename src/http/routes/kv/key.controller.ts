@@ -17,6 +17,7 @@ import {
   freshnessOf,
   historyOptions,
   keyForm,
+  keyToRead,
   listOptions,
 } from '../shared/read-options.js';
 import type { HistoryOptions } from '../shared/read-options.js';
@@ -96,7 +97,7 @@ export class KeyController {
   @Get('*')
   @Traits({ access: 'token' })
   readKey(@ParsedRequest() request: ApiRequest): Promise<Answer> {
-    const key = checkedKey(request.rest);
+    const key = keyToRead(request.rest, request.query);
     const form = keyForm(request.query);
     const history = historyOptions(request.query);
     const conditions = Preconditions.ofRead(request.headers);

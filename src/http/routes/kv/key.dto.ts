@@ -30,6 +30,10 @@ export const itemSchema = z
 export const listSchema = z
   .object({
     items: z.array(itemSchema).optional().meta({ description: 'In byte order of the keys.' }),
+    prefixes: z
+      .array(z.string())
+      .optional()
+      .meta({ description: 'With `delimiter`: the folders, in byte order. Each ends with the delimiter.' }),
     next: nextKey.optional(),
     count: z.int().min(0).optional().meta({ description: 'With `countOnly`, instead of `items` and `next`.' }),
     revision,

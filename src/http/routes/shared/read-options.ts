@@ -13,6 +13,8 @@ export type KeyForm = 'plain' | 'meta' | 'raw';
 
 export interface ListOptions {
   readonly prefix: string;
+  /** Empty: keys are not grouped into folders. */
+  readonly delimiter: string;
   readonly after: string | null;
   readonly limit: number;
   readonly keysOnly: boolean;
@@ -33,11 +35,12 @@ export function keyForm(query: QueryParameters): KeyForm {
 export function listOptions(query: QueryParameters): ListOptions {
   const after = query.text('after');
   const countOnly = query.flag('countOnly');
-  if (countOnly && ['limit', 'after', 'keysOnly'].some((name) => query.has(name))) {
-    throw new Problem('INVALID_PARAMETER', 'countOnly cannot be combined with limit, after or keysOnly.');
+  if (countOnly && ['limit', 'after', 'delimiter', 'keysOnly'].some((name) => query.has(name))) {
+    throw new Problem('INVALID_PARAMETER', 'countOnly cannot be combined with limit, after, delimiter or keysOnly.');
   }
   return {
     prefix: checkedPrefix(query.text('prefix') ?? ''),
+    delimiter: checkedPrefix(query.text('delimiter') ?? ''),
     after: after === null ? null : checkedPrefix(after),
     limit: query.integer('limit', { min: 1, max: LIST_LIMIT_MAX }) ?? LIST_LIMIT_DEFAULT,
     keysOnly: query.flag('keysOnly'),
@@ -63,6 +66,15 @@ export function historyOptions(query: QueryParameters): HistoryOptions | null {
   }
   const limit = query.integer('limit', { min: 1, max: LIST_LIMIT_MAX }) ?? LIST_LIMIT_DEFAULT;
   return isWanted ? { before: query.revision('before'), limit } : null;
+}
+
+/** The key of a read. Browsers and proxies remove `.` and `..` from a path, so it can be a parameter instead. */
+export function keyToRead(path: string, query: QueryParameters): string {
+  const parameter = query.text('key');
+  if (parameter !== null && path !== '') {
+    throw new Problem('INVALID_PARAMETER', 'Specify the key either in the path or as a parameter, not both.');
+  }
+  return checkedKey(parameter ?? path);
 }
 
 /** @throws Problem INVALID_KEY. */

@@ -1,0 +1,55 @@
+import { Injectable } from '@nestjs/common';
+import type { LockPage, LockStatus } from '../../api/answers.js';
+import { KeyValueStore, leaseLevel, leaseText } from '../../state-machine/index.js';
+import type { ListedLock, RangeRequest } from '../../state-machine/index.js';
+import { Access } from '../auth/access.js';
+import type { Call } from '../call/call.js';
+import { ReadBarrier } from '../gateway/read-barrier.js';
+import type { Freshness } from '../gateway/read-barrier.js';
+
+/** A page ends once its names and values are about this long, in bytes. */
+const pageBytesMax = 1024 * 1024;
+
+/** Shows who holds which lock. */
+@Injectable()
+export class LockListService {
+  constructor(
+    private readonly store: KeyValueStore,
+    private readonly barrier: ReadBarrier,
+    private readonly access: Access,
+  ) {}
+
+  /** @param render - The values are JSON texts in views, which the next write invalidates. */
+  async list<T>(
+    call: Call,
+    { prefix, after, limit }: RangeRequest,
+    freshness: Freshness,
+    render: (page: LockPage<Uint8Array>) => T,
+  ): Promise<T> {
+    await this.barrier.wait(call, freshness, leaseLevel);
+    this.access.require(call, [{ access: 'read', prefix }]);
+    const locks: LockStatus<Uint8Array>[] = [];
+    let next: string | null = null;
+    let bytes = 0;
+    for (const lock of this.store.locks({ prefix, after: after ?? '' })) {
+      if (locks.length >= limit || bytes >= pageBytesMax) {
+        next = locks.at(-1)?.name ?? null;
+        break;
+      }
+      bytes += lock.name.length + lock.value.length;
+      locks.push(statusOf(lock, this.store.timeMs));
+    }
+    return render({ locks, next, revision: this.store.revision() });
+  }
+}
+
+function statusOf({ lease, grantedMs, ...lock }: ListedLock, nowMs: number): LockStatus<Uint8Array> {
+  return {
+    ...lock,
+    lease: leaseText(lease.id),
+    ttlMs: lease.ttlMs,
+    remainingMs: lease.endsMs - nowMs,
+    heldMs: grantedMs === null ? null : nowMs - grantedMs,
+    token: lease.owner === '' ? null : lease.owner,
+  };
+}
