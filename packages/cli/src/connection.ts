@@ -2,7 +2,7 @@ import { RaftdbClient } from '../../client/src/index.js';
 import type { ClientOptions } from '../../client/src/index.js';
 import { durationMs } from '../../client/src/duration.js';
 import { CommandFailure, exitCodes } from './exit-codes.js';
-import { exactJson } from './exact-json.js';
+import { exactJson } from '../../client/src/exact-json.js';
 import { readFlagFile, readProfile, readTokenFile, tokenOf } from './settings-files.js';
 
 /** How the nodes are reached. Each comes from a flag, else from a variable, else from a profile. */

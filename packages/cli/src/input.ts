@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import { InvalidArgumentError, Option } from 'commander';
 import { messageOf } from '../../client/src/message-of.js';
-import { rawJson } from './exact-json.js';
+import { rawJson } from '../../client/src/exact-json.js';
 import { CommandFailure, exitCodes } from './exit-codes.js';
 
 /** How the input of a command is called in its errors. */

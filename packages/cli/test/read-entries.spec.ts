@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { compactJson, exactJson } from '../src/exact-json.js';
+import { compactJson, exactJson } from '../../client/src/exact-json.js';
 import { detectSource, readEntries } from '../src/moving/read-entries.js';
 import type { Entry, ReadOptions, Skipped } from '../src/moving/read-entries.js';
 import { exportOf, jsonText, keysWithJson } from './support/json-texts.js';

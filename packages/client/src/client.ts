@@ -1,17 +1,18 @@
-import type { History, Holder, Item, Page, PastChange, Restored } from '../../../src/api/answers.js';
+import type { Holder, Restored } from '../../../src/api/answers.js';
 import { callNames, checkOptions, requireText } from './check-options.js';
 import { Endpoints } from './endpoints.js';
-import { hasCode, RaftdbError } from './errors.js';
+import { RaftdbError } from './errors.js';
 import { FollowingController } from './following-controller.js';
 import type { JsonFormat } from './json-format.js';
-import { isDots, pathOf, queryOf } from './keys.js';
-import { lockPath } from './locking/lock-request.js';
+import { queryOf } from './keys.js';
 import type { ElectionOptions, LockOptions } from './locking/acquire.js';
 import { elect } from './locking/election.js';
 import { runWithLock } from './locking/lock.js';
 import type { LockWork } from './locking/lock.js';
 import { openLease } from './locking/held-lease.js';
 import type { HeldLease } from './locking/held-lease.js';
+import { Reader } from './reader.js';
+import type { ReadOptions } from './reader.js';
 import { Requester } from './requester.js';
 import type { AttemptReport, CallOptions, Method } from './requester.js';
 import { Running } from './running.js';
@@ -22,7 +23,7 @@ import { requireSelection } from './watching/selection.js';
 import { watchFromNow } from './watching/watch-from-now.js';
 import { followHolder, watch } from './watching/watch.js';
 import type { WatchEvent, WatchOptions } from './watching/watch.js';
-import { newIdempotencyKey, Writer } from './writer.js';
+import { newIdempotencyKey } from './writer.js';
 
 export interface ClientOptions {
   /** Addresses of the nodes, such as `http://localhost:8091`. Any of them may be down. */
@@ -43,32 +44,12 @@ export interface ClientOptions {
   readonly transport?: Transport | undefined;
 }
 
-/** How fresh a read is. */
-export interface ReadOptions extends CallOptions {
-  /** Default: the state of the leader. `consistent`: linearizable. `stale`: some state of the node that is asked. */
-  readonly level?: 'stale' | 'default' | 'consistent' | undefined;
-  /** Waits until the node has this revision. */
-  readonly minRevision?: number | undefined;
-  /** Reads as of this revision. */
-  readonly revision?: number | undefined;
-}
-
-export interface ListOptions extends ReadOptions {
-  /** Begins after this key. */
-  readonly after?: string | undefined;
-  /** Items of one request. */
-  readonly pageSize?: number | undefined;
-  /** Leaves the values out. */
-  readonly keysOnly?: boolean | undefined;
-}
-
 export interface RetryOptions extends CallOptions {
   /** Makes repeated calls take effect once, also from other processes, for the nodes' `--idempotency-retention-ms`. */
   readonly idempotencyKey?: string | undefined;
 }
 
 const clientNames = ['endpoints', 'token', 'tls', 'timeoutMs', 'attemptMs', 'onAttempt', 'json', 'transport'] as const;
-const readNames = ['level', 'minRevision', 'revision', ...callNames] as const;
 const watchNames = ['keys', 'prefixes', 'since', 'initial', 'previous', 'keysOnly', 'progress'] as const;
 const electionNames = ['ttl', 'value', 'signal', 'onWait'] as const;
 
@@ -81,7 +62,7 @@ export interface Backup {
 }
 
 /** A client of one cluster. It needs no connection to begin with, and can be used for the whole life of a program. */
-export class RaftdbClient extends Writer {
+export class RaftdbClient extends Reader {
   private readonly closing = new AbortController();
   /** Work under locks that this client holds or waits for. */
   private readonly held = new Running();
@@ -104,68 +85,6 @@ export class RaftdbClient extends Writer {
     const endpoints = new Endpoints(given.endpoints, tls);
     const headers: Record<string, string> = token === undefined ? {} : { authorization: `Bearer ${token.trim()}` };
     super(new Requester({ endpoints, transport, headers, timeoutMs, attemptMs, onAttempt, json }));
-  }
-
-  /** The value of a key; undefined if there is none. */
-  async get<Value = unknown>(key: string, options: ReadOptions = {}): Promise<Value | undefined> {
-    checkOptions('get', options, readNames);
-    if (isDots(key)) {
-      return (await this.getItem<Value>(key, options))?.value;
-    }
-    const found = await this.readIfThere<Record<string, Value>>(pathOf(key) + readQuery(options, {}), options);
-    return found === undefined ? undefined : Object.values(found)[0];
-  }
-
-  /** A key with its value and revisions; undefined if there is none. */
-  async getItem<Value = unknown>(key: string, options: ReadOptions = {}): Promise<Item<Value> | undefined> {
-    checkOptions('getItem', options, readNames);
-    if (isDots(key)) {
-      // Of all keys with this beginning it is the first.
-      const { value: first } = await this.list<Value>(key, { ...options, pageSize: 1 }).next();
-      return first?.key === key ? first : undefined;
-    }
-    return this.readIfThere<Item<Value>>(`${pathOf(key)}${readQuery(options, { meta: true })}`, options);
-  }
-
-  /** All keys that begin with a prefix, in byte order and of one revision, whatever is written meanwhile. */
-  async *list<Value = unknown>(prefix = '', options: ListOptions = {}): AsyncGenerator<Item<Value>, void> {
-    requireText('A prefix', prefix);
-    checkOptions('list', options, [...readNames, 'after', 'pageSize', 'keysOnly']);
-    const { pageSize: limit, keysOnly } = options;
-    let { after, revision } = options;
-    for (;;) {
-      const query = readQuery({ ...options, revision }, { prefix, after, limit, keysOnly });
-      const page = await this.read<Page<Value>>(`/key${query}`, options);
-      yield* page.items;
-      if (page.next === null) {
-        return;
-      }
-      after = page.next;
-      revision = page.revision;
-    }
-  }
-
-  /** How many keys begin with a prefix. */
-  async count(prefix = '', options: ReadOptions = {}): Promise<number> {
-    requireText('A prefix', prefix);
-    checkOptions('count', options, readNames);
-    const query = readQuery(options, { prefix, countOnly: true });
-    return (await this.read<{ count: number }>(`/key${query}`, options)).count;
-  }
-
-  /** The latest changes of a key, newest first. */
-  async *history<Value = unknown>(key: string, options: CallOptions = {}): AsyncGenerator<PastChange<Value>, void> {
-    checkOptions('history', options, callNames);
-    let before: number | undefined;
-    for (;;) {
-      const query = queryOf({ history: true, before });
-      const page = await this.read<History<Value>>(pathOf(key) + query, options);
-      yield* page.changes;
-      if (page.next === null) {
-        return;
-      }
-      before = page.next;
-    }
   }
 
   /**
@@ -272,23 +191,16 @@ export class RaftdbClient extends Writer {
     return this.requester.json<Restored>({ ...call, patienceMs: transferMs, idempotencyKey, usesNodeRetention });
   }
 
+  /** The metrics of the node that responds, in Prometheus text format. */
+  async metrics(options: CallOptions = {}): Promise<string> {
+    checkOptions('metrics', options, callNames);
+    return (await this.requester.open({ method: 'GET', path: '/metrics', ...options })).text();
+  }
+
   /** Resolves when a node can answer requests. @throws RaftdbError if none can within `timeoutMs`. */
   async ready(options: CallOptions = {}): Promise<void> {
     checkOptions('ready', options, callNames);
     await this.read('/readyz', options);
-  }
-
-  /** Who holds a lock, or leads; null: nobody. */
-  async holder<Value = unknown>(name: string, options: CallOptions = {}): Promise<Holder<Value> | null> {
-    checkOptions('holder', options, callNames);
-    try {
-      return await this.read<Holder<Value>>(lockPath(name), options);
-    } catch (error) {
-      if (hasCode(error, 'NOT_LOCKED')) {
-        return null;
-      }
-      throw error;
-    }
   }
 
   /** Who holds a lock, or leads: the present holder first, then each change. */
@@ -340,21 +252,6 @@ export class RaftdbClient extends Writer {
       ending.unfollow();
     }
   }
-
-  private async readIfThere<Body>(path: string, options: CallOptions): Promise<Body | undefined> {
-    try {
-      return await this.read<Body>(path, options);
-    } catch (error) {
-      if (hasCode(error, 'KEY_NOT_FOUND')) {
-        return undefined;
-      }
-      throw error;
-    }
-  }
-
-  private read<Body>(path: string, { signal, timeoutMs }: CallOptions): Promise<Body> {
-    return this.requester.json<Body>({ method: 'GET', path, signal, timeoutMs });
-  }
 }
 
 type LockArguments<Options, Result> = [work: LockWork<Result>] | [options: Options, work: LockWork<Result>];
@@ -368,8 +265,4 @@ function readArguments<Options extends object, Result>(
     throw new TypeError('The last argument must be the function to run under the lock.');
   }
   return { options, work };
-}
-
-function readQuery({ level, minRevision, revision }: ReadOptions, others: Parameters<typeof queryOf>[0]): string {
-  return queryOf({ ...others, level, 'min-revision': minRevision, revision });
 }

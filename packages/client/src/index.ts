@@ -1,5 +1,9 @@
 export { RaftdbClient } from './client.js';
-export type { Backup, ClientOptions, ListOptions, ReadOptions, RetryOptions } from './client.js';
+export type { Backup, ClientOptions, RetryOptions } from './client.js';
+export type { FolderOptions, ListOptions, ReadOptions } from './reader.js';
+export type { Folder } from './folders.js';
+export { exactJson, rawJson } from './exact-json.js';
+export type { RawJson } from './exact-json.js';
 export { hasCode, RaftdbError } from './errors.js';
 export type { ErrorCode } from './errors.js';
 export type { ElectionOptions, LockOptions } from './locking/acquire.js';
@@ -22,5 +26,24 @@ export { CachedKeys } from './watching/cached-keys.js';
 export type { WatchEvent, WatchOptions } from './watching/watch.js';
 export { Writer } from './writer.js';
 export type { Condition, DeleteOptions, Lifetime, PutOptions } from './writer.js';
-export type { Change, Deleted, Holder, Item, PastChange, Restored, Written } from '../../../src/api/answers.js';
+export type {
+  Change,
+  Deleted,
+  FolderPage,
+  History,
+  Holder,
+  Item,
+  LeaseDetails,
+  LeasePage,
+  LeaseStatus,
+  ListedLease,
+  LockPage,
+  LockStatus,
+  Page,
+  PastChange,
+  Restored,
+  Written,
+} from '../../../src/api/answers.js';
 export type { ProblemCode } from '../../../src/api/problems.js';
+export type { Cluster, Leader, MemberState, NodeStatus, QuotaUsage, Recovery } from '../../../src/api/cluster.js';
+export type { AuthStatus, CreatedToken, TokenInfo, TokenList, TokenRule } from '../../../src/api/tokens.js';

@@ -1,8 +1,8 @@
 import { Option } from 'commander';
 import type { Command } from 'commander';
-import type { Item, PutOptions } from '../../../client/src/index.js';
+import type { Folder, Item, PutOptions } from '../../../client/src/index.js';
 import { withClient } from '../command.js';
-import { exactJson } from '../exact-json.js';
+import { exactJson } from '../../../client/src/exact-json.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { checkedJson, levelOption, readText, wholeNumber } from '../input.js';
 import { label } from '../output/escape.js';
@@ -18,6 +18,11 @@ interface GetFlags extends ReadFlags {
   readonly prefix?: boolean;
   readonly raw?: boolean;
   readonly keysOnly?: boolean;
+}
+
+interface ListFlags extends ReadFlags {
+  readonly long?: boolean;
+  readonly delimiter?: string;
 }
 
 interface WriteFlags {
@@ -76,8 +81,9 @@ export function addKeyCommands(program: Command): void {
       .alias('list')
       .description('list keys')
       .option('-l, --long', 'also show values and revisions')
+      .option('-d, --delimiter <text>', 'list one level: group keys into folders by this separator, such as /')
       .addOption(new Option('--prefix', 'accepted for symmetry with get').hideHelp()),
-  ).action(withClient<ReadFlags & { readonly long?: boolean }>(list));
+  ).action(withClient<ListFlags>(list));
 
   program
     .command('history <key>')
@@ -127,27 +133,29 @@ async function valueText(given: string, { atFile }: WriteFlags): Promise<string>
   return atFile === true && given.startsWith('@') ? readText(given.slice(1)) : given;
 }
 
-const list: Parameters<typeof withClient<ReadFlags & { readonly long?: boolean }>>[0] = async (
-  context,
-  prefix = '',
-) => {
+const list: Parameters<typeof withClient<ListFlags>>[0] = async (context, prefix = '') => {
   const { client, output, options } = context;
-  const { level, revision, long = false } = options;
+  const { level, revision, long = false, delimiter = '' } = options;
   const keysOnly = !long && !output.isJson;
-  const items = client.list(prefix, { level, revision, keysOnly });
+  const read = { level, revision, keysOnly };
+  const items: AsyncIterable<Item | Folder> =
+    delimiter === '' ? client.list(prefix, read) : client.children(prefix, { ...read, delimiter });
   if (keysOnly) {
     await writeAll(keyLines(items));
     return;
   }
   await printList(output, items, {
     head: ['KEY', 'REVISION', 'VERSION', 'VALUE'],
-    rowOf: ({ key, modRevision, version, value }) => [key, modRevision, version, textIn(value)],
+    rowOf: (entry) =>
+      'key' in entry
+        ? [entry.key, entry.modRevision, entry.version, textIn(entry.value)]
+        : [entry.prefix, null, null, null],
   });
 };
 
-async function* keyLines(items: AsyncIterable<Item>): AsyncGenerator<string, void> {
-  for await (const { key } of items) {
-    yield `${label(key)}\n`;
+async function* keyLines(entries: AsyncIterable<Item | Folder>): AsyncGenerator<string, void> {
+  for await (const entry of entries) {
+    yield `${label('key' in entry ? entry.key : entry.prefix)}\n`;
   }
 }
 

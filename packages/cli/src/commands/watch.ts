@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { withClient } from '../command.js';
-import { compactJson } from '../exact-json.js';
+import { compactJson } from '../../../client/src/exact-json.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { checkedJson, readText, wholeNumber } from '../input.js';
 import { textOf } from '../output/output.js';

@@ -1,6 +1,6 @@
 import { hasCode } from '../../../client/src/index.js';
 import type { RaftdbClient } from '../../../client/src/index.js';
-import { rawJson } from '../exact-json.js';
+import { rawJson } from '../../../client/src/exact-json.js';
 import type { Entry, Skipped } from './read-entries.js';
 
 const batchKeysMax = 500;

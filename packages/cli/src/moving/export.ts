@@ -1,6 +1,6 @@
 import type { Item, RaftdbClient } from '../../../client/src/index.js';
 import type { Context } from '../command.js';
-import { exactJson } from '../exact-json.js';
+import { exactJson } from '../../../client/src/exact-json.js';
 import { writeAll } from '../output/listing.js';
 import { counted } from '../output/output.js';
 import { currentPage, ExpiringKeys, lifetimeOf } from './expiring-keys.js';

@@ -1,4 +1,4 @@
-import { compactJson } from '../exact-json.js';
+import { compactJson } from '../../../client/src/exact-json.js';
 import { write } from './output.js';
 import type { Output } from './output.js';
 import { tableOf } from './table.js';

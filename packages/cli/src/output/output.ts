@@ -1,5 +1,5 @@
 import { styleText } from 'node:util';
-import { compactJson } from '../exact-json.js';
+import { compactJson } from '../../../client/src/exact-json.js';
 import { inLine, printable } from './escape.js';
 
 export type Style = 'green' | 'red' | 'yellow';

@@ -1,4 +1,4 @@
-import { compactJson } from '../exact-json.js';
+import { compactJson } from '../../../client/src/exact-json.js';
 import { inLine } from './escape.js';
 
 /** Columns without lines, as `kubectl` prints them. */

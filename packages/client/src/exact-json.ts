@@ -1,9 +1,9 @@
-import type { JsonFormat } from '../../client/src/index.js';
+import type { JsonFormat } from './json-format.js';
 
 const source = Symbol('JSON text');
 
 /** A stored value as its JSON text. Parsing it would rewrite numbers and escapes, and reorder or drop members. */
-interface RawJson {
+export interface RawJson {
   readonly [source]: string;
 }
 
@@ -12,7 +12,7 @@ export function rawJson(text: string): RawJson | null {
   return text === 'null' ? null : { [source]: text };
 }
 
-/** The client's JSON format: stored values in responses stay {@link RawJson}, and are written as they are. */
+/** For the option `json`: stored values in responses stay {@link RawJson}, and are written as they are. */
 export const exactJson = { parse, stringify } satisfies JsonFormat;
 
 function parse(response: string): unknown {

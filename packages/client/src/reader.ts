@@ -1,0 +1,202 @@
+import type {
+  FolderPage,
+  History,
+  Holder,
+  Item,
+  LockPage,
+  LockStatus,
+  Page,
+  PastChange,
+} from '../../../src/api/answers.js';
+import { callNames, checkOptions, requireText } from './check-options.js';
+import { hasCode } from './errors.js';
+import { exactJson } from './exact-json.js';
+import { entriesOf, groupedPage } from './folders.js';
+import type { Folder } from './folders.js';
+import { isDots, pathOf, queryOf } from './keys.js';
+import { lockPath } from './locking/lock-request.js';
+import type { CallOptions } from './requester.js';
+import { Writer } from './writer.js';
+
+/** How fresh a read is. */
+export interface ReadOptions extends CallOptions {
+  /** Default: the state of the leader. `consistent`: linearizable. `stale`: some state of the node that is asked. */
+  readonly level?: 'stale' | 'default' | 'consistent' | undefined;
+  /** Waits until the node has this revision. */
+  readonly minRevision?: number | undefined;
+  /** Reads as of this revision. */
+  readonly revision?: number | undefined;
+}
+
+export interface ListOptions extends ReadOptions {
+  /** Begins after this key. */
+  readonly after?: string | undefined;
+  /** Items of one request. */
+  readonly pageSize?: number | undefined;
+  /** Leaves the values out. */
+  readonly keysOnly?: boolean | undefined;
+}
+
+export interface FolderOptions extends ListOptions {
+  /** Keys that contain this after the prefix are grouped into folders. */
+  readonly delimiter?: string | undefined;
+}
+
+const readNames = ['level', 'minRevision', 'revision', ...callNames] as const;
+const listNames = [...readNames, 'after', 'pageSize', 'keysOnly'] as const;
+
+/** Adds the reads of keys and locks to the writes. */
+export class Reader extends Writer {
+  /** The value of a key; undefined if there is none. */
+  async get<Value = unknown>(key: string, options: ReadOptions = {}): Promise<Value | undefined> {
+    checkOptions('get', options, readNames);
+    // `exactJson` finds values by the member name `value`, which the plain form lacks.
+    if (isDots(key) || this.requester.format === exactJson) {
+      return (await this.getItem<Value>(key, options))?.value;
+    }
+    const found = await this.readIfThere<Record<string, Value>>(pathOf(key) + readQuery(options, {}), options);
+    return found === undefined ? undefined : Object.values(found)[0];
+  }
+
+  /** A key with its value and revisions; undefined if there is none. */
+  async getItem<Value = unknown>(key: string, options: ReadOptions = {}): Promise<Item<Value> | undefined> {
+    checkOptions('getItem', options, readNames);
+    if (isDots(key)) {
+      // Of all keys with this beginning it is the first.
+      const { value: first } = await this.list<Value>(key, { ...options, pageSize: 1 }).next();
+      return first?.key === key ? first : undefined;
+    }
+    return this.readIfThere<Item<Value>>(`${pathOf(key)}${readQuery(options, { meta: true })}`, options);
+  }
+
+  /** All keys that begin with a prefix, in byte order and of one revision, whatever is written meanwhile. */
+  async *list<Value = unknown>(prefix = '', options: ListOptions = {}): AsyncGenerator<Item<Value>, void> {
+    checkOptions('list', options, listNames);
+    for await (const { items } of this.pages<Value>(prefix, options)) {
+      yield* items;
+    }
+  }
+
+  /** Like {@link list}, for the keys and folders directly under a prefix. The default delimiter is `/`. */
+  async *children<Value = unknown>(
+    prefix = '',
+    options: FolderOptions = {},
+  ): AsyncGenerator<Item<Value> | Folder, void> {
+    checkOptions('children', options, [...listNames, 'delimiter']);
+    for await (const page of this.pages<Value>(prefix, { ...options, delimiter: options.delimiter ?? '/' })) {
+      yield* entriesOf(page);
+    }
+  }
+
+  /** One page of keys, and with a `delimiter` of folders. It can be short or empty: only `next` tells whether more follow. */
+  async page<Value = unknown>(prefix = '', options: FolderOptions = {}): Promise<FolderPage<Value>> {
+    requireText('A prefix', prefix);
+    checkOptions('page', options, [...listNames, 'delimiter']);
+    const { after, delimiter, pageSize: limit, keysOnly } = options;
+    const read = <Body = Page<Value>>(range: Pick<FolderOptions, 'after' | 'delimiter'>): Promise<Body> =>
+      this.read<Body>(`/key${readQuery(options, { prefix, ...range, limit, keysOnly })}`, options);
+    if (delimiter === undefined) {
+      return { ...(await read({ after })), prefixes: [] };
+    }
+    return withFallback(read<FolderPage<Value>>({ after, delimiter }), () =>
+      groupedPage<Value>({ prefix, delimiter, after }, (from) => read({ after: from })),
+    );
+  }
+
+  /** How many keys begin with a prefix. */
+  async count(prefix = '', options: ReadOptions = {}): Promise<number> {
+    requireText('A prefix', prefix);
+    checkOptions('count', options, readNames);
+    const query = readQuery(options, { prefix, countOnly: true });
+    return (await this.read<{ count: number }>(`/key${query}`, options)).count;
+  }
+
+  /** The latest changes of a key, newest first. */
+  async *history<Value = unknown>(
+    key: string,
+    options: CallOptions & Pick<ListOptions, 'pageSize'> = {},
+  ): AsyncGenerator<PastChange<Value>, void> {
+    checkOptions('history', options, ['pageSize', ...callNames]);
+    let before: number | undefined;
+    for (;;) {
+      const query = queryOf({ history: true, before, limit: options.pageSize });
+      const read = (path = pathOf(key) + query): Promise<History<Value>> => this.read(path, options);
+      const page = await (isDots(key) ? withFallback(read(`/key/${query}&key=${key}`), read) : read());
+      yield* page.changes;
+      if (page.next === null) {
+        return;
+      }
+      before = page.next;
+    }
+  }
+
+  /** Who holds a lock, or leads; null: nobody. */
+  async holder<Value = unknown>(name: string, options: CallOptions = {}): Promise<Holder<Value> | null> {
+    checkOptions('holder', options, callNames);
+    try {
+      return await this.read<Holder<Value>>(lockPath(name), options);
+    } catch (error) {
+      if (hasCode(error, 'NOT_LOCKED')) {
+        return null;
+      }
+      throw error;
+    }
+  }
+
+  /** The held locks with a prefix, in byte order. Needs nodes of 0.3.0 or later. */
+  async *locks<Value = unknown>(
+    prefix = '',
+    options: Omit<ListOptions, 'revision' | 'keysOnly'> = {},
+  ): AsyncGenerator<LockStatus<Value>, void> {
+    requireText('A prefix', prefix);
+    checkOptions('locks', options, ['after', 'pageSize', 'level', 'minRevision', ...callNames]);
+    let { after } = options;
+    do {
+      const query = readQuery(options, { prefix, after, limit: options.pageSize });
+      const page = await this.read<LockPage<Value>>(`/lock${query}`, options);
+      yield* page.locks;
+      after = page.next ?? undefined;
+    } while (after !== undefined);
+  }
+
+  /** All pages, at the revision of the first. */
+  private async *pages<Value>(prefix: string, options: FolderOptions): AsyncGenerator<FolderPage<Value>, void> {
+    let page = await this.page<Value>(prefix, options);
+    yield page;
+    while (page.next !== null) {
+      page = await this.page<Value>(prefix, { ...options, after: page.next, revision: page.revision });
+      yield page;
+    }
+  }
+
+  private async readIfThere<Body>(path: string, options: CallOptions): Promise<Body | undefined> {
+    try {
+      return await this.read<Body>(path, options);
+    } catch (error) {
+      if (hasCode(error, 'KEY_NOT_FOUND')) {
+        return undefined;
+      }
+      throw error;
+    }
+  }
+
+  protected read<Body>(path: string, { signal, timeoutMs }: CallOptions): Promise<Body> {
+    return this.requester.json<Body>({ method: 'GET', path, signal, timeoutMs });
+  }
+}
+
+function readQuery({ level, minRevision, revision }: ReadOptions, others: Parameters<typeof queryOf>[0]): string {
+  return queryOf({ ...others, level, 'min-revision': minRevision, revision });
+}
+
+/** Nodes before 0.3.0 refuse the parameters that were added since. A parameter that is really invalid fails in `legacy` too. */
+async function withFallback<Body>(request: Promise<Body>, legacy: () => Promise<Body>): Promise<Body> {
+  try {
+    return await request;
+  } catch (error) {
+    if (hasCode(error, 'INVALID_PARAMETER')) {
+      return legacy();
+    }
+    throw error;
+  }
+}
