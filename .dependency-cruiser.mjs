@@ -14,7 +14,8 @@ const imports = {
   consensus: ['ports', 'raft', 'process', 'config', 'metrics', 'lib'],
   services: ['api', 'consensus', 'state-machine', 'process', 'metrics', 'config', 'lib'],
   cluster: ['services', 'api', 'consensus', 'state-machine', 'tls', 'config', 'lib'],
-  http: ['cluster', 'services', 'api', 'consensus', 'state-machine', 'metrics', 'tls', 'config', 'lib'],
+  telemetry: ['services', 'process', 'metrics', 'config', 'lib'],
+  http: ['telemetry', 'cluster', 'services', 'api', 'consensus', 'state-machine', 'metrics', 'tls', 'config', 'lib'],
 };
 
 /**
@@ -30,7 +31,7 @@ const rooms = {
   cluster: ['dto', 'asking', 'level', 'founding', 'rescue', 'alarms', 'removal', 'joining'],
   config: ['values', 'table', 'typed', 'reading'],
   http: ['answers', 'requests', 'limits', 'openapi'],
-  services: ['call', 'auth', 'gateway', 'kv', 'lease', 'lock', 'watch', 'token', 'backup', 'quota'],
+  services: ['call', 'auth', 'limits', 'gateway', 'kv', 'lease', 'lock', 'watch', 'token', 'backup', 'quota'],
   'services/watch': ['hub'],
 };
 
@@ -116,6 +117,19 @@ export default {
       severity: 'error',
       from: { path: '^src/', pathNot: '^src/storage/' },
       to: { path: 'node_modules/(typeorm|@nestjs/typeorm|pg|better-sqlite3)/' },
+    },
+    {
+      name: 'opentelemetry-in-traces',
+      severity: 'error',
+      from: { path: '^src/', pathNot: '^src/telemetry/traces/' },
+      to: { path: 'node_modules/@opentelemetry/' },
+    },
+    {
+      name: 'traces-on-demand',
+      severity: 'error',
+      comment: 'A node that does not trace does not load the SDK.',
+      from: { path: '^src/', pathNot: '^src/telemetry/traces/' },
+      to: { path: '^src/telemetry/traces/', dynamic: false },
     },
     {
       name: 'sockets-in-transport',

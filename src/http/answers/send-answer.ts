@@ -18,6 +18,8 @@ const LINGER_MS = 5000;
  * as the rest of a read.
  */
 export class AnswerSender {
+  /** Sees each answer before it is sent. */
+  onAnswer: ((request: FastifyRequest, answer: Answer) => void) | null = null;
   private isDraining = false;
   private readonly closeConditions: ((status: number) => boolean)[] = [];
 
@@ -41,6 +43,7 @@ export class AnswerSender {
       discard(made);
       return;
     }
+    this.onAnswer?.(request, made);
     const answer = readableAnswer(request, eventSourceAnswer(request, made));
     const { body } = answer;
     const isLast = this.closesAfter(made.status);

@@ -1,5 +1,5 @@
 import { ServerResponse, STATUS_CODES } from 'node:http';
-import type { IncomingMessage } from 'node:http';
+import type { IncomingMessage, Server } from 'node:http';
 import { Problem } from '../../services/call/problem.js';
 import { PROBLEM_CONTENT_TYPE, problemBody } from '../answers/problem-answer.js';
 import { problemKinds } from '../answers/problem.js';
@@ -13,6 +13,9 @@ type ParserError = NodeJS.ErrnoException & { readonly rawPacket?: unknown };
 
 /** How long a client may keep sending after its request was refused, in milliseconds. */
 const LINGER_MS = 1000;
+
+/** A server emits this when it refuses bytes on the bare socket, with the socket, the problem and the request id. */
+export const REFUSED = 'refusedOnSocket';
 
 /**
  * Answers bytes that Node's parser refuses, on the bare socket, and closes the connection: the end of the request is unknown, so nothing
@@ -36,7 +39,9 @@ export function answerClientError(error: ParserError, socket: Socket): void {
 
 /** Answers on a connection that Node's parser does not read, and closes it. */
 export function refuseOnSocket(socket: Socket, problem: Problem): void {
-  socket.end(rawAnswer(problem));
+  const id = newRequestId();
+  (socket as { readonly server?: Server | null }).server?.emit(REFUSED, socket, problem, id);
+  socket.end(rawAnswer(problem, id));
   // If more bytes arrive after a close, the connection is reset and the client may lose the answer.
   setTimeout(() => socket.destroy(), LINGER_MS).unref();
 }
@@ -71,9 +76,8 @@ function causeOf(packet: Uint8Array): string {
     : 'The bytes on the connection are not an HTTP/1.1 request.';
 }
 
-function rawAnswer(problem: Problem): string {
+function rawAnswer(problem: Problem, id: string): string {
   const { status } = problemKinds[problem.code];
-  const id = newRequestId();
   const body = problemBody(problem, id);
   return [
     `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ''}`,

@@ -5,6 +5,7 @@ import type { ExecutionContext } from '@nestjs/common';
 import type { FastifyRequest } from 'fastify';
 import { Deadline } from '../../services/call/call.js';
 import type { Call, Caller, Client } from '../../services/call/call.js';
+import type { Timeline } from '../../services/call/timeline.js';
 import { QueryParameters } from './query-parameters.js';
 
 declare module 'fastify' {
@@ -15,6 +16,8 @@ declare module 'fastify' {
     isMember: boolean;
     /** Its timeout unless it names one, in milliseconds. */
     readonly defaultTimeoutMs: number;
+    /** Undefined unless the request is logged or traced. */
+    timeline?: Timeline;
   }
 }
 
@@ -88,6 +91,10 @@ export class ApiRequest extends HttpCaller implements Call {
   /** Starts at its first use, after the body was parsed. @throws Problem INVALID_PARAMETER for a wrong `timeout`. */
   get deadline(): Deadline {
     return (this.startedDeadline ??= new Deadline(this.query.timeoutMs(this.request.defaultTimeoutMs)));
+  }
+
+  get timeline(): Timeline | undefined {
+    return this.request.timeline;
   }
 
   isGone(): boolean {
