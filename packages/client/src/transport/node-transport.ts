@@ -74,7 +74,7 @@ export class NodeTransport implements Transport {
     try {
       const { request, host, port, prefix, authority, agent } = this.placeOf(base);
       return request(
-        { method, host, port, path: prefix + path, headers: headerList(authority, headers, body), agent },
+        { method, host, port, path: prefix + path, headers: allHeaders(authority, headers, body), agent },
         onResponse,
       );
     } catch (error) {
@@ -109,16 +109,13 @@ interface Place {
   readonly agent: HttpAgent;
 }
 
-/** Names and values in turn: Node takes longer for headers of an object than for the rest of a request. */
-function headerList(authority: string, headers: HttpRequest['headers'], body: HttpRequest['body']): string[] {
-  const list = ['host', authority];
-  for (const name in headers) {
-    list.push(name, headers[name] ?? '');
-  }
+/** An object, although Node takes a list faster: OpenTelemetry's HTTP instrumentation copies headers by their keys. */
+function allHeaders(host: string, headers: HttpRequest['headers'], body: HttpRequest['body']): Record<string, string> {
+  const all: Record<string, string> = { host, ...headers };
   if (typeof body === 'string') {
-    list.push('content-length', String(Buffer.byteLength(body)));
+    all['content-length'] = String(Buffer.byteLength(body));
   }
-  return list;
+  return all;
 }
 
 /** Calls `listener` before the first byte can leave. With TLS, that is after the node's certificate was verified. */
