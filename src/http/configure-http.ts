@@ -17,12 +17,13 @@ import { connectionsAllowed, readLimits } from './limits/open-files.js';
 import { guardBodies } from './limits/request-bodies.js';
 import { refuseWritesWhileFull } from './limits/write-refusals.js';
 import { guardRequest } from './requests/request-guards.js';
+import { limitClients } from './routes/shared/limit-clients.js';
 
 /** Label for paths without a route. The path itself would create a series for each typing error. */
 const NO_ROUTE = 'none';
 
 /**
- * Adds the checks of every request, in this order: connection, headers, waiting writes, body. Nest's guards, interceptors and filters
+ * Adds the checks of every request, in this order: connection, headers, client, waiting writes, body. Nest's guards, interceptors and filters
  * follow. Call it once, after the application was created with `createHttpAdapter` and before it has routes.
  */
 export function configureHttp(app: NestFastifyApplication): void {
@@ -34,6 +35,7 @@ export function configureHttp(app: NestFastifyApplication): void {
   const instance = adapter.getInstance();
   const limits = { connectionsMax: settings.httpConnectionsMax, allowed: connectionsAllowed(readLimits()) };
   guardRequests(instance, new ConnectionLimit(instance.server, limits, metrics));
+  limitClients(app, sender);
   const raft = app.get(RaftService, { strict: false });
   // A load balancer picks a node for each connection, so a client that kept its own would be refused for good.
   sender.closeWhile((status) => status === 503 && raft.status().exclusion !== null);

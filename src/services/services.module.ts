@@ -14,6 +14,8 @@ import { KeyService } from './kv/key.service.js';
 import { TxnService } from './kv/txn.service.js';
 import { LeaseClock } from './lease/lease-clock.js';
 import { LeaseService } from './lease/lease.service.js';
+import { ClientLimits } from './limits/client-limits.js';
+import { LockLimits } from './lock/lock-limits.js';
 import { LockListService } from './lock/lock-list.service.js';
 import { LockWaits } from './lock/lock-waits.js';
 import { LockService } from './lock/lock.service.js';
@@ -28,6 +30,7 @@ const exported = [
   Access,
   AuditLog,
   Authenticator,
+  ClientLimits,
   Gateway,
   HistoryNotes,
   KeyService,
@@ -48,7 +51,7 @@ const exported = [
 ];
 
 /** What a node does for its clients, independent of any protocol. The application provides RaftService and KeyValueStore globally. */
-@Module({ providers: [...exported, LockWaits, WatchBegin], exports: exported })
+@Module({ providers: [...exported, LockLimits, LockWaits, WatchBegin], exports: exported })
 export class ServicesModule {
   constructor(metrics: Metrics, store: KeyValueStore, locks: LockService, watches: WatchService) {
     metrics.onScrape(() => {

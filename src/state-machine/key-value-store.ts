@@ -251,6 +251,11 @@ export class KeyValueStore {
     return this.state.idempotency;
   }
 
+  /** What a retry with this idempotency key would find. @param tokenName - Empty without a token. */
+  rememberedResult(key: string, tokenName: string): IdempotencyEntry['result'] | undefined {
+    return this.state.idempotency.peek(rememberedKey(key, tokenName), this.state.lastTimeMs)?.result;
+  }
+
   /** Memory of the history, in bytes. */
   get historyBytes(): number {
     return this.state.history.bytes;

@@ -2,7 +2,7 @@ import type { FastifyRequest } from 'fastify';
 import { Answer } from './answer.js';
 
 /** Errors that pass by themselves. */
-const passingStatuses = [503, 504];
+const passingStatuses = [429, 503, 504];
 
 /**
  * Makes an event of an error that passes by itself, if an `EventSource` has asked: it gives up for good at any status but 200.
@@ -15,7 +15,11 @@ export function eventSourceAnswer({ headers, url }: FastifyRequest, answer: Answ
   if (!passingStatuses.includes(status) || !isProblem || headers.accept?.includes('text/event-stream') !== true) {
     return answer;
   }
-  const { code } = JSON.parse(body) as { code: string };
+  const { code, limit } = JSON.parse(body) as { code: string; limit?: string };
+  if (status === 429 && limit === undefined) {
+    // The cause is a wrong token, which reconnecting does not repair.
+    return answer;
+  }
   const place = headers['last-event-id'] ?? /[?&]since=(\d+)/.exec(url)?.[1] ?? 0;
   const data = JSON.stringify({ revision: Number(place) || 0, reason: code });
   return new Answer(200, ['content-type', 'text/event-stream; charset=utf-8'], `event: end\ndata: ${data}\n\n`);

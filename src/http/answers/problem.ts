@@ -44,7 +44,7 @@ const kinds: Readonly<Record<ProblemCode, Omit<ProblemKind, 'status'>>> = {
   EXPECTATION_FAILED: { title: 'Expectation failed' },
   MISDIRECTED: { title: 'Host name not allowed' },
   IDEMPOTENCY_KEY_REUSED: { title: 'Idempotency-Key reused for a different request' },
-  TOO_MANY_REQUESTS: { title: 'Too many requests' },
+  TOO_MANY_REQUESTS: { title: 'Too many requests', retryAfter: [1] },
   HEADERS_TOO_LARGE: { title: 'Request headers too large' },
   INTERNAL: { title: 'Internal server error' },
   STARTING: { title: 'The node is starting', retryAfter: [1] },

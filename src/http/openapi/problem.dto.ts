@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { limitNames } from '../../config/values/client-overrides.js';
 
 /** The body of every error. */
 export const problemSchema = z
@@ -23,6 +24,7 @@ export const problemSchema = z
       .array(z.object({ name: z.string(), ok: z.boolean(), detail: z.string() }))
       .optional()
       .meta({ description: 'With `NOT_READY` and `verbose`: the individual checks.' }),
+    limit: z.enum(limitNames).optional().meta({ description: 'With a 429 caused by a per-client limit: which one.' }),
     usedBytes: z.int().optional().meta({ description: 'With a 507 caused by the quota: bytes in use.' }),
     limitBytes: z.int().optional().meta({ description: 'With a 507 caused by the quota: the quota in bytes.' }),
   })

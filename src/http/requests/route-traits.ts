@@ -2,6 +2,17 @@ import { RouteConfig } from '@nestjs/platform-fastify';
 import type { FastifyRequest } from 'fastify';
 import type { RouteAccess } from '../../services/auth/authenticator.js';
 
+/**
+ * How the per-client limits apply to a route.
+ *
+ * - `rate`: it counts towards the requests per second.
+ * - `watch`: it also counts as an open watch.
+ * - `reserve`: beyond the rate it may use the reserve, because health checks of applications send it.
+ * - `service`: its service applies the limits, because that needs the body.
+ * - `none`: it always passes, as everything must that keeps, verifies or releases a lock.
+ */
+export type RouteLimit = 'rate' | 'watch' | 'reserve' | 'service' | 'none';
+
 /** Properties of a route besides its method and path. */
 export interface RouteTraits {
   /**
@@ -17,6 +28,8 @@ export interface RouteTraits {
   readonly access?: RouteAccess;
   /** Whether no guard may refuse its requests, see {@link isOpen}. */
   readonly isOpen?: boolean;
+  /** Default: see {@link clientLimitOf}. */
+  readonly clientLimit?: RouteLimit;
 }
 
 declare module 'fastify' {
@@ -32,4 +45,10 @@ export function Traits(traits: RouteTraits): MethodDecorator {
 /** Whether a guard must accept the request without authentication. */
 export function isOpen(request: FastifyRequest): boolean {
   return request.routeOptions.config.isOpen === true;
+}
+
+/** By default only the routes of applications are limited: members and operators may share an address or a token with a busy client. */
+export function clientLimitOf(request: FastifyRequest): RouteLimit {
+  const { clientLimit, access } = request.routeOptions.config;
+  return clientLimit ?? (access === 'token' || access === 'self' ? 'rate' : 'none');
 }

@@ -10,7 +10,7 @@ import {
   lockNeed,
   lockReleaseLevel,
 } from '../../state-machine/index.js';
-import type { Command, Fence, Idempotency, LeaseId, Result } from '../../state-machine/index.js';
+import type { Command, Fence, Idempotency, Result } from '../../state-machine/index.js';
 import { Access, accessProblem } from '../auth/access.js';
 import { AuditLog } from '../auth/audit-log.js';
 import type { Call } from '../call/call.js';
@@ -21,27 +21,13 @@ import { ReadBarrier } from '../gateway/read-barrier.js';
 import type { Freshness } from '../gateway/read-barrier.js';
 import { lockLost, refusalProblem, refuseWith } from '../gateway/refusals.js';
 import { randomLease } from '../lease/random-lease.js';
+import { LockLimits } from './lock-limits.js';
+import type { LockRequest } from './lock-request.js';
 import { LockWaits } from './lock-waits.js';
 import type { AcquireCommand, HeldSince, WaitingOutcome } from './waiting-requests.js';
 
 /** Requests that ask with one lease are told apart by a number below this. */
 const ASKERS = 2 ** 47;
-
-/** One attempt to acquire a lock. */
-export interface LockRequest {
-  readonly name: string;
-  /** Null: the lock gets a lease of its own. */
-  readonly lease: LeaseId | null;
-  /** Of that new lease; 0 if there is none. */
-  readonly ttlMs: number;
-  /** A JSON text in UTF-8, as it was given. */
-  readonly value: Uint8Array;
-  /** 0: it does not wait. */
-  readonly waitMs: number;
-  /** Whether no other attempt of this request may get the lock afterwards (ADR 24). Only without a wait. */
-  readonly isLast: boolean;
-  readonly idempotency: Idempotency | null;
-}
 
 type Admitted = Result<'locked' | 'lockHeld'>;
 type Release = Omit<Proposal<Extract<Command, { kind: 'delete' } | { step: 'release' }>>, 'idempotency'>;
@@ -56,13 +42,37 @@ export class LockService {
     private readonly waits: LockWaits,
     private readonly access: Access,
     private readonly audit: AuditLog,
+    private readonly limits: LockLimits,
   ) {}
 
   get waitingCount(): number {
     return this.waits.requests.size;
   }
 
-  async acquire(call: Call, request: LockRequest): Promise<Lock> {
+  acquire(call: Call, request: LockRequest): Promise<Lock> {
+    return this.limits.run(call, request, (allowed) => this.acquireNow(call, allowed));
+  }
+
+  /** The holder of a lock, with its value as JSON text in UTF-8. @throws Problem NOT_LOCKED. */
+  async holder(call: Call, name: string, freshness: Freshness): Promise<Holder<Uint8Array>> {
+    await this.barrier.wait(call, freshness, leaseLevel);
+    this.access.require(call, [lockNeed(name, 'read')]);
+    const holder = this.store.lockHolder(name);
+    if (holder === null) {
+      throw new Problem('NOT_LOCKED', 'Nobody holds this lock.');
+    }
+    return { name, fence: holder.fence, value: new Uint8Array(holder.value) };
+  }
+
+  async release(call: Call, fence: Fence, idempotency: Idempotency | null): Promise<Written> {
+    const proposal = { ...(await this.releaseOf(call, fence)), idempotency };
+    return this.gateway.propose(call, proposal, {
+      deleted: ({ revision }) => ({ revision }),
+      conditionFailed: refuseWith(lockLost),
+    });
+  }
+
+  private async acquireNow(call: Call, request: LockRequest): Promise<Lock> {
     const sinceMs = performance.now();
     const { name, lease, ttlMs, value, waitMs, isLast } = request;
     const command = {
@@ -84,25 +94,6 @@ export class LockService {
     const held = this.requireHeld(call, name, outcome);
     const waitedMs = Math.floor(held.sinceMs - sinceMs);
     return { name, fence: held.fence, lease: leaseText(held.lease), ttlMs: held.ttlMs, waitedMs };
-  }
-
-  /** The holder of a lock, with its value as JSON text in UTF-8. @throws Problem NOT_LOCKED. */
-  async holder(call: Call, name: string, freshness: Freshness): Promise<Holder<Uint8Array>> {
-    await this.barrier.wait(call, freshness, leaseLevel);
-    this.access.require(call, [lockNeed(name, 'read')]);
-    const holder = this.store.lockHolder(name);
-    if (holder === null) {
-      throw new Problem('NOT_LOCKED', 'Nobody holds this lock.');
-    }
-    return { name, fence: holder.fence, value: new Uint8Array(holder.value) };
-  }
-
-  async release(call: Call, fence: Fence, idempotency: Idempotency | null): Promise<Written> {
-    const proposal = { ...(await this.releaseOf(call, fence)), idempotency };
-    return this.gateway.propose(call, proposal, {
-      deleted: ({ revision }) => ({ revision }),
-      conditionFailed: refuseWith(lockLost),
-    });
   }
 
   private async attempt(
@@ -129,7 +120,9 @@ export class LockService {
     if (!result.isWaiting) {
       return 'over';
     }
+    call.timeline?.enter('idle');
     const outcome = await this.waits.wait({ command, idempotency, client: call.client, sinceMs, isGone }, waitMs);
+    call.timeline?.enter('handle');
     if (outcome !== 'over' && 'fence' in outcome) {
       const on = { lock: command.name };
       this.audit.note(call, { action: 'lock acquire', on, outcome: 'done', revision: outcome.fence });

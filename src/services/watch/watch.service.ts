@@ -88,6 +88,7 @@ export class WatchService implements OnModuleDestroy {
     const begin = await this.begin.find(call, request);
     const needs = needsOfWatch(request);
     this.access.require(call, needs);
+    call.timeline?.enter('idle');
     return {
       hub: this.hub,
       begin,

@@ -100,6 +100,12 @@ export class IdempotencyTable {
     return undefined;
   }
 
+  /** Like {@link find}, but it changes nothing, so one node may call it alone. */
+  peek(key: string, nowMs: number): IdempotencyEntry | undefined {
+    const entry = this.byKey.get(key);
+    return entry !== undefined && nowMs < entry.untilMs ? entry : undefined;
+  }
+
   /**
    * Removes entries that have expired at `nowMs`, the earliest first.
    *

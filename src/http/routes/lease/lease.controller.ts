@@ -42,7 +42,7 @@ export class LeaseController {
 
   @ApiKeepAlive()
   @Post(':id/keepalive')
-  @Traits({ access: 'token' })
+  @Traits({ access: 'token', clientLimit: 'none' })
   async keepAlive(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<Answer> {
     const lease = parseLease(id);
     if (request.body.length > 0) {
@@ -53,14 +53,14 @@ export class LeaseController {
 
   @ApiShowLease()
   @Get(':id')
-  @Traits({ access: 'token' })
+  @Traits({ access: 'token', clientLimit: 'reserve' })
   async showLease(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<Answer> {
     return jsonAnswer(await this.leases.get(request, parseLease(id), freshnessOf(request.query)));
   }
 
   @ApiRevokeLease()
   @Delete(':id')
-  @Traits({ access: 'token' })
+  @Traits({ access: 'token', clientLimit: 'none' })
   async revokeLease(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<Answer> {
     const lease = parseLease(id);
     return jsonAnswer(await this.leases.revoke(request, lease, this.idempotencyOf(request, `/lease/${lease}`)));

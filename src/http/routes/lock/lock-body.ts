@@ -1,5 +1,5 @@
 import { encodeText } from '../../../lib/bytes.js';
-import type { LockRequest } from '../../../services/lock/lock.service.js';
+import type { LockRequest } from '../../../services/lock/lock-request.js';
 import { valueDepthMax } from '../../../state-machine/index.js';
 import { Fields, problemAt, rootOf, textOf, textOrEmpty, valueOf } from '../shared/fields.js';
 import { requireSize } from '../shared/key-body.js';

@@ -27,7 +27,7 @@ export function ApiAcquireLock(): MethodDecorator {
     ApiOperation({
       summary: 'Acquire a lock',
       description:
-        "Waiters acquire the lock in order of arrival. A request with the holder's lease returns the same lock.",
+        "Waiters acquire the lock in order of arrival. A request with the holder's lease returns the same lock. Beyond `client-lock-waits-max`, a new request that would have to wait gets 429.",
     }),
     ApiLockName(),
     ApiBody({ required: true, schema: schemaRef(lockBodySchema) }),

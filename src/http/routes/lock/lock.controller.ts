@@ -28,7 +28,7 @@ export class LockController {
 
   @ApiAcquireLock()
   @Post('*')
-  @Traits({ access: 'token' })
+  @Traits({ access: 'token', clientLimit: 'service' })
   async acquireLock(@ParsedRequest() request: ApiRequest): Promise<Answer> {
     const name = checkedLockName(request.rest);
     const body = lockBodyOf(request.body);
@@ -46,7 +46,7 @@ export class LockController {
 
   @ApiShowLock()
   @Get('*')
-  @Traits({ access: 'token' })
+  @Traits({ access: 'token', clientLimit: 'none' })
   async showLock(@ParsedRequest() request: ApiRequest): Promise<Answer> {
     const holder = await this.locks.holder(request, checkedLockName(request.rest), freshnessOf(request.query));
     return new Answer(200, contentHeaders, `${holderJson(holder.name, holder)}\n`);
@@ -54,7 +54,7 @@ export class LockController {
 
   @ApiReleaseLock()
   @Delete('*')
-  @Traits({ access: 'token' })
+  @Traits({ access: 'token', clientLimit: 'none' })
   async releaseLock(@ParsedRequest() request: ApiRequest): Promise<Answer> {
     const lock = checkedLockName(request.rest);
     const fence = request.query.revision('fence');

@@ -28,6 +28,8 @@ const description = `Delivers every change to the watched keys in revision order
 | \`holder\` | With \`lock\`: the current holder, or null. |
 | \`end\` | The node is closing the stream for the given reason. Reconnect. |
 
+Beyond a per-client limit the response is 429, or an \`end\` event with \`Accept: text/event-stream\`.
+
 To resume on any node, pass the last event \`id\` as \`since\` or \`Last-Event-ID\`. The explorer cannot display a stream, so keep \`wait\` set there.`;
 
 /** `GET /watch`. */

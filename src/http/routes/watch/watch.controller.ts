@@ -16,7 +16,7 @@ export class WatchController {
 
   @ApiWatch()
   @Get()
-  @Traits({ access: 'token' })
+  @Traits({ access: 'token', clientLimit: 'watch' })
   async watch(@ParsedRequest() request: ApiRequest): Promise<Answer> {
     const options = watchOptions(request);
     const watch = await this.watches.admit(request, options);

@@ -1,0 +1,93 @@
+import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { SETTINGS } from '../../../config/config.module.js';
+import type { Settings } from '../../../config/table/settings.js';
+import { Authenticator } from '../../../services/auth/authenticator.js';
+import { ClientLimits } from '../../../services/limits/client-limits.js';
+import { KeyValueStore } from '../../../state-machine/index.js';
+import { clientLimitOf, HttpCaller, isWrite, problemAnswer, TrustedProxies } from '../../index.js';
+import type { HttpAdapter, Problem, RouteLimit } from '../../index.js';
+import { credentialsOf } from './request-credentials.js';
+
+/** Adds the hooks for trusted proxies and per-client limits, each only if configured. A Nest guard would run after the body is read. */
+export function limitClients(app: NestFastifyApplication, sender: HttpAdapter['sender']): void {
+  const instance = app.getHttpAdapter().getInstance();
+  const { trustedProxies } = app.get<Settings>(SETTINGS);
+  if (trustedProxies.length > 0) {
+    resolveAddresses(instance, new TrustedProxies(trustedProxies));
+  }
+  const limits = app.get(ClientLimits);
+  if (!limits.isOn) {
+    return;
+  }
+  const gate = new RequestGate(limits, app.get(Authenticator), app.get(KeyValueStore));
+  instance.addHook('onRequest', (request, reply, done) => {
+    const problem = gate.admit(request, reply);
+    if (problem === null) {
+      done();
+      return;
+    }
+    // By the next turn a small body has arrived, so the connection stays usable. Immediate retries cannot prolong this turn.
+    setImmediate(() => {
+      sender.send(reply, problemAnswer(problem, request.id));
+    });
+  });
+}
+
+function resolveAddresses(instance: FastifyInstance, proxies: TrustedProxies): void {
+  instance.addHook('onRequest', (request, _reply, done) => {
+    const forwardedFor = request.headers['x-forwarded-for'];
+    if (typeof forwardedFor === 'string') {
+      const value = proxies.clientAddress(request.raw.socket.remoteAddress ?? '', forwardedFor);
+      Object.defineProperty(request, 'ip', { value });
+    }
+    done();
+  });
+}
+
+class RequestGate {
+  constructor(
+    private readonly limits: ClientLimits,
+    private readonly authenticator: Authenticator,
+    private readonly store: KeyValueStore,
+  ) {}
+
+  /** Counts the request and charges its client. @returns The refusal; null if it may proceed. */
+  admit(request: FastifyRequest, reply: FastifyReply): Problem | null {
+    const credentials = credentialsOf(request);
+    if (credentials !== null) {
+      request.identify = this.authenticator.identifier(credentials);
+    }
+    const caller = new HttpCaller(request);
+    this.limits.countRequest(caller);
+    const limit = clientLimitOf(request);
+    return limit === 'none' || limit === 'service' ? null : this.charge(caller, limit, reply);
+  }
+
+  private charge(caller: HttpCaller, limit: RouteLimit, { raw, request }: FastifyReply): Problem | null {
+    const allowance = this.limits.allowanceOf(caller);
+    // Before the rate, which the retries of surplus watches would otherwise use up.
+    if (limit === 'watch' && !allowance.hasFreeSlot('watches')) {
+      return this.limits.refuse(caller, 'watches');
+    }
+    if (!allowance.takeRequest()) {
+      const mayUseReserve = limit === 'reserve' || this.isAppliedWrite(request);
+      return mayUseReserve && allowance.takeReservedRequest() ? null : this.limits.refuse(caller, 'requests');
+    }
+    // A response emits `close` however it ends, but a pipelined request can start after that.
+    if (limit === 'watch' && !request.raw.socket.destroyed) {
+      raw.once('close', allowance.takeSlot('watches'));
+    }
+    return null;
+  }
+
+  /** Whether the request repeats a write that took effect. Its client has lost the response and needs the outcome. */
+  private isAppliedWrite(request: FastifyRequest): boolean {
+    const key = request.headers['idempotency-key'];
+    return (
+      typeof key === 'string' &&
+      isWrite(request.method) &&
+      this.store.rememberedResult(key, request.identify()?.tokenName ?? '') !== undefined
+    );
+  }
+}

@@ -1,0 +1,80 @@
+import { Inject, Injectable } from '@nestjs/common';
+import { SETTINGS } from '../../config/config.module.js';
+import type { Settings } from '../../config/table/settings.js';
+import { clientOverrideOf } from '../../config/values/client-overrides.js';
+import type { LimitName } from '../../config/values/client-overrides.js';
+import { canonicalIp, unmapped } from '../../config/values/networks.js';
+import { Metrics } from '../../metrics/metrics.js';
+import { Access } from '../auth/access.js';
+import type { Caller } from '../call/call.js';
+import { Problem } from '../call/problem.js';
+import { AllowanceTable } from './allowance-table.js';
+import type { Allowance } from './allowance.js';
+import { ClientCounters } from './client-counters.js';
+
+const descriptions: Readonly<Record<LimitName, { readonly what: string; readonly setting: string }>> = {
+  requests: { what: 'requests per second', setting: 'client-requests-per-second' },
+  watches: { what: 'open watches', setting: 'client-watches-max' },
+  'lock-waits': { what: 'waiting lock requests', setting: 'client-lock-waits-max' },
+};
+
+/**
+ * The limits of each client at this node. A client is the name of a valid token, or else an address: a wrong or expired secret
+ * must not use up the allowance of the token that it names.
+ */
+@Injectable()
+export class ClientLimits {
+  readonly isOn: boolean;
+  private readonly byToken: AllowanceTable;
+  private readonly byAddress: AllowanceTable;
+  private readonly counters: ClientCounters;
+
+  constructor(
+    private readonly access: Access,
+    metrics: Metrics,
+    @Inject(SETTINGS) settings: Settings,
+  ) {
+    const defaults = {
+      requests: settings.clientRequestsPerSecond,
+      watches: settings.clientWatchesMax,
+      'lock-waits': settings.clientLockWaitsMax,
+    };
+    const overrides = settings.clientOverrides.flatMap((entry) => clientOverrideOf(entry) ?? []);
+    const ofAddresses = overrides.flatMap((override) => {
+      const client = canonicalIp(override.client);
+      return client === null ? [] : { ...override, client };
+    });
+    const names = overrides.map(({ client }) => client);
+    this.isOn = overrides.length > 0 || Object.values(defaults).some((max) => max > 0);
+    this.byToken = new AllowanceTable(defaults, overrides);
+    this.byAddress = new AllowanceTable(defaults, ofAddresses);
+    this.counters = new ClientCounters(metrics, names);
+  }
+
+  countRequest(caller: Caller): void {
+    this.counters.countRequest(this.tokenNameOf(caller));
+  }
+
+  allowanceOf(caller: Caller): Allowance {
+    const name = this.tokenNameOf(caller);
+    // A socket that has closed, or that is no network connection, has no address.
+    return name === null ? this.byAddress.of(unmapped(caller.address || '')) : this.byToken.of(name);
+  }
+
+  /** Counts a refusal. @returns Its error. */
+  refuse(caller: Caller, limit: LimitName): Problem {
+    const name = this.tokenNameOf(caller);
+    this.counters.countRefusal(name, limit);
+    const { what, setting } = descriptions[limit];
+    const max = this.allowanceOf(caller).limits[limit];
+    return new Problem(
+      'TOO_MANY_REQUESTS',
+      `This ${name === null ? 'address' : 'token'} has reached its limit on ${what} at this node (${max}); this attempt changed nothing. Retry after the time in Retry-After, or raise ${setting} or client-overrides.`,
+      { members: { limit } },
+    );
+  }
+
+  private tokenNameOf(caller: Caller): string | null {
+    return this.access.validClient(caller)?.tokenName ?? null;
+  }
+}
