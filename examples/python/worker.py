@@ -20,6 +20,10 @@ class Unavailable(Exception):
     """A transient error. The request may or may not have been applied."""
 
 
+class Limited(Unavailable):
+    """A per-client limit refused the request, so it was not applied."""
+
+
 class Rejected(Exception):
     def __init__(self, code: str, detail: str) -> None:
         super().__init__(f"{code}: {detail}")
@@ -38,6 +42,9 @@ def call(method: str, path: str, body: object = None, *, timeout: float, **query
         # 410 means that a watch fell behind the history and must start over.
         if isinstance(error, HTTPError) and 400 <= error.code < 500 and error.code != 410:
             problem = json.load(error)
+            if "limit" in problem:
+                time.sleep(min(timeout, int(error.headers.get("Retry-After", 1))))
+                raise Limited(problem["detail"]) from None
             raise Rejected(problem["code"], problem["detail"]) from None
         raise Unavailable(f"{URL}: {error}") from error
 
@@ -49,6 +56,8 @@ class Lock:
             try:
                 lock = call("POST", f"/lock/{LOCK}", {"ttl": TTL}, wait="30s", timeout=40)
                 break
+            except Limited:
+                continue
             except Rejected as error:
                 if error.code != "LOCKED":
                     raise
@@ -91,8 +100,11 @@ def process(lock: Lock, job: dict) -> None:
         "then": [{"op": "delete", "key": key}, {"op": "put", "key": f"done/{key}", "value": result}],
     }
     # With the fence, the server rejects this write even if we were paused after the check.
-    if call("POST", "/txn", txn, lock=LOCK, fence=lock.fence, timeout=lock.check())["succeeded"]:
-        print("processed", json.dumps(key), flush=True)
+    while True:
+        with suppress(Limited):
+            if call("POST", "/txn", txn, lock=LOCK, fence=lock.fence, timeout=lock.check())["succeeded"]:
+                print("processed", json.dumps(key), flush=True)
+            return
 
 
 def watch(lock: Lock) -> None:

@@ -100,3 +100,19 @@ describeIf(hasProgram('python3'))('the Python worker', () => {
     }
   });
 });
+
+describeIf(hasProgram('python3'))('the Python worker at one request per second', () => {
+  afterAll(async () => {
+    workers.splice(0).forEach(({ child }) => child.kill('SIGKILL'));
+    await cluster.destroy();
+  });
+
+  it('backs off, and processes its job', async () => {
+    cluster = await ProcessCluster.start(1, ['--client-requests-per-second', '1']);
+    node = cluster.node('node01');
+    await put('jobs/slow');
+    const worker = new Worker('1h');
+    await worker.says('processed "jobs/slow"');
+    expect(worker.output).not.toContain('stopped');
+  });
+});

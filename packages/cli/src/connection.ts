@@ -49,10 +49,15 @@ export function clientOptions(flags: ConnectionOptions, interrupted?: AbortSigna
     refusePlainHttp(endpoints);
   }
   const failed = new Set<string>();
+  let wasLimited = false;
   return {
     endpoints,
     json: exactJson,
     onAttempt: ({ endpoint, status, code }) => {
+      if (code === 'TOO_MANY_REQUESTS' && !wasLimited) {
+        wasLimited = true;
+        process.stderr.write(`${endpoint} is limiting this client. Backing off.\n`);
+      }
       // A single node that is down is no news: another one answers.
       if (status === null && code !== 'INVALID_PARAMETER' && !failed.has(endpoint) && interrupted?.aborted !== true) {
         failed.add(endpoint);
@@ -64,6 +69,7 @@ export function clientOptions(flags: ConnectionOptions, interrupted?: AbortSigna
     token,
     tls: hasTls ? tls : undefined,
     timeoutMs: timeout === undefined ? undefined : durationMs('--timeout', timeout),
+    waitWhenLimited: timeout === undefined,
   };
 }
 

@@ -54,6 +54,7 @@ const checks = {
   ttl: [isText, "a duration with a unit, such as '30s'"],
   value: anything,
   waitMs: [(value) => isNumber(value) && value >= 0, 'a number, in milliseconds'],
+  waitWhenLimited: yesOrNo,
 } as const satisfies Readonly<Record<string, Check>>;
 
 export type OptionName = keyof typeof checks;

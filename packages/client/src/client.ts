@@ -36,6 +36,8 @@ export interface ClientOptions {
   readonly timeoutMs?: number | undefined;
   /** After this time without an answer another node is asked, in milliseconds. Default: 6,000. A node without a leader says so earlier. */
   readonly attemptMs?: number | undefined;
+  /** Backing off at a per-client limit does not count towards the default timeout, as batch jobs want it. Default: false. */
+  readonly waitWhenLimited?: boolean | undefined;
   /** Called after each attempt, for logs and metrics. */
   readonly onAttempt?: ((report: AttemptReport) => void) | undefined;
   /** Reads and writes values in place of `JSON`, such as numbers of more digits than JavaScript keeps. */
@@ -49,7 +51,17 @@ export interface RetryOptions extends CallOptions {
   readonly idempotencyKey?: string | undefined;
 }
 
-const clientNames = ['endpoints', 'token', 'tls', 'timeoutMs', 'attemptMs', 'onAttempt', 'json', 'transport'] as const;
+const clientNames = [
+  'endpoints',
+  'token',
+  'tls',
+  'timeoutMs',
+  'attemptMs',
+  'waitWhenLimited',
+  'onAttempt',
+  'json',
+  'transport',
+] as const;
 const watchNames = ['keys', 'prefixes', 'since', 'initial', 'previous', 'keysOnly', 'progress'] as const;
 const electionNames = ['ttl', 'value', 'signal', 'onWait'] as const;
 
@@ -78,13 +90,14 @@ export class RaftdbClient extends Reader {
       tls,
       timeoutMs = 15_000,
       attemptMs = 6000,
+      waitWhenLimited = false,
       onAttempt,
       json = JSON,
       transport = defaultTransport(tls),
     } = given;
     const endpoints = new Endpoints(given.endpoints, tls);
     const headers: Record<string, string> = token === undefined ? {} : { authorization: `Bearer ${token.trim()}` };
-    super(new Requester({ endpoints, transport, headers, timeoutMs, attemptMs, onAttempt, json }));
+    super(new Requester({ endpoints, transport, headers, timeoutMs, attemptMs, waitWhenLimited, onAttempt, json }));
   }
 
   /**

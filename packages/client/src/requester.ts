@@ -1,5 +1,6 @@
 import { problemStatuses } from '../../../src/api/problems.js';
 import type { ProblemCode } from '../../../src/api/problems.js';
+import { limitOf, retryPauseMs } from './back-off.js';
 import { suspendedMs } from './clock.js';
 import type { Endpoints } from './endpoints.js';
 import { RaftdbError } from './errors.js';
@@ -78,6 +79,7 @@ export interface RequesterOptions {
   readonly headers: Readonly<Record<string, string>>;
   readonly timeoutMs: number;
   readonly attemptMs: number;
+  readonly waitWhenLimited: boolean;
   readonly onAttempt: ((report: AttemptReport) => void) | undefined;
   readonly json: JsonFormat;
 }
@@ -108,9 +110,6 @@ const described = ['type', 'title', 'status', 'detail', 'code', 'requestId'];
 
 /** How long closing waits for requests that clean up, in milliseconds. An outage must not hold up a shutdown. */
 const cleanUpMsMax = 2000;
-
-const firstPauseMs = 25;
-const pauseMsMax = 1000;
 
 /** How much longer than the client retries its answer is remembered, in milliseconds. */
 const retentionMarginMs = 30_000;
@@ -175,7 +174,7 @@ export class Requester {
     const { timeoutMs = this.options.timeoutMs, waitMs = 0 } = call;
     let endMs = performance.now() + timeoutMs;
     /** With all the time that nodes may let the request wait. One that refuses at once takes nothing of it. */
-    const lastMs = endMs + waitMs;
+    let lastMs = endMs + waitMs;
     const errors: RaftdbError[] = [];
     let sent = call;
     for (let attempt = 1; ; attempt += 1) {
@@ -190,9 +189,14 @@ export class Requester {
       }
       call.signal?.throwIfAborted();
       errors.push(found);
-      endMs = Math.min(lastMs, endMs + performance.now() - sentMs);
-      const pauseMs = this.pauseAfter(call, found, { attempt, endMs });
-      if (pauseMs === null) {
+      const pauseMs = retryPauseMs(found, attempt, this.options.endpoints.count);
+      const spentMs = performance.now() - sentMs;
+      if (this.isTimeoutSuspended(call, errors)) {
+        lastMs += spentMs + pauseMs;
+        endMs += pauseMs;
+      }
+      endMs = Math.min(lastMs, endMs + spentMs);
+      if (!this.mayRetry(call, found, { pauseMs, endMs })) {
         throw outcomeOf(call, errors, this.whyEnded());
       }
       if (found.status === 307 && sent === call) {
@@ -209,17 +213,17 @@ export class Requester {
     return this.ended;
   }
 
-  /** @returns When to try again, at the endpoint that is the current one from now on; null: not any more. */
-  private pauseAfter(
-    call: Call,
-    error: RaftdbError,
-    { attempt, endMs }: { readonly attempt: number; readonly endMs: number },
-  ): number | null {
-    const { endpoints } = this.options;
-    const pauseMs = pauseAfter(error, attempt, endpoints.count);
-    const isOver = this.ended !== null || performance.now() + pauseMs >= endMs;
-    const isLast = isOver || !isPassing(error) || (error.mayHaveHappened && !canRepeat(call));
-    return isLast ? null : pauseMs;
+  /** Never once a write may have happened: a retry after its idempotency key has expired would apply it again. */
+  private isTimeoutSuspended({ timeoutMs }: Call, errors: readonly RaftdbError[]): boolean {
+    const isWaiting = this.options.waitWhenLimited && timeoutMs === undefined && limitOf(errors.at(-1)) !== null;
+    return isWaiting && !errors.some(({ mayHaveHappened }) => mayHaveHappened);
+  }
+
+  private mayRetry(call: Call, error: RaftdbError, { pauseMs, endMs }: Record<'pauseMs' | 'endMs', number>): boolean {
+    // A lock waiter backs off by itself, because the pause shortens the wait of its next attempt.
+    const isLeftToCaller = (call.waitMs ?? 0) > 0 && pauseMs > 0 && limitOf(error) !== null;
+    const isOver = this.ended !== null || isLeftToCaller || performance.now() + pauseMs >= endMs;
+    return !isOver && isPassing(error) && (!error.mayHaveHappened || canRepeat(call));
   }
 
   /** @returns What was read, or why there is nothing. */
@@ -272,7 +276,7 @@ export class Requester {
 
   /** @param hadTime - What is left of the time of a call after other attempts can be too short for any node. */
   private leaveAfter(error: RaftdbError, endpoint: URL, hadTime: boolean): void {
-    if (isPassing(error) && (hadTime || !isTimeout(error))) {
+    if (isPassing(error) && limitOf(error) !== 'requests' && (hadTime || !isTimeout(error))) {
       this.options.endpoints.leave(endpoint);
     }
   }
@@ -317,16 +321,6 @@ export function isPassing({ code, status }: RaftdbError): boolean {
   return (
     code === 'UNREACHABLE' || (code === 'UNEXPECTED_ANSWER' ? isOutage : (passing as readonly string[]).includes(code))
   );
-}
-
-/** At first all other nodes are asked without a pause. Then the pauses grow, and differ from client to client. */
-function pauseAfter({ details }: RaftdbError, attempt: number, endpoints: number): number {
-  if (attempt < endpoints) {
-    return 0;
-  }
-  const retryAfterMs = Number(details.retryAfter ?? 0) * 1000;
-  const grown = Math.min(pauseMsMax, firstPauseMs * 2 ** (attempt - endpoints));
-  return Math.max(endpoints === 1 ? retryAfterMs : 0, grown * (0.5 + Math.random()));
 }
 
 /** The error in an answer. Whatever is not from raftdb came from a proxy, which cannot know what happened. */

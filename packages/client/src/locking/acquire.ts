@@ -1,4 +1,5 @@
 import type { Lock } from '../../../../src/api/answers.js';
+import { limitOf, limitPauseMs } from '../back-off.js';
 import { hasCode } from '../errors.js';
 import type { RaftdbError } from '../errors.js';
 import { jsonOf } from '../json-format.js';
@@ -79,18 +80,22 @@ async function untilGranted(
       if (!hasAnswered) {
         initialOutage.tolerate(error);
       }
-      await pause(Math.min(outagePauseMs, endMs - performance.now()), signal);
+      await pause(pauseAfter(error, endMs), signal);
     }
   }
 }
 
 /** A call that starts during an outage allows a store that has responded the time of one wait to recover. */
 class InitialOutage {
-  private readonly untilMs = performance.now() + waitPieceMs;
+  private untilMs = performance.now() + waitPieceMs;
   private response: RaftdbError | null = null;
 
   /** @throws The latest response of a node, if there was one: it tells an election that the address is right. */
   tolerate(error: RaftdbError): void {
+    if (limitOf(error) !== null) {
+      // The store is up, so the caller waits as it does for another holder.
+      this.untilMs = Infinity;
+    }
     if (isFromNode(error)) {
       this.response = error;
     }
@@ -103,6 +108,10 @@ class InitialOutage {
 /** Whether a node sent the error, rather than the network or a proxy. */
 export function isFromNode({ status, code }: RaftdbError): boolean {
   return status !== null && code !== 'UNEXPECTED_ANSWER';
+}
+
+function pauseAfter(error: RaftdbError, endMs: number): number {
+  return Math.min(limitPauseMs(error) ?? outagePauseMs, endMs - performance.now());
 }
 
 function pieceUntil(endMs: number): number {

@@ -22,7 +22,8 @@ export class CachedKeys<Value = unknown> extends KeyCopy<Value> {
   ): Promise<CachedKeys<Value>> {
     const copy = new CachedKeys<Value>(signal);
     const timer = startTimer(() => {
-      const message = 'Loading the keys timed out. If there are many, increase timeoutMs.';
+      const message =
+        'Loading the keys timed out. If there are many, increase timeoutMs. Otherwise check the per-client limits of the nodes.';
       copy.ending.abort(new RaftdbError(message, { code: 'UNREACHABLE', status: null }));
     }, timeoutMs);
     try {

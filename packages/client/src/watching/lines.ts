@@ -1,4 +1,5 @@
 import type { WatchLine } from '../../../../src/api/answers.js';
+import { limitPauseMs } from '../back-off.js';
 import { RaftdbError } from '../errors.js';
 import { FollowingController } from '../following-controller.js';
 import { pause } from '../pause.js';
@@ -48,6 +49,8 @@ export async function* lasting<Value>(
   for (;;) {
     signal.throwIfAborted();
     const path = open();
+    // Not all clients of a lost node come to the next one at once.
+    let pauseMs = 200 * Math.random();
     try {
       yield* linesOf<Value>(requester, path, signal);
     } catch (error) {
@@ -55,10 +58,10 @@ export async function* lasting<Value>(
       if (!isBroken(error)) {
         throw error;
       }
+      pauseMs = limitPauseMs(error) ?? pauseMs;
     }
     yield 'broken';
-    // Not all clients of a lost node come to the next one at once.
-    await pause(200 * Math.random(), signal);
+    await pause(pauseMs, signal);
   }
 }
 
