@@ -3,6 +3,7 @@ import { UsageError } from './bench/command.js';
 import type { Command } from './bench/command.js';
 import { client } from './bench/client.js';
 import { compare } from './bench/compare.js';
+import { fairness } from './bench/fairness.js';
 import { growth } from './bench/growth.js';
 import { kills } from './bench/kills.js';
 import { leases } from './bench/leases.js';
@@ -39,6 +40,8 @@ Flags are shown with their defaults.
              --only stalls,waiters --keys 1000000 --waiters 2000 --scales 1,10 --blocks 3 --seconds 2
   overload   writes at twice the maximum rate; a follower that is stopped or killed
              --seconds 10 --connections 3000 --blocks 3
+  fairness   the latency of one client, alone and beside another that offers ten times its rate limit
+             --rate 500 --blocks 3 --seconds 3
   snapshot   writes while snapshots are taken, and the time until a node that starts answers
              --keys 1000000 --seconds 20 --restarts 3
   kills      how long no write succeeds after kill -9 of the leader
@@ -65,6 +68,7 @@ const commands: Readonly<Record<string, Command>> = {
   memory,
   limits,
   overload,
+  fairness,
   snapshot,
   kills,
   watch,

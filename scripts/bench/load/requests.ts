@@ -4,6 +4,7 @@ export interface BenchRequest {
   /** With its query. */
   readonly path: string;
   readonly body: string | null;
+  readonly token?: string;
 }
 
 export type ReadLevel = 'stale' | 'default' | 'consistent';
@@ -59,8 +60,12 @@ export const bareDialect: Dialect = {
 };
 
 /** The bytes of a request, as text. @param host - With its port. */
-export function rawRequest(host: string, { method, path, body }: BenchRequest): string {
-  const head = [`${method} ${path} HTTP/1.1`, `Host: ${host}`];
+export function rawRequest(host: string, { method, path, body, token }: BenchRequest): string {
+  const head = [
+    `${method} ${path} HTTP/1.1`,
+    `Host: ${host}`,
+    ...(token === undefined ? [] : [`Authorization: Bearer ${token}`]),
+  ];
   const described =
     body === null ? head : [...head, 'Content-Type: application/json', `Content-Length: ${Buffer.byteLength(body)}`];
   return `${described.join('\r\n')}\r\n\r\n${body ?? ''}`;

@@ -34,7 +34,7 @@ export interface Outcome {
   readonly accepted: Latencies;
   /** 2xx, measured from when a request was sent. */
   readonly served: Latencies;
-  /** 503. */
+  /** 503 or 429. */
   readonly refused: Latencies;
   readonly refusedWithoutRetryAfter: number;
   /** Requests with another status or without an answer. */
@@ -134,7 +134,7 @@ class Tally {
     if (status >= 200 && status < 300) {
       this.acceptedMs.push(nowMs - dueMs);
       this.servedMs.push(nowMs - sentMs);
-    } else if (status === 503) {
+    } else if (status === 503 || status === 429) {
       this.refusedMs.push(nowMs - sentMs);
       this.refusedWithoutRetryAfter += retryAfter === null ? 1 : 0;
     } else {
