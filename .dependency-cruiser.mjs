@@ -163,6 +163,12 @@ export default {
       from: { path: '^packages/client/src/', pathNot: '^packages/client/src/nestjs/' },
       to: { path: '^packages/client/src/nestjs/' },
     },
+    {
+      name: 'console-uses-the-public-client',
+      severity: 'error',
+      from: { path: '^packages/console/src/' },
+      to: { path: '^src/|^packages/(cli|client)/src/' },
+    },
     { name: 'no-circular', severity: 'error', from: {}, to: { circular: true } },
     {
       name: 'no-orphans',

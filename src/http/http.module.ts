@@ -10,12 +10,15 @@ import { RestoreService } from './routes/backup/restore.service.js';
 import { ClusterController } from './routes/cluster/cluster.controller.js';
 import { SizeController } from './routes/cluster/size.controller.js';
 import { MembersService } from './routes/cluster/members.service.js';
+import { ConsoleFiles } from './routes/console/console-files.js';
+import { ConsoleController } from './routes/console/console.controller.js';
 import { HealthController } from './routes/health/health.controller.js';
 import { Readiness } from './routes/health/readiness.js';
 import { KeyController } from './routes/kv/key.controller.js';
 import { ReadHeaders } from './routes/kv/read-headers.js';
 import { TxnController } from './routes/kv/txn.controller.js';
 import { LeaseController } from './routes/lease/lease.controller.js';
+import { LockListController } from './routes/lock/lock-list.controller.js';
 import { LockController } from './routes/lock/lock.controller.js';
 import { HostNames } from './routes/shared/host-names.js';
 import { TokenGuard } from './routes/shared/token-guard.js';
@@ -28,10 +31,12 @@ import { WatchController } from './routes/watch/watch.controller.js';
   imports: [ServicesModule, ClusterModule],
   controllers: [
     FrontPageController,
+    ConsoleController,
     KeyController,
     TxnController,
     LeaseController,
     LockController,
+    LockListController,
     WatchController,
     BackupController,
     ClusterController,
@@ -41,6 +46,7 @@ import { WatchController } from './routes/watch/watch.controller.js';
   ],
   providers: [
     BackupService,
+    ConsoleFiles,
     HostNames,
     LeaderRouting,
     MembersService,

@@ -12,7 +12,7 @@ import { Keepalives } from './keepalives.js';
 import { randomLease } from './random-lease.js';
 
 /** Most leases of one list. */
-const LIST_MAX = 1000;
+export const LEASES_PER_PAGE_MAX = 1000;
 
 /** Grants, renews and ends leases. Every method throws `Problem` or `ConsensusError` if it cannot answer. */
 @Injectable()
@@ -70,20 +70,24 @@ export class LeaseService {
   }
 
   /** @param after - The last lease of the previous page; null: the first page. */
-  async list(call: Call, after: LeaseId | null, freshness: Freshness): Promise<LeasePage> {
+  async list(call: Call, after: LeaseId | null, freshness: Freshness, limit = LEASES_PER_PAGE_MAX): Promise<LeasePage> {
     await this.barrier.wait(call, freshness, leaseLevel);
     this.access.require(call, [{ access: 'admin' }]);
     const leases: StoredLease[] = [];
     for (const lease of this.store.leases(after ?? 0)) {
-      if (leases.length > LIST_MAX) {
+      if (leases.length > limit) {
         break;
       }
       leases.push(lease);
     }
-    const page = leases.slice(0, LIST_MAX);
-    const last = leases.length > LIST_MAX ? page.at(-1) : undefined;
+    const page = leases.slice(0, limit);
+    const last = leases.length > limit ? page.at(-1) : undefined;
     return {
-      leases: page.map((lease) => this.shown(lease)),
+      leases: page.map((lease) => ({
+        ...this.shown(lease),
+        keyCount: this.store.leaseKeyCount(lease.id),
+        token: lease.owner === '' ? null : lease.owner,
+      })),
       next: last === undefined ? null : leaseText(last.id),
     };
   }

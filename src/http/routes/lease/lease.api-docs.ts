@@ -1,5 +1,6 @@
 import { applyDecorators } from '@nestjs/common';
 import { ApiBody, ApiOperation, ApiParam } from '@nestjs/swagger';
+import { LEASES_PER_PAGE_MAX } from '../../../services/lease/lease.service.js';
 import {
   ApiIdempotency,
   ApiJsonResponse,
@@ -59,6 +60,11 @@ export function ApiShowLease(): MethodDecorator {
 export function ApiListLeases(): MethodDecorator {
   return applyDecorators(
     ApiOperation({ summary: 'List leases' }),
+    ApiOption('limit', `Maximum number of leases per page. Default: ${LEASES_PER_PAGE_MAX}.`, {
+      type: 'integer',
+      minimum: 1,
+      maximum: LEASES_PER_PAGE_MAX,
+    }),
     ApiOption('after', 'Only leases after this ID.', { type: 'string' }),
     ApiReadLevel(),
     ApiJsonResponse('A page of leases.', leasePageSchema),

@@ -2,7 +2,7 @@ import { Controller, Delete, Get, Inject, Param, Post } from '@nestjs/common';
 import { ApiTags } from '@nestjs/swagger';
 import { SETTINGS } from '../../../config/config.module.js';
 import type { Settings } from '../../../config/table/settings.js';
-import { LeaseService } from '../../../services/lease/lease.service.js';
+import { LEASES_PER_PAGE_MAX, LeaseService } from '../../../services/lease/lease.service.js';
 import type { Idempotency } from '../../../state-machine/index.js';
 import { ApiRequestId, jsonAnswer, ParsedRequest, readJsonBody, Traits } from '../../index.js';
 import type { Answer, ApiRequest } from '../../index.js';
@@ -35,8 +35,9 @@ export class LeaseController {
   @Traits({ access: 'token' })
   async listLeases(@ParsedRequest() request: ApiRequest): Promise<Answer> {
     const after = request.query.text('after');
+    const limit = request.query.integer('limit', { min: 1, max: LEASES_PER_PAGE_MAX }) ?? undefined;
     return jsonAnswer(
-      await this.leases.list(request, after === null ? null : parseLease(after), freshnessOf(request.query)),
+      await this.leases.list(request, after === null ? null : parseLease(after), freshnessOf(request.query), limit),
     );
   }
 

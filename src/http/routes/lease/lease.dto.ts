@@ -19,9 +19,16 @@ export const leaseSchema = z
   })
   .meta({ id: 'Lease', examples: [{ lease: '04f1c09a77b3e2', ttlMs: 30_000 }] });
 
-const leaseStatusSchema = leaseSchema.extend({ remainingMs: z.int() }).meta({ id: 'LeaseStatus' });
+const timedLeaseSchema = leaseSchema.extend({ remainingMs: z.int() });
 
-export const leaseDetailsSchema = leaseStatusSchema.extend({ keys: z.array(z.string()) }).meta({ id: 'LeaseDetails' });
+const leaseStatusSchema = timedLeaseSchema
+  .extend({
+    keyCount: z.int().min(0),
+    token: z.string().nullable().meta({ description: 'Name of the token that owns the lease, if any.' }),
+  })
+  .meta({ id: 'LeaseStatus' });
+
+export const leaseDetailsSchema = timedLeaseSchema.extend({ keys: z.array(z.string()) }).meta({ id: 'LeaseDetails' });
 
 export const leasePageSchema = z
   .object({
