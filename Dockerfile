@@ -5,12 +5,14 @@ FROM --platform=$BUILDPLATFORM node:24.21.0-trixie-slim@sha256:8ec5d7557396cfe32
 WORKDIR /build
 COPY package.json package-lock.json ./
 COPY packages/cli/package.json ./packages/cli/
+COPY packages/console/package.json ./packages/console/
 RUN npm ci --ignore-scripts --no-audit --no-fund
 COPY LICENSE nest-cli.json tsconfig.json tsconfig.build.json ./
-COPY scripts/bundle.mjs scripts/bundled-packages.mjs scripts/bundling.mjs scripts/declare-types.mjs ./scripts/
+COPY scripts/build-console.mjs scripts/bundle.mjs scripts/bundled-packages.mjs scripts/bundling.mjs scripts/declare-types.mjs ./scripts/
 COPY packages/cli/build.mjs ./packages/cli/
 COPY packages/cli/src ./packages/cli/src
 COPY packages/client/src ./packages/client/src
+COPY packages/console ./packages/console
 COPY src ./src
 RUN npm run build \
  && node packages/cli/build.mjs \

@@ -15,6 +15,7 @@ if (nest !== undefined) {
   // Not by `npm run build`: under `npm link` that would look for the script in another folder.
   execFileSync(process.execPath, [nest, 'build'], { stdio: 'inherit' });
   execFileSync(process.execPath, ['scripts/bundle.mjs'], { stdio: 'inherit' });
+  execFileSync(process.execPath, ['scripts/build-console.mjs'], { stdio: 'inherit' });
   execFileSync(process.execPath, ['scripts/declare-types.mjs'], { stdio: 'inherit' });
   // An image has the server alone.
   for (const file of ['packages/client/build.mjs', 'packages/cli/build.mjs'].filter(existsSync)) {

@@ -9,12 +9,15 @@ export const projectFolder = fileURLToPath(new URL('../../', import.meta.url));
 /** The program of a node. */
 export const mainFile = join(projectFolder, 'dist', 'main.js');
 
-/** What dist/ is made from, besides src/. */
+/** What dist/ is made from. */
+const sourceFolders = ['src', 'packages/client/src', 'packages/console/src'];
 const buildFiles = [
   'package.json',
   'tsconfig.json',
   'tsconfig.build.json',
   'nest-cli.json',
+  'packages/console/index.html',
+  'scripts/build-console.mjs',
   'scripts/bundle.mjs',
   'scripts/bundled-packages.mjs',
   'scripts/declare-types.mjs',
@@ -43,8 +46,9 @@ function isUpToDate(): boolean {
   if (built === undefined) {
     return false;
   }
-  const sources = readdirSync(join(projectFolder, 'src'), { recursive: true, withFileTypes: true })
-    .filter((entry) => entry.isFile() && entry.name.endsWith('.ts') && !entry.name.endsWith('.spec.ts'))
+  const sources = sourceFolders
+    .flatMap((folder) => readdirSync(join(projectFolder, folder), { recursive: true, withFileTypes: true }))
+    .filter((entry) => entry.isFile() && !entry.name.endsWith('.spec.ts'))
     .map((entry) => join(entry.parentPath, entry.name));
   return [...sources, ...buildFiles.map((name) => join(projectFolder, name))].every(
     (file) => statSync(file).mtimeMs <= built.mtimeMs,
