@@ -19,7 +19,7 @@ const LINGER_MS = 5000;
  */
 export class AnswerSender {
   /** Sees each answer before it is sent. */
-  onAnswer: ((request: FastifyRequest, answer: Answer) => void) | null = null;
+  onAnswer: ((reply: FastifyReply, answer: Answer) => void) | null = null;
   private isDraining = false;
   private readonly closeConditions: ((status: number) => boolean)[] = [];
 
@@ -43,7 +43,7 @@ export class AnswerSender {
       discard(made);
       return;
     }
-    this.onAnswer?.(request, made);
+    this.onAnswer?.(reply, made);
     const answer = readableAnswer(request, eventSourceAnswer(request, made));
     const { body } = answer;
     const isLast = this.closesAfter(made.status);
