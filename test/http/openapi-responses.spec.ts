@@ -115,7 +115,15 @@ test('leases and locks', async () => {
   const { lease } = (await ok('POST /lease', { ttl: '1h' })).json<Lease>();
   const { fence } = (await ok('POST /lock/l', { lease })).json<Lock>();
   await ok(`POST /lease/${lease}/keepalive`);
-  await read('/lease', `/lease/${lease}`, '/lock/l', '/key?prefix=l', '/watch?lock=l&wait=1s');
+  await read(
+    '/lease',
+    `/lease/${lease}`,
+    '/lock',
+    '/lock/l',
+    '/key?prefix=l',
+    '/key?delimiter=/',
+    '/watch?lock=l&wait=1s',
+  );
   await expectStatus(409, 'POST /lock/l', { body: { ttl: '1h' } });
   await ok(`DELETE /lock/l?fence=${fence}`);
   await ok(`DELETE /lease/${lease}`);

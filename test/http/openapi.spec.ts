@@ -78,6 +78,7 @@ test('every route is in the document, and nothing else', () => {
     'GET /lease',
     'GET /lease/{id}',
     'GET /livez',
+    'GET /lock',
     'GET /lock/{path}',
     'GET /metrics',
     'GET /readyz',
