@@ -18,6 +18,25 @@ const exitMeanings: Readonly<Record<keyof typeof exitCodes, string>> = {
 
 const codeNames = Object.keys(exitMeanings) as (keyof typeof exitCodes)[];
 
+const fileSection = `## Configuration file
+
+\`--config FILE\`, or \`RAFTDB_CONFIG\`, reads variables from a \`.env\` file at startup. \`raftd restore\` and \`raftd recover\` take it too.
+Repeat the flag for several files; a later one wins. \`npm run start:dev\` reads \`.env\` if it exists: start from
+[.env.example](../.env.example).
+
+\`\`\`ini
+RAFTDB_ID=node01
+RAFTDB_DATA_DIR=/var/lib/raftdb # a comment
+export OTEL_EXPORTER_OTLP_ENDPOINT="http://localhost:4318"
+\`\`\`
+
+- The file is UTF-8 or UTF-16, with any line ends, and at most 1 MiB. Relative paths start at the working directory.
+- Only \`RAFTDB_*\` and \`OTEL_*\` are read. Other variables, such as \`NODE_OPTIONS\` and \`PGSSLMODE\`, cause a warning: set them in the environment.
+- Put passwords in single quotes. \`$\` is never expanded. An unquoted \`#\` inside a value, and an escape in double quotes, are refused.
+- A malformed line, an unknown setting, a wrong value, or two values for one name are refused with the file and line.
+- The log names each line that a flag or the environment overrides. The container image sets \`RAFTDB_DATA_DIR\` itself.
+`;
+
 /** The text of docs/configuration.md, made from the table of settings. */
 export function configurationPage(): string {
   return [
@@ -26,8 +45,9 @@ export function configurationPage(): string {
     '<!-- Made from src/config/table/ by `npm run docs:make`; change it there. -->',
     '',
     '`raftd [flags] DATA_DIR` runs one node. Flags take one dash or two, `-id x` or `-id=x`. A flag wins over its environment',
-    'variable, and the variable over the default. `raftd --help` shows the most used settings, `raftd --help all` shows every one.',
+    'variable, and the variable over the configuration file. `raftd --help` shows the most used settings, `raftd --help all` shows every one.',
     '',
+    fileSection,
     ...sections('Most used settings', ({ isCommon }) => isCommon),
     ...sections('All other settings', ({ isCommon }) => !isCommon),
     '## Settings that depend on each other',
@@ -50,7 +70,7 @@ export function configurationPage(): string {
     'whose name starts with raftdb are ignored.',
     '',
     '- Numbers are plain digits: `10s`, `64MiB` and `1_000` are refused with the number to write.',
-    '- Quotes from an env file, a line end from a file saved on Windows, and a space or a comment after the value are refused. Only a',
+    '- In flags and the environment, literal quotes, a Windows line end, and a space or a comment after the value are refused. Only a',
     '  password can contain quotes and spaces, and the log mentions them.',
     '- A variable that is set but empty is refused: leave it out.',
     '- `--learner false` and `--learner=false` mean the same.',
@@ -67,7 +87,7 @@ export function configurationPage(): string {
     '',
     ...[
       '- 0: graceful shutdown, `--help` or `--version`.',
-      '- 2: the command line or a variable is wrong.',
+      '- 2: the command line, a variable or the configuration file is wrong.',
       ...codeNames.map((name) => `- ${exitCodes[name]}: ${exitMeanings[name]}.`),
     ].sort(),
     '',

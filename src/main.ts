@@ -14,7 +14,8 @@ import { prepareWorker } from './storage/sqlite/prepared-worker.js';
 outliveReaders();
 handleOtherSignals();
 const args = process.argv.slice(2);
-const commandLine = readCommandLine(args, process.env);
+const commandLine = await readCommandLine(args, process.env);
+Object.assign(process.env, commandLine.environment);
 switch (commandLine.kind) {
   case 'exit':
     process.exitCode = commandLine.exitCode;

@@ -40,9 +40,13 @@ function rightText(setting: Setting): string {
     case 'address':
       return 'host-01:9000';
     case 'list':
-      return { addresses: 'host-01:9000', origins: 'https://app.example.com', names: 'node-01.example.com' }[
-        setting.form
-      ];
+      return {
+        addresses: 'host-01:9000',
+        origins: 'https://app.example.com',
+        networks: '10.0.0.0/8',
+        clientOverrides: 'batch:requests=100',
+        names: 'node-01.example.com',
+      }[setting.form];
     case 'bind':
       return '127.0.0.1';
     case 'directory':

@@ -1,10 +1,12 @@
+import { configOption } from '../table/settings.js';
 import { SettingsError } from '../values/messages.js';
 import { helpPage } from './help.js';
-import { loadSettings } from './load-settings.js';
-import type { CommandLine } from './load-settings.js';
+import { loadSettings, noFiles } from './load-settings.js';
+import type { CommandLine, FileSettings } from './load-settings.js';
 import { readCertificates, readRecover, readRestore } from './offline-commands.js';
 import type { CertificatesRequest, RecoverRequest, RestoreRequest } from './offline-commands.js';
 import { programVersion } from './program-version.js';
+import { configFilesIn } from './read-arguments.js';
 import type { Environment } from './read-variables.js';
 
 /** The settings, and notes about them for the log. */
@@ -18,30 +20,48 @@ export type CommandLineOutcome =
   | { readonly kind: 'certs'; readonly request: CertificatesRequest }
   | { readonly kind: 'exit'; readonly exitCode: 0 | 2; readonly output: string };
 
+interface FromFiles {
+  /** Variables of the configuration files that the process must add to its environment. */
+  readonly environment: Environment;
+}
+
+/** Read from the environment itself: by the OpenTelemetry SDK, and by the log line for refused settings. */
+const exported = /^(?:OTEL_.*|RAFTDB_ID|RAFTDB_LOG_FORMAT)$/;
+
 /**
- * Decides by the arguments and the environment what the process does: run a node, run a command on its data, answer `--help`
- * or `--version` (exit code 0), or refuse the arguments with one line (exit code 2).
+ * Decides by the arguments, the environment and the configuration files what the process does: run a node, run a command
+ * on its data, answer `--help` or `--version` (exit code 0), or refuse the arguments with one line (exit code 2).
  */
-export function readCommandLine(args: readonly string[], env: Environment): CommandLineOutcome {
+export async function readCommandLine(
+  args: readonly string[],
+  env: Environment,
+): Promise<CommandLineOutcome & FromFiles> {
+  let environment: Environment = {};
   try {
     const certificates = readCertificates(args);
     if (certificates !== null) {
-      return { kind: 'certs', request: certificates };
+      return { kind: 'certs', request: certificates, environment };
     }
-    return readNodeCommand(args, env);
+    const names = configFilesIn(args, env[configOption.env]);
+    // This loads Nest, which takes most of a start.
+    const files = names.length === 0 ? noFiles : await (await import('./config-files.js')).readConfigFiles(names);
+    environment = Object.fromEntries(
+      Object.entries(files.variables).filter(([name]) => exported.test(name) && env[name] === undefined),
+    );
+    return { ...readNodeCommand(args, env, files), environment };
   } catch (error) {
     if (error instanceof SettingsError) {
-      return { kind: 'exit', exitCode: 2, output: `raftd: ${error.message}\n` };
+      return { kind: 'exit', exitCode: 2, output: `raftd: ${error.message}\n`, environment };
     }
     throw error;
   }
 }
 
 /** For all that concerns a node. @throws SettingsError. */
-function readNodeCommand(args: readonly string[], env: Environment): CommandLineOutcome {
+function readNodeCommand(args: readonly string[], env: Environment, files: FileSettings): CommandLineOutcome {
   const restore = readRestore(args);
   const recover = readRecover(args);
-  const line = loadSettings((restore ?? recover)?.args ?? args, env);
+  const line = loadSettings((restore ?? recover)?.args ?? args, env, files);
   switch (line.kind) {
     case 'run':
       if (restore !== null) {

@@ -13,6 +13,7 @@ const usage = `Usage: raftd [flags] DATA_DIR
 
 Runs one node of a raftdb cluster. Flags take one dash or two, "-id x" or "-id=x".
 Each flag has an environment variable: RAFTDB_HTTP_BIND for --http-bind. The flag wins.
+--config FILE (RAFTDB_CONFIG) reads variables from a .env file. The environment wins.
 
   raftd -id node01 -haddr host-01:8091 -raddr host-01:8089 ~/.raftdb
   raftd -id node02 -haddr host-02:8091 -raddr host-02:8089 -join host-01:8091 ~/.raftdb

@@ -1,8 +1,9 @@
+import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import { defaultStoreBytes, withMemoryBudget } from '../table/memory-budget.js';
 import { checkSettingRelations, withFollowing } from '../table/setting-relations.js';
-import { isSecret, settingTable } from '../table/settings.js';
+import { flagOf, isSecret, settingTable } from '../table/settings.js';
 import type { Setting, SettingName, Settings } from '../table/settings.js';
 import { remedyFor } from '../typed/remedy.js';
 import { dataUnder, requireNoneLeftBehind } from '../values/data-directory.js';
@@ -11,6 +12,7 @@ import type { SettingsNote } from '../values/messages.js';
 import { parsePath } from '../values/path-value.js';
 import { acceptedValues, parseSettingValue } from '../values/setting-value.js';
 import type { SettingValue } from '../values/setting-value.js';
+import { slipIn } from '../values/slip.js';
 import { availableMemoryBytes } from './available-memory.js';
 import { readArguments } from './read-arguments.js';
 import type { AllGiven, Given, Question } from './read-arguments.js';
@@ -23,8 +25,18 @@ export type CommandLine =
   | { readonly kind: 'run'; readonly settings: Settings; readonly notes: readonly SettingsNote[] }
   | { readonly kind: Question };
 
+/** What the configuration files say, unchecked. */
+export interface FileSettings {
+  readonly given: AllGiven;
+  /** Their `RAFTDB_*` and `OTEL_*` variables. */
+  readonly variables: Environment;
+  readonly notes: readonly SettingsNote[];
+}
+
+export const noFiles: FileSettings = { given: new Map(), variables: {}, notes: [] };
+
 /**
- * Reads flags and environment. A flag wins over a variable, a variable over the default.
+ * Reads flags and environment. A flag wins over a variable, a variable over the files, and they over the default.
  *
  * A text is used as it is or refused. Nothing is guessed, and nothing is ignored without a note.
  *
@@ -33,26 +45,63 @@ export type CommandLine =
  * Kubernetes.
  * @throws SettingsError with one line that names the setting and what it accepts.
  */
-export function loadSettings(args: readonly string[], env: Environment): CommandLine {
-  const line = readArguments(args, (env.RAFTDB_DATA_DIR ?? '') !== '');
+export function loadSettings(args: readonly string[], env: Environment, files = noFiles): CommandLine {
+  const line = readArguments(args, (env.RAFTDB_DATA_DIR ?? '') !== '' || files.given.has('dataDir'));
   if (line.kind !== 'run') {
     return line;
   }
-  const variables = readVariables(env);
+  const variables = new Map([...files.given, ...readVariables(env)]);
   const given = withoutUnused(new Map([...variables, ...line.given]));
   const values = settingTable.map((setting) => [setting.name, valueOf(setting, given.get(setting.name))]);
   const read = Object.fromEntries(values) as unknown as Settings;
   const settings = withDerived({ ...read, postgresSchema: read.postgresSchema ?? `raftdb_${read.id}` }, (name) =>
     given.has(name),
   );
-  checkSettingRelations(settings);
-  checkStorageSettings(settings, { given, sslMode: env.PGSSLMODE ?? '' });
+  checkTogether(settings, { given, files, env });
   const { storage, dataDir: path } = settings;
   if (storage === 'sqlite' && path !== null) {
     requireNoneLeftBehind({ path, text: given.get('dataDir')?.text ?? path, flagValues: line.flagValues });
   }
-  const notes = [...line.notes, ...notesOfNearVariables(env), ...notesOfStorage(settings, { given, variables })];
+  const notes = [
+    ...files.notes,
+    ...notesOfOverridden(files, given),
+    ...line.notes,
+    ...notesOfNearVariables(env),
+    ...notesOfStorage(settings, { given, variables }),
+  ];
   return { kind: 'run', settings, notes };
+}
+
+/** These checks name settings by their flags, so the refusal adds which of them a file has set. */
+function checkTogether(
+  settings: Settings,
+  { given, files, env }: { readonly given: AllGiven; readonly files: FileSettings; readonly env: Environment },
+): void {
+  try {
+    checkSettingRelations(settings);
+    checkStorageSettings(settings, { given, sslMode: env.PGSSLMODE ?? '' });
+  } catch (error) {
+    if (!(error instanceof SettingsError)) {
+      throw error;
+    }
+    const flags = new Set(error.message.match(/--[a-z-]+|RAFTDB_\w+/g));
+    const sources = [...files.given]
+      .filter(([name, entry]) => given.get(name) === entry && flags.has(flagOf(name)))
+      .map(([, { source }]) => source);
+    throw sources.length === 0 ? error : new SettingsError(`${error.message} (see ${sources.join(', ')})`);
+  }
+}
+
+/** Explains why a line of a file has no effect. The container image, for one, sets variables of its own. */
+function notesOfOverridden(files: FileSettings, given: AllGiven): SettingsNote[] {
+  return [...files.given].flatMap(([name, { source, text }]): SettingsNote[] => {
+    const used = given.get(name);
+    if (used === undefined || used.text === text) {
+      return [];
+    }
+    const winner = used.source.startsWith('RAFTDB_') ? 'the environment' : 'the command line';
+    return [{ level: 'info', text: `${source} is overridden by ${winner}` }];
+  });
 }
 
 /** Replaces the defaults that depend on the memory or on other settings. */
@@ -84,9 +133,17 @@ function valueOf(setting: Setting, given: Given | undefined): SettingValue {
   if (given === undefined) {
     throw new SettingsError(`the host name ${quote(text)} cannot be the id of the node: give one with --id`);
   }
-  // Secrets are not repeated, and a URL may contain one.
-  const mayHoldSecret = isSecret(setting) || (setting.kind === 'text' && setting.form === 'postgresUrl');
-  const refusal = `${given.source} takes ${acceptedValues(setting)}${mayHoldSecret ? '' : `, not ${quote(text)}`}`;
-  const data = setting.kind === 'directory' ? dataUnder(text) : '';
-  throw new SettingsError(`${refusal}${remedyFor(setting, text)}${data}`);
+  throw new SettingsError(refusalOf(setting, given));
+}
+
+/** Never repeats a secret, a URL that may contain one, or what may be a secret in place of the path of its file. */
+function refusalOf(setting: Setting, { source, text }: Given): string {
+  const form = setting.kind === 'text' ? setting.form : null;
+  const takes = `${source} takes ${acceptedValues(setting)}`;
+  const clean = slipIn(text)?.clean ?? text;
+  if (form === 'secretFile' && /^[^/.~$]/.test(clean) && !existsSync(clean)) {
+    return `${takes}; there is no such file in ${process.cwd()} (the value is not shown, in case it is the secret itself)`;
+  }
+  const shown = isSecret(setting) || form === 'postgresUrl' ? '' : `, not ${quote(text)}`;
+  return `${takes}${shown}${remedyFor(setting, text)}${setting.kind === 'directory' ? dataUnder(text) : ''}`;
 }

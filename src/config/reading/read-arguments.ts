@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { settingOf, settingTable } from '../table/settings.js';
+import { configOption, settingOf, settingTable } from '../table/settings.js';
 import type { Setting, SettingName } from '../table/settings.js';
 import { adviceForName } from '../typed/other-names.js';
 import { strayWord } from '../typed/stray-word.js';
@@ -54,7 +54,7 @@ export function readArguments(args: readonly string[], hasVariable: boolean): Ar
   const notes: SettingsNote[] = [];
   const isSpare = hasVariable || tokens.filter(({ kind }) => kind === 'positional').length > 1;
   for (const [place, token] of tokens.entries()) {
-    if (token.kind === 'option-terminator') {
+    if (token.kind === 'option-terminator' || isConfig(token)) {
       continue;
     }
     if (token.kind === 'positional') {
@@ -68,6 +68,29 @@ export function readArguments(args: readonly string[], hasVariable: boolean): Ar
     given.set(setting.name, entry);
   }
   return { kind: 'run', given, flagValues, notes };
+}
+
+/**
+ * The files that `--config` names, else that of its variable. None for `--help` and `--version`, which must work with a broken file.
+ *
+ * @throws SettingsError if a name is missing.
+ */
+export function configFilesIn(args: readonly string[], variable: string | undefined): readonly string[] {
+  const tokens = tokensOf(inPlainForm(args).plain);
+  const named = tokens.filter(isConfig).map(({ value = '' }) => value);
+  const [source, files] =
+    named.length > 0 || variable === undefined ? [configOption.flag, named] : [configOption.env, [variable]];
+  if (questionIn(tokens) !== null) {
+    return [];
+  }
+  if (files.some((file) => file === '' || file.startsWith('-'))) {
+    throw new SettingsError(`${source} needs a value; it takes the path of a .env file`);
+  }
+  return files;
+}
+
+function isConfig(token: Token): token is Extract<Token, { kind: 'option' }> & { readonly name: 'config' } {
+  return token.kind === 'option' && token.name === 'config';
 }
 
 /**
@@ -99,6 +122,7 @@ function tokensOf(args: string[]) {
     options: {
       ...Object.fromEntries(options),
       help: { type: 'boolean', short: 'h' },
+      config: { type: 'string' },
       version: { type: 'boolean' },
     },
     // The messages of the strict form can have two lines, and it accepts repeated flags.
@@ -167,8 +191,8 @@ function option({ name, value, inlineValue }: Extract<Token, { kind: 'option' }>
 }
 
 /** Says that a flag or a variable is unknown, and what was probably meant. */
-export function notASetting(name: string, kind: 'flag' | 'env'): string {
-  return `${quoteUnlessPlain(name)} is not a setting${adviceForName(name, kind)} (raftd --help all lists them)`;
+export function notASetting(name: string, kind: 'flag' | 'env', place?: string): string {
+  return `${quoteUnlessPlain(name)}${place === undefined ? '' : ` in ${place}`} is not a setting${adviceForName(name, kind)} (raftd --help all lists them)`;
 }
 
 function givenTwice(setting: Setting, former: Given, { source, text }: Given): string {

@@ -1,5 +1,5 @@
-import { settingTable } from '../table/settings.js';
-import type { SettingName } from '../table/settings.js';
+import { configOption, settingTable } from '../table/settings.js';
+import type { Setting, SettingName } from '../table/settings.js';
 import { adviceForName } from '../typed/other-names.js';
 import { SettingsError, quoteUnlessPlain } from '../values/messages.js';
 import type { SettingsNote } from '../values/messages.js';
@@ -26,16 +26,32 @@ const NEAR_PREFIX = /^(RAFTDB|RAFTD|RAFT_DB|RAFT)[_.-]+(.+)$/i;
 export function readVariables(env: Environment): Map<SettingName, Given> {
   const given = new Map<SettingName, Given>();
   for (const [name, text] of Object.entries(env)) {
-    if (!name.startsWith('RAFTDB_') || text === undefined || isOfOthers(name, text)) {
-      continue;
+    const setting = text === undefined ? null : settingOfVariable({ name, text });
+    if (setting !== null && text !== undefined) {
+      given.set(setting.name, { source: name, text });
     }
-    const setting = settingTable.find((candidate) => candidate.env === name);
-    if (setting === undefined) {
-      throw new SettingsError(notASetting(name, 'env'));
-    }
-    given.set(setting.name, { source: name, text });
   }
   return given;
+}
+
+/** Null for a variable that is not meant as a setting. `place` is `FILE:LINE`. @throws as {@link readVariables} does. */
+export function settingOfVariable({
+  name,
+  text,
+  place,
+}: {
+  readonly name: string;
+  readonly text: string;
+  readonly place?: string;
+}): Setting | null {
+  if (!name.startsWith('RAFTDB_') || name === configOption.env || isOfOthers(name, text)) {
+    return null;
+  }
+  const setting = settingTable.find((candidate) => candidate.env === name);
+  if (setting === undefined) {
+    throw new SettingsError(notASetting(name, 'env', place));
+  }
+  return setting;
 }
 
 /** Warns of variables that were probably meant for this program. They are no error, since they may belong to another one. */

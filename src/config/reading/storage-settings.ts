@@ -52,7 +52,9 @@ function checkPostgres(
     );
   }
   if ([isPasswordInUrl, postgresPassword !== null, postgresPasswordFile !== null].filter(Boolean).length > 1) {
-    throw new SettingsError('more than one password for Postgres is given: keep only one');
+    throw new SettingsError(
+      'more than one password for Postgres is given: keep only one of --postgres-password-file, RAFTDB_POSTGRES_PASSWORD and that in --postgres-url',
+    );
   }
   if (postgresSchema !== null && Buffer.byteLength(postgresSchema) > postgresNameBytesMax) {
     throw new SettingsError(
@@ -87,7 +89,7 @@ function notesOfOtherDirectory(
     return [];
   }
   const isLeft = other !== undefined && holdsData(other) && !holdsData(path);
-  const text = `the data directory is ${path}, the last argument; RAFTDB_DATA_DIR is not used, which names ${quote(variable.text)}`;
+  const text = `the data directory is ${path}, the last argument; ${variable.source} is not used, which names ${quote(variable.text)}`;
   return [isLeft ? { level: 'warn', text: `${text}, where there are data` } : { level: 'info', text }];
 }
 

@@ -66,6 +66,9 @@ export const settingTable: readonly Setting[] = (Object.keys(groups) as GroupNam
   }),
 );
 
+/** Names the files with further settings. It is no setting itself: a running node does not depend on it. */
+export const configOption = { flag: '--config', env: 'RAFTDB_CONFIG' } as const;
+
 /** The setting of this name. */
 export function settingOf(name: SettingName): Setting {
   const setting = settingTable.find((candidate) => candidate.name === name);

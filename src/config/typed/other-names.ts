@@ -1,4 +1,4 @@
-import { settingTable } from '../table/settings.js';
+import { configOption, settingTable } from '../table/settings.js';
 import type { Setting } from '../table/settings.js';
 import { nearest } from '../values/nearest.js';
 
@@ -38,7 +38,7 @@ const otherNames: readonly (readonly [names: string, advice: string])[] = [
     'cors cors-origin cors-allow-origin cors-allowed-origins allow-origin allow-origins allowed-origins origins http-cors',
     '{corsOrigins} names the sites whose pages may read',
   ],
-  ['c config config-file conf f', 'there is no configuration file: each setting is a flag or a variable'],
+  ['c config config-file conf f env env-file', '--config or RAFTDB_CONFIG names a .env file with settings'],
   ['console web-ui dashboard disable-ui no-console', '{ui}=false disables the web console'],
   ['access-log request-log', '{logRequests} takes off, errors, slow or all'],
   ['v', '--version prints the version, {logLevel} debug writes more to the log'],
@@ -80,7 +80,7 @@ export function adviceForName(name: string, kind: 'flag' | 'env'): string {
   }
   const close = nearest(
     name,
-    settingTable.flatMap((setting) => setting[kind] ?? []),
+    [...settingTable, configOption].flatMap((setting) => setting[kind] ?? []),
   );
   return close === null ? '' : `; did you mean ${close}?`;
 }
