@@ -6,7 +6,7 @@ const imports = {
   'state-machine': ['lib'],
   ports: ['raft'],
   config: ['lib'],
-  tls: ['config', 'lib'],
+  tls: ['metrics', 'config', 'lib'],
   metrics: ['config'],
   process: ['config', 'lib'],
   storage: ['ports', 'raft', 'config', 'metrics', 'lib'],

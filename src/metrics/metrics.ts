@@ -6,6 +6,9 @@ import { Histogram } from './histogram.js';
 const secondsBuckets = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 const countBuckets = [1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024];
 
+/** Token names with an expiry series. */
+export const tokenSeriesMax = 100;
+
 /** All instruments of a node, named by the conventions of Prometheus. Some are set when they are read: `onScrape`. */
 @Injectable()
 export class Metrics {
@@ -167,6 +170,22 @@ export class Metrics {
     'client_refusals_total',
     'Requests refused by a per-client limit, by token name and limit.',
     ['token', 'limit'],
+  );
+
+  readonly certificateExpiry = this.gauge(
+    'certificate_expiry_timestamp_seconds',
+    'When a certificate in use expires: the leaf, the first ca of its chain, or the first client_ca.',
+    ['port', 'kind'],
+  );
+  readonly certificateLifetime = this.gauge(
+    'certificate_lifetime_seconds',
+    'Whole validity period of that certificate.',
+    ['port', 'kind'],
+  );
+  readonly tokenExpiry = this.gauge(
+    'token_expiry_timestamp_seconds',
+    `When the next token of a name expires, or its last one did; the ${tokenSeriesMax} most urgent names.`,
+    ['token'],
   );
 
   readonly logLinesDropped = this.counter(

@@ -21,6 +21,7 @@ import { LockWaits } from './lock/lock-waits.js';
 import { LockService } from './lock/lock.service.js';
 import { MemoryGuard } from './quota/memory-guard.js';
 import { QuotaService } from './quota/quota.service.js';
+import { TokenMetrics } from './token/token-metrics.js';
 import { TokenWatch } from './token/token-watch.js';
 import { TokenService } from './token/token.service.js';
 import { WatchBegin } from './watch/watch-begin.js';
@@ -51,7 +52,7 @@ const exported = [
 ];
 
 /** What a node does for its clients, independent of any protocol. The application provides RaftService and KeyValueStore globally. */
-@Module({ providers: [...exported, LockLimits, LockWaits, WatchBegin], exports: exported })
+@Module({ providers: [...exported, LockLimits, LockWaits, TokenMetrics, WatchBegin], exports: exported })
 export class ServicesModule {
   constructor(metrics: Metrics, store: KeyValueStore, locks: LockService, watches: WatchService) {
     metrics.onScrape(() => {

@@ -72,7 +72,7 @@ function chainNote(files: CertificateFiles, { cert, ca, own }: Certificates): st
     : null;
 }
 
-function issuersOf(subject: X509Certificate, candidates: readonly PemCertificate[]): X509Certificate[] {
+export function issuersOf(subject: X509Certificate, candidates: readonly PemCertificate[]): X509Certificate[] {
   return candidates
     .map(({ certificate }) => certificate)
     .filter((issuer) => subject.checkIssued(issuer) && subject.verify(issuer.publicKey));

@@ -1,5 +1,6 @@
 import { Global, Module } from '@nestjs/common';
 import type { DynamicModule, OnApplicationShutdown } from '@nestjs/common';
+import { CertificateMetrics } from './certificate-metrics.js';
 import { NodeTls } from './node-tls.js';
 
 /** Provides the certificates of a node to every module, and follows their files. */
@@ -11,7 +12,11 @@ export class TlsModule implements OnApplicationShutdown {
   }
 
   static register(tls: NodeTls): DynamicModule {
-    return { module: TlsModule, providers: [{ provide: NodeTls, useValue: tls }], exports: [NodeTls] };
+    return {
+      module: TlsModule,
+      providers: [{ provide: NodeTls, useValue: tls }, CertificateMetrics],
+      exports: [NodeTls],
+    };
   }
 
   onApplicationShutdown(): void {
