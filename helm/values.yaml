@@ -50,6 +50,46 @@ ports:
 # restart.
 settings: {}
 
+configFile:
+  # Secret with a `.env` file for `--config`. Other values override it. Nodes read it at startup only.
+  existingSecret: ''
+  # Key of the file in that secret.
+  key: raftdb.env
+
+ui:
+  # Serves the web console at `/ui`. An Ingress exposes it only with the path `/`.
+  enabled: true
+
+requestLog:
+  # Requests to log: `off`, `errors`, `slow` or `all` (docs/observability.md).
+  mode: 'off'
+  # Milliseconds from which a request is slow.
+  slowMs: 100
+
+tracing:
+  # URL of an OTLP/HTTP receiver, such as `http://collector:4318`. Empty: no traces.
+  endpoint: ''
+  # `http/protobuf` or `http/json`.
+  protocol: http/protobuf
+  # Share of requests to trace, from 0 to 1. A request with `traceparent` follows its caller's decision.
+  sampleRatio: 0.01
+  # Secret with headers for the receiver, as `name=value,name=value`.
+  headersSecret: ''
+  # Key of the headers in that secret.
+  headersKey: headers
+
+clientLimits:
+  # Requests per second of each client at each node (docs/client-limits.md). 0: unlimited.
+  requestsPerSecond: 0
+  # Open watches of each client at each node. 0: unlimited.
+  watches: 0
+  # Waiting lock requests of each client at each node. 0: unlimited.
+  lockWaits: 0
+  # Other limits by token name or IP address, such as `batch: { requestsPerSecond: 100, watches: 0 }`.
+  overrides: {}
+  # Addresses or CIDR ranges of proxies, such as the Ingress controller, whose `X-Forwarded-For` names the client.
+  trustedProxies: []
+
 tls:
   # Secret with `tls.crt`, `tls.key` and `ca.crt`, shared by all nodes. Enables TLS on both ports.
   existingSecret: ''
@@ -250,6 +290,12 @@ metrics:
     labels: {}
     # Seconds that a condition on one node must last before its alert fires.
     forSeconds: 300
+    # Days of warning before a certificate or CA expires, but at most the last fifth of its lifetime.
+    certificateDays: 30
+    # Days of warning before a token expires.
+    tokenDays: 7
+    # Regular expression for names of tokens that are meant to expire, such as `ci-.*`.
+    ignoredTokens: ''
   dashboard:
     # Creates a ConfigMap with a Grafana dashboard.
     enabled: false

@@ -26,6 +26,7 @@
 {{- fail "tls.certificate.enabled is true and tls.existingSecret names a secret: set only one of them" }}
 {{- end }}
 {{- include "raftdb.checkTokens" . }}
+{{- include "raftdb.checkFeatures" . }}
 {{- if eq (int .Values.ports.http) (int .Values.ports.raft) }}
 {{- fail (printf "ports.http and ports.raft are both %d: they must differ" (int .Values.ports.http)) }}
 {{- end }}

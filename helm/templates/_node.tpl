@@ -1,6 +1,7 @@
 {{/* The pod template of the nodes. It does not depend on replicaCount, so scaling restarts no pod. */}}
 {{- define "raftdb.nodePod" -}}
 {{- $host := include "raftdb.peersHost" . -}}
+{{- $configFile := default dict .Values.configFile -}}
 metadata:
   labels:
     {{- with .Values.podLabels }}
@@ -107,6 +108,11 @@ spec:
         - name: data
           mountPath: /var/lib/raftdb
         {{- end }}
+        {{- if $configFile.existingSecret }}
+        - name: config-file
+          mountPath: /etc/raftdb-config
+          readOnly: true
+        {{- end }}
         {{- with .Values.extraVolumeMounts }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -137,6 +143,15 @@ spec:
         items:
           - key: {{ include "raftdb.rootKey" $ }}
             path: root-token
+    {{- end }}
+    {{- with $configFile.existingSecret }}
+    - name: config-file
+      secret:
+        secretName: {{ quote . }}
+        defaultMode: 288
+        items:
+          - key: {{ default "raftdb.env" $configFile.key | quote }}
+            path: raftdb.env
     {{- end }}
     {{- with .Values.extraVolumes }}
     {{- toYaml . | nindent 4 }}

@@ -14,7 +14,7 @@ Nodes refuse browsers that ask for unknown hosts, since a foreign page could hav
 values name one.
 */}}
 {{- define "raftdb.settings" -}}
-{{- $settings := dict }}
+{{- $settings := include "raftdb.featureSettings" . | fromYaml }}
 {{- $monitor := .Values.metrics.serviceMonitor }}
 {{- if and (include "raftdb.tokenSecret" .) $monitor.enabled (not $monitor.tokenSecret) }}
 {{- $settings = set $settings "metrics-open" true }}
@@ -77,6 +77,7 @@ values name one.
       key: {{ . }}
 {{- end }}
 {{- end }}
+{{- include "raftdb.tracingEnvironment" . }}
 {{- with .Values.extraEnv }}
 {{ toYaml . }}
 {{- end }}

@@ -1,0 +1,73 @@
+{{/* Optional features of the nodes. After `--reuse-values` from an earlier chart, any of their values can be missing. */}}
+
+{{/* Their settings as YAML. A default adds no flag, so that earlier images still start. */}}
+{{- define "raftdb.featureSettings" -}}
+{{- $log := default dict .Values.requestLog }}
+{{- if ne (default "off" $log.mode) "off" }}
+log-requests: {{ $log.mode }}
+log-slow-ms: {{ int (default 100 $log.slowMs) }}
+{{- end }}
+{{- $limits := default dict .Values.clientLimits }}
+{{- range $key, $flag := dict "requestsPerSecond" "client-requests-per-second" "watches" "client-watches-max" "lockWaits" "client-lock-waits-max" }}
+{{- with index $limits $key }}
+{{ $flag }}: {{ int . }}
+{{- end }}
+{{- end }}
+{{- with include "raftdb.clientOverrides" (default dict $limits.overrides) }}
+client-overrides: {{ quote . }}
+{{- end }}
+{{- with $limits.trustedProxies }}
+trusted-proxies: {{ join "," . | quote }}
+{{- end }}
+{{- if (default dict .Values.configFile).existingSecret }}
+config: /etc/raftdb-config/raftdb.env
+{{- end }}
+{{- if not (or (dig "enabled" true (default dict .Values.ui)) (include "raftdb.lacksRaftctl" .)) }}
+ui: false
+{{- end }}
+{{- end }}
+
+{{/* Kubernetes expands `$(NAME)` and `$$` in arguments, so a `$` in a token name is doubled. */}}
+{{- define "raftdb.clientOverrides" -}}
+{{- $names := dict "requestsPerSecond" "requests" "watches" "watches" "lockWaits" "lock-waits" }}
+{{- $entries := list }}
+{{- range $client, $limits := . }}
+{{- range $key, $max := $limits }}
+{{- $entries = append $entries (printf "%s:%s=%d" ($client | replace "," "%2C" | replace "$" "$$") (index $names $key) (int $max)) }}
+{{- end }}
+{{- end }}
+{{- join "," $entries }}
+{{- end }}
+
+{{/* The OpenTelemetry variables that `extraEnv` does not set: server-side apply refuses duplicates. */}}
+{{- define "raftdb.tracingEnvironment" -}}
+{{- $tracing := default dict .Values.tracing }}
+{{- if $tracing.endpoint }}
+{{- $variables := dict
+  "OTEL_EXPORTER_OTLP_ENDPOINT" $tracing.endpoint
+  "OTEL_EXPORTER_OTLP_PROTOCOL" (default "http/protobuf" $tracing.protocol)
+  "OTEL_TRACES_SAMPLER" "parentbased_traceidratio"
+  "OTEL_TRACES_SAMPLER_ARG" (dig "sampleRatio" 0.01 $tracing)
+  "OTEL_RESOURCE_ATTRIBUTES" (printf "k8s.namespace.name=%s,k8s.pod.name=$(POD_NAME)" .Release.Namespace) }}
+{{- range .Values.extraEnv }}
+{{- $_ := unset $variables .name }}
+{{- end }}
+{{- range $name, $value := $variables }}
+- name: {{ $name }}
+  value: {{ quote $value }}
+{{- end }}
+{{- with $tracing.headersSecret }}
+- name: OTEL_EXPORTER_OTLP_HEADERS
+  valueFrom:
+    secretKeyRef:
+      name: {{ quote . }}
+      key: {{ default "headers" $tracing.headersKey | quote }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "raftdb.checkFeatures" -}}
+{{- if and (include "raftdb.lacksRaftctl" .) (or (include "raftdb.featureSettings" .) (include "raftdb.tracingEnvironment" .)) }}
+{{- fail (printf "image.tag is %s, but requestLog, tracing, clientLimits and configFile need 0.3.0: upgrade the image first" .Values.image.tag) }}
+{{- end }}
+{{- end }}
