@@ -1,27 +1,36 @@
 # Rules of the PrometheusRule; SELECTOR stands for the labels of this release, HOLD for metrics.rules.forSeconds.
+# CERTIFICATE_DAYS, TOKEN_DAYS and IGNORED_TOKENS are values of metrics.rules too.
+- alert: RaftdbDown
+  expr: absent(raftdb_info{SELECTOR})
+  for: 2m
+  labels: { severity: critical }
+  annotations:
+    summary: No raftdb node reports metrics
+    description: All nodes are down, or Prometheus cannot scrape them. Check the pods, then the token, CA and network policy of the scrape.
 - alert: RaftdbNoLeader
-  expr: max by (job) (raftdb_raft_has_leader{SELECTOR}) < 1
+  expr: max by (namespace, job) (raftdb_raft_has_leader{SELECTOR}) < 1
   for: 1m
   labels: { severity: critical }
   annotations:
     summary: No raftdb node knows a leader
     description: Writes fail. Bring nodes back until a majority runs. If that is impossible, see "Recover from quorum loss" in docs/kubernetes.md.
 - alert: RaftdbNodeMissing
-  expr: count by (job) (raftdb_info{SELECTOR}) < on (job) max by (job) (sum by (job, pod) (raftdb_cluster_members{SELECTOR}))
+  expr: count by (namespace, job) (raftdb_info{SELECTOR}) < on (namespace, job) max by (namespace, job) (sum by (namespace, job, pod) (raftdb_cluster_members{SELECTOR}))
   for: HOLD
   labels: { severity: warning }
   annotations:
     summary: A raftdb member reports no metrics
     description: Fewer nodes are scraped than the cluster has members. Check the pods, and the last log line of any that restarts.
 - alert: RaftdbNoFailureTolerated
-  expr: raftdb_cluster_failures_tolerated{SELECTOR} < 1 and on (job, pod) raftdb_cluster_members{SELECTOR, role="voter"} > 2
+  expr: raftdb_cluster_failures_tolerated{SELECTOR} < 1 and on (namespace, job, pod) raftdb_cluster_members{SELECTOR, role="voter"} > 2
   for: HOLD
   labels: { severity: warning }
   annotations:
     summary: One more failure would stop raftdb
     description: The healthy voters are a bare majority. raftctl status shows the unhealthy ones.
 - alert: RaftdbMemberSilent
-  expr: raftdb_peer_last_contact_seconds{SELECTOR} > 60
+  # There is no last contact with a member that died before this leader was elected.
+  expr: raftdb_peer_last_contact_seconds{SELECTOR} > 60 or (raftdb_peer_lag_entries{SELECTOR} unless raftdb_peer_last_contact_seconds{SELECTOR})
   for: HOLD
   labels: { severity: warning }
   annotations:
@@ -35,7 +44,7 @@
     summary: '{{ $labels.peer }} lags behind the leader of raftdb by {{ $value }} entries'
     description: Its disk, CPU or network cannot keep up with the writes.
 - alert: RaftdbLeaderChangesOften
-  expr: max by (job) (increase(raftdb_raft_leader_changes_total{SELECTOR}[15m])) > 4
+  expr: max by (namespace, job) (increase(raftdb_raft_leader_changes_total{SELECTOR}[15m])) > 4
   labels: { severity: warning }
   annotations:
     summary: The leader of raftdb changes often
@@ -47,7 +56,7 @@
     summary: Members of raftdb have different states
     description: A member that differs from the majority stops itself. raftctl status names it; see "Troubleshooting" in docs/operations.md.
 - alert: RaftdbStoreNearlyFull
-  expr: max by (job) (raftdb_store_used_bytes{SELECTOR} / (raftdb_store_limit_bytes{SELECTOR} > 0)) >= 0.8
+  expr: max by (namespace, job) (raftdb_store_used_bytes{SELECTOR} / (raftdb_store_limit_bytes{SELECTOR} > 0)) >= 0.8
   for: HOLD
   labels: { severity: warning }
   annotations:
@@ -75,14 +84,14 @@
     summary: The storage of {{ $labels.pod }} is not responding
     description: A write takes longer than an election timeout, or the storage is unavailable. Check the disk or the Postgres server.
 - alert: RaftdbLogWritesSlow
-  expr: histogram_quantile(0.99, sum by (job, pod, le) (rate(raftdb_log_write_duration_seconds_bucket{SELECTOR}[5m]))) > 0.5
+  expr: histogram_quantile(0.99, sum by (namespace, job, pod, le) (rate(raftdb_log_write_duration_seconds_bucket{SELECTOR}[5m]))) > 0.5
   for: HOLD
   labels: { severity: warning }
   annotations:
     summary: Writes to the log of {{ $labels.pod }} are slow
     description: The 99th percentile exceeds 500 ms. Every write waits for the disks of a majority.
 - alert: RaftdbRequestsRefused
-  expr: sum by (job, reason) (rate(raftdb_requests_refused_total{SELECTOR}[5m])) > 1
+  expr: sum by (namespace, job, reason) (rate(raftdb_requests_refused_total{SELECTOR}[5m])) > 1
   for: HOLD
   labels: { severity: warning }
   annotations:
@@ -95,9 +104,39 @@
     summary: '{{ $labels.pod }} failed to take a snapshot'
     description: The Raft log grows until one succeeds. The node logs the reason, usually lack of disk space.
 - alert: RaftdbEventLoopBlocked
-  expr: nodejs_eventloop_lag_p99_seconds{SELECTOR} > 0.5
+  # The longest stall between two scrapes. Percentiles hide it: a stall is one sample, an idle second a hundred.
+  expr: nodejs_eventloop_lag_max_seconds{SELECTOR} > 0.5
   for: HOLD
   labels: { severity: warning }
   annotations:
     summary: 'The event loop of {{ $labels.pod }} is lagging'
     description: Late heartbeats cause elections. Give the pod more CPU or reduce its load.
+- alert: RaftdbCertificateExpiring
+  # The share of the lifetime spares short-lived certificates: cert-manager renews them with a third left.
+  expr: min by (namespace, job, kind) (raftdb_certificate_expiry_timestamp_seconds{SELECTOR} - time() < clamp_max(raftdb_certificate_lifetime_seconds{SELECTOR} / 5, CERTIFICATE_DAYS * 86400)) > 0
+  for: HOLD
+  labels: { severity: warning }
+  annotations:
+    summary: 'A {{ $labels.kind }} certificate of raftdb expires in {{ $value | humanizeDuration }}'
+    description: Renew it; see docs/tls.md. If the files are already renewed, the log of the nodes says why they were not loaded.
+- alert: RaftdbCertificateExpired
+  # Looks back, because an expired certificate also ends the scrapes.
+  expr: min by (namespace, job, kind) (raftdb_certificate_expiry_timestamp_seconds{SELECTOR} or (last_over_time(raftdb_certificate_expiry_timestamp_seconds{SELECTOR}[1d]) and on (instance) up{SELECTOR} == 0)) <= time()
+  labels: { severity: critical }
+  annotations:
+    summary: 'A {{ $labels.kind }} certificate of raftdb has expired'
+    description: New connections that depend on it fail. Renew it, or remove a retired CA from the client bundle; see docs/tls.md.
+- alert: RaftdbTokenExpiring
+  expr: max by (namespace, job, token) (raftdb_token_expiry_timestamp_seconds{SELECTOR, token!~IGNORED_TOKENS}) < time() + TOKEN_DAYS * 86400
+  for: HOLD
+  labels: { severity: warning }
+  annotations:
+    summary: 'The raftdb token {{ $labels.token }} is valid only until {{ $value | humanizeTimestamp }}'
+    description: Create a token with the same name, deploy it, and revoke the old one. List short-lived tokens in metrics.rules.ignoredTokens.
+- alert: RaftdbClientLimited
+  expr: sum by (namespace, job, token, limit) (rate(raftdb_client_refusals_total{SELECTOR}[5m])) > 0
+  for: 15m
+  labels: { severity: warning }
+  annotations:
+    summary: 'The raftdb client {{ $labels.token }} keeps exceeding its limit of {{ $labels.limit }}'
+    description: It gets status 429. Reduce its load, or raise its limit in clientLimits.overrides.

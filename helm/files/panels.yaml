@@ -87,11 +87,34 @@
     - { expr: 'process_resident_memory_bytes{SELECTOR}', legend: '{{pod}}' }
     - { expr: 'min(raftdb_memory_limit_bytes{SELECTOR})', legend: limit }
     - { expr: 'raftdb_raft_log_bytes{SELECTOR}', legend: 'log of {{pod}}' }
-- title: Event-loop lag, p99
+- title: Event-loop lag
   unit: s
   queries:
-    - { expr: 'nodejs_eventloop_lag_p99_seconds{SELECTOR}', legend: '{{pod}}' }
+    - { expr: 'nodejs_eventloop_lag_p99_seconds{SELECTOR}', legend: '{{pod}} p99' }
+    - { expr: 'nodejs_eventloop_lag_max_seconds{SELECTOR}', legend: '{{pod}} max' }
 - title: Peer traffic
   unit: Bps
   queries:
     - { expr: 'sum by (pod, direction) (rate(raftdb_peer_bytes_total{SELECTOR}[5m]))', legend: '{{pod}} {{direction}}' }
+- title: Requests by token
+  description: Counted while a per-client limit is set.
+  unit: reqps
+  queries:
+    - { expr: 'sum by (token) (rate(raftdb_client_requests_total{SELECTOR}[5m]))', legend: '{{token}}' }
+    - {
+        expr: 'sum by (token, limit) (rate(raftdb_client_refusals_total{SELECTOR}[5m]))',
+        legend: '{{token}} refused: {{limit}}',
+      }
+- title: Time until expiry
+  unit: s
+  queries:
+    - {
+        expr: 'min by (kind) (raftdb_certificate_expiry_timestamp_seconds{SELECTOR}) - time()',
+        legend: '{{kind}} certificate',
+      }
+    - { expr: 'max by (token) (raftdb_token_expiry_timestamp_seconds{SELECTOR}) - time()', legend: 'token {{token}}' }
+- title: Lost log lines and spans
+  unit: ops
+  queries:
+    - { expr: 'sum(rate(raftdb_log_lines_dropped_total{SELECTOR}[5m]))', legend: log lines }
+    - { expr: 'sum(rate(raftdb_trace_spans_total{SELECTOR, outcome="dropped"}[5m]))', legend: spans }

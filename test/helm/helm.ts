@@ -2,6 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parseAllDocuments } from 'yaml';
+import { one } from './manifests.js';
 import type { Manifest } from './manifests.js';
 import { checkProgram, describeIf } from '../support/optional.js';
 
@@ -11,8 +12,10 @@ export const chart = fileURLToPath(new URL('../../helm', import.meta.url));
 /** The program that renders the chart: what `HELM` names, else `helm` on the path; null where it does not run. */
 const helm = usable(process.env.HELM ?? 'helm');
 
+export const hasHelm = checkProgram('helm', helm !== null, 'install it, or set HELM to its path');
+
 /** `describe` where the chart can be rendered. */
-export const describeWithHelm = describeIf(checkProgram('helm', helm !== null, 'install it, or set HELM to its path'));
+export const describeWithHelm = describeIf(hasHelm);
 
 /** Names of the sets of values in helm/ci, without their ending. */
 export const variants = readdirSync(`${chart}/ci`).map((file) => file.replace(/-values\.yaml$/, ''));
@@ -40,6 +43,20 @@ export function render(values: Values = {}): Manifest[] {
     return document.toJS() as Manifest | null;
   });
   return objects.filter((object) => object !== null);
+}
+
+export interface Dashboard {
+  readonly panels: readonly {
+    readonly title: string;
+    readonly gridPos: { readonly x: number; readonly y: number };
+    readonly targets: readonly { readonly expr: string; readonly legendFormat: string }[];
+  }[];
+  readonly templating: { readonly list: readonly { readonly name: string; readonly query: string }[] };
+}
+
+export function renderDashboard(): Dashboard {
+  const { data } = one(render({ variant: 'monitoring' }), 'ConfigMap', 'raftdb-dashboard');
+  return JSON.parse(data['raftdb.json'] ?? '') as Dashboard;
 }
 
 /** What is printed after an installation. */

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { Metrics } from '../../src/metrics/metrics.js';
-import { describeWithHelm, render } from './helm.js';
+import { describeWithHelm, render, renderDashboard } from './helm.js';
 import { all, one, selects } from './manifests.js';
 import type { Manifest } from './manifests.js';
 
@@ -10,17 +10,8 @@ interface Described {
   readonly labelNames?: readonly string[];
 }
 
-interface Dashboard {
-  readonly panels: readonly {
-    readonly title: string;
-    readonly gridPos: { readonly x: number; readonly y: number };
-    readonly targets: readonly { readonly expr: string; readonly legendFormat: string }[];
-  }[];
-  readonly templating: { readonly list: readonly { readonly name: string; readonly query: string }[] };
-}
-
 /** Labels that Prometheus gives to what it fetches, and `le` of a histogram. */
-const givenLabels = ['namespace', 'job', 'pod', 'le'];
+const givenLabels = ['namespace', 'job', 'pod', 'instance', 'le'];
 
 /** Every series of a node by its name, with its labels. */
 const series = new Map(
@@ -40,11 +31,6 @@ function namesIn(expression: string): { readonly metrics: string[]; readonly lab
 
 function monitoring(): Manifest[] {
   return render({ variant: 'monitoring' });
-}
-
-function dashboard(): Dashboard {
-  const { data } = one(monitoring(), 'ConfigMap', 'raftdb-dashboard');
-  return JSON.parse(data['raftdb.json'] ?? '') as Dashboard;
 }
 
 function check(expression: string, shown: string): void {
@@ -77,7 +63,7 @@ describeWithHelm('what watches the nodes', () => {
   });
 
   it('has a dashboard whose panels use series and labels that there are, two in a row', () => {
-    const { panels, templating } = dashboard();
+    const { panels, templating } = renderDashboard();
     expect(panels.length).toBeGreaterThan(10);
     for (const { targets } of panels) {
       targets.forEach(({ expr, legendFormat }) => {
