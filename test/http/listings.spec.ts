@@ -21,13 +21,13 @@ beforeAll(async () => {
 afterAll(() => node.http.close());
 
 /** Goes through a proxy's path prefix, with URLs normalized as in a browser. @param isOld - Whether the node lacks `delimiter`. */
-function clientOf(token: string, isOld = (): boolean => false): RaftdbClient {
+function clientOf(token: string, isOld = (): boolean => false, { app } = node.http): RaftdbClient {
   const transport = new FetchTransport(async (target, init) => {
     requests += 1;
     const { pathname, search } = new URL(target as string);
     const url = pathname.slice('/proxy'.length) + (isOld() ? search.replace('delimiter=', 'unknown=') : search);
     const { method, headers, body } = init as { method: 'GET'; headers: Record<string, string>; body: string };
-    const response = await node.http.app.inject({ method, url, headers, body });
+    const response = await app.inject({ method, url, headers, body });
     return new Response(response.body, { status: response.statusCode });
   });
   return new RaftdbClient({ endpoints: 'http://localhost/proxy/', token, transport, json: exactJson });
@@ -66,10 +66,15 @@ test('a delimiter combines with the other parameters', async () => {
   expect(await get('/key')).not.toHaveProperty('prefixes');
 });
 
-test('a cluster that keeps no history yet lists folders', async () => {
+test('a cluster without a history lists all pages, unless keys change between them', async () => {
   const http = await startHttp();
-  await http.app.inject({ method: 'POST', url: '/key', payload: { 'a/b': 1 } });
-  expect((await http.app.inject('/key?delimiter=/')).json()).toMatchObject({ prefixes: ['a/'] });
+  const store = clientOf('', undefined, http);
+  await store.putMany({ 'a/1': 1, 'b/1': 1 });
+  expect(await all(store.children('', { pageSize: 1 }))).toEqual([{ prefix: 'a/' }, { prefix: 'b/' }]);
+  const items = store.list('', { pageSize: 1 });
+  await items.next();
+  await store.put('c', 1);
+  await expect(items.next()).rejects.toThrow('Keys changed during the listing');
   await http.close();
 });
 

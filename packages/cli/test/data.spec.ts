@@ -206,3 +206,15 @@ describeIf(hasProgram('script', ['-qec', 'true', '/dev/null']))('control charact
     expect([(await raftctl(['ls'])).out, (await raftctl(['get', text])).out]).toEqual([`${text}\n`, `${text}\n`]);
   });
 });
+
+it('lists one level of folders, as names, a table or JSON', async () => {
+  await client.putMany({ 'a/b/1': 1, 'a/b/2': 2, 'a/c': 3, 'a/d\u001b/1': 4, ab: 5 });
+  const ls = async (...flags: string[]): Promise<string> => (await raftctl(['ls', 'a/', '-d', '/', ...flags])).out;
+  expect(await ls()).toBe('a/b/\na/c\na/d\u001b/\n');
+  expect(await ls('-l')).toMatch(/^a\/b\/[ -]*\na\/c +\d+ +1 +3/m);
+  expect(JSON.parse(await ls('-o', 'json'))).toMatchObject([
+    { prefix: 'a/b/' },
+    { key: 'a/c', value: 3 },
+    { prefix: 'a/d\u001b/' },
+  ]);
+});

@@ -9,7 +9,7 @@ import type {
   PastChange,
 } from '../../../src/api/answers.js';
 import { callNames, checkOptions, requireText } from './check-options.js';
-import { hasCode } from './errors.js';
+import { hasCode, RaftdbError } from './errors.js';
 import { exactJson } from './exact-json.js';
 import { entriesOf, groupedPage } from './folders.js';
 import type { Folder } from './folders.js';
@@ -164,8 +164,25 @@ export class Reader extends Writer {
     let page = await this.page<Value>(prefix, options);
     yield page;
     while (page.next !== null) {
-      page = await this.page<Value>(prefix, { ...options, after: page.next, revision: page.revision });
+      page = await this.pageAt<Value>(page.revision, prefix, { ...options, after: page.next });
       yield page;
+    }
+  }
+
+  /** A cluster without a history refuses `revision`. Its current state will do if nothing was written since. */
+  private async pageAt<Value>(revision: number, prefix: string, options: FolderOptions): Promise<FolderPage<Value>> {
+    try {
+      return await this.page<Value>(prefix, { ...options, revision });
+    } catch (cause) {
+      if (!hasCode(cause, 'INVALID_PARAMETER', 'UPGRADE_PENDING')) {
+        throw cause;
+      }
+      const page = await this.page<Value>(prefix, options);
+      if (page.revision !== revision) {
+        const message = 'Keys changed during the listing, and this cluster keeps no history. Retry, or upgrade it.';
+        throw new RaftdbError(message, { code: cause.code, status: cause.status, cause });
+      }
+      return page;
     }
   }
 

@@ -42,6 +42,14 @@ it.each([false, true])('lists all pages at one revision (keysOnly: %s)', async (
   expect(listed).toEqual(keys);
 });
 
+it('lists all pages of folders', async () => {
+  const listed: unknown[] = [];
+  for await (const entry of store.children('p/', { delimiter: '+&%' })) {
+    listed.push(entry);
+  }
+  expect(listed).toEqual(keys.map((key) => ({ prefix: key.slice(0, -1) })));
+});
+
 it('lists all pages of a history', async () => {
   const written: number[] = [];
   for (let batch = 0; batch < 11; batch += 1) {
