@@ -15,8 +15,10 @@ import { snapshot } from './bench/snapshot.js';
 import { start } from './bench/start.js';
 import { suite } from './bench/suite.js';
 import { tls } from './bench/tls.js';
+import { tree } from './bench/tree.js';
 import { upgrade } from './bench/upgrade.js';
 import { watch } from './bench/watch.js';
+import { webConsole } from './bench/web-console.js';
 import { stopAsked } from './cluster/stop-asked.js';
 
 const HELP = `npm run bench -- [COMMAND] [FLAGS]
@@ -52,6 +54,10 @@ Flags are shown with their defaults.
              --only renewals,free,turns --blocks 3 --seconds 4 --leases 10000
   client     the client package, beside a bare client of node:http
              --blocks 7 --seconds 2
+  console    PUT under full load while Chromium shows the web console, beside an empty tab
+             --blocks 7 --seconds 3
+  tree       listings by delimiter, of large folders beside small ones
+             --keys 1000000 --runs 200
   start      how long raftctl takes, beside a program that does nothing
              --runs 25
   rights     what it costs to find out what a token allows
@@ -74,6 +80,8 @@ const commands: Readonly<Record<string, Command>> = {
   watch,
   leases,
   client,
+  console: webConsole,
+  tree,
   start,
   rights,
   tls,
