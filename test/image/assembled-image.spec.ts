@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { freePorts } from '../../scripts/cluster/ports.js';
 import { checkCapability } from '../support/optional.js';
+import { expectConsole } from '../support/served-console.js';
 import { assembleImage, imagePlan } from './assembled-image.js';
 
 const plan = imagePlan();
@@ -79,6 +80,7 @@ it('holds everything that a node needs, and nothing that only development does',
   const read = await fetch(`${url}/key/foo?level=consistent`);
   expect(await read.json()).toEqual({ foo: 'bar' });
   expect((await fetch(`${url}/docs`)).status).toBe(200);
+  await expectConsole(url);
 
   const ended = once(child, 'exit');
   child.kill('SIGTERM');

@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { freePorts } from '../../scripts/cluster/ports.js';
+import { expectConsole } from '../support/served-console.js';
 
 const run = promisify(execFile);
 const script = fileURLToPath(new URL('../../scripts/make-archive.mjs', import.meta.url));
@@ -57,6 +58,7 @@ it('serves on a machine without Node, called through links, and ends in order', 
   const url = `http://127.0.0.1:${http}`;
   await ready(node, url);
   expect((await fetch(`${url}/key/foo`, { method: 'PUT', body: '"bar"' })).status).toBe(200);
+  await expectConsole(url);
   const { stdout } = await run('raftctl', ['--endpoints', url, 'get', 'foo'], { env: { PATH: bin } });
   expect(stdout).toBe('bar\n');
 

@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { freePorts } from '../../scripts/cluster/ports.js';
+import { expectConsole } from '../support/served-console.js';
 import { PackageRegistry } from './package-registry.js';
 
 const run = promisify(execFile);
@@ -130,6 +131,7 @@ it.each([
     const url = `http://127.0.0.1:${http}`;
     await until(async () => (await statusOf(`${url}/readyz`)) === 200);
     expect(await statusOf(`${url}/docs/swagger-ui-bundle.js`)).toBe(200);
+    await expectConsole(url);
     expect(readdirSync(join(project, cwd, dataDir))).toContain('log.db');
     npm.kill('SIGTERM');
     // The node has the same pipe as npm, so this is its end too.
