@@ -19,6 +19,9 @@ const expiredResponsesMax = 2000;
 
 const overdraftPart = 1 / 2;
 
+/** Commands whose growth is not estimated. A new kind does not compile until it is listed here or has an estimate. */
+type UnestimatedKind = 'level' | 'history' | 'quota' | 'lease' | 'lock' | 'rights';
+
 export function applyQuota(state: StoreState, command: QuotaCommand): ResultOf<QuotaCommand> {
   switch (command.step) {
     case 'announce':
@@ -90,6 +93,7 @@ function growthOf(state: StoreState, command: Command): number {
     case 'transaction':
       return branchGrowth(state, takenOperations(groundOf(state), command));
     default:
+      command.kind satisfies UnestimatedKind | 'restore';
       // These are remembered only if they succeed, which is once for each lease, lock, token or restore.
       return 'step' in command && ['revoke', 'release', 'remove', 'commit'].includes(command.step) ? -Infinity : 0;
   }
@@ -136,6 +140,7 @@ function estimateGrowth(state: StoreState, command: Command): number {
     case 'restore':
       return command.step === 'chunk' ? command.records.length : 0;
     default:
+      command.kind satisfies UnestimatedKind | 'delete' | 'deletePrefix';
       return 0;
   }
 }
