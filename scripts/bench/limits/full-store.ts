@@ -3,6 +3,7 @@ import type { Findings } from '../command.js';
 import { atLeast, atMost } from '../figures.js';
 import type { Goal } from '../figures.js';
 import { withRaftdb } from '../systems/raftdb.js';
+import { measureDelays } from './delays.js';
 import { KnownData } from './known-data.js';
 import { createMemoryGroups } from './memory-groups.js';
 import type { MemoryGroup } from './memory-groups.js';
@@ -104,6 +105,7 @@ async function runStep(scene: Scene, step: Step, groups: readonly MemoryGroup[])
   const { cluster, client, data } = scene;
   const killCount = (): number => groups.reduce((sum, { kills }) => sum + kills, 0);
   const before = { term: await cluster.term(), kills: killCount(), retries: client.retries, ms: performance.now() };
+  const delays = await measureDelays(cluster);
   const endSampling = samplePeaks(cluster, groups);
   let hasPassed = true;
   try {
@@ -120,6 +122,7 @@ async function runStep(scene: Scene, step: Step, groups: readonly MemoryGroup[])
     kills: killCount() - before.kills,
     seconds: (performance.now() - before.ms) / 1000,
     newTerms: Math.max(0, (await cluster.term()) - before.term),
+    ...(await delays()),
     retries: client.retries - before.retries,
   };
   const isOk = hasPassed && figures.kills === 0 && figures.peakNeededMib <= scene.memoryMib;

@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '../../cluster/eventually.js';
 import type { BenchRequest } from '../load/requests.js';
 import { urlOf } from '../systems/raftdb.js';
@@ -27,7 +28,7 @@ export class PatientClient {
     const attempt = async (): Promise<Reply | null> => {
       await this.cluster.requireRunning();
       last = await fetch(this.url + path, { method, body, signal: AbortSignal.timeout(PATIENCE_MS) })
-        .then(async (response) => ({ status: response.status, text: await response.text() }))
+        .then(readAndBackOff)
         .catch((error: unknown) => ({ status: 0, text: String(error) }));
       const isTransient = [0, 408, 503, 504].includes(last.status);
       this.retries += Number(isTransient);
@@ -43,4 +44,13 @@ export class PatientClient {
   async get<Body>(path: string): Promise<Body> {
     return JSON.parse((await this.send({ method: 'GET', path, body: null })).text) as Body;
   }
+}
+
+/** Resolves when the node may be asked again. */
+async function readAndBackOff(response: Response): Promise<Reply> {
+  const reply = { status: response.status, text: await response.text() };
+  if (reply.status === 503) {
+    await pause(Number(response.headers.get('retry-after')) * 1000);
+  }
+  return reply;
 }

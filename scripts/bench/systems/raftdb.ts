@@ -164,7 +164,14 @@ export async function heldMib(url: string): Promise<number> {
 }
 
 export async function metricOf(url: string, name: string): Promise<number> {
-  const metrics = await (await fetch(`${url}/metrics`)).text();
+  return metricIn(await scrape(url), name);
+}
+
+export async function scrape(url: string): Promise<string> {
+  return (await fetch(`${url}/metrics`)).text();
+}
+
+export function metricIn(metrics: string, name: string): number {
   return Number(new RegExp(`^${name} (\\S+)$`, 'm').exec(metrics)?.[1]);
 }
 
