@@ -1,22 +1,56 @@
 /** An output of the process that somebody else reads. */
 export type OutputName = 'stdout' | 'stderr';
 
+/** What may wait in memory for the reader of an output. Node itself queues writes to a pipe without a limit. */
+export const BACKLOG_CHARACTERS_MAX = 4 * 1024 * 1024;
+
 /**
- * Counts lines that could not be written. The reader of a pipe can end and come back (journald, `| tee`), and a disk can be full
+ * Counts lines that could not be written. The reader of a pipe can stall, or end and come back (journald, `| tee`), and a disk can be full
  * for a while. Node ends a process on such an error unless somebody listens for it.
  */
 class LostLines {
+  /** Since the process started. */
+  total = 0;
+  /** Lost to errors, and not reported yet. */
   private count = 0;
+  /** Dropped since the reader stalled. */
+  private dropped = 0;
   private isReporting = false;
 
-  /** @returns Whether this is the first lost line in a row. */
-  note(): boolean {
-    this.count += 1;
-    return this.count === 1;
+  constructor(private readonly output: OutputName) {}
+
+  /** @returns Whether these are the first lost lines in a row. */
+  note(lines = 1): boolean {
+    this.total += lines;
+    this.count += lines;
+    return this.count === lines;
+  }
+
+  /**
+   * Whether lines may be written now. If not, they count as lost.
+   *
+   * @param print - Says how many lines are missing, once the reader is back.
+   */
+  admit(lines: number, print: (count: number) => void, backlogMax = BACKLOG_CHARACTERS_MAX): boolean {
+    const stream = process[this.output];
+    if (stream.writableLength < backlogMax) {
+      this.report(print);
+      return true;
+    }
+    if (this.dropped === 0) {
+      stream.once('drain', () => {
+        const { dropped } = this;
+        this.dropped = 0;
+        print(dropped);
+      });
+    }
+    this.total += lines;
+    this.dropped += lines;
+    return false;
   }
 
   /** Lets `print` say how many lines are missing, again with each new line until one could be written. */
-  report(print: (count: number) => void): void {
+  private report(print: (count: number) => void): void {
     const { count } = this;
     if (count === 0 || this.isReporting) {
       return;
@@ -32,7 +66,10 @@ class LostLines {
   }
 }
 
-export const lostLines: Readonly<Record<OutputName, LostLines>> = { stdout: new LostLines(), stderr: new LostLines() };
+export const lostLines: Readonly<Record<OutputName, LostLines>> = {
+  stdout: new LostLines('stdout'),
+  stderr: new LostLines('stderr'),
+};
 
 /** Called for the first of several lost lines in a row, with the output that failed and the reason. */
 type LossListener = (output: OutputName, error: Error) => void;
@@ -47,6 +84,14 @@ export function outliveReaders(): void {
         listener?.(output, error);
       }
     });
+  }
+}
+
+/** Makes writes to a terminal queue like those to a pipe. Otherwise Ctrl-S or a stalled SSH session would stop the node. */
+export function unblockTerminals(): void {
+  for (const stream of [process.stdout, process.stderr].filter(({ isTTY }) => isTTY)) {
+    // Node has no public way to undo its own call of this.
+    (stream as { readonly _handle?: { setBlocking?(isBlocking: boolean): void } })._handle?.setBlocking?.(false);
   }
 }
 

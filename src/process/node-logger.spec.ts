@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
-import { lostLines } from './log-readers.js';
+import { BACKLOG_CHARACTERS_MAX, lostLines } from './log-readers.js';
 import { createLogger } from './node-logger.js';
 
 let printed = '';
@@ -50,6 +50,18 @@ it('a line for people says it too, without colours where nobody looks', () => {
 it('what Nest says of itself at every start is left out', () => {
   logger('json').log('RaftModule dependencies initialized', 'InstanceLoader');
   expect(printed).toBe('');
+});
+
+it('errors and their stacks are dropped while their reader stalls, and counted when it is back', () => {
+  const log = logger('pretty');
+  const backlog = { value: BACKLOG_CHARACTERS_MAX, configurable: true };
+  Object.defineProperty(process.stderr, 'writableLength', backlog);
+  log.error('first', 'Error\n    at here:1:1', 'Http');
+  log.error('second');
+  Reflect.deleteProperty(process.stderr, 'writableLength');
+  expect(printed).toBe('');
+  process.stderr.emit('drain');
+  expect(printed).toContain('number of missing lines: 2');
 });
 
 describe('a log that could not be written', () => {

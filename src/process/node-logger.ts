@@ -3,7 +3,7 @@ import { isatty } from 'node:tty';
 import { ConsoleLogger } from '@nestjs/common';
 import type { ConsoleLoggerOptions, LogLevel } from '@nestjs/common';
 import type { Settings } from '../config/table/settings.js';
-import { lostLines } from './log-readers.js';
+import { BACKLOG_CHARACTERS_MAX, lostLines } from './log-readers.js';
 
 /** Nest's names of the levels, the most important first. Each setting includes those before it. */
 const levels: LogLevel[] = ['fatal', 'error', 'warn', 'log', 'debug'];
@@ -32,7 +32,7 @@ export function createLogger(
   { isGuest = false }: { readonly isGuest?: boolean } = {},
 ): ConsoleLogger {
   const isTerminal = isatty(process.stdout.fd);
-  const json = settings.logFormat === 'json' || (settings.logFormat === 'auto' && !isTerminal);
+  const json = isJsonLog(settings);
   return new NodeLogger(settings.id, {
     json,
     colors: !json && isTerminal,
@@ -40,6 +40,14 @@ export function createLogger(
     forceConsole: isGuest,
     logLevels: levels.slice(0, levelCounts[settings.logLevel]),
   });
+}
+
+export function isJsonLog({ logFormat }: Pick<Settings, 'logFormat'>): boolean {
+  return logFormat === 'json' || (logFormat === 'auto' && !isatty(process.stdout.fd));
+}
+
+export function missingLinesText(count: number): string {
+  return `the log could not be written for a while, number of missing lines: ${count}`;
 }
 
 class NodeLogger extends ConsoleLogger {
@@ -64,11 +72,18 @@ class NodeLogger extends ConsoleLogger {
 
   protected override printMessages(...line: Parameters<ConsoleLogger['printMessages']>): void {
     const [, , , output = 'stdout'] = line;
-    lostLines[output].report((count) => {
-      const text = `the log could not be written for a while, number of missing lines: ${count}`;
-      super.printMessages([text], 'Node', 'warn', output);
-    });
-    super.printMessages(...line);
+    const reportMissing = (count: number): void => {
+      super.printMessages([missingLinesText(count)], 'Node', 'warn', output);
+    };
+    if (lostLines[output].admit(1, reportMissing)) {
+      super.printMessages(...line);
+    }
+  }
+
+  protected override printStackTrace(stack: string): void {
+    if (process.stderr.writableLength < BACKLOG_CHARACTERS_MAX) {
+      super.printStackTrace(stack);
+    }
   }
 
   /** ISO 8601 with milliseconds, in every locale. */

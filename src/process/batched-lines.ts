@@ -1,0 +1,74 @@
+import { BACKLOG_CHARACTERS_MAX, lostLines } from './log-readers.js';
+import { createLogger, missingLinesText } from './node-logger.js';
+
+/** A batch is written when it has this size, or this age. */
+const BATCH_CHARACTERS_MAX = 32 * 1024;
+const BATCH_AGE_MS_MAX = 10;
+
+/** These lines are dropped first, which leaves room for the node's other lines. */
+const OWN_BACKLOG_CHARACTERS_MAX = 0.75 * BACKLOG_CHARACTERS_MAX;
+
+/** Writes frequent lines to the standard output, many with one system call. */
+export class BatchedLines {
+  private text = '';
+  private count = 0;
+  private timer: NodeJS.Timeout | undefined;
+  /** Resolves when the reader has taken the last batch, or is gone. */
+  private written = Promise.resolve();
+  private readonly reportMissing: (count: number) => void;
+
+  /** @param isGuest - The node runs inside another program, and writes to the console of that. */
+  constructor(
+    settings: Parameters<typeof createLogger>[0],
+    private readonly isGuest: boolean,
+  ) {
+    const logger = createLogger({ ...settings, logLevel: 'warn' }, { isGuest });
+    this.reportMissing = (count): void => {
+      logger.warn(missingLinesText(count), 'Node');
+    };
+    if (!isGuest) {
+      process.on('exit', this.flush);
+    }
+  }
+
+  write(line: string): void {
+    this.text += `${line}\n`;
+    this.count += 1;
+    if (this.text.length >= BATCH_CHARACTERS_MAX) {
+      this.flush();
+    } else {
+      this.timer ??= setTimeout(this.flush, BATCH_AGE_MS_MAX);
+    }
+  }
+
+  close(): Promise<void> {
+    process.off('exit', this.flush);
+    this.flush();
+    return this.written;
+  }
+
+  private readonly flush = (): void => {
+    const { text, count } = this;
+    clearTimeout(this.timer);
+    [this.text, this.count, this.timer] = ['', 0, undefined];
+    if (count === 0 || !lostLines.stdout.admit(count, this.reportMissing, OWN_BACKLOG_CHARACTERS_MAX)) {
+      return;
+    }
+    if (this.isGuest) {
+      console.log(text.trimEnd());
+      return;
+    }
+    this.written = new Promise((resolve) => {
+      // Bytes, since a string that waits would keep all the pieces that it was joined from.
+      process.stdout.write(encoder.encode(text), (error) => {
+        if (error instanceof Error) {
+          // After the stream's error event, which counts one line and warns if that is the first.
+          setImmediate(() => lostLines.stdout.note(count - 1));
+        }
+        resolve();
+      });
+    });
+  };
+}
+
+const encoder = new TextEncoder();
