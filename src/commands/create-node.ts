@@ -21,18 +21,21 @@ export interface NodeSurroundings {
   readonly tls: NodeTls;
   /** Default: what the settings name. */
   readonly ground?: Ground;
+  /** Adds hooks that run before the checks of each request. */
+  readonly prepare?: (app: NestFastifyApplication) => Promise<void>;
 }
 
 /** The application of a node. It neither listens nor touches any data yet. */
 export async function createNode(
   settings: Settings,
-  { logger, tls, ground }: NodeSurroundings,
+  { logger, tls, ground, prepare }: NodeSurroundings,
 ): Promise<NestFastifyApplication> {
   const options = { abortOnError: false, logger };
   const root = AppModule.register(settings, tls, ground);
   const adapter = createHttpAdapter(settings, tls);
   // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- Nest reads a plain object
   const app = await NestFactory.create<NestFastifyApplication>(root, adapter, options);
+  await prepare?.(app);
   configureHttp(app);
   return app;
 }

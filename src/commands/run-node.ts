@@ -13,20 +13,24 @@ import { NodeLifecycle } from '../consensus/node-lifecycle.js';
 import type { Shown } from '../consensus/node-lifecycle.js';
 import { createNode, untilServing } from './create-node.js';
 import { exitCodeOf } from './exit-codes.js';
+import { observeRequests } from '../http/observe-requests.js';
 import { setUpExplorer } from '../http/openapi/openapi.js';
 import { revisionBump } from '../lib/revision-bump.js';
+import { Metrics } from '../metrics/metrics.js';
 import { StateMachine } from '../ports/state-machine.port.js';
-import { onLostReader } from '../process/log-readers.js';
+import { onLostReader, unblockTerminals } from '../process/log-readers.js';
 import { createLogger } from '../process/node-logger.js';
 import { openPorts, planPorts, withPeerAddress } from './open-ports.js';
 import { Shutdown, onOtherSignal } from '../process/signals.js';
 import { setAside } from '../storage/set-aside.js';
 import { StorageFailure } from '../storage/errors/storage-failure.js';
+import { startTelemetry } from '../telemetry/start-telemetry.js';
 import { NodeTls } from '../tls/node-tls.js';
 import { PeerServer } from '../transport/links/peer-server.js';
 
 /** Runs one node as this process. The ports listen first, then the data are loaded. */
 export async function runNode(settings: Settings): Promise<void> {
+  unblockTerminals();
   const logger = createLogger(settings);
   Logger.overrideLogger(logger);
   onOtherSignal((line) => {
@@ -45,7 +49,12 @@ export async function runNode(settings: Settings): Promise<void> {
   const host: NodeHost = {
     settings,
     logger,
+    isGuest: false,
     adopt: (app) => {
+      if (shutdown.isUnderWay) {
+        // The signal came before Nest could hear it, and nothing is open yet.
+        process.exit(0);
+      }
       app.enableShutdownHooks(['SIGTERM', 'SIGINT'], { useProcessExit: true });
     },
     mayRejoin: () => (shutdown.isUnderWay ? process.exit(0) : true),
@@ -69,6 +78,8 @@ export async function runNode(settings: Settings): Promise<void> {
 export interface NodeHost {
   readonly settings: Settings;
   readonly logger: ConsoleLogger;
+  /** Whether the process belongs to another program. */
+  readonly isGuest: boolean;
   /** Receives the application of the node before it listens. A node that joins again has a new one. */
   adopt(app: NestFastifyApplication): void;
   /** Whether a node that the cluster has removed may join again. False if it was told to stop. */
@@ -89,7 +100,11 @@ export async function startOn(host: NodeHost, shown?: Shown): Promise<void> {
   const { settings, logger } = host;
   const ports = await planPorts(settings);
   const tls = await NodeTls.open(settings);
-  const app = await createNode(withPeerAddress(settings, ports), { logger, tls });
+  const app = await createNode(withPeerAddress(settings, ports), {
+    logger,
+    tls,
+    prepare: (created) => observe(created, host),
+  });
   setUpExplorer(app);
   app.connectMicroservice<MicroserviceOptions>({ strategy: app.get(PeerServer) });
   host.adopt(app);
@@ -108,6 +123,13 @@ export async function startOn(host: NodeHost, shown?: Shown): Promise<void> {
   await app.get(Admission).enter();
   if (await untilServing(app)) {
     logger.log(`ready: requests are answered at ${tls.scheme}://${settings.haddr}`, 'Node');
+  }
+}
+
+async function observe(app: NestFastifyApplication, { settings, isGuest }: NodeHost): Promise<void> {
+  const telemetry = await startTelemetry(settings, { metrics: app.get(Metrics), isGuest });
+  if (telemetry !== null) {
+    observeRequests(app, telemetry);
   }
 }
 

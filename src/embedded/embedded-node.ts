@@ -73,6 +73,7 @@ export class EmbeddedNode {
     return {
       settings: this.settings,
       logger,
+      isGuest: true,
       adopt: (app) => {
         this.app = app;
       },

@@ -61,6 +61,11 @@ export class NodeProcess {
     return this.child?.pid ?? null;
   }
 
+  /** What it has printed since its last start. */
+  get output(): string {
+    return Buffer.concat(this.printed).toString();
+  }
+
   start(...args: readonly string[]): void {
     const { id, http, raft } = this.addresses;
     this.startAs(['-id', id, '-haddr', http, '-raddr', raft, ...this.extraArgs, ...args, this.dataDir]);
@@ -88,6 +93,11 @@ export class NodeProcess {
   stopReading(): void {
     this.child?.stdout?.destroy();
     this.child?.stderr?.destroy();
+  }
+
+  /** Stops or resumes reading its standard output, as a log collector does that stalls. The log file gets no more of it. */
+  setReading(isReading: boolean): void {
+    this.child?.stdout?.unpipe()[isReading ? 'resume' : 'pause']();
   }
 
   /** Sends a signal that the process outlives. */
@@ -163,5 +173,5 @@ export function raftd(
 
 /** Settings of whoever runs the tests must not reach the nodes. */
 export function environmentWithoutSettings(): NodeJS.ProcessEnv {
-  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('RAFTDB_')));
+  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(RAFTDB|OTEL)_/.test(name)));
 }

@@ -1,0 +1,137 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { assert } from '../lib/assert.js';
+import { Authenticator } from '../services/auth/authenticator.js';
+import type { Client } from '../services/call/call.js';
+import type { Problem } from '../services/call/problem.js';
+import { RequestRecord } from '../telemetry/request-record.js';
+import type { RequestOutcome } from '../telemetry/request-record.js';
+import type { Telemetry } from '../telemetry/telemetry.js';
+import type { Answer } from './answers/answer.js';
+import { PROBLEM_CONTENT_TYPE } from './answers/problem-answer.js';
+import { problemKinds } from './answers/problem.js';
+import { HttpAdapter } from './http-adapter.js';
+import { REFUSED } from './limits/client-errors.js';
+import { credentialsOf } from './routes/shared/request-credentials.js';
+
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** Null: it is neither logged nor traced. Undefined: that is not decided yet. */
+    record?: RequestRecord | null;
+  }
+}
+
+type Socket = IncomingMessage['socket'];
+
+/** The connection closed before a response began. No client sees this status, which is that of nginx. */
+const ABORTED_STATUS = 499;
+
+/** Reports every request to `telemetry`, and closes that with the server. Call it before `configureHttp`, so that its checks are timed. */
+export function observeRequests(app: NestFastifyApplication, telemetry: Telemetry): void {
+  const adapter = app.getHttpAdapter();
+  assert(adapter instanceof HttpAdapter, 'the application is created with createHttpAdapter');
+  const instance = adapter.getInstance();
+  const observer = new RequestObserver(telemetry, app.get(Authenticator, { strict: false }));
+  instance.addHook('onRoute', ({ url, config }) => {
+    if (config?.isForProbes === true) {
+      observer.probePaths.push(url);
+    }
+  });
+  instance.addHook('onRequest', (_request, reply, done) => {
+    observer.begin(reply);
+    done();
+  });
+  instance.addHook('preValidation', (request, _reply, done) => {
+    request.record?.enter('handle');
+    done();
+  });
+  adapter.sender.onAnswer = observer.noteAnswer.bind(observer);
+  instance.server.on(REFUSED, observer.noteRefusedBytes.bind(observer));
+  instance.addHook('onClose', async () => {
+    // A server closes before its last sockets do, which is at the end of this turn.
+    await nextTurn();
+    await nextTurn();
+    await telemetry.close();
+  });
+}
+
+class RequestObserver {
+  readonly probePaths: string[] = [];
+
+  constructor(
+    private readonly telemetry: Telemetry,
+    private readonly authenticator: Authenticator,
+  ) {}
+
+  begin({ request, raw: response }: FastifyReply): RequestRecord | null {
+    const { method = '', url = '', headers, socket } = request.raw;
+    const isProbe = method === 'GET' && this.probePaths.some((path) => url.startsWith(path));
+    const record = this.telemetry.begin(method, headers, isProbe);
+    request.record = record;
+    if (record !== null) {
+      request.timeline = record;
+      // A closed socket knows its peer only if it was asked before.
+      const peer = socket.remoteAddress ?? null;
+      const end = (): void => {
+        this.telemetry.end(record, {
+          id: request.id,
+          method,
+          route: request.routeOptions.url ?? null,
+          scheme: schemeOf(socket),
+          status: response.headersSent ? response.statusCode : ABORTED_STATUS,
+          code: record.code ?? (isAborted(response, record) ? 'ABORTED' : null),
+          tokenName: this.tokenNameOf(request, response.headersSent && record.code === null),
+          address: (request.ip as string | undefined) ?? peer,
+        });
+      };
+      if (response.closed) {
+        // It has waited behind other requests of its connection.
+        end();
+      } else {
+        response.on('close', end);
+      }
+    }
+    return record;
+  }
+
+  noteAnswer(reply: FastifyReply, { status, headers, body }: Answer): void {
+    // The router and the adapter's own hooks refuse before `onRequest` of this file.
+    const record = reply.request.record === undefined ? this.begin(reply) : reply.request.record;
+    if (record === null) {
+      return;
+    }
+    record.enter(typeof body === 'function' ? 'idle' : 'send');
+    if (status >= 400 && typeof body === 'string' && headers.includes(PROBLEM_CONTENT_TYPE)) {
+      record.code = /"code":"(\w+)"/.exec(body)?.[1] ?? null;
+    }
+  }
+
+  noteRefusedBytes(socket: Socket, { code }: Problem, id: string): void {
+    const { status } = problemKinds[code];
+    const from = { scheme: schemeOf(socket), tokenName: null, address: socket.remoteAddress ?? null };
+    this.telemetry.end(new RequestRecord(null, null), { id, method: null, route: null, status, code, ...from });
+  }
+
+  /** A request that failed may not have reached the guard, which identifies the others. */
+  private tokenNameOf(request: FastifyRequest, hasSucceeded: boolean): string | null {
+    // A request with a malformed path has no decorations.
+    const client = (request as Partial<FastifyRequest>).identify?.() ?? null;
+    return (client ?? (hasSucceeded ? null : this.identify(request)))?.tokenName ?? null;
+  }
+
+  private identify(request: FastifyRequest): Client | null {
+    const credentials = credentialsOf(request);
+    return credentials === null ? null : this.authenticator.identifier(credentials)();
+  }
+}
+
+/** Closing the connection is the usual way to end a watch. */
+function isAborted({ headersSent, writableFinished }: ServerResponse, { isIdle }: RequestRecord): boolean {
+  return !headersSent || (!writableFinished && !isIdle);
+}
+
+function schemeOf(socket: Socket): RequestOutcome['scheme'] {
+  return 'encrypted' in socket ? 'https' : 'http';
+}

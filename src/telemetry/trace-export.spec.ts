@@ -1,0 +1,40 @@
+import { expect, it } from '@jest/globals';
+import { readTraceExport } from './trace-export.js';
+
+const origin = 'http://127.0.0.1:9';
+const read = (env: NodeJS.ProcessEnv): ReturnType<typeof readTraceExport> =>
+  readTraceExport({ OTEL_EXPORTER_OTLP_ENDPOINT: origin, ...env });
+
+it.each<NodeJS.ProcessEnv>([
+  { OTEL_EXPORTER_OTLP_ENDPOINT: undefined, OTEL_TRACES_EXPORTER: 'otlp' },
+  { OTEL_EXPORTER_OTLP_ENDPOINT: ' ' },
+  { OTEL_SDK_DISABLED: 'TRUE', OTEL_EXPORTER_OTLP_PROTOCOL: 'grpc' },
+  { OTEL_TRACES_EXPORTER: 'none' },
+])('traces are off with %j', (env) => {
+  expect(read(env)).toBeNull();
+});
+
+it.each<[NodeJS.ProcessEnv, string]>([
+  [{ OTEL_SDK_DISABLED: 'false', OTEL_EXPORTER_OTLP_TRACES_ENDPOINT: '' }, '/v1/traces'],
+  [{ OTEL_EXPORTER_OTLP_ENDPOINT: `${origin}/otlp/\r` }, '/otlp/v1/traces'],
+  [{ OTEL_EXPORTER_OTLP_TRACES_ENDPOINT: `${origin}/spans` }, '/spans'],
+])('with %j spans go to %s', (env, path) => {
+  expect(read(env)?.url.href).toBe(origin + path);
+});
+
+it('the protocol for traces comes first, and propagation can be switched off', () => {
+  const protocols = { OTEL_EXPORTER_OTLP_PROTOCOL: 'grpc', OTEL_EXPORTER_OTLP_TRACES_PROTOCOL: 'HTTP/JSON' };
+  expect(read({ ...protocols, OTEL_PROPAGATORS: 'none' })).toMatchObject({
+    protocol: 'http/json',
+    continuesTraces: false,
+  });
+});
+
+it.each([
+  ['OTEL_EXPORTER_OTLP_ENDPOINT', 'user:password@127.0.0.1:9'],
+  ['OTEL_EXPORTER_OTLP_TRACES_ENDPOINT', 'http://'],
+  ['OTEL_EXPORTER_OTLP_PROTOCOL', 'grpc'],
+  ['OTEL_TRACES_EXPORTER', 'zipkin'],
+])('%s=%s is refused by its name', (name, text) => {
+  expect(() => read({ [name]: text })).toThrow(new RegExp(`^${name} (?!.*password)`));
+});

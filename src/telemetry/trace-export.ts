@@ -1,0 +1,74 @@
+import { quote, SettingsError } from '../config/values/messages.js';
+
+/** Where and how spans are exported. The SDK reads all other `OTEL_*` variables itself. */
+export interface TraceExport {
+  readonly url: URL;
+  readonly protocol: 'http/protobuf' | 'http/json';
+  /** Whether the `traceparent` of a request is continued. */
+  readonly continuesTraces: boolean;
+}
+
+/**
+ * @returns Null if traces are off. Unlike in the SDK there is no default endpoint, not even in place of a malformed one.
+ * @throws SettingsError if the variables ask for what this program cannot do.
+ */
+export function readTraceExport(env: NodeJS.ProcessEnv): TraceExport | null {
+  const endpoint = otlpVariable(env, 'ENDPOINT');
+  const exporters = wordsOf(env.OTEL_TRACES_EXPORTER, 'otlp');
+  if (
+    endpoint === undefined ||
+    wordsOf(env.OTEL_SDK_DISABLED, 'false').includes('true') ||
+    exporters.includes('none')
+  ) {
+    return null;
+  }
+  if (!exporters.includes('otlp')) {
+    throw new SettingsError(`OTEL_TRACES_EXPORTER is ${quote(exporters.join())}; use otlp or none`);
+  }
+  return {
+    protocol: protocolOf(otlpVariable(env, 'PROTOCOL')),
+    url: urlOf(endpoint),
+    continuesTraces: !wordsOf(env.OTEL_PROPAGATORS, 'tracecontext').includes('none'),
+  };
+}
+
+interface Variable {
+  readonly name: string;
+  readonly text: string;
+}
+
+/** The variable for traces, or else the one for all signals. An empty one counts as unset. */
+function otlpVariable(env: NodeJS.ProcessEnv, ending: string): Variable | undefined {
+  return [`OTEL_EXPORTER_OTLP_TRACES_${ending}`, `OTEL_EXPORTER_OTLP_${ending}`]
+    .map((name) => ({ name, text: env[name]?.trim() ?? '' }))
+    .find(({ text }) => text !== '');
+}
+
+function wordsOf(text: string | undefined, fallback: string): readonly string[] {
+  return text?.toLowerCase().match(/[^\s,]+/g) ?? [fallback];
+}
+
+function protocolOf(variable: Variable | undefined): TraceExport['protocol'] {
+  if (variable === undefined) {
+    return 'http/protobuf';
+  }
+  const protocol = variable.text.toLowerCase();
+  if (protocol !== 'http/protobuf' && protocol !== 'http/json') {
+    throw new SettingsError(
+      `${variable.name} is ${quote(variable.text)}; use http/protobuf or http/json and the receiver's HTTP port, usually 4318`,
+    );
+  }
+  return protocol;
+}
+
+function urlOf({ name, text }: Variable): URL {
+  if (!/^https?:\/\//i.test(text) || !URL.canParse(text)) {
+    // The text may contain a password.
+    throw new SettingsError(`${name} is not an HTTP URL; write it like http://collector:4318`);
+  }
+  const url = new URL(text);
+  if (name === 'OTEL_EXPORTER_OTLP_ENDPOINT') {
+    url.pathname = url.pathname.replace(/\/?$/, '/v1/traces');
+  }
+  return url;
+}

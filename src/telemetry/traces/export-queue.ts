@@ -1,0 +1,73 @@
+import { ExportResultCode, getNumberFromEnv } from '@opentelemetry/core';
+import { BatchSpanProcessor } from '@opentelemetry/sdk-trace-base';
+import type { ReadableSpan, SpanExporter, SpanProcessor } from '@opentelemetry/sdk-trace-base';
+
+/** The default of the specification. */
+const QUEUED_SPANS_MAX = 2048;
+
+export interface ExportListener {
+  onExported(spans: number): void;
+  onDropped(spans: number, reason: string): void;
+}
+
+/** The SDK's batch processor, with a count of the spans that it exports and drops. */
+export class ExportQueue implements SpanProcessor {
+  private readonly batches: BatchSpanProcessor;
+  private readonly queuedMax: number;
+  private queued = 0;
+
+  constructor(
+    exporter: SpanExporter,
+    private readonly listener: ExportListener,
+  ) {
+    const size = getNumberFromEnv('OTEL_BSP_MAX_QUEUE_SIZE') ?? 0;
+    this.queuedMax = Number.isInteger(size) && size > 0 ? size : QUEUED_SPANS_MAX;
+    const counting: SpanExporter = {
+      export: (spans, done) => {
+        this.queued -= spans.length;
+        exporter.export(spans, ({ code, error }) => {
+          if (code === ExportResultCode.SUCCESS) {
+            listener.onExported(spans.length);
+          } else {
+            listener.onDropped(spans.length, reasonOf(error));
+          }
+          // The processor would only report a failure once more.
+          done({ code: ExportResultCode.SUCCESS });
+        });
+      },
+      shutdown: () => exporter.shutdown(),
+    };
+    // With empty batches the processor would spin and block the node.
+    const maxExportBatchSize = Math.max(
+      1,
+      getNumberFromEnv('OTEL_BSP_MAX_EXPORT_BATCH_SIZE') ?? Math.min(512, this.queuedMax),
+    );
+    this.batches = new BatchSpanProcessor(counting, { maxQueueSize: this.queuedMax, maxExportBatchSize });
+  }
+
+  onStart(): void {
+    // Only ended spans are queued.
+  }
+
+  onEnd(span: ReadableSpan): void {
+    if (this.queued >= this.queuedMax) {
+      this.listener.onDropped(1, 'the queue is full');
+      return;
+    }
+    this.queued += 1;
+    this.batches.onEnd(span);
+  }
+
+  forceFlush(): Promise<void> {
+    return this.batches.forceFlush();
+  }
+
+  shutdown(): Promise<void> {
+    return this.batches.shutdown();
+  }
+}
+
+/** The error of a host with several addresses has a code but no message. */
+function reasonOf(error: NodeJS.ErrnoException | undefined): string {
+  return error?.message === '' ? String(error.code) : (error?.message ?? 'the export failed');
+}

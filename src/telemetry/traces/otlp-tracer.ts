@@ -1,0 +1,84 @@
+import { defaultTextMapGetter, diag, DiagLogLevel, ROOT_CONTEXT } from '@opentelemetry/api';
+import { W3CTraceContextPropagator } from '@opentelemetry/core';
+import { OTLPTraceExporter as JsonExporter } from '@opentelemetry/exporter-trace-otlp-http';
+import { OTLPTraceExporter as ProtobufExporter } from '@opentelemetry/exporter-trace-otlp-proto';
+import { defaultResource, detectResources, envDetector, resourceFromAttributes } from '@opentelemetry/resources';
+import type { Resource } from '@opentelemetry/resources';
+import { BasicTracerProvider } from '@opentelemetry/sdk-trace-base';
+import { programVersion } from '../../config/reading/program-version.js';
+import { oneLine } from '../../lib/one-line.js';
+import { QuietLog } from '../../lib/quiet-log.js';
+import type { LineLogger } from '../../lib/quiet-log.js';
+import type { Metrics } from '../../metrics/metrics.js';
+import type { RequestTracer } from '../request-record.js';
+import type { TraceExport } from '../trace-export.js';
+import { ExportQueue } from './export-queue.js';
+import type { ExportListener } from './export-queue.js';
+import { RequestSpans } from './request-spans.js';
+
+const MESSAGE_CHARACTERS_MAX = 300;
+
+/** Traces with an SDK of the node's own. It has no context manager, which would slow down every promise of the process. */
+export function otlpTracer(
+  { url, protocol, continuesTraces }: TraceExport,
+  { nodeId, metrics, logger }: { readonly nodeId: string; readonly metrics: Metrics; readonly logger: LineLogger },
+): RequestTracer {
+  const log = new QuietLog(logger, performance);
+  onSdkWarning((message) => {
+    logger.warn(message);
+  });
+  if (process.env.OTEL_TRACES_SAMPLER !== undefined) {
+    // The specification allows any case. The SDK would fall back to sampling everything.
+    process.env.OTEL_TRACES_SAMPLER = process.env.OTEL_TRACES_SAMPLER.trim().toLowerCase();
+  }
+  const exporter = new (protocol === 'http/json' ? JsonExporter : ProtobufExporter)({ url: url.href });
+  const provider = new BasicTracerProvider({
+    resource: resourceOf(nodeId),
+    spanProcessors: [new ExportQueue(exporter, reportTo(metrics, log))],
+  });
+  // All variables are read. Further warnings can recur with each request.
+  onSdkWarning((message) => {
+    log.sometimes('warn', 'sdk', message);
+  });
+  const spans = new RequestSpans(provider, nodeId);
+  const propagator = new W3CTraceContextPropagator();
+  return {
+    begin: (method, headers) =>
+      spans.begin(
+        method,
+        continuesTraces ? propagator.extract(ROOT_CONTEXT, headers, defaultTextMapGetter) : ROOT_CONTEXT,
+      ),
+    close: () => provider.shutdown().catch(() => undefined),
+  };
+}
+
+function onSdkWarning(listener: (message: string) => void): void {
+  const warn = (...parts: readonly unknown[]): void => {
+    listener(oneLine(parts.filter((part) => typeof part === 'string').join(' '), MESSAGE_CHARACTERS_MAX));
+  };
+  const options = { logLevel: DiagLogLevel.WARN, suppressOverrideMessage: true };
+  diag.setLogger({ error: warn, warn, info: warn, debug: warn, verbose: warn }, options);
+}
+
+/** Detects only from variables: other detectors run programs or ask metadata servers. */
+function resourceOf(nodeId: string): Resource {
+  const service = { 'service.name': 'raftdb', 'service.version': programVersion, 'service.instance.id': nodeId };
+  return defaultResource()
+    .merge(resourceFromAttributes(service))
+    .merge(detectResources({ detectors: [envDetector] }));
+}
+
+function reportTo({ traceSpans }: Metrics, log: QuietLog): ExportListener {
+  traceSpans.inc({ outcome: 'exported' }, 0);
+  traceSpans.inc({ outcome: 'dropped' }, 0);
+  return {
+    onExported: (spans) => {
+      traceSpans.inc({ outcome: 'exported' }, spans);
+    },
+    onDropped: (spans, reason) => {
+      traceSpans.inc({ outcome: 'dropped' }, spans);
+      const cause = oneLine(reason, MESSAGE_CHARACTERS_MAX);
+      log.sometimes('warn', 'dropped', `spans are dropped: ${cause}; check the receiver, or sample fewer requests`);
+    },
+  };
+}
