@@ -14,6 +14,7 @@ import { rights } from './bench/rights.js';
 import { snapshot } from './bench/snapshot.js';
 import { start } from './bench/start.js';
 import { suite } from './bench/suite.js';
+import { telemetry } from './bench/telemetry.js';
 import { tls } from './bench/tls.js';
 import { tree } from './bench/tree.js';
 import { upgrade } from './bench/upgrade.js';
@@ -64,6 +65,8 @@ Flags are shown with their defaults.
              --tokens 1000 --rounds 11
   tls        requests on kept connections with TLS, beside those without
              --blocks 5 --seconds 3
+  telemetry  PUT with the full request log, and with traces sampled at 1 %, beside PUT with neither
+             --blocks 11 --seconds 2 --warm-up 6 --nodes 3
   upgrade    a rolling upgrade from the build in --from FOLDER, under writers, readers and lock holders; --kill ends nodes by kill -9
              --order 1,2,3 --writes 2000`;
 
@@ -85,6 +88,7 @@ const commands: Readonly<Record<string, Command>> = {
   start,
   rights,
   tls,
+  telemetry,
   upgrade,
 };
 
