@@ -31,7 +31,7 @@ Flags are shown with their defaults.
              --only put,get,values,many,txn,mixed,open --blocks 5 --seconds 2 --storage sqlite
   compare    this build beside the builds in --from FOLDER,FOLDER and etcd (JSON, and gRPC by h2load), as ratios; needs wrk
              --only write1,write64,write256,read64,put64,idempotent64 --rounds 5 --seconds 2 --warm-up 6
-             --node PROGRAM runs the nodes with another Node.js; --no-etcd; --chart FILE.svg draws the rates
+             --node PROGRAM runs the nodes with another Node.js; --no-etcd; --bare adds servers without Raft; --chart FILE.svg draws the rates
   growth     rates and memory by number of keys, size of values and number of nodes
              --only keys,values,nodes --keys-max 1000000 --blocks 3 --seconds 2
   memory     memory of empty, filled and busy nodes, beside etcd
@@ -44,7 +44,7 @@ Flags are shown with their defaults.
   overload   writes at twice the maximum rate; a follower that is stopped or killed
              --seconds 10 --connections 3000 --blocks 3
   fairness   the latency of one client, alone and beside another that offers ten times its rate limit
-             --rate 500 --blocks 3 --seconds 3
+             --rate 500 --blocks 3 --seconds 3 --lead-in 1
   snapshot   writes while snapshots are taken, and the time until a node that starts answers
              --keys 1000000 --seconds 20 --restarts 3
   kills      how long no write succeeds after kill -9 of the leader

@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { RaftdbClient } from '../../packages/client/src/index.js';
 import { command } from './command.js';
 import type { Findings } from './command.js';
@@ -20,7 +21,7 @@ const TIMES_LIMIT = 10;
 const CONNECTIONS = 64;
 const NEIGHBOR_TIMEOUT_MS = 60_000;
 
-const defaults = { rate: 500, blocks: 3, seconds: 3 };
+const defaults = { rate: 500, blocks: 3, seconds: 3, 'lead-in': 1 };
 
 interface Setup {
   readonly neighbor: ChildProcess;
@@ -42,7 +43,7 @@ export const fairness = command(defaults, (flags) => {
     const neighbor = fork(new URL('./fairness/neighbor-process.ts', import.meta.url));
     try {
       await nextMessage(neighbor, 0);
-      const limited = await loadOf(cluster, root, 'limited', flags.seconds);
+      const limited = await loadOf(cluster, root, 'limited', flags['lead-in'] + flags.seconds);
       const other = await loadOf(cluster, root, 'other', flags.seconds);
       return await compare({ neighbor, limited, other }, flags);
     } finally {
@@ -100,7 +101,8 @@ async function measure(
 ): Promise<Figures> {
   neighbor.send({ load: limited, rate: limitedRate });
   const [{ served, refused, others, seconds }, beside] = await Promise.all([
-    offer(other, otherRate),
+    // During the lead-in, the limited client uses up the burst that it has saved.
+    pause((limited.seconds - other.seconds) * 1000).then(() => offer(other, otherRate)),
     nextMessage(neighbor, limited.seconds) as Promise<Outcome>,
   ]);
   return {

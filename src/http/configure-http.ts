@@ -23,8 +23,8 @@ import { limitClients } from './routes/shared/limit-clients.js';
 const NO_ROUTE = 'none';
 
 /**
- * Adds the checks of every request, in this order: connection, headers, client, waiting writes, body. Nest's guards, interceptors and filters
- * follow. Call it once, after the application was created with `createHttpAdapter` and before it has routes.
+ * Adds the checks of every request, in this order: connection, headers, client, waiting writes, body. Nest's guards, interceptors and
+ * filters follow. Call it once, after the application was created with `createHttpAdapter` and before it has routes.
  */
 export function configureHttp(app: NestFastifyApplication): void {
   const adapter = app.getHttpAdapter();
