@@ -83,10 +83,10 @@ async function* piecesOf<Piece>(
 }
 
 /** Browsers send no stream over HTTP/1.1. */
-async function collected(body: AsyncIterable<Uint8Array>): Promise<Uint8Array[]> {
-  const parts: Uint8Array[] = [];
+async function collected(body: AsyncIterable<Uint8Array>): Promise<Uint8Array<ArrayBuffer>[]> {
+  const parts: Uint8Array<ArrayBuffer>[] = [];
   for await (const part of body) {
-    parts.push(part);
+    parts.push(part as Uint8Array<ArrayBuffer>);
   }
   return parts;
 }
