@@ -111,7 +111,8 @@ describe('the rate limit', () => {
     await node.require(false);
     const forwarded = { 'x-forwarded-for': '127.0.0.3' };
     expect(await drain({}, '127.0.0.2')).toBe(2);
-    expect(await drain(forwarded, '::ffff:127.0.0.2')).toBe(0);
+    expect(await drain({}, '::ffff:127.0.0.2')).toBe(0);
+    expect(await drain(forwarded, '127.0.0.2')).toBe(0);
     expect(await drain(forwarded, '127.0.0.9')).toBe(2);
     expect(await drain({}, '127.0.0.3')).toBe(0);
     expect(await drain({}, '127.0.0.9')).toBe(2);
