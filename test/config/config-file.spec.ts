@@ -103,6 +103,7 @@ describe('a configuration file', () => {
     ['RAFTDB_POSTGRES_PASWORD=hunter2', /in FILE:3 is not a setting; did you mean RAFTDB_POSTGRES_PASSWORD/],
     ['RAFTDB_POSTGRES_URL=postgres://me:hunter2@a/b', /different values in FILE:2 and FILE:3/],
     ['RAFTDB_LEARNER=true', /add --join \(see RAFTDB_LEARNER in FILE:3\)/],
+    ['RAFTDB_LEARNER=true\nJOIN=a:1', /JOIN in FILE:4 is not read.*did you mean RAFTDB_JOIN/],
     ['RAFTDB_POSTGRES_PASSWORD hunter2', /FILE:3 is neither NAME=value/],
     ['RAFTDB_POSTGRES_PASSWORD=\n"hunter2"', /FILE:4 is neither NAME=value/],
     ['RAFTDB_POSTGRES_PASSWORD=hunter2#1', /FILE:3 has an ambiguous #/],

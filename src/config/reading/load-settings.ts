@@ -88,7 +88,10 @@ function checkTogether(
     const sources = [...files.given]
       .filter(([name, entry]) => given.get(name) === entry && flags.has(flagOf(name)))
       .map(([, { source }]) => source);
-    throw sources.length === 0 ? error : new SettingsError(`${error.message} (see ${sources.join(', ')})`);
+    // A misspelt name can be why a setting is missing.
+    const misspelt = files.notes.map(({ text }) => text).filter((text) => text.includes('did you mean'));
+    const hints = [...sources.map((source) => `see ${source}`), ...misspelt];
+    throw hints.length === 0 ? error : new SettingsError(`${error.message} (${hints.join('; ')})`);
   }
 }
 
