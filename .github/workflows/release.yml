@@ -45,6 +45,7 @@ jobs:
           mkdir packed
           npm pack --ignore-scripts --pack-destination packed --include-workspace-root --workspace raftdb-client --workspace raftctl
           cp dist/bundled.cdx.json packed
+          cp dist/ui/bundled.cdx.json packed/console.cdx.json
           mkdir installed
           cd installed
           npm init --yes
