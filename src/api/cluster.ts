@@ -36,8 +36,8 @@ export interface Cluster {
   readonly quota?: QuotaUsage;
   readonly failuresTolerated: number | null;
   readonly members: readonly MemberState[];
-  readonly changes: readonly { readonly detail: string }[];
-  readonly alarms: readonly { readonly code: string; readonly detail: string }[];
+  readonly changes: readonly { readonly id: string | null; readonly detail: string }[];
+  readonly alarms: readonly { readonly code: string; readonly members: readonly string[]; readonly detail: string }[];
 }
 
 /** The members after a change. */

@@ -140,6 +140,7 @@ test.each(['.', '..', 'a/../b', 'plain'])(
     requests = 0;
     const changes = await all(client.history(key, { pageSize: 1 }));
     expect([requests, changes.map(({ value }) => exactJson.stringify(value))]).toEqual([2, texts.toReversed()]);
+    expect(await all(client.history(key, { before: changes[0]?.revision, level: 'stale' }))).toEqual(changes.slice(1));
   },
 );
 
@@ -184,7 +185,7 @@ test('leases are listed with their owners and key counts, also right after a pre
   const listed = async (): Promise<unknown> =>
     (await client.request<LeasePage>('GET', '/lease')).leases.find((each) => each.lease === lease);
   await client.putMany(
-    Array.from({ length: 3000 }, (_, index) => [index === 0 ? 'stays' : `goes/${index}`, 1] as const),
+    Array.from({ length: 3000 }, (_, index) => [index === 0 ? 'stays' : `goes/${index}`, 'x'.repeat(200)] as const),
     { lease },
   );
   expect(await listed()).toMatchObject({ token: 'root', keyCount: 3000 });

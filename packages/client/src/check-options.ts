@@ -23,6 +23,7 @@ const anything: Check = [() => true, ''];
 const checks = {
   after: text,
   attemptMs: positive,
+  before: revision,
   delimiter: [(value) => isText(value) && value !== '', "a non-empty string, such as '/'"],
   endpoints: texts,
   idempotencyKey: text,

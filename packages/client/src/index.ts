@@ -1,6 +1,6 @@
 export { RaftdbClient } from './client.js';
 export type { Backup, ClientOptions, RetryOptions } from './client.js';
-export type { FolderOptions, ListOptions, ReadOptions } from './reader.js';
+export type { FolderOptions, HistoryOptions, ListOptions, ReadOptions } from './reader.js';
 export type { Folder } from './folders.js';
 export { exactJson, rawJson } from './exact-json.js';
 export type { RawJson } from './exact-json.js';

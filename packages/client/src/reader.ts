@@ -42,6 +42,11 @@ export interface FolderOptions extends ListOptions {
   readonly delimiter?: string | undefined;
 }
 
+export interface HistoryOptions extends CallOptions, Pick<ListOptions, 'pageSize' | 'level'> {
+  /** Only changes before this revision. */
+  readonly before?: number | undefined;
+}
+
 const readNames = ['level', 'minRevision', 'revision', ...callNames] as const;
 const listNames = [...readNames, 'after', 'pageSize', 'keysOnly'] as const;
 
@@ -112,14 +117,11 @@ export class Reader extends Writer {
   }
 
   /** The latest changes of a key, newest first. */
-  async *history<Value = unknown>(
-    key: string,
-    options: CallOptions & Pick<ListOptions, 'pageSize'> = {},
-  ): AsyncGenerator<PastChange<Value>, void> {
-    checkOptions('history', options, ['pageSize', ...callNames]);
-    let before: number | undefined;
+  async *history<Value = unknown>(key: string, options: HistoryOptions = {}): AsyncGenerator<PastChange<Value>, void> {
+    checkOptions('history', options, ['before', 'pageSize', 'level', ...callNames]);
+    let { before } = options;
     for (;;) {
-      const query = queryOf({ history: true, before, limit: options.pageSize });
+      const query = readQuery(options, { history: true, before, limit: options.pageSize });
       const read = (path = pathOf(key) + query): Promise<History<Value>> => this.read(path, options);
       const page = await (isDots(key) ? withFallback(read(`/key/${query}&key=${key}`), read) : read());
       yield* page.changes;
