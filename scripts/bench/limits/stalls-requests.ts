@@ -22,7 +22,9 @@ export const stallCases: Readonly<Record<string, StallCase>> = {
   },
   count: single(() => get('/key?prefix=k/&countOnly=true')),
   'count at a past revision': inThePast('countOnly=true'),
+  '8 such counts at once': atOnce(inThePast('countOnly=true')),
   'page at a past revision': inThePast('limit=10000'),
+  '8 such pages at once': atOnce(inThePast('limit=10000')),
   '1,024 conditions on 1 MB': async (send) => {
     await send({ method: 'PUT', path: '/key/big', body: `[${' '.repeat(500_000)}"${'x'.repeat(500_000)}"]` });
     const conditions = times(1024, (number) => ({ key: 'big', is: '!=', value: [`x${number}`] }));
@@ -46,10 +48,8 @@ export const stallCases: Readonly<Record<string, StallCase>> = {
       }
     };
   },
-  'widest POST, scattered keys': single((keys) => {
-    const count = Math.min(keys, Math.floor((BODY_BYTES - 1) / `"k/${keys.toString(36)}+":1,`.length));
-    return post('/key', Object.fromEntries(times(count, (number) => [`k/${scattered(number, keys)}+`, 1])));
-  }),
+  'widest POST, scattered keys': single(widestPost),
+  '8 such POSTs at once': atOnce(single(widestPost)),
   'delete all keys by prefix, then 127 lists': single(() => {
     const lists = times(127, () => ({ op: 'list', prefix: 'k/' }));
     return post('/txn', { then: [{ op: 'deletePrefix', prefix: 'k/' }, ...lists] });
@@ -65,6 +65,18 @@ function single(requestOf: (keys: number) => BenchRequest): StallCase {
     const request = requestOf(keys);
     return Promise.resolve(() => send(request));
   };
+}
+
+function atOnce(prepare: StallCase): StallCase {
+  return async (send, keys) => {
+    const work = await prepare(send, keys);
+    return () => Promise.all(times(8, work));
+  };
+}
+
+function widestPost(keys: number): BenchRequest {
+  const count = Math.min(keys, Math.floor((BODY_BYTES - 1) / `"k/${keys.toString(36)}+":1,`.length));
+  return post('/key', Object.fromEntries(times(count, (number) => [`k/${scattered(number, keys)}+`, 1])));
 }
 
 function inThePast(query: string): StallCase {

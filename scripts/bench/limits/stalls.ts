@@ -14,6 +14,12 @@ const BOUNDS_MS = [500, 50];
 const CASE_TIMEOUT_MS = 900_000;
 /** A node measures lag from one tick of a timer to the next, so a stall needs a tick on either side. */
 const LAG_TICKS_MS = 50;
+/** So that no case is refused. The history has its largest default. */
+const FLAGS = [
+  `--store-bytes-max=${2 ** 40}`,
+  `--history-bytes-max=${64 * 2 ** 20}`,
+  `--proposals-pending-bytes-max=${32 * 2 ** 20}`,
+];
 
 interface Stall {
   /** The longest lag of the event loop. It includes 10 ms of a timer, and time that other processes took. */
@@ -28,8 +34,7 @@ export async function stalls({ keys, scales }: { keys: number; scales: string })
   const goals: Goal[] = [];
   for (const count of readNames(scales, ['1', '10']).map((scale) => Number(scale) * keys)) {
     console.log(`stalls with ${count} keys ...`);
-    const flags = ['--store-bytes-max', String(2 ** 40), '--history-bytes-max', String(64 * 2 ** 20)];
-    const found = await withRaftdb({ nodeCount: 1, flags }, (cluster) => measureCases(cluster, count));
+    const found = await withRaftdb({ nodeCount: 1, flags: FLAGS }, (cluster) => measureCases(cluster, count));
     const longestMs = Math.max(...Object.values(found).map(({ lagMs }) => lagMs));
     tables[`stalls, ${count} keys`] = found;
     goals.push(...BOUNDS_MS.map((ms) => atMost(1, `longest stall, ${count} keys: ${ms} ms`, longestMs / ms)));

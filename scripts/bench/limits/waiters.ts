@@ -15,6 +15,7 @@ import type { RaftdbCluster } from '../systems/raftdb.js';
 const BOUNDS = [0.8, 0.95];
 /** Fewer than the clients that write: a busy node refuses a larger burst as overload. */
 const ARRIVING_AT_ONCE = 50;
+const RETRY_MS = 1000;
 const SETTLE_TIMEOUT_MS = 60_000;
 
 const workload = workloadNamed('PUT, 64 clients');
@@ -52,11 +53,21 @@ async function putBeside(cluster: RaftdbCluster, count: number, seconds: number)
   const request = Buffer.from(rawRequest(new URL(url).host, acquire));
   const clients: Client[] = [];
   const ended: string[] = [];
+  const ask = (client: Client): void => {
+    client.send(request, ({ status, text }) => {
+      if (status === 503) {
+        // The waiters of the previous block are still leaving.
+        setTimeout(ask, RETRY_MS, client);
+      } else {
+        ended.push(text || 'its connection closed; check ulimit -n');
+      }
+    });
+  };
   try {
     await untilWaiting(url, 0, ended);
     while (clients.length < count) {
       for (const client of await openClients(url, Math.min(ARRIVING_AT_ONCE, count - clients.length))) {
-        client.send(request, ({ text }) => ended.push(text || 'its connection closed; check ulimit -n'));
+        ask(client);
         clients.push(client);
       }
       await untilWaiting(url, clients.length, ended);

@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
 import { Problem } from '../../services/call/problem.js';
+import type { TimeSlices } from '../../services/call/time-slices.js';
 import { PROVEN_BYTES, ranks, SMALL_BODY_BYTES } from '../answers/flow/byte-budget.js';
 import type { ByteBudget, Transfer, Waiter } from '../answers/flow/byte-budget.js';
 
@@ -25,6 +26,8 @@ export interface BodyLimits {
   readonly budget: ByteBudget;
   /** Oldest first. */
   readonly waiting: Set<ArrivingBody>;
+  /** Complete bodies that wait to be parsed. */
+  readonly parsing: TimeSlices;
   readonly timeoutMs: number;
   readonly lateProblem: Problem;
 }
@@ -75,6 +78,8 @@ export class ArrivingBody implements Transfer, Waiter {
   /** Frees the room. Call it when the response is over. */
   release(): void {
     this.stopReading();
+    this.limits.parsing.cancel(this.deliver);
+    this.pieces = [];
     this.hold(0);
   }
 
@@ -97,10 +102,22 @@ export class ArrivingBody implements Transfer, Waiter {
   };
 
   private readonly complete = (): void => {
-    const body = new Readable();
-    [...this.pieces, null].forEach((piece) => body.push(piece));
+    const { budget, parsing } = this.limits;
     this.stopReading();
-    this.hold(this.movedBytes > SMALL_BODY_BYTES ? this.movedBytes : 0);
+    if (this.movedBytes <= SMALL_BODY_BYTES) {
+      this.deliver();
+    } else if (this.blockedBytes === 0 && budget.isFull && parsing.queuedCount >= WAITING_BODIES_MIN) {
+      // It came in one piece, without asking for room.
+      this.refuse(noRoom);
+    } else {
+      this.hold(this.movedBytes);
+      parsing.run(this.deliver);
+    }
+  };
+
+  private readonly deliver = (): void => {
+    const body = new Readable();
+    [...this.pieces.splice(0), null].forEach((piece) => body.push(piece));
     this.order.onComplete(body);
   };
 
@@ -129,7 +146,6 @@ export class ArrivingBody implements Transfer, Waiter {
     const { budget, waiting } = this.limits;
     clearTimeout(this.timer);
     this.request.off('data', this.take).off('end', this.complete);
-    this.pieces = [];
     budget.transfers.delete(this);
     if (waiting.delete(this)) {
       budget.dequeue(this);

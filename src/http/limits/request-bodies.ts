@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { Problem } from '../../services/call/problem.js';
+import { TimeSlices } from '../../services/call/time-slices.js';
 import { SMALL_BODY_BYTES } from '../answers/flow/byte-budget.js';
 import { problemAnswer } from '../answers/problem-answer.js';
 import type { AnswerSender } from '../answers/send-answer.js';
@@ -18,7 +19,7 @@ export function guardBodies(
   { budget, timeoutMs }: Pick<BodyLimits, 'budget' | 'timeoutMs'>,
 ): void {
   const lateProblem = new Problem('REQUEST_TIMEOUT', `Send the whole body within ${timeoutMs} ms.`);
-  const limits: BodyLimits = { budget, timeoutMs, lateProblem, waiting: new Set() };
+  const limits: BodyLimits = { budget, timeoutMs, lateProblem, waiting: new Set(), parsing: new TimeSlices() };
   instance.addHook('onRoute', (route) => {
     if ([route.method].flat().every((method) => METHODS_WITHOUT_BODY.includes(method))) {
       return;

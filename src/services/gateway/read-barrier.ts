@@ -1,11 +1,12 @@
 import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
 import { Injectable } from '@nestjs/common';
-import { ReadTimeoutError, StartingError } from '../../consensus/callers/consensus.errors.js';
+import { OverloadedError, ReadTimeoutError, StartingError } from '../../consensus/callers/consensus.errors.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { ReadLevel } from '../../consensus/raft.service.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 import { Deadline } from '../call/call.js';
 import type { Call } from '../call/call.js';
+import { TimeSlices } from '../call/time-slices.js';
 import { upgradePending } from './refusals.js';
 
 /** How current the state must be for a read. */
@@ -27,6 +28,7 @@ const pollingIntervalMs = 20;
 export class ReadBarrier {
   /** Shared by all reads that wait for a busy store. */
   private settling: Promise<void> | null = null;
+  private readonly scans = new TimeSlices();
 
   constructor(
     private readonly raft: RaftService,
@@ -52,6 +54,26 @@ export class ReadBarrier {
       }
     }
     timeline?.enter('handle');
+  }
+
+  /** As {@link wait}, followed by a read whose cost grows with the data. Such reads share the event loop in slices. */
+  async scan<T>(call: Call, freshness: Freshness, featureLevel: number, read: () => T): Promise<T> {
+    await this.wait(call, freshness, featureLevel);
+    const revision = this.store.revision();
+    let hasQueued = false;
+    const attempt = async (): Promise<T> => {
+      if (hasQueued && call.deadline.timeoutMs <= 1) {
+        throw new OverloadedError('too many large reads are pending on this node');
+      }
+      const isReadable = !this.store.isBusy && this.store.revision() >= revision;
+      return isReadable ? read() : this.scan(call, freshness, featureLevel, read);
+    };
+    return new Promise((resolve) => {
+      this.scans.run(() => {
+        resolve(attempt());
+      });
+      hasQueued = true;
+    });
   }
 
   /** Resolves when the store can be read without stalling the node, see `KeyValueStore.isBusy`. */

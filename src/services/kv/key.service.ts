@@ -78,45 +78,48 @@ export class KeyService {
   ) {}
 
   async get<T>(call: Call, key: string, at: ReadAt, render: Render<StoredValue | undefined, T>): Promise<T> {
-    await this.waitFor(call, at);
+    await this.barrier.wait(call, at.freshness, levelOf(at));
     const view = this.view(call, { access: 'read', key }, at);
     return render(at.revision === null ? this.store.get(key) : this.store.past.get(key, at.revision), view);
   }
 
-  async list<T>(
+  list<T>(
     call: Call,
     { delimiter = '', ...range }: Omit<RangeRequest, 'bytesMax'> & { readonly delimiter?: string },
     at: ReadAt,
     render: Render<RangeResult | FolderResult, T>,
   ): Promise<T> {
-    await this.waitFor(call, at);
-    const view = this.view(call, { access: 'read', prefix: range.prefix }, at);
-    const page = { ...range, bytesMax: pageBytesMax };
-    if (delimiter !== '') {
-      return render(this.store.past.folder({ ...page, delimiter }, view.revision), view);
-    }
-    return render(at.revision === null ? this.store.range(page) : this.store.past.range(page, at.revision), view);
+    return this.barrier.scan(call, at.freshness, levelOf(at), () => {
+      const view = this.view(call, { access: 'read', prefix: range.prefix }, at);
+      const page = { ...range, bytesMax: pageBytesMax };
+      if (delimiter !== '') {
+        return render(this.store.past.folder({ ...page, delimiter }, view.revision), view);
+      }
+      return render(at.revision === null ? this.store.range(page) : this.store.past.range(page, at.revision), view);
+    });
   }
 
-  async count(call: Call, prefix: string, at: ReadAt): Promise<Count> {
-    await this.waitFor(call, at);
-    const { revision } = this.view(call, { access: 'read', prefix }, at);
-    return {
-      count: at.revision === null ? this.store.count(prefix) : this.store.past.count(prefix, revision),
-      revision,
-    };
+  count(call: Call, prefix: string, at: ReadAt): Promise<Count> {
+    return this.barrier.scan(call, at.freshness, levelOf(at), () => {
+      const { revision } = this.view(call, { access: 'read', prefix }, at);
+      return {
+        count: at.revision === null ? this.store.count(prefix) : this.store.past.count(prefix, revision),
+        revision,
+      };
+    });
   }
 
   /** The changes of one key before a revision, newest first. */
-  async history<T>(
+  history<T>(
     call: Call,
     { key, before, limit }: { readonly key: string; readonly before: number | null; readonly limit: number },
     freshness: Freshness,
     render: Render<KeyChanges, T>,
   ): Promise<T> {
-    await this.barrier.wait(call, freshness, historyLevel);
-    const view = this.view(call, { access: 'read', key }, { revision: null });
-    return render(this.store.past.changes(key, { before, limit, bytesMax: pageBytesMax }), view);
+    return this.barrier.scan(call, freshness, historyLevel, () => {
+      const view = this.view(call, { access: 'read', key }, { revision: null });
+      return render(this.store.past.changes(key, { before, limit, bytesMax: pageBytesMax }), view);
+    });
   }
 
   /** Writes all entries in one step. */
@@ -139,10 +142,6 @@ export class KeyService {
   /** Deletes all keys that begin with a prefix, in one step. */
   deletePrefix(call: Call, prefix: string, options: WriteOptions): Promise<WriteResult> {
     return this.propose(call, { kind: 'deletePrefix', prefix }, options);
-  }
-
-  private waitFor(call: Call, { freshness, revision }: ReadAt): Promise<void> {
-    return this.barrier.wait(call, freshness, revision === null ? 0 : historyLevel);
   }
 
   /** Call it in the turn in which the store is read. @throws Problem UNAUTHENTICATED, FORBIDDEN, REVISION_GONE. */
@@ -198,4 +197,9 @@ export class KeyService {
   private propose(call: Call, command: WriteCommand, { idempotency, fence }: WriteOptions): Promise<WriteResult> {
     return this.gateway.propose(call, { command, idempotency, fence }, handlers);
   }
+}
+
+/** The feature level that a read needs. */
+function levelOf({ revision }: ReadAt): number {
+  return revision === null ? 0 : historyLevel;
 }

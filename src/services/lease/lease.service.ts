@@ -58,38 +58,40 @@ export class LeaseService {
     );
   }
 
-  async get(call: Call, id: LeaseId, freshness: Freshness): Promise<LeaseDetails> {
-    await this.barrier.wait(call, freshness, leaseLevel);
-    const found = this.store.lease(id);
-    const keys = (found?.keys ?? []).map((key) => ({ access: 'read', key }) as const);
-    this.access.require(call, [{ lease: id }, ...keys]);
-    if (found === undefined) {
-      throw leaseNotFound();
-    }
-    return { ...this.shown(found), keys: found.keys };
+  get(call: Call, id: LeaseId, freshness: Freshness): Promise<LeaseDetails> {
+    return this.barrier.scan(call, freshness, leaseLevel, () => {
+      const found = this.store.lease(id);
+      const keys = (found?.keys ?? []).map((key) => ({ access: 'read', key }) as const);
+      this.access.require(call, [{ lease: id }, ...keys]);
+      if (found === undefined) {
+        throw leaseNotFound();
+      }
+      return { ...this.shown(found), keys: found.keys };
+    });
   }
 
   /** @param after - The last lease of the previous page; null: the first page. */
-  async list(call: Call, after: LeaseId | null, freshness: Freshness, limit = LEASES_PER_PAGE_MAX): Promise<LeasePage> {
-    await this.barrier.wait(call, freshness, leaseLevel);
-    this.access.require(call, [{ access: 'admin' }]);
-    const leases: StoredLease[] = [];
-    for (const lease of this.store.leases(after ?? 0)) {
-      if (leases.length > limit) {
-        break;
+  list(call: Call, after: LeaseId | null, freshness: Freshness, limit = LEASES_PER_PAGE_MAX): Promise<LeasePage> {
+    return this.barrier.scan(call, freshness, leaseLevel, () => {
+      this.access.require(call, [{ access: 'admin' }]);
+      const leases: StoredLease[] = [];
+      for (const lease of this.store.leases(after ?? 0)) {
+        if (leases.length > limit) {
+          break;
+        }
+        leases.push(lease);
       }
-      leases.push(lease);
-    }
-    const page = leases.slice(0, limit);
-    const last = leases.length > limit ? page.at(-1) : undefined;
-    return {
-      leases: page.map((lease) => ({
-        ...this.shown(lease),
-        keyCount: this.store.leaseKeyCount(lease.id),
-        token: lease.owner === '' ? null : lease.owner,
-      })),
-      next: last === undefined ? null : leaseText(last.id),
-    };
+      const page = leases.slice(0, limit);
+      const last = leases.length > limit ? page.at(-1) : undefined;
+      return {
+        leases: page.map((lease) => ({
+          ...this.shown(lease),
+          keyCount: this.store.leaseKeyCount(lease.id),
+          token: lease.owner === '' ? null : lease.owner,
+        })),
+        next: last === undefined ? null : leaseText(last.id),
+      };
+    });
   }
 
   private keepalivesOf(client: Client | null): Keepalives {

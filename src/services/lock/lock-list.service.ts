@@ -20,26 +20,27 @@ export class LockListService {
   ) {}
 
   /** @param render - The values are JSON texts in views, which the next write invalidates. */
-  async list<T>(
+  list<T>(
     call: Call,
     { prefix, after, limit }: RangeRequest,
     freshness: Freshness,
     render: (page: LockPage<Uint8Array>) => T,
   ): Promise<T> {
-    await this.barrier.wait(call, freshness, leaseLevel);
-    this.access.require(call, [{ access: 'read', prefix }]);
-    const locks: LockStatus<Uint8Array>[] = [];
-    let next: string | null = null;
-    let bytes = 0;
-    for (const lock of this.store.locks({ prefix, after: after ?? '' })) {
-      if (locks.length >= limit || bytes >= pageBytesMax) {
-        next = locks.at(-1)?.name ?? null;
-        break;
+    return this.barrier.scan(call, freshness, leaseLevel, () => {
+      this.access.require(call, [{ access: 'read', prefix }]);
+      const locks: LockStatus<Uint8Array>[] = [];
+      let next: string | null = null;
+      let bytes = 0;
+      for (const lock of this.store.locks({ prefix, after: after ?? '' })) {
+        if (locks.length >= limit || bytes >= pageBytesMax) {
+          next = locks.at(-1)?.name ?? null;
+          break;
+        }
+        bytes += lock.name.length + lock.value.length;
+        locks.push(statusOf(lock, this.store.timeMs));
       }
-      bytes += lock.name.length + lock.value.length;
-      locks.push(statusOf(lock, this.store.timeMs));
-    }
-    return render({ locks, next, revision: this.store.revision() });
+      return render({ locks, next, revision: this.store.revision() });
+    });
   }
 }
 

@@ -1,0 +1,68 @@
+/** No further step begins in a turn of the event loop after this many milliseconds. */
+const sliceMs = 10;
+const queuedStepsPerTurn = 64;
+
+/** The pause after a slice that overran. It gives other requests the several turns that they need. */
+const rest = { part: 1 / 4, msMax: 50 } as const;
+
+/**
+ * Spreads costly synchronous steps over turns of the event loop, in order of arrival. Steps that are due together would otherwise add up
+ * to one stall, longer than an election timeout.
+ */
+export class TimeSlices {
+  private readonly queue = new Set<() => void>();
+  /** When the current slice began; null between slices. */
+  private startMs: number | null = null;
+
+  get queuedCount(): number {
+    return this.queue.size;
+  }
+
+  /** Runs a step, at once if the current slice has time left. The step must not throw. */
+  run(step: () => void): void {
+    if (this.queue.size === 0 && this.hasTime()) {
+      step();
+    } else {
+      this.queue.add(step);
+    }
+  }
+
+  cancel(step: () => void): void {
+    this.queue.delete(step);
+  }
+
+  /** Begins a slice if there is none. */
+  private hasTime(): boolean {
+    const nowMs = performance.now();
+    if (this.startMs === null) {
+      this.startMs = nowMs;
+      setImmediate(this.endSlice, nowMs);
+    }
+    return nowMs - this.startMs < sliceMs;
+  }
+
+  private readonly endSlice = (startMs: number): void => {
+    const spentMs = performance.now() - startMs;
+    if (spentMs < sliceMs) {
+      this.resume();
+    } else {
+      setTimeout(this.resume, Math.min(spentMs * rest.part, rest.msMax));
+    }
+  };
+
+  private readonly resume = (): void => {
+    this.startMs = null;
+    // One callback for each step, so that the promises which a step settles count toward the slice.
+    for (let left = Math.min(this.queue.size, queuedStepsPerTurn); left > 0; left -= 1) {
+      setImmediate(this.runNext);
+    }
+  };
+
+  private readonly runNext = (): void => {
+    const [step] = this.queue;
+    if (step !== undefined && this.hasTime()) {
+      this.queue.delete(step);
+      step();
+    }
+  };
+}

@@ -1,0 +1,50 @@
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import type { RaftService } from '../../consensus/raft.service.js';
+import type { KeyValueStore } from '../../state-machine/index.js';
+import { Deadline } from '../call/call.js';
+import { linearizable, ReadBarrier } from './read-barrier.js';
+
+/** A barrier whose current slice another scan has spent. */
+async function afterLongScan() {
+  let nowMs = 0;
+  jest.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  const store = { isBusy: false, revision: () => 7, step: () => (store.isBusy = false) };
+  const raft = { level: 5, read: jest.fn(() => Promise.resolve()) };
+  const barrier = new ReadBarrier(raft as unknown as RaftService, store as unknown as KeyValueStore);
+  const call = { client: null, address: '', operation: '', deadline: new Deadline(1000), isGone: () => false };
+  const scan = <T>(read: () => T) => barrier.scan(call, linearizable, 0, read);
+  await scan(() => (nowMs += 20));
+  return { store, raft, call, scan, advance: (ms: number) => (nowMs += ms) };
+}
+
+describe('a scan that waits for its slice', () => {
+  afterEach(() => {
+    jest.restoreAllMocks();
+  });
+
+  it('does not read a store that has become busy', async () => {
+    const { store, scan } = await afterLongScan();
+    setImmediate(() => (store.isBusy = true));
+    expect(await scan(() => store.isBusy)).toBe(false);
+  });
+
+  it('does not read a store that has dropped its data', async () => {
+    const { store, raft, scan } = await afterLongScan();
+    setImmediate(() => {
+      store.revision = () => 0;
+      raft.read.mockRejectedValue(new Error('starting'));
+    });
+    await expect(scan(() => 'empty')).rejects.toThrow('starting');
+  });
+
+  it('is refused after its deadline', async () => {
+    const { scan, advance } = await afterLongScan();
+    setImmediate(advance, 1000);
+    await expect(scan(() => 'page')).rejects.toMatchObject({ code: 'OVERLOADED' });
+  });
+
+  it('passes on the error of its read', async () => {
+    const { scan } = await afterLongScan();
+    await expect(scan(() => decodeURIComponent('%'))).rejects.toThrow('URI malformed');
+  });
+});
