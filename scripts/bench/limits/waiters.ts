@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { placeKeptMs } from '../../../src/state-machine/index.js';
 import { readNames } from '../command.js';
 import type { Findings } from '../command.js';
 import { atLeast } from '../figures.js';
@@ -64,7 +65,6 @@ async function putBeside(cluster: RaftdbCluster, count: number, seconds: number)
     });
   };
   try {
-    await untilWaiting(url, 0, ended);
     while (clients.length < count) {
       for (const client of await openClients(url, Math.min(ARRIVING_AT_ONCE, count - clients.length))) {
         ask(client);
@@ -72,8 +72,6 @@ async function putBeside(cluster: RaftdbCluster, count: number, seconds: number)
       }
       await untilWaiting(url, clients.length, ended);
     }
-    // Not measured: the waiters of the previous block may still be leaving.
-    await runBlock(cluster, workload, 1);
     const block = await runBlock(cluster, workload, seconds);
     await untilWaiting(url, count, ended);
     return block;
@@ -81,6 +79,9 @@ async function putBeside(cluster: RaftdbCluster, count: number, seconds: number)
     for (const client of clients) {
       client.close();
     }
+    await untilWaiting(url, 0, []);
+    // Each waiter leaves by a write. Those that exceed the limit of pending writes are repeated until their places expire.
+    await sleep(count === 0 ? 0 : placeKeptMs + 1000);
   }
 }
 
