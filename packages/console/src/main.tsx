@@ -1,3 +1,10 @@
 import { render } from 'preact';
+import 'uplot/dist/uPlot.min.css';
+import { App } from './shell/app.js';
+import './styles/theme.css';
+import './styles/layout.css';
+import './styles/controls.css';
+import './styles/cluster.css';
+import './styles/keys.css';
 
-render(<h1>raftdb</h1>, document.body);
+render(<App />, document.body);

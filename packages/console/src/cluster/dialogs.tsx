@@ -1,0 +1,88 @@
+import type { VNode } from 'preact';
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import type { Cluster } from 'raftdb-client';
+import { formatBytes } from '../lib/format.js';
+import { useSession } from '../session/session.js';
+import { Dialog } from '../ui/dialog.js';
+import type { Closable } from '../ui/dialog.js';
+import { Select } from '../ui/fields.js';
+import { Notice } from '../ui/notice.js';
+
+type ClusterDialogProps = Closable & { readonly cluster: Cluster };
+
+export function successorsOf({ members }: Cluster): string[] {
+  return members.filter(({ role, healthy }) => role === 'follower' && healthy).map(({ id }) => id);
+}
+
+export function TransferDialog({ cluster, onClose }: ClusterDialogProps): VNode {
+  const { client } = useSession();
+  const [successors] = useState(successorsOf(cluster));
+  const [id, setId] = useState(successors[0] ?? '');
+  const run = async (): Promise<void> => {
+    await client.request('POST', '/cluster/leader', { body: { id } });
+    onClose();
+  };
+  return (
+    <Dialog title="Transfer leadership" submit={{ label: 'Transfer', run }} onClose={onClose}>
+      <p>Writes wait during the transfer, and none is lost.</p>
+      <Select label="New leader" value={id} options={successors.map((each) => [each, each])} onValue={setId} />
+    </Dialog>
+  );
+}
+
+export function BackupDialog({ cluster, onClose }: ClusterDialogProps): VNode {
+  const { client } = useSession();
+  const [receivedBytes, setReceivedBytes] = useState(0);
+  const closing = useMemo(() => new AbortController(), []);
+  useEffect(
+    () => () => {
+      closing.abort();
+    },
+    [],
+  );
+  const level = cluster.leaderId === null ? 'stale' : 'consistent';
+  const run = async (): Promise<void> => {
+    const { revision, bytes } = await client.backup({ level, signal: closing.signal });
+    saveFile(await collect(bytes, setReceivedBytes), `raftdb-${revision}.backup`);
+    onClose();
+  };
+  return (
+    <Dialog title="Download a backup" submit={{ label: 'Download', isCancellable: true, run }} onClose={onClose}>
+      <p>
+        The file holds all keys at one revision, unencrypted, and no tokens. Restore it with{' '}
+        <code>raftctl restore</code>.
+      </p>
+      {level === 'stale' && (
+        <Notice tone="warning" title="There is no leader">
+          The backup holds what {cluster.nodeId} has, which may lack the latest writes.
+        </Notice>
+      )}
+      {receivedBytes > 0 && <p class="muted">{formatBytes(receivedBytes)} received</p>}
+    </Dialog>
+  );
+}
+
+/** Collects into blobs, which the browser can move to disk. */
+async function collect(pieces: AsyncIterable<Uint8Array>, onProgress: (bytes: number) => void): Promise<Blob> {
+  const parts: Blob[] = [];
+  let bytes = 0;
+  try {
+    for await (const piece of pieces) {
+      parts.push(new Blob([piece as Uint8Array<ArrayBuffer>]));
+      bytes += piece.length;
+      onProgress(bytes);
+    }
+  } catch (cause) {
+    throw new Error('The download was interrupted, so no file was saved. Try again.', { cause });
+  }
+  return new Blob(parts, { type: 'application/octet-stream' });
+}
+
+function saveFile(content: Blob, name: string): void {
+  const href = URL.createObjectURL(content);
+  Object.assign(document.createElement('a'), { href, download: name }).click();
+  // No event says when the browser has opened the blob.
+  setTimeout(() => {
+    URL.revokeObjectURL(href);
+  }, 60_000);
+}

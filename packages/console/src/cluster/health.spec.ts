@@ -1,0 +1,53 @@
+import { expect, it } from '@jest/globals';
+import { RaftdbError } from 'raftdb-client';
+import type { Cluster, MemberState } from 'raftdb-client';
+import { healthOf } from './health.js';
+
+function members(...states: Partial<MemberState>[]): MemberState[] {
+  const common = {
+    httpAddr: '',
+    raftAddr: '',
+    voter: true,
+    role: 'follower',
+    lagEntries: 0,
+    lastContactMs: 0,
+    healthy: true,
+  } as const;
+  return states.map((state, index) => ({ ...common, id: `n${index}`, ...state }));
+}
+
+const data: Cluster = {
+  clusterId: 'c',
+  nodeId: 'n0',
+  leaderId: 'n0',
+  term: 1,
+  level: 5,
+  levelHeldBackBy: [],
+  revision: 0,
+  failuresTolerated: 1,
+  members: members({}, {}, {}),
+  changes: [],
+  alarms: [],
+};
+const down = { healthy: false };
+
+it.each<[string, Partial<Cluster>]>([
+  ['Healthy', {}],
+  ['Degraded', { members: members({}, {}, down) }],
+  ['Degraded', { members: members({}, {}, { lagEntries: 10_001 }) }],
+  ['Quorum lost', { members: members({}, down, down, { voter: false }) }],
+  ['No leader', { leaderId: null }],
+  ['Leader silent', { failuresTolerated: null }],
+  ['Not a member', { nodeId: 'removed' }],
+  ['Data diverged', { alarms: [{ code: 'STATE_DIVERGED', detail: '', members: [] }] }],
+  ['Needs attention', { alarms: [{ code: 'OF_A_LATER_RELEASE', detail: '', members: [] }] }],
+])('says %s (%#)', (title, change) => {
+  expect(healthOf({ data: { ...data, ...change }, isCurrent: true }).title).toBe(title);
+});
+
+it('never calls an old response or a full disk healthy', () => {
+  const error = new RaftdbError('', { code: 'UNREACHABLE', status: null });
+  expect(healthOf({ data, isCurrent: false }).title).toBe('Checking');
+  expect(healthOf({ data, isCurrent: false, error }).title).toBe('No connection');
+  expect(healthOf({ data, isCurrent: true }, { usedBytes: 1, freeBytes: 0, isFull: true }).title).toBe('Disk full');
+});

@@ -1,0 +1,47 @@
+import { useMemo } from 'preact/hooks';
+import type { Cluster, NodeStatus } from 'raftdb-client';
+import { useSession } from '../session/session.js';
+import { usePoll } from '../session/use-poll.js';
+import type { Poll } from '../session/use-poll.js';
+import { healthOf } from './health.js';
+import type { Health } from './health.js';
+import { parseScrape } from './scrape.js';
+import { extend } from './timeline.js';
+import type { Timeline } from './timeline.js';
+
+/** The data of the polls are null unless the token is an admin's. */
+export interface Monitor {
+  readonly health: Health;
+  readonly cluster: Poll<Cluster | null>;
+  readonly status: Poll<NodeStatus | null>;
+  readonly timeline: Poll<Timeline | null>;
+}
+
+/** A node that is silent for so long is no longer shown as healthy. */
+const silenceMsMax = 2500;
+
+/** Follows the cluster in every view, so that the plots reach back to the opening of the page. */
+export function useMonitor(isInView: boolean): Monitor {
+  const { client, permissions } = useSession();
+  const { isAdmin } = permissions;
+  // Behind a load balancer the node can change, and the counters of two nodes cannot be subtracted.
+  const timelines = useMemo(() => new Map<string, Timeline>(), []);
+
+  const loadCluster = (signal: AbortSignal): Promise<Cluster | null> => {
+    const options = { signal, timeoutMs: silenceMsMax };
+    return isAdmin ? client.request<Cluster>('GET', '/cluster', options) : client.ready(options).then(() => null);
+  };
+  const loadTimeline = async (signal: AbortSignal): Promise<Timeline> => {
+    const scrape = parseScrape(await client.metrics({ signal }));
+    const extended = extend(timelines.get(scrape.node), scrape, Date.now());
+    timelines.set(scrape.node, extended);
+    return extended;
+  };
+  const loadStatus = (signal: AbortSignal): Promise<NodeStatus> => client.request('GET', '/status', { signal });
+  const nothing = (): Promise<null> => Promise.resolve(null);
+
+  const cluster = usePoll(loadCluster, [isAdmin], 1000);
+  const timeline = usePoll<Timeline | null>(isAdmin ? loadTimeline : nothing, [isAdmin], isInView ? 2000 : 10_000);
+  const status = usePoll<NodeStatus | null>(isAdmin ? loadStatus : nothing, [isAdmin], isInView ? 4000 : 10_000);
+  return { health: healthOf(cluster, status.data?.storage), cluster, status, timeline };
+}

@@ -1,0 +1,175 @@
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import { formatCount, formatTime } from '../../lib/format.js';
+import { useSession } from '../../session/session.js';
+import { usePoll } from '../../session/use-poll.js';
+import { Dialog, DialogButton } from '../../ui/dialog.js';
+import type { Closable } from '../../ui/dialog.js';
+import { Icon } from '../../ui/icon.js';
+import { Empty, Loaded } from '../../ui/notice.js';
+import { Pager, usePages } from '../../ui/table.js';
+import { saveKey } from '../stored-key.js';
+import type { KeyProps } from '../stored-key.js';
+import { DiffView } from './diff-view.js';
+import type { Side } from './diff-view.js';
+import { readVersions } from './versions.js';
+import type { Version, Versions } from './versions.js';
+
+/** The list holds still while it is read: newer changes are offered, not inserted. */
+export function History({ name, stored, onWritten }: KeyProps): VNode {
+  const { client } = useSession();
+  const pages = usePages<number>();
+  const poll = usePoll((signal) => readVersions(client, name, { before: pages.cursor, signal }), [pages.cursor], null);
+  const showLatest = async (): Promise<void> => {
+    pages.setTrail([]);
+    await onWritten();
+    await poll.refresh();
+  };
+  const last = poll.data?.versions.at(-1);
+  return (
+    <>
+      <Loaded poll={poll}>
+        {(page) => (
+          <>
+            {pages.cursor === undefined && isBehind(page, stored) && (
+              <button onClick={() => void showLatest()}>Show newer changes</button>
+            )}
+            <Changes page={page} name={name} stored={stored} onWritten={showLatest} />
+          </>
+        )}
+      </Loaded>
+      <Pager pages={pages} next={last && poll.data?.older ? last.revision : null} />
+    </>
+  );
+}
+
+function isBehind({ versions: [newest] }: Versions, stored: KeyProps['stored']): boolean {
+  return stored === null ? newest?.type === 'put' : stored.modRevision > (newest?.revision ?? 0);
+}
+
+function Changes({ page: { versions, older }, ...key }: KeyProps & { readonly page: Versions }): VNode {
+  if (versions.length === 0) {
+    return (
+      <Empty icon="leases" title="No changes are retained">
+        The key was never written, or its history has been compacted.
+      </Empty>
+    );
+  }
+  return (
+    <>
+      <ol class="history" aria-label="Changes">
+        {versions.map((version, index) => (
+          <Change
+            key={version.revision}
+            {...key}
+            version={version}
+            previous={versions[index + 1] ?? older}
+            isFirst={index === 0}
+          />
+        ))}
+      </ol>
+      {older === undefined && versions.at(-1)?.version !== 1 && (
+        <p class="muted">Earlier changes have been compacted.</p>
+      )}
+    </>
+  );
+}
+
+type VersionProps = KeyProps & { readonly version: Version };
+
+function Change({
+  previous,
+  isFirst,
+  ...props
+}: VersionProps & { readonly previous: Version | undefined; readonly isFirst: boolean }): VNode {
+  const { name, stored, version } = props;
+  const { permissions } = useSession();
+  const [isOpen, setOpen] = useState(isFirst);
+  const isCurrent = version.revision === stored?.modRevision;
+  const origin = { title: version.version === 1 ? 'Did not exist' : 'Compacted', text: '' };
+  return (
+    <li>
+      <div class="row">
+        <button
+          class="link"
+          aria-expanded={isOpen}
+          onClick={() => {
+            setOpen(!isOpen);
+          }}
+        >
+          <Icon name={isOpen ? 'down' : 'right'} />
+          Revision {formatCount(version.revision)}
+        </button>
+        <Authorship version={version} />
+        {isCurrent && <span class="badge good">current</span>}
+        {!isCurrent && version.type === 'put' && permissions.canWrite(name) && (
+          <DialogButton class="link" dialog={(close) => <RollbackDialog {...props} onClose={close} />}>
+            Roll back<span class="visually-hidden"> to revision {version.revision}</span>
+          </DialogButton>
+        )}
+      </div>
+      {isOpen && <DiffView before={previous ? sideOf(previous) : origin} after={sideOf(version)} />}
+    </li>
+  );
+}
+
+const deletions = { deleted: 'Deleted', expired: 'Expired', revoked: 'Lease revoked' } as const;
+
+function Authorship({
+  version: { type, reason = 'deleted', version, token, time },
+}: {
+  readonly version: Version;
+}): VNode {
+  const write = version === 1 ? 'Created' : 'Updated';
+  return (
+    <span class="grow">
+      {type === 'put' ? write : deletions[reason]}
+      {token !== null && (
+        <>
+          {' '}
+          by <strong>{token}</strong>
+        </>
+      )}
+      {time !== null && (
+        <time class="muted" dateTime={time}>
+          {' '}
+          · {formatTime(time)}
+        </time>
+      )}
+    </span>
+  );
+}
+
+function sideOf({ type, revision, text }: Version): Side {
+  return { title: type === 'put' ? `Revision ${formatCount(revision)}` : 'Deleted', text };
+}
+
+function RollbackDialog({ name, stored, version, onWritten, onClose }: VersionProps & Closable): VNode {
+  const { client } = useSession();
+  const [base, setBase] = useState(stored);
+  const run = async (): Promise<void> => {
+    const result = await saveKey(client, name, { base, text: version.text });
+    if (result.kind === 'conflict') {
+      setBase(result.current);
+      throw new Error('The key has changed in the meantime, so nothing was written. Check the updated comparison.');
+    }
+    onClose();
+    await onWritten();
+  };
+  return (
+    <Dialog
+      title={`Roll back to revision ${formatCount(version.revision)}`}
+      isWide
+      submit={{ label: 'Roll back', run }}
+      onClose={onClose}
+    >
+      <p>
+        This writes the earlier value as a new revision.{' '}
+        {base
+          ? 'The key keeps its current lease or remaining time to live.'
+          : 'The key is created again, and will not expire.'}
+      </p>
+      <DiffView before={{ title: base ? 'Stored now' : 'Deleted', text: base?.text ?? '' }} after={sideOf(version)} />
+    </Dialog>
+  );
+}

@@ -1,0 +1,102 @@
+import type { VNode } from 'preact';
+import { useMemo, useState } from 'preact/hooks';
+import { formatBytes, formatCount, formatDuration } from '../lib/format.js';
+import { hrefOf } from '../lib/route.js';
+import { LeaseButton } from '../locks/lease-dialog.js';
+import { useSession } from '../session/session.js';
+import { usePoll } from '../session/use-poll.js';
+import { Dialog, DialogButton } from '../ui/dialog.js';
+import type { Closable } from '../ui/dialog.js';
+import { Facts } from '../ui/figures.js';
+import { Loaded, Notice } from '../ui/notice.js';
+import { UserText } from '../ui/user-text.js';
+import { drafts } from './editor/drafts.js';
+import { Editor } from './editor/editor.js';
+import { History } from './history/history.js';
+import { followKey } from './stored-key.js';
+import type { KeyProps, StoredKey } from './stored-key.js';
+
+export function KeyPanel({ name, showsHistory }: { readonly name: string; readonly showsHistory: boolean }): VNode {
+  const { client, permissions } = useSession();
+  const [intervalMs, setIntervalMs] = useState(1000);
+  const load = async (signal: AbortSignal, known: StoredKey | null | undefined): Promise<StoredKey | null> => {
+    const stored = await followKey(client, name, { known: permissions.canList(name) ? known : null, signal });
+    // A large value that keeps changing is costly to send and to lay out.
+    setIntervalMs((stored?.text.length ?? 0) > 64 * 1024 ? 10_000 : 1000);
+    return stored;
+  };
+  const poll = usePoll(load, [], intervalMs);
+  return (
+    <Loaded poll={poll}>
+      {(stored) => {
+        const key = { name, stored, onWritten: poll.refresh };
+        return (
+          <>
+            {stored ? (
+              <KeyFacts stored={stored} />
+            ) : (
+              <Notice tone="neutral" title="This key does not exist">
+                If it was deleted or has expired, its history may still have the value.
+              </Notice>
+            )}
+            <div class="tabs">
+              <nav class="grow" aria-label="Key">
+                <a href={hrefOf('keys', { key: name })} aria-current={!showsHistory}>
+                  Value
+                </a>
+                <a href={hrefOf('keys', { key: name, tab: 'history' })} aria-current={showsHistory}>
+                  History
+                </a>
+              </nav>
+              {stored && permissions.canWrite(name) && (
+                <DialogButton class="link danger" dialog={(close) => <DeleteKeyDialog {...key} onClose={close} />}>
+                  Delete key
+                </DialogButton>
+              )}
+            </div>
+            {showsHistory ? <History {...key} /> : <Editor {...key} />}
+          </>
+        );
+      }}
+    </Loaded>
+  );
+}
+
+function KeyFacts({ stored }: { readonly stored: StoredKey }): VNode {
+  const { text, lease, remainingMs } = stored;
+  const bytes = useMemo(() => new TextEncoder().encode(text).length, [text]);
+  const expiry = remainingMs === undefined ? 'Never' : `In ${formatDuration(remainingMs)}`;
+  const facts = {
+    Revision: formatCount(stored.modRevision),
+    'Created at revision': formatCount(stored.createRevision),
+    Version: formatCount(stored.version),
+    Size: formatBytes(bytes),
+    Expires:
+      lease === undefined ? (
+        expiry
+      ) : (
+        <>
+          With lease <LeaseButton lease={lease} />
+        </>
+      ),
+  };
+  return <Facts facts={facts} />;
+}
+
+function DeleteKeyDialog({ name, stored, onWritten, onClose }: KeyProps & Closable): VNode {
+  const { client } = useSession();
+  const [ifRevision] = useState(stored?.modRevision ?? 0);
+  const run = async (): Promise<void> => {
+    await client.delete(name, { ifRevision });
+    drafts.delete(name);
+    onClose();
+    await onWritten();
+  };
+  return (
+    <Dialog title="Delete key" submit={{ label: 'Delete', isDestructive: true, run }} onClose={onClose}>
+      <p>
+        This deletes <UserText text={name} />, unless it has changed since revision {formatCount(ifRevision)}.
+      </p>
+    </Dialog>
+  );
+}

@@ -1,0 +1,73 @@
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import { hrefOf } from '../lib/route.js';
+import { useSession } from '../session/session.js';
+import { DialogButton } from '../ui/dialog.js';
+import { TextInput } from '../ui/fields.js';
+import { Icon } from '../ui/icon.js';
+import { UserText } from '../ui/user-text.js';
+import { NewKeyDialog } from './editor/new-key-dialog.js';
+import { FolderPanel } from './folder-panel.js';
+import { KeyPanel } from './key-panel.js';
+import { folderOf, foldersAbove } from './names.js';
+import { KeyTree } from './tree/key-tree.js';
+import type { Selection } from './tree/key-tree.js';
+
+export function KeysView({ query }: { readonly query: URLSearchParams }): VNode {
+  const { permissions } = useSession();
+  const [filter, setFilter] = useState('');
+  const key = query.get('key');
+  const selection: Selection = key ? { kind: 'key', name: key } : { kind: 'folder', name: query.get('prefix') ?? '' };
+  const { kind, name } = selection;
+  const place = permissions.writablePlace(folderOf(name));
+  return (
+    <>
+      <div class="row">
+        <h1 class="grow">Keys</h1>
+        {place !== null && (
+          <DialogButton class="primary" dialog={(close) => <NewKeyDialog place={place} onClose={close} />}>
+            <Icon name="add" />
+            New key
+          </DialogButton>
+        )}
+      </div>
+      <div class={`browser shows-${kind}`}>
+        <section class="card tree-pane" aria-label="Key tree">
+          <TextInput
+            label="Filter by prefix"
+            placeholder="Filter by prefix"
+            isLabelHidden
+            value={filter}
+            onValue={setFilter}
+          />
+          <KeyTree filter={filter} selection={selection} />
+        </section>
+        <section class="card padded stack" aria-label="Selection">
+          {name !== '' && <Breadcrumbs name={name} />}
+          {kind === 'key' ? (
+            <KeyPanel key={name} name={name} showsHistory={query.get('tab') === 'history'} />
+          ) : (
+            <FolderPanel key={name} prefix={name} onFilter={setFilter} />
+          )}
+        </section>
+      </div>
+    </>
+  );
+}
+
+function Breadcrumbs({ name }: { readonly name: string }): VNode {
+  const folders = foldersAbove(name.slice(0, -1));
+  return (
+    <div class="breadcrumbs">
+      <a href={hrefOf('keys')}>All keys</a>
+      <h2>
+        {folders.map((prefix, index) => (
+          <a href={hrefOf('keys', { prefix })}>
+            <UserText text={prefix.slice(folders[index - 1]?.length)} />
+          </a>
+        ))}
+        <UserText text={name.slice(folders.at(-1)?.length)} />
+      </h2>
+    </div>
+  );
+}

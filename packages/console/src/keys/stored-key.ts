@@ -1,0 +1,97 @@
+import { hasCode, rawJson } from 'raftdb-client';
+import type { Item, Lifetime, RaftdbClient, ReadOptions } from 'raftdb-client';
+import { jsonTextOf, requireJson } from '../lib/json-text.js';
+
+/** A key with its value as JSON text. */
+export interface StoredKey extends Omit<Item, 'value'> {
+  readonly text: string;
+}
+
+/** What the parts of the key panel get. */
+export interface KeyProps {
+  readonly name: string;
+  /** Null: the key does not exist. */
+  readonly stored: StoredKey | null;
+  /** Resolves when `stored` has been read again. */
+  readonly onWritten: () => Promise<void>;
+}
+
+export interface Edit {
+  /** What the user saw; null: that the key did not exist. */
+  readonly base: StoredKey | null;
+  readonly text: string;
+  /** Without it, the key keeps its lease or its remaining time. */
+  readonly lifetime?: Lifetime | undefined;
+}
+
+export type SaveResult =
+  | { readonly kind: 'saved'; readonly revision: number }
+  | { readonly kind: 'conflict'; readonly current: StoredKey | null };
+
+/** Reads a key at the serving node. With `known`, which needs permission to list, an unchanged value is not sent again. */
+export async function followKey(
+  client: RaftdbClient,
+  name: string,
+  { known, signal }: { readonly known: StoredKey | null | undefined; readonly signal: AbortSignal },
+): Promise<StoredKey | null> {
+  const options = { level: 'stale', signal } as const;
+  if (known) {
+    const [first] = (await client.page(name, { ...options, pageSize: 1, keysOnly: true })).items;
+    if (first?.key === name && first.modRevision === known.modRevision) {
+      return { ...known, ...first };
+    }
+  }
+  return readKey(client, name, options);
+}
+
+/** Writes an edit unless the key has changed since its base. @throws Error if the text is not JSON; RaftdbError. */
+export async function saveKey(
+  client: Pick<RaftdbClient, 'getItem' | 'put'>,
+  name: string,
+  edit: Edit,
+): Promise<SaveResult> {
+  requireJson(edit.text);
+  const ifRevision = edit.base?.modRevision ?? 0;
+  // The remaining time is read now, or the key would live longer by the time that the edit took.
+  const current = await readKey(client, name, { level: 'consistent' });
+  if ((current?.modRevision ?? 0) !== ifRevision) {
+    return { kind: 'conflict', current };
+  }
+  try {
+    const { revision } = await client.put(name, rawJson(edit.text.trim()), {
+      ifRevision,
+      ...(edit.lifetime ?? lifetimeOf(current)),
+    });
+    return { kind: 'saved', revision };
+  } catch (error) {
+    if (!hasCode(error, 'CONDITION_FAILED')) {
+      throw error;
+    }
+    return { kind: 'conflict', current: await readKey(client, name, { level: 'consistent' }) };
+  }
+}
+
+async function readKey(
+  client: Pick<RaftdbClient, 'getItem'>,
+  name: string,
+  options: ReadOptions,
+): Promise<StoredKey | null> {
+  const item = await client.getItem(name, options);
+  if (item === undefined) {
+    return null;
+  }
+  const { value, ...metadata } = item;
+  return { ...metadata, text: jsonTextOf(value) };
+}
+
+const ttlSecondsMax = 365 * 86_400;
+
+/** The API takes a TTL from one second to a year. */
+function lifetimeOf(stored: StoredKey | null): Lifetime {
+  if (stored?.lease !== undefined) {
+    return { lease: stored.lease };
+  }
+  return stored?.remainingMs === undefined
+    ? {}
+    : { ttl: `${Math.min(ttlSecondsMax, Math.max(1, Math.round(stored.remainingMs / 1000)))}s` };
+}

@@ -1,0 +1,56 @@
+import { RaftdbError } from 'raftdb-client';
+import type { ErrorCode } from 'raftdb-client';
+
+export interface ErrorText {
+  readonly title: string;
+  readonly detail: string;
+}
+
+const titles: Partial<Record<ErrorCode, string>> = {
+  CONDITION_FAILED: 'The key has changed',
+  FORBIDDEN: 'Permission denied',
+  LEASE_NOT_FOUND: 'The lease has expired or was revoked',
+  NO_LEADER: 'The cluster has no leader',
+  NOT_READY: 'The node is not ready',
+  OVERLOADED: 'The node is overloaded',
+  STORAGE_FULL: 'The store is full',
+  TOO_MANY_REQUESTS: 'Too many requests',
+  UPGRADE_PENDING: 'Not available until the upgrade is complete',
+  VALUE_TOO_LARGE: 'The value is too large',
+};
+
+export function asError(thrown: unknown): Error {
+  return thrown instanceof Error ? thrown : new Error(String(thrown));
+}
+
+/** What went wrong and what to do. A write whose outcome is unknown is never called a failure. */
+export function describeError(error: Error): ErrorText {
+  if (!(error instanceof RaftdbError)) {
+    return { title: error.message, detail: '' };
+  }
+  if (error.mayHaveHappened) {
+    return {
+      title: 'The outcome is unknown',
+      detail: 'The change may have been applied, or may still be. Check the current state before you repeat it.',
+    };
+  }
+  switch (error.code) {
+    case 'UNREACHABLE':
+      return {
+        title: 'The node does not respond',
+        detail: 'Check the node, and any proxy or port-forward on the way.',
+      };
+    case 'UNEXPECTED_ANSWER':
+      return {
+        title: 'The response is not from raftdb',
+        detail: `A proxy responded with status ${String(error.status)}. Check the proxy and the node behind it.`,
+      };
+    case 'UNAUTHENTICATED':
+      return {
+        title: 'The token was not accepted',
+        detail: 'It is wrong, has expired or was revoked. Nothing was changed.',
+      };
+    default:
+      return { title: titles[error.code] ?? 'The request failed', detail: error.message };
+  }
+}

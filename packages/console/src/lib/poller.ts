@@ -1,0 +1,56 @@
+import { RaftdbError } from 'raftdb-client';
+import { asError } from './errors.js';
+
+export interface PollerOptions<Data> {
+  readonly load: (signal: AbortSignal) => Promise<Data>;
+  /** Null: loads until it has succeeded once. */
+  readonly intervalMs: number | null;
+  readonly onData: (data: Data) => void;
+  readonly onError: (error: Error) => void;
+}
+
+const retryMs = 2000;
+
+/** Repeats a read, one at a time: a browser has only six connections to a host, for all its tabs. */
+export class Poller<Data> {
+  private running: AbortController | null = null;
+  private timer: ReturnType<typeof setTimeout> | undefined;
+
+  constructor(private readonly options: PollerOptions<Data>) {}
+
+  /** Loads now, in place of a load that is under way, and then at the interval. Never rejects. */
+  async start(): Promise<void> {
+    this.stop();
+    const { load, intervalMs, onData, onError } = this.options;
+    this.running = new AbortController();
+    const { signal } = this.running;
+    try {
+      const data = await load(signal);
+      signal.throwIfAborted();
+      if (intervalMs !== null) {
+        // On the beat of the clock, so that all pollers of the page share one repaint.
+        const untilBeatMs = intervalMs - (Date.now() % intervalMs);
+        this.startAfter(untilBeatMs < intervalMs / 10 ? untilBeatMs + intervalMs : untilBeatMs);
+      }
+      onData(data);
+    } catch (error) {
+      if (!signal.aborted) {
+        this.startAfter(Math.max(intervalMs ?? retryMs, retryAfterMs(error)));
+        onError(asError(error));
+      }
+    }
+  }
+
+  stop(): void {
+    clearTimeout(this.timer);
+    this.running?.abort();
+  }
+
+  private startAfter(delayMs: number): void {
+    this.timer = setTimeout(() => void this.start(), delayMs);
+  }
+}
+
+function retryAfterMs(error: unknown): number {
+  return (error instanceof RaftdbError && Number(error.details.retryAfter) * 1000) || 0;
+}

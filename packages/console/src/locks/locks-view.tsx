@@ -1,0 +1,116 @@
+import type { VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import type { LockPage, LockStatus } from 'raftdb-client';
+import { jsonTextOf } from '../lib/json-text.js';
+import { formatCount, formatDuration, unknown } from '../lib/format.js';
+import { hrefOf, queryOf } from '../lib/route.js';
+import { visibleText } from '../lib/visible-text.js';
+import { useSession } from '../session/session.js';
+import { usePoll } from '../session/use-poll.js';
+import { Select, TextInput } from '../ui/fields.js';
+import { Remaining } from '../ui/figures.js';
+import { Empty, Loaded } from '../ui/notice.js';
+import { Pager, rowsPerPage, Table, usePages } from '../ui/table.js';
+import { UserText } from '../ui/user-text.js';
+import { LeaseButton } from './lease-dialog.js';
+
+export function LocksView(): VNode {
+  const [filter, setFilter] = useState('');
+  const [chosen, setChosen] = useState('');
+  const { prefixes } = useSession().permissions.scope(filter);
+  const prefix = prefixes.includes(chosen) ? chosen : prefixes[0];
+  return (
+    <>
+      <div class="row bottom">
+        <h1 class="grow">Locks</h1>
+        {prefixes.length > 1 && (
+          <Select
+            label="Within"
+            value={prefix ?? ''}
+            options={prefixes.map((each) => [each, visibleText(each)])}
+            onValue={setChosen}
+          />
+        )}
+        <TextInput
+          label="Filter by prefix"
+          placeholder="Filter by prefix"
+          isLabelHidden
+          value={filter}
+          onValue={setFilter}
+        />
+      </div>
+      <section class="card">
+        {prefix === undefined ? (
+          <Empty icon="locks" title="No locks to show">
+            Your token cannot list this prefix.
+          </Empty>
+        ) : (
+          <Locks key={prefix} prefix={prefix} />
+        )}
+      </section>
+    </>
+  );
+}
+
+function Locks({ prefix }: { readonly prefix: string }): VNode {
+  const { client } = useSession();
+  const pages = usePages<string>();
+  const path = `/lock${queryOf({ prefix, after: pages.cursor, limit: rowsPerPage, level: 'stale' })}`;
+  const poll = usePoll((signal) => client.request<LockPage>('GET', path, { signal }), [path], 2000);
+  return (
+    <>
+      <Loaded poll={poll}>
+        {({ locks, next }) =>
+          locks.length > 0 ? (
+            <LockTable locks={locks} />
+          ) : (
+            <Empty
+              icon="locks"
+              title={next === null && pages.cursor === undefined ? 'No locks are held' : 'No locks on this page'}
+            >
+              A lock
+              {prefix !== '' && (
+                <>
+                  {' '}
+                  under <UserText text={prefix} />
+                </>
+              )}{' '}
+              appears here while a client or <code>raftctl lock</code> holds it.
+            </Empty>
+          )
+        }
+      </Loaded>
+      <Pager pages={pages} next={poll.data?.next ?? null} />
+    </>
+  );
+}
+
+function LockTable({ locks }: { readonly locks: readonly LockStatus[] }): VNode {
+  return (
+    <Table
+      label="Locks"
+      rows={locks}
+      keyOf={({ name }) => name}
+      columns={{
+        Lock: ({ name, lease }) => (
+          <a class="clipped" href={hrefOf('keys', { key: `${name}/${lease}` })}>
+            <UserText text={name} />
+          </a>
+        ),
+        Holder: ({ value }) => (
+          <span class="clipped">
+            <UserText text={jsonTextOf(value).replace(/\s*\n\s*/g, ' ')} />
+          </span>
+        ),
+        Token: ({ token }) => token ?? unknown,
+        'Held for': ({ heldMs }) => formatDuration(heldMs),
+        'Expires in': (lock) => <Remaining {...lock} />,
+        Waiting: ({ waiters }) => (
+          <span class={waiters > 0 ? 'badge warning' : 'badge neutral'}>{formatCount(waiters)}</span>
+        ),
+        Fence: ({ fence }) => fence,
+        Lease: ({ lease }) => <LeaseButton lease={lease} />,
+      }}
+    />
+  );
+}

@@ -1,0 +1,56 @@
+import { exactJson, FetchTransport, RaftdbClient } from 'raftdb-client';
+
+/** The API lies beside `/ui/`, also under the path prefix of a proxy. */
+export const apiBase = new URL('..', location.href);
+
+/** The way to the node that served the page. It never leaves that address, so one port-forward is enough. */
+export class Connection {
+  readonly client: RaftdbClient;
+
+  /** @param onRejected - Called whenever the node does not accept the token, or demands one. */
+  constructor(
+    private readonly token: string | null,
+    private readonly onRejected: (connection: Connection) => void,
+  ) {
+    this.client = this.clientOver(fetchUncached);
+  }
+
+  /** Reads a response that the API cannot bound. @throws RangeError as soon as it exceeds `bytesMax`. */
+  getAtMost<Body>(path: string, bytesMax: number, signal: AbortSignal): Promise<Body> {
+    const overflow = new AbortController();
+    const client = this.clientOver(async (input, init) => {
+      const response = await fetchUncached(input, init);
+      let bytes = 0;
+      const counter = new TransformStream<Uint8Array, Uint8Array>({
+        transform(chunk, controller): void {
+          bytes += chunk.length;
+          if (bytes > bytesMax) {
+            overflow.abort(new RangeError(`The response exceeds ${bytesMax} bytes.`));
+          } else {
+            controller.enqueue(chunk);
+          }
+        },
+      });
+      return response.ok ? new Response(response.body?.pipeThrough(counter), response) : response;
+    });
+    return client.request<Body>('GET', path, { signal: AbortSignal.any([signal, overflow.signal]), timeoutMs: 2000 });
+  }
+
+  private clientOver(send: typeof fetch): RaftdbClient {
+    return new RaftdbClient({
+      endpoints: apiBase.href.replaceAll(',', '%2C'),
+      token: this.token ?? undefined,
+      json: exactJson,
+      timeoutMs: 10_000,
+      transport: new FetchTransport(send),
+      onAttempt: ({ code }) => {
+        if (code === 'UNAUTHENTICATED') {
+          this.onRejected(this);
+        }
+      },
+    });
+  }
+}
+
+/** A cached key would stay on disk, and after revalidation it would have the remaining TTL of the first read. */
+const fetchUncached: typeof fetch = (input, init) => fetch(input, { ...init, cache: 'no-store' });

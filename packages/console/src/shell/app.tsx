@@ -1,0 +1,82 @@
+import type { VNode } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import { hasCode } from 'raftdb-client';
+import type { TokenInfo } from 'raftdb-client';
+import { drafts } from '../keys/editor/drafts.js';
+import type { Connection } from '../session/connection.js';
+import { Permissions } from '../session/permissions.js';
+import { openSession, SessionContext, storedToken, storeToken } from '../session/session.js';
+import type { Session } from '../session/session.js';
+import { ErrorNotice } from '../ui/notice.js';
+import { useAction } from '../ui/use-action.js';
+import { Shell } from './shell.js';
+import { SignIn } from './sign-in.js';
+
+/** Owns the session. The views stay mounted behind the sign-in form, so an expired token costs no edit. */
+export function App(): VNode {
+  const [session, setSession] = useState<Session | null>(null);
+  const [isSigningIn, setSigningIn] = useState(false);
+  const start = useAction();
+  const expire = (connection: Connection): void => {
+    setSession((current) => (current?.connection === connection ? { ...current, isExpired: true } : current));
+  };
+  const signIn = async (token: string | null): Promise<void> => {
+    setSession(await openSession(token, expire));
+    storeToken(token);
+    setSigningIn(false);
+  };
+  const resume = async (token: string | null): Promise<void> => {
+    try {
+      await signIn(token);
+    } catch (error) {
+      if (!hasCode(error, 'UNAUTHENTICATED', 'FORBIDDEN')) {
+        throw error;
+      }
+      storeToken(null);
+      if (token === null) {
+        setSigningIn(true);
+      } else {
+        await resume(null);
+      }
+    }
+  };
+  const connect = (): void => {
+    start.run(() => resume(storedToken()));
+  };
+  const signOut = (): void => {
+    if (drafts.size === 0 || confirm('Sign out and discard your unsaved edits?')) {
+      drafts.clear();
+      storeToken(null);
+      setSession(null);
+      connect();
+    }
+  };
+  const adoptRules = (identity: TokenInfo): void => {
+    setSession((current) => current && { ...current, identity, permissions: new Permissions(identity.rules) });
+  };
+  const toggleSignIn = (): void => {
+    setSigningIn(!isSigningIn);
+  };
+  useEffect(connect, []);
+
+  if (session === null) {
+    return isSigningIn ? <SignIn onToken={signIn} /> : <Connecting error={start.error} onRetry={connect} />;
+  }
+  return (
+    <SessionContext.Provider value={session}>
+      <Shell onSignIn={toggleSignIn} onSignOut={signOut} onRulesChange={adoptRules} />
+      {session.isExpired && <SignIn onToken={signIn} onCancel={signOut} isExpired />}
+      {!session.isExpired && isSigningIn && <SignIn onToken={signIn} onCancel={toggleSignIn} />}
+    </SessionContext.Provider>
+  );
+}
+
+function Connecting({ error, onRetry }: { readonly error: Error | undefined; readonly onRetry: () => void }): VNode {
+  return (
+    <main class="gate stack">
+      <h1 class="brand">raftdb</h1>
+      <ErrorNotice error={error} />
+      {error ? <button onClick={onRetry}>Try again</button> : <p class="muted">Connecting…</p>}
+    </main>
+  );
+}

@@ -1,0 +1,119 @@
+import type { VNode } from 'preact';
+import { useEffect, useLayoutEffect, useMemo, useState } from 'preact/hooks';
+import type { TokenInfo } from 'raftdb-client';
+import { ClusterView } from '../cluster/cluster-view.js';
+import { useMonitor } from '../cluster/use-monitor.js';
+import { KeysView } from '../keys/keys-view.js';
+import { hrefOf, parseRoute } from '../lib/route.js';
+import type { Route, View } from '../lib/route.js';
+import { LeasesView } from '../locks/leases-view.js';
+import { LocksView } from '../locks/locks-view.js';
+import { useSession } from '../session/session.js';
+import { usePoll } from '../session/use-poll.js';
+import { TokensView } from '../tokens/tokens-view.js';
+import { Icon } from '../ui/icon.js';
+import { Notice } from '../ui/notice.js';
+
+interface ShellProps {
+  readonly onSignIn: () => void;
+  readonly onSignOut: () => void;
+  readonly onRulesChange: (identity: TokenInfo) => void;
+}
+
+const titles: Record<View, string> = {
+  cluster: 'Cluster',
+  keys: 'Keys',
+  locks: 'Locks',
+  leases: 'Leases',
+  tokens: 'Tokens',
+};
+const adminViews = ['cluster', 'keys', 'locks', 'leases', 'tokens'] as const;
+const scopedViews = ['keys', 'locks', 'tokens'] as const;
+
+/** The navigation, the health of the cluster, and the current view. */
+export function Shell({ onSignIn, onSignOut, onRulesChange }: ShellProps): VNode {
+  const { identity, permissions } = useSession();
+  const route = useRoute();
+  const views = permissions.isAdmin ? adminViews : scopedViews;
+  const view = views.find((each) => each === route.view) ?? views[0];
+  const monitor = useMonitor(view === 'cluster');
+  const { health } = monitor;
+  useRulesCheck(onRulesChange);
+  useEffect(() => {
+    document.title = `${titles[view]} · raftdb`;
+  }, [view]);
+  // The monitor renders the shell every second, which need not reach these views.
+  const dataView = useMemo(() => dataViewOf(view, route.query), [view, route]);
+  return (
+    <>
+      <header class="top">
+        <span class="brand">raftdb</span>
+        <nav aria-label="Views">
+          {views.map((each) => (
+            <a key={each} href={hrefOf(each)} aria-current={each === view ? 'page' : undefined}>
+              <Icon name={each} />
+              {titles[each]}
+            </a>
+          ))}
+        </nav>
+        <span class={`badge dot ${health.tone}`} role="status" aria-label="Health">
+          {health.title}
+        </span>
+        <a href="../docs">
+          API<span class="roomy"> explorer</span>
+        </a>
+        {identity && <span class="identity muted roomy">{identity.name}</span>}
+        <button onClick={identity ? onSignOut : onSignIn}>{identity ? 'Sign out' : 'Sign in'}</button>
+      </header>
+      <main class="page stack">
+        {view !== 'cluster' && health.isOutdated && (
+          <Notice tone="warning" title={health.title}>
+            {health.detail} The data below may be out of date.
+          </Notice>
+        )}
+        {dataView ?? <ClusterView monitor={monitor} />}
+      </main>
+    </>
+  );
+}
+
+function dataViewOf(view: View, query: URLSearchParams): VNode | null {
+  switch (view) {
+    case 'cluster':
+      return null;
+    case 'keys':
+      return <KeysView query={query} />;
+    case 'locks':
+      return <LocksView />;
+    case 'leases':
+      return <LeasesView />;
+    case 'tokens':
+      return <TokensView />;
+  }
+}
+
+function useRoute(): Route {
+  const [hash, setHash] = useState(location.hash);
+  useLayoutEffect(() => {
+    const follow = (): void => {
+      setHash(location.hash);
+    };
+    addEventListener('hashchange', follow);
+    return () => {
+      removeEventListener('hashchange', follow);
+    };
+  }, []);
+  return useMemo(() => parseRoute(hash), [hash]);
+}
+
+/** Notices changed rules, and an expired token where other routes require none. */
+function useRulesCheck(onRulesChange: ShellProps['onRulesChange']): void {
+  const { client, identity } = useSession();
+  const check = async (signal: AbortSignal): Promise<void> => {
+    const current = identity && (await client.request<TokenInfo>('GET', '/token/self', { signal }));
+    if (current !== null && JSON.stringify(current) !== JSON.stringify(identity)) {
+      onRulesChange(current);
+    }
+  };
+  usePoll(check, [], 10_000);
+}

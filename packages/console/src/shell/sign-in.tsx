@@ -1,0 +1,62 @@
+import type { VNode } from 'preact';
+import { useLayoutEffect, useRef } from 'preact/hooks';
+import { ErrorNotice, Notice } from '../ui/notice.js';
+import { useAction } from '../ui/use-action.js';
+
+interface SignInProps {
+  readonly onToken: (token: string) => Promise<void>;
+  readonly onCancel?: () => void;
+  readonly isExpired?: boolean;
+}
+
+/** A modal dialog, so that it also covers any dialog that was open when the token expired. */
+export function SignIn({ onToken, onCancel, isExpired = false }: SignInProps): VNode {
+  const dialog = useRef<HTMLDialogElement>(null);
+  const input = useRef<HTMLInputElement>(null);
+  const { isBusy, error, run } = useAction();
+  const show = (): void => dialog.current?.showModal();
+  useLayoutEffect(show, []);
+  const submit = (event: Event): void => {
+    event.preventDefault();
+    run(() => onToken(parseToken(input.current?.value ?? '')));
+  };
+  return (
+    <dialog ref={dialog} class="gate" aria-label="Sign in" onClose={isExpired ? show : (onCancel ?? show)}>
+      <form class="stack" onSubmit={submit}>
+        <h1 class="brand">Sign in to raftdb</h1>
+        {isExpired && (
+          <Notice tone="warning" title="Your session has ended">
+            The token has expired or was revoked, or the cluster now requires one. Unsaved edits are kept.
+          </Notice>
+        )}
+        <label class="field">
+          <span>Token</span>
+          <input ref={input} type="password" placeholder="ID.SECRET" autocomplete="off" required />
+        </label>
+        <p class="muted">The token is kept for this tab only.</p>
+        {!isSecureContext && (
+          <Notice tone="warning" title="This connection is not encrypted">
+            Others on the network can read the token.
+          </Notice>
+        )}
+        <ErrorNotice error={error} />
+        <button class="primary" aria-disabled={isBusy}>
+          Sign in
+        </button>
+        {onCancel && (
+          <button type="button" onClick={onCancel}>
+            {isExpired ? 'Sign out' : 'Cancel'}
+          </button>
+        )}
+      </form>
+    </dialog>
+  );
+}
+
+function parseToken(typed: string): string {
+  const token = typed.trim().replace(/^bearer +/i, '');
+  if (!/^[!-~]+\.[!-~]+$/.test(token)) {
+    throw new Error('A token has the form ID.SECRET. The root token is "root." followed by the content of its file.');
+  }
+  return token;
+}

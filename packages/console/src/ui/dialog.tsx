@@ -1,0 +1,97 @@
+import type { ComponentChildren, VNode } from 'preact';
+import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { ErrorNotice } from './notice.js';
+import { useAction } from './use-action.js';
+
+export interface Closable {
+  readonly onClose: () => void;
+}
+
+interface DialogProps extends Closable {
+  readonly title: string;
+  readonly isWide?: boolean;
+  /** Without it the dialog only informs. */
+  readonly submit?: {
+    readonly label: string;
+    readonly isDestructive?: boolean;
+    readonly isDisabled?: boolean;
+    /** The dialog can be closed while this runs. Otherwise it stays, so that no outcome goes unseen. */
+    readonly isCancellable?: boolean;
+    readonly run: () => Promise<void>;
+  };
+  readonly children: ComponentChildren;
+}
+
+/** A modal form. The browser traps the focus, and returns it on closing. */
+export function Dialog({ title, isWide = false, submit, onClose, children }: DialogProps): VNode {
+  const element = useRef<HTMLDialogElement>(null);
+  const titleId = useId();
+  const { isBusy, error, run } = useAction();
+  const mustStay = isBusy && submit?.isCancellable !== true;
+  useLayoutEffect(() => {
+    const dialog = element.current;
+    dialog?.showModal();
+    return () => dialog?.close();
+  }, []);
+  const onCancel = (event: Event): void => {
+    if (mustStay && event.cancelable) {
+      event.preventDefault();
+    } else {
+      onClose();
+    }
+  };
+  const onSubmit = (event: Event): void => {
+    event.preventDefault();
+    run(() => submit?.run());
+  };
+  return (
+    <dialog ref={element} class={isWide ? 'wide' : ''} aria-labelledby={titleId} onCancel={onCancel}>
+      <form class="stack" onSubmit={onSubmit}>
+        <h2 id={titleId}>{title}</h2>
+        {children}
+        <ErrorNotice error={error} />
+        <div class="row end">
+          <button type="button" disabled={mustStay} onClick={onClose}>
+            {submit ? 'Cancel' : 'Close'}
+          </button>
+          {submit && (
+            <button
+              class={submit.isDestructive ? 'primary danger' : 'primary'}
+              disabled={submit.isDisabled}
+              aria-disabled={isBusy}
+            >
+              {submit.label}
+              {isBusy && '…'}
+            </button>
+          )}
+        </div>
+      </form>
+    </dialog>
+  );
+}
+
+interface DialogButtonProps {
+  readonly class?: string;
+  readonly disabled?: boolean;
+  readonly dialog: (close: () => void) => VNode;
+  readonly children: ComponentChildren;
+}
+
+export function DialogButton({ dialog, ...button }: DialogButtonProps): VNode {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <>
+      <button
+        type="button"
+        {...button}
+        onClick={() => {
+          setOpen(true);
+        }}
+      />
+      {isOpen &&
+        dialog(() => {
+          setOpen(false);
+        })}
+    </>
+  );
+}
