@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { readVariables } from '../../src/config/reading/read-variables.js';
-import { settingTable } from '../../src/config/table/settings.js';
+import { configOption, settingTable } from '../../src/config/table/settings.js';
 import { describeWithHelm, render, renderNotes, variants } from './helm.js';
 import type { Values } from './helm.js';
 import { all, one, pathsOf, selects } from './manifests.js';
@@ -109,7 +109,7 @@ describeWithHelm('every variant', () => {
     const { serviceName } = nodes(objects).spec;
     const { args, env, ports } = containerOf(objects);
     const flags = args.filter((arg) => arg.startsWith('--')).map((arg) => arg.replace(/=.*/, ''));
-    expect(settingTable.map(({ flag }) => flag)).toEqual(expect.arrayContaining(flags));
+    expect([...settingTable, configOption].map(({ flag }) => flag)).toEqual(expect.arrayContaining(flags));
     const variables = env.map(({ name }) => name).filter((name) => name.startsWith('RAFTDB_'));
     expect(() => readVariables(Object.fromEntries(variables.map((name) => [name, ''])))).not.toThrow();
     const host = `${serviceName}.data.svc.cluster.local`;
