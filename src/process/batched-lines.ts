@@ -8,7 +8,7 @@ const BATCH_AGE_MS_MAX = 10;
 /** These lines are dropped first, which leaves room for the node's other lines. */
 const OWN_BACKLOG_CHARACTERS_MAX = 0.75 * BACKLOG_CHARACTERS_MAX;
 
-/** Writes frequent lines to the standard output, many with one system call. */
+/** Writes frequent lines of ASCII to the standard output, many with one system call. */
 export class BatchedLines {
   private text = '';
   private count = 0;
@@ -58,9 +58,11 @@ export class BatchedLines {
       console.log(text.trimEnd());
       return;
     }
+    // Not from Node's pool, where a small batch that waits would keep a whole slab.
+    const bytes = Buffer.allocUnsafeSlow(text.length);
+    bytes.write(text, 'latin1');
     this.written = new Promise((resolve) => {
-      // Bytes, since a string that waits would keep all the pieces that it was joined from.
-      process.stdout.write(encoder.encode(text), (error) => {
+      process.stdout.write(bytes, (error) => {
         if (error instanceof Error) {
           // After the stream's error event, which counts one line and warns if that is the first.
           setImmediate(() => lostLines.stdout.note(count - 1));
@@ -70,5 +72,3 @@ export class BatchedLines {
     });
   };
 }
-
-const encoder = new TextEncoder();

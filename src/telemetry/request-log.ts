@@ -4,7 +4,7 @@ import { stages } from '../services/call/timeline.js';
 import type { RequestOutcome, RequestRecord } from './request-record.js';
 
 export interface LineWriter {
-  /** Takes a line without its line break. Never blocks. */
+  /** Takes a line of ASCII without its line break. Never blocks. */
   write(line: string): void;
   /** Resolves when the reader has taken all lines, which may be never. */
   close(): Promise<void>;
@@ -12,11 +12,18 @@ export interface LineWriter {
 
 type LogSettings = Pick<Settings, 'id' | 'logFormat' | 'logRequests' | 'logSlowMs'>;
 
+type Summary = Pick<RequestOutcome, 'method' | 'status' | 'code'> & { readonly text: string };
+
+/** Anything but printable ASCII without quotes and backslashes. */
+const NEEDS_ESCAPE = /[^ !#-[\]-~]/;
+
 /** Writes one line for a request, in the format of the node's other lines. Nest's logger would take a large part of a request's time. */
 export class RequestLog {
   private readonly isJson: boolean;
   /** The start of a line, which requests of one millisecond share. */
   private head = { timestamp: 0, isWarning: false, text: '' };
+  /** By route. Methods, statuses and codes are fixed sets, which bounds it. */
+  private readonly summaries = new Map<string | null, Summary[]>();
 
   constructor(
     private readonly settings: LogSettings,
@@ -28,14 +35,13 @@ export class RequestLog {
   /** @param record - Has ended. */
   note(record: RequestRecord, outcome: RequestOutcome): void {
     const { logRequests, logSlowMs } = this.settings;
-    const isSlow = record.durationMs - record.spentMs.idle >= logSlowMs;
+    const isSlow = record.durationMs - record.spentMs('idle') >= logSlowMs;
     if (logRequests !== 'all' && !(logRequests === 'slow' ? isSlow : hasFailed(record, outcome))) {
       return;
     }
-    const { method, route, status } = outcome;
-    const start = `${this.headOf(isSlow || status >= 500)}${method ?? '-'} ${route ?? '-'} ${status}`;
+    const head = this.headOf(isSlow || outcome.status >= 500);
     const fields = jsonFields(record, outcome) + (isSlow ? jsonStages(record) : '');
-    this.writer.write(this.isJson ? `${start}",${fields}}` : `${start} ${prettyFields(fields)}`);
+    this.writer.write(head + this.summaryOf(outcome) + (this.isJson ? `${fields}}` : prettyFields(fields)));
   }
 
   close(): Promise<void> {
@@ -55,6 +61,21 @@ export class RequestLog {
     }
     return this.head.text;
   }
+
+  /** The message, and the fields that many requests share. */
+  private summaryOf({ method, route, status, code }: RequestOutcome): string {
+    const known = this.summaries.get(route) ?? [];
+    const found = known.find((each) => each.method === method && each.status === status && each.code === code);
+    if (found !== undefined) {
+      return found.text;
+    }
+    const message = `${method ?? '-'} ${route ?? '-'} ${status}`;
+    const text = this.isJson
+      ? JSON.stringify({ message, method, route, status, code }).slice('{"message":"'.length, -1)
+      : [message, code].join(' ').trimEnd();
+    this.summaries.set(route, [...known, { method, status, code, text }]);
+    return text;
+  }
 }
 
 /** A client that stops waiting for a lock or a change has met no error. */
@@ -62,34 +83,35 @@ function hasFailed({ isIdle }: RequestRecord, { status, code }: RequestOutcome):
   return !isIdle && (status >= 400 || code !== null);
 }
 
-/** Only what a client can choose is escaped. The parser accepts a fixed set of methods. */
-function jsonFields({ traceId, durationMs }: RequestRecord, outcome: RequestOutcome): string {
-  const { id, method, route, status, code, tokenName, address } = outcome;
+/** Each field begins with its comma. */
+function jsonFields({ traceId, durationMs }: RequestRecord, { id, tokenName, address }: RequestOutcome): string {
   return (
-    `"requestId":${escaped(id)},"traceId":${quoted(traceId)},"method":${quoted(method)},"route":${quoted(route)},"status":${status},` +
-    `"code":${quoted(code)},"durationMs":${rounded(durationMs)},"tokenName":${escaped(tokenName)},"address":${escaped(address)}`
+    `,"requestId":"${escaped(id)}","durationMs":${msText(durationMs)}` +
+    (traceId === null ? ',"traceId":null' : `,"traceId":"${traceId}"`) +
+    (tokenName === null ? ',"tokenName":null' : `,"tokenName":"${escaped(tokenName)}"`) +
+    (address === null ? ',"address":null' : `,"address":"${escaped(address)}"`)
   );
 }
 
-function jsonStages({ spentMs }: RequestRecord): string {
-  return stages.map((stage) => (spentMs[stage] > 0 ? `,"${stage}Ms":${rounded(spentMs[stage])}` : '')).join('');
+function jsonStages(record: RequestRecord): string {
+  const passed = stages.filter((stage) => record.spentMs(stage) > 0);
+  return passed.map((stage) => `,"${stage}Ms":${msText(record.spentMs(stage))}`).join('');
 }
 
+/** No value contains a quote, so none can look like a name. */
 function prettyFields(fields: string): string {
-  return Object.entries(JSON.parse(`{${fields}}`) as Record<string, unknown>)
-    .filter(([name, value]) => value !== null && !['method', 'route', 'status'].includes(name))
-    .map(([name, value]) => `${name}=${JSON.stringify(value)}`)
-    .join(' ');
+  return fields.replace(/,"\w+":null/g, '').replace(/,"(\w+)":/g, ' $1=');
 }
 
-function quoted(text: string | null): string {
-  return text === null ? 'null' : `"${text}"`;
+function escaped(text: string): string {
+  return NEEDS_ESCAPE.test(text)
+    ? text.replace(new RegExp(NEEDS_ESCAPE, 'g'), (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
+    : text;
 }
 
-function escaped(text: string | null): string {
-  return text === null ? 'null' : JSON.stringify(text);
-}
-
-function rounded(ms: number): number {
-  return Math.round(ms * 100) / 100;
+/** With two decimals. Integers are formatted several times faster than fractions. */
+function msText(ms: number): string {
+  const hundredths = Math.round(ms * 100);
+  const fraction = hundredths % 100;
+  return `${(hundredths - fraction) / 100}${fraction < 10 ? '.0' : '.'}${fraction}`;
 }

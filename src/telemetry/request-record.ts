@@ -1,3 +1,5 @@
+import { performance } from 'node:perf_hooks';
+import { stages } from '../services/call/timeline.js';
 import type { Stage, Timeline } from '../services/call/timeline.js';
 
 /** How a request ended. It has no key, value, query or secret. */
@@ -31,21 +33,15 @@ export interface RequestTracer {
   close(): Promise<void>;
 }
 
+/** -0 makes it an array of floats, which V8 need not convert for each request. */
+const noTimes = stages.map(() => -0);
+
 /** What is known of one request while it runs. */
 export class RequestRecord implements Timeline {
-  /** Milliseconds in each stage that has ended. */
-  readonly spentMs: Record<Stage, number> = {
-    receive: 0,
-    handle: 0,
-    wait: 0,
-    replicate: 0,
-    apply: 0,
-    read: 0,
-    idle: 0,
-    send: 0,
-  };
   /** The error code of the response. */
   code: string | null = null;
+  /** In the order of `stages`. */
+  private readonly totalsMs = noTimes.slice();
   private stage: Stage = 'receive';
   private stageSinceMs = 0;
   private isEnded = false;
@@ -66,6 +62,11 @@ export class RequestRecord implements Timeline {
     return this.stage === 'idle';
   }
 
+  /** Complete after {@link end}. */
+  spentMs(stage: Stage): number {
+    return this.totalsMs[stages.indexOf(stage)] ?? 0;
+  }
+
   enter(stage: Stage): void {
     // A write continues after its client has gone.
     if (stage !== this.stage && !this.isEnded) {
@@ -82,7 +83,8 @@ export class RequestRecord implements Timeline {
 
   private endStage(): void {
     const untilMs = performance.now() - this.sinceMs;
-    this.spentMs[this.stage] += untilMs - this.stageSinceMs;
+    const place = stages.indexOf(this.stage);
+    this.totalsMs[place] = (this.totalsMs[place] ?? 0) + untilMs - this.stageSinceMs;
     this.trace?.addStage(this.stage, this.stageSinceMs, untilMs);
     this.stageSinceMs = untilMs;
   }

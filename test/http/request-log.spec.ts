@@ -149,7 +149,7 @@ it('a line for people has the same facts', async () => {
   await start({ logFormat: 'pretty' });
   await send('GET /key/a', ['x-request-id: r1']);
   expect(await nextText()).toMatch(
-    /^\[node01\] \d+ {2}- \S+ {5}LOG \[Request\] GET \/key\/\* 404 requestId="r1" code="KEY_NOT_FOUND" durationMs=[\d.]+ address="127.0.0.1"$/,
+    /^\[node01\] \d+ {2}- \S+ {5}LOG \[Request\] GET \/key\/\* 404 KEY_NOT_FOUND requestId="r1" durationMs=[\d.]+ address="127.0.0.1"$/,
   );
 });
 

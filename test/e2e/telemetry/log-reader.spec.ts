@@ -13,7 +13,7 @@ afterEach(() => cluster.destroy());
 it('a reader that stalls misses lines, learns how many, and delays no shutdown', async () => {
   await start();
   node.setReading(false);
-  await flood(8000);
+  await flood(4500);
   node.signal('SIGUSR1');
   expect(await put()).toBe(200);
   node.setReading(true);
@@ -23,7 +23,7 @@ it('a reader that stalls misses lines, learns how many, and delays no shutdown',
   const dropped = await metricOf(node.url, 'raftdb_log_lines_dropped_total');
   await node.says('GET /metrics');
   expect(node.output).toContain(`number of missing lines: ${dropped}"`);
-  expect((node.output.match(/GET \/livez|PUT \/key/g)?.length ?? 0) + dropped).toBe(8001);
+  expect((node.output.match(/GET \/livez|PUT \/key/g)?.length ?? 0) + dropped).toBe(4501);
   node.setReading(false);
   await flood(1000);
   expect(await node.stop('SIGTERM')).toBe(0);
@@ -50,7 +50,7 @@ itWith('script')('a terminal that stalls costs no request', async () => {
   await start(['bash', '-c', 'exec script -qec "exec ${*@Q}" /dev/null', 'bash']);
   node.setReading(false);
   try {
-    await flood(2000);
+    await flood(1000);
     expect(await put()).toBe(200);
   } finally {
     node.setReading(true);
@@ -67,7 +67,7 @@ async function put(): Promise<number> {
   return (await node.json('/key/a', { method: 'PUT', body: '1' })).status;
 }
 
-/** Sends requests whose lines have about 600 bytes, 500 on a connection. */
+/** Sends requests whose lines have about 1 KiB, 500 on a connection. */
 async function flood(count: number): Promise<void> {
   const head = `GET /livez HTTP/1.1\r\nhost: localhost\r\nx-request-id: ${'"'.repeat(128)}\r\n`;
   for (let sent = 0; sent < count; sent += 500) {

@@ -52,7 +52,7 @@ describe('a cluster that exports traces', () => {
     await put(node, { traceparent: traceparent.repeat(200), 'x-request-id': 'malformed' });
     const span = await spanOf('malformed');
     expect(span.parentSpanId).toBeUndefined();
-    await node.says(`"requestId":"malformed","traceId":"${span.traceId}"`);
+    await node.says(`"traceId":"${span.traceId}"`);
     expect(JSON.stringify(receiver.spans)).not.toContain('untraced');
   });
 
