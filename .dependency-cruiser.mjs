@@ -134,7 +134,14 @@ export default {
     {
       name: 'sockets-in-transport',
       severity: 'error',
-      from: { path: '^src/', pathNot: '^src/(transport/|tls/|http/limits/secure-port\\.ts$|commands/run-node\\.ts$)' },
+      from: {
+        path: '^src/',
+        pathNot: [
+          '^src/(transport/|tls/|http/limits/secure-port\\.ts$|commands/run-node\\.ts$)',
+          // These only parse addresses.
+          '^src/(config/values/networks|http/requests/trusted-proxies)\\.ts$',
+        ],
+      },
       to: { path: '(node_modules/@nestjs/microservices/|^(node:)?net$|^(node:)?tls$)' },
     },
     {
