@@ -72,11 +72,15 @@ export function describeDefault(row: SettingRow): string {
     case 'integer':
       return describeNumber(row);
     case 'flag':
-      return row.default ? 'on' : 'off';
+      return describeFlag(row.default);
     case 'address':
     case 'choice':
       return row.default;
   }
+}
+
+function describeFlag(isOn: boolean): string {
+  return isOn ? 'on' : 'off';
 }
 
 function describeNumber(row: IntegerRow): string {
