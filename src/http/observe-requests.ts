@@ -83,7 +83,7 @@ class RequestObserver {
           status: response.headersSent ? response.statusCode : ABORTED_STATUS,
           code: record.code ?? (isAborted(response, record) ? 'ABORTED' : null),
           tokenName: this.tokenNameOf(request, response.headersSent && record.code === null),
-          address: (request.ip as string | undefined) ?? peer,
+          address: addressOf(request) ?? peer,
         });
       };
       if (response.closed) {
@@ -130,6 +130,11 @@ class RequestObserver {
 /** Closing the connection is the usual way to end a watch. */
 function isAborted({ headersSent, writableFinished }: ServerResponse, { isIdle }: RequestRecord): boolean {
   return !headersSent || (!writableFinished && !isIdle);
+}
+
+/** Despite its type, `ip` is undefined once a request has lost its socket. */
+function addressOf(request: FastifyRequest): string | undefined {
+  return request.ip;
 }
 
 function schemeOf(socket: Socket): RequestOutcome['scheme'] {
