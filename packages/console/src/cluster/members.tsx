@@ -32,7 +32,9 @@ export function Members({ cluster, isCurrent }: { readonly cluster: Cluster; rea
           ),
           Role: ({ role }) => <span class={role === 'leader' ? 'badge accent' : 'badge neutral'}>{roles[role]}</span>,
           Status: ({ id, healthy }) => <Status healthy={healthy} isServing={isCurrent && id === cluster.nodeId} />,
-          Lag: ({ lagEntries }) => (lagEntries === null ? unknown : plural(lagEntries, 'entry', 'entries')),
+          // A new leader counts its whole log as the lag of a member that it has not heard from.
+          Lag: ({ lagEntries, lastContactMs }) =>
+            lagEntries === null || lastContactMs === null ? unknown : plural(lagEntries, 'entry', 'entries'),
           'Last contact': ({ role, lastContactMs }) =>
             role === 'leader' || lastContactMs === null ? unknown : `${formatDuration(lastContactMs)} ago`,
           Address: ({ httpAddr }) => <UserText text={httpAddr} />,

@@ -60,7 +60,7 @@ function Breadcrumbs({ name }: { readonly name: string }): VNode {
   return (
     <div class="breadcrumbs">
       <a href={hrefOf('keys')}>All keys</a>
-      <h2>
+      <h2 {...(name.length > 120 && { class: 'long', tabIndex: 0 })}>
         {folders.map((prefix, index) => (
           <a href={hrefOf('keys', { prefix })}>
             <UserText text={prefix.slice(folders[index - 1]?.length)} />

@@ -32,7 +32,7 @@ export async function openSession(
   const connection = new Connection(token, onRejected);
   const { client } = connection;
   if (token === null) {
-    await client.request('GET', '/cluster');
+    await client.request('GET', '/cluster', { timeoutMs: 6000 });
   }
   const identity = token === null ? null : await client.request<TokenInfo>('GET', '/token/self');
   const permissions = new Permissions(identity?.rules ?? [{ access: 'admin' }]);

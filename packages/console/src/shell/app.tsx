@@ -60,7 +60,11 @@ export function App(): VNode {
   useEffect(connect, []);
 
   if (session === null) {
-    return isSigningIn ? <SignIn onToken={signIn} /> : <Connecting error={start.error} onRetry={connect} />;
+    return isSigningIn ? (
+      <SignIn onToken={signIn} />
+    ) : (
+      <Connecting error={start.error} onRetry={connect} onSignIn={toggleSignIn} />
+    );
   }
   return (
     <SessionContext.Provider value={session}>
@@ -71,12 +75,20 @@ export function App(): VNode {
   );
 }
 
-function Connecting({ error, onRetry }: { readonly error: Error | undefined; readonly onRetry: () => void }): VNode {
+interface ConnectingProps {
+  readonly error: Error | undefined;
+  readonly onRetry: () => void;
+  readonly onSignIn: () => void;
+}
+
+/** Without a leader, a node may be unable to say that it requires a token, and still accept one. */
+function Connecting({ error, onRetry, onSignIn }: ConnectingProps): VNode {
   return (
     <main class="gate stack">
       <h1 class="brand">raftdb</h1>
       <ErrorNotice error={error} />
       {error ? <button onClick={onRetry}>Try again</button> : <p class="muted">Connecting…</p>}
+      {error && <button onClick={onSignIn}>Sign in with a token</button>}
     </main>
   );
 }

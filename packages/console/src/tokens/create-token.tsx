@@ -48,8 +48,8 @@ export function CreateTokenDialog({
   return (
     <Dialog title="New token" submit={{ label: 'Create token', run }} onClose={onClose}>
       <div class="row fill">
-        <TextInput label="Name" placeholder="billing" required value={name} onValue={setName} />
-        <TextInput label="Time to live (optional)" placeholder="90d" value={ttl} onValue={setTtl} />
+        <TextInput label="Name" required value={name} onValue={setName} />
+        <TextInput label="Time to live (optional)" placeholder="Such as 12h or 90d" value={ttl} onValue={setTtl} />
       </div>
       {rules.map((rule, index) => (
         <div class="row bottom fill" role="group" aria-label={`Rule ${index + 1}`}>

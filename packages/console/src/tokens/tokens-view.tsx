@@ -23,7 +23,14 @@ const columns = {
       ))}
     </ul>
   ),
-  Expires: ({ ends }: TokenInfo): string => (ends === null ? 'Never' : formatTime(ends)),
+  Expires: ({ ends }: TokenInfo): VNode | string =>
+    ends === null ? (
+      'Never'
+    ) : (
+      <>
+        {formatTime(ends)} {Date.parse(ends) <= Date.now() && <span class="badge critical">expired</span>}
+      </>
+    ),
 };
 
 export function TokensView(): VNode {

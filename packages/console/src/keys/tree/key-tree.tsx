@@ -4,7 +4,7 @@ import { hrefOf } from '../../lib/route.js';
 import { useSession } from '../../session/session.js';
 import { usePoll } from '../../session/use-poll.js';
 import { Icon } from '../../ui/icon.js';
-import { Empty, Loaded } from '../../ui/notice.js';
+import { Loaded } from '../../ui/notice.js';
 import { UserText } from '../../ui/user-text.js';
 import { drafts } from '../editor/drafts.js';
 import type { Entry } from './folder.js';
@@ -44,7 +44,7 @@ export function KeyTree({ filter, selection }: { readonly filter: string; readon
     <Loaded poll={poll}>
       {(rows) =>
         rows.length === 0 ? (
-          <Empty icon="keys" title={filter === '' ? 'No keys yet' : 'No keys with this prefix'} />
+          <p class="empty">{filter === '' ? 'No keys yet' : 'No keys with this prefix'}</p>
         ) : (
           <Rows rows={rows} selectedId={idOf(selection)} onToggle={toggle} onActivate={activate} />
         )
@@ -73,6 +73,10 @@ function Rows({ rows, selectedId, onToggle, onActivate }: RowsProps): VNode {
     rows.findIndex((row) => idOf(row) === focusedId),
   );
   const focus = (index: number): void => (list.current?.children[index] as HTMLElement | undefined)?.focus();
+  const hasSelection = rows.some((row) => idOf(row) === selectedId);
+  useLayoutEffect(() => {
+    list.current?.querySelector('[aria-selected=true]')?.scrollIntoView({ block: 'nearest' });
+  }, [selectedId, hasSelection]);
   const activate = async (row: Row, index: number): Promise<void> => {
     await onActivate(row);
     if (row.kind === 'previous' || row.kind === 'next') {
