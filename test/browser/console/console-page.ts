@@ -1,0 +1,91 @@
+import { join } from 'node:path';
+import { expect } from '@jest/globals';
+import axe from 'axe-core';
+import type { Locator, Page } from 'playwright-core';
+
+/** A tab with the console, addressed by roles and labels. */
+export class ConsolePage {
+  /** Uncaught errors and violations of the content security policy. */
+  readonly faults: string[] = [];
+  readonly requests: string[] = [];
+
+  constructor(readonly page: Page) {
+    page.on('pageerror', (error) => this.faults.push(error.stack ?? error.message));
+    page.on('request', (request) => this.requests.push(request.url()));
+    page.on('console', (message) => {
+      if (/Content.Security.Policy|Trusted/.test(message.text())) {
+        this.faults.push(message.text());
+      }
+    });
+  }
+
+  get dialog(): Locator {
+    return this.page.getByRole('dialog').last();
+  }
+
+  get value(): Locator {
+    return this.page.getByRole('textbox', { name: 'Value' });
+  }
+
+  async signIn(token: string): Promise<void> {
+    await this.page.getByLabel('Token', { exact: true }).fill(token);
+    await this.page.keyboard.press('Enter');
+  }
+
+  async go(view: string, query: Record<string, string> = {}): Promise<void> {
+    await this.page.evaluate(`location.hash = ${JSON.stringify(`#/${view}?${new URLSearchParams(query).toString()}`)}`);
+  }
+
+  button(name: string): Locator {
+    return this.page.getByRole('button', { name, exact: true });
+  }
+
+  async follow(name: string): Promise<void> {
+    await this.page.getByRole('link', { name, exact: true }).click();
+  }
+
+  async sees(text: string | RegExp): Promise<void> {
+    await this.page.getByText(text).first().waitFor();
+  }
+
+  async hasHealth(title: string): Promise<void> {
+    await this.page.getByRole('status', { name: 'Health' }).getByText(title, { exact: true }).waitFor();
+  }
+
+  entry(label: string): Locator {
+    return this.page.getByRole('treeitem').filter({ has: this.page.getByText(label, { exact: true }) });
+  }
+
+  row(text: string): Locator {
+    return this.page.getByRole('row').filter({ hasText: text });
+  }
+
+  async save(text: string): Promise<void> {
+    await this.value.fill(text);
+    await this.button('Save').click();
+  }
+
+  /** Checks that nothing overflows sideways. Saves a screenshot if SCREENSHOTS names a folder. */
+  async look(state: string): Promise<void> {
+    if (process.env.SCREENSHOTS !== undefined) {
+      await this.page.screenshot({ path: join(process.env.SCREENSHOTS, `${state}.png`), caret: 'initial' });
+    }
+    expect([state, await this.page.evaluate('document.documentElement.scrollWidth > innerWidth')]).toEqual([
+      state,
+      false,
+    ]);
+  }
+
+  /** As {@link look}, and axe must find no serious violation. */
+  async audit(state: string): Promise<void> {
+    await this.look(state);
+    if (await this.page.evaluate('typeof axe === "undefined"')) {
+      await this.page.evaluate(axe.source);
+    }
+    const violations = await this.page.evaluate<axe.Result[]>(
+      'axe.run({ resultTypes: ["violations"], preload: false }).then((results) => results.violations)',
+    );
+    const serious = violations.filter(({ impact }) => impact === 'serious' || impact === 'critical');
+    expect(serious.map(({ id, nodes: [node] }) => [state, id, node?.html, node?.failureSummary])).toEqual([]);
+  }
+}

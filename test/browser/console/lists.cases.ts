@@ -1,0 +1,80 @@
+import { expect, it } from '@jest/globals';
+import type { ConsoleCluster } from './console-cluster.js';
+
+function numbered(prefix: string, count: number): string[] {
+  return Array.from({ length: count }, (_, index) => prefix + String(index).padStart(5, '0'));
+}
+
+export function listCases(cluster: ConsoleCluster): void {
+  it('marks live changes, also within a closed folder', async () => {
+    await cluster.client.putMany({ 'live/edited': 1, 'live/removed': 1, 'live/same': 1, 'live/closed/deep/key': 1 });
+    const tab = await cluster.open('keys?prefix=live/');
+    await tab.entry('removed').waitFor();
+    const puts = ['live/edited', 'live/added', 'live/closed/deep/key'].map(
+      (key) => ({ op: 'put', key, value: 2 }) as const,
+    );
+    await cluster.client.txn({ then: [...puts, { op: 'delete', key: 'live/removed' }] });
+    const marks = { edited: 'changed', added: 'new', removed: 'deleted', 'closed/': 'changed' };
+    await Promise.all(Object.entries(marks).map(([label, mark]) => tab.entry(label).getByText(mark).waitFor()));
+    expect(await tab.entry('same').textContent()).toBe('same');
+    await tab.audit('live-changes');
+  });
+
+  it('pages through a large folder, and deletes it but not the names that begin alike', async () => {
+    await cluster.client.putMany([...numbered('bulk/', 10_000), 'bulk', 'bulky/1'].map((key) => [key, 0] as const));
+    const tab = await cluster.open('keys?prefix=bulk/');
+    await tab.entry('Next page').click();
+    await tab.entry('00100').waitFor();
+    expect(await tab.page.getByRole('treeitem', { level: 2 }).count()).toBe(102);
+    await tab.look('large-keys');
+    await tab.entry('Previous page').click();
+    await tab.entry('00000').waitFor();
+    await tab.button('Delete folder').click();
+    await tab.button('Delete 10,000 keys').waitFor();
+    await tab.audit('delete-folder');
+    await tab.button('Delete 10,000 keys').click();
+    await tab.sees('Deleted 10,000 keys');
+    await tab.entry('bulk/').getByText('deleted').waitFor();
+    expect(await cluster.client.count('bulk')).toBe(2);
+  });
+
+  it('shows who holds a lock and how many wait', async () => {
+    await cluster.client.request('POST', '/lock/locks/report', { body: { ttl: '10m', value: 'host-7' } });
+    const leaving = new AbortController();
+    const waiters = Promise.allSettled(
+      [1, 2].map(() => cluster.client.lock('locks/report', { signal: leaving.signal }, () => undefined)),
+    );
+    const tab = await cluster.open('locks');
+    await tab.row('locks/report').locator('[data-label=Waiting]').getByText('2').waitFor();
+    expect(await tab.row('locks/report').textContent()).toMatch(/"host-7"root\d+ m?s.* of 10 min/);
+    await tab.audit('small-locks');
+    await tab.row('locks/report').getByRole('button').click();
+    await tab.dialog.getByRole('link', { name: 'locks/report/' }).waitFor();
+    await tab.audit('lease');
+    await tab.go('leases');
+    await tab.page.getByRole('table', { name: 'Leases' }).waitFor();
+    await tab.look('small-leases');
+    leaving.abort();
+    await waiters;
+  });
+
+  it('has second pages of locks, leases, tokens and history', async () => {
+    for (const name of numbered('worker-', 55)) {
+      await cluster.client.request('POST', `/lock/shards/${name}`, { body: { ttl: '1h', value: name } });
+      await cluster.createToken(name, [{ prefix: `shards/${name}/`, access: 'write' }], '90d');
+      await cluster.client.put('latest', name);
+    }
+    const tab = await cluster.open('keys?key=latest&tab=history');
+    await tab.button('Next').click();
+    await tab.row('worker-00043').filter({ hasText: 'worker-00044' }).waitFor();
+    for (const view of ['Locks', 'Leases', 'Tokens']) {
+      await tab.follow(view);
+      const firstCell = tab.page.getByRole('table', { name: view }).locator('td').first();
+      const onFirstPage = await firstCell.innerText();
+      await tab.look(`large-${view.toLowerCase()}`);
+      await tab.button('Next').click();
+      await firstCell.filter({ hasNotText: onFirstPage }).waitFor();
+      expect(await tab.button('Next').isDisabled()).toBe(true);
+    }
+  });
+}
