@@ -10,6 +10,7 @@ import { ByteBudget } from './answers/flow/byte-budget.js';
 import { problemAnswer } from './answers/problem-answer.js';
 import { AnswerSender } from './answers/send-answer.js';
 import { answerClientError } from './limits/client-errors.js';
+import { inBatches } from './limits/in-batches.js';
 import { inTurn } from './limits/in-turn.js';
 import type { RequestHandler } from './limits/in-turn.js';
 import { tooLargeProblem } from './limits/request-bodies.js';
@@ -185,7 +186,7 @@ function limitedServer(
   { limits, tls, budgets }: { readonly limits: Settings; readonly tls: NodeTls; readonly budgets: Budgets },
 ): Server {
   const unused = new UnusedConnections();
-  const handle = inTurn(proceed, budgets.request);
+  const handle = inTurn(inBatches(proceed), budgets.request);
   const server = createServer(serverOptions(limits), (request, response) => {
     unused.delete(request.socket);
     handle(request, response);

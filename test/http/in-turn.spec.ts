@@ -1,6 +1,8 @@
 import { once } from 'node:events';
+import type { IncomingMessage } from 'node:http';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
+import { text as textOf } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Deferred } from '../../src/lib/deferred.js';
 import { kept } from '../support/kept.js';
@@ -51,6 +53,25 @@ test('requests sent without waiting happen in their order', async () => {
   expect(statuses(text)).toEqual([200, 200, 404, 200, 200]);
   expect(text.endsWith('{"a":2}\n')).toBe(true);
   expect(kept(http.store.get('a'))?.value).toBe('2');
+});
+
+test('writes that arrive together on many connections each keep their body, and their requests end', async () => {
+  const ends: Promise<unknown>[] = [];
+  const signal = AbortSignal.timeout(30_000);
+  http.app.getHttpServer().on('request', (request: IncomingMessage) => ends.push(once(request, 'end', { signal })));
+  const values = [2, 300, 16_383, 16_384, 16_385, 70_000].map((bytes) => JSON.stringify('x'.repeat(bytes - 2)));
+  const sockets: Socket[] = [];
+  while (sockets.length < values.length) {
+    sockets.push(connect(port, '127.0.0.1'));
+    await once(http.app.getHttpServer(), 'connection', { signal });
+  }
+  const responses = sockets.map((socket, place) => {
+    socket.write(put(`/key/${place}`, values[place] ?? '', last));
+    return textOf(socket);
+  });
+  expect((await Promise.all(responses)).flatMap(statuses)).toEqual(values.map(() => 200));
+  expect(values.map((_, place) => kept(http.store.get(String(place)))?.value)).toEqual(values);
+  await Promise.all(ends);
 });
 
 test('a request whose body is still on its way waits with the others', async () => {

@@ -12,6 +12,9 @@ import type { BodyLimits } from './arriving-body.js';
 /** Fastify reads no body for these. */
 const METHODS_WITHOUT_BODY = ['GET', 'HEAD', 'TRACE', 'OPTIONS'];
 
+/** Replaces the content type of a small body that is buffered completely, so that it is taken without listeners or a copy. */
+const ARRIVED_TYPE = 'application/x-arrived';
+
 /** Refuses a body that is too long before it is requested or read, and one that takes too long. Large bodies share the budget. */
 export function guardBodies(
   instance: FastifyInstance,
@@ -20,6 +23,9 @@ export function guardBodies(
 ): void {
   const lateProblem = new Problem('REQUEST_TIMEOUT', `Send the whole body within ${timeoutMs} ms.`);
   const limits: BodyLimits = { budget, timeoutMs, lateProblem, waiting: new Set(), parsing: new TimeSlices() };
+  instance.addContentTypeParser(ARRIVED_TYPE, (_request, payload, done) => {
+    done(null, payload.read(payload.readableLength));
+  });
   instance.addHook('onRoute', (route) => {
     if ([route.method].flat().every((method) => METHODS_WITHOUT_BODY.includes(method))) {
       return;
@@ -35,7 +41,11 @@ export function guardBodies(
       if (isContinueExpected(expect)) {
         reply.raw.writeContinue();
       }
-      if (!isStream && bytesMax > SMALL_BODY_BYTES && !request.raw.destroyed) {
+      if (isStream) {
+        done(null, payload);
+        return;
+      }
+      if (bytesMax > SMALL_BODY_BYTES && !request.raw.destroyed) {
         const body = new ArrivingBody(request.raw, limits, {
           bytesMax,
           tooLarge: () => tooLargeProblem(request),
@@ -49,7 +59,9 @@ export function guardBodies(
         reply.raw.once('close', body.release.bind(body));
         return;
       }
-      if (!isStream && !request.raw.complete) {
+      if (hasArrived(request.raw, bytesMax)) {
+        request.raw.headers['content-type'] = ARRIVED_TYPE;
+      } else if (!request.raw.complete) {
         awaitBody(request.raw, timeoutMs, () => {
           sender.send(reply, problemAnswer(lateProblem, request.id));
         });
@@ -64,6 +76,10 @@ export function tooLargeProblem({ routeOptions: { bodyLimit, config } }: Fastify
   return config.body === 'value'
     ? new Problem('VALUE_TOO_LARGE', `A value, including surrounding whitespace, must be at most ${bodyLimit} bytes.`)
     : new Problem('BODY_TOO_LARGE', `The body must be at most ${bodyLimit} bytes. Split the write.`);
+}
+
+function hasArrived({ complete, destroyed, readableLength }: IncomingMessage, bytes: number): boolean {
+  return complete && !destroyed && bytes > 0 && readableLength === bytes;
 }
 
 /** Calls `onLate` if the body is not complete in time. Node's own timeout would apply to every route, streams included. */
