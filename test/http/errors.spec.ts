@@ -73,6 +73,11 @@ describe('request ids', () => {
     expect(answer.headers['x-request-id']).toMatch(/^[\w-]{16}-[0-9a-z]+$/);
   });
 
+  test('one that is spelled like a header does not replace that header', async () => {
+    const answer = await http.app.inject({ url: '/key/none', headers: { 'x-request-id': 'cache-control' } });
+    expect(answer.headers['cache-control']).toBe('no-store');
+  });
+
   test('no request has that of another', async () => {
     const answers = await Promise.all(Array.from({ length: 100 }, () => http.app.inject({ url: '/key/none' })));
     expect(new Set(answers.map((answer) => answer.headers['x-request-id'])).size).toBe(100);

@@ -11,8 +11,11 @@ const passingStatuses = [429, 503, 504];
  */
 export function eventSourceAnswer({ headers, url }: FastifyRequest, answer: Answer): Answer {
   const { status, headers: types, body } = answer;
+  if (!passingStatuses.includes(status)) {
+    return answer;
+  }
   const isProblem = typeof body === 'string' && types.some((value) => value.startsWith('application/problem+json'));
-  if (!passingStatuses.includes(status) || !isProblem || headers.accept?.includes('text/event-stream') !== true) {
+  if (!isProblem || headers.accept?.includes('text/event-stream') !== true) {
     return answer;
   }
   const { code, limit } = JSON.parse(body) as { code: string; limit?: string };

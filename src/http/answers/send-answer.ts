@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Readable } from 'node:stream';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { isBodyText, Postponed, ResumableAnswer } from './answer.js';
-import type { Answer, BodyText, BodyWriter } from './answer.js';
+import type { Answer, BodyText, BodyWriter, HeaderList } from './answer.js';
 import { eventSourceAnswer } from './event-source-answer.js';
 import { SMALL_BODY_BYTES } from './flow/byte-budget.js';
 import { Outflow } from './flow/outflow.js';
@@ -98,7 +98,7 @@ export class AnswerSender {
     const isArriving = isBodyArriving(request.raw);
     raw.writeHead(answer.status, this.headersOf(reply, answer, { body, isLast: isLast || isArriving }));
     if (!isArriving) {
-      raw.end(body ?? undefined);
+      endWith(raw, body);
       return;
     }
     // The framework must not pass the rest of the body to a handler.
@@ -130,11 +130,11 @@ export class AnswerSender {
     // Set by guards, interceptors and hooks.
     const others = reply.getHeaders();
     for (const name in others) {
-      if (!all.includes(name)) {
+      if (!hasHeader(all, name)) {
         all.push(name, String(others[name]));
       }
     }
-    if (!all.includes('cache-control')) {
+    if (!hasHeader(all, 'cache-control')) {
       all.push('cache-control', 'no-store');
     }
     if (isBodyText(body)) {
@@ -142,11 +142,32 @@ export class AnswerSender {
     } else if (body === null && status !== 304 && reply.request.method !== 'HEAD') {
       all.push('content-length', '0');
     }
-    if (isLast && !all.includes('connection')) {
+    if (isLast && !hasHeader(all, 'connection')) {
       all.push('connection', 'close');
     }
     return all;
   }
+}
+
+/** `end(text)` queues an empty write behind the text, and the two take Node's slower path for several buffers. */
+function endWith(response: ServerResponse, body: BodyText | null): void {
+  if (typeof body !== 'string') {
+    response.end(body ?? undefined);
+    return;
+  }
+  response.cork();
+  response.write(body);
+  response.uncork();
+  response.end();
+}
+
+function hasHeader(headers: HeaderList, name: string): boolean {
+  for (let at = 0; at < headers.length; at += 2) {
+    if (headers[at] === name) {
+      return true;
+    }
+  }
+  return false;
 }
 
 /** Only a successful read can be repeated: the response to a write is always sent. */
