@@ -6,7 +6,8 @@ import type { FastifyRequest } from 'fastify';
 import { Deadline } from '../../services/call/call.js';
 import type { Call, Caller, Client } from '../../services/call/call.js';
 import type { Timeline } from '../../services/call/timeline.js';
-import { QueryParameters } from './query-parameters.js';
+import { QueryParser } from './query-parameters.js';
+import type { QueryParameters } from './query-parameters.js';
 
 declare module 'fastify' {
   interface FastifyRequest {
@@ -108,33 +109,29 @@ export class ApiRequest extends HttpCaller implements Call {
  * @throws Problem INVALID_PARAMETER, INVALID_LEVEL.
  */
 export const ParsedRequest = createParamDecorator((_data: unknown, context: ExecutionContext): ApiRequest => {
-  const { names, repeatable } = documentedParameters(context.getHandler());
   // `switchToHttp` would create three closures for each request.
   const request = context.getArgByIndex<FastifyRequest>(0);
-  return new ApiRequest(request, QueryParameters.parse(request.url, names, repeatable));
+  return new ApiRequest(request, queryParserOf(context.getHandler()).parse(request.url));
 });
 
 const noBody = new Uint8Array(0);
-const known = new WeakMap<object, DocumentedParameters>();
+const parsers = new WeakMap<object, QueryParser>();
 
-/** The parameters behind the path that a handler documents. */
-function documentedParameters(handler: object): DocumentedParameters {
-  let taken = known.get(handler);
-  if (taken === undefined) {
+/** Accepts the query parameters that a handler documents. */
+function queryParserOf(handler: object): QueryParser {
+  let parser = parsers.get(handler);
+  if (parser === undefined) {
     // The decorators of @nestjs/swagger store their parameters here.
     const parameters = (Reflect.getMetadata('swagger/apiParameters', handler) ?? []) as readonly Parameter[];
     const inQuery = parameters.filter((parameter) => parameter.in === 'query');
     const repeatable = inQuery.filter(({ schema }) => schema?.type === 'array');
-    taken = { names: inQuery.map(({ name }) => name), repeatable: repeatable.map(({ name }) => name) };
-    known.set(handler, taken);
+    parser = new QueryParser(
+      inQuery.map(({ name }) => name),
+      repeatable.map(({ name }) => name),
+    );
+    parsers.set(handler, parser);
   }
-  return taken;
-}
-
-interface DocumentedParameters {
-  readonly names: readonly string[];
-  /** Those that may be given more than once. */
-  readonly repeatable: readonly string[];
+  return parser;
 }
 
 interface Parameter {

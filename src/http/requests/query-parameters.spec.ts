@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { Problem } from '../../services/call/problem.js';
-import { QueryParameters } from './query-parameters.js';
+import { QueryParameters, QueryParser } from './query-parameters.js';
 
 const known = ['prefix', 'level', 'timeout', 'redirect', 'a', 'b'];
 
@@ -16,6 +16,14 @@ function problemOf(action: () => unknown): Problem {
 }
 
 describe('reading', () => {
+  test('the parser of a route gives each request its own query, and refuses a wrong one every time', () => {
+    const parser = new QueryParser(known, []);
+    const targets = ['/x?a=1', '/y?a=1', '/x', '/x?a=12', '/x?'];
+    expect(targets.map((target) => parser.parse(target).text('a'))).toEqual(['1', '1', null, '12', null]);
+    const codes = ['/x?c=1', '/y?c=1'].map((target) => problemOf(() => parser.parse(target)).code);
+    expect(codes).toEqual(['INVALID_PARAMETER', 'INVALID_PARAMETER']);
+  });
+
   test('escapes and plus signs are decoded once', () => {
     const query = QueryParameters.parse('/key?prefix=a%2Bb+c%2525%C3%A9', known);
     expect(query.text('prefix')).toBe('a+b c%25é');

@@ -143,6 +143,31 @@ export class QueryParameters {
 
 const none = QueryParameters.empty;
 
+/** Parses the queries of one route. It keeps the latest result, since most requests differ only in their paths. */
+export class QueryParser {
+  private latestText = '';
+  private latest = none;
+
+  constructor(
+    private readonly known: readonly string[],
+    private readonly repeatable: readonly string[],
+  ) {}
+
+  /** See {@link QueryParameters.parse}. */
+  parse(target: string): QueryParameters {
+    const start = target.indexOf('?');
+    if (start === -1) {
+      return none;
+    }
+    const text = target.slice(start);
+    if (text !== this.latestText) {
+      this.latest = QueryParameters.parse(text, this.known, this.repeatable);
+      this.latestText = text;
+    }
+    return this.latest;
+  }
+}
+
 function readPair(pair: string, known: readonly string[]): { readonly name: string; readonly value: string } {
   const equals = pair.indexOf('=');
   const name = decode(equals === -1 ? pair : pair.slice(0, equals), '');
