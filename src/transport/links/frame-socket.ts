@@ -19,6 +19,9 @@ export const peerPattern = 'raft';
 
 const keepAliveDelayMs = 5000;
 
+/** Copying a payload of up to this length behind its header costs less than a second write to the stream. */
+const joinedBytesMax = 2048;
+
 /** A message as it travels through Nest on its way in. */
 export interface InboundFrame {
   readonly link: FrameSocket;
@@ -275,8 +278,8 @@ export class FrameSocket extends TcpSocket {
       onSent?.();
     };
     const header = frameHeader(payload);
-    if (payload.length === 0) {
-      this.socket.write(header, done);
+    if (payload.length <= joinedBytesMax) {
+      this.socket.write(Buffer.concat([header, payload]), done);
       return;
     }
     this.socket.write(header);

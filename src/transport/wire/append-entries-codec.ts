@@ -19,11 +19,11 @@ export const appendEntriesCodec: BodyCodec<'appendEntries'> = {
     const entries = decodeEntries(reader.block());
     const message: AppendEntries = {
       type: 'appendEntries',
-      ...envelope,
       prevLogIndex,
       prevLogTerm,
       entries,
       leaderCommit,
+      ...envelope,
     };
     checkPosition(message);
     entries.forEach(checkEntry);

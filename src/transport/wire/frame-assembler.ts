@@ -1,16 +1,15 @@
 import { crc32 } from 'node:zlib';
+import { BytePool, ByteWriter } from '../../lib/bytes.js';
 import type { LinkFault } from './link-fault.js';
 
 /** Length u32, then crc32 u32 of the payload; the crc starts from the length, so that it covers both. */
 export const frameHeaderBytes = 8;
 
+const headerMemory = new BytePool(1024);
+
 /** The header that belongs in front of `payload`. */
 export function frameHeader(payload: Uint8Array): Uint8Array {
-  const header = new Uint8Array(frameHeaderBytes);
-  const view = new DataView(header.buffer);
-  view.setUint32(0, payload.length);
-  view.setUint32(4, crc32(payload, payload.length));
-  return header;
+  return new ByteWriter(frameHeaderBytes, headerMemory).u32(payload.length).u32(crc32(payload, payload.length)).take();
 }
 
 /**

@@ -37,11 +37,11 @@ export const bodyCodecs: { readonly [T in PeerMessageType]: BodyCodec<T> } = {
       check(lastLogIndex > 0 || lastLogTerm === 0, 'an empty log has no term');
       return {
         type: 'requestVote',
-        ...envelope,
         preVote,
         lastLogIndex,
         lastLogTerm,
         leadershipTransfer: reader.flag(),
+        ...envelope,
       };
     },
   },
@@ -51,9 +51,9 @@ export const bodyCodecs: { readonly [T in PeerMessageType]: BodyCodec<T> } = {
     },
     read: (reader, envelope) => ({
       type: 'requestVoteResponse',
-      ...envelope,
       preVote: reader.flag(),
       granted: reader.flag(),
+      ...envelope,
     }),
   },
   appendEntries: appendEntriesCodec,
@@ -63,12 +63,12 @@ export const bodyCodecs: { readonly [T in PeerMessageType]: BodyCodec<T> } = {
     },
     read: (reader, envelope) => ({
       type: 'appendEntriesResponse',
-      ...envelope,
       success: reader.flag(),
       prevLogIndex: reader.u53(),
       matchIndex: reader.u53(),
       hintIndex: reader.u53(),
       hintTerm: reader.u53(),
+      ...envelope,
     }),
   },
   heartbeat: {
@@ -77,7 +77,7 @@ export const bodyCodecs: { readonly [T in PeerMessageType]: BodyCodec<T> } = {
     },
     read: (reader, envelope) => {
       check(envelope.term >= 1, 'a leader has a term');
-      return { type: 'heartbeat', ...envelope, leaderCommit: reader.u53(), round: reader.u53() };
+      return { type: 'heartbeat', leaderCommit: reader.u53(), round: reader.u53(), ...envelope };
     },
   },
   heartbeatResponse: {
@@ -86,10 +86,10 @@ export const bodyCodecs: { readonly [T in PeerMessageType]: BodyCodec<T> } = {
     },
     read: (reader, envelope) => ({
       type: 'heartbeatResponse',
-      ...envelope,
       round: reader.u53(),
       storageFull: reader.flag(),
       durableIndex: reader.u53(),
+      ...envelope,
     }),
   },
   installSnapshot: {
@@ -105,7 +105,7 @@ export const bodyCodecs: { readonly [T in PeerMessageType]: BodyCodec<T> } = {
       check(snapshot.lastIncludedTerm <= envelope.term, 'a snapshot is not of a later term');
       check(chunk < snapshot.chunkCount, 'a chunk is one of those announced');
       check(data.length <= snapshot.byteCount, 'a chunk is not longer than the whole');
-      return { type: 'installSnapshot', ...envelope, snapshot, chunk, data };
+      return { type: 'installSnapshot', snapshot, chunk, data, ...envelope };
     },
   },
   installSnapshotResponse: {
@@ -114,11 +114,11 @@ export const bodyCodecs: { readonly [T in PeerMessageType]: BodyCodec<T> } = {
     },
     read: (reader, envelope) => ({
       type: 'installSnapshotResponse',
-      ...envelope,
       snapshotIndex: reader.u53(),
       snapshotTerm: reader.u53(),
       nextChunk: reader.u53(),
       installed: reader.flag(),
+      ...envelope,
     }),
   },
   readIndexRequest: {
@@ -127,9 +127,9 @@ export const bodyCodecs: { readonly [T in PeerMessageType]: BodyCodec<T> } = {
     },
     read: (reader, envelope) => ({
       type: 'readIndexRequest',
-      ...envelope,
       batch: reader.u53(),
       confirmation: readChoice(reader, confirmations),
+      ...envelope,
     }),
   },
   readIndexResponse: {
@@ -144,7 +144,7 @@ export const bodyCodecs: { readonly [T in PeerMessageType]: BodyCodec<T> } = {
       const isKnown = reader.flag();
       const readIndex = reader.u53();
       check(isKnown || readIndex === 0, 'a flag agrees with its number');
-      return { type: 'readIndexResponse', ...envelope, batch, readIndex: isKnown ? readIndex : null };
+      return { type: 'readIndexResponse', batch, readIndex: isKnown ? readIndex : null, ...envelope };
     },
   },
   propose: {
@@ -187,9 +187,9 @@ export const bodyCodecs: { readonly [T in PeerMessageType]: BodyCodec<T> } = {
     },
     read: (reader, envelope) => ({
       type: 'changeMembership',
-      ...envelope,
       id: readProposalId(reader),
       change: readChange(reader),
+      ...envelope,
     }),
   },
   timeoutNow: {
@@ -207,7 +207,7 @@ export const bodyCodecs: { readonly [T in PeerMessageType]: BodyCodec<T> } = {
     write: ({ request }, writer) => {
       writer.u53(request);
     },
-    read: (reader, envelope) => ({ type: 'progressRequest', ...envelope, request: reader.u53() }),
+    read: (reader, envelope) => ({ type: 'progressRequest', request: reader.u53(), ...envelope }),
   },
   progressResponse: progressResponseCodec,
   compareState: compareStateCodec,
@@ -219,7 +219,7 @@ export const bodyCodecs: { readonly [T in PeerMessageType]: BodyCodec<T> } = {
     },
     read: (reader, envelope) => {
       const target = readText(reader, nameBytesMax);
-      return { type: 'leadershipTransferRequest', ...envelope, target: target === '' ? null : target };
+      return { type: 'leadershipTransferRequest', target: target === '' ? null : target, ...envelope };
     },
   },
 };

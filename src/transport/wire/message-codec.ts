@@ -1,4 +1,4 @@
-import { ByteReader, ByteWriter, NewerFormatError } from '../../lib/bytes.js';
+import { BytePool, ByteReader, ByteWriter, NewerFormatError } from '../../lib/bytes.js';
 import { entryBytes } from '../../raft/index.js';
 import type { Envelope } from '../../raft/index.js';
 import type { PeerMessage, PeerMessageType } from '../../ports/member-messages.js';
@@ -12,6 +12,9 @@ export const messageFormatVersion = 1;
 
 /** Bytes beyond entries, proposals and chunks; a rough upper bound for messages without members. */
 const overheadBytes = 256;
+
+/** Short messages share memory: each is dropped as soon as it is framed. */
+const messageMemory = new BytePool(16 * 1024);
 
 /** The position of a type, counting from 1, is its byte on the wire: append only. */
 const types: readonly PeerMessageType[] = [
@@ -54,7 +57,7 @@ export function isKnownTo(versions: ProtocolVersions, type: PeerMessageType): bo
 
 /** version u8, type u8, from text, fromInstance text, to text, term u53, then what `message-bodies.ts` says. */
 export function encodeMessage(message: PeerMessage): Uint8Array {
-  const writer = new ByteWriter(estimateBytes(message));
+  const writer = new ByteWriter(estimateBytes(message), messageMemory);
   writer.u8(messageFormatVersion).u8(types.indexOf(message.type) + 1);
   writer.text(message.from).text(message.fromInstance).text(message.to).u53(message.term);
   writeBody(message.type, message, writer);
@@ -85,6 +88,7 @@ export function decodeMessage(bytes: Uint8Array): PeerMessage {
     to: readName(reader),
     term: reader.u53(),
   };
+  // The readers spread the envelope last: V8 adds the properties that follow a spread on a slow path.
   const message = bodyCodecs[type].read(reader, envelope);
   reader.end();
   return message;
