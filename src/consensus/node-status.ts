@@ -8,6 +8,7 @@ export type NodeStatus = Omit<RaftStatus, 'phase' | 'clusterId' | 'failure' | 'e
 /** The present state of a node. */
 export function nodeStatus({ core, loop }: RaftNode, stateMachine: StateMachine): NodeStatus {
   const { state } = core;
+  const { revision, checksum } = loop.digest;
   return {
     nodeId: state.config.nodeId,
     instanceId: state.config.instanceId,
@@ -24,7 +25,8 @@ export function nodeStatus({ core, loop }: RaftNode, stateMachine: StateMachine)
     snapshotIndex: state.log.snapshotIndex,
     logBytes: state.log.bytes,
     level: stateMachine.level,
-    ...loop.digest,
+    revision,
+    checksum,
     lastContactMs: lastContactMs(core),
     configuration: state.configuration,
     configurationIndex: state.log.configurationIndex,

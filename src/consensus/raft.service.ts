@@ -208,10 +208,7 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
       exclusion,
       isMembershipConfirmed,
     };
-    if (node !== null) {
-      return { ...nodeStatus(node, this.stateMachine), ...shell };
-    }
-    return { ...this.idleStatus(), ...shell };
+    return Object.assign(node === null ? this.idleStatus() : nodeStatus(node, this.stateMachine), shell);
   }
 
   /**

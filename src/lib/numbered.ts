@@ -65,6 +65,9 @@ export class Numbered<T extends object> {
   /** All values by their numbers. The caller may take the current one while it iterates. */
   *[Symbol.iterator](): Generator<readonly [number: number, value: T]> {
     yield* this.late;
+    if (this.recentCount === 0) {
+      return;
+    }
     for (let number = Math.max(1, this.lastNumber - recentMax + 1); number <= this.lastNumber; number += 1) {
       const value = this.get(number);
       if (value !== undefined) {

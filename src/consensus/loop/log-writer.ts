@@ -42,10 +42,14 @@ export class LogWriter {
     const done = this.inFlight;
     assert(done !== null && done.length > 0, 'a write completes after it started');
     this.inFlight = null;
-    const trailing = this.takeEmpty();
-    const all = [...done, ...trailing];
+    let sequence = 0;
+    const messages: Message[] = [];
+    for (const write of [...done, ...this.takeEmpty()]) {
+      sequence = Math.max(sequence, write.sequence);
+      messages.push(...write.messagesAfter);
+    }
     this.startNext();
-    return { sequence: Math.max(...all.map((write) => write.sequence)), messages: all.flatMap((w) => w.messagesAfter) };
+    return { sequence, messages };
   }
 
   private startNext(): void {

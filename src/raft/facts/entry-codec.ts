@@ -66,7 +66,7 @@ export function decodeEntries(bytes: Uint8Array): Entry[] {
   const firstIndex = reader.u53();
   const entries: Entry[] = [];
   for (let position = 0; position < count; position += 1) {
-    entries.push(decodeEntry(reader, firstIndex + position, entries[position - 1]?.proposal ?? null));
+    entries.push(decodeEntry(reader, firstIndex + position, entries.at(-1)?.proposal ?? null));
   }
   reader.end();
   requireOrder(entries);

@@ -229,6 +229,6 @@ export class RaftState {
 
   private complete(message: OutgoingMessage): Message {
     const { nodeId, instanceId } = this.config;
-    return { term: this.currentTerm, ...message, from: nodeId, fromInstance: instanceId };
+    return { term: this.currentTerm, from: nodeId, fromInstance: instanceId, ...message };
   }
 }

@@ -106,7 +106,7 @@ function sendEntries(
   to: NodeId,
   batch: { readonly prevLogIndex: LogIndex; readonly prevLogTerm: number; readonly entries: readonly Entry[] },
 ): void {
-  state.send({ type: 'appendEntries', to, ...batch, leaderCommit: state.commitIndex });
+  state.send({ type: 'appendEntries', to, leaderCommit: state.commitIndex, ...batch });
 }
 
 /** Callers on the member wait until it has applied `index`: it learns at once that this is committed. */

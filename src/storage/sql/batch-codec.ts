@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import { assert, at } from '../../lib/assert.js';
+import { at, InvariantViolation } from '../../lib/assert.js';
 import { MalformedBytesError } from '../../lib/bytes.js';
 import { decodeEntries, encodeEntries, entryBytes, entryFormatVersion } from '../../raft/index.js';
 import type { Entry, LogIndex, Term } from '../../raft/index.js';
@@ -102,14 +102,15 @@ function encodeBatch(entries: readonly Entry[]): EntryBatch {
 
 /** @throws InvariantViolation if indexes leave a gap, or terms or times go back. */
 export function requireConsecutive(entries: readonly Entry[]): void {
-  entries.forEach((entry, position) => {
-    const before = entries[position - 1];
-    if (before !== undefined) {
-      assert(entry.index === before.index + 1, `entry ${entry.index} does not follow entry ${before.index}`);
-      assert(
-        entry.term >= before.term && entry.timeMs >= before.timeMs,
-        `the term or time of entry ${entry.index} goes back`,
-      );
+  for (let position = 1; position < entries.length; position += 1) {
+    const before = at(entries, position - 1);
+    const entry = at(entries, position);
+    // Not `assert`, whose messages would be formatted for every entry.
+    if (entry.index !== before.index + 1) {
+      throw new InvariantViolation(`entry ${entry.index} does not follow entry ${before.index}`);
     }
-  });
+    if (entry.term < before.term || entry.timeMs < before.timeMs) {
+      throw new InvariantViolation(`the term or time of entry ${entry.index} goes back`);
+    }
+  }
 }
