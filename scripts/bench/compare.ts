@@ -14,6 +14,7 @@ import type { Block } from './load/block.js';
 import { KEYS } from './load/workloads.js';
 import type { Workload } from './load/workloads.js';
 import { hasWrk } from './load/wrk.js';
+import { startBare } from './systems/bare.js';
 import { startEtcd } from './systems/etcd.js';
 import { RaftdbCluster } from './systems/raftdb.js';
 import type { System } from './systems/system.js';
@@ -28,6 +29,7 @@ const defaults = {
   'warm-up': 6,
   node: process.execPath,
   'no-etcd': false,
+  bare: false,
   chart: '',
 };
 
@@ -58,6 +60,9 @@ export const compare = command(defaults, async (flags) => {
       contenders.push({ name, system, run: runBlock });
     }
     contenders.push(...(flags['no-etcd'] ? [] : await etcdContenders()));
+    for (const name of flags.bare ? (['NestJS', 'node:http'] as const) : []) {
+      contenders.push({ name: `bare ${name}`, system: await startBare(name, flags.node), run: runBlock });
+    }
     const comparison = await measure(contenders, workloads, flags);
     if (flags.chart !== '') {
       writeFileSync(flags.chart, chartOf(comparison, caption));
@@ -105,11 +110,14 @@ async function measure(
     await fill(system, { from: 0, until: KEYS, valueBytes: 256 });
   }
   const comparison: Record<string, Record<string, Block[]>> = {};
+  const warmGroups = new Set<string>();
   for (const workload of workloads) {
     console.log(`${workload.name} ...`);
-    for (const { system, run } of warmUpSeconds > 0 ? contenders : []) {
-      // One client would take minutes to get the code compiled.
-      await run(system, { ...workload, clients: 64 }, warmUpSeconds);
+    const warmingSeconds = warmGroups.has(workload.group) ? Math.min(1, warmUpSeconds) : warmUpSeconds;
+    warmGroups.add(workload.group);
+    for (const { system, run } of warmingSeconds > 0 ? contenders : []) {
+      // Few clients make many batches, so that the code for a batch is compiled as well as that for a request.
+      await run(system, { ...workload, clients: 16 }, warmingSeconds);
     }
     const blocks = await roundsInTurns(contenders, rounds, ({ system, run }) => run(system, workload, seconds));
     comparison[workload.name] = Object.fromEntries(contenders.map(({ name }, place) => [name, blocks[place] ?? []]));

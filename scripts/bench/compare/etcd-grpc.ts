@@ -40,7 +40,7 @@ export async function runGrpcBlock(system: System, { group, clients }: Workload,
     timeout: (seconds + 30) * 1000,
   });
   const cpuUs = cpuTimeUs(system.pids) - before.cpuUs;
-  const rows = [...readFileSync(log, 'utf8').matchAll(/^\d+\t\S+\t(\d+)/gm)];
+  const rows = [...readFileSync(log, 'utf8').matchAll(/^\d+\t200\t(\d+)/gm)];
   const { count, p50Ms, p99Ms } = latenciesOf(rows.map((row) => Number(row[1]) / 1000));
   const confirmed = (await succeeded()) - before.calls;
   const hasValues = method === 'Put' || Number(/\((\d+)\) data/.exec(stdout)?.[1]) >= count * VALUE_BYTES;
@@ -48,6 +48,9 @@ export async function runGrpcBlock(system: System, { group, clients }: Workload,
     throw new Error(
       `calls of ${method} failed or returned no value; etcd confirms ${confirmed} of ${count}:\n${stdout}`,
     );
+  }
+  if ((await system.urls())[0] !== url) {
+    throw new Error(`the leader of etcd changed during the calls of ${method}; repeat the run on a quiet machine`);
   }
   return { perSecond: count / seconds, p50Ms, p99Ms, cpuUs: cpuUs / count };
 }
