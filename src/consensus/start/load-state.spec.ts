@@ -98,6 +98,19 @@ describe('a start', () => {
     return loadState({ log: disk.start().log, snapshots }, machine, 'n1');
   }
 
+  it('lets other work run while it restores a snapshot', async () => {
+    fill(source, 'a');
+    snapshots.take(32, source);
+    snapshots.told = proofOf;
+    const events: string[] = [];
+    setImmediate(() => events.push('probe'));
+
+    await start();
+
+    expect(events).toEqual(['probe']);
+    expect(snapshots.readCount).toBe(0);
+  });
+
   it('puts the newest snapshot into force', async () => {
     fill(source, 'a');
     snapshots.take(32, source);

@@ -1,3 +1,4 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { MalformedBytesError, NewerFormatError } from '../../lib/bytes.js';
 import type { LogStore, StoredIdentity } from '../../ports/log-store.port.js';
 import { ignoreVerification } from '../../ports/snapshot-store.port.js';
@@ -38,7 +39,8 @@ export async function loadState(
   const ahead = new RestoreAhead(stateMachine);
   stores.snapshots.onVerification = (step) => {
     ahead.note(step);
-    return step.kind === 'begin' ? makeRoom() : Promise.resolve();
+    // Node handles the messages of a worker for as long as they keep coming. Without a pause, probes would wait for the whole snapshot.
+    return step.kind === 'begin' ? makeRoom() : nextTurn();
   };
   try {
     return await loadWith(stores, { stateMachine, ahead, makeRoom }, nodeId);

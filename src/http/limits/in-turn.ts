@@ -35,7 +35,7 @@ export function inTurn(proceed: RequestHandler, budget: ByteBudget): RequestHand
   return (request, response) => {
     if (!request.socket.writable) {
       // No response could be sent.
-      request.socket.destroy();
+      closeUnparsed(request.socket);
     } else if (response.socket !== null) {
       // A response has no socket while others are before it.
       proceed(request, response);
@@ -75,7 +75,7 @@ class PipelinedRequests {
     const count = waitingCounts.get(socket) ?? 0;
     if (count >= WAITING_REQUESTS_MIN && this.bytes >= this.budget.limitBytes / 2) {
       // An error response would be taken for the response to an earlier request, which may be a write.
-      socket.destroy();
+      closeUnparsed(socket);
       this.budget.onCutOff();
       return false;
     }
@@ -110,6 +110,17 @@ class PipelinedRequests {
     this.bytes += added;
     this.budget.add(added);
   }
+}
+
+/**
+ * Node would still create and abort every request in the bytes that it has read, which takes a second for a hundred connections. It has
+ * no public way to stop its parser. llhttp stops when the callback for complete headers returns 2.
+ */
+function closeUnparsed(socket: Socket & { parser?: { onIncoming: () => number } | null }): void {
+  if (socket.parser) {
+    socket.parser.onIncoming = (): number => 2;
+  }
+  socket.destroy();
 }
 
 function forgetIfFree(socket: Socket): void {
