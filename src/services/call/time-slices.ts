@@ -18,9 +18,14 @@ export class TimeSlices {
     return this.queue.size;
   }
 
+  /** Whether a step need not queue. Its time then counts toward the current slice. */
+  mayRunNow(): boolean {
+    return this.queue.size === 0 && this.hasTime();
+  }
+
   /** Runs a step, at once if the current slice has time left. The step must not throw. */
   run(step: () => void): void {
-    if (this.queue.size === 0 && this.hasTime()) {
+    if (this.mayRunNow()) {
       step();
     } else {
       this.queue.add(step);

@@ -43,6 +43,12 @@ describe('a scan that waits for its slice', () => {
     await expect(scan(() => 'page')).rejects.toMatchObject({ code: 'OVERLOADED' });
   });
 
+  it('is skipped once its client has gone', async () => {
+    const { scan, call } = await afterLongScan();
+    call.isGone = () => true;
+    await expect(scan(() => 'page')).rejects.toMatchObject({ code: 'OVERLOADED' });
+  });
+
   it('passes on the error of its read', async () => {
     const { scan } = await afterLongScan();
     await expect(scan(() => decodeURIComponent('%'))).rejects.toThrow('URI malformed');

@@ -60,19 +60,23 @@ export class ReadBarrier {
   async scan<T>(call: Call, freshness: Freshness, featureLevel: number, read: () => T): Promise<T> {
     await this.wait(call, freshness, featureLevel);
     const revision = this.store.revision();
-    let hasQueued = false;
     const attempt = async (): Promise<T> => {
-      if (hasQueued && call.deadline.timeoutMs <= 1) {
-        throw new OverloadedError('too many large reads are pending on this node');
-      }
       const isReadable = !this.store.isBusy && this.store.revision() >= revision;
       return isReadable ? read() : this.scan(call, freshness, featureLevel, read);
     };
-    return new Promise((resolve) => {
+    if (this.scans.mayRunNow()) {
+      return attempt();
+    }
+    call.timeline?.enter('read');
+    return new Promise((resolve, reject) => {
       this.scans.run(() => {
-        resolve(attempt());
+        call.timeline?.enter('handle');
+        if (call.deadline.timeoutMs <= 1 || call.isGone()) {
+          reject(new OverloadedError('too many large reads are pending on this node'));
+        } else {
+          resolve(attempt());
+        }
       });
-      hasQueued = true;
     });
   }
 

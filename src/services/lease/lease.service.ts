@@ -14,6 +14,9 @@ import { randomLease } from './random-lease.js';
 /** Most leases of one list. */
 export const LEASES_PER_PAGE_MAX = 1000;
 
+/** A lease with at most this many keys is cheap to read. */
+const FEW_KEYS = 100;
+
 /** Grants, renews and ends leases. Every method throws `Problem` or `ConsensusError` if it cannot answer. */
 @Injectable()
 export class LeaseService {
@@ -58,8 +61,8 @@ export class LeaseService {
     );
   }
 
-  get(call: Call, id: LeaseId, freshness: Freshness): Promise<LeaseDetails> {
-    return this.barrier.scan(call, freshness, leaseLevel, () => {
+  async get(call: Call, id: LeaseId, freshness: Freshness): Promise<LeaseDetails> {
+    const read = (): LeaseDetails => {
       const found = this.store.lease(id);
       const keys = (found?.keys ?? []).map((key) => ({ access: 'read', key }) as const);
       this.access.require(call, [{ lease: id }, ...keys]);
@@ -67,7 +70,10 @@ export class LeaseService {
         throw leaseNotFound();
       }
       return { ...this.shown(found), keys: found.keys };
-    });
+    };
+    await this.barrier.wait(call, freshness, leaseLevel);
+    // The client's health check reads a lease, and must not queue behind the lists of others.
+    return this.store.leaseKeyCount(id) <= FEW_KEYS ? read() : this.barrier.scan(call, freshness, leaseLevel, read);
   }
 
   /** @param after - The last lease of the previous page; null: the first page. */
