@@ -23,6 +23,7 @@ const forReaders = [
   'GET /key',
   'GET /key/{path}',
   'HEAD /key/{path}',
+  'GET /lock',
   'GET /lock/{path}',
   'GET /watch',
   'POST /txn',

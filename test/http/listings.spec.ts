@@ -24,7 +24,7 @@ afterAll(() => node.http.close());
 function clientOf(token: string, isOld = (): boolean => false, { app } = node.http): RaftdbClient {
   const transport = new FetchTransport(async (target, init) => {
     requests += 1;
-    const { pathname, search } = new URL(target as string);
+    const { pathname, search } = new URL(target);
     const url = pathname.slice('/proxy'.length) + (isOld() ? search.replace('delimiter=', 'unknown=') : search);
     const { method, headers, body } = init as { method: 'GET'; headers: Record<string, string>; body: string };
     const response = await app.inject({ method, url, headers, body });

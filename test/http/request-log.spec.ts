@@ -99,7 +99,7 @@ it.each([
 ] as const)('slow: %s says where its time went', async (target, body, step, stage) => {
   await start({ logRequests: 'slow' });
   await send(target, [], body);
-  jest.spyOn(http.raft, step).mockImplementation(() => {
+  jest.spyOn(http.raft, step).mockImplementation((): Promise<never> => {
     skipTime();
     return Promise.reject(new Error('late'));
   });
