@@ -6,7 +6,15 @@ import type { Report } from './writer/protocol.js';
 const work = (): Promise<void> => Promise.resolve();
 
 function seeing(report: Partial<Report>): Steps {
-  const whole = { acknowledged: 9, total: 9, lost: [], pauseMs: 2000, errors: [], ...report };
+  const whole = {
+    acknowledged: 9,
+    total: 9,
+    lost: [],
+    pauseMs: 2000,
+    pauseDetail: 'until noon',
+    errors: [],
+    ...report,
+  };
   return new Steps({ check: () => Promise.resolve(whole) }, 2000, () => undefined);
 }
 
@@ -14,7 +22,7 @@ it('a planned step fails on a loss, an error or a long pause', async () => {
   expect(await seeing({}).planned('', work)).toBe(9);
   await expect(seeing({ lost: [8] }).planned('', work)).rejects.toThrow('1 acknowledged writes are lost');
   await expect(seeing({ errors: ['refused'] }).planned('', work)).rejects.toThrow('writes failed: refused');
-  await expect(seeing({ pauseMs: 2001 }).planned('', work)).rejects.toThrow('paused for 2001 ms');
+  await expect(seeing({ pauseMs: 2001 }).planned('', work)).rejects.toThrow('paused for 2001 ms, until noon');
 });
 
 it('a fault may pause writes, and only a disaster may lose recent ones', async () => {

@@ -13,9 +13,9 @@ export class Steps {
 
   /** No write is lost, fails or waits for long. */
   async planned(name: string, work: Work): Promise<number> {
-    const { total, pauseMs, errors } = await this.measure(`planned   ${name}`, Infinity, work);
+    const { total, pauseMs, pauseDetail, errors } = await this.measure(`planned   ${name}`, Infinity, work);
     assert.ok(errors.length === 0, `${name}: writes failed: ${errors.join('; ')}`);
-    assert.ok(pauseMs <= this.pauseMsMax, `${name}: a write paused for ${Math.round(pauseMs)} ms`);
+    assert.ok(pauseMs <= this.pauseMsMax, `${name}: a write paused for ${Math.round(pauseMs)} ms, ${pauseDetail}`);
     return total;
   }
 

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RaftdbClient, RaftdbError } from '../../../packages/client/src/index.js';
+import type { AttemptReport } from '../../../packages/client/src/index.js';
 import type { Connection, Order, Report } from './protocol.js';
 
 /** Each keeps its own connection, so that the service spreads them over the pods. */
@@ -10,10 +11,12 @@ const clientCount = 8;
 const intervalMs = 500;
 const fillValueBytes = 500_000;
 const fillKeysMax = 4000;
+const failedAttemptsMax = 20;
 
 const written = new Map<string, { readonly value: string; readonly number: number }>();
 let total = 0;
-let period = { acknowledged: 0, pauseMs: 0, errors: new Set<string>() };
+let period = newPeriod();
+const failedAttempts: { readonly endMs: number; readonly text: string }[] = [];
 let connection: Connection = { endpoints: '' };
 const clients: RaftdbClient[] = [];
 const inFlight: Promise<void>[] = [];
@@ -27,7 +30,7 @@ async function obey(order: Order): Promise<unknown> {
   if (order.kind === 'connect') {
     ({ connection } = order);
     const former = clients.splice(0);
-    clients.push(...Array.from({ length: clientCount }, () => new RaftdbClient(connection)));
+    clients.push(...Array.from({ length: clientCount }, () => new RaftdbClient({ ...connection, onAttempt })));
     await Promise.all(inFlight);
     await Promise.all(former.map((client) => client.close()));
     clients.forEach((client, slot) => void keepWriting(client, slot));
@@ -61,14 +64,30 @@ async function write(client: RaftdbClient): Promise<void> {
   written.set(key, { value, number: total });
   total += 1;
   period.acknowledged += 1;
-  period.pauseMs = Math.max(period.pauseMs, performance.now() - startMs);
+  const pauseMs = performance.now() - startMs;
+  if (pauseMs > period.pauseMs) {
+    const failures = failedAttempts.filter(({ endMs }) => endMs >= startMs).map(({ text }) => text);
+    period.pauseMs = pauseMs;
+    period.pauseDetail = `until ${new Date().toISOString()}; failed attempts: ${failures.join(', ') || 'none'}`;
+  }
+}
+
+function onAttempt({ code, ms }: AttemptReport): void {
+  if (code !== null) {
+    failedAttempts.push({ endMs: performance.now(), text: `${code} after ${Math.round(ms)} ms` });
+    failedAttempts.splice(0, failedAttempts.length - failedAttemptsMax);
+  }
+}
+
+function newPeriod(): { acknowledged: number; pauseMs: number; pauseDetail: string; errors: Set<string> } {
+  return { acknowledged: 0, pauseMs: 0, pauseDetail: '', errors: new Set() };
 }
 
 /** Waits for the writes in flight and one more, so that a pause counts for the step that caused it. */
 async function check(client: RaftdbClient): Promise<Report> {
   await Promise.all([...inFlight, write(client)]);
   const report = { ...period, errors: [...period.errors], total };
-  period = { acknowledged: 0, pauseMs: 0, errors: new Set() };
+  period = newPeriod();
   const missing = new Map(written);
   for await (const item of client.list('app/', { level: 'consistent', pageSize: 1000 })) {
     if (missing.get(item.key)?.value === item.value) {

@@ -19,6 +19,8 @@ export interface Report {
   readonly lost: readonly number[];
   /** The longest that one write took, with all retries. */
   readonly pauseMs: number;
+  /** When that write ended, and how the attempts of all clients had failed during it. */
+  readonly pauseDetail: string;
   /** The errors at which the client gave up, each once. */
   readonly errors: readonly string[];
 }
