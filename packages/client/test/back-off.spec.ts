@@ -16,7 +16,7 @@ function limited(limit?: string): Response {
 
 function clientOf(respond: (request: Sent) => Response, options: Partial<ClientOptions> = {}): RaftdbClient {
   const transport = new FetchTransport((url) => {
-    const request = { url: new URL(url as string), atMs: performance.now() };
+    const request = { url: new URL(url), atMs: performance.now() };
     sent.push(request);
     return Promise.resolve(respond(request));
   });

@@ -1,4 +1,4 @@
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import { IncomingMessage, ServerResponse } from 'node:http';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
 import { BATCH_REQUESTS_MAX, inBatches } from './in-batches.js';
@@ -7,8 +7,10 @@ function server(): { started: unknown[]; receive: (url: string) => { destroyed: 
   const started: unknown[] = [];
   const handle = inBatches(({ url }) => started.push(url));
   const receive = (url: string): { destroyed: boolean } => {
-    const response = { destroyed: false };
-    handle({ url } as IncomingMessage, response as ServerResponse);
+    const request = new IncomingMessage(null as never);
+    request.url = url;
+    const response = new ServerResponse(request);
+    handle(request, response);
     return response;
   };
   return { started, receive };
