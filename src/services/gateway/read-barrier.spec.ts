@@ -14,7 +14,7 @@ async function afterLongScan() {
   const call = { client: null, address: '', operation: '', deadline: new Deadline(1000), isGone: () => false };
   const scan = <T>(read: () => T) => barrier.scan(call, linearizable, 0, read);
   await scan(() => (nowMs += 20));
-  return { store, raft, call, scan, advance: (ms: number) => (nowMs += ms) };
+  return { barrier, store, raft, call, scan, advance: (ms: number) => (nowMs += ms) };
 }
 
 describe('a scan that waits for its slice', () => {
@@ -41,6 +41,18 @@ describe('a scan that waits for its slice', () => {
     const { scan, advance } = await afterLongScan();
     setImmediate(advance, 1000);
     await expect(scan(() => 'page')).rejects.toMatchObject({ code: 'OVERLOADED' });
+  });
+
+  it('is refused at its deadline, without waiting for the scans before it', async () => {
+    const { barrier, call, scan, advance } = await afterLongScan();
+    const read = jest.fn(() => advance(200));
+    const earlier = [scan(read), scan(read), scan(read)];
+    const hasty = barrier.scan({ ...call, deadline: new Deadline(10) }, linearizable, 0, read);
+    await expect(hasty).rejects.toMatchObject({ code: 'OVERLOADED' });
+    expect(read.mock.calls.length).toBeLessThan(earlier.length);
+    await Promise.all(earlier);
+    await scan(() => 'later');
+    expect(read).toHaveBeenCalledTimes(earlier.length);
   });
 
   it('is skipped once its client has gone', async () => {

@@ -69,14 +69,21 @@ export class ReadBarrier {
     }
     call.timeline?.enter('read');
     return new Promise((resolve, reject) => {
-      this.scans.run(() => {
+      const refuse = (): void => {
+        this.scans.cancel(step);
+        reject(new OverloadedError('too many large reads are pending on this node'));
+      };
+      const timer = setTimeout(refuse, call.deadline.timeoutMs);
+      const step = (): void => {
+        clearTimeout(timer);
         call.timeline?.enter('handle');
         if (call.deadline.timeoutMs <= 1 || call.isGone()) {
-          reject(new OverloadedError('too many large reads are pending on this node'));
+          refuse();
         } else {
           resolve(attempt());
         }
-      });
+      };
+      this.scans.run(step);
     });
   }
 
