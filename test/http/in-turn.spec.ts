@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import { text as textOf } from 'node:stream/consumers';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { Deferred } from '../../src/lib/deferred.js';
 import { kept } from '../support/kept.js';
 import { startHttp } from '../support/http-harness.js';
@@ -22,7 +22,10 @@ beforeEach(async () => {
   port = await listenOnLoopback(http.app);
 });
 
-afterEach(() => http.close());
+afterEach(() => {
+  jest.restoreAllMocks();
+  return http.close();
+});
 
 const last = 'Connection: close\r\n';
 
@@ -60,18 +63,33 @@ test('writes that arrive together on many connections each keep their body, and 
   const signal = AbortSignal.timeout(30_000);
   http.app.getHttpServer().on('request', (request: IncomingMessage) => ends.push(once(request, 'end', { signal })));
   const values = [2, 300, 16_383, 16_384, 16_385, 70_000].map((bytes) => JSON.stringify('x'.repeat(bytes - 2)));
-  const sockets: Socket[] = [];
-  while (sockets.length < values.length) {
-    sockets.push(connect(port, '127.0.0.1'));
-    await once(http.app.getHttpServer(), 'connection', { signal });
-  }
-  const responses = sockets.map((socket, place) => {
+  const responses = (await connections(values.length)).map((socket, place) => {
     socket.write(put(`/key/${place}`, values[place] ?? '', last));
     return textOf(socket);
   });
   expect((await Promise.all(responses)).flatMap(statuses)).toEqual(values.map(() => 200));
   expect(values.map((_, place) => kept(http.store.get(String(place)))?.value)).toEqual(values);
   await Promise.all(ends);
+});
+
+test('large bodies of one batch are parsed in separate turns once a slice is spent', async () => {
+  const large = put('/key/a', JSON.stringify('x'.repeat(20_000)), last);
+  // The first request of a turn is not part of its batch.
+  const requests = [bodiless('GET', '/livez', last), large, large, large];
+  const sockets = await connections(requests.length);
+  let nowMs = performance.now();
+  jest.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  const events: string[] = [];
+  const propose = http.raft.propose.bind(http.raft);
+  jest.spyOn(http.raft, 'propose').mockImplementation((...call) => {
+    nowMs += 20;
+    events.push('write');
+    setImmediate(() => events.push('turn'));
+    return propose(...call);
+  });
+  sockets.forEach((socket, place) => socket.write(requests[place] ?? ''));
+  expect((await Promise.all(sockets.map(textOf))).flatMap(statuses)).toEqual([200, 200, 200, 200]);
+  expect(events.slice(0, 5)).toEqual(['write', 'turn', 'write', 'turn', 'write']);
 });
 
 test('a request whose body is still on its way waits with the others', async () => {
@@ -139,6 +157,15 @@ test('a head that the server does not read is not late', async () => {
   expect(statuses(text)).toEqual([200, 200, 200]);
   await hasty.close();
 });
+
+async function connections(count: number): Promise<Socket[]> {
+  const sockets: Socket[] = [];
+  while (sockets.length < count) {
+    sockets.push(connect(port, '127.0.0.1'));
+    await once(http.app.getHttpServer(), 'connection', { signal: AbortSignal.timeout(30_000) });
+  }
+  return sockets;
+}
 
 /** Each is some turns of the event loop, in which as many chunks of 64 KiB could be read. */
 async function roundTrips(count: number): Promise<void> {

@@ -111,7 +111,7 @@ export class ArrivingBody implements Transfer, Waiter {
       this.refuse(noRoom);
     } else {
       this.hold(this.movedBytes);
-      parsing.run(this.deliver);
+      parsing.start(this.deliver);
     }
   };
 

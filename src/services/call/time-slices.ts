@@ -32,6 +32,18 @@ export class TimeSlices {
     }
   }
 
+  /**
+   * As {@link run}, for a step whose work continues in promises or stream events. Only the first of a slice runs at once, since its time is
+   * not known when the next one is due.
+   */
+  start(step: () => void): void {
+    if (this.startMs === null) {
+      this.run(step);
+    } else {
+      this.queue.add(step);
+    }
+  }
+
   cancel(step: () => void): void {
     this.queue.delete(step);
   }
