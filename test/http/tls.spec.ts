@@ -4,8 +4,9 @@ import type { IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { RequestOptions } from 'node:https';
 import { connect as connectPlain } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { connect } from 'node:tls';
-import type { ConnectionOptions } from 'node:tls';
+import type { ConnectionOptions, TLSSocket } from 'node:tls';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
@@ -88,6 +89,20 @@ test('a port that accepts both serves plain HTTP too', async () => {
     const answer = await fetch(`http://127.0.0.1:${port}/${path}`, path === 'key' ? { method: 'POST', body } : {});
     expect([answer.status, (await answer.text()).length > 10]).toEqual([200, true]);
   }
+});
+
+test('probes that arrive together get their responses, although their clients have stopped sending', async () => {
+  const { port } = await start();
+  const sockets: TLSSocket[] = [];
+  while (sockets.length < 4) {
+    const socket = connect({ host: 'localhost', port, ca: authority.cert });
+    await once(socket, 'secureConnect');
+    sockets.push(socket);
+  }
+  // By its response, the server has finished the earlier handshakes.
+  await ask(port, '/livez');
+  const responses = await Promise.all(sockets.map((socket) => text(socket.end('GET /livez HTTP/1.0\r\n\r\n'))));
+  expect(responses).toEqual(sockets.map(() => expect.stringContaining('200 OK')));
 });
 
 test('renewed files are taken over, and a pair that does not fit leaves the former certificate in use', async () => {

@@ -41,7 +41,9 @@ export function takeTls(
     // Whether a certificate is asked for and counts is decided for each request, so that the client gets an answer.
     tls: { minVersion: 'TLSv1.2', requestCert: certificates.current.ca !== null, rejectUnauthorized: false },
     handshakeTimeoutMs,
-    onSecure: accept,
+    onSecure: (socket) => {
+      accept(deferEnd(socket));
+    },
     onPlain: takesPlain
       ? accept
       : (socket) => {
@@ -58,6 +60,26 @@ export function takeTls(
     });
     port.take(socket);
   });
+}
+
+/**
+ * Node stops writing to a connection once its client has stopped sending. TLS reports that in the same turn as the last request, which may
+ * still wait for its batch. TCP reports it a turn later.
+ */
+function deferEnd(socket: TLSSocket): TLSSocket {
+  const push = socket.push.bind(socket);
+  socket.push = (chunk: unknown, encoding): boolean => {
+    if (chunk !== null) {
+      return push(chunk, encoding);
+    }
+    setImmediate(() => {
+      push(null);
+      // A paused stream ends only when it is read.
+      socket.read(0);
+    });
+    return false;
+  };
+  return socket;
 }
 
 /** The refusal of a request without a certificate that the node asks for; null: it is let in. */
