@@ -298,6 +298,22 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
     return this.stateMachine.level;
   }
 
+  /** Size of the log in memory. */
+  get logBytes(): number {
+    return this.lifecycle.node?.core.state.log.bytes ?? 0;
+  }
+
+  /** The members as far as this node knows. */
+  get configuration(): Configuration {
+    return this.lifecycle.node?.core.state.configuration ?? Configuration.empty;
+  }
+
+  /** Whether {@link configuration} includes this instance of the node. */
+  get isInConfiguration(): boolean {
+    const state = this.lifecycle.node?.core.state;
+    return state?.configuration.knows(state.config.nodeId, state.config.instanceId) === true;
+  }
+
   /** The leader as far as this node knows, null where none is known. */
   get leaderId(): NodeId | null {
     return this.lifecycle.node?.core.state.leaderId ?? null;

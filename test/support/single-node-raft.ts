@@ -41,6 +41,9 @@ export class SingleNodeRaft implements Pick<
   | 'leaderId'
   | 'lastContactMs'
   | 'level'
+  | 'logBytes'
+  | 'configuration'
+  | 'isInConfiguration'
   | 'onApplied'
   | 'noteWatched'
 > {
@@ -51,6 +54,7 @@ export class SingleNodeRaft implements Pick<
   exclusion: Exclusion | null = null;
   isMembershipConfirmed = true;
   lagEntries = 0;
+  logBytes = 0;
   sizes: StorageSizes = { usedBytes: 4096, freeBytes: 1_000_000 };
   leaderId: string | null;
   configuration: Configuration;
@@ -94,6 +98,10 @@ export class SingleNodeRaft implements Pick<
 
   get level(): number {
     return this.store.level;
+  }
+
+  get isInConfiguration(): boolean {
+    return this.configuration.knows(this.self.id, this.self.instanceId);
   }
 
   onApplied(listener: () => void): void {
@@ -252,7 +260,7 @@ export class SingleNodeRaft implements Pick<
       durableIndex: this.index,
       durableTerm: 3,
       snapshotIndex: 0,
-      logBytes: 0,
+      logBytes: this.logBytes,
       revision: this.store.revision(),
       checksum: this.store.checksum(),
       lastContactMs: this.lastContactMs,

@@ -85,9 +85,9 @@ export class QuotaService extends Watch {
   }
 
   private nextCommand(): QuotaCommand | null {
-    const { configuration, nodeId, instanceId } = this.raft.status();
+    const { configuration, isInConfiguration } = this.raft;
     const { members } = this.store.capacities;
-    if (configuration.knows(nodeId, instanceId) && !members.some((member) => isDeepStrictEqual(member, this.own))) {
+    if (isInConfiguration && !members.some((member) => isDeepStrictEqual(member, this.own))) {
       return { kind: 'quota', step: 'announce', capacity: this.own };
     }
     const time = this.raft.leaderTime;
