@@ -59,8 +59,10 @@ export class QuotaService extends Watch {
   }
 
   /** Null while the store is not nearly full. */
-  alarm(): { readonly members: string[]; readonly detail: string; readonly sinceMs: number } | null {
-    const { usedBytes, limitBytes, limitedBy } = this.usage();
+  alarm(
+    usage = this.usage(),
+  ): { readonly members: string[]; readonly detail: string; readonly sinceMs: number } | null {
+    const { usedBytes, limitBytes, limitedBy } = usage;
     if (usedBytes < limitBytes * alarmParts.raised) {
       return null;
     }
@@ -103,8 +105,9 @@ export class QuotaService extends Watch {
   }
 
   private maybeWarn(): void {
-    const alarm = this.alarm();
-    const { usedBytes, limitBytes } = this.usage();
+    const usage = this.usage();
+    const { usedBytes, limitBytes } = usage;
+    const alarm = this.alarm(usage);
     if (alarm !== null && this.warnedAtMs === null) {
       this.warnedAtMs = performance.now();
       this.raft.noteWarning(alarm.detail);
