@@ -1,7 +1,7 @@
 import { expect, jest, test } from '@jest/globals';
-import { expectedResponseBytes } from '../../src/http/routes/kv/txn-response-size.js';
 import { encodeText } from '../../src/lib/bytes.js';
 import { Steps } from '../../src/lib/steps.js';
+import { expectedResponseBytes } from '../../src/services/kv/txn-response-size.js';
 import { encodeCommand } from '../../src/state-machine/index.js';
 import { startHttp } from '../support/http-harness.js';
 

@@ -1,16 +1,25 @@
 import { Injectable } from '@nestjs/common';
-import { transactionReadBytesMax } from '../../state-machine/index.js';
+import { KeyValueStore, transactionReadBytesMax } from '../../state-machine/index.js';
 import type { Result, Transaction } from '../../state-machine/index.js';
 import type { Call } from '../call/call.js';
 import { Problem } from '../call/problem.js';
 import { Gateway } from '../gateway/gateway.js';
 import type { WriteOptions } from '../gateway/gateway.js';
 import { refuseWith } from '../gateway/refusals.js';
+import { expectedResponseBytes } from './txn-response-size.js';
 
 /** Runs transactions. */
 @Injectable()
 export class TxnService {
-  constructor(private readonly gateway: Gateway) {}
+  constructor(
+    private readonly gateway: Gateway,
+    private readonly store: KeyValueStore,
+  ) {}
+
+  /** About how many bytes the reads of a transaction would return now. */
+  expectedBytes(transaction: Transaction): number {
+    return expectedResponseBytes(transaction, this.store);
+  }
 
   /** @throws Problem, ConsensusError. */
   run(call: Call, transaction: Transaction, options: WriteOptions): Promise<Result<'transaction'>> {

@@ -3,7 +3,6 @@ import { ApiTags } from '@nestjs/swagger';
 import { SETTINGS } from '../../../config/config.module.js';
 import type { Settings } from '../../../config/table/settings.js';
 import { TxnService } from '../../../services/kv/txn.service.js';
-import { KeyValueStore } from '../../../state-machine/index.js';
 import type { Result } from '../../../state-machine/index.js';
 import { Answer, ApiRequestId, joinBody, LeaderRouting, ParsedRequest, Traits, withRoom } from '../../index.js';
 import type { ApiRequest } from '../../index.js';
@@ -12,7 +11,6 @@ import { fenceOf } from '../shared/fence.js';
 import { idempotencyOf } from '../shared/idempotency.js';
 import { refuseCondition } from './conditions.js';
 import { transactionOf } from './txn-body.js';
-import { expectedResponseBytes } from './txn-response-size.js';
 import { ApiRunTransaction } from './txn.api-docs.js';
 
 /** Transactions over HTTP. */
@@ -23,7 +21,6 @@ export class TxnController {
   constructor(
     private readonly transactions: TxnService,
     private readonly routing: LeaderRouting,
-    private readonly store: KeyValueStore,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
@@ -36,7 +33,7 @@ export class TxnController {
     const transaction = transactionOf(request.body, valueBytesMax);
     const options = { idempotency: idempotencyOf(request, { resource: '/txn', retentionMs }), fence: fenceOf(request) };
     return this.routing.serve(request, () =>
-      withRoom(request, expectedResponseBytes(transaction, this.store), async () =>
+      withRoom(request, this.transactions.expectedBytes(transaction), async () =>
         resultAnswer(await this.transactions.run(request, transaction, options)),
       ),
     );

@@ -1,5 +1,5 @@
-import { transactionReadBytesMax } from '../../../state-machine/index.js';
-import type { KeyValueStore, Operation, Transaction } from '../../../state-machine/index.js';
+import { transactionReadBytesMax } from '../../state-machine/index.js';
+import type { KeyValueStore, Operation, Transaction } from '../../state-machine/index.js';
 
 /** About how many bytes the reads of a transaction return, judged by the values that this node has now. */
 export function expectedResponseBytes(transaction: Transaction, store: Pick<KeyValueStore, 'get' | 'isBusy'>): number {
