@@ -16,6 +16,7 @@ import { Access } from '../../../services/auth/access.js';
 import { AuditLog } from '../../../services/auth/audit-log.js';
 import type { AuditEntry } from '../../../services/auth/audit-log.js';
 import { Deadline } from '../../../services/call/call.js';
+import { linearizable, ReadBarrier } from '../../../services/gateway/read-barrier.js';
 import { levelMax } from '../../../state-machine/index.js';
 import { Answer, JSON_CONTENT_TYPE, jsonAnswer, LeaderRouting, Problem, readJsonBody } from '../../index.js';
 import type { ApiRequest } from '../../index.js';
@@ -40,6 +41,7 @@ export class MembersService {
     private readonly client: MemberClient,
     private readonly audit: AuditLog,
     private readonly access: Access,
+    private readonly barrier: ReadBarrier,
   ) {}
 
   /**
@@ -69,7 +71,7 @@ export class MembersService {
       );
     }
     if (!request.isMember) {
-      await this.requireAdmin(request, deadline);
+      await this.requireAdmin(request);
     }
     const member = { id, instanceId, httpAddr, raftAddr, promote: !learner };
     try {
@@ -97,7 +99,7 @@ export class MembersService {
       return redirect;
     }
     // It also proves that the leader known to this node is alive: it may be asked over HTTP below.
-    await this.requireAdmin(request, deadline);
+    await this.requireAdmin(request);
     try {
       const did = { action: 'member remove', on: { id } };
       return await this.decide({ id, change: { kind: 'remove', id }, endsMember: true, did }, request, deadline);
@@ -118,7 +120,7 @@ export class MembersService {
       return redirect;
     }
     // From here on this node knows the members as the leader does.
-    await this.requireAdmin(request, deadline);
+    await this.requireAdmin(request);
     await this.requireCandidate(target, this.raft.status().configuration);
     try {
       const did = { action: 'leader transfer', on: { to: target } };
@@ -131,7 +133,7 @@ export class MembersService {
 
   /** Overrides the members file of this node. @throws Problem CONFLICT; ConsensusError. */
   async announceSize(size: AnnouncedSize, request: ApiRequest): Promise<void> {
-    await this.requireAdmin(request, request.deadline);
+    await this.requireAdmin(request);
     if (!this.membersFile.isGiven) {
       throw new Problem('CONFLICT', 'This node runs without --members-file. Add and remove members one by one.');
     }
@@ -212,7 +214,7 @@ export class MembersService {
       return redirect;
     }
     // From here on this node knows the members and the level as the leader does.
-    await this.requireAdmin(request, deadline);
+    await this.requireAdmin(request);
     const next = this.level.nextLevel();
     if (next !== null) {
       return jsonAnswer({ level: await this.level.raise(next, deadline) });
@@ -226,8 +228,8 @@ export class MembersService {
   }
 
   /** Changes of the members never reach the state machine, which decides other changes. This node may lag. */
-  private async requireAdmin(request: ApiRequest, deadline: Deadline): Promise<void> {
-    await this.raft.read('consistent', deadline);
+  private async requireAdmin(request: ApiRequest): Promise<void> {
+    await this.barrier.wait(request, linearizable);
     this.access.require(request, [{ access: 'admin' }]);
   }
 
