@@ -1,5 +1,6 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { SETTINGS } from '../../config/config.module.js';
+import { budgetOf } from '../../config/table/memory-budget.js';
 import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { RequestOptions } from '../../consensus/raft.service.js';
@@ -18,7 +19,6 @@ import { Access } from '../auth/access.js';
 import { describeCommand, endOf } from '../auth/audit-entry.js';
 import { AuditLog } from '../auth/audit-log.js';
 import type { Call, Client } from '../call/call.js';
-import { ownCapacity } from './own-capacity.js';
 import { ReadBarrier } from './read-barrier.js';
 import { isSharedRefusal, refusalProblem, upgradePending } from './refusals.js';
 import type { SharedRefusal } from './refusals.js';
@@ -60,6 +60,17 @@ export class Gateway {
     private readonly store: KeyValueStore,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
+
+  /** What this node can hold. */
+  get ownCapacity(): MemberCapacity {
+    const { settings } = this;
+    return (this.capacity ??= {
+      id: settings.id,
+      storeBytes: settings.storeBytesMax,
+      idempotencyBytes: settings.idempotencyReserveBytes,
+      historyBytes: Math.max(settings.historyBytesMax, budgetOf('historyBytesMax', settings.memoryBytes)),
+    });
+  }
 
   /**
    * Checks the feature level, replicates the command with the caller's token, and audits it.
@@ -124,8 +135,7 @@ export class Gateway {
   private replicate(call: Call, client: Client | null, proposal: Proposal): Promise<CommandResult> {
     const replicate = (): Promise<CommandResult> => {
       const envelope = envelopeFor(client, proposal);
-      this.capacity ??= ownCapacity(this.settings);
-      const refusal = this.store.localRefusal(envelope, this.capacity);
+      const refusal = this.store.localRefusal(envelope, this.ownCapacity);
       return refusal === null
         ? (this.raft.propose(encodeCommand(envelope), call.deadline, call.timeline) as Promise<CommandResult>)
         : Promise.resolve(refusal);

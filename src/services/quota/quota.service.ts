@@ -7,10 +7,9 @@ import { RaftService } from '../../consensus/raft.service.js';
 import { sizeText } from '../../lib/size-text.js';
 import { Metrics } from '../../metrics/metrics.js';
 import { KeyValueStore, quotaLevel } from '../../state-machine/index.js';
-import type { MemberCapacity, QuotaCommand } from '../../state-machine/index.js';
+import type { QuotaCommand } from '../../state-machine/index.js';
 import { Watch } from '../call/watch.js';
 import { Gateway } from '../gateway/gateway.js';
-import { ownCapacity } from '../gateway/own-capacity.js';
 import { quotaRemedy } from '../gateway/refusals.js';
 
 const intervalMs = 100;
@@ -24,7 +23,6 @@ const expiryDelayMs = 10_000;
 /** Keeps the replicated quota in step with the members and their settings, and reports its usage. */
 @Injectable()
 export class QuotaService extends Watch {
-  private readonly own: MemberCapacity;
   private warnedAtMs: number | null = null;
 
   constructor(
@@ -35,7 +33,6 @@ export class QuotaService extends Watch {
     metrics: Metrics,
   ) {
     super();
-    this.own = ownCapacity(settings);
     metrics.memoryLimitBytes.set(settings.memoryBytes);
     metrics.onScrape(() => {
       const { usedBytes, limitBytes } = this.usage();
@@ -54,7 +51,7 @@ export class QuotaService extends Watch {
   /** Until the cluster has a quota, the limit is that of this node. */
   usage(): QuotaUsage {
     const { lowest } = this.store.capacities;
-    const quota = lowest ?? this.own;
+    const quota = lowest ?? this.gateway.ownCapacity;
     return { usedBytes: this.store.usedBytes(quota), limitBytes: quota.storeBytes, limitedBy: lowest?.id ?? null };
   }
 
@@ -68,7 +65,7 @@ export class QuotaService extends Watch {
     }
     const percent = Math.floor((100 * usedBytes) / limitBytes);
     return {
-      members: [limitedBy ?? this.own.id],
+      members: [limitedBy ?? this.settings.id],
       detail: `the store uses ${percent} % of its quota of ${sizeText(limitBytes)}; writes beyond it are refused. ${quotaRemedy}`,
       sinceMs: this.warnedAtMs === null ? 0 : Math.round(performance.now() - this.warnedAtMs),
     };
@@ -89,8 +86,9 @@ export class QuotaService extends Watch {
   private nextCommand(): QuotaCommand | null {
     const { configuration, isInConfiguration } = this.raft;
     const { members } = this.store.capacities;
-    if (isInConfiguration && !members.some((member) => isDeepStrictEqual(member, this.own))) {
-      return { kind: 'quota', step: 'announce', capacity: this.own };
+    const { ownCapacity } = this.gateway;
+    if (isInConfiguration && !members.some((member) => isDeepStrictEqual(member, ownCapacity))) {
+      return { kind: 'quota', step: 'announce', capacity: ownCapacity };
     }
     const time = this.raft.leaderTime;
     if (time === null) {
