@@ -191,6 +191,8 @@ function limitedServer(
     unused.delete(request.socket);
     handle(request, response);
   });
+  // A request can start after its connection has closed. A closed socket knows its peer only if it was asked before.
+  server.on('connection', (socket: IncomingMessage['socket']) => socket.remoteAddress);
   unused.closeWith(server);
   new UnreadResponses(budgets.response, 2 * limits.httpRequestTimeoutMs).watch(server);
   if (tls.http !== null) {

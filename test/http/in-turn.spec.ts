@@ -5,6 +5,7 @@ import type { Socket } from 'node:net';
 import { text as textOf } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { Deferred } from '../../src/lib/deferred.js';
+import { Gateway } from '../../src/services/gateway/gateway.js';
 import { kept } from '../support/kept.js';
 import { startHttp } from '../support/http-harness.js';
 import type { HttpHarness } from '../support/http-harness.js';
@@ -90,6 +91,16 @@ test('large bodies of one batch are parsed in separate turns once a slice is spe
   sockets.forEach((socket, place) => socket.write(requests[place] ?? ''));
   expect((await Promise.all(sockets.map(textOf))).flatMap(statuses)).toEqual([200, 200, 200, 200]);
   expect(events.slice(0, 5)).toEqual(['write', 'turn', 'write', 'turn', 'write']);
+});
+
+test('a request keeps its address if its connection is closed before its batch starts', async () => {
+  const propose = jest.spyOn(Gateway.prototype, 'propose');
+  const sockets = await connections(3);
+  for (const socket of sockets) {
+    socket.on('error', () => undefined).write(`${put('/key/a', '1')}not HTTP`);
+  }
+  await roundTrips(3);
+  expect(propose.mock.calls.map(([call]) => call.address)).toEqual(sockets.map(() => '127.0.0.1'));
 });
 
 test('a request whose body is still on its way waits with the others', async () => {
