@@ -169,7 +169,7 @@ it('runs a command under a lock, one at a time, and passes its exit code on', as
 
 it('ends the command when the lock is lost', async () => {
   const stolen = `'${process.execPath}' '${program}' del --prefix locks/stolen/ >/dev/null; exec sleep 60`;
-  const run = await raftctl(['lock', 'locks/stolen', '--ttl', '2s', '--', 'sh', '-c', stolen]);
+  const run = await raftctl(['lock', 'locks/stolen', '--ttl', '10s', '--', 'sh', '-c', stolen]);
   expect(run).toMatchObject({ code: 4, errors: expect.stringContaining('The lock was taken away.') });
 });
 
