@@ -35,11 +35,12 @@ export class Endpoints {
   }
 
   get current(): URL {
-    const url = this.urls[this.place];
-    if (url === undefined) {
-      throw new Error('there is always a current endpoint');
-    }
-    return url;
+    return this.at(this.place);
+  }
+
+  /** The one that follows `endpoint`, for a call that moves on by itself. */
+  after(endpoint: URL): URL {
+    return this.at(this.urls.indexOf(endpoint) + 1);
   }
 
   /** Goes on to the next one, unless another request has done that already. */
@@ -47,6 +48,14 @@ export class Endpoints {
     if (this.current === failed) {
       this.place = (this.place + 1) % this.urls.length;
     }
+  }
+
+  private at(place: number): URL {
+    const url = this.urls[place % this.urls.length];
+    if (url === undefined) {
+      throw new Error('there is always an endpoint');
+    }
+    return url;
   }
 }
 

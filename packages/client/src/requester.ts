@@ -177,12 +177,13 @@ export class Requester {
     let lastMs = endMs + waitMs;
     const errors: RaftdbError[] = [];
     let sent = call;
+    let detour: URL | null = null;
     for (let attempt = 1; ; attempt += 1) {
       if (this.ended !== null) {
         throw outcomeOf(call, errors, this.ended);
       }
       const sentMs = performance.now();
-      const { current: endpoint } = this.options.endpoints;
+      const endpoint = this.endpointOf(detour);
       const found = await this.attempt(sent, { endpoint, attempt, endMs: lastMs }, read);
       if (!(found instanceof RaftdbError)) {
         return found;
@@ -204,8 +205,25 @@ export class Requester {
         errors.pop();
         sent = { ...call, path: `${call.path}${call.path.includes('?') ? '&' : '?'}redirect=false` };
       }
+      detour = this.detourAfter(found, endpoint, detour !== null);
       await pause(pauseMs, call.signal);
     }
+  }
+
+  private endpointOf(detour: URL | null): URL {
+    return detour ?? this.options.endpoints.current;
+  }
+
+  /**
+   * Where a call continues once a node had no free slot for it; null: at the client's current node. It searches alone: other calls, such
+   * as keepalives, must not follow it from a healthy node to one that hangs.
+   */
+  private detourAfter(error: RaftdbError, endpoint: URL, isOnDetour: boolean): URL | null {
+    const limit = limitOf(error);
+    if (limit === 'requests') {
+      return isOnDetour ? endpoint : null;
+    }
+    return isOnDetour || limit !== null ? this.options.endpoints.after(endpoint) : null;
   }
 
   /** Another call may have ended the client meanwhile. */
@@ -276,7 +294,7 @@ export class Requester {
 
   /** @param hadTime - What is left of the time of a call after other attempts can be too short for any node. */
   private leaveAfter(error: RaftdbError, endpoint: URL, hadTime: boolean): void {
-    if (isPassing(error) && limitOf(error) !== 'requests' && (hadTime || !isTimeout(error))) {
+    if (isPassing(error) && limitOf(error) === null && (hadTime || !isTimeout(error))) {
       this.options.endpoints.leave(endpoint);
     }
   }

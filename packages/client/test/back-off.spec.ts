@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { FetchTransport, RaftdbClient } from '../src/index.js';
 import type { ClientOptions } from '../src/index.js';
@@ -106,4 +107,57 @@ test('a watch backs off although its timeout is shorter than Retry-After, and ke
   expect(sent.at(-1)?.url.search).toBe('?since=7');
   expect(sent.length).toBeLessThanOrEqual(61);
   await events.return();
+});
+
+test('watches without a slot try every node, and take no other call with them', async () => {
+  const client = clientOf(({ url }) => (url.pathname === '/watch' ? limited('watches') : Response.json({ a: 1 })));
+  const stop = new AbortController();
+  const watching = client.watch({ since: 7, signal: stop.signal }).next();
+  for (let reads = 0; reads < 20; reads += 1) {
+    await client.get('a');
+    await jest.advanceTimersByTimeAsync(500);
+  }
+  stop.abort();
+  await outcomeOf(watching);
+  const hostsOf = (path: string): number =>
+    new Set(sent.filter(({ url }) => url.pathname === path).map(({ url }) => url.host)).size;
+  expect([hostsOf('/watch'), hostsOf('/key/a')]).toEqual([3, 1]);
+});
+
+test('a watch without a slot gets past a node that is down', async () => {
+  const client = clientOf(({ url }) => {
+    switch ([...new Set(sent.map((each) => each.url.host))].indexOf(url.host)) {
+      case 0:
+        return limited('watches');
+      case 1:
+        throw new TypeError('fetch failed');
+      default:
+        return new Response('{"event":"progress","revision":9}\n');
+    }
+  });
+  const events = client.watch({ since: 7, progress: true });
+  expect(await outcomeOf(events.next())).toMatchObject({ value: { revision: 9 } });
+  await events.return();
+});
+
+test('a lock is kept while a node hangs and the others refuse watches', async () => {
+  const lock = { ...grant, ttlMs: 1000 };
+  const transport = new FetchTransport(async (url, { signal } = {}) => {
+    const { hostname, pathname } = new URL(url);
+    if (hostname === '127.0.0.3' && signal) {
+      await once(signal, 'abort');
+      throw signal.reason;
+    }
+    return pathname === '/watch' ? limited('watches') : Response.json(lock);
+  });
+  const client = new RaftdbClient({ endpoints: '127.0.0.1,127.0.0.2,127.0.0.3', transport });
+  const stop = new AbortController();
+  const locking = client.lock('a', async ({ signal }) => {
+    const watches = Array.from({ length: 100 }, () => client.watch({ since: 7, signal: stop.signal }).next());
+    void Promise.allSettled(watches);
+    await new Promise((resolve) => setTimeout(resolve, 60_000));
+    return signal.aborted ? 'lost' : 'kept';
+  });
+  expect(await outcomeOf(locking)).toBe('kept');
+  stop.abort();
 });
