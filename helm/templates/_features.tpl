@@ -33,6 +33,9 @@ ui: false
 {{- $entries := list }}
 {{- range $client, $limits := . }}
 {{- range $key, $max := $limits }}
+{{- if regexMatch `^([0-9]+(\.[0-9]+){3}|[0-9a-fA-F]*:[0-9a-fA-F]*:[0-9a-fA-F:.]*)/[0-9]+$` $client }}
+{{- fail (printf "clientLimits.overrides: %s is a range; name each address or token" $client) }}
+{{- end }}
 {{- $entries = append $entries (printf "%s:%s=%d" ($client | replace "," "%2C" | replace "$" "$$") (index $names $key) (int $max)) }}
 {{- end }}
 {{- end }}

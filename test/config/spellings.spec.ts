@@ -122,6 +122,8 @@ describe('a refusal says what to write', () => {
     ['RAFTDB_HTTP_BIND', '*', '0.0.0.0'],
     ['RAFTDB_HTTP_BIND', '9000', '0.0.0.0:9000'],
     ['RAFTDB_JOIN', 'http://a:1/ b:2;c:3', 'a:1,b:2,c:3'],
+    ['RAFTDB_TRUSTED_PROXIES', '10.0.0.0/8 fd00::/8', '10.0.0.0/8,fd00::/8'],
+    ['RAFTDB_CLIENT_OVERRIDES', 'batch:requests=1;web:watches=2', 'batch:requests=1,web:watches=2'],
     ['RAFTDB_CORS_ORIGINS', 'https://app.example.com/', 'https://app.example.com'],
     ['RAFTDB_CORS_ORIGINS', 'https://App.Example.com', 'https://app.example.com'],
     ['RAFTDB_CORS_ORIGINS', 'https://app.example.com/page?a=1', 'https://app.example.com'],
@@ -156,6 +158,7 @@ describe('a refusal says what to write', () => {
     ['RAFTDB_ID', '$(POD_NAME)'],
     ['RAFTDB_JOIN', '${MEMBERS}'],
     ['RAFTDB_TICK_MS', '$TICK'],
+    ['RAFTDB_CLIENT_OVERRIDES', '${APP}:requests=1'],
   ])('and that nothing has replaced a variable: %s=%s', (name, text) => {
     expect(refusalOf(['d'], { [name]: text })).toMatch(/; it has an unexpanded variable$/);
   });
@@ -192,6 +195,13 @@ describe('a refusal says what to write', () => {
     );
   });
 });
+
+it.each(['10.0.0.0/8:requests=1', 'fd00::/8:watches=0', 'batch:requests=1:watches=2'])(
+  'the override %s is refused, since it would apply to nobody',
+  (text) => {
+    expect(refusalOf(['--client-overrides', text, 'd'])).toContain('not a range');
+  },
+);
 
 it('a list of sites is taken with spaces between them', () => {
   expect(acceptedOf(['--cors-origins', 'https://a.test, http://b.test:3000', 'd']).settings.corsOrigins).toEqual([

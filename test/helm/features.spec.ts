@@ -76,6 +76,10 @@ describeWithHelm('the optional features of the nodes', () => {
     expect(refusal({ 'image.tag': '0.2.0', 'requestLog.mode': 'all' })).toContain('upgrade the image first');
   });
 
+  it('refuse an override for a range of addresses, which would stop the nodes', () => {
+    expect(refusal({ 'clientLimits.overrides.10\\.0\\.0\\.0/8.watches': '5' })).toContain('10.0.0.0/8 is a range');
+  });
+
   it.each([
     ['tracing', 'sampleRatio', '1.5'],
     ['tracing', 'endpoint', 'collector:4317'],

@@ -1,7 +1,7 @@
 import { parseAddress } from '../../lib/address.js';
 import { nearest } from './nearest.js';
 import { DAY_MS, GIB, HOUR_MS, KIB, MIB, MINUTE_MS } from './setting-row.js';
-import type { IntegerRow, SettingRow } from './setting-row.js';
+import type { IntegerRow, ListForm, SettingRow } from './setting-row.js';
 import { cleanOrigins } from './origins.js';
 import { parseSettingValue } from './setting-value.js';
 import { slipIn } from './slip.js';
@@ -47,7 +47,7 @@ function otherForms(row: SettingRow, text: string): readonly string[] {
     case 'address':
       return withPort(withoutScheme(text), row.default);
     case 'list':
-      return [row.form === 'origins' ? cleanOrigins(text) : joined(text)];
+      return [row.form === 'origins' ? cleanOrigins(text) : joined(row.form, text)];
     case 'bind':
       return [withoutScheme(text), withoutScheme(text).replace(/^\*?(?=:|$)/, '0.0.0.0'), `0.0.0.0:${text}`];
     case 'id':
@@ -63,10 +63,10 @@ function keyOf(words: Readonly<Record<string, string>>, word: string): string {
   return Object.keys(words).find((key) => words[key]?.split(' ').includes(word)) ?? '';
 }
 
-/** Addresses are separated by commas. People also use spaces, semicolons and line ends. */
-function joined(text: string): string {
-  const addresses = text.split(/[\s,;]+/).filter((address) => address !== '');
-  return addresses.map(withoutScheme).join(',');
+/** Entries are separated by commas. People also use spaces, semicolons and line ends, and URLs in place of hosts. */
+function joined(form: ListForm, text: string): string {
+  const entries = text.split(/[\s,;]+/).filter((entry) => entry !== '');
+  return (form === 'addresses' || form === 'names' ? entries.map(withoutScheme) : entries).join(',');
 }
 
 /** `1_000`, `1,000`, `1e3`, `10s` and `64MiB` as digits. Empty for `1.000`, which is a thousand to some and one to others. */

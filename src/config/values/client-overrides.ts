@@ -1,3 +1,6 @@
+import { networkOf } from './networks.js';
+import { hasVariable } from './slip.js';
+
 export const limitNames = ['requests', 'watches', 'lock-waits'] as const;
 
 /** A per-client limit, as settings, errors and metrics name it. */
@@ -21,5 +24,13 @@ export function parseClientOverrides(text: string): readonly string[] | undefine
 export function clientOverrideOf(entry: string): ClientOverride | null {
   const [, client = '', name = '', max] = /^([\x21-\x7e]+):([a-z-]+)=(\d{1,9})$/i.exec(entry) ?? [];
   const limit = limitNames.find((each) => each === name.toLowerCase());
-  return limit === undefined ? null : { client: client.replace(/%2C/gi, ','), limit, max: Number(max) };
+  return limit === undefined || isMistake(client)
+    ? null
+    : { client: client.replace(/%2C/gi, ','), limit, max: Number(max) };
+}
+
+/** An earlier entry without its comma, a CIDR range or a variable. Each would pass for a token name, and so apply to nobody. */
+function isMistake(client: string): boolean {
+  const hasEntry = limitNames.some((name) => client.toLowerCase().includes(`:${name}=`));
+  return hasEntry || (client.includes('/') && networkOf(client) !== null) || hasVariable(client);
 }

@@ -10,7 +10,8 @@ export const acceptedLists: Readonly<Record<ListForm, string>> = {
   origins: 'one or more origins such as https://app.example.com, separated by commas, or * for all sites',
   names: 'one or more host names such as *.raftdb.svc, separated by commas',
   networks: 'one or more IP addresses or CIDR ranges such as 10.0.0.0/8, separated by commas',
-  clientOverrides: 'one or more CLIENT:requests=N, CLIENT:watches=N or CLIENT:lock-waits=N, separated by commas',
+  clientOverrides:
+    'one or more CLIENT:requests=N, CLIENT:watches=N or CLIENT:lock-waits=N, separated by commas, where CLIENT is a token name or an IP address (not a range)',
 };
 
 const hostName = /^(?:\*\.)?[a-z\d_](?:[a-z\d_.-]{0,251}[a-z\d])?$/i;
