@@ -1,7 +1,11 @@
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import { ServerResponse } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { FastifyReply, FastifyRequest } from 'fastify';
+import { SETTINGS } from '../config/config.module.js';
+import type { Settings } from '../config/table/settings.js';
+import { unmapped } from '../config/values/networks.js';
 import { assert } from '../lib/assert.js';
 import { Authenticator } from '../services/auth/authenticator.js';
 import type { Client } from '../services/call/call.js';
@@ -14,6 +18,7 @@ import { PROBLEM_CONTENT_TYPE } from './answers/problem-answer.js';
 import { problemKinds } from './answers/problem.js';
 import { HttpAdapter } from './http-adapter.js';
 import { REFUSED } from './limits/client-errors.js';
+import { TrustedProxies } from './requests/trusted-proxies.js';
 import { credentialsOf } from './routes/shared/request-credentials.js';
 
 declare module 'fastify' {
@@ -25,6 +30,8 @@ declare module 'fastify' {
 
 type Socket = IncomingMessage['socket'];
 
+type Refusal = Pick<RequestOutcome, 'id' | 'status' | 'code'>;
+
 /** The connection closed before a response began. No client sees this status, which is that of nginx. */
 const ABORTED_STATUS = 499;
 
@@ -33,7 +40,9 @@ export function observeRequests(app: NestFastifyApplication, telemetry: Telemetr
   const adapter = app.getHttpAdapter();
   assert(adapter instanceof HttpAdapter, 'the application is created with createHttpAdapter');
   const instance = adapter.getInstance();
-  const observer = new RequestObserver(telemetry, app.get(Authenticator, { strict: false }));
+  const { trustedProxies } = app.get<Settings>(SETTINGS, { strict: false });
+  const proxies = trustedProxies.length === 0 ? null : new TrustedProxies(trustedProxies);
+  const observer = new RequestObserver(telemetry, app.get(Authenticator, { strict: false }), proxies);
   instance.addHook('onRoute', ({ url, config }) => {
     if (config?.isForProbes === true) {
       observer.probePaths.push(url);
@@ -59,21 +68,24 @@ export function observeRequests(app: NestFastifyApplication, telemetry: Telemetr
 
 class RequestObserver {
   readonly probePaths: string[] = [];
+  /** What was sent on the bare socket in place of a response, because the body of its request was malformed. */
+  private readonly refusals = new WeakMap<ServerResponse, Refusal>();
 
   constructor(
     private readonly telemetry: Telemetry,
     private readonly authenticator: Authenticator,
+    private readonly proxies: TrustedProxies | null,
   ) {}
 
   begin({ request, raw: response }: FastifyReply): RequestRecord | null {
     const { method = '', url = '', headers, socket } = request.raw;
-    const isProbe = method === 'GET' && this.probePaths.some((path) => url.startsWith(path));
+    const isProbe = (method === 'GET' || method === 'HEAD') && this.probePaths.some((path) => url.startsWith(path));
     const record = this.telemetry.begin(method, headers, isProbe);
     request.record = record;
     if (record !== null) {
       request.timeline = record;
       // A closed socket knows its peer only if it was asked before.
-      const peer = socket.remoteAddress ?? null;
+      const peer = peerOf(socket);
       const end = (): void => {
         this.telemetry.end(record, {
           id: request.id,
@@ -83,7 +95,8 @@ class RequestObserver {
           status: response.headersSent ? response.statusCode : ABORTED_STATUS,
           code: record.code ?? (isAborted(response, record) ? 'ABORTED' : null),
           tokenName: this.tokenNameOf(request, response.headersSent && record.code === null),
-          address: addressOf(request) ?? peer,
+          address: this.addressOf(request, peer),
+          ...this.refusals.get(response),
         });
       };
       if (response.closed) {
@@ -110,8 +123,23 @@ class RequestObserver {
 
   noteRefusedBytes(socket: Socket, { code }: Problem, id: string): void {
     const { status } = problemKinds[code];
-    const from = { scheme: schemeOf(socket), tokenName: null, address: socket.remoteAddress ?? null };
-    this.telemetry.end(new RequestRecord(null, null), { id, method: null, route: null, status, code, ...from });
+    const pending = '_httpMessage' in socket ? socket._httpMessage : null;
+    if (!isResponse(pending)) {
+      const from = { scheme: schemeOf(socket), tokenName: null, address: peerOf(socket) };
+      this.telemetry.end(new RequestRecord(null, null), { id, method: null, route: null, status, code, ...from });
+    } else if (!socket.readableEnded) {
+      // The bytes belong to a request that gets a line anyway. If its client has closed the connection, that says so.
+      this.refusals.set(pending, { id, status, code });
+    }
+  }
+
+  /** The hook that sets `ip` behind a proxy does not run for requests that the router or the adapter refuses. */
+  private addressOf(request: FastifyRequest, peer: string | null): string | null {
+    const forwardedFor = request.headers['x-forwarded-for'];
+    if (this.proxies === null || peer === null || typeof forwardedFor !== 'string') {
+      return peer;
+    }
+    return Object.hasOwn(request, 'ip') ? request.ip : this.proxies.clientAddress(peer, forwardedFor);
   }
 
   /** A request that failed may not have reached the guard, which identifies the others. */
@@ -132,9 +160,12 @@ function isAborted({ headersSent, writableFinished }: ServerResponse, { isIdle }
   return !headersSent || (!writableFinished && !isIdle);
 }
 
-/** Despite its type, `ip` is undefined once a request has lost its socket. */
-function addressOf(request: FastifyRequest): string | undefined {
-  return request.ip;
+function peerOf({ remoteAddress }: Socket): string | null {
+  return remoteAddress === undefined ? null : unmapped(remoteAddress);
+}
+
+function isResponse(message: unknown): message is ServerResponse {
+  return message instanceof ServerResponse;
 }
 
 function schemeOf(socket: Socket): RequestOutcome['scheme'] {
