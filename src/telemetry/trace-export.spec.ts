@@ -22,6 +22,10 @@ it.each<[NodeJS.ProcessEnv, string]>([
   expect(read(env)?.url.href).toBe(origin + path);
 });
 
+it.each(['', 'Authorization=Basic YQ==\n', ' a = b%2Cc%3B , empty=,'])('the headers %j are accepted', (text) => {
+  expect(read({ OTEL_EXPORTER_OTLP_HEADERS: text })).not.toBeNull();
+});
+
 it('the protocol for traces comes first, and propagation can be switched off', () => {
   const protocols = { OTEL_EXPORTER_OTLP_PROTOCOL: 'grpc', OTEL_EXPORTER_OTLP_TRACES_PROTOCOL: 'HTTP/JSON' };
   expect(read({ ...protocols, OTEL_PROPAGATORS: 'none' })).toMatchObject({
@@ -35,6 +39,11 @@ it.each([
   ['OTEL_EXPORTER_OTLP_TRACES_ENDPOINT', 'http://'],
   ['OTEL_EXPORTER_OTLP_PROTOCOL', 'grpc'],
   ['OTEL_TRACES_EXPORTER', 'zipkin'],
+  ['OTEL_EXPORTER_OTLP_HEADERS', 'Authorization: Basic password=='],
+  ['OTEL_EXPORTER_OTLP_HEADERS', 'a=b,Authorization: Bearer password'],
+  ['OTEL_EXPORTER_OTLP_HEADERS', 'api-key=password%'],
+  ['OTEL_EXPORTER_OTLP_HEADERS', 'api-key=password;1'],
+  ['OTEL_EXPORTER_OTLP_TRACES_HEADERS', 'api-key=password\nx=1'],
 ])('%s=%s is refused by its name', (name, text) => {
   expect(() => read({ [name]: text })).toThrow(new RegExp(`^${name} (?!.*password)`));
 });

@@ -1,3 +1,4 @@
+import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { quote, SettingsError } from '../config/values/messages.js';
 
 /** Where and how spans are exported. The SDK reads all other `OTEL_*` variables itself. */
@@ -25,6 +26,7 @@ export function readTraceExport(env: NodeJS.ProcessEnv): TraceExport | null {
   if (!exporters.includes('otlp')) {
     throw new SettingsError(`OTEL_TRACES_EXPORTER is ${quote(exporters.join())}; use otlp or none`);
   }
+  checkHeaders(env);
   return {
     protocol: protocolOf(otlpVariable(env, 'PROTOCOL')),
     url: urlOf(endpoint),
@@ -46,6 +48,28 @@ function otlpVariable(env: NodeJS.ProcessEnv, ending: string): Variable | undefi
 
 function wordsOf(text: string | undefined, fallback: string): readonly string[] {
   return text?.toLowerCase().match(/[^\s,]+/g) ?? [fallback];
+}
+
+/** The SDK would skip or cut a malformed entry silently, or fail each export with an error that quotes it. */
+function checkHeaders(env: NodeJS.ProcessEnv): void {
+  for (const name of ['OTEL_EXPORTER_OTLP_TRACES_HEADERS', 'OTEL_EXPORTER_OTLP_HEADERS']) {
+    const entries = (env[name] ?? '').split(',').filter((entry) => entry.trim() !== '');
+    if (!entries.every(isHeader)) {
+      // The text usually contains a secret.
+      throw new SettingsError(`${name} is malformed; write name=value,name=value and percent-encode any , ; or % in a value`);
+    }
+  }
+}
+
+function isHeader(entry: string): boolean {
+  const [, name = '', value = ''] = /^([^=;]*)=([^;]*)$/.exec(entry) ?? [];
+  try {
+    validateHeaderName(decodeURIComponent(name.trim()));
+    validateHeaderValue('value', decodeURIComponent(value.trim()));
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 function protocolOf(variable: Variable | undefined): TraceExport['protocol'] {
