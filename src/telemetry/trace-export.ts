@@ -40,7 +40,7 @@ interface Variable {
 }
 
 /** The variable for traces, or else the one for all signals. An empty one counts as unset. */
-function otlpVariable(env: NodeJS.ProcessEnv, ending: string): Variable | undefined {
+export function otlpVariable(env: NodeJS.ProcessEnv, ending: string): Variable | undefined {
   return [`OTEL_EXPORTER_OTLP_TRACES_${ending}`, `OTEL_EXPORTER_OTLP_${ending}`]
     .map((name) => ({ name, text: env[name]?.trim() ?? '' }))
     .find(({ text }) => text !== '');
@@ -56,7 +56,9 @@ function checkHeaders(env: NodeJS.ProcessEnv): void {
     const entries = (env[name] ?? '').split(',').filter((entry) => entry.trim() !== '');
     if (!entries.every(isHeader)) {
       // The text usually contains a secret.
-      throw new SettingsError(`${name} is malformed; write name=value,name=value and percent-encode any , ; or % in a value`);
+      throw new SettingsError(
+        `${name} is malformed; write name=value,name=value and percent-encode any , ; or % in a value`,
+      );
     }
   }
 }

@@ -12,6 +12,7 @@ import type { LineLogger } from '../../lib/quiet-log.js';
 import type { Metrics } from '../../metrics/metrics.js';
 import type { RequestTracer } from '../request-record.js';
 import type { TraceExport } from '../trace-export.js';
+import { exportAgent } from './export-agent.js';
 import { ExportQueue } from './export-queue.js';
 import type { ExportListener } from './export-queue.js';
 import { RequestSpans } from './request-spans.js';
@@ -31,7 +32,11 @@ export function otlpTracer(
     // The specification allows any case. The SDK would fall back to sampling everything.
     process.env.OTEL_TRACES_SAMPLER = process.env.OTEL_TRACES_SAMPLER.trim().toLowerCase();
   }
-  const exporter = new (protocol === 'http/json' ? JsonExporter : ProtobufExporter)({ url: url.href });
+  const agent = exportAgent(url, process.env);
+  const exporter = new (protocol === 'http/json' ? JsonExporter : ProtobufExporter)({
+    url: url.href,
+    httpAgentOptions: () => agent,
+  });
   const provider = new BasicTracerProvider({
     resource: resourceOf(nodeId),
     spanProcessors: [new ExportQueue(exporter, reportTo(metrics, log))],
