@@ -2,9 +2,10 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect } from '@jest/globals';
-import { RaftdbClient } from '../../../packages/client/src/index.js';
+import { exactJson, RaftdbClient } from '../../../packages/client/src/index.js';
 import type { CreatedToken, TokenRule } from '../../../src/api/tokens.js';
 import { FreshBrowser } from '../../support/browser.js';
+import { patienceMs } from '../../support/node-process.js';
 import { ProcessCluster } from '../../support/process-cluster.js';
 import { ConsolePage } from './console-page.js';
 
@@ -19,6 +20,8 @@ export const insecureHost = 'console.internal';
 export class ConsoleCluster {
   nodes: ProcessCluster;
   client: RaftdbClient;
+  /** Does not parse values. */
+  exactClient: RaftdbClient;
   private browser: FreshBrowser;
   private folder: string;
   private readonly tabs: ConsolePage[] = [];
@@ -31,8 +34,13 @@ export class ConsoleCluster {
         `--root-token-file=${join(this.folder, 'root')}`,
         `--store-bytes-max=${12 * mebibyte}`,
         `--history-bytes-max=${4 * mebibyte}`,
+        // A busy machine must not start elections of its own.
+        '--election-timeout-ms=3000',
       ]);
-      this.client = new RaftdbClient({ endpoints: this.nodes.nodes.map(({ url }) => url), token: rootToken });
+      // The console reads the serving node's own state, which has a write once that node has acknowledged it.
+      const options = { endpoints: this.url, token: rootToken, timeoutMs: patienceMs };
+      this.client = new RaftdbClient(options);
+      this.exactClient = new RaftdbClient({ ...options, json: exactJson });
       const names = `MAP ${insecureHost} 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1`;
       this.browser = await FreshBrowser.start([`--host-resolver-rules=${names}`, '--no-proxy-server']);
     });
@@ -44,6 +52,7 @@ export class ConsoleCluster {
     afterAll(async () => {
       await this.nodes.destroy();
       await this.client.close();
+      await this.exactClient.close();
       await this.browser.stop();
       await rm(this.folder, { recursive: true, force: true });
     });
@@ -74,8 +83,8 @@ export class ConsoleCluster {
     return this.client.request('POST', '/token', { body: { name, rules, ttl } });
   }
 
-  /** A request whose bodies are not parsed. */
-  async text(path: string, init: RequestInit = {}): Promise<string> {
-    return (await fetch(this.url + path, { ...init, headers: { authorization: `Bearer ${rootToken}` } })).text();
+  /** The stored JSON text of a key. */
+  async textOf(key: string): Promise<string> {
+    return exactJson.stringify(await this.exactClient.get(key));
   }
 }

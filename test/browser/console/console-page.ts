@@ -65,6 +65,11 @@ export class ConsolePage {
     await this.button('Save').click();
   }
 
+  /** Polling continues, but marks do not fade and requests are retried without a deadline. */
+  async stopClock(): Promise<void> {
+    await this.page.evaluate('{ const nowMs = performance.now(); performance.now = () => nowMs; } undefined');
+  }
+
   /** Checks that nothing overflows sideways. Saves a screenshot if SCREENSHOTS names a folder. */
   async look(state: string): Promise<void> {
     if (process.env.SCREENSHOTS !== undefined) {

@@ -7,7 +7,7 @@ const indentedLengthMax = 8 * 1024 * 1024;
 
 /** The stored text of a value from a response. Values are never parsed: that would round numbers and reorder keys. */
 export function jsonTextOf(value: unknown): string {
-  return exactJson.stringify(value) ?? 'null';
+  return exactJson.stringify(value);
 }
 
 /** @throws Error with the place of the fault. */

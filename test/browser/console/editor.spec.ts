@@ -1,17 +1,20 @@
 import { expect, it } from '@jest/globals';
+import { rawJson } from '../../../packages/client/src/index.js';
 import type { Lease } from '../../../src/api/answers.js';
-import { mebibyte } from './console-cluster.js';
-import type { ConsoleCluster } from './console-cluster.js';
+import { describeWithBrowser } from '../../support/browser.js';
+import { ConsoleCluster, mebibyte } from './console-cluster.js';
 
-export function editorCases(cluster: ConsoleCluster): void {
+describeWithBrowser('the editor of the web console', () => {
+  const cluster = new ConsoleCluster();
+
   it('keeps the JSON text and the lease on save and on rollback', async () => {
     const { lease } = await cluster.client.request<Lease>('POST', '/lease', { body: { ttl: '1h' } });
     const text = '{"id": 12345678901234567890,\r\n "2": 1.0, "1": "\\u00e9", "pool": 10}';
-    await cluster.text(`/key/app/config?lease=${lease}`, { method: 'PUT', body: text });
+    await cluster.exactClient.put('app/config', rawJson(text), { lease });
     const tab = await cluster.open('keys?key=app/config');
     await tab.save((await tab.value.inputValue()).replace('10}', '25}'));
     await tab.sees('Saved as revision');
-    expect(await cluster.text('/key/app/config?raw=true')).toBe(text.replace('10}', '25}'));
+    expect(await cluster.textOf('app/config')).toBe(text.replace('10}', '25}'));
     await tab.audit('editor');
     await tab.follow('History');
     await tab.sees('Updated by root');
@@ -20,7 +23,7 @@ export function editorCases(cluster: ConsoleCluster): void {
     await tab.page.getByRole('button', { name: 'Roll back to' }).click();
     await tab.button('Roll back').click();
     await tab.page.getByText('Updated by root').nth(1).waitFor();
-    expect(await cluster.text('/key/app/config?raw=true')).toBe(text);
+    expect(await cluster.textOf('app/config')).toBe(text);
     expect(await cluster.client.getItem('app/config')).toMatchObject({ lease, version: 3 });
   });
 
@@ -34,13 +37,14 @@ export function editorCases(cluster: ConsoleCluster): void {
     await tab.sees('A string needs double quotes');
     await tab.audit('new-key');
     await tab.value.fill('"ada"');
+    const startMs = performance.now();
     await tab.value.press('Control+Enter');
     await tab.sees(/In (?!59 min 5[89])\d+ min/);
     await tab.save('"bob"');
     await tab.sees('Saved as revision');
     const saved = await cluster.client.getItem('app/session');
     expect(saved?.remainingMs).toBeLessThanOrEqual(3_598_000);
-    expect(saved?.remainingMs).toBeGreaterThan(3_400_000);
+    expect(saved?.remainingMs).toBeGreaterThan(3_590_000 - (performance.now() - startMs));
     await tab.button('Delete key').click();
     await tab.button('Delete').click();
     await tab.sees('This key does not exist');
@@ -126,4 +130,4 @@ export function editorCases(cluster: ConsoleCluster): void {
     await tab.button('Save').click();
     await tab.sees('It already has your value');
   });
-}
+});

@@ -1,10 +1,12 @@
 import { expect, it } from '@jest/globals';
+import { describeWithBrowser } from '../../support/browser.js';
 import { WebSite } from '../../support/web-site.js';
-import { insecureHost, rootToken } from './console-cluster.js';
-import type { ConsoleCluster } from './console-cluster.js';
+import { ConsoleCluster, insecureHost, rootToken } from './console-cluster.js';
 import { withPrefixProxy } from './prefix-proxy.js';
 
-export function accessCases(cluster: ConsoleCluster): void {
+describeWithBrowser('access to the web console', () => {
+  const cluster = new ConsoleCluster();
+
   it('keeps the token for the tab alone', async () => {
     const tab = await cluster.visit();
     await tab.signIn('root.wrong');
@@ -53,10 +55,14 @@ export function accessCases(cluster: ConsoleCluster): void {
     await tab.value.fill('"unsaved"');
     await cluster.client.request('DELETE', `/token/${id}`);
     await tab.sees('Your session has ended');
-    await tab.signIn((await cluster.createToken('brief', rules, '5s')).token);
+    await tab.signIn((await cluster.createToken('brief', rules)).token);
     await tab.sees('brief');
+    // Signing in with a short-lived token would race against its expiry, so it takes over afterwards.
+    const authorization = `Bearer ${(await cluster.createToken('brief', rules, '1s')).token}`;
+    await tab.page.route('**', (route) => route.continue({ headers: { ...route.request().headers(), authorization } }));
     await tab.sees('Your session has ended');
     await tab.audit('token-expired');
+    await tab.page.unrouteAll({ behavior: 'wait' });
     await tab.signIn(rootToken);
     await tab.follow('Locks');
     await tab.page.goBack();
@@ -66,11 +72,11 @@ export function accessCases(cluster: ConsoleCluster): void {
   });
 
   it('needs no token while the cluster requires none', async () => {
-    await cluster.text('/rights', { method: 'PUT', body: '{"required": false}' });
+    await cluster.client.request('PUT', '/rights', { body: { required: false } });
     const tab = await cluster.visit(`${cluster.url}/ui/#/tokens`);
     await tab.hasHealth('Healthy');
     await tab.sees('Sign in as an admin');
-    await cluster.text('/rights', { method: 'PUT', body: '{"required": true}' });
+    await cluster.client.request('PUT', '/rights', { body: { required: true } });
     await tab.sees('Your session has ended');
   });
 
@@ -163,4 +169,4 @@ export function accessCases(cluster: ConsoleCluster): void {
     await tab.value.waitFor();
     await tab.audit('phone-editor');
   });
-}
+});

@@ -1,10 +1,29 @@
 import { createReadStream } from 'node:fs';
 import { expect, it } from '@jest/globals';
 import type { Cluster } from '../../../src/api/cluster.js';
-import { mebibyte } from './console-cluster.js';
-import type { ConsoleCluster } from './console-cluster.js';
+import { describeWithBrowser } from '../../support/browser.js';
+import { ConsoleCluster, mebibyte } from './console-cluster.js';
 
-export function clusterCases(cluster: ConsoleCluster): void {
+// The first test needs the cluster empty, and the last one kills its nodes.
+describeWithBrowser('the cluster view of the web console', () => {
+  const cluster = new ConsoleCluster();
+
+  it('explains each view of an empty cluster', async () => {
+    const tab = await cluster.open('cluster');
+    const views = {
+      Cluster: 'survives 1 more failure',
+      Keys: 'No keys yet',
+      Locks: 'No locks are held',
+      Leases: 'No leases',
+      Tokens: 'Never',
+    };
+    for (const [view, text] of Object.entries(views)) {
+      await tab.follow(view);
+      await tab.sees(text);
+      await tab.audit(`empty-${view.toLowerCase()}`);
+    }
+  });
+
   it('sends nothing while the tab is hidden, and does not call old data healthy', async () => {
     const tab = await cluster.open('keys');
     const setHidden = (isHidden: boolean): Promise<unknown> =>
@@ -26,7 +45,7 @@ export function clusterCases(cluster: ConsoleCluster): void {
   it('plots writes, and downloads a backup that can be restored', async () => {
     const tab = await cluster.open('cluster');
     await tab.page.route('**/metrics', async (route) => {
-      await cluster.text('/key/backed-up', { method: 'PUT', body: '1' });
+      await cluster.client.put('backed-up', 1);
       await route.continue();
     });
     await Promise.all([
@@ -65,7 +84,7 @@ export function clusterCases(cluster: ConsoleCluster): void {
   it('follows a transfer, a killed leader, the loss of the quorum and of its own node, and the recovery', async () => {
     const { nodes } = cluster;
     await cluster.client.put('survivor', 1);
-    await cluster.text('/cluster/leader', { method: 'POST', body: '{"id": "node01"}' });
+    await cluster.client.request('POST', '/cluster/leader', { body: { id: 'node01' } });
     const tab = await cluster.open('cluster');
     await tab.hasHealth('Healthy');
     await tab.button('Transfer leadership').click();
@@ -100,4 +119,4 @@ export function clusterCases(cluster: ConsoleCluster): void {
     nodes.node('node02').start();
     await tab.hasHealth('Healthy');
   });
-}
+});

@@ -1,15 +1,19 @@
 import { expect, it } from '@jest/globals';
-import type { ConsoleCluster } from './console-cluster.js';
+import { describeWithBrowser } from '../../support/browser.js';
+import { ConsoleCluster } from './console-cluster.js';
 
 function numbered(prefix: string, count: number): string[] {
   return Array.from({ length: count }, (_, index) => prefix + String(index).padStart(5, '0'));
 }
 
-export function listCases(cluster: ConsoleCluster): void {
+describeWithBrowser('the lists of the web console', () => {
+  const cluster = new ConsoleCluster();
+
   it('marks live changes, also within a closed folder', async () => {
     await cluster.client.putMany({ 'live/edited': 1, 'live/removed': 1, 'live/same': 1, 'live/closed/deep/key': 1 });
     const tab = await cluster.open('keys?prefix=live/');
     await tab.entry('removed').waitFor();
+    await tab.stopClock();
     const puts = ['live/edited', 'live/added', 'live/closed/deep/key'].map(
       (key) => ({ op: 'put', key, value: 2 }) as const,
     );
@@ -29,6 +33,7 @@ export function listCases(cluster: ConsoleCluster): void {
     await tab.look('large-keys');
     await tab.entry('Previous page').click();
     await tab.entry('00000').waitFor();
+    await tab.stopClock();
     await tab.button('Delete folder').click();
     await tab.button('Delete 10,000 keys').waitFor();
     await tab.audit('delete-folder');
@@ -39,14 +44,14 @@ export function listCases(cluster: ConsoleCluster): void {
   });
 
   it('shows who holds a lock and how many wait', async () => {
-    await cluster.client.request('POST', '/lock/locks/report', { body: { ttl: '10m', value: 'host-7' } });
+    await cluster.client.request('POST', '/lock/locks/report', { body: { ttl: '1h', value: 'host-7' } });
     const leaving = new AbortController();
     const waiters = Promise.allSettled(
       [1, 2].map(() => cluster.client.lock('locks/report', { signal: leaving.signal }, () => undefined)),
     );
     const tab = await cluster.open('locks');
     await tab.row('locks/report').locator('[data-label=Waiting]').getByText('2').waitFor();
-    expect(await tab.row('locks/report').textContent()).toMatch(/"host-7"root\d+ m?s.* of 10 min/);
+    expect(await tab.row('locks/report').textContent()).toMatch(/"host-7"root\d+ (ms|s|min).* of 1 h/);
     await tab.audit('small-locks');
     await tab.row('locks/report').getByRole('button').click();
     await tab.dialog.getByRole('link', { name: 'locks/report/' }).waitFor();
@@ -77,4 +82,4 @@ export function listCases(cluster: ConsoleCluster): void {
       expect(await tab.button('Next').isDisabled()).toBe(true);
     }
   });
-}
+});
