@@ -114,6 +114,34 @@ describeWithBrowser('access to the web console', () => {
     });
   });
 
+  it.each(['/proxied', 'x/../proxied'])('edits and deletes only the key %j behind a proxy', async (key) => {
+    await cluster.client.putMany({ [key]: 'meant', proxied: 'other' }, { ttl: '1h' });
+    await withPrefixProxy({ nodeUrl: cluster.url, prefix: '/db' }, async (port) => {
+      const tab = await cluster.visit(`http://127.0.0.1:${port}/db/ui/#/keys?key=${key}`);
+      await tab.signIn(rootToken);
+      expect(await tab.value.inputValue()).toBe('"meant"');
+      await tab.save('[1.0, "\\u00e9"]');
+      await tab.sees('Saved as revision');
+      expect(await cluster.textOf(key)).toBe('[1.0, "\\u00e9"]');
+      expect((await cluster.client.getItem(key))?.remainingMs).toBeLessThanOrEqual(3_600_000);
+      await tab.follow('History');
+      await tab.row('"meant"').waitFor();
+      await tab.button('Delete key').click();
+      await tab.button('Delete').click();
+      await tab.sees('This key does not exist');
+    });
+    expect([await cluster.client.get(key), await cluster.client.get('proxied')]).toEqual([undefined, 'other']);
+  });
+
+  it('lets a token for the key ".." alone edit it', async () => {
+    await cluster.client.put('..', 1);
+    const { token } = await cluster.createToken('dots', [{ key: '..', access: 'write' }]);
+    const tab = await cluster.open('keys?key=..', token);
+    await tab.save('2');
+    await tab.sees('Saved as revision');
+    expect(await cluster.client.get('..')).toBe(2);
+  });
+
   it('offers to sign in when a node without a leader cannot say whether it requires a token', async () => {
     const tab = await cluster.visit('about:blank');
     const refusal = { status: 503, headers: { 'retry-after': '60' }, json: { code: 'NO_LEADER', detail: '' } };

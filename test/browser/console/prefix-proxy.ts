@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { posix } from 'node:path';
 
 /** Serves a node under a path prefix, and nothing beside it, while `work` runs. */
 export async function withPrefixProxy(
@@ -15,7 +16,7 @@ export async function withPrefixProxy(
     }
     const forwarded = request(
       nodeUrl,
-      { path: url.slice(prefix.length), method, headers, agent: false },
+      { path: normalized(url.slice(prefix.length)), method, headers, agent: false },
       (response) => {
         response.pipe(outgoing.writeHead(response.statusCode ?? 502, response.headers));
       },
@@ -28,4 +29,11 @@ export async function withPrefixProxy(
   } finally {
     server.close().closeAllConnections();
   }
+}
+
+/** As nginx does when it strips a prefix: decodes the path, merges slashes and resolves dots. */
+function normalized(url: string): string {
+  return url.replace(/^[^?]*/, (path) =>
+    posix.normalize(decodeURIComponent(path)).split('/').map(encodeURIComponent).join('/'),
+  );
 }

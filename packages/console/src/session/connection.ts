@@ -1,4 +1,6 @@
-import { exactJson, FetchTransport, RaftdbClient } from 'raftdb-client';
+import { exactJson, FetchTransport } from 'raftdb-client';
+import type { RaftdbClient } from 'raftdb-client';
+import { ProxySafeClient } from './proxy-safe-client.js';
 
 /** The API lies beside `/ui/`, also under the path prefix of a proxy. */
 export const apiBase = new URL('..', location.href);
@@ -37,7 +39,7 @@ export class Connection {
   }
 
   private clientOver(send: typeof fetch): RaftdbClient {
-    return new RaftdbClient({
+    return new ProxySafeClient({
       endpoints: apiBase.href.replaceAll(',', '%2C'),
       token: this.token ?? undefined,
       json: exactJson,
