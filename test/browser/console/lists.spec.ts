@@ -1,4 +1,5 @@
 import { expect, it } from '@jest/globals';
+import type { Lease } from '../../../src/api/answers.js';
 import { describeWithBrowser } from '../../support/browser.js';
 import { ConsoleCluster } from './console-cluster.js';
 
@@ -61,6 +62,24 @@ describeWithBrowser('the lists of the web console', () => {
     await tab.look('small-leases');
     leaving.abort();
     await waiters;
+  });
+
+  it("does not edit a holder's key, which would break the lock, and warns before deleting it", async () => {
+    const { lease } = await cluster.client.request<Lease>('POST', '/lock/locks/billing', { body: { ttl: '1h' } });
+    await cluster.client.put(`services/web/${lease}`, 1, { lease });
+    const tab = await cluster.open(`keys?key=services/web/${lease}`);
+    await tab.save('2');
+    await tab.sees('Saved as revision');
+    await tab.follow('Locks');
+    await tab.follow('locks/billing');
+    expect(await tab.value.isEditable()).toBe(false);
+    await tab.sees('This key holds a lock');
+    await tab.audit('lock-holder');
+    await tab.button('Delete key').click();
+    await tab.dialog.getByText('This breaks the lock').waitFor();
+    await tab.button('Delete').click();
+    await tab.sees('This key does not exist');
+    expect(await cluster.client.holder('locks/billing')).toBeNull();
   });
 
   it('has second pages of locks, leases, tokens and history', async () => {

@@ -97,6 +97,11 @@ function DeleteKeyDialog({ name, stored, onWritten, onClose }: KeyProps & Closab
       <p>
         This deletes <UserText text={name} />, unless it has changed since revision {formatCount(ifRevision)}.
       </p>
+      {stored?.lock !== undefined && (
+        <Notice tone="warning" title="This breaks the lock">
+          Another client can acquire <UserText text={stored.lock} /> at once, while its holder may still be working.
+        </Notice>
+      )}
     </Dialog>
   );
 }

@@ -10,6 +10,8 @@ function reading(...states: Partial<Item>[]): RaftdbClient['getItem'] {
   return <Value>() => Promise.resolve({ ...base, value: rawJson('1'), ...states.shift() } as Item<Value>);
 }
 
+const locks = jest.fn<RaftdbClient['locks']>() as RaftdbClient['locks'];
+
 it.each([
   [{ remainingMs: 30_200 }, undefined, { ttl: '30s' }],
   [{ remainingMs: 0 }, undefined, { ttl: '1s' }],
@@ -17,12 +19,26 @@ it.each([
   [{ lease: 'ab' }, {}, {}],
 ])('saves a key that now has %j and the choice %j with %j', async (now, lifetime, sent) => {
   const put = jest.fn<RaftdbClient['put']>().mockResolvedValue({ revision: 8 });
-  await saveKey({ getItem: reading(now), put }, 'k', { base: { ...base, remainingMs: 99_000 }, text: '2', lifetime });
+  await saveKey({ getItem: reading(now), locks, put }, 'k', {
+    base: { ...base, remainingMs: 99_000 },
+    text: '2',
+    lifetime,
+  });
   expect(put.mock.lastCall?.[2]).toEqual({ ifRevision: 7, ...sent });
 });
 
 it('reports a write that came between its own read and write', async () => {
   const put = (): Promise<never> => Promise.reject(new RaftdbError('', { code: 'CONDITION_FAILED', status: 412 }));
-  const result = await saveKey({ getItem: reading({}, { modRevision: 9 }), put }, 'k', { base, text: '2' });
+  const result = await saveKey({ getItem: reading({}, { modRevision: 9 }), locks, put }, 'k', { base, text: '2' });
   expect(result).toMatchObject({ kind: 'conflict', current: { modRevision: 9 } });
+});
+
+it('does not overwrite what may be the key of a lock holder', async () => {
+  const put = jest.fn<RaftdbClient['put']>();
+  const forbidden = (): never => {
+    throw new RaftdbError('', { code: 'FORBIDDEN', status: 403 });
+  };
+  const client = { getItem: reading({ key: 'jobs/ab', lease: 'ab' }), locks: forbidden, put };
+  await expect(saveKey(client, 'jobs/ab', { base, text: '2' })).rejects.toThrow('holds a lock');
+  expect(put).not.toHaveBeenCalled();
 });

@@ -5,7 +5,11 @@ import { jsonTextOf, requireJson } from '../lib/json-text.js';
 /** A key with its value as JSON text. */
 export interface StoredKey extends Omit<Item, 'value'> {
   readonly text: string;
+  /** The lock that this key holds. Any write to the key would break it. */
+  readonly lock?: string | undefined;
 }
+
+type KeyReader = Pick<RaftdbClient, 'getItem' | 'locks'>;
 
 /** What the parts of the key panel get. */
 export interface KeyProps {
@@ -44,9 +48,13 @@ export async function followKey(
   return readKey(client, name, options);
 }
 
-/** Writes an edit unless the key has changed since its base. @throws Error if the text is not JSON; RaftdbError. */
+/**
+ * Writes an edit unless the key has changed since its base.
+ *
+ * @throws Error if the text is not JSON or the key holds a lock; RaftdbError.
+ */
 export async function saveKey(
-  client: Pick<RaftdbClient, 'getItem' | 'put'>,
+  client: KeyReader & Pick<RaftdbClient, 'put'>,
   name: string,
   edit: Edit,
 ): Promise<SaveResult> {
@@ -56,6 +64,9 @@ export async function saveKey(
   const current = await readKey(client, name, { level: 'consistent' });
   if ((current?.modRevision ?? 0) !== ifRevision) {
     return { kind: 'conflict', current };
+  }
+  if (current?.lock !== undefined) {
+    throw new Error('This key holds a lock, which a write would break. Nothing was changed.');
   }
   try {
     const { revision } = await client.put(name, rawJson(edit.text.trim()), {
@@ -71,17 +82,35 @@ export async function saveKey(
   }
 }
 
-async function readKey(
-  client: Pick<RaftdbClient, 'getItem'>,
-  name: string,
-  options: ReadOptions,
-): Promise<StoredKey | null> {
+async function readKey(client: KeyReader, name: string, options: ReadOptions): Promise<StoredKey | null> {
   const item = await client.getItem(name, options);
   if (item === undefined) {
     return null;
   }
   const { value, ...metadata } = item;
-  return { ...metadata, text: jsonTextOf(value) };
+  return { ...metadata, text: jsonTextOf(value), lock: await lockHeldBy(client, item, options) };
+}
+
+/** A holder's key is named `NAME/LEASE` and never rewritten. Other keys can be named like that too. */
+async function lockHeldBy(
+  client: KeyReader,
+  { key, lease, version }: Item,
+  options: ReadOptions,
+): Promise<string | undefined> {
+  if (lease === undefined || version !== 1 || !key.endsWith(`/${lease}`)) {
+    return undefined;
+  }
+  const name = key.slice(0, -lease.length - 1);
+  try {
+    const { value: first } = await client.locks(`${name}/`, { ...options, pageSize: 1 }).next();
+    return first?.name === name && first.lease === lease ? name : undefined;
+  } catch (error) {
+    // A token that cannot list the lock gets the safe assumption.
+    if (hasCode(error, 'FORBIDDEN')) {
+      return name;
+    }
+    throw error;
+  }
 }
 
 const ttlSecondsMax = 365 * 86_400;

@@ -7,6 +7,7 @@ import { Select, TextInput } from '../../ui/fields.js';
 import { ErrorNotice, Notice } from '../../ui/notice.js';
 import { useAction } from '../../ui/use-action.js';
 import type { Action } from '../../ui/use-action.js';
+import { UserText } from '../../ui/user-text.js';
 import { saveKey } from '../stored-key.js';
 import type { Edit, KeyProps, SaveResult, StoredKey } from '../stored-key.js';
 import { ConflictDialog } from './conflict-dialog.js';
@@ -19,7 +20,7 @@ export function Editor({ name, stored, onWritten }: KeyProps): VNode {
   const draft = useDraft(name, stored);
   const action = useAction();
   const [result, setResult] = useState<SaveResult | null>(null);
-  const canWrite = permissions.canWrite(name);
+  const canWrite = permissions.canWrite(name) && stored?.lock === undefined;
   const save = async (edit: Edit): Promise<void> => {
     const outcome = await saveKey(client, name, edit);
     await onWritten();
@@ -47,11 +48,7 @@ export function Editor({ name, stored, onWritten }: KeyProps): VNode {
             draft.change({});
           }}
         />
-        {canWrite ? (
-          <Controls draft={draft} action={action} />
-        ) : (
-          <p class="muted">Your token can only read this key.</p>
-        )}
+        {canWrite ? <Controls draft={draft} action={action} /> : <WhyReadOnly lock={stored?.lock} />}
         <ErrorNotice error={action.error} />
         {!action.isBusy && <EditState draft={draft} stored={stored} result={result} />}
       </form>
@@ -66,6 +63,16 @@ export function Editor({ name, stored, onWritten }: KeyProps): VNode {
         />
       )}
     </>
+  );
+}
+
+function WhyReadOnly({ lock }: { readonly lock: string | undefined }): VNode {
+  return lock === undefined ? (
+    <p class="muted">Your token can only read this key.</p>
+  ) : (
+    <Notice tone="neutral" title="This key holds a lock">
+      It is read-only here, because a write would break the lock <UserText text={lock} />.
+    </Notice>
   );
 }
 

@@ -102,7 +102,7 @@ function Change({
         </button>
         <Authorship version={version} />
         {isCurrent && <span class="badge good">current</span>}
-        {!isCurrent && version.type === 'put' && permissions.canWrite(name) && (
+        {!isCurrent && version.type === 'put' && permissions.canWrite(name) && stored?.lock === undefined && (
           <DialogButton class="link" dialog={(close) => <RollbackDialog {...props} onClose={close} />}>
             Roll back<span class="visually-hidden"> to revision {version.revision}</span>
           </DialogButton>
