@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { expect } from '@jest/globals';
 import axe from 'axe-core';
 import type { Locator, Page } from 'playwright-core';
+import { patienceMs } from '../../support/node-process.js';
 
 /** A tab with the console, addressed by roles and labels. */
 export class ConsolePage {
@@ -63,6 +64,20 @@ export class ConsolePage {
   async save(text: string): Promise<void> {
     await this.value.fill(text);
     await this.button('Save').click();
+  }
+
+  /** The next such request takes effect, but the page learns only that its outcome is unknown. */
+  async loseResponseOf(url: string): Promise<void> {
+    // A delay beyond the client's deadline ends its retries at once.
+    const lost = { status: 504, headers: { 'retry-after': '60' }, json: { code: 'OUTCOME_UNKNOWN', detail: '' } };
+    await this.page.route(
+      url,
+      async (route) => {
+        await route.fetch({ timeout: patienceMs });
+        await route.fulfill(lost);
+      },
+      { times: 1 },
+    );
   }
 
   /** Polling continues, but marks do not fade and requests are retried without a deadline. */

@@ -130,4 +130,27 @@ describeWithBrowser('the editor of the web console', () => {
     await tab.button('Save').click();
     await tab.sees('It already has your value');
   });
+
+  it('does not deny a creation or a rollback whose response was lost', async () => {
+    const tab = await cluster.open('keys');
+    const submitTwice = async (button: string): Promise<void> => {
+      await tab.loseResponseOf('**/key/lost');
+      await tab.dialog.getByRole('button', { name: button }).click();
+      await tab.sees('The outcome is unknown');
+      await tab.dialog.getByRole('button', { name: button }).click();
+      expect(await tab.dialog.getByRole('alert').filter({ hasNotText: 'unknown' }).innerText()).toContain(
+        'earlier attempt',
+      );
+      await tab.button('Cancel').click();
+    };
+    await tab.button('New key').click();
+    await tab.page.getByLabel('Name').fill('lost');
+    await tab.value.fill('1');
+    await submitTwice('Create key');
+    await cluster.client.put('lost', 2);
+    await tab.go('keys', { key: 'lost', tab: 'history' });
+    await tab.page.getByRole('button', { name: 'Roll back to' }).click();
+    await submitTwice('Roll back');
+    expect(await cluster.client.getItem('lost')).toMatchObject({ value: 1, version: 3 });
+  });
 });

@@ -82,6 +82,13 @@ export async function saveKey(
   }
 }
 
+/** Explains a conflict that can be the user's own write, whose response was lost. Null for any other. */
+export function alreadySaved(current: StoredKey | null, text: string): string | null {
+  return current?.text === text.trim()
+    ? 'It already has your value, perhaps from an earlier attempt to save it.'
+    : null;
+}
+
 async function readKey(client: KeyReader, name: string, options: ReadOptions): Promise<StoredKey | null> {
   const item = await client.getItem(name, options);
   if (item === undefined) {

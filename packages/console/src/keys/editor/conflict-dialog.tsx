@@ -3,6 +3,7 @@ import { formatCount } from '../../lib/format.js';
 import { Dialog } from '../../ui/dialog.js';
 import type { Closable } from '../../ui/dialog.js';
 import { DiffView } from '../history/diff-view.js';
+import { alreadySaved } from '../stored-key.js';
 import type { Edit, StoredKey } from '../stored-key.js';
 import type { Draft } from './drafts.js';
 
@@ -50,7 +51,5 @@ function explanation({ text, lifetime }: Edit, current: StoredKey | null): strin
   if (current === null) {
     return `It was deleted or has expired.${lifetime?.ttl === undefined ? ' If you create it again, it will not expire.' : ''}`;
   }
-  return current.text === text.trim()
-    ? 'It already has your value, perhaps from an earlier attempt to save it.'
-    : 'Another client wrote it, so your edit was not saved.';
+  return alreadySaved(current, text) ?? 'Another client wrote it. That value stays unless you overwrite it.';
 }

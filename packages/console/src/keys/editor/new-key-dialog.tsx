@@ -5,7 +5,7 @@ import { useSession } from '../../session/session.js';
 import { Dialog } from '../../ui/dialog.js';
 import type { Closable } from '../../ui/dialog.js';
 import { TextInput } from '../../ui/fields.js';
-import { saveKey } from '../stored-key.js';
+import { alreadySaved, saveKey } from '../stored-key.js';
 import { ValueField } from './value-field.js';
 
 export function NewKeyDialog({ place, onClose }: Closable & { readonly place: string }): VNode {
@@ -14,9 +14,10 @@ export function NewKeyDialog({ place, onClose }: Closable & { readonly place: st
   const [text, setText] = useState('');
   const [ttl, setTtl] = useState('');
   const run = async (): Promise<void> => {
-    const { kind } = await saveKey(client, name, { base: null, text, lifetime: { ttl: ttl.trim() || undefined } });
-    if (kind === 'conflict') {
-      throw new Error('This key exists already. Choose another name, or edit it from the tree.');
+    const result = await saveKey(client, name, { base: null, text, lifetime: { ttl: ttl.trim() || undefined } });
+    if (result.kind === 'conflict') {
+      const advice = alreadySaved(result.current, text) ?? 'Choose another name, or edit it from the tree.';
+      throw new Error(`This key exists. ${advice}`);
     }
     location.hash = hrefOf('keys', { key: name });
     onClose();

@@ -8,7 +8,7 @@ import type { Closable } from '../../ui/dialog.js';
 import { Icon } from '../../ui/icon.js';
 import { Empty, Loaded } from '../../ui/notice.js';
 import { Pager, usePages } from '../../ui/table.js';
-import { saveKey } from '../stored-key.js';
+import { alreadySaved, saveKey } from '../stored-key.js';
 import type { KeyProps } from '../stored-key.js';
 import { DiffView } from './diff-view.js';
 import type { Side } from './diff-view.js';
@@ -151,7 +151,8 @@ function RollbackDialog({ name, stored, version, onWritten, onClose }: VersionPr
     const result = await saveKey(client, name, { base, text: version.text });
     if (result.kind === 'conflict') {
       setBase(result.current);
-      throw new Error('The key has changed in the meantime, so nothing was written. Check the updated comparison.');
+      const advice = alreadySaved(result.current, version.text) ?? 'Check the updated comparison.';
+      throw new Error(`The key has changed in the meantime. ${advice}`);
     }
     onClose();
     await onWritten();
