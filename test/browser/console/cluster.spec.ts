@@ -83,7 +83,7 @@ describeWithBrowser('the cluster view of the web console', () => {
 
   it('follows a transfer, a killed leader, the loss of the quorum and of its own node, and the recovery', async () => {
     const { nodes } = cluster;
-    await cluster.client.put('survivor', 1);
+    await cluster.client.putMany({ survivor: 1, 'kept/key': 1 });
     await cluster.client.request('POST', '/cluster/leader', { body: { id: 'node01' } });
     const tab = await cluster.open('cluster');
     await tab.hasHealth('Healthy');
@@ -107,10 +107,17 @@ describeWithBrowser('the cluster view of the web console', () => {
     await tab.sees('may be out of date');
     expect(await tab.value.inputValue()).toBe('1');
     await tab.look('quorum-lost-keys');
+    await tab.go('keys', { prefix: 'kept/' });
+    await tab.button('Delete folder').click();
+    await tab.dialog.getByRole('alert').waitFor();
+    expect(await tab.button('Delete').isDisabled()).toBe(true);
+    await tab.audit('quorum-lost-delete-folder');
 
-    await tab.follow('Cluster');
     nodes.node('node01').start();
     nodes.node('node03').start();
+    await tab.button('Delete 1 key').waitFor();
+    await tab.button('Cancel').click();
+    await tab.follow('Cluster');
     await tab.hasHealth('Healthy');
     await nodes.node('node02').stop('SIGKILL');
     await tab.hasHealth('No connection');

@@ -44,6 +44,19 @@ describeWithBrowser('the lists of the web console', () => {
     expect(await cluster.client.count('bulk')).toBe(2);
   });
 
+  it('counts a folder anew after a deletion whose response was lost, and deletes nothing by itself', async () => {
+    await cluster.client.putMany({ 'queue/1': 1, 'queue/2': 2 });
+    const tab = await cluster.open('keys?prefix=queue/');
+    await tab.loseResponseOf('**/key?prefix=queue%2F');
+    await tab.button('Delete folder').click();
+    await tab.button('Delete 2 keys').click();
+    await tab.sees('The outcome is unknown');
+    await cluster.client.put('queue/3', 3);
+    await tab.button('Delete 1 key').waitFor();
+    await tab.look('delete-folder-unknown');
+    expect(await cluster.client.get('queue/3')).toBe(3);
+  });
+
   it('shows who holds a lock and how many wait', async () => {
     await cluster.client.request('POST', '/lock/locks/report', { body: { ttl: '1h', value: 'host-7' } });
     const leaving = new AbortController();
