@@ -171,7 +171,11 @@ export class RaftNode implements LoopEffects {
   writeLog(write: LogWrite): void {
     const { metrics, stores } = this.parts;
     const sinceMs = performance.now();
-    stores.log.write(write).then(() => {
+    // The way through a follower's disk is the longer one, so a leader lets the messages of this turn leave first.
+    const written = this.core.state.isLeader
+      ? Promise.resolve().then(() => stores.log.write(write))
+      : stores.log.write(write);
+    written.then(() => {
       metrics.logWrite.observe((performance.now() - sinceMs) / 1000);
       metrics.logWriteEntries.observe(write.entries.length);
       this.submit({ type: 'persisted' });

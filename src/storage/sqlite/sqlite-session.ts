@@ -109,8 +109,9 @@ export class SqliteSession extends SqlSession<SqliteConnection> {
     const { begin, insertBatch, putHardState, commit, rollback } = (this.statements ??= prepareStatements(
       this.connection,
     ));
-    const isAlone = !this.connection.inTransaction;
-    if (isAlone) {
+    // A single statement is a transaction by itself.
+    const needsTransaction = batch !== null && hardState !== null && !this.connection.inTransaction;
+    if (needsTransaction) {
       begin.run();
     }
     try {
@@ -120,11 +121,11 @@ export class SqliteSession extends SqlSession<SqliteConnection> {
       if (hardState !== null) {
         putHardState.run(...hardStateValues(hardState));
       }
-      if (isAlone) {
+      if (needsTransaction) {
         commit.run();
       }
     } catch (error) {
-      if (isAlone) {
+      if (needsTransaction) {
         undo(rollback);
       }
       throw error;

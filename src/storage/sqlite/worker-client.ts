@@ -11,7 +11,7 @@ import { StorageClient } from '../sql/storage-client.js';
 import type { CallName, CallResult, CallValues } from '../sql/table-calls.js';
 import { takeWorker } from './prepared-worker.js';
 import { stepsPerReport } from './verification-window.js';
-import { fromWireError, ownMemory } from './worker-protocol.js';
+import { fromWireError, transferable } from './worker-protocol.js';
 import type { RequestName, WorkerReply, WorkerSettings } from './worker-protocol.js';
 
 interface PendingRequest {
@@ -54,7 +54,7 @@ export class WorkerClient extends StorageClient {
     values: CallValues<Name>,
     moved: readonly Uint8Array[],
   ): Promise<CallResult<Name>> {
-    return this.post(name, values, { moved: moved.flatMap(ownMemory) }) as Promise<CallResult<Name>>;
+    return this.post(name, values, { moved: moved.flatMap(transferable) }) as Promise<CallResult<Name>>;
   }
 
   protected async disconnect(): Promise<void> {
@@ -84,11 +84,12 @@ export class WorkerClient extends StorageClient {
   private post(
     name: RequestName,
     values: readonly unknown[],
-    { take, moved }: { readonly take?: PendingRequest['take']; readonly moved?: readonly ArrayBuffer[] } = {},
+    { take, moved = [] }: { readonly take?: PendingRequest['take']; readonly moved?: readonly ArrayBuffer[] } = {},
   ): Promise<unknown> {
     const outcome = new Deferred<unknown>();
     const id = this.pending.add({ outcome, take });
-    this.worker?.postMessage({ id, name, values }, moved);
+    // Node takes a slower path for any transfer list, even an empty one.
+    this.worker?.postMessage({ id, name, values }, moved.length > 0 ? moved : undefined);
     return outcome.promise;
   }
 

@@ -8,12 +8,10 @@ import type { NodeTables } from '../sql/node-tables.js';
 import { answerCall } from '../sql/table-calls.js';
 import { connectSqlite } from './connect-sqlite.js';
 import { VerificationWindow } from './verification-window.js';
-import { ownMemory, toWireError } from './worker-protocol.js';
+import { toWireError, transferable } from './worker-protocol.js';
 import type { WorkerReply, WorkerRequest, WorkerSettings } from './worker-protocol.js';
 
 /** Entry file of the storage worker. The tables have their own thread, so a slow disk never stops the main thread. */
-
-const freedBytesMin = 64 * 1024;
 
 const port = parentPort;
 assert(port !== null, 'this file is the entry of a worker thread');
@@ -27,7 +25,7 @@ closedPort.close();
 port.on('message', (request: WorkerRequest) => {
   answer(request).then(
     (result) => {
-      reply({ kind: 'done', id: request.id, result }, result instanceof Uint8Array ? ownMemory(result) : []);
+      reply({ kind: 'done', id: request.id, result }, result instanceof Uint8Array ? transferable(result) : []);
       freeWritten(request);
     },
     (error: unknown) => {
@@ -56,14 +54,14 @@ async function open(requestId: number, nodeId: NodeId): Promise<OpenedLog> {
   const isFirst = tables === null;
   const current = tables ?? (await connectSqlite(dataDir, warn));
   tables = current;
-  // Chunks and batches are transferred to the main thread, not copied: nothing here reads them again.
+  // Large chunks and batches are transferred to the main thread, not copied: nothing here reads them again.
   current.snapshots.onVerification = async (step) => {
-    reply({ kind: 'verification', step }, step.kind === 'chunk' ? ownMemory(step.data) : []);
+    reply({ kind: 'verification', step }, step.kind === 'chunk' ? transferable(step.data) : []);
     await window.enter();
   };
   try {
     return await current.open(nodeId, (batch) => {
-      reply({ kind: 'batch', id: requestId, batch }, ownMemory(batch.payload));
+      reply({ kind: 'batch', id: requestId, batch }, transferable(batch.payload));
     });
   } catch (error) {
     if (isFirst) {
@@ -82,7 +80,7 @@ function freeWritten(request: WorkerRequest): void {
       : request.name === 'writeLog'
         ? request.values[0].batches.map(({ payload }) => payload)
         : [];
-  const buffers = written.filter(({ length }) => length >= freedBytesMin).flatMap(ownMemory);
+  const buffers = written.flatMap(transferable);
   if (buffers.length > 0) {
     closedPort.postMessage(null, buffers);
   }
@@ -94,5 +92,5 @@ function warn(message: string): void {
 
 /** Sends a copy of the message. Only the buffers in `moved` are transferred. */
 function reply(message: WorkerReply, moved: readonly ArrayBuffer[] = []): void {
-  port?.postMessage(message, moved);
+  port?.postMessage(message, moved.length > 0 ? moved : undefined);
 }

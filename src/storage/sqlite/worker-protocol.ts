@@ -69,7 +69,11 @@ export function fromWireError({ code, message, stack }: WireError): StorageError
   return violation;
 }
 
-/** The buffer of a view that covers all of it, which can be transferred to the other thread. Empty for other views. */
-export function ownMemory({ buffer, byteLength }: Uint8Array): ArrayBuffer[] {
-  return buffer instanceof ArrayBuffer && buffer.byteLength === byteLength ? [buffer] : [];
+/** Copying a smaller buffer to the other thread costs less than transferring it. */
+const transferredBytesMin = 64 * 1024;
+
+/** The buffer of a large view that covers all of it, which should be transferred to the other thread. Empty for other views. */
+export function transferable({ buffer, byteLength }: Uint8Array): ArrayBuffer[] {
+  const isWhole = buffer instanceof ArrayBuffer && buffer.byteLength === byteLength;
+  return isWhole && byteLength >= transferredBytesMin ? [buffer] : [];
 }
