@@ -139,7 +139,7 @@ describeWithBrowser('the explorer of a follower', () => {
     const operations = ids
       .flatMap((id) => /^operations-(?:keys|locks|leases)-(.*)/.exec(id ?? '')?.[1] ?? [])
       .filter((name) => !['releaseLock', 'keepAlive', 'showLease', 'revokeLease'].includes(name));
-    expect(operations).toHaveLength(13);
+    expect(operations).toHaveLength(14);
     for (const operation of operations) {
       const box = await tryOut(operation);
       expect([operation, await send(box)]).toEqual([operation, '200']);
