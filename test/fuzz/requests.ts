@@ -80,6 +80,7 @@ const operations: readonly (readonly [weight: number, operation: string, draw: D
   [4, 'POST /lease/{id}/keepalive', (inputs) => ({ name: inputs.lease() })],
   [4, 'DELETE /lease/{id}', (inputs) => ({ name: inputs.lease() })],
   [20, 'POST /lock/{path}', acquireLock],
+  [3, 'GET /lock', listLocks],
   [4, 'GET /lock/{path}', (inputs) => ({ name: inputs.lock() })],
   [6, 'DELETE /lock/{path}', releaseLock],
   [10, 'GET /watch', watch],
@@ -178,9 +179,15 @@ function listKeys(inputs: Inputs): Parts {
         limit: inputs.size(LIST_LIMIT_MAX),
         keysOnly: inputs.random.chance(0.3),
         ...inputs.maybe(0.3, { after: inputs.key() }),
+        ...inputs.maybe(0.3, { delimiter: inputs.oneOf(['/', '//', 'é']) }),
       };
   const past = inputs.maybe(0.5, { revision: inputs.revision() });
   return { query: { ...readQuery(inputs), prefix: inputs.prefix(), ...page, ...past } };
+}
+
+function listLocks(inputs: Inputs): Parts {
+  const page = { limit: inputs.size(LIST_LIMIT_MAX), ...inputs.maybe(0.3, { after: inputs.lock() }) };
+  return { query: { ...inputs.maybe(0.5, { prefix: inputs.prefix() }), ...page } };
 }
 
 function acquireLock(inputs: Inputs): Parts {

@@ -7,6 +7,7 @@ import { withinTime } from '../../src/consensus/callers/within-time.js';
 import { NodeLifecycle } from '../../src/consensus/node-lifecycle.js';
 import { decodeText } from '../../src/lib/bytes.js';
 import { Random } from '../../src/lib/random.js';
+import { ReadBarrier } from '../../src/services/gateway/read-barrier.js';
 import { decodeCommand, encodeCommand, levelMax, rightsLevel, ttlMsMax } from '../../src/state-machine/index.js';
 import type { Command } from '../../src/state-machine/index.js';
 import type { HttpHarness } from '../support/http-harness.js';
@@ -66,6 +67,10 @@ export class Session {
     // Two cluster routes use parts that the harness lacks.
     Object.assign(this.node.raft, { noteEvent: (): void => undefined });
     Object.assign(this.node.app.get(NodeLifecycle), { identity: { nodeId: 'node01', instanceId: 'instance-1' } });
+    // Whether a list has to queue, and so can time out, depends on the clock.
+    for (const { app } of [this.node, this.reloaded]) {
+      Object.assign(app.get(ReadBarrier), { scans: { mayRunNow: (): boolean => true } });
+    }
     await this.node.app.listen(0, '127.0.0.1');
     await this.propose({ kind: 'level', level: this.inputs.oneOf([rightsLevel, levelMax, levelMax]), revisionBump: 0 });
     await this.propose({ kind: 'rights', step: 'root', digest: digestOf(rootSecret), replaces: false });
@@ -146,7 +151,9 @@ export class Session {
     const options = { ...request, remoteAddress: `127.1.${this.sent.length >> 8}.${this.sent.length & 0xff}` };
     const response = await this.node.app.inject(options);
     if (stateReads.test(operation)) {
-      ok(contentOf(await this.reloaded.app.inject(options)) === contentOf(response), 'a read differs after a snapshot');
+      const reloaded = contentOf(await this.reloaded.app.inject(options));
+      const expected = operation === 'GET /lock' ? withUnknownAges(contentOf(response), reloaded) : contentOf(response);
+      ok(reloaded === expected, 'a read differs after a snapshot');
     }
     if (request.method !== 'HEAD' && String(response.headers['content-type']).includes('json')) {
       const body: unknown = JSON.parse(decodeText(response.rawPayload));
@@ -172,4 +179,11 @@ export class Session {
 
 function contentOf({ statusCode, body }: Response): string {
   return `${statusCode} ${body.replace(/"requestId": ?"[^"]*"/, '')}`;
+}
+
+/** A lock from a snapshot has a null `heldMs` once its grant has left the history. Any other age must match. */
+function withUnknownAges(content: string, reloaded: string): string {
+  const age = /(?<="heldMs": ?)\w+/g;
+  const reloadedAges = [...(reloaded.match(age) ?? [])];
+  return content.replace(age, (own) => (reloadedAges.shift() === 'null' ? 'null' : own));
 }
