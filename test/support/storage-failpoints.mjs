@@ -28,7 +28,9 @@ function wrapStatements(Database, file) {
       for (const method of ['run', 'all', 'get']) {
         const original = statement[method];
         statement[method] = function (...parameters) {
-          const action = dueAction(file, state, place);
+          // An append outside a transaction is its own commit.
+          const isCommit = place === 'log.insert' && !this.database.inTransaction;
+          const action = dueAction(file, state, isCommit ? [place, 'log.commit'] : [place]);
           act(Database, action?.when === 'before' ? action.action : null);
           const result = original.apply(this, parameters);
           act(Database, action?.when === 'after' ? action.action : null);
@@ -49,12 +51,12 @@ function placeOf(databaseFile, sql) {
 }
 
 /** The armed failpoint when it is this statement's turn, else null. */
-function dueAction(file, state, place) {
+function dueAction(file, state, places) {
   if (!fs.existsSync(file)) {
     return null;
   }
   const armed = readArmed(file);
-  if (armed === null || armed.place !== place) {
+  if (armed === null || !places.includes(armed.place)) {
     return null;
   }
   if (armed.id !== state.id) {
