@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { PROMPT_REFUSALS_MAX } from '../../src/http/limits/write-refusals.js';
 import { startHttp } from '../support/http-harness.js';
 import type { HttpHarness } from '../support/http-harness.js';
 import { listenOnLoopback } from '../support/raw-http.js';
@@ -14,7 +15,10 @@ beforeEach(async () => {
   http.raft.isFull = true;
 });
 
-afterEach(() => http.close());
+afterEach(() => {
+  jest.restoreAllMocks();
+  return http.close();
+});
 
 const ask = (method: string, path: string, body?: string): Promise<Response> =>
   fetch(`http://127.0.0.1:${port}${path}`, { method, ...(body === undefined ? {} : { body }) });
@@ -56,6 +60,26 @@ describe('while too many writes wait', () => {
   ])('%s %s is answered as ever', async (method, path, status) => {
     expect((await ask(method, path)).status).toBe(status);
     expect(http.raft.refusals).toBe(0);
+  });
+
+  test('refusals beyond the limit of a second are delayed, and prompt again afterwards', async () => {
+    const now = jest.spyOn(performance, 'now').mockReturnValue(0);
+    const timers = jest.spyOn(globalThis, 'setTimeout');
+    const socket = connect(port, '127.0.0.1');
+    const delaysOfRefusal = async (): Promise<unknown[]> => {
+      timers.mockClear();
+      socket.write('PUT /key/a HTTP/1.1\r\nHost: a\r\nContent-Length: 1\r\n\r\n1');
+      expect(String(await once(socket, 'data'))).toMatch(/^HTTP\/1\.1 503 [^]*Connection: keep-alive/);
+      return timers.mock.calls.map(([, ms]) => ms);
+    };
+    for (let count = 0; count < PROMPT_REFUSALS_MAX; count += 1) {
+      expect(await delaysOfRefusal()).toEqual([]);
+    }
+    const [delayMs] = await delaysOfRefusal();
+    expect(Math.abs(Number(delayMs) - 1000)).toBeLessThanOrEqual(500);
+    now.mockReturnValue(1000);
+    expect(await delaysOfRefusal()).toEqual([]);
+    socket.destroy();
   });
 
   test('a usable request id is kept', async () => {

@@ -14,13 +14,21 @@ export interface WriteGate {
 /** Created once: a new error for each refusal would cost as much as the rest of it. */
 const overload = new Problem('OVERLOADED', consensusDetails.OVERLOADED);
 
+/** Refusals per second that are sent at once. The others are delayed by about a second. */
+export const PROMPT_REFUSALS_MAX = 500;
+const SECOND_MS = 1000;
+
 /**
  * Refuses writes while too many wait, before their bodies are parsed: the time for refusals is lost for the writes that wait.
  *
  * The answer is sent in the next turn of the event loop. Otherwise clients that retry at once would keep this turn from ending, and with it
  * timers, peers and the waiting writes. By then a small body has arrived, so that the connection can be used again.
+ *
+ * A refusal costs half as much as a write, so clients that ignore `Retry-After` could still take most of the node's time. Delaying their
+ * refusals makes them back off.
  */
 export function refuseWritesWhileFull(instance: FastifyInstance, sender: AnswerSender, gate: WriteGate): void {
+  const pace = new RefusalPace();
   instance.addHook('onRoute', (route) => {
     if (route.config?.isWrite !== true) {
       return;
@@ -37,8 +45,32 @@ export function refuseWritesWhileFull(instance: FastifyInstance, sender: AnswerS
           return;
         }
         gate.noteRefusal();
-        sender.send(reply, problemAnswer(overload, request.id));
+        // Drops the body.
+        request.raw.resume();
+        pace.schedule(() => {
+          sender.send(reply, problemAnswer(overload, request.id));
+        });
       });
     };
   });
+}
+
+class RefusalPace {
+  private sinceMs = -Infinity;
+  private count = 0;
+
+  schedule(refuse: () => void): void {
+    const nowMs = performance.now();
+    if (nowMs - this.sinceMs >= SECOND_MS) {
+      this.sinceMs = nowMs;
+      this.count = 0;
+    }
+    this.count += 1;
+    if (this.count <= PROMPT_REFUSALS_MAX) {
+      refuse();
+    } else {
+      // At random, so that clients which came together do not return together.
+      setTimeout(refuse, Math.round(SECOND_MS * (0.5 + Math.random())));
+    }
+  }
 }
