@@ -10,6 +10,7 @@ import { ByteBudget } from './answers/flow/byte-budget.js';
 import { problemAnswer } from './answers/problem-answer.js';
 import { AnswerSender } from './answers/send-answer.js';
 import { answerClientError } from './limits/client-errors.js';
+import { expireIdleConnections } from './limits/idle-connections.js';
 import { inBatches } from './limits/in-batches.js';
 import { inTurn } from './limits/in-turn.js';
 import type { RequestHandler } from './limits/in-turn.js';
@@ -194,6 +195,7 @@ function limitedServer(
   // A request can start after its connection has closed. A closed socket knows its peer only if it was asked before.
   server.on('connection', (socket: IncomingMessage['socket']) => socket.remoteAddress);
   unused.closeWith(server);
+  expireIdleConnections(server);
   new UnreadResponses(budgets.response, 2 * limits.httpRequestTimeoutMs).watch(server);
   if (tls.http !== null) {
     const takesPlain = limits.tlsMode === 'accept';

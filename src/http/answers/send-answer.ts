@@ -3,6 +3,7 @@ import { Readable } from 'node:stream';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { isBodyText, Postponed, ResumableAnswer } from './answer.js';
 import type { Answer, BodyText, BodyWriter, HeaderList } from './answer.js';
+import { endResponse } from './end-response.js';
 import { eventSourceAnswer } from './event-source-answer.js';
 import { SMALL_BODY_BYTES } from './flow/byte-budget.js';
 import { Outflow } from './flow/outflow.js';
@@ -97,12 +98,12 @@ export class AnswerSender {
     const { raw, request } = reply;
     const isArriving = isBodyArriving(request.raw);
     raw.writeHead(answer.status, this.headersOf(reply, answer, { body, isLast: isLast || isArriving }));
+    // The framework must neither wait for the end of this response nor pass the rest of the body to a handler.
+    reply.hijack();
     if (!isArriving) {
-      endWith(raw, body);
+      endResponse(raw, body);
       return;
     }
-    // The framework must not pass the rest of the body to a handler.
-    reply.hijack();
     if (body === null) {
       raw.flushHeaders();
     } else {
@@ -147,18 +148,6 @@ export class AnswerSender {
     }
     return all;
   }
-}
-
-/** `end(text)` queues an empty write behind the text, and the two take Node's slower path for several buffers. */
-function endWith(response: ServerResponse, body: BodyText | null): void {
-  if (typeof body !== 'string') {
-    response.end(body ?? undefined);
-    return;
-  }
-  response.cork();
-  response.write(body);
-  response.uncork();
-  response.end();
 }
 
 function hasHeader(headers: HeaderList, name: string): boolean {
