@@ -9,7 +9,7 @@ import type { StorageErrorCode } from '../errors/storage.errors.js';
 import type { EntryBatch } from './batch-codec.js';
 
 /** Estimated bytes that a transaction writes besides its data: it writes whole pages. */
-const transactionOverheadBytes = 16 * 1024;
+const transactionOverheadBytes = 8 * 1024;
 
 /** After an error with one of these codes the session refuses every task. */
 const lastingCodes: readonly StorageErrorCode[] = ['IO', 'UNUSABLE', 'LOCKED', 'DISCONNECTED'];

@@ -11,8 +11,8 @@ import { StorageClient } from '../sql/storage-client.js';
 import type { CallName, CallResult, CallValues } from '../sql/table-calls.js';
 import { takeWorker } from './prepared-worker.js';
 import { stepsPerReport } from './verification-window.js';
-import { fromWireError, transferable } from './worker-protocol.js';
-import type { RequestName, WorkerReply, WorkerSettings } from './worker-protocol.js';
+import { fromWireError, packRequest, transferable } from './worker-protocol.js';
+import type { RequestName, WorkerReply, WorkerRequest, WorkerSettings } from './worker-protocol.js';
 
 interface PendingRequest {
   readonly outcome: Deferred<unknown>;
@@ -88,12 +88,15 @@ export class WorkerClient extends StorageClient {
   ): Promise<unknown> {
     const outcome = new Deferred<unknown>();
     const id = this.pending.add({ outcome, take });
-    // Node takes a slower path for any transfer list, even an empty one.
-    this.worker?.postMessage({ id, name, values }, moved.length > 0 ? moved : undefined);
+    this.worker?.postMessage(packRequest({ id, name, values } as WorkerRequest), moved.length > 0 ? moved : undefined);
     return outcome.promise;
   }
 
   private receive(reply: WorkerReply): void {
+    if (typeof reply === 'number') {
+      this.pending.take(reply)?.outcome.resolve(undefined);
+      return;
+    }
     switch (reply.kind) {
       case 'warning':
         this.events.onWarning(reply.message);

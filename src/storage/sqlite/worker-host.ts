@@ -8,8 +8,8 @@ import type { NodeTables } from '../sql/node-tables.js';
 import { answerCall } from '../sql/table-calls.js';
 import { connectSqlite } from './connect-sqlite.js';
 import { VerificationWindow } from './verification-window.js';
-import { toWireError, transferable } from './worker-protocol.js';
-import type { WorkerReply, WorkerRequest, WorkerSettings } from './worker-protocol.js';
+import { toWireError, transferable, unpackRequest } from './worker-protocol.js';
+import type { PackedRequest, WorkerReply, WorkerRequest, WorkerSettings } from './worker-protocol.js';
 
 /** Entry file of the storage worker. The tables have their own thread, so a slow disk never stops the main thread. */
 
@@ -22,10 +22,12 @@ let tables: NodeTables | null = null;
 const { port1: closedPort } = new MessageChannel();
 closedPort.close();
 
-port.on('message', (request: WorkerRequest) => {
+port.on('message', (packed: PackedRequest) => {
+  const request = unpackRequest(packed);
   answer(request).then(
     (result) => {
-      reply({ kind: 'done', id: request.id, result }, result instanceof Uint8Array ? transferable(result) : []);
+      const done = result === undefined ? request.id : ({ kind: 'done', id: request.id, result } as const);
+      reply(done, result instanceof Uint8Array ? transferable(result) : []);
       freeWritten(request);
     },
     (error: unknown) => {

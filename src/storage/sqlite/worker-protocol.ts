@@ -1,6 +1,6 @@
 import { InvariantViolation } from '../../lib/assert.js';
 import type { VerificationStep } from '../../ports/snapshot-store.port.js';
-import type { NodeId } from '../../raft/index.js';
+import type { LogIndex, NodeId, Term } from '../../raft/index.js';
 import { toStorageError } from '../errors/classify-error.js';
 import { StorageError } from '../errors/storage.errors.js';
 import type { StorageErrorCode } from '../errors/storage.errors.js';
@@ -27,13 +27,56 @@ export type WorkerRequest = {
   [Name in RequestName]: { readonly id: number; readonly name: Name; readonly values: RequestValues[Name] };
 }[RequestName];
 
+/** A write that only appends one batch, as nearly all do. Copying it to the other thread is faster without names of properties. */
+type PackedAppend = readonly [
+  id: number,
+  firstIndex: LogIndex,
+  lastIndex: LogIndex,
+  lastTerm: Term,
+  checksum: number,
+  formatVersion: number,
+  payload: Uint8Array,
+];
+
+export type PackedRequest = WorkerRequest | PackedAppend;
+
+export function packRequest(request: WorkerRequest): PackedRequest {
+  if (request.name !== 'writeLog') {
+    return request;
+  }
+  const [{ reset, batches, hardState }] = request.values;
+  const [batch] = batches;
+  return batch === undefined || batches.length > 1 || reset !== null || hardState !== null
+    ? request
+    : [
+        request.id,
+        batch.firstIndex,
+        batch.lastIndex,
+        batch.lastTerm,
+        batch.checksum,
+        batch.formatVersion,
+        batch.payload,
+      ];
+}
+
+export function unpackRequest(packed: PackedRequest): WorkerRequest {
+  if ('name' in packed) {
+    return packed;
+  }
+  const [id, firstIndex, lastIndex, lastTerm, checksum, formatVersion, payload] = packed;
+  const batch = { firstIndex, lastIndex, lastTerm, checksum, formatVersion, payload };
+  return { id, name: 'writeLog', values: [{ reset: null, batches: [batch], hardState: null }] };
+}
+
 /**
+ * - A number: the request with this id is done and has no result.
  * - `done`, `failed`: the outcome of a request.
  * - `batch`: a part of the result of `open`, before `done`.
  * - `verification`: a step of the verification of a snapshot. The main thread confirms several with one `stepsHandled`.
  * - `warning`: for the operator.
  */
 export type WorkerReply =
+  | number
   | { readonly kind: 'done'; readonly id: number; readonly result: unknown }
   | { readonly kind: 'failed'; readonly id: number; readonly error: WireError }
   | { readonly kind: 'batch'; readonly id: number; readonly batch: EntryBatch }
