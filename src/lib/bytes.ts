@@ -214,16 +214,26 @@ export class ByteWriter {
 
   /** The length of the UTF-8 form as a u32, then that form. */
   text(text: string): this {
-    this.reserve(4 + text.length);
-    if (text.length <= SHORT_TEXT_BYTES_MAX && putAscii(this.bytes, this.length + 4, text)) {
-      return this.endText(text.length);
+    const start = this.length;
+    this.u32(0).rawText(text);
+    putU32(this.bytes, start, this.length - start - 4);
+    return this;
+  }
+
+  /** The UTF-8 form, without its length. */
+  rawText(text: string): this {
+    this.reserve(text.length);
+    if (text.length <= SHORT_TEXT_BYTES_MAX && putAscii(this.bytes, this.length, text)) {
+      this.length += text.length;
+      return this;
     }
-    let encoded = textEncoder.encodeInto(text, this.bytes.subarray(this.length + 4));
+    let encoded = textEncoder.encodeInto(text, this.bytes.subarray(this.length));
     if (encoded.read < text.length) {
-      this.reserve(4 + text.length * 3);
-      encoded = textEncoder.encodeInto(text, this.bytes.subarray(this.length + 4));
+      this.reserve(text.length * 3);
+      encoded = textEncoder.encodeInto(text, this.bytes.subarray(this.length));
     }
-    return this.endText(encoded.written);
+    this.length += encoded.written;
+    return this;
   }
 
   /** Number of bytes so far. */
@@ -245,12 +255,6 @@ export class ByteWriter {
   /** The written bytes. The writer must not be used afterwards. Copies nothing if the capacity was exact. */
   take(): Uint8Array {
     return this.length === this.bytes.length ? this.bytes : this.bytes.slice(0, this.length);
-  }
-
-  private endText(length: number): this {
-    putU32(this.bytes, this.length, length);
-    this.length += 4 + length;
-    return this;
   }
 
   private reserve(more: number): void {

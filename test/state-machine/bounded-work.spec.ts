@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
-import { decodeText, encodeText } from '../../src/lib/bytes.js';
+import { decodeText, encodeText, textEncoder } from '../../src/lib/bytes.js';
 import { Steps } from '../../src/lib/steps.js';
 import { ChangeMemory } from '../../src/state-machine/history/change-memory.js';
 import { encodeCommand, keysPerLeaseMax, KeyValueStore } from '../../src/state-machine/index.js';
@@ -140,6 +140,44 @@ test('a deletion that exceeds the history copies nothing, and frees its records 
   expect(remove.mock.calls.length).toBeLessThan(5000);
   numbers(10).forEach(() => replica.store.reclaim());
   expect(remove.mock.calls).toHaveLength(20_000);
+});
+
+// V8 can mark the heap for milliseconds at each buffer that is created, so many of them in one step add up to a whole collection.
+describe('a command creates only a few buffers', () => {
+  function countBuffers(work: () => void): number {
+    let count = 0;
+    const counting = new Proxy(Float64Array, {
+      construct(target, values: [number]) {
+        count += 1;
+        return new target(...values);
+      },
+    });
+    const makers = [jest.spyOn(Float64Array.prototype, 'slice'), jest.spyOn(textEncoder, 'encode')];
+    const original = Float64Array;
+    globalThis.Float64Array = counting;
+    try {
+      work();
+    } finally {
+      globalThis.Float64Array = original;
+    }
+    return makers.reduce((sum, { mock }) => sum + mock.calls.length, count);
+  }
+
+  test('when it writes scattered keys during a snapshot, with an empty history', () => {
+    const replica = new Replica();
+    [history(0), put('k/', 100_000), history(2 ** 20)].forEach((each) => replica.apply(each));
+    replica.apply({ kind: 'level', level: 5, revisionBump: 1 });
+    replica.store.snapshot();
+    const entries = numbers(100).map((number) => ({ key: `k/${number * 1000}`, value: encodeText('"longer now"') }));
+    expect(countBuffers(() => replica.apply({ kind: 'put', entries, condition: null }))).toBeLessThan(10);
+  });
+
+  test('when it lists keys', () => {
+    const replica = new Replica();
+    replica.apply(put('k/', 1000));
+    const list = { op: 'list', prefix: '', after: null, limit: 1000, keysOnly: false } as const;
+    expect(countBuffers(() => replica.apply({ kind: 'transaction', if: [], then: [list], else: [] }))).toBeLessThan(10);
+  });
 });
 
 test('keys that were deleted by prefix leave their lease before their records are freed', () => {

@@ -2,7 +2,11 @@ import { assert, at } from '../../lib/assert.js';
 import type { RecordAddress } from './record-memory.js';
 import type { Slot } from './record-slab.js';
 
-const slotsPerPage = 4096;
+/**
+ * Pages are small plain arrays, because scattered writes after a freeze copy one page each. With typed arrays, each copy could make V8
+ * mark the heap for several milliseconds, and one step of a command would add them up to a whole collection.
+ */
+const slotsPerPage = 512;
 /** Ends the list of free slots. */
 const none = -1;
 
@@ -13,7 +17,7 @@ export interface FrozenSlots {
 
 /** The address of the record of each slot, in pages. A page that a frozen table shares is copied before it changes. */
 export class SlotTable implements FrozenSlots {
-  private readonly pages: Float64Array[] = [];
+  private readonly pages: number[][] = [];
   /** For each page, whether no frozen table shares it. */
   private readonly owned: boolean[] = [];
   /** Free slots form a list without extra memory: each holds the next one, see {@link flipLink}. */
@@ -57,23 +61,23 @@ export class SlotTable implements FrozenSlots {
     return { get: (slot) => addressIn(pages, slot) };
   }
 
-  private pageToChange(slot: Slot): Float64Array {
+  private pageToChange(slot: Slot): number[] {
     const number = Math.floor(slot / slotsPerPage);
     if (this.owned[number] !== true) {
-      this.pages[number] = this.pages[number]?.slice() ?? new Float64Array(slotsPerPage);
+      this.pages[number] = this.pages[number]?.slice() ?? new Array<number>(slotsPerPage).fill(none);
       this.owned[number] = true;
     }
     return at(this.pages, number);
   }
 }
 
-function addressIn(pages: readonly Float64Array[], slot: Slot): RecordAddress {
+function addressIn(pages: readonly (readonly number[])[], slot: Slot): RecordAddress {
   const address = entryIn(pages, slot);
   assert(address >= 0, 'a slot stands for a key');
   return address;
 }
 
-function entryIn(pages: readonly Float64Array[], slot: Slot): number {
+function entryIn(pages: readonly (readonly number[])[], slot: Slot): number {
   return pages[Math.floor(slot / slotsPerPage)]?.[slot % slotsPerPage] ?? none;
 }
 

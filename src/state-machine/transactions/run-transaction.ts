@@ -1,4 +1,4 @@
-import { ByteWriter, encodeText } from '../../lib/bytes.js';
+import { ByteWriter } from '../../lib/bytes.js';
 import type { Fence } from '../commands/commands.js';
 import type { LeaseId, Lifetime } from '../commands/lifetimes.js';
 import type { Result } from '../commands/result-handlers.js';
@@ -208,6 +208,10 @@ class Run {
   }
 
   private add(part: string | Uint8Array): void {
-    this.results.raw(typeof part === 'string' ? encodeText(part) : part);
+    if (typeof part === 'string') {
+      this.results.rawText(part);
+    } else {
+      this.results.raw(part);
+    }
   }
 }

@@ -174,7 +174,7 @@ class EventWriter implements EventEncoder {
   }
 
   private text(text: string): this {
-    this.changes.raw(encodeText(text));
+    this.changes.rawText(text);
     return this;
   }
 }
