@@ -106,6 +106,7 @@ export class KeyValueStore {
     const frozen = this.settled.freeze();
     const release = (): void => {
       frozen.keys.release();
+      frozen.history?.changes.release();
       frozen.staging?.keys.release();
     };
     return { [Symbol.iterator]: () => snapshotPieces(frozen), release };

@@ -46,13 +46,17 @@ interface Slab extends Memory {
   sum: Checksum;
   /** Offset of each {@link markDistance}th change: a search begins there. */
   marks: number[];
-  /** Whether a snapshot may still read from it: it is never reused then. */
-  isFrozen: boolean;
+  /** How many snapshots may still read from it. It is reused only if there is none when it is dropped. */
+  readers: number;
 }
 
 /** Where a change is in its slab. */
 export interface Place extends Memory {
   readonly offset: number;
+}
+
+export interface FrozenChanges extends Iterable<Place> {
+  readonly release: () => void;
 }
 
 /**
@@ -166,7 +170,7 @@ export class ChangeMemory {
     this.firstNumber += 1;
     this.firstOffset = 0;
     this.heldBytes -= slab.bytes.length;
-    if (!slab.isFrozen && slab.bytes.length === slabBytesMax && this.spare.length < spareSlabsMax) {
+    if (slab.readers === 0 && slab.bytes.length === slabBytesMax && this.spare.length < spareSlabsMax) {
       slab.used = 0;
       slab.count = 0;
       slab.sum = new Checksum();
@@ -216,14 +220,20 @@ export class ChangeMemory {
     }
   }
 
-  /** The changes that exist at this call, oldest first. Their memory is never overwritten. */
-  freeze(): Iterable<Place> {
-    const slabs = this.slabs.map((slab) => {
-      slab.isFrozen = true;
+  /** The changes that exist at this call, oldest first. Their memory is not overwritten before `release`. */
+  freeze(): FrozenChanges {
+    const held = [...this.slabs];
+    const slabs = held.map((slab) => {
+      slab.readers += 1;
       return { ...slab };
     });
     const { firstOffset } = this;
-    return { [Symbol.iterator]: () => placesIn(slabs, firstOffset) };
+    const release = (): void => {
+      for (const slab of held.splice(0)) {
+        slab.readers -= 1;
+      }
+    };
+    return { [Symbol.iterator]: () => placesIn(slabs, firstOffset), release };
   }
 
   /** The newest slab if it has room, otherwise a new one. */
@@ -269,6 +279,6 @@ function newSlab(length: number): Slab {
     count: 0,
     sum: new Checksum(),
     marks: [],
-    isFrozen: false,
+    readers: 0,
   };
 }

@@ -8,7 +8,7 @@ import type { ChangeObserver, FormerRecord } from '../records/versioned-map.js';
 import { changeBytes, changeKinds, readChange, revisionAt, writeChange } from './change-format.js';
 import type { Change, ChangeHead, ChangeKind, DeletionKind } from './change-format.js';
 import { ChangeMemory } from './change-memory.js';
-import type { ChangeAddress, Links, Place } from './change-memory.js';
+import type { ChangeAddress, FrozenChanges, Links, Place } from './change-memory.js';
 import { DayClock } from './day-clock.js';
 import type { ClockSegment } from './day-clock.js';
 import { Deletions } from './deletions.js';
@@ -34,7 +34,7 @@ const noLinks: Links = { previous: none, milestone: none, count: 0 };
 export interface FrozenHistory extends Pick<History, 'oldest' | 'bytesMax' | 'count'> {
   readonly clock: readonly ClockSegment[];
   /** All changes, oldest first. */
-  readonly changes: Iterable<Place>;
+  readonly changes: FrozenChanges;
 }
 
 /**
