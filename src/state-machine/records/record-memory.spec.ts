@@ -50,6 +50,36 @@ class Driver {
   }
 }
 
+describe('a replaced record', () => {
+  const head = { keyBytes: 1, slot: 0, hash: { high: 1, low: 2 } };
+
+  test.each([
+    ['"b"', true],
+    ['1', true],
+    ['"longer"', false],
+  ])('is overwritten if it takes the same room: %s', (value, isOverwritten) => {
+    const memory = new RecordMemory();
+    const address = memory.add(recordOf('k', '"a"'), head);
+    const next = memory.add(recordOf('n', '"next"'), head);
+    const replaced = memory.replace(address, recordOf('k', value, 9), head);
+    expect(replaced === address).toBe(isOverwritten);
+    expect(kept(memory.read(replaced))).toMatchObject({ value, modRevision: 9 });
+    expect(kept(memory.read(next)).value).toBe('"next"');
+    expect(memory.remove(replaced) + memory.remove(next)).toBe(isOverwritten ? 104 : 112);
+    expect(memory.liveBytes).toBe(0);
+  });
+
+  test('stays for as long as it is frozen', () => {
+    const memory = new RecordMemory();
+    const address = memory.add(recordOf('k', '"a"'), head);
+    const frozen = memory.freeze();
+    const second = memory.replace(address, recordOf('k', '"b"'), head);
+    expect(kept(readKeyRecord(frozen.record(address), 2 ** 40)).value).toBe('"a"');
+    frozen.release();
+    expect(memory.replace(second, recordOf('k', '"c"'), head)).toBe(second);
+  });
+});
+
 describe('a record', () => {
   test.each([
     ['a', '1'],

@@ -114,6 +114,18 @@ export class RecordMemory {
     return address;
   }
 
+  /** Like {@link remove} and {@link add}. A record of the same size is overwritten unless it is frozen, which leaves no garbage. */
+  replace(address: RecordAddress, record: KeyRecord, head: RecordHead & { readonly keyBytes: number }): RecordAddress {
+    const { slab, readers } = this.placeAt(slabNumberOf(address));
+    const offset = offsetOf(address);
+    if (readers === 0 && aligned(slab.lengthAt(offset)) === aligned(recordBytes(record, head.keyBytes))) {
+      slab.write(offset, record, head);
+      return address;
+    }
+    this.remove(address);
+    return this.add(record, head);
+  }
+
   /** Like {@link add} for the record that a reader has just read. Its bytes are copied as they are. */
   addRead(record: RecordReader, head: RecordHead): RecordAddress {
     const { place, offset, address } = this.reserve(readRecordBytes(record));

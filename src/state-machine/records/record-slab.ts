@@ -37,8 +37,8 @@ export function readRecordBytes({ start, end }: RecordReader): number {
 /**
  * Memory for records outside the JavaScript heap: the garbage collector neither visits nor moves them.
  *
- * Records are only appended. So a reader that knows their offsets can read them while others are appended, until none
- * of them is in use and the slab is reused.
+ * Records are appended, so a reader that knows their offsets can read them while others are added. `RecordMemory` overwrites a record,
+ * or reuses the slab, only if there is no such reader.
  */
 export class RecordSlab {
   private readonly bytes: Uint8Array<ArrayBuffer>;
@@ -108,7 +108,7 @@ export class RecordSlab {
     return { high: this.view.getInt32(offset + wordBytes), low: this.view.getInt32(offset + 2 * wordBytes) };
   }
 
-  /** The value as a view, valid until the slab is reused. */
+  /** The value as a view, valid until the record is overwritten or the slab is reused. */
   valueAt(offset: number): Uint8Array {
     const start = this.valueStart(offset);
     return this.bytes.subarray(start, start + this.valueLength(offset));

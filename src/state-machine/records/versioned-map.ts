@@ -172,9 +172,10 @@ export class VersionedMap {
     this.observer?.noteReplaced(slot, this.formerRecord(old));
     const createRevision = isNew ? revision : this.memory.createRevision(old);
     const version = isNew ? 1 : this.memory.version(old) + 1;
-    const before = this.removeRecord(form, old);
+    const before = this.forget(form, old);
     const record = { key, value, extra, createRevision, modRevision: revision, version };
-    this.index.replace(cursor, { before, after: this.store(form, record, { slot, hash: hashRecord(form, record) }) });
+    const after = this.store(form, record, { slot, hash: hashRecord(form, record) }, old);
+    this.index.replace(cursor, { before, after });
     this.garbage.noteChange(before.bytes + value.length, revision);
   }
 
@@ -220,7 +221,8 @@ export class VersionedMap {
       if (cursor.slot !== undefined) {
         const address = this.slots.get(cursor.slot);
         this.observer?.noteDeleted(cursor.slot, this.formerRecord(address), form);
-        this.index.remove(cursor, this.removeRecord(form, address));
+        this.index.remove(cursor, this.forget(form, address));
+        this.memory.remove(address);
         this.slots.free(cursor.slot);
       }
     }
@@ -330,11 +332,16 @@ export class VersionedMap {
     }
   }
 
-  private store(form: string, record: KeyRecord, { slot, hash }: RecordHead): RecordSummary {
+  /** @param replaced - The former record of the key, if it had one. */
+  private store(form: string, record: KeyRecord, { slot, hash }: RecordHead, replaced?: RecordAddress): RecordSummary {
     const { key, extra } = record;
     const keyBytes = textBytes(key);
     this.noteExtra(form, extra);
-    this.slots.set(slot, this.memory.add(record, { keyBytes, slot, hash }));
+    const head = { keyBytes, slot, hash };
+    this.slots.set(
+      slot,
+      replaced === undefined ? this.memory.add(record, head) : this.memory.replace(replaced, record, head),
+    );
     const cost = keyCost(keyBytes, record.value.length, extra !== null);
     return { bytes: aligned(recordBytes(record, keyBytes)), cost, hash, extra };
   }
@@ -355,13 +362,13 @@ export class VersionedMap {
     return { bytes: this.memory.bytes(address), hash: this.memory.hash(address) };
   }
 
-  private removeRecord(form: string, address: RecordAddress): RecordSummary {
+  /** Takes a record out of the indexes of leases and locks. */
+  private forget(form: string, address: RecordAddress): RecordSummary {
     const record = this.memory.summary(address);
     if (record.extra !== null) {
       this.lifetimes.delete(form, record.extra);
       this.holders.delete(form, record.extra);
     }
-    this.memory.remove(address);
     return record;
   }
 }
