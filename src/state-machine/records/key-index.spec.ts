@@ -3,20 +3,27 @@ import { at } from '../../lib/assert.js';
 import { Random } from '../../lib/random.js';
 import { KeyIndex } from './key-index.js';
 import { KeyTotals } from './key-leaf.js';
-import type { RecordSummary } from './key-leaf.js';
+import type { IndexedRecords, RecordSummary } from './key-leaf.js';
+import { compareUnits } from './sorted-tree.js';
 
 /** An index beside a plain map of the same keys. */
 class Modelled {
   readonly records: RecordSummary[] = [];
+  readonly forms: string[] = [];
   readonly slots = new Map<string, number>();
   readonly index: KeyIndex;
   recordsRead = 0;
 
   constructor(leafLengthMax?: number) {
-    this.index = new KeyIndex((slot) => {
-      this.recordsRead += 1;
-      return at(this.records, slot);
-    }, leafLengthMax);
+    const records: IndexedRecords = {
+      summary: (slot) => {
+        this.recordsRead += 1;
+        return at(this.records, slot);
+      },
+      form: (slot) => at(this.forms, slot),
+      compare: (slot, form) => compareUnits(at(this.forms, slot), form),
+    };
+    this.index = new KeyIndex(records, leafLengthMax);
   }
 
   write(form: string, seed: number): void {
@@ -30,6 +37,7 @@ class Modelled {
     const cursor = this.index.findEnd(form) ?? this.index.find(form);
     if (cursor.slot === undefined) {
       const slot = this.records.push(after) - 1;
+      this.forms.push(form);
       this.slots.set(form, slot);
       this.index.insert(cursor, slot, after);
     } else {
@@ -75,17 +83,23 @@ test.each([4, 16, 256])('with leaves of %i keys the index agrees with a map, and
     for (let step = 1; step < 300; step += 1) {
       model.write(randomForm(), step);
       model.remove(randomForm());
+      if (step % 50 === 0) {
+        expect(index.nextExpiryMs).toBe(model.expiries()[0]?.ms ?? Infinity);
+      }
     }
     const prefix = randomForm().slice(0, round % 20 === 0 ? 0 : 1 + (round % 4));
     const forms = model.entries(prefix).map(([form]) => form);
     expect([index.count(prefix), index.totalsOf(prefix)]).toEqual([forms.length, model.totals(prefix)]);
-    expect(index.removePrefix(prefix).flatMap((leaf) => leaf.forms)).toEqual(forms);
+    expect(index.removePrefix(prefix).flatMap((leaf) => leaf.slots.map((slot) => model.forms[slot]))).toEqual(forms);
     forms.forEach((form) => model.slots.delete(form));
 
     expect(frozen.flat()).toEqual(frozenSlots);
     expect(index.totals).toEqual(model.totals(''));
     expect([...index.entries(prefix)]).toEqual(model.entries().filter(([form]) => form >= prefix));
     expect([...model.slots.keys()].map((form) => index.find(form).slot)).toEqual([...model.slots.values()]);
+    expect(
+      [index.slotOf(prefix), ...forms.map((form) => index.slotOf(form))].filter((slot) => slot !== undefined),
+    ).toEqual([]);
     const due = model.expiries().filter(({ ms }) => ms <= round % 7);
     expect(index.expired(round % 7, round).join()).toBe(
       due

@@ -1,7 +1,7 @@
 import { at } from '../../lib/assert.js';
 import { floorIndex } from '../../lib/sorted-strings.js';
 import { KeyLeaf, KeyTotals } from './key-leaf.js';
-import type { RecordSummary } from './key-leaf.js';
+import type { IndexedRecords, RecordSummary } from './key-leaf.js';
 import { endOfPrefix } from './key-order.js';
 import type { Slot } from './record-slab.js';
 import { compareUnits, SortedTree } from './sorted-tree.js';
@@ -40,52 +40,63 @@ export class KeyIndex {
   private readonly leaves = [new KeyLeaf()];
   /** The lowest form that belongs in each leaf. */
   private readonly bounds = [''];
+  /** See {@link nextExpiryMs}; null if it has to be computed again. */
+  private earliestMs: number | null = null;
 
   /** @param leafLengthMax - Only tests pass their own. */
   constructor(
-    private readonly summaryOf: (slot: Slot) => RecordSummary,
+    private readonly records: IndexedRecords,
     private readonly leafLengthMax = 256,
   ) {}
 
   find(form: string): KeyCursor {
     const leafNumber = floorIndex(this.bounds, form);
     const leaf = at(this.leaves, leafNumber);
-    const floor = floorIndex(leaf.forms, form);
-    const slot = floor >= 0 && leaf.forms[floor] === form ? leaf.slots[floor] : undefined;
-    return { form, slot, leaf, leafNumber, position: slot === undefined ? floor + 1 : floor };
+    const position = leaf.positionOf(form, this.records);
+    return position < 0
+      ? { form, slot: undefined, leaf, leafNumber, position: leaf.countBelow(form, this.records) }
+      : { form, slot: leaf.slots[position], leaf, leafNumber, position };
+  }
+
+  /** Like {@link find}, without searching for the position of a missing key. */
+  slotOf(form: string): Slot | undefined {
+    const leaf = at(this.leaves, floorIndex(this.bounds, form));
+    const position = leaf.positionOf(form, this.records);
+    return position < 0 ? undefined : leaf.slots[position];
   }
 
   /** Like {@link find} without a search; null unless the form is above all others. */
   findEnd(form: string): KeyCursor | null {
     const end = this.end(form);
-    return form > (end.leaf.forms.at(-1) ?? '') ? end : null;
+    const last = end.leaf.slots.at(-1);
+    return last === undefined || this.records.compare(last, form) < 0 ? end : null;
   }
 
   /** Adds a key that the index does not have. Its record must be stored already. */
   insert({ form, leaf, leafNumber, position }: KeyCursor, slot: Slot, record: RecordSummary): void {
     leaf.insert(position, form, slot);
     leaf.addRecord(position, record);
-    this.totals.addRecord(record, 1);
+    this.addToTotals(record, 1);
     if (leaf.length > this.leafLengthMax) {
       // Keys that arrive in order leave full leaves behind.
       const isLast = leafNumber === this.leaves.length - 1 && position === leaf.length - 1;
       const upper = this.extract({ leaf, from: isLast ? position : leaf.length >>> 1, until: leaf.length });
       this.leaves.splice(leafNumber + 1, 0, upper);
-      this.bounds.splice(leafNumber + 1, 0, at(upper.forms, 0));
+      this.bounds.splice(leafNumber + 1, 0, this.formAt(upper, 0));
     }
   }
 
   replace({ leaf, position }: KeyCursor, { before, after }: Record<'before' | 'after', RecordSummary>): void {
     leaf.removeRecord(position, before);
     leaf.addRecord(position, after);
-    this.totals.addRecord(before, -1);
-    this.totals.addRecord(after, 1);
+    this.addToTotals(before, -1);
+    this.addToTotals(after, 1);
   }
 
   remove({ leaf, leafNumber, position }: KeyCursor, record: RecordSummary): void {
     leaf.removeRecord(position, record);
     leaf.remove(position);
-    this.totals.addRecord(record, -1);
+    this.addToTotals(record, -1);
     this.mergeIfSmall(leafNumber);
   }
 
@@ -98,6 +109,7 @@ export class KeyIndex {
     for (const { totals } of removed) {
       this.totals.addTotals(totals, -1);
     }
+    this.earliestMs = null;
     if (last > 0) {
       this.dropLeaves(leafNumber + 1, last - 1);
       this.mergeIfSmall(leafNumber + 1);
@@ -122,9 +134,10 @@ export class KeyIndex {
   *entries(first: string): Generator<[form: string, slot: Slot], void> {
     let { leafNumber, position } = this.find(first);
     for (; leafNumber < this.leaves.length; leafNumber += 1) {
-      const { forms, slots } = at(this.leaves, leafNumber);
-      for (; position < forms.length; position += 1) {
-        yield [at(forms, position), at(slots, position)];
+      const { slots } = at(this.leaves, leafNumber);
+      for (; position < slots.length; position += 1) {
+        const slot = at(slots, position);
+        yield [this.records.form(slot), slot];
       }
       position = 0;
     }
@@ -132,7 +145,8 @@ export class KeyIndex {
 
   /** When the next key expires, in milliseconds of the log; Infinity if none does. */
   get nextExpiryMs(): number {
-    return this.leaves.reduce((earliestMs, leaf) => Math.min(earliestMs, leaf.nextExpiryMs), Infinity);
+    this.earliestMs ??= this.leaves.reduce((earliestMs, leaf) => Math.min(earliestMs, leaf.nextExpiryMs), Infinity);
+    return this.earliestMs;
   }
 
   /** The first forms that have expired at `nowMs`, ordered by expiry, then by form. */
@@ -142,10 +156,10 @@ export class KeyIndex {
     const enqueueNext = (leaf: KeyLeaf, previous: number): void => {
       const position = leaf.nextToExpire(previous);
       if (position >= 0 && leaf.expiryAt(position) <= nowMs) {
-        queue.set({ expiresMs: leaf.expiryAt(position), form: at(leaf.forms, position), leaf, position }, undefined);
+        queue.set({ expiresMs: leaf.expiryAt(position), form: this.formAt(leaf, position), leaf, position }, undefined);
       }
     };
-    const due = this.leaves.filter((leaf) => leaf.nextExpiryMs <= nowMs);
+    const due = this.nextExpiryMs > nowMs ? [] : this.leaves.filter((leaf) => leaf.nextExpiryMs <= nowMs);
     for (const leaf of due.sort((left, right) => left.nextExpiryMs - right.nextExpiryMs).slice(0, countMax)) {
       enqueueNext(leaf, -1);
     }
@@ -161,6 +175,17 @@ export class KeyIndex {
   /** The slots of all keys in order, leaf by leaf. Later changes do not affect them. */
   freeze(): readonly (readonly Slot[])[] {
     return this.leaves.map((leaf) => leaf.freeze());
+  }
+
+  private formAt({ slots }: KeyLeaf, position: number): string {
+    return this.records.form(at(slots, position));
+  }
+
+  private addToTotals(record: RecordSummary, sign: 1 | -1): void {
+    this.totals.addRecord(record, sign);
+    if (record.extra !== null && record.extra.expiresMs !== null) {
+      this.earliestMs = null;
+    }
   }
 
   private end(form: string): KeyCursor {
@@ -183,7 +208,7 @@ export class KeyIndex {
   private measure({ leaf, from, until }: Span): KeyTotals {
     const totals = new KeyTotals();
     for (const slot of leaf.slots.slice(from, until)) {
-      totals.addRecord(this.summaryOf(slot), 1);
+      totals.addRecord(this.records.summary(slot), 1);
     }
     return totals;
   }

@@ -14,6 +14,14 @@ export interface RecordSummary {
   readonly extra: RecordExtra | null;
 }
 
+/** The records of the keys, by slot. The index reads the keys from there, and keeps no copy that the garbage collector would visit. */
+export interface IndexedRecords {
+  summary(slot: Slot): RecordSummary;
+  form(slot: Slot): string;
+  /** Negative if the form of this slot is below `form`, positive if it is above. */
+  compare(slot: Slot, form: string): number;
+}
+
 /** Sums over the records of some keys. */
 export class KeyTotals {
   count = 0;
@@ -51,21 +59,49 @@ export class KeyLeaf {
   /** Whether a frozen index refers to {@link slots}, which is then copied before it changes. */
   private isShared = false;
 
-  /** @param forms - Sorted, see key-order.ts. */
+  /**
+   * @param slots - In the order of their keys' forms, see key-order.ts.
+   * @param tags - One character for each, see {@link tagOf}.
+   */
   constructor(
-    public forms: string[] = [],
     public slots: Slot[] = [],
+    private tags = '',
     readonly totals = new KeyTotals(),
   ) {}
 
   get length(): number {
-    return this.forms.length;
+    return this.slots.length;
   }
 
   /** When its first key expires; Infinity if none does. */
   get nextExpiryMs(): number {
     this.earliestMs ??= Math.min(...(this.expiries ?? []));
     return this.earliestMs;
+  }
+
+  /** -1 if the leaf has no such key. A binary search would wait for memory at each record that it reads. */
+  positionOf(form: string, records: IndexedRecords): number {
+    const tag = tagOf(form);
+    let position = this.tags.indexOf(tag);
+    while (position >= 0 && records.compare(at(this.slots, position), form) !== 0) {
+      position = this.tags.indexOf(tag, position + 1);
+    }
+    return position;
+  }
+
+  /** The number of keys below `form`. */
+  countBelow(form: string, records: IndexedRecords): number {
+    let from = 0;
+    let until = this.length;
+    while (from < until) {
+      const middle = (from + until) >>> 1;
+      if (records.compare(at(this.slots, middle), form) < 0) {
+        from = middle + 1;
+      } else {
+        until = middle;
+      }
+    }
+    return from;
   }
 
   expiryAt(position: number): number {
@@ -91,11 +127,11 @@ export class KeyLeaf {
   insert(position: number, form: string, slot: Slot): void {
     this.ownSlots();
     if (position === this.length) {
-      this.forms.push(form);
       this.slots.push(slot);
+      this.tags += tagOf(form);
     } else {
-      this.forms.splice(position, 0, form);
       this.slots.splice(position, 0, slot);
+      this.tags = this.tags.slice(0, position) + tagOf(form) + this.tags.slice(position);
     }
     this.expiries?.splice(position, 0, Infinity);
   }
@@ -103,8 +139,8 @@ export class KeyLeaf {
   /** Removes a key, after {@link removeRecord}. */
   remove(position: number): void {
     this.ownSlots();
-    this.forms.splice(position, 1);
     this.slots.splice(position, 1);
+    this.tags = this.tags.slice(0, position) + this.tags.slice(position + 1);
     this.expiries?.splice(position, 1);
   }
 
@@ -127,9 +163,9 @@ export class KeyLeaf {
 
   /** Moves keys into a new leaf. @param totals - Of these keys. */
   extract({ from, until }: { readonly from: number; readonly until: number }, totals: KeyTotals): KeyLeaf {
-    const part = new KeyLeaf(this.forms.slice(from, until), this.slots.slice(from, until), totals);
-    this.forms = this.forms.toSpliced(from, part.length);
+    const part = new KeyLeaf(this.slots.slice(from, until), this.tags.slice(from, until), totals);
     this.slots = this.slots.toSpliced(from, part.length);
+    this.tags = this.tags.slice(0, from) + this.tags.slice(until);
     this.totals.addTotals(totals, -1);
     if (this.expiries !== null) {
       part.setExpiries(this.expiries.slice(from, until));
@@ -143,8 +179,8 @@ export class KeyLeaf {
     if (this.expiries !== null || next.expiries !== null) {
       this.setExpiries(this.allExpiries().concat(next.allExpiries()));
     }
-    this.forms = this.forms.concat(next.forms);
     this.slots = this.slots.concat(next.slots);
+    this.tags += next.tags;
     this.totals.addTotals(next.totals, 1);
   }
 
@@ -162,11 +198,20 @@ export class KeyLeaf {
   }
 
   private allExpiries(): number[] {
-    return (this.expiries ??= this.forms.map(() => Infinity));
+    return (this.expiries ??= this.slots.map(() => Infinity));
   }
 
   private setExpiries(expiries: number[]): void {
     this.expiries = expiries;
     this.earliestMs = null;
   }
+}
+
+/** A hash of 8 bits, as a character. A string of them takes one byte per key and is searched natively. */
+function tagOf(form: string): string {
+  let hash = 0;
+  for (let index = 0; index < form.length; index += 1) {
+    hash = Math.imul(hash ^ form.charCodeAt(index), 0x9e3779b1);
+  }
+  return String.fromCharCode(hash >>> 24);
 }

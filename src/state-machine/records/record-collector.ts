@@ -64,16 +64,16 @@ export class RecordCollector {
 
   /** @returns The size of its records. */
   private releaseLeaf(): number {
-    const { forms, slots, totals } = at(this.unlinked, this.unlinked.length - 1);
-    slots.forEach((slot, position) => {
+    const { slots, totals } = at(this.unlinked, this.unlinked.length - 1);
+    for (const slot of slots) {
       const address = this.slots.get(slot);
       const lease = this.memory.extra(address)?.lease ?? null;
       if (lease !== null) {
-        this.lifetimes.deleteIfStale(at(forms, position), lease);
+        this.lifetimes.deleteIfStale(this.memory.form(address), lease);
       }
       this.memory.remove(address);
       this.slots.free(slot);
-    });
+    }
     // Not earlier: entries of leases count as stale only while keys are unlinked.
     this.unlinked.pop();
     return totals.bytes;

@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { encodeText, textBytes } from '../../lib/bytes.js';
 import { Random } from '../../lib/random.js';
 import { readKeyRecord } from '../../../test/state-machine/read-key-record.js';
+import { toOrderedForm } from './key-order.js';
 import type { KeyRecord } from './key-record.js';
 import { RecordMemory } from './record-memory.js';
 import type { RecordAddress } from './record-memory.js';
@@ -49,6 +50,23 @@ class Driver {
     return address === undefined ? undefined : kept(this.memory.read(address)).value;
   }
 }
+
+test('a stored key compares with any text as its form does', () => {
+  const endings = ['', 'a', 'b', 'ab', '\u007f', 'é', 'éa', '\ue000', '\uffff', '\u{1f600}', '\ufeff'];
+  const keys = ['k', 'é', 'k'.repeat(95), 'k'.repeat(96), 'k'.repeat(200)].flatMap((start) =>
+    endings.map((end) => start + end),
+  );
+  const forms = ['', ...keys.map(toOrderedForm)];
+  const driver = new Driver();
+  for (const key of keys) {
+    driver.write(0, recordOf(key, '1'));
+    const address = driver.addresses.get(0) ?? NaN;
+    expect(driver.memory.form(address)).toBe(toOrderedForm(key));
+    expect(forms.map((form) => Math.sign(driver.memory.compareForm(address, form)))).toEqual(
+      ['', ...keys].map((other) => Buffer.compare(Buffer.from(key), Buffer.from(other))),
+    );
+  }
+});
 
 describe('a replaced record', () => {
   const head = { keyBytes: 1, slot: 0, hash: { high: 1, low: 2 } };

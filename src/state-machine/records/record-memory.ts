@@ -180,6 +180,14 @@ export class RecordMemory {
     };
   }
 
+  form(address: RecordAddress): string {
+    return this.slabOf(address).formAt(offsetOf(address));
+  }
+
+  compareForm(address: RecordAddress, form: string): number {
+    return this.slabOf(address).compareFormAt(offsetOf(address), form);
+  }
+
   hash(address: RecordAddress): Hash64 {
     return this.slabOf(address).hashAt(offsetOf(address));
   }

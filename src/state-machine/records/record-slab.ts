@@ -1,8 +1,10 @@
-import { readU53, putAscii, textEncoder, writeU53 } from '../../lib/bytes.js';
+import { decodeTextAt, readU53, putAscii, textEncoder, writeU53 } from '../../lib/bytes.js';
 import { keyCost } from './key-cost.js';
+import { toOrderedForm } from './key-order.js';
 import { extraBytesOf, hasExtra, keyHeadOf, keyLengthOf, readExtra, writeExtra } from './key-record.js';
 import type { KeyRecord, RecordExtra, RecordReader } from './key-record.js';
 import { allocateSlab } from './slab-addresses.js';
+import { compareUnits } from './sorted-tree.js';
 import type { Hash64 } from './state-checksum.js';
 
 /** Number of a key for as long as the key is in the map. Another key can get it later. */
@@ -15,6 +17,9 @@ const headBytes = 3 * wordBytes;
 const numberBytes = 8;
 /** Bytes after the value: createRevision, modRevision, version. */
 const numbersBytes = 3 * numberBytes;
+
+/** Beyond this many equal bytes, decoding a key and comparing it natively is faster. */
+const comparedBytesMax = 96;
 
 /** What a slab stores with a record. */
 export interface RecordHead {
@@ -106,6 +111,29 @@ export class RecordSlab {
 
   hashAt(offset: number): Hash64 {
     return { high: this.view.getInt32(offset + wordBytes), low: this.view.getInt32(offset + 2 * wordBytes) };
+  }
+
+  /** The form of the key, see key-order.ts. */
+  formAt(offset: number): string {
+    const from = offset + headBytes + wordBytes;
+    return toOrderedForm(decodeTextAt(this.bytes, { from, until: from + keyLengthOf(this.keyHead(offset)) }));
+  }
+
+  /** Has the sign of comparing {@link formAt} with `form`. A short ASCII key is not decoded for that. */
+  compareFormAt(offset: number, form: string): number {
+    const from = offset + headBytes + wordBytes;
+    const length = keyLengthOf(this.keyHead(offset));
+    const sharedLength = Math.min(length, form.length);
+    for (let index = 0; index < sharedLength; index += 1) {
+      const byte = this.bytes[from + index] ?? 0;
+      if (byte >= 0x80 || index === comparedBytesMax) {
+        return compareUnits(this.formAt(offset), form);
+      }
+      if (byte !== form.charCodeAt(index)) {
+        return byte - form.charCodeAt(index);
+      }
+    }
+    return length - form.length;
   }
 
   /** The value as a view, valid until the record is overwritten or the slab is reused. */

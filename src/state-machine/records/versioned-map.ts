@@ -1,4 +1,3 @@
-import { at } from '../../lib/assert.js';
 import { textBytes } from '../../lib/bytes.js';
 import type { LeaseId } from '../commands/lifetimes.js';
 import { keyCost } from './key-cost.js';
@@ -56,14 +55,18 @@ export interface ChangeObserver {
  * The keys with their values and revisions, in byte order of the keys.
  *
  * The index finds the slot of a key, and the slot has the address of the record, in memory outside the JavaScript heap.
- * So the garbage collector visits one text per key, and overwriting a value changes one number.
+ * So the garbage collector visits no object per key, and overwriting a value changes at most one number.
  *
  * Freezing copies no keys or values. The checksum and the size are updated with each change.
  *
  * Deleting a prefix unlinks its keys at once. Their records are reclaimed in steps, which no result depends on.
  */
 export class VersionedMap {
-  private readonly index = new KeyIndex((slot) => this.memory.summary(this.slots.get(slot)));
+  private readonly index = new KeyIndex({
+    summary: (slot) => this.memory.summary(this.slots.get(slot)),
+    form: (slot) => this.memory.form(this.slots.get(slot)),
+    compare: (slot, form) => this.memory.compareForm(this.slots.get(slot), form),
+  });
   private readonly slots = new SlotTable();
   private readonly memory = new RecordMemory();
   observer: ChangeObserver | null = null;
@@ -290,7 +293,7 @@ export class VersionedMap {
   }
 
   slotOf(form: string): Slot | undefined {
-    return this.index.find(form).slot;
+    return this.index.slotOf(form);
   }
 
   /** The value is a view, valid until the next change. */
@@ -346,16 +349,16 @@ export class VersionedMap {
     return { bytes: aligned(recordBytes(record, keyBytes)), cost, hash, extra };
   }
 
-  private reportDeleted({ forms, slots, totals }: KeyLeaf, observer: ChangeObserver | null): void {
-    forms.forEach((form, position) => {
-      const slot = at(slots, position);
+  private reportDeleted({ slots, totals }: KeyLeaf, observer: ChangeObserver | null): void {
+    for (const slot of slots) {
       const address = this.slots.get(slot);
+      const form = this.memory.form(address);
       observer?.noteDeleted(slot, this.formerRecord(address), form);
       const extra = totals.holderCount > 0 ? this.memory.extra(address) : null;
       if (extra !== null) {
         this.holders.delete(form, extra);
       }
-    });
+    }
   }
 
   private formerRecord(address: RecordAddress): FormerRecord {
