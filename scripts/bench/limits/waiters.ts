@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { connectionsAllowed, readLimits } from '../../../src/http/limits/open-files.js';
 import { placeKeptMs } from '../../../src/state-machine/index.js';
-import { readNames } from '../command.js';
+import { readNames, UsageError } from '../command.js';
 import type { Findings } from '../command.js';
 import { atLeast } from '../figures.js';
 import { inTurns, runBlock, warmUp } from '../load/block.js';
@@ -26,6 +27,10 @@ type Size = Record<'waiters' | 'blocks' | 'seconds', number> & { readonly scales
 /** The rate of PUTs while requests wait for a lock at the leader, against the rate while none does. */
 export function waiters({ waiters: usual, scales, blocks, seconds }: Size): Promise<Required<Findings>> {
   const counts = readNames(scales, ['1', '10']).map((scale) => Number(scale) * usual);
+  const allowed = connectionsAllowed(readLimits()) - workload.clients;
+  if (Math.max(...counts) > allowed) {
+    throw new UsageError(`ulimit -n allows only ${allowed} lock waiters: raise it, or lower --waiters`);
+  }
   return withRaftdb({ flags: ['--http-connections-max', String(2 * Math.max(...counts) + 1000)] }, async (cluster) => {
     await warmUp(cluster, workload);
     await holdLock(urlOf(await cluster.leader()));

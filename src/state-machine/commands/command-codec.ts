@@ -1,4 +1,5 @@
 import { BytePool, ByteReader, ByteWriter, MalformedBytesError, NewerFormatError, textBytes } from '../../lib/bytes.js';
+import { repeatedKey } from '../../lib/repeated-key.js';
 import { levelMax } from './commands.js';
 import type {
   Actor,
@@ -368,7 +369,7 @@ function readPut(reader: ByteReader): PutCommand {
   for (let position = 0; position < count; position += 1) {
     entries.push({ key: readKey(reader), value: readValue(reader) });
   }
-  if (count > 1 && new Set(entries.map((entry) => entry.key)).size < count) {
+  if (repeatedKey(entries) !== undefined) {
     throw new MalformedBytesError('a put has a key twice');
   }
   return { kind: 'put', entries, condition };

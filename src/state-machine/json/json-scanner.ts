@@ -1,4 +1,5 @@
 import { decodeTextAt } from '../../lib/bytes.js';
+import { repeatedKey } from '../../lib/repeated-key.js';
 import { JsonCursor } from './json-cursor.js';
 
 /** Limits of a scan. */
@@ -64,7 +65,6 @@ export function scanMembers(body: Uint8Array, options: JsonScanOptions): Scanned
     return other.kind === 'value' ? { kind: 'notAnObject' } : other;
   }
   const members: JsonMember[] = [];
-  const keys = new Set<string>();
   cursor.skipSpace();
   if (!cursor.take(closeBrace)) {
     do {
@@ -72,10 +72,6 @@ export function scanMembers(body: Uint8Array, options: JsonScanOptions): Scanned
       if ('kind' in member) {
         return member;
       }
-      if (keys.has(member.key)) {
-        return { kind: 'duplicateKey', key: member.key };
-      }
-      keys.add(member.key);
       members.push(member);
     } while (cursor.take(comma));
     if (!cursor.take(closeBrace)) {
@@ -85,6 +81,10 @@ export function scanMembers(body: Uint8Array, options: JsonScanOptions): Scanned
   cursor.skipSpace();
   if (!cursor.isAtEnd) {
     return faultOf(cursor);
+  }
+  const key = repeatedKey(members);
+  if (key !== undefined) {
+    return { kind: 'duplicateKey', key };
   }
   return members.length === 0 ? { kind: 'emptyObject' } : { kind: 'members', members };
 }
@@ -112,8 +112,8 @@ function scanMember(cursor: JsonCursor, body: Uint8Array): JsonMember | JsonFaul
 
 /** The text that a JSON string stands for. @param quoted - Has a valid one, with its quotes, from `from` to before `until`. */
 export function decodeString(quoted: Uint8Array, from = 0, until = quoted.length): string {
-  const text = decodeTextAt(quoted, { from, until });
-  return text.includes('\\') ? (JSON.parse(text) as string) : text.slice(1, -1);
+  const text = decodeTextAt(quoted, { from: from + 1, until: until - 1 });
+  return text.includes('\\') ? (JSON.parse(`"${text}"`) as string) : text;
 }
 
 export function faultOf(cursor: JsonCursor): JsonFault {

@@ -1,4 +1,5 @@
 import { at } from '../../lib/assert.js';
+import { textHash } from '../../lib/text-hash.js';
 import type { RecordExtra } from './key-record.js';
 import type { Slot } from './record-slab.js';
 import { Checksum } from './state-checksum.js';
@@ -209,9 +210,5 @@ export class KeyLeaf {
 
 /** A hash of 8 bits, as a character. A string of them takes one byte per key and is searched natively. */
 function tagOf(form: string): string {
-  let hash = 0;
-  for (let index = 0; index < form.length; index += 1) {
-    hash = Math.imul(hash ^ form.charCodeAt(index), 0x9e3779b1);
-  }
-  return String.fromCharCode(hash >>> 24);
+  return String.fromCharCode(textHash(form) >>> 24);
 }

@@ -175,7 +175,7 @@ describe('prefixes', () => {
 describe('checksum and size', () => {
   test('depend on what is there, not on how it came there', () => {
     const map = mapOf(['a', 'b', 'c']);
-    const [checksum, bytes] = [map.checksum, map.byteEstimate];
+    const [checksum, bytes] = [map.checksum, map.usedBytes];
     map.put('pre/x', encodeText('1'), 4);
     map.put('pre/y', encodeText('1'), 4);
     map.put('d', encodeText('1'), 5);
@@ -183,10 +183,10 @@ describe('checksum and size', () => {
     map.delete('d');
     deletePrefix(map, 'pre/');
     expect(map.checksum).toEqual(checksum);
-    expect(map.byteEstimate).toBe(bytes);
+    expect(map.usedBytes).toBe(bytes);
     deletePrefix(map, '');
     expect(map.checksum).toEqual(new VersionedMap().checksum);
-    expect(map.byteEstimate).toBe(0);
+    expect(map.usedBytes).toBe(0);
   });
 
   test('the same value written again is another state: the revisions differ', () => {

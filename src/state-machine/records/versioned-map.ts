@@ -20,9 +20,6 @@ import { aligned } from './slab-addresses.js';
 import { hashReadRecord, hashRecord } from './record-hash.js';
 import type { Hash64 } from './state-checksum.js';
 
-/** Estimated memory of a key besides its record, in bytes: its text, its place in the index, its slot. */
-export const keyOverheadBytes = 95;
-
 /** The keys of a map at one moment. */
 export interface FrozenKeys {
   readonly keyCount: number;
@@ -97,11 +94,6 @@ export class VersionedMap {
 
   get keyCount(): number {
     return this.index.totals.count;
-  }
-
-  /** Estimated memory of keys and values, in bytes: their records and {@link keyOverheadBytes} per key. */
-  get byteEstimate(): number {
-    return this.index.totals.bytes + this.keyCount * keyOverheadBytes;
   }
 
   /** What all keys count towards the quota. */
