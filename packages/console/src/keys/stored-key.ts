@@ -1,6 +1,7 @@
 import { hasCode, rawJson } from 'raftdb-client';
 import type { Item, Lifetime, RaftdbClient, ReadOptions } from 'raftdb-client';
 import { jsonTextOf, requireJson } from '../lib/json-text.js';
+import type { Permissions } from '../session/permissions.js';
 
 /** A key with its value as JSON text. */
 export interface StoredKey extends Omit<Item, 'value'> {
@@ -18,6 +19,11 @@ export interface KeyProps {
   readonly stored: StoredKey | null;
   /** Resolves when `stored` has been read again. */
   readonly onWritten: () => Promise<void>;
+}
+
+/** Writing the key of a lock's holder would end the lock. */
+export function isEditable(permissions: Permissions, name: string, stored: StoredKey | null): boolean {
+  return permissions.canWrite(name) && stored?.lock === undefined;
 }
 
 export interface Edit {

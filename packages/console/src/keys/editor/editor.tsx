@@ -8,7 +8,7 @@ import { ErrorNotice, Notice } from '../../ui/notice.js';
 import { useAction } from '../../ui/use-action.js';
 import type { Action } from '../../ui/use-action.js';
 import { UserText } from '../../ui/user-text.js';
-import { saveKey } from '../stored-key.js';
+import { isEditable, saveKey } from '../stored-key.js';
 import type { Edit, KeyProps, SaveResult, StoredKey } from '../stored-key.js';
 import { ConflictDialog } from './conflict-dialog.js';
 import { useDraft } from './drafts.js';
@@ -20,7 +20,7 @@ export function Editor({ name, stored, onWritten }: KeyProps): VNode {
   const draft = useDraft(name, stored);
   const action = useAction();
   const [result, setResult] = useState<SaveResult | null>(null);
-  const canWrite = permissions.canWrite(name) && stored?.lock === undefined;
+  const canWrite = isEditable(permissions, name, stored);
   const save = async (edit: Edit): Promise<void> => {
     const outcome = await saveKey(client, name, edit);
     await onWritten();

@@ -8,7 +8,7 @@ import type { Closable } from '../../ui/dialog.js';
 import { Icon } from '../../ui/icon.js';
 import { Empty, Loaded } from '../../ui/notice.js';
 import { Pager, usePages } from '../../ui/table.js';
-import { alreadySaved, saveKey } from '../stored-key.js';
+import { alreadySaved, isEditable, saveKey } from '../stored-key.js';
 import type { KeyProps } from '../stored-key.js';
 import { DiffView } from './diff-view.js';
 import type { Side } from './diff-view.js';
@@ -102,7 +102,7 @@ function Change({
         </button>
         <Authorship version={version} />
         {isCurrent && <span class="badge good">current</span>}
-        {!isCurrent && version.type === 'put' && permissions.canWrite(name) && stored?.lock === undefined && (
+        {!isCurrent && version.type === 'put' && isEditable(permissions, name, stored) && (
           <DialogButton class="link" dialog={(close) => <RollbackDialog {...props} onClose={close} />}>
             Roll back<span class="visually-hidden"> to revision {version.revision}</span>
           </DialogButton>
