@@ -9,7 +9,7 @@ import type { KeyRecord } from './key-record.js';
 const keyOverheadBytes = 200;
 /** The entry in the index of leases or of expiry times. */
 const lifetimeOverheadBytes = 160;
-/** A key is stored in its record and on the heap, where it takes up to two bytes per character. */
+/** A key is stored in its record, and with a lease also on the heap, where it takes up to two bytes per character. */
 const keyCopies = 3;
 
 export function keyCost(keyBytes: number, valueBytes: number, hasExtra: boolean): number {
