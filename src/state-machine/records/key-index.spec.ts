@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { at } from '../../lib/assert.js';
 import { Random } from '../../lib/random.js';
+import { textHash } from '../../lib/text-hash.js';
 import { KeyIndex } from './key-index.js';
 import { KeyTotals } from './key-leaf.js';
 import type { IndexedRecords, RecordSummary } from './key-leaf.js';
@@ -13,6 +14,7 @@ class Modelled {
   readonly slots = new Map<string, number>();
   readonly index: KeyIndex;
   recordsRead = 0;
+  comparisons = 0;
 
   constructor(leafLengthMax?: number) {
     const records: IndexedRecords = {
@@ -21,7 +23,10 @@ class Modelled {
         return at(this.records, slot);
       },
       form: (slot) => at(this.forms, slot),
-      compare: (slot, form) => compareUnits(at(this.forms, slot), form),
+      compare: (slot, form) => {
+        this.comparisons += 1;
+        return compareUnits(at(this.forms, slot), form);
+      },
     };
     this.index = new KeyIndex(records, leafLengthMax);
   }
@@ -122,4 +127,19 @@ test('appended keys fill their leaves, and a prefix of them is counted and remov
   model.index.removePrefix('2');
   expect(model.index.totals.count).toBe(20_000);
   expect(model.recordsRead).toBeLessThanOrEqual(2 * 256);
+});
+
+test('keys that were chosen for equal hashes are found by reading only a few records', () => {
+  const candidates = Array.from({ length: 100_000 }, (_, number) => `key/${number}`);
+  const forms = candidates.filter((form) => textHash(form) >>> 24 === 0).sort();
+  const model = new Modelled();
+  for (const form of forms.filter((_, place) => place % 10 > 0)) {
+    model.write(form, 1);
+  }
+  for (const form of forms) {
+    model.comparisons = 0;
+    expect(model.index.slotOf(form)).toBe(model.slots.get(form));
+    expect(model.comparisons).toBeLessThanOrEqual(16);
+    expect(model.index.find(form).slot).toBe(model.slots.get(form));
+  }
 });

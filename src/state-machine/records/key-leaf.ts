@@ -5,6 +5,9 @@ import type { Slot } from './record-slab.js';
 import { Checksum } from './state-checksum.js';
 import type { Hash64 } from './state-checksum.js';
 
+/** After this many other keys with its tag, a key is found by binary search: clients can choose keys that all have one tag. */
+const equalTagsMax = 4;
+
 /** What the index needs to know about the record of a key. */
 export interface RecordSummary {
   /** Size in its slab. */
@@ -83,11 +86,15 @@ export class KeyLeaf {
   /** -1 if the leaf has no such key. A binary search would wait for memory at each record that it reads. */
   positionOf(form: string, records: IndexedRecords): number {
     const tag = tagOf(form);
-    let position = this.tags.indexOf(tag);
-    while (position >= 0 && records.compare(at(this.slots, position), form) !== 0) {
+    let position = -1;
+    for (let count = 0; count < equalTagsMax; count += 1) {
       position = this.tags.indexOf(tag, position + 1);
+      if (position < 0 || records.compare(at(this.slots, position), form) === 0) {
+        return position;
+      }
     }
-    return position;
+    position = this.countBelow(form, records);
+    return position < this.length && records.compare(at(this.slots, position), form) === 0 ? position : -1;
   }
 
   /** The number of keys below `form`. */
