@@ -58,6 +58,12 @@ describe('what the parser refuses is a problem and closes the connection', () =>
     expect([answer.status, http.store.revision()]).toEqual([0, before + 1]);
   });
 
+  test('a request that was refused at once gets its response despite what follows it', async () => {
+    const answer = await exchange(port, 'PATCH /key/a HTTP/1.1\r\nHost: a\r\n\r\n{"without":"Content-Length"}');
+    expect(answer.status).toBe(405);
+    expect(problemOf(answer)).toMatchObject({ status: 405 });
+  });
+
   test('a request that hides behind a bad one is not read', async () => {
     const hidden = 'DELETE /key?prefix=a HTTP/1.1\r\nHost: a\r\n\r\n';
     const answer = await exchange(

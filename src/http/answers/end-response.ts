@@ -22,7 +22,8 @@ export function endResponse(response: ServerResponse, body: BodyText | null): vo
   }
 }
 
-function endCorked(): void {
+/** Sends the responses that wait for their batch. Call it before destroying a socket that may have one. */
+export function endCorked(): void {
   const responses = corked.splice(0);
   for (const response of responses) {
     response.uncork();

@@ -1,6 +1,7 @@
 import { ServerResponse, STATUS_CODES } from 'node:http';
 import type { IncomingMessage, Server } from 'node:http';
 import { Problem } from '../../services/call/problem.js';
+import { endCorked } from '../answers/end-response.js';
 import { PROBLEM_CONTENT_TYPE, problemBody } from '../answers/problem-answer.js';
 import { problemKinds } from '../answers/problem.js';
 import { newRequestId } from '../requests/api-request.js';
@@ -31,6 +32,7 @@ export function answerClientError(error: ParserError, socket: Socket): void {
     return;
   }
   if (error.code === 'ECONNRESET' || !socket.writable || mayNotAnswer(socket)) {
+    endCorked();
     socket.destroy();
     return;
   }
