@@ -82,6 +82,19 @@ describe('while too many writes wait', () => {
     socket.destroy();
   });
 
+  test('a delayed refusal is sent within the timeout of its request', async () => {
+    jest.spyOn(performance, 'now').mockReturnValue(0);
+    const timers = jest.spyOn(globalThis, 'setTimeout');
+    const socket = connect(port, '127.0.0.1');
+    for (let count = 0; count <= PROMPT_REFUSALS_MAX; count += 1) {
+      timers.mockClear();
+      socket.write('DELETE /key/a?timeout=100ms HTTP/1.1\r\nHost: a\r\n\r\n');
+      expect(String(await once(socket, 'data'))).toMatch(/^HTTP\/1\.1 503 /);
+    }
+    socket.destroy();
+    expect(timers.mock.calls[0]?.[1]).toBeLessThan(100);
+  });
+
   test('a usable request id is kept', async () => {
     const headers = { 'x-request-id': 'mine' };
     const answer = await fetch(`http://127.0.0.1:${port}/key/a`, { method: 'PUT', body: '1', headers });

@@ -1,7 +1,8 @@
-import type { FastifyInstance } from 'fastify';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { Problem } from '../../services/call/problem.js';
 import { consensusDetails, problemAnswer } from '../answers/problem-answer.js';
 import type { AnswerSender } from '../answers/send-answer.js';
+import { parseWaitMs } from '../requests/query-parameters.js';
 
 /** Decides whether writes are accepted, and counts the refused ones. */
 export interface WriteGate {
@@ -14,7 +15,7 @@ export interface WriteGate {
 /** Created once: a new error for each refusal would cost as much as the rest of it. */
 const overload = new Problem('OVERLOADED', consensusDetails.OVERLOADED);
 
-/** Refusals per second that are sent at once. The others are delayed by about a second. */
+/** Refusals per second that are sent at once. The others are delayed by about a second, or half of the request's timeout if that is less. */
 export const PROMPT_REFUSALS_MAX = 500;
 const SECOND_MS = 1000;
 
@@ -47,7 +48,7 @@ export function refuseWritesWhileFull(instance: FastifyInstance, sender: AnswerS
         gate.noteRefusal();
         // Drops the body.
         request.raw.resume();
-        pace.schedule(() => {
+        pace.schedule(request, () => {
           sender.send(reply, problemAnswer(overload, request.id));
         });
       });
@@ -59,7 +60,7 @@ class RefusalPace {
   private sinceMs = -Infinity;
   private count = 0;
 
-  schedule(refuse: () => void): void {
+  schedule(request: FastifyRequest, refuse: () => void): void {
     const nowMs = performance.now();
     if (nowMs - this.sinceMs >= SECOND_MS) {
       this.sinceMs = nowMs;
@@ -69,8 +70,15 @@ class RefusalPace {
     if (this.count <= PROMPT_REFUSALS_MAX) {
       refuse();
     } else {
+      const meanMs = Math.min(SECOND_MS, timeoutMsOf(request) / 2);
       // At random, so that clients which came together do not return together.
-      setTimeout(refuse, Math.round(SECOND_MS * (0.5 + Math.random())));
+      setTimeout(refuse, Math.round(meanMs * (0.5 + Math.random())));
     }
   }
+}
+
+/** The query has not been validated yet, so an invalid `timeout` is ignored. */
+function timeoutMsOf({ query, defaultTimeoutMs }: FastifyRequest): number {
+  const { timeout } = query as { readonly timeout?: unknown };
+  return (typeof timeout === 'string' ? parseWaitMs(timeout) : null) ?? defaultTimeoutMs;
 }

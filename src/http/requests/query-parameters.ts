@@ -128,8 +128,8 @@ export class QueryParameters {
     if (text === undefined) {
       return null;
     }
-    const value = /^\d+$/.test(text) ? Number(text) : durationMs(text);
-    if (value === null || value < 1 || value > TIMEOUT_MS_MAX) {
+    const value = parseWaitMs(text);
+    if (value === null) {
       throw invalid(name, `${name} must be a duration such as 500ms, 2s or 1m, at most ${TIMEOUT_MS_MAX / 60_000}m.`);
     }
     return value;
@@ -139,6 +139,12 @@ export class QueryParameters {
   canonical(): readonly (readonly [name: string, value: string])[] {
     return [...this.values].filter(([name]) => !HANDLING.includes(name)).sort(([a], [b]) => (a < b ? -1 : 1));
   }
+}
+
+/** See {@link QueryParameters.durationMs}. Null if the text is not a valid time to wait. */
+export function parseWaitMs(text: string): number | null {
+  const value = /^\d+$/.test(text) ? Number(text) : durationMs(text);
+  return value === null || value < 1 || value > TIMEOUT_MS_MAX ? null : value;
 }
 
 const none = QueryParameters.empty;
