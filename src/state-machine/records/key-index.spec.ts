@@ -71,6 +71,10 @@ class Modelled {
     return totals;
   }
 
+  nextExpiryMs(): number {
+    return Math.min(...Array.from(this.slots.values(), (slot) => this.records[slot]?.extra?.expiresMs ?? Infinity));
+  }
+
   expiries(): { form: string; ms: number }[] {
     return this.entries()
       .map(([form, slot]) => ({ form, ms: this.records[slot]?.extra?.expiresMs ?? Infinity }))
@@ -88,9 +92,7 @@ test.each([4, 16, 256])('with leaves of %i keys the index agrees with a map, and
     for (let step = 1; step < 300; step += 1) {
       model.write(randomForm(), step);
       model.remove(randomForm());
-      if (step % 50 === 0) {
-        expect(index.nextExpiryMs).toBe(model.expiries()[0]?.ms ?? Infinity);
-      }
+      expect(index.nextExpiryMs).toBe(model.nextExpiryMs());
     }
     const prefix = randomForm().slice(0, round % 20 === 0 ? 0 : 1 + (round % 4));
     const forms = model.entries(prefix).map(([form]) => form);
@@ -112,7 +114,7 @@ test.each([4, 16, 256])('with leaves of %i keys the index agrees with a map, and
         .map(({ form }) => form)
         .join(),
     );
-    expect(index.nextExpiryMs).toBe(model.expiries()[0]?.ms ?? Infinity);
+    expect(index.nextExpiryMs).toBe(model.nextExpiryMs());
   }
 });
 
