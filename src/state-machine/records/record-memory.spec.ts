@@ -6,6 +6,7 @@ import { toOrderedForm } from './key-order.js';
 import type { KeyRecord } from './key-record.js';
 import { RecordMemory } from './record-memory.js';
 import type { RecordAddress } from './record-memory.js';
+import { compareUnits } from './sorted-tree.js';
 import { kept } from '../../../test/support/kept.js';
 
 const MIB = 1024 * 1024;
@@ -63,7 +64,7 @@ test('a stored key compares with any text as its form does', () => {
     const address = driver.addresses.get(0) ?? NaN;
     expect(driver.memory.form(address)).toBe(toOrderedForm(key));
     expect(forms.map((form) => Math.sign(driver.memory.compareForm(address, form)))).toEqual(
-      ['', ...keys].map((other) => Buffer.compare(Buffer.from(key), Buffer.from(other))),
+      forms.map((form) => compareUnits(toOrderedForm(key), form)),
     );
   }
 });

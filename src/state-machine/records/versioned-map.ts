@@ -169,7 +169,7 @@ export class VersionedMap {
     const version = isNew ? 1 : this.memory.version(old) + 1;
     const before = this.forget(form, old);
     const record = { key, value, extra, createRevision, modRevision: revision, version };
-    const after = this.store(form, record, { slot, hash: hashRecord(form, record) }, old);
+    const after = this.store(form, record, { slot, hash: hashRecord(form, record), replaced: old });
     this.index.replace(cursor, { before, after });
     this.garbage.noteChange(before.bytes + value.length, revision);
   }
@@ -328,7 +328,11 @@ export class VersionedMap {
   }
 
   /** @param replaced - The former record of the key, if it had one. */
-  private store(form: string, record: KeyRecord, { slot, hash }: RecordHead, replaced?: RecordAddress): RecordSummary {
+  private store(
+    form: string,
+    record: KeyRecord,
+    { slot, hash, replaced }: RecordHead & { readonly replaced?: RecordAddress },
+  ): RecordSummary {
     const { key, extra } = record;
     const keyBytes = textBytes(key);
     this.noteExtra(form, extra);
