@@ -112,8 +112,8 @@ function scanMember(cursor: JsonCursor, body: Uint8Array): JsonMember | JsonFaul
 
 /** The text that a JSON string stands for. @param quoted - Has a valid one, with its quotes, from `from` to before `until`. */
 export function decodeString(quoted: Uint8Array, from = 0, until = quoted.length): string {
-  const text = decodeTextAt(quoted, { from: from + 1, until: until - 1 });
-  return text.includes('\\') ? (JSON.parse(`"${text}"`) as string) : text;
+  const text = decodeTextAt(quoted, { from, until });
+  return text.includes('\\') ? (JSON.parse(text) as string) : text.slice(1, -1);
 }
 
 export function faultOf(cursor: JsonCursor): JsonFault {

@@ -25,6 +25,7 @@ describe('two JSON texts are the same', () => {
     ['"\\\\u0061"', '"a"'],
     ['[]', '[[]]'],
     ['"a"', '"\\x'],
+    ['"a"', '"'],
   ])('but not %s and %s', (left, right) => {
     expect([same(left, right), same(right, left)]).toEqual([false, false]);
   });
