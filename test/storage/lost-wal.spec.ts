@@ -6,7 +6,7 @@ import { watchDrivers, watchStatements } from './watch-statements.js';
 
 /** Files take their time on a busy machine. */
 /** More writes than SQLite keeps beside the file: some of them are copied into it. */
-const manyWrites = 80;
+const manyWrites = 160;
 
 let fixture: SqliteDamageFixture;
 
