@@ -4,7 +4,6 @@ import { SqliteDamageFixture } from './damage-fixture.js';
 import { append, entries, entry, hardState, places, takeSnapshot } from './samples.js';
 import { watchDrivers, watchStatements } from './watch-statements.js';
 
-/** Files take their time on a busy machine. */
 /** More writes than SQLite keeps beside the file: some of them are copied into it. */
 const manyWrites = 160;
 
