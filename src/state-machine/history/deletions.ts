@@ -1,11 +1,5 @@
-import { compareUnits, SortedTree, treeOf, unionOf } from '../records/sorted-tree.js';
+import { compareUnits, SortedTree } from '../records/sorted-tree.js';
 import type { ChangeAddress } from './change-memory.js';
-
-/** A run of this many forms is merged as a tree, which is faster than one form after the other. */
-const bulkLength = 512;
-
-/** Longest run, so that no later request pays for merging a large deletion. */
-const runLengthMax = 16_384;
 
 /**
  * The deletion of each key that does not exist any more, by its form (see key-order.ts).
@@ -13,9 +7,7 @@ const runLengthMax = 16_384;
  * A deletion can be forgotten while it is in here: it is not returned then, and removed later.
  */
 export class Deletions {
-  private merged = new SortedTree<string, ChangeAddress>(undefined, compareUnits);
-  /** Forms in order that are not in the tree yet: a deletion by prefix adds many. */
-  private run: { readonly forms: string[]; readonly addresses: ChangeAddress[] } = { forms: [], addresses: [] };
+  private readonly tree = new SortedTree<string, ChangeAddress>(undefined, compareUnits);
   /** Where tidying continues. */
   private tidied = '';
   /** The first and the latest deletion since this was last empty; 0: it is empty. */
@@ -27,12 +19,7 @@ export class Deletions {
 
   /** Replaces an earlier deletion of the same key. */
   set(form: string, address: ChangeAddress): void {
-    const last = this.run.forms.at(-1);
-    if (last !== undefined && (last >= form || this.run.forms.length === runLengthMax)) {
-      this.takeRun();
-    }
-    this.run.forms.push(form);
-    this.run.addresses.push(address);
+    this.tree.set(form, address);
     this.first ||= address;
     this.latest = Math.max(this.latest, address);
   }
@@ -70,36 +57,18 @@ export class Deletions {
       return;
     }
     if (!this.isKnown(this.latest)) {
-      this.merged.clear();
-      this.run = { forms: [], addresses: [] };
+      this.tree.clear();
       this.first = 0;
-    } else if (this.run.forms.length === 0) {
+    } else {
       this.tidyNext();
     }
   }
 
   private tidyNext(): void {
-    const next = this.merged.nextHigherPair(this.tidied);
+    const next = this.tree.nextHigherPair(this.tidied);
     this.tidied = next?.[0] ?? '';
     if (next !== undefined && !this.isKnown(next[1])) {
-      this.merged.delete(next[0]);
-    }
-  }
-
-  private get tree(): SortedTree<string, ChangeAddress> {
-    if (this.run.forms.length > 0) {
-      this.takeRun();
-    }
-    return this.merged;
-  }
-
-  private takeRun(): void {
-    const { forms, addresses } = this.run;
-    this.run = { forms: [], addresses: [] };
-    if (forms.length < bulkLength) {
-      forms.forEach((form, place) => this.merged.set(form, addresses[place] ?? 0));
-    } else {
-      this.merged = unionOf(this.merged, treeOf(forms, addresses));
+      this.tree.delete(next[0]);
     }
   }
 }
