@@ -39,8 +39,8 @@ export function applyPut(state: StoreState, command: PutCommand): GrowthResultOf
   state.revision += 1;
   if (isBulk(command)) {
     state.deferred.add(
-      inPortions(command, (portion) => {
-        writeEntries(state, portion);
+      inPortions(entries, (portion) => {
+        writeEntries(state, { ...command, entries: portion });
       }),
     );
   } else {

@@ -1,4 +1,5 @@
 import { accessRefusal } from './apply-rights.js';
+import { directKeysMax, inPortions } from './bulk-commands.js';
 import type { Actor, LeaseCommand } from './commands/commands.js';
 import type { LeaseId, Lifetime } from './commands/lifetimes.js';
 import type { GrowthResultOf, Result, ResultOf } from './commands/result-handlers.js';
@@ -11,7 +12,11 @@ import { leaseRefusal, leaseCost } from './state/usage.js';
 
 type Step<Name extends LeaseCommand['step']> = Extract<LeaseCommand, { step: Name }>;
 
-/** Keys after which one `expire` leaves the rest to the next one. A lease loses all its keys at once. */
+/**
+ * Keys after which one `expire` leaves the rest to the next one. A lease loses all its keys at once.
+ *
+ * At most {@link directKeysMax}, so that a deferred deletion is the last of its command.
+ */
 const expiredKeysMax = 2000;
 
 /** Below this level the keys of a lease are deleted in insertion order, as older members do. It orders events and lock grants. */
@@ -116,7 +121,7 @@ function revoke(state: StoreState, id: LeaseId): ResultOf<Step<'revoke'>> {
     return { kind: 'leaseNotFound' };
   }
   state.history.deletionKind = changeKinds.revoked;
-  const deleted = endLease(state, id);
+  const deleted = endLeaseInSteps(state, id);
   state.noteChange(deleted);
   return { kind: 'deleted', revision: state.revision, deleted };
 }
@@ -130,7 +135,7 @@ function expire(state: StoreState): ResultOf<Step<'expire'>> {
   const isOver = (endsMs: number | null | undefined): boolean => (endsMs ?? Infinity) <= lastTimeMs;
   let deleted = 0;
   for (let left = portionOf(state); left > 0 && deleted < expiredKeysMax && isOver(leases.first?.endsMs); left -= 1) {
-    deleted += endLease(state, leases.first?.id ?? 0);
+    deleted += endLeaseInSteps(state, leases.first?.id ?? 0);
   }
   if (deleted < expiredKeysMax) {
     deleted += keys.deleteExpired(lastTimeMs, expiredKeysMax - deleted);
@@ -146,8 +151,22 @@ function expire(state: StoreState): ResultOf<Step<'expire'>> {
  * @param kept - The form of a key that is written anew by the same command.
  * @returns The number of keys that went with the lease.
  */
-export function endLease({ leases, keys, level }: StoreState, id: LeaseId, kept?: string): number {
+export function endLease(state: StoreState, id: LeaseId, kept: string): number {
+  return state.keys.deleteForms(removeLease(state, id).filter((form) => form !== kept));
+}
+
+/** Like {@link endLease}, but defers the deletion of more than {@link directKeysMax} keys: the command must not read them afterwards. */
+export function endLeaseInSteps(state: StoreState, id: LeaseId): number {
+  const forms = removeLease(state, id);
+  if (forms.length <= directKeysMax) {
+    return state.keys.deleteForms(forms);
+  }
+  state.deferred.add(inPortions(forms, (portion) => state.keys.deleteForms(portion)));
+  return forms.length;
+}
+
+/** @returns The forms of its keys, in the order of their deletion. */
+function removeLease({ leases, keys, level }: StoreState, id: LeaseId): readonly string[] {
   leases.delete(id);
-  const forms = level >= sortedDeletionLevel ? keys.lifetimes.withLease(id) : keys.lifetimes.inInsertionOrder(id);
-  return keys.deleteForms([...forms].filter((form) => form !== kept));
+  return level >= sortedDeletionLevel ? keys.lifetimes.withLease(id) : [...keys.lifetimes.inInsertionOrder(id)];
 }

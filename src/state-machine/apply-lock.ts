@@ -1,4 +1,4 @@
-import { endLease, portionOf, renewLease } from './apply-lease.js';
+import { endLease, endLeaseInSteps, portionOf, renewLease } from './apply-lease.js';
 import type { AccessRefusal } from './apply-rights.js';
 import { lockReleaseLevel } from './commands/commands.js';
 import type { Actor, Fence, LockCommand, PlaceName } from './commands/commands.js';
@@ -275,7 +275,7 @@ function free(state: StoreState, holder: LockHolder): Result<'deleted'> {
   const isKept = state.level >= lockReleaseLevel && isLeaseBorrowed(state, holder);
   const deleted =
     !isKept && state.leases.find(lease, state.lastTimeMs)?.isForLock === true
-      ? endLease(state, lease)
+      ? endLeaseInSteps(state, lease)
       : state.keys.deleteForms([toOrderedForm(key)]);
   state.noteChange(deleted);
   return { kind: 'deleted', revision: state.revision, deleted };

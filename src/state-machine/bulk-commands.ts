@@ -1,19 +1,21 @@
 import { commandRefusal } from './apply-rights.js';
-import type { Command, CommandEnvelope, PutCommand } from './commands/commands.js';
+import type { Command, CommandEnvelope, LeaseCommand, LockCommand } from './commands/commands.js';
 import type { CommandResult } from './commands/results.js';
 import type { Transaction } from './commands/transactions.js';
 import type { Prepared, StoreState } from './state/store-state.js';
 import { growthRefusal, replacedBytes, writtenBytes } from './state/usage.js';
 import { compareValues, valueConditionsOf } from './transactions/compare-values.js';
 
-/** A put of more keys is applied in steps. */
-const directKeysMax = 2000;
+/** A put or a lease of more keys is applied in steps. */
+export const directKeysMax = 2000;
 
 /** So is a transaction with more conditions on values: each may scan a megabyte of white space. */
 const directComparisonsMax = 8;
 
-/** Keys that one step looks up or writes. */
+/** Keys that one step looks up, writes or deletes. */
 const keysPerStep = 256;
+
+const leaseEndingSteps: readonly (LeaseCommand | LockCommand)['step'][] = ['revoke', 'expire', 'release'];
 
 /** Whether a command can touch so many keys that it is applied in steps (ADR 27). */
 export function isBulk(command: Command): boolean {
@@ -22,6 +24,9 @@ export function isBulk(command: Command): boolean {
   }
   if (command.kind === 'transaction') {
     return mayDeletePrefix(command) || valueConditionsOf(command).length > directComparisonsMax;
+  }
+  if (command.kind === 'lease' || command.kind === 'lock') {
+    return leaseEndingSteps.includes(command.step);
   }
   return command.kind === 'deletePrefix';
 }
@@ -44,10 +49,10 @@ export function* bulkSteps(
   return result;
 }
 
-/** Calls `each` with some entries of the put in each step. */
-export function* inPortions(command: PutCommand, each: (portion: PutCommand) => void): Generator<void, void> {
-  for (let from = 0; from < command.entries.length; from += keysPerStep) {
-    each({ ...command, entries: command.entries.slice(from, from + keysPerStep) });
+/** Calls `each` with some of the keys in each step. */
+export function* inPortions<Key>(keys: readonly Key[], each: (portion: Key[]) => void): Generator<void, void> {
+  for (let from = 0; from < keys.length; from += keysPerStep) {
+    each(keys.slice(from, from + keysPerStep));
     yield;
   }
 }
@@ -61,7 +66,7 @@ function* prepare(state: StoreState, envelope: CommandEnvelope): Generator<void,
     return {};
   }
   let bytes = 0;
-  yield* inPortions(command, (portion) => (bytes += replacedBytes(state, portion)));
+  yield* inPortions(command.entries, (entries) => (bytes += replacedBytes(state, { ...command, entries })));
   return { replacedBytes: bytes };
 }
 

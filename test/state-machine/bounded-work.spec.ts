@@ -112,6 +112,38 @@ describe.each<[string, Command]>([
   });
 });
 
+describe.each<[string, Command, number]>([
+  ['revocation', { kind: 'lease', step: 'revoke', id: 1 }, 0],
+  ['expiry', expire, 1000],
+  ['release', { kind: 'lock', step: 'release', name: 'lock', fence: 1 }, 0],
+])('the %s of a lease with 2,001 keys', (_name, command, timeMs) => {
+  function filled(): Replica {
+    const replica = new Replica();
+    replica.apply({ ...acquire('lock', 1), ttlMs: 1000 } as Command);
+    [{ ...put('k/', 2000), lifetime: { lease: 1 } }, acquire('lock', 2)].forEach((each) => replica.apply(each));
+    replica.timeMs = timeMs;
+    return replica;
+  }
+
+  test('records at most 256 changes in a step, and ends as if applied at once', () => {
+    const [stepped, direct] = [filled(), filled()];
+    const result = direct.apply(command);
+    const append = jest.spyOn(ChangeMemory.prototype, 'append');
+    const counts: number[] = [];
+    expect(stepped.inSteps(command, () => counts.push(append.mock.calls.splice(0).length) < 0)).toEqual(result);
+    expect(Math.max(...counts, append.mock.calls.length)).toBe(256);
+    expect(stepped.store.checksum()).toBe(direct.store.checksum());
+  });
+
+  test('is seen whole between two steps, with the lock passed on', () => {
+    const replica = filled();
+    replica.inSteps(command, () => replica.store.isBusy);
+    replica.store.step();
+    expect(replica.store.isBusy).toBe(true);
+    expect([replica.store.count('k/'), replica.store.lockHolder('lock')?.lease]).toEqual([0, 2]);
+  });
+});
+
 test.each([
   ['k/', 'written'],
   ['new/', 'quotaExceeded'],
