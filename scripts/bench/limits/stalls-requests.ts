@@ -36,8 +36,8 @@ export const stallCases: Readonly<Record<string, StallCase>> = {
     return () => send(get(`/watch?${prefixes}&since=${since}&wait=1s`));
   },
   'revoke a lease of 10,000 keys': async (send) => {
-    const { lease } = JSON.parse(await send(post('/lease', { ttl: '1h' }))) as { lease: string };
-    await fill(send, { prefix: 'leased/', count: LEASE_KEYS, query: `?lease=${lease}` });
+    const lease = await grantLease(send);
+    await fill(send, { prefix: 'leased/', count: LEASE_KEYS, leases: [lease] });
     return () => send(remove(`/lease/${lease}`));
   },
   '100,000 keys expire': async (send) => {
@@ -58,7 +58,25 @@ export const stallCases: Readonly<Record<string, StallCase>> = {
     await fill(send, { prefix: 'k/', count: Math.min(keys, RECORDED_KEYS) });
     return () => send(remove('/key?prefix=k/'));
   },
+  'revoke the leases of as many keys, 8 at once': async (send, keys) => {
+    const leases: string[] = [];
+    while (leases.length * LEASE_KEYS < keys) {
+      leases.push(await grantLease(send));
+    }
+    await fill(send, { prefix: 'leased/', count: keys, leases });
+    const left = leases.values();
+    const revoke = async (): Promise<void> => {
+      for (const lease of left) {
+        await send(remove(`/lease/${lease}`));
+      }
+    };
+    return () => Promise.all(times(8, revoke));
+  },
 };
+
+async function grantLease(send: Send): Promise<string> {
+  return (JSON.parse(await send(post('/lease', { ttl: '1h' }))) as { lease: string }).lease;
+}
 
 function single(requestOf: (keys: number) => BenchRequest): StallCase {
   return (send, keys) => {
@@ -94,14 +112,19 @@ async function pastRevision(send: Send): Promise<number> {
 
 async function fill(
   send: Send,
-  { prefix, count, query = '' }: { prefix: string; count: number; query?: string },
+  { prefix, count, leases = [] }: { prefix: string; count: number; leases?: readonly string[] },
 ): Promise<void> {
   for (let from = 0; from < count; from += LEASE_KEYS) {
     const members = times(
       Math.min(LEASE_KEYS, count - from),
       (step) => `"${prefix}${scattered(from + step, count)}":1`,
     );
-    await send({ method: 'POST', path: `/key${query}`, body: `{${members.join()}}` });
+    const lease = leases[from / LEASE_KEYS];
+    await send({
+      method: 'POST',
+      path: lease === undefined ? '/key' : `/key?lease=${lease}`,
+      body: `{${members.join()}}`,
+    });
   }
 }
 
