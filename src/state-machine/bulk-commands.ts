@@ -15,7 +15,7 @@ const directComparisonsMax = 8;
 /** Keys that one step looks up, writes or deletes. */
 const keysPerStep = 256;
 
-const leaseEndingSteps: readonly (LeaseCommand | LockCommand)['step'][] = ['revoke', 'expire', 'release'];
+const leaseEndingSteps: readonly (LeaseCommand | LockCommand)['step'][] = ['revoke', 'expire', 'release', 'leave'];
 
 /** Whether a command can touch so many keys that it is applied in steps (ADR 27). */
 export function isBulk(command: Command): boolean {

@@ -116,6 +116,7 @@ describe.each<[string, Command, number]>([
   ['revocation', { kind: 'lease', step: 'revoke', id: 1 }, 0],
   ['expiry', expire, 1000],
   ['release', { kind: 'lock', step: 'release', name: 'lock', fence: 1 }, 0],
+  ['withdrawal', { kind: 'lock', step: 'leave', name: 'lock', lease: 1, asker: 0 }, 0],
 ])('the %s of a lease with 2,001 keys', (_name, command, timeMs) => {
   function filled(): Replica {
     const replica = new Replica();
