@@ -1,5 +1,7 @@
 import { commandRefusal } from './apply-rights.js';
 import type { Command, CommandEnvelope, LeaseCommand, LockCommand } from './commands/commands.js';
+import { keysPerLeaseMax } from './commands/lifetimes.js';
+import type { LeaseId } from './commands/lifetimes.js';
 import type { CommandResult } from './commands/results.js';
 import type { Transaction } from './commands/transactions.js';
 import type { Prepared, StoreState } from './state/store-state.js';
@@ -23,7 +25,11 @@ export function isBulk(command: Command): boolean {
     return command.entries.length > directKeysMax;
   }
   if (command.kind === 'transaction') {
-    return mayDeletePrefix(command) || valueConditionsOf(command).length > directComparisonsMax;
+    return (
+      mayDeletePrefix(command) ||
+      valueConditionsOf(command).length > directComparisonsMax ||
+      new Set(leasesOf(command)).size > 1
+    );
   }
   if (command.kind === 'lease' || command.kind === 'lock') {
     return leaseEndingSteps.includes(command.step);
@@ -60,6 +66,7 @@ export function* inPortions<Key>(keys: readonly Key[], each: (portion: Key[]) =>
 function* prepare(state: StoreState, envelope: CommandEnvelope): Generator<void, Prepared> {
   const { command } = envelope;
   if (command.kind === 'transaction' && commandRefusal(state, envelope) === null) {
+    yield* recountFullLeases(state, command);
     return { compared: yield* compareValues(state.keys, command) };
   }
   if (command.kind !== 'put' || growthRefusal(state, writtenBytes(command), () => 0) === null) {
@@ -68,6 +75,29 @@ function* prepare(state: StoreState, envelope: CommandEnvelope): Generator<void,
   let bytes = 0;
   yield* inPortions(command.entries, (entries) => (bytes += replacedBytes(state, { ...command, entries })));
   return { replacedBytes: bytes };
+}
+
+/** After a prefix was deleted, finding room in a full lease looks up its keys. Counting them drops the deleted ones beforehand. */
+function* recountFullLeases({ keys }: StoreState, transaction: Transaction): Generator<void, void> {
+  const leases = leasesOf(transaction);
+  for (const lease of new Set(leases)) {
+    if (keys.leaseKeyLookups(lease) + leases.length > keysPerLeaseMax) {
+      keys.leaseKeyCount(lease);
+      yield;
+    }
+  }
+}
+
+/** The lease of each put that has one, in any branch. */
+function leasesOf({ then, else: otherwise }: Transaction): LeaseId[] {
+  return [...then, ...otherwise].flatMap((operation) => {
+    if (operation.op === 'txn') {
+      return leasesOf(operation);
+    }
+    return operation.op === 'put' && operation.lifetime !== undefined && 'lease' in operation.lifetime
+      ? [operation.lifetime.lease]
+      : [];
+  });
 }
 
 function mayDeletePrefix({ then, else: otherwise }: Transaction): boolean {

@@ -231,6 +231,25 @@ test('keys that were deleted by prefix leave their lease before their records ar
   expect(replica.store.keyCount).toBe(3);
 });
 
+test('a transaction finds the room that a deleted prefix has left in full leases, one lease per step', () => {
+  const replica = new Replica();
+  const leases = numbers(3);
+  for (const lease of leases) {
+    replica.apply({ kind: 'lease', step: 'grant', id: lease, ttlMs: 5000 });
+    replica.apply({ ...put(`stays/${lease}/`, keysPerLeaseMax - 1), lifetime: { lease } });
+    replica.apply({ ...put(`goes/a/${lease}/`, 1), lifetime: { lease } });
+  }
+  [put('goes/b/', 20_000), { kind: 'deletePrefix', prefix: 'goes/' } as const].forEach((each) => replica.apply(each));
+  const then = leases.map((lease) => ({ op: 'put', key: `new/${lease}`, value, lifetime: { lease } }) as const);
+  const extraOf = jest.spyOn(VersionedMap.prototype, 'extraOf');
+  const counts: number[] = [];
+  const command: Command = { kind: 'transaction', if: [], then, else: [] };
+  expect(replica.inSteps(command, () => counts.push(extraOf.mock.calls.splice(0).length) < 0)?.kind).toBe(
+    'transaction',
+  );
+  expect(Math.max(...counts, extraOf.mock.calls.length)).toBe(keysPerLeaseMax);
+});
+
 test('a list passes over a prefix that its transaction has deleted by one search', () => {
   const replica = new Replica();
   [put('k/', 1000), put('z', 1)].forEach((each) => replica.apply(each));
