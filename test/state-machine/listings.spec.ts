@@ -123,6 +123,39 @@ describe('a folder listing', () => {
   });
 });
 
+describe('among keys of 1,000 bytes', () => {
+  const folders = Array.from({ length: 1200 }, (_, index) => `${String(index).padStart(998, '0')}/`);
+  const whole = { ...top, limit: 10_000 };
+
+  function filled(): KeyValueStore {
+    const store = newStore();
+    put(store, ['z']);
+    put(
+      store,
+      folders.map((folder) => `${folder}x`),
+    );
+    return store;
+  }
+
+  test('a page has at most 500 folders', () => {
+    const store = filled();
+    const pages = pagesOf(whole, (request) => store.past.folder(request, 2));
+    expect(pages.map(({ prefixes }) => prefixes.length)).toEqual([500, 500, 200]);
+    expect(pages.flatMap(namesOf)).toEqual([...folders, 'z']);
+  });
+
+  test('a folder listing skips at most 500 that did not exist', () => {
+    const store = filled();
+    expect(pagesOf(whole, (request) => store.past.folder(request, 1)).map(namesOf)).toEqual([[], [], ['z']]);
+  });
+
+  test('a page skips at most 1,000 that did not exist', () => {
+    const store = filled();
+    const pages = pagesOf(whole, (request) => ({ ...store.past.range(request, 1), prefixes: [] }));
+    expect(pages.map(namesOf)).toEqual([[], ['z']]);
+  });
+});
+
 describe('a lock listing', () => {
   const locksOf = (store: KeyValueStore): unknown[] => [...store.locks({ prefix: '', after: '' })];
   const acquire = (lease: number): Command => ({

@@ -5,6 +5,12 @@ import { endOfPrefix, fromOrderedForm, toOrderedForm } from '../records/key-orde
 /** Most keys that one page skips because they did not exist at its revision. */
 const skippedPerPageMax = 10_000;
 
+/** Most folders of one page. Each costs a search, which decodes several keys. */
+const foldersPerPageMax = 10_000;
+
+/** Towards both limits, a key counts once for each this many characters. */
+const countedLength = 50;
+
 /** `limit` counts keys and folders. If `after` is a folder, the page begins after all keys in it. */
 export interface FolderRequest extends RangeRequest {
   /** Not empty. A key's folder ends with the first delimiter after the prefix. */
@@ -35,9 +41,12 @@ export function listFolder(keys: ListedKeys, request: FolderRequest, skippedMax 
   let last: string | null = null;
   let bytes = 0;
   let skipped = 0;
+  let searched = 0;
+  const isFull = (): boolean => items.length + prefixes.length >= limit || searched >= foldersPerPageMax;
   for (const { key, folder, stored } of candidates(keys, request)) {
+    const weight = Math.ceil(key.length / countedLength);
     if (stored === undefined) {
-      skipped += 1;
+      skipped += weight;
       // As `after`, a key that is named like its folder would skip that folder.
       if (skipped >= skippedMax && key !== folder) {
         return { items, prefixes, next: key };
@@ -45,7 +54,7 @@ export function listFolder(keys: ListedKeys, request: FolderRequest, skippedMax 
       continue;
     }
     bytes += entryBytes({ key, folder }, stored, request);
-    if (items.length + prefixes.length >= limit || (last !== null && bytes > bytesMax)) {
+    if (isFull() || (last !== null && bytes > bytesMax)) {
       return { items, prefixes, next: last };
     }
     last = folder ?? key;
@@ -53,6 +62,7 @@ export function listFolder(keys: ListedKeys, request: FolderRequest, skippedMax 
       items.push({ key, ...stored });
     } else {
       prefixes.push(folder);
+      searched += weight;
     }
   }
   return { items, prefixes, next: null };

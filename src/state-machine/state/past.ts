@@ -32,6 +32,9 @@ import type { FolderRequest, FolderResult, FormsFrom } from './folder-listing.js
 /** Keys that one page looks at, whether they existed at its revision or not. This takes about 20 ms. */
 const keysPerPageMax = 50_000;
 
+/** A key that did not exist counts once for each this many characters. The bytes of a page limit the others. */
+const countedLength = 20;
+
 /** Most changes that a folder listing reads to find the keys that were deleted after its revision. */
 const recentChangesMax = 10_000;
 
@@ -202,8 +205,8 @@ export class Past {
       if (form !== after && stored !== undefined) {
         yield { key, ...stored };
       }
-      keyCount += 1;
-      if (keyCount === keysPerPageMax) {
+      keyCount += stored === undefined ? Math.ceil(form.length / countedLength) : 1;
+      if (keyCount >= keysPerPageMax) {
         yield key;
       }
     }
