@@ -298,6 +298,11 @@ export class KeyValueStore {
     return this.settled.keys.leaseKeyCount(id);
   }
 
+  /** How many keys {@link leaseKeyCount} would look up now. It differs between nodes. */
+  leaseKeyLookups(id: LeaseId): number {
+    return this.settled.keys.leaseKeyLookups(id);
+  }
+
   /** When a key goes by itself: with its lease, or after so many milliseconds. Null: it stays for good. */
   lifetimeLeft(key: string): Lifetime | null {
     const { lease = null, expiresMs = null } = this.settled.keys.extraOf(key) ?? {};
@@ -325,7 +330,7 @@ export class KeyValueStore {
   }
 
   /** See {@link heldLocks}. Valid until the next change. */
-  locks(range: Record<'prefix' | 'after', string>): Iterable<ListedLock> {
+  locks(range: Record<'prefix' | 'after', string>): Iterable<ListedLock | string> {
     return heldLocks(this.settled, range);
   }
 

@@ -5,6 +5,9 @@ import type { LockHolder } from './records/lock-holders.js';
 import type { StoreState } from './state/store-state.js';
 import type { Lease } from './leases/lease-table.js';
 
+/** Most locks that one listing skips because their time is over. The leader may need seconds to end them all. */
+const overduePerPageMax = 2000;
+
 export interface ListedLock {
   readonly name: string;
   readonly fence: number;
@@ -16,12 +19,25 @@ export interface ListedLock {
   readonly waiters: number;
 }
 
-/** The held locks whose name, followed by a slash, begins with `prefix`, in byte order from the one after `after` on. */
-export function* heldLocks(state: StoreState, range: Record<'prefix' | 'after', string>): Generator<ListedLock, void> {
+/**
+ * The held locks whose name, followed by a slash, begins with `prefix`, in byte order from the one after `after` on.
+ *
+ * A name instead of a lock ends the page: more locks may follow after it.
+ */
+export function* heldLocks(
+  state: StoreState,
+  range: Record<'prefix' | 'after', string>,
+): Generator<ListedLock | string, void> {
   const { keys, leases, places, lastTimeMs } = state;
+  let overdue = 0;
   for (const name of keys.holders.names(range)) {
     const holder = holderOf(state, name);
     if (holder === null) {
+      overdue += 1;
+      if (overdue === overduePerPageMax) {
+        yield name;
+        return;
+      }
       continue;
     }
     const [lease, stored] = [leases.find(holder.lease, lastTimeMs), keys.get(holder.key)];

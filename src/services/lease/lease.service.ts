@@ -1,5 +1,5 @@
 import { Injectable } from '@nestjs/common';
-import type { Deleted, Lease, LeaseDetails, LeasePage, LeaseStatus } from '../../api/answers.js';
+import type { Deleted, Lease, LeaseDetails, LeasePage, LeaseStatus, ListedLease } from '../../api/answers.js';
 import { KeyValueStore, leaseLevel, leaseText } from '../../state-machine/index.js';
 import type { Idempotency, Lease as StoredLease, LeaseId } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';
@@ -13,6 +13,9 @@ import { randomLease } from './random-lease.js';
 
 /** Most leases of one list. */
 export const LEASES_PER_PAGE_MAX = 1000;
+
+/** A page ends once counting the keys of its leases has taken this many lookups, as it does after a prefix was deleted. */
+const LOOKUPS_PER_PAGE_MAX = 10_000;
 
 /** A lease with at most this many keys is cheap to read. */
 const FEW_KEYS = 100;
@@ -80,23 +83,20 @@ export class LeaseService {
   list(call: Call, after: LeaseId | null, freshness: Freshness, limit = LEASES_PER_PAGE_MAX): Promise<LeasePage> {
     return this.barrier.scan(call, freshness, leaseLevel, () => {
       this.access.require(call, [{ access: 'admin' }]);
-      const leases: StoredLease[] = [];
+      const leases: ListedLease[] = [];
+      let lookups = 0;
       for (const lease of this.store.leases(after ?? 0)) {
-        if (leases.length > limit) {
-          break;
+        if (leases.length >= limit || lookups >= LOOKUPS_PER_PAGE_MAX) {
+          return { leases, next: leases.at(-1)?.lease ?? null };
         }
-        leases.push(lease);
-      }
-      const page = leases.slice(0, limit);
-      const last = leases.length > limit ? page.at(-1) : undefined;
-      return {
-        leases: page.map((lease) => ({
+        lookups += this.store.leaseKeyLookups(lease.id);
+        leases.push({
           ...this.shown(lease),
           keyCount: this.store.leaseKeyCount(lease.id),
           token: lease.owner === '' ? null : lease.owner,
-        })),
-        next: last === undefined ? null : leaseText(last.id),
-      };
+        });
+      }
+      return { leases, next: null };
     });
   }
 

@@ -32,6 +32,10 @@ export class LockListService {
       let next: string | null = null;
       let bytes = 0;
       for (const lock of this.store.locks({ prefix, after: after ?? '' })) {
+        if (typeof lock === 'string') {
+          next = lock;
+          break;
+        }
         if (locks.length >= limit || bytes >= pageBytesMax) {
           next = locks.at(-1)?.name ?? null;
           break;

@@ -264,6 +264,11 @@ export class VersionedMap {
       : this.lifetimes.entryCount(lease);
   }
 
+  /** How many keys {@link leaseKeyCount} would look up now. */
+  leaseKeyLookups(lease: LeaseId): number {
+    return this.garbage.hasUnlinked ? this.lifetimes.entryCount(lease) : 0;
+  }
+
   count(prefix: string): number {
     return this.index.count(toOrderedForm(prefix));
   }
