@@ -8,10 +8,10 @@ import type { Prepared, StoreState } from './state/store-state.js';
 import { growthRefusal, replacedBytes, writtenBytes } from './state/usage.js';
 import { compareValues, valueConditionsOf } from './transactions/compare-values.js';
 
-/** A put or a lease of more keys is applied in steps. */
+/** A lease of more keys is ended in steps. */
 export const directKeysMax = 2000;
 
-/** So is a transaction with more conditions on values: each may scan a megabyte of white space. */
+/** A transaction with more conditions on values is applied in steps: each may scan a megabyte of white space. */
 const directComparisonsMax = 8;
 
 /** Keys that one step looks up, writes or deletes. */
@@ -22,7 +22,7 @@ const leaseEndingSteps: readonly (LeaseCommand | LockCommand)['step'][] = ['revo
 /** Whether a command can touch so many keys that it is applied in steps (ADR 27). */
 export function isBulk(command: Command): boolean {
   if (command.kind === 'put') {
-    return command.entries.length > directKeysMax;
+    return command.entries.length > keysPerStep;
   }
   if (command.kind === 'transaction') {
     return (

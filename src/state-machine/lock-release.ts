@@ -27,8 +27,7 @@ export function releaseRefusal(state: StoreState, holder: LockHolder, actor: Act
 export function isLeaseBorrowed(state: StoreState, holder: LockHolder): boolean {
   const { keys } = state;
   for (const form of dependentForms(state, holder)) {
-    const key = fromOrderedForm(form);
-    if (keys.extraOf(key)?.isHolder === true && (keys.get(key)?.createRevision ?? 0) < holder.fence) {
+    if (keys.holders.has(form) && (keys.get(fromOrderedForm(form))?.createRevision ?? 0) < holder.fence) {
       return true;
     }
   }

@@ -33,7 +33,7 @@ async function pagesOf<Page extends { readonly next: string | null }>(path: stri
 
 test('a page of leases ends early only while a deleted prefix makes counting their keys slow', async () => {
   const reclaim = jest.spyOn(VersionedMap.prototype, 'reclaim').mockReturnValue(false);
-  const keyCounts = async (): Promise<number[][]> =>
+  const keyCounts = async (): Promise<unknown> =>
     (await pagesOf<LeasePage>('/lease')).map(({ leases }) => leases.map(({ keyCount }) => keyCount));
   for (const lease of numbers(3)) {
     apply({ kind: 'lease', step: 'grant', id: lease, ttlMs: 3_600_000 });

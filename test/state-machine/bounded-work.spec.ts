@@ -75,7 +75,7 @@ test('at level 4, large commands lead through the checksums that version 0.2.0 c
 });
 
 describe.each<[string, Command]>([
-  ['a wide put', put('k/', 2001)],
+  ['a wide put', put('k/', 600)],
   ['the deletion of a prefix', { kind: 'deletePrefix', prefix: 'k/' }],
   ['a transaction', { kind: 'transaction', if: [], then: [{ op: 'deletePrefix', prefix: 'k/' }], else: [] }],
 ])('%s', (_name, command) => {
@@ -248,6 +248,14 @@ test('a transaction finds the room that a deleted prefix has left in full leases
     'transaction',
   );
   expect(Math.max(...counts, extraOf.mock.calls.length)).toBe(keysPerLeaseMax);
+});
+
+test('the release of a lock does not look up each key of its lease before it deletes them', () => {
+  const replica = new Replica();
+  [acquire('lock', 1), { ...put('k/', 1000), lifetime: { lease: 1 } }].forEach((each) => replica.apply(each));
+  const slotOf = jest.spyOn(KeyIndex.prototype, 'slotOf');
+  expect(replica.apply({ kind: 'lock', step: 'release', name: 'lock', fence: 1 })).toMatchObject({ deleted: 1001 });
+  expect(slotOf.mock.calls.length).toBeLessThan(10);
 });
 
 test('a list passes over a prefix that its transaction has deleted by one search', () => {

@@ -30,11 +30,16 @@ export class LockHolders {
   }
 
   delete(form: string, { isHolder }: RecordExtra): void {
-    const name = isHolder === true ? nameOf(form) : null;
-    if (name !== null && this.byName.get(name)?.form === form) {
+    if (isHolder === true && this.has(form)) {
+      const name = nameOf(form);
       this.byName.delete(name);
       this.freed.push({ name: fromOrderedForm(name), lease: parseInt(form.slice(name.length + 1), 16) });
     }
+  }
+
+  /** Whether the key with this form holds a lock. */
+  has(form: string): boolean {
+    return this.byName.get(nameOf(form))?.form === form;
   }
 
   /** The key that holds a lock. */
