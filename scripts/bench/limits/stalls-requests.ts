@@ -3,6 +3,8 @@ import type { BenchRequest } from '../load/requests.js';
 /** The default of `--body-bytes-max`. */
 const BODY_BYTES = 2 * 1024 * 1024;
 const LEASE_KEYS = 10_000;
+/** The leases of this many keys share a prefix. Scattering ten times as many would exceed the time of a case. */
+const INTERLEAVED_KEYS = 1_000_000;
 /** About the most of these keys whose deletion the default history records. */
 const RECORDED_KEYS = 600_000;
 /** A prime. Multiplying by it scatters numbers, so that neighboring keys lie far apart in memory. */
@@ -63,7 +65,10 @@ export const stallCases: Readonly<Record<string, StallCase>> = {
     while (leases.length * LEASE_KEYS < keys) {
       leases.push(await grantLease(send));
     }
-    await fill(send, { prefix: 'leased/', count: keys, leases });
+    for (let from = 0; from < keys; from += INTERLEAVED_KEYS) {
+      const count = Math.min(INTERLEAVED_KEYS, keys - from);
+      await fill(send, { prefix: `leased/${from}/`, count, leases: leases.slice(from / LEASE_KEYS) });
+    }
     const left = leases.values();
     const revoke = async (): Promise<void> => {
       for (const lease of left) {
