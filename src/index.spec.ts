@@ -83,11 +83,20 @@ it('data in a folder of the caller are there at the next start', async () => {
 
 it('each line of the log says which node it is of, and the lines of the program stay its own', async () => {
   const lines: string[] = [];
-  jest.spyOn(console, 'log').mockImplementation((line) => lines.push(String(line)));
+  // A node can be ready before its own connection to the other one is up.
+  const connected = new Promise<void>((resolve) => {
+    jest.spyOn(console, 'log').mockImplementation((line) => {
+      lines.push(String(line));
+      if (['a', 'b'].every((peer) => lines.some((each) => new RegExp(`"peer ${peer} .* is up`).test(each)))) {
+        resolve();
+      }
+    });
+  });
   const own = { log: jest.fn(), error: jest.fn(), warn: jest.fn() };
   Logger.overrideLogger(own);
   const first = await start({ id: 'a', logLevel: 'info', logFormat: 'json' });
   const second = await start({ id: 'b', logLevel: 'info', logFormat: 'json', join: first.url });
+  await connected;
   new Logger('Program').log('mine');
   await Promise.all([first.stop(), second.stop()]);
   const seen = lines.map((line) => JSON.parse(line) as { nodeId: string; message: string });
