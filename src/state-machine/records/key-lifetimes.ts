@@ -1,46 +1,50 @@
 import { keysPerLeaseMax } from '../commands/lifetimes.js';
 import type { LeaseId } from '../commands/lifetimes.js';
 import type { RecordExtra } from './key-record.js';
-import type { Slot } from './record-slab.js';
 import { compareUnits } from './sorted-tree.js';
 
-/** Longer forms are kept, since decoding those of a full lease would stall the node. */
-const decodedLengthMax = 100;
-
-/** The keys of a map, by their forms (see key-order.ts). */
-interface SlottedKeys {
-  formOf(slot: Slot): string;
-  slotOf(form: string): Slot | undefined;
-  /** Whether the key of a slot has been deleted by prefix, and its record is not reclaimed yet. */
-  isStale(slot: Slot): boolean;
-}
-
 /**
- * The keys of each lease. It follows from the records of a map, so no snapshot has it.
+ * The keys of each lease, by their forms (see key-order.ts). It follows from the records of a map, so no snapshot has it.
  *
- * It holds slots, because the garbage collector would visit each string. A stale slot stays in here, but no method shows it.
+ * A key that was deleted by prefix stays in here until its record is reclaimed, but no method shows it.
  */
 export class KeyLifetimes {
-  /** Each slot has its form if that is long. */
-  private readonly byLease = new Map<LeaseId, Map<Slot, string | null>>();
+  private readonly byLease = new Map<LeaseId, Set<string>>();
 
-  constructor(private readonly keys: SlottedKeys) {}
+  /** @param isStale - Whether a key that was added with a lease has been deleted by prefix since. */
+  constructor(private readonly isStale: (form: string, lease: LeaseId) => boolean) {}
 
-  add(slot: Slot, form: string, { lease }: RecordExtra): void {
-    if (lease !== null) {
-      const slots = this.byLease.get(lease) ?? new Map<Slot, string | null>();
-      this.byLease.set(lease, slots.set(slot, form.length > decodedLengthMax ? form : null));
+  add(form: string, { lease }: RecordExtra): void {
+    if (lease === null) {
+      return;
+    }
+    const forms = this.byLease.get(lease);
+    if (forms === undefined) {
+      this.byLease.set(lease, new Set([form]));
+    } else {
+      // A stale entry would keep its position in the insertion order.
+      forms.delete(form);
+      forms.add(form);
     }
   }
 
-  delete(slot: Slot, { lease }: Pick<RecordExtra, 'lease'>): void {
+  delete(form: string, { lease }: Pick<RecordExtra, 'lease'>): void {
     if (lease !== null) {
-      const slots = this.byLease.get(lease);
-      slots?.delete(slot);
-      if (slots?.size === 0) {
+      const forms = this.byLease.get(lease);
+      forms?.delete(form);
+      if (forms?.size === 0) {
         this.byLease.delete(lease);
       }
     }
+  }
+
+  /** @returns Whether the entry was stale. */
+  deleteIfStale(form: string, lease: LeaseId): boolean {
+    const isStale = this.isStale(form, lease);
+    if (isStale) {
+      this.delete(form, { lease });
+    }
+    return isStale;
   }
 
   /** The forms of the keys with a lease, sorted: a node that loaded a snapshot has added them in another order. */
@@ -50,9 +54,9 @@ export class KeyLifetimes {
 
   /** The forms of the keys with a lease, in the order in which this node added them. */
   *inInsertionOrder(lease: LeaseId): Generator<string, void> {
-    for (const [slot, form] of this.byLease.get(lease) ?? none) {
-      if (!this.deleteIfStale(slot, lease)) {
-        yield form ?? this.keys.formOf(slot);
+    for (const form of this.byLease.get(lease) ?? none) {
+      if (!this.deleteIfStale(form, lease)) {
+        yield form;
       }
     }
   }
@@ -67,29 +71,17 @@ export class KeyLifetimes {
     if (added.length > keysPerLeaseMax) {
       return false;
     }
-    const slots = this.byLease.get(lease) ?? none;
-    let excess = slots.size + added.length - keysPerLeaseMax;
-    if (excess > 0) {
-      excess -= added.filter((form) => slots.has(this.keys.slotOf(form) ?? noSlot)).length;
-    }
-    for (const slot of slots.keys()) {
+    const forms = this.byLease.get(lease) ?? none;
+    const addedForms = new Set(added);
+    let excess = forms.size + added.filter((form) => !forms.has(form)).length - keysPerLeaseMax;
+    for (const form of forms) {
       if (excess <= 0) {
         break;
       }
-      excess -= Number(this.deleteIfStale(slot, lease));
+      excess -= Number(this.deleteIfStale(form, lease) && !addedForms.has(form));
     }
     return excess <= 0;
   }
-
-  /** @returns Whether the entry was stale. */
-  private deleteIfStale(slot: Slot, lease: LeaseId): boolean {
-    const isStale = this.keys.isStale(slot);
-    if (isStale) {
-      this.delete(slot, { lease });
-    }
-    return isStale;
-  }
 }
 
-const none: ReadonlyMap<Slot, string | null> = new Map();
-const noSlot: Slot = -1;
+const none: ReadonlySet<string> = new Set();

@@ -67,13 +67,14 @@ export class RecordCollector {
     const { slots, totals } = at(this.unlinked, this.unlinked.length - 1);
     for (const slot of slots) {
       const address = this.slots.get(slot);
-      const extra = this.memory.extra(address);
-      if (extra !== null) {
-        this.lifetimes.delete(slot, extra);
+      const lease = this.memory.extra(address)?.lease ?? null;
+      if (lease !== null) {
+        this.lifetimes.deleteIfStale(this.memory.form(address), lease);
       }
       this.memory.remove(address);
       this.slots.free(slot);
     }
+    // Not earlier: entries of leases count as stale only while keys are unlinked.
     this.unlinked.pop();
     return totals.bytes;
   }
