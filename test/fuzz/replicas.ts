@@ -1,6 +1,7 @@
 import { deepStrictEqual, notStrictEqual, ok, strictEqual } from 'node:assert';
 import { KeyValueStore } from '../../src/state-machine/index.js';
 import type { CommandResult } from '../../src/state-machine/index.js';
+import type { VersionedMap } from '../../src/state-machine/records/versioned-map.js';
 import type { StoreState } from '../../src/state-machine/state/store-state.js';
 import { withLittleStack } from './little-stack.js';
 
@@ -67,11 +68,18 @@ export class Replicas {
 function copyUnsavedState(source: KeyValueStore, target: KeyValueStore): void {
   const from = (Reflect.get(source, 'state') as StoreState).keys;
   const to = (Reflect.get(target, 'state') as StoreState).keys;
-  const byLease: unknown = Reflect.get(from.lifetimes, 'byLease');
-  // Sets are compared regardless of order.
-  deepStrictEqual(Reflect.get(to.lifetimes, 'byLease'), byLease);
-  const copy = new Map([...(byLease as Map<number, Set<string>>)].map(([lease, forms]) => [lease, new Set(forms)]));
-  Reflect.set(to.lifetimes, 'byLease', copy);
+  const leasesOf = ({ lifetimes }: VersionedMap): Set<number> =>
+    new Set((Reflect.get(lifetimes, 'byLease') as Map<number, unknown>).keys());
+  for (const lease of new Set([...leasesOf(from), ...leasesOf(to)])) {
+    deepStrictEqual(to.lifetimes.withLease(lease), from.lifetimes.withLease(lease));
+    // A key has another slot in each store.
+    for (const form of from.lifetimes.inInsertionOrder(lease)) {
+      const slot = to.slotOf(form);
+      ok(slot !== undefined);
+      to.lifetimes.delete(slot, { lease });
+      to.lifetimes.add(slot, form, { lease });
+    }
+  }
   Reflect.set(to.holders, 'freed', [...(Reflect.get(from.holders, 'freed') as unknown[])]);
 }
 

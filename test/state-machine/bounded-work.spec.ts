@@ -241,13 +241,11 @@ test('a transaction finds the room that a deleted prefix has left in full leases
   }
   [put('goes/b/', 20_000), { kind: 'deletePrefix', prefix: 'goes/' } as const].forEach((each) => replica.apply(each));
   const then = leases.map((lease) => ({ op: 'put', key: `new/${lease}`, value, lifetime: { lease } }) as const);
-  const extraOf = jest.spyOn(VersionedMap.prototype, 'extraOf');
+  const slotOf = jest.spyOn(VersionedMap.prototype, 'slotOf');
   const counts: number[] = [];
   const command: Command = { kind: 'transaction', if: [], then, else: [] };
-  expect(replica.inSteps(command, () => counts.push(extraOf.mock.calls.splice(0).length) < 0)?.kind).toBe(
-    'transaction',
-  );
-  expect(Math.max(...counts, extraOf.mock.calls.length)).toBe(keysPerLeaseMax);
+  expect(replica.inSteps(command, () => counts.push(slotOf.mock.calls.splice(0).length) < 0)?.kind).toBe('transaction');
+  expect(Math.max(...counts, slotOf.mock.calls.length)).toBe(keysPerLeaseMax);
 });
 
 test('the release of a lock does not look up each key of its lease before it deletes them', () => {
@@ -256,6 +254,21 @@ test('the release of a lock does not look up each key of its lease before it del
   const slotOf = jest.spyOn(KeyIndex.prototype, 'slotOf');
   expect(replica.apply({ kind: 'lock', step: 'release', name: 'lock', fence: 1 })).toMatchObject({ deleted: 1001 });
   expect(slotOf.mock.calls.length).toBeLessThan(10);
+});
+
+test('a lease keeps only its long keys as strings, and follows a key that is deleted by prefix and written again', () => {
+  const replica = new Replica();
+  const long = `k/${'x'.repeat(100)}`;
+  replica.apply({ kind: 'lease', step: 'grant', id: 1, ttlMs: 5000 });
+  const leased = [put('k/a', 2), put(long, 2)].map((each) => ({ ...each, lifetime: { lease: 1 } }));
+  const deletion: Command = { kind: 'deletePrefix', prefix: 'k/' };
+  [...leased, put('k/y', 50_000), deletion, ...leased].forEach((each) => replica.apply(each));
+  const keys = ['k/a1', 'k/a2', `${long}1`, `${long}2`];
+  expect([replica.store.leaseKeyLookups(1), replica.store.lease(1)?.keys]).toEqual([8, keys]);
+  numbers(20).forEach(() => replica.store.reclaim());
+  const form = jest.spyOn(RecordMemory.prototype, 'form');
+  expect(replica.store.lease(1)?.keys).toEqual(keys);
+  expect(form).toHaveBeenCalledTimes(2);
 });
 
 test('a list passes over a prefix that its transaction has deleted by one search', () => {

@@ -1,50 +1,46 @@
 import { keysPerLeaseMax } from '../commands/lifetimes.js';
 import type { LeaseId } from '../commands/lifetimes.js';
 import type { RecordExtra } from './key-record.js';
+import type { Slot } from './record-slab.js';
 import { compareUnits } from './sorted-tree.js';
 
+/** Longer forms are kept, since decoding those of a full lease would stall the node. */
+const decodedLengthMax = 100;
+
+/** The keys of a map, by their forms (see key-order.ts). */
+interface SlottedKeys {
+  formOf(slot: Slot): string;
+  slotOf(form: string): Slot | undefined;
+  /** Whether the key of a slot has been deleted by prefix, and its record is not reclaimed yet. */
+  isStale(slot: Slot): boolean;
+}
+
 /**
- * The keys of each lease, by their forms (see key-order.ts). It follows from the records of a map, so no snapshot has it.
+ * The keys of each lease. It follows from the records of a map, so no snapshot has it.
  *
- * A key that was deleted by prefix stays in here until its record is reclaimed, but no method shows it.
+ * It holds slots, because the garbage collector would visit each string. A stale slot stays in here, but no method shows it.
  */
 export class KeyLifetimes {
-  private readonly byLease = new Map<LeaseId, Set<string>>();
+  /** Each slot has its form if that is long. */
+  private readonly byLease = new Map<LeaseId, Map<Slot, string | null>>();
 
-  /** @param isStale - Whether a key that was added with a lease has been deleted by prefix since. */
-  constructor(private readonly isStale: (form: string, lease: LeaseId) => boolean) {}
+  constructor(private readonly keys: SlottedKeys) {}
 
-  add(form: string, { lease }: RecordExtra): void {
-    if (lease === null) {
-      return;
-    }
-    const forms = this.byLease.get(lease);
-    if (forms === undefined) {
-      this.byLease.set(lease, new Set([form]));
-    } else {
-      // A stale entry would keep its position in the insertion order.
-      forms.delete(form);
-      forms.add(form);
+  add(slot: Slot, form: string, { lease }: Pick<RecordExtra, 'lease'>): void {
+    if (lease !== null) {
+      const slots = this.byLease.get(lease) ?? new Map<Slot, string | null>();
+      this.byLease.set(lease, slots.set(slot, form.length > decodedLengthMax ? form : null));
     }
   }
 
-  delete(form: string, { lease }: Pick<RecordExtra, 'lease'>): void {
+  delete(slot: Slot, { lease }: Pick<RecordExtra, 'lease'>): void {
     if (lease !== null) {
-      const forms = this.byLease.get(lease);
-      forms?.delete(form);
-      if (forms?.size === 0) {
+      const slots = this.byLease.get(lease);
+      slots?.delete(slot);
+      if (slots?.size === 0) {
         this.byLease.delete(lease);
       }
     }
-  }
-
-  /** @returns Whether the entry was stale. */
-  deleteIfStale(form: string, lease: LeaseId): boolean {
-    const isStale = this.isStale(form, lease);
-    if (isStale) {
-      this.delete(form, { lease });
-    }
-    return isStale;
   }
 
   /** The forms of the keys with a lease, sorted: a node that loaded a snapshot has added them in another order. */
@@ -54,9 +50,9 @@ export class KeyLifetimes {
 
   /** The forms of the keys with a lease, in the order in which this node added them. */
   *inInsertionOrder(lease: LeaseId): Generator<string, void> {
-    for (const form of this.byLease.get(lease) ?? none) {
-      if (!this.deleteIfStale(form, lease)) {
-        yield form;
+    for (const [slot, form] of this.byLease.get(lease) ?? none) {
+      if (!this.deleteIfStale(slot, lease)) {
+        yield form ?? this.keys.formOf(slot);
       }
     }
   }
@@ -71,17 +67,29 @@ export class KeyLifetimes {
     if (added.length > keysPerLeaseMax) {
       return false;
     }
-    const forms = this.byLease.get(lease) ?? none;
-    const addedForms = new Set(added);
-    let excess = forms.size + added.filter((form) => !forms.has(form)).length - keysPerLeaseMax;
-    for (const form of forms) {
+    const slots = this.byLease.get(lease) ?? none;
+    let excess = slots.size + added.length - keysPerLeaseMax;
+    if (excess > 0) {
+      excess -= added.filter((form) => slots.has(this.keys.slotOf(form) ?? noSlot)).length;
+    }
+    for (const slot of slots.keys()) {
       if (excess <= 0) {
         break;
       }
-      excess -= Number(this.deleteIfStale(form, lease) && !addedForms.has(form));
+      excess -= Number(this.deleteIfStale(slot, lease));
     }
     return excess <= 0;
   }
+
+  /** @returns Whether the entry was stale. */
+  private deleteIfStale(slot: Slot, lease: LeaseId): boolean {
+    const isStale = this.keys.isStale(slot);
+    if (isStale) {
+      this.delete(slot, { lease });
+    }
+    return isStale;
+  }
 }
 
-const none: ReadonlySet<string> = new Set();
+const none: ReadonlyMap<Slot, string | null> = new Map();
+const noSlot: Slot = -1;

@@ -67,14 +67,13 @@ export class RecordCollector {
     const { slots, totals } = at(this.unlinked, this.unlinked.length - 1);
     for (const slot of slots) {
       const address = this.slots.get(slot);
-      const lease = this.memory.extra(address)?.lease ?? null;
-      if (lease !== null) {
-        this.lifetimes.deleteIfStale(this.memory.form(address), lease);
+      const extra = this.memory.extra(address);
+      if (extra !== null) {
+        this.lifetimes.delete(slot, extra);
       }
       this.memory.remove(address);
       this.slots.free(slot);
     }
-    // Not earlier: entries of leases count as stale only while keys are unlinked.
     this.unlinked.pop();
     return totals.bytes;
   }

@@ -61,16 +61,18 @@ export interface ChangeObserver {
 export class VersionedMap {
   private readonly index = new KeyIndex({
     summary: (slot) => this.memory.summary(this.slots.get(slot)),
-    form: (slot) => this.memory.form(this.slots.get(slot)),
+    form: (slot) => this.formOf(slot),
     compare: (slot, form) => this.memory.compareForm(this.slots.get(slot), form),
   });
   private readonly slots = new SlotTable();
   private readonly memory = new RecordMemory();
   observer: ChangeObserver | null = null;
   /** The keys that have leases. */
-  readonly lifetimes: KeyLifetimes = new KeyLifetimes(
-    (form, lease) => this.garbage.hasUnlinked && this.extraOf(fromOrderedForm(form))?.lease !== lease,
-  );
+  readonly lifetimes: KeyLifetimes = new KeyLifetimes({
+    formOf: (slot) => this.formOf(slot),
+    slotOf: (form) => this.slotOf(form),
+    isStale: (slot) => this.garbage.hasUnlinked && this.slotOf(this.formOf(slot)) !== slot,
+  });
   /** The keys that hold locks. */
   readonly holders = new LockHolders();
   private readonly garbage = new RecordCollector(this.memory, this.slots, this.lifetimes);
@@ -167,7 +169,7 @@ export class VersionedMap {
     this.observer?.noteReplaced(slot, this.formerRecord(old));
     const createRevision = isNew ? revision : this.memory.createRevision(old);
     const version = isNew ? 1 : this.memory.version(old) + 1;
-    const before = this.forget(form, old);
+    const before = this.forget(form, slot, old);
     const record = { key, value, extra, createRevision, modRevision: revision, version };
     const after = this.store(form, record, { slot, hash: hashRecord(form, record), replaced: old });
     this.index.replace(cursor, { before, after });
@@ -197,7 +199,7 @@ export class VersionedMap {
     }
     const hash = hashReadRecord(form, record);
     const slot = this.slots.add();
-    this.noteExtra(form, record.extra);
+    this.noteExtra(form, slot, record.extra);
     this.slots.set(slot, this.memory.addRead(record, { slot, hash }));
     this.index.insert(cursor, slot, this.memory.summary(this.slots.get(slot)));
     return true;
@@ -216,7 +218,7 @@ export class VersionedMap {
       if (cursor.slot !== undefined) {
         const address = this.slots.get(cursor.slot);
         this.observer?.noteDeleted(cursor.slot, this.formerRecord(address), form);
-        this.index.remove(cursor, this.forget(form, address));
+        this.index.remove(cursor, this.forget(form, cursor.slot, address));
         this.memory.remove(address);
         this.slots.free(cursor.slot);
       }
@@ -311,6 +313,10 @@ export class VersionedMap {
     }
   }
 
+  private formOf(slot: Slot): string {
+    return this.memory.form(this.slots.get(slot));
+  }
+
   private addressOf(key: string): RecordAddress | undefined {
     const slot = this.slotOf(toOrderedForm(key));
     return slot === undefined ? undefined : this.slots.get(slot);
@@ -325,9 +331,9 @@ export class VersionedMap {
     this.index.insert(cursor, slot, this.store(form, record, { slot, hash }));
   }
 
-  private noteExtra(form: string, extra: RecordExtra | null): void {
+  private noteExtra(form: string, slot: Slot, extra: RecordExtra | null): void {
     if (extra !== null) {
-      this.lifetimes.add(form, extra);
+      this.lifetimes.add(slot, form, extra);
       this.holders.add(form, extra);
     }
   }
@@ -340,7 +346,7 @@ export class VersionedMap {
   ): RecordSummary {
     const { key, extra } = record;
     const keyBytes = textBytes(key);
-    this.noteExtra(form, extra);
+    this.noteExtra(form, slot, extra);
     const head = { keyBytes, slot, hash };
     this.slots.set(
       slot,
@@ -367,10 +373,10 @@ export class VersionedMap {
   }
 
   /** Takes a record out of the indexes of leases and locks. */
-  private forget(form: string, address: RecordAddress): RecordSummary {
+  private forget(form: string, slot: Slot, address: RecordAddress): RecordSummary {
     const record = this.memory.summary(address);
     if (record.extra !== null) {
-      this.lifetimes.delete(form, record.extra);
+      this.lifetimes.delete(slot, record.extra);
       this.holders.delete(form, record.extra);
     }
     return record;

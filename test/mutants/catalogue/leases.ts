@@ -99,7 +99,7 @@ export const leaseMutants: readonly Mutant[] = [
       {
         file: 'src/state-machine/records/versioned-map.ts',
         before:
-          '    this.noteExtra(form, record.extra);\n' +
+          '    this.noteExtra(form, slot, record.extra);\n' +
           '    this.slots.set(slot, this.memory.addRead(record, { slot, hash }));\n',
         after: '    this.slots.set(slot, this.memory.addRead(record, { slot, hash }));\n',
       },
