@@ -1,5 +1,5 @@
 import { accessRefusal } from './apply-rights.js';
-import { directKeysMax, inPortions } from './bulk-commands.js';
+import { inPortions } from './bulk-commands.js';
 import type { Actor, LeaseCommand } from './commands/commands.js';
 import type { LeaseId, Lifetime } from './commands/lifetimes.js';
 import type { GrowthResultOf, Result, ResultOf } from './commands/result-handlers.js';
@@ -11,6 +11,9 @@ import type { StoreState } from './state/store-state.js';
 import { leaseRefusal, leaseCost } from './state/usage.js';
 
 type Step<Name extends LeaseCommand['step']> = Extract<LeaseCommand, { step: Name }>;
+
+/** A lease of more keys is ended in steps. */
+const directKeysMax = 2000;
 
 /**
  * Keys after which one `expire` leaves the rest to the next one. A lease loses all its keys at once.

@@ -3,13 +3,11 @@ import type { Command, CommandEnvelope, LeaseCommand, LockCommand } from './comm
 import { keysPerLeaseMax } from './commands/lifetimes.js';
 import type { LeaseId } from './commands/lifetimes.js';
 import type { CommandResult } from './commands/results.js';
+import { operationsOf } from './commands/transactions.js';
 import type { Transaction } from './commands/transactions.js';
 import type { Prepared, StoreState } from './state/store-state.js';
 import { growthRefusal, replacedBytes, writtenBytes } from './state/usage.js';
 import { compareValues, valueConditionsOf } from './transactions/compare-values.js';
-
-/** A lease of more keys is ended in steps. */
-export const directKeysMax = 2000;
 
 /** A transaction with more conditions on values is applied in steps: each may scan a megabyte of white space. */
 const directComparisonsMax = 8;
@@ -26,7 +24,7 @@ export function isBulk(command: Command): boolean {
   }
   if (command.kind === 'transaction') {
     return (
-      mayDeletePrefix(command) ||
+      operationsOf(command).some(({ op }) => op === 'deletePrefix') ||
       valueConditionsOf(command).length > directComparisonsMax ||
       new Set(leasesOf(command)).size > 1
     );
@@ -89,19 +87,10 @@ function* recountFullLeases({ keys }: StoreState, transaction: Transaction): Gen
 }
 
 /** The lease of each put that has one, in any branch. */
-function leasesOf({ then, else: otherwise }: Transaction): LeaseId[] {
-  return [...then, ...otherwise].flatMap((operation) => {
-    if (operation.op === 'txn') {
-      return leasesOf(operation);
-    }
-    return operation.op === 'put' && operation.lifetime !== undefined && 'lease' in operation.lifetime
+function leasesOf(transaction: Transaction): LeaseId[] {
+  return operationsOf(transaction).flatMap((operation) =>
+    operation.op === 'put' && operation.lifetime !== undefined && 'lease' in operation.lifetime
       ? [operation.lifetime.lease]
-      : [];
-  });
-}
-
-function mayDeletePrefix({ then, else: otherwise }: Transaction): boolean {
-  return [...then, ...otherwise].some(
-    (operation) => operation.op === 'deletePrefix' || (operation.op === 'txn' && mayDeletePrefix(operation)),
+      : [],
   );
 }

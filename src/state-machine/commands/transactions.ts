@@ -79,18 +79,28 @@ export interface Transaction {
   readonly else: readonly Operation[];
 }
 
+/** The operations of both branches. Those of an inner transaction follow it. */
+export function operationsOf({ then, else: otherwise }: Transaction): Operation[] {
+  return [...then, ...otherwise].flatMap((operation) =>
+    operation.op === 'txn' ? [operation, ...operationsOf(operation)] : [operation],
+  );
+}
+
+/** The conditions of a transaction and of all inner ones. */
+export function conditionsOf(transaction: Transaction): TransactionCondition[] {
+  const inner = operationsOf(transaction).filter((operation) => operation.op === 'txn');
+  return [transaction, ...inner].flatMap((each) => each.if);
+}
+
 /** Whether a transaction has parts that need `leaseLevel`. */
-export function needsLeases({ if: conditions, then, else: otherwise }: Transaction): boolean {
-  const isLeased = (operation: Operation): boolean =>
-    (operation.op === 'put' && operation.lifetime !== undefined) || (operation.op === 'txn' && needsLeases(operation));
+export function needsLeases(transaction: Transaction): boolean {
   return (
-    conditions.some(({ field }) => field === 'lease' || field === 'fence') || [...then, ...otherwise].some(isLeased)
+    conditionsOf(transaction).some(({ field }) => field === 'lease' || field === 'fence') ||
+    operationsOf(transaction).some((operation) => operation.op === 'put' && operation.lifetime !== undefined)
   );
 }
 
 /** Whether any branch writes a key. */
-export function mayPut({ then, else: otherwise }: Transaction): boolean {
-  const puts = (operation: Operation): boolean =>
-    operation.op === 'put' || (operation.op === 'txn' && mayPut(operation));
-  return then.some(puts) || otherwise.some(puts);
+export function mayPut(transaction: Transaction): boolean {
+  return operationsOf(transaction).some(({ op }) => op === 'put');
 }

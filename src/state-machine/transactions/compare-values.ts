@@ -1,3 +1,4 @@
+import { conditionsOf } from '../commands/transactions.js';
 import type { Transaction, TransactionCondition } from '../commands/transactions.js';
 import { JsonMatcher } from '../json/same-json.js';
 import type { VersionedMap } from '../records/versioned-map.js';
@@ -8,9 +9,8 @@ type ValueCondition = Extract<TransactionCondition, { field: 'value' }>;
 export type ComparedValues = ReadonlyMap<TransactionCondition, boolean>;
 
 /** Those of inner transactions included. */
-export function valueConditionsOf({ if: conditions, then, else: otherwise }: Transaction): ValueCondition[] {
-  const inner = [...then, ...otherwise].filter((operation) => operation.op === 'txn');
-  return [...conditions.filter((condition) => condition.field === 'value'), ...inner.flatMap(valueConditionsOf)];
+export function valueConditionsOf(transaction: Transaction): ValueCondition[] {
+  return conditionsOf(transaction).filter((condition) => condition.field === 'value');
 }
 
 /** Takes one step for each key, since a stored value may move between steps. */
