@@ -41,3 +41,28 @@ export function showBodiesAsSent(): object {
     },
   };
 }
+
+type Document = Readonly<{ paths: Readonly<Record<string, unknown>> }>;
+
+interface ResolvingSystem {
+  readonly fn: { resolveSubtree: (document: Document, location: readonly string[], options: object) => unknown };
+}
+
+/**
+ * A plugin of Swagger UI that hides the other paths from the resolver when an operation is opened. For OpenAPI 3.1 the resolver
+ * converts its whole input each time, which freezes the page for seconds. No `$ref` may point into `paths`.
+ */
+export function resolveOnePath(): object {
+  return {
+    afterLoad({ fn }: ResolvingSystem) {
+      const original = fn.resolveSubtree;
+      Object.assign(fn, {
+        resolveSubtree(document: Document, location: readonly string[], options: object) {
+          const [section, path = ''] = location;
+          const paths = section === 'paths' ? { [path]: document.paths[path] } : {};
+          return original({ ...document, paths }, location, options);
+        },
+      });
+    },
+  };
+}

@@ -9,7 +9,7 @@ import { Problem } from '../../services/call/problem.js';
 import { consensusDetails, problemBody } from '../answers/problem-answer.js';
 import { problemKinds } from '../answers/problem.js';
 import { indentJson } from '../answers/readable-answer.js';
-import { showBodiesAsSent } from './explorer-plugin.js';
+import { resolveOnePath, showBodiesAsSent } from './explorer-plugin.js';
 import { namedSchemas } from './named-schemas.js';
 
 const description = `1. **Write a key:** open \`POST /key\` below, click **Try it out**, then **Execute**.
@@ -104,6 +104,6 @@ export function setUpExplorer(app: INestApplication): void {
     // The top bar has only Swagger's logo, and there is only one server to choose.
     customCss: '.swagger-ui .topbar, .swagger-ui .schemes-server-container { display: none !important }',
     customJsStr: `window.indentJson = ${indentJson.toString()};${ui ? consoleLink : ''}`,
-    swaggerOptions: { plugins: [showBodiesAsSent], defaultModelsExpandDepth: 0 },
+    swaggerOptions: { plugins: [showBodiesAsSent, resolveOnePath], defaultModelsExpandDepth: 0 },
   });
 }
