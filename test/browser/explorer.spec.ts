@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Locator, Page } from 'playwright-core';
 import { FreshBrowser, describeWithBrowser } from '../support/browser.js';
 import { read } from '../support/http-client.js';
@@ -37,6 +37,11 @@ async function execute(box: Locator): Promise<{ status: string; body: string }> 
 
 function parameter(box: Locator, name: string): Locator {
   return box.locator(`tr[data-param-name="${name}"]`).locator('input, select');
+}
+
+async function renewLeases(): Promise<void> {
+  const { leases } = (await leader.json('/lease')).body as { readonly leases: readonly { readonly lease: string }[] };
+  await Promise.all(leases.map(({ lease }) => leader.json(`/lease/${lease}/keepalive`, { method: 'POST' })));
 }
 
 describeWithBrowser('the explorer of a follower', () => {
@@ -131,20 +136,42 @@ describeWithBrowser('the explorer of a follower', () => {
     }
   });
 
-  it('runs every data operation that needs no earlier id as it is prefilled, from top to bottom', async () => {
-    await leader.json('/key/foo', { method: 'DELETE' });
-    await page.goto(`${follower.url}/docs`);
-    await page.locator('.opblock').first().waitFor();
-    const ids = await Promise.all((await page.locator('.opblock').all()).map((box) => box.getAttribute('id')));
-    const operations = ids
-      .flatMap((id) => /^operations-(?:keys|locks|leases)-(.*)/.exec(id ?? '')?.[1] ?? [])
-      .filter((name) => !['releaseLock', 'keepAlive', 'showLease', 'revokeLease'].includes(name));
-    expect(operations).toHaveLength(14);
-    for (const operation of operations) {
-      const box = await tryOut(operation);
-      expect([operation, await send(box)]).toEqual([operation, '200']);
-      await box.locator('.opblock-summary').click();
-    }
+  describe('the data operations that need no earlier id', () => {
+    let keepalive: NodeJS.Timeout | undefined;
+
+    beforeAll(async () => {
+      await leader.json('/key/foo', { method: 'DELETE' });
+      await page.goto(`${follower.url}/docs`);
+      await page.locator('.opblock').first().waitFor();
+      // On a busy machine the browser needs longer for one operation than the prefilled lock lasts.
+      keepalive = setInterval(() => void renewLeases(), 5000);
+    });
+
+    afterAll(() => {
+      clearInterval(keepalive);
+    });
+
+    it.each([
+      ['keys', 9],
+      ['locks', 3],
+      ['leases', 2],
+    ])('run as they are prefilled, from top to bottom: %s', async (tag, count) => {
+      const boxes = await page.locator(`.opblock[id^="operations-${tag}-"]`).all();
+      const operations = (await Promise.all(boxes.map((box) => box.getAttribute('id'))))
+        .map((id) => id?.split('-')[2] ?? '')
+        .filter((name) => !['releaseLock', 'keepAlive', 'showLease', 'revokeLease'].includes(name));
+      expect(operations).toHaveLength(count);
+      for (const operation of operations) {
+        const box = await tryOut(operation);
+        expect([operation, await send(box)]).toEqual([operation, '200']);
+        await box.locator('.opblock-summary').click();
+      }
+    });
+  });
+
+  it('has no reference into a path, since it resolves each one alone', async () => {
+    const text = JSON.stringify((await follower.json('/docs/openapi.json')).body);
+    expect(new Set(text.match(/(?<="\$ref":")[^/]*\/\w+/g))).toEqual(new Set(['#/components']));
   });
 
   it('loads nothing from anywhere else and has nothing to complain about', () => {
