@@ -28,9 +28,12 @@ const sortedDeletionLevel = 5;
 /** From this level on, one command handles a limited number of leases, places and grants. */
 const portionsLevel = 5;
 
-/** How many leases and places one command expires, and how many locks it passes on. */
-export function portionOf({ level }: StoreState): number {
-  return level >= portionsLevel ? expiredKeysMax : Infinity;
+/** A lease costs as much as several keys. Finding expired places reads all of them, so smaller portions would cost more. */
+const portions = { leases: 250, places: 2000, grants: 2000 } as const;
+
+/** How many leases or places one command expires, or how many locks it passes on. */
+export function portionOf({ level }: StoreState, work: keyof typeof portions): number {
+  return level >= portionsLevel ? portions[work] : Infinity;
 }
 
 /** Applies one step in the life of leases. The time of the log is that of its entry. */
@@ -131,13 +134,14 @@ function revoke(state: StoreState, id: LeaseId): ResultOf<Step<'revoke'>> {
 
 function expire(state: StoreState): ResultOf<Step<'expire'>> {
   const { leases, keys, places, lastTimeMs } = state;
-  for (const place of places.expired(lastTimeMs, portionOf(state))) {
+  for (const place of places.expired(lastTimeMs, portionOf(state, 'places'))) {
     state.giveUpPlace(place);
   }
   state.history.deletionKind = changeKinds.expired;
   const isOver = (endsMs: number | null | undefined): boolean => (endsMs ?? Infinity) <= lastTimeMs;
   let deleted = 0;
-  for (let left = portionOf(state); left > 0 && deleted < expiredKeysMax && isOver(leases.first?.endsMs); left -= 1) {
+  let left = portionOf(state, 'leases');
+  for (; left > 0 && deleted < expiredKeysMax && isOver(leases.first?.endsMs); left -= 1) {
     deleted += endLeaseInSteps(state, leases.first?.id ?? 0);
   }
   if (deleted < expiredKeysMax) {

@@ -86,7 +86,7 @@ export function applyLock(
  */
 export function grantFreed(state: StoreState): void {
   const { keys, places } = state;
-  let budget = portionOf(state);
+  let budget = portionOf(state, 'grants');
   // A grant can free further locks. No snapshot lists freed locks, so none may be left for the next command.
   do {
     for (const place of keys.holders.takeFreed()) {
@@ -222,7 +222,7 @@ function endAttempt(state: StoreState, attempt: Step<'acquire' | 'leave'>): bool
 /** Renews all places before a lock is given away, so that their order counts and not that of the renewals. */
 function renew(state: StoreState, { places: renewed }: Step<'renew'>): ResultOf<Step<'renew'>> {
   const lost = renewed.filter((name) => !renewPlace(state, name));
-  let budget = portionOf(state);
+  let budget = portionOf(state, 'grants');
   for (const name of new Set(renewed.map((place) => place.name))) {
     if (budget > 0) {
       budget -= grantCounted(state, name);

@@ -322,18 +322,21 @@ test('conditions read the white space of a value once, and of its strings only w
   expect(matcher.matches(encodeText(`["\\u0078${'x'.repeat(9999)}" ]`))).toBe(true);
 });
 
+test.each([
+  [4, 0],
+  [5, 1850],
+])('at level %i one command leaves %i of 2,100 leases to the next expiry', (level, left) => {
+  const replica = new Replica(level);
+  numbers(2100).forEach((id) => replica.apply({ kind: 'lease', step: 'grant', id, ttlMs: 1000 }));
+  replica.timeMs = 1000;
+  expect([replica.apply(expire), replica.store.leaseCount]).toEqual([{ kind: 'expired', hasMore: left > 0 }, left]);
+});
+
 describe.each([
   [4, 0],
   [5, 100],
 ])('at level %i one command leaves %i of 2,100', (level, left) => {
   const ids = numbers(2100);
-
-  test('leases to the next expiry', () => {
-    const replica = new Replica(level);
-    ids.forEach((id) => replica.apply({ kind: 'lease', step: 'grant', id, ttlMs: 1000 }));
-    replica.timeMs = 1000;
-    expect([replica.apply(expire), replica.store.leaseCount]).toEqual([{ kind: 'expired', hasMore: left > 0 }, left]);
-  });
 
   test('abandoned places to the next expiry, which is due at once', () => {
     const replica = new Replica(level);
