@@ -16,6 +16,7 @@ import { HealthController } from './routes/health/health.controller.js';
 import { Readiness } from './routes/health/readiness.js';
 import { KeyController } from './routes/kv/key.controller.js';
 import { ReadHeaders } from './routes/kv/read-headers.js';
+import { ClusterIdentity } from './routes/shared/cluster-identity.js';
 import { TxnController } from './routes/kv/txn.controller.js';
 import { LeaseController } from './routes/lease/lease.controller.js';
 import { LockListController } from './routes/lock/lock-list.controller.js';
@@ -51,6 +52,7 @@ import { WatchController } from './routes/watch/watch.controller.js';
     LeaderRouting,
     MembersService,
     ReadHeaders,
+    ClusterIdentity,
     Readiness,
     RestoreService,
     RightsService,

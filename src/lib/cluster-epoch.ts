@@ -23,6 +23,11 @@ export function isLaterEpoch(clusterId: string, earlier: string): boolean {
   return now.name === before.name && now.epoch > before.epoch;
 }
 
+/** Whether two ids name the same cluster, in whichever epochs. */
+export function isSameCluster(clusterId: string, other: string): boolean {
+  return readClusterId(clusterId).name === readClusterId(other).name;
+}
+
 /** A cluster that was never rescued is in its first epoch. */
 function readClusterId(clusterId: string): { readonly name: string; readonly epoch: number } {
   const { name = clusterId, epoch = '1' } = form.exec(clusterId)?.groups ?? {};

@@ -152,6 +152,7 @@ export function ApiOptionalHeader(
 export function ApiIdempotency(
   promise = 'A retry with the same key is applied once and gets the original response, on any node.',
 ): MethodDecorator {
+  const duration: Schema = { type: 'string', pattern: '^\\d{1,9}(ms|s|m|h|d)$' };
   return applyDecorators(
     ApiOptionalHeader('Idempotency-Key', `1 to 255 visible ASCII characters. ${promise}`, {
       type: 'string',
@@ -161,8 +162,21 @@ export function ApiIdempotency(
     ApiOptionalHeader(
       'Idempotency-Retention',
       'How long the response is kept for retries, such as `30s`. The `idempotency-retention-ms` setting is the default and the maximum.',
-      { type: 'string', pattern: '^\\d{1,9}(ms|s|m|h|d)$' },
+      duration,
     ),
+    ApiOptionalHeader(
+      'Idempotency-Age',
+      'For a retry: the time since the first attempt, such as `90s`. If its result may have expired, the response is 504 and the write is not repeated.',
+      duration,
+    ),
+  );
+}
+
+/** `Raftdb-Cluster-Id`, for requests with a fence. */
+export function ApiFenceCluster(): MethodDecorator {
+  return ApiOptionalHeader(
+    'Raftdb-Cluster-Id',
+    'The header of the response that granted the lock. Another cluster, which issues the same fences, then returns 412 `LOCK_LOST`.',
   );
 }
 

@@ -14,6 +14,10 @@ export const problemSchema = z
       .object({ name: z.string(), fence: z.int(), value: z.unknown() })
       .nullish()
       .meta({ description: 'With `LOCKED`: the current holder.' }),
+    clusterId: z
+      .string()
+      .optional()
+      .meta({ description: "With `LOCK_LOST` for another cluster's fence: the ID of this one." }),
     rule: z
       .object({ access: z.string(), key: z.string().optional(), prefix: z.string().optional() })
       .optional()

@@ -1,6 +1,7 @@
 import { applyDecorators } from '@nestjs/common';
 import { ApiBody, ApiOperation, ApiParam, ApiQuery, ApiResponse } from '@nestjs/swagger';
 import {
+  ApiFenceCluster,
   ApiIdempotency,
   ApiJsonResponse,
   ApiOption,
@@ -250,6 +251,7 @@ export function ApiWrite(): MethodDecorator {
       type: 'string',
     }),
     ApiOption('fence', 'The fencing token returned when the lock was acquired.', { ...revisionParameter, minimum: 1 }),
+    ApiFenceCluster(),
     ApiTimeout(),
     ApiRedirect(),
   );

@@ -7,6 +7,7 @@ import { KeyService } from '../../../services/kv/key.service.js';
 import type { KeyWriteOptions, ReadAt, WriteResult } from '../../../services/kv/key.service.js';
 import { ApiRequestId, HttpProblem, LeaderRouting, ParsedRequest, Problem, Traits } from '../../index.js';
 import type { Answer, ApiRequest, QueryParameters } from '../../index.js';
+import { ClusterIdentity } from '../shared/cluster-identity.js';
 import { fenceOf } from '../shared/fence.js';
 import { idempotencyOf } from '../shared/idempotency.js';
 import { membersOf, valueOf } from '../shared/key-body.js';
@@ -44,6 +45,7 @@ export class KeyController {
     private readonly keys: KeyService,
     private readonly routing: LeaderRouting,
     private readonly readHeaders: ReadHeaders,
+    private readonly cluster: ClusterIdentity,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
@@ -164,6 +166,7 @@ export class KeyController {
       condition: preconditions?.asCondition ?? preconditions,
       retentionMs: this.settings.idempotencyRetentionMs,
     });
+    this.cluster.checkFence(request);
     const options = { idempotency, fence: fenceOf(request), precondition: preconditions };
     return this.routing.serve(request, async () =>
       resultAnswer(await apply(options), { isOneKey: key !== null, preconditions }),

@@ -6,6 +6,7 @@ import { TxnService } from '../../../services/kv/txn.service.js';
 import type { Result } from '../../../state-machine/index.js';
 import { Answer, ApiRequestId, joinBody, LeaderRouting, ParsedRequest, Traits, withRoom } from '../../index.js';
 import type { ApiRequest } from '../../index.js';
+import { ClusterIdentity } from '../shared/cluster-identity.js';
 import { contentHeaders } from '../shared/content-headers.js';
 import { fenceOf } from '../shared/fence.js';
 import { idempotencyOf } from '../shared/idempotency.js';
@@ -21,6 +22,7 @@ export class TxnController {
   constructor(
     private readonly transactions: TxnService,
     private readonly routing: LeaderRouting,
+    private readonly cluster: ClusterIdentity,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
@@ -31,6 +33,7 @@ export class TxnController {
     refuseCondition(request, 'name the conditions of a transaction in its `if`');
     const { valueBytesMax, idempotencyRetentionMs: retentionMs } = this.settings;
     const transaction = transactionOf(request.body, valueBytesMax);
+    this.cluster.checkFence(request);
     const options = { idempotency: idempotencyOf(request, { resource: '/txn', retentionMs }), fence: fenceOf(request) };
     return this.routing.serve(request, () =>
       withRoom(request, this.transactions.expectedBytes(transaction), async () =>

@@ -1,6 +1,7 @@
 import { applyDecorators } from '@nestjs/common';
 import { ApiBody, ApiOperation, ApiParam, ApiQuery } from '@nestjs/swagger';
 import {
+  ApiFenceCluster,
   ApiIdempotency,
   ApiJsonResponse,
   ApiOption,
@@ -9,7 +10,9 @@ import {
   ApiReadLevel,
   ApiTimeout,
   bodyProblems,
+  headersOf,
   leaseWriteProblems,
+  requestIdHeader,
   revisionParameter,
   schemaRef,
   waitingProblems,
@@ -42,7 +45,10 @@ export function ApiAcquireLock(): MethodDecorator {
       { type: 'string', enum: ['true', 'false'] },
     ),
     ApiTimeout(),
-    ApiJsonResponse('The lock.', lockSchema),
+    ApiJsonResponse('The lock.', lockSchema, {
+      ...requestIdHeader,
+      ...headersOf({ 'Raftdb-Cluster-Id': 'ID of the cluster in which the fence is valid.' }),
+    }),
     ApiProblems([...writeProblems, ...bodyProblems, 'VALUE_TOO_LARGE', 'LOCKED', 'LEASE_NOT_FOUND']),
   );
 }
@@ -69,6 +75,7 @@ export function ApiReleaseLock(): MethodDecorator {
       description: 'The fencing token returned when the lock was acquired.',
       schema: { ...revisionParameter, minimum: 1, example: 57 },
     }),
+    ApiFenceCluster(),
     ApiIdempotency(),
     ApiTimeout(),
     ApiJsonResponse('Released.', writtenSchema),

@@ -6,6 +6,7 @@ import { LockService } from '../../../services/lock/lock.service.js';
 import type { Idempotency } from '../../../state-machine/index.js';
 import { Answer, ApiRequestId, jsonAnswer, ParsedRequest, Problem, Traits } from '../../index.js';
 import type { ApiRequest } from '../../index.js';
+import { ClusterIdentity } from '../shared/cluster-identity.js';
 import { contentHeaders } from '../shared/content-headers.js';
 import { checkedLockName, holderJson } from '../shared/fence.js';
 import { idempotencyOf } from '../shared/idempotency.js';
@@ -23,6 +24,7 @@ const WAITING_BODY_BYTES_MAX = 16 * 1024;
 export class LockController {
   constructor(
     private readonly locks: LockService,
+    private readonly cluster: ClusterIdentity,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
@@ -41,7 +43,8 @@ export class LockController {
     }
     const isLast = isLastAttempt(request, waitMs);
     const idempotency = this.idempotencyOf(request, name);
-    return jsonAnswer(await this.locks.acquire(request, { ...body, name, waitMs, isLast, idempotency }));
+    const lock = await this.locks.acquire(request, { ...body, name, waitMs, isLast, idempotency });
+    return new Answer(200, [...contentHeaders, ...this.cluster.headers()], `${JSON.stringify(lock)}\n`);
   }
 
   @ApiShowLock()
@@ -61,6 +64,7 @@ export class LockController {
     if (fence === null) {
       throw new Problem('INVALID_PARAMETER', 'Specify the fence that was returned with the lock.');
     }
+    this.cluster.checkFence(request);
     return jsonAnswer(await this.locks.release(request, { lock, fence }, this.idempotencyOf(request, lock)));
   }
 

@@ -1,11 +1,15 @@
 import { createHash } from 'node:crypto';
+import { retentionMarginMs } from '../../../api/retries.js';
 import { Problem } from '../../index.js';
 import type { ApiRequest } from '../../index.js';
 import { durationMs } from '../../../lib/duration.js';
 import { isIdempotencyKey } from '../../../state-machine/index.js';
 import type { Idempotency } from '../../../state-machine/index.js';
 
-const retentionHeader = 'idempotency-retention';
+const durationHeaders = {
+  'Idempotency-Retention': 'idempotency-retention',
+  'Idempotency-Age': 'idempotency-age',
+} as const;
 
 /** The parts of a request that identify it. Fingerprints are replicated, so every version must hash the same bytes. */
 type Fingerprinted = Pick<ApiRequest, 'method' | 'query' | 'headers' | 'body'>;
@@ -15,7 +19,7 @@ type Fingerprinted = Pick<ApiRequest, 'method' | 'query' | 'headers' | 'body'>;
  *
  * @param write - `resource` names what is written, decoded: the same for every spelling of its path. `condition`: under what, where the
  *   client named something. `retentionMs`: how long the answer is remembered, unless the client asks for less.
- * @throws Problem INVALID_PARAMETER.
+ * @throws Problem INVALID_PARAMETER; OUTCOME_UNKNOWN for a retry whose earlier attempt may be forgotten.
  */
 export function idempotencyOf(
   request: Fingerprinted,
@@ -28,18 +32,25 @@ export function idempotencyOf(
   if (typeof key !== 'string' || !isIdempotencyKey(key)) {
     throw new Problem('INVALID_PARAMETER', 'Idempotency-Key is 1 to 255 visible ASCII characters.');
   }
-  const retentionMs = Math.min(write.retentionMs, wantedRetentionMs(request) ?? Infinity);
+  if ((durationIn(request, 'Idempotency-Age') ?? -Infinity) > write.retentionMs - retentionMarginMs) {
+    throw new Problem(
+      'OUTCOME_UNKNOWN',
+      'This retry was refused, because the result of its first attempt may have expired (--idempotency-retention-ms). Read back before you write again.',
+    );
+  }
+  // A program that sends a key with every write would otherwise fill the memory for results in minutes.
+  const retentionMs = Math.min(write.retentionMs, durationIn(request, 'Idempotency-Retention') ?? Infinity);
   return { key, fingerprint: fingerprint(request, write.resource, write.condition ?? null), retentionMs };
 }
 
-/** A program that sends a key with every write would fill the memory for answers in minutes. @throws Problem INVALID_PARAMETER. */
-function wantedRetentionMs({ headers }: Fingerprinted): number | null {
-  const text = headers[retentionHeader];
-  const retentionMs = typeof text === 'string' ? durationMs(text.trim()) : null;
-  if (text !== undefined && (retentionMs === null || retentionMs === 0)) {
-    throw new Problem('INVALID_PARAMETER', 'Idempotency-Retention must be a duration with a unit, such as 30s.');
+/** @throws Problem INVALID_PARAMETER. */
+function durationIn({ headers }: Fingerprinted, name: keyof typeof durationHeaders): number | null {
+  const text = headers[durationHeaders[name]];
+  const ms = typeof text === 'string' ? durationMs(text.trim()) : null;
+  if (text !== undefined && (ms === null || (ms === 0 && name === 'Idempotency-Retention'))) {
+    throw new Problem('INVALID_PARAMETER', `${name} must be a duration with a unit, such as 30s.`);
   }
-  return retentionMs;
+  return ms;
 }
 
 /** The same on every node and for every host name. JSON has no bare newline, so the body cannot imitate the first line. */

@@ -2,6 +2,7 @@ import type { ServerResponse } from 'node:http';
 import { decodeText } from '../../../lib/bytes.js';
 import { Deferred } from '../../../lib/deferred.js';
 import { Answer, JSON_CONTENT_TYPE, Problem } from '../../index.js';
+import type { HeaderList } from '../../index.js';
 import type { Begin, WatchHub } from '../../../services/watch/hub/hub.js';
 import type { EventsInfo, Outlet, Reader } from '../../../services/watch/hub/reader.js';
 import type { Subscription } from '../../../services/watch/hub/subscription.js';
@@ -12,6 +13,7 @@ export interface OneAnswerOptions {
   readonly begin: Begin;
   /** How long to wait for a change, in milliseconds. */
   readonly waitMs: number;
+  readonly headers: HeaderList;
   /** The refusal of a place that the history does not reach back to. */
   readonly whenGone: () => Problem;
   /** What the events go through first. */
@@ -86,7 +88,7 @@ export class OneAnswer implements Outlet {
   }
 
   private resolve(body: Answer['body']): void {
-    this.answered.resolve(new Answer(200, ['content-type', JSON_CONTENT_TYPE], body));
+    this.answered.resolve(new Answer(200, ['content-type', JSON_CONTENT_TYPE, ...this.options.headers], body));
   }
 }
 

@@ -11,11 +11,11 @@ import type { WatchOptions } from './watch-options.js';
 const streamHeaders: HeaderList = ['cache-control', 'no-store', 'x-accel-buffering', 'no'];
 
 /** A response that stays open and carries the events. */
-export function streamAnswer(watch: AdmittedWatch, options: WatchOptions): Answer {
+export function streamAnswer(watch: AdmittedWatch, options: WatchOptions, headers: HeaderList): Answer {
   const { hub, begin } = watch;
   const { subscription, form } = options;
   const type = form === 'sse' ? 'text/event-stream; charset=utf-8' : 'application/x-ndjson';
-  return new Answer(200, ['content-type', type, ...streamHeaders], (response) => {
+  return new Answer(200, ['content-type', type, ...streamHeaders, ...headers], (response) => {
     const outlet = new StreamOutlet(response);
     const reader = outlet.follow(hub, { subscription, begin }, through(watch, options, outlet));
     const close = watch.onRefused(({ code }) => {
@@ -26,11 +26,16 @@ export function streamAnswer(watch: AdmittedWatch, options: WatchOptions): Answe
 }
 
 /** The response to a long poll: at the first change, or after `waitMs`. */
-export async function pollAnswer(watch: AdmittedWatch, options: WatchOptions, waitMs: number): Promise<Answer> {
+export async function pollAnswer(
+  watch: AdmittedWatch,
+  options: WatchOptions,
+  { waitMs, headers }: { readonly waitMs: number; readonly headers: HeaderList },
+): Promise<Answer> {
   const one = new OneAnswer(watch.hub, {
     subscription: options.subscription,
     begin: watch.begin,
     waitMs,
+    headers,
     whenGone: watch.whenGone,
     through: (outlet) => through(watch, options, outlet),
     onStreamed: (response) => {

@@ -63,7 +63,10 @@ export function ApiWatch(): MethodDecorator {
       description: 'One JSON object with `wait`, otherwise a stream.',
       headers: {
         ...requestIdHeader,
-        ...headersOf({ 'X-Accel-Buffering': '`no`, which disables buffering in nginx.' }),
+        ...headersOf({
+          'X-Accel-Buffering': '`no`, which disables buffering in nginx.',
+          'Raftdb-Cluster-Id': 'ID of the cluster. If it changes, revisions cannot be compared: read the keys again.',
+        }),
       },
       content: {
         'application/json': { schema: schemaRef(pollSchema) },

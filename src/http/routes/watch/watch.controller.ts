@@ -3,6 +3,7 @@ import { ApiTags } from '@nestjs/swagger';
 import { WatchService } from '../../../services/watch/watch.service.js';
 import { ApiRequestId, ParsedRequest, Traits } from '../../index.js';
 import type { Answer, ApiRequest } from '../../index.js';
+import { ClusterIdentity } from '../shared/cluster-identity.js';
 import { pollAnswer, streamAnswer } from './watch-answers.js';
 import { watchOptions } from './watch-options.js';
 import { ApiWatch } from './watch.api-docs.js';
@@ -12,7 +13,10 @@ import { ApiWatch } from './watch.api-docs.js';
 @ApiRequestId()
 @Controller('watch')
 export class WatchController {
-  constructor(private readonly watches: WatchService) {}
+  constructor(
+    private readonly watches: WatchService,
+    private readonly cluster: ClusterIdentity,
+  ) {}
 
   @ApiWatch()
   @Get()
@@ -20,6 +24,9 @@ export class WatchController {
   async watch(@ParsedRequest() request: ApiRequest): Promise<Answer> {
     const options = watchOptions(request);
     const watch = await this.watches.admit(request, options);
-    return options.waitMs === null ? streamAnswer(watch, options) : pollAnswer(watch, options, options.waitMs);
+    const headers = this.cluster.headers();
+    return options.waitMs === null
+      ? streamAnswer(watch, options, headers)
+      : pollAnswer(watch, options, { waitMs: options.waitMs, headers });
   }
 }
