@@ -1,6 +1,6 @@
 import { RaftdbError } from '../../client/src/index.js';
 import { messageOf } from '../../client/src/message-of.js';
-import { isPassing } from '../../client/src/requester.js';
+import { isTransient } from '../../client/src/requests/verdict.js';
 import { inCommands } from './server-texts.js';
 
 /** What a script can tell apart. */
@@ -82,7 +82,7 @@ function exitCodeOf(error: RaftdbError): ExitCode {
     return exitCodes.wrongUse;
   }
   // What a proxy says is not the word of a node.
-  if (isPassing(error) || code === 'UNEXPECTED_ANSWER') {
+  if (code === 'UNEXPECTED_ANSWER' || isTransient(error)) {
     return exitCodes.notReached;
   }
   return status === 404 ? exitCodes.notFound : exitCodes.refused;

@@ -1,4 +1,4 @@
-import type { CallOptions } from './requester.js';
+import type { CallOptions } from './requests/call.js';
 
 type Check = readonly [fits: (value: unknown) => boolean, what: string];
 
@@ -17,6 +17,7 @@ const texts: Check = [
 const yesOrNo: Check = [(value) => typeof value === 'boolean', 'true or false'];
 const revision: Check = [(value) => Number.isSafeInteger(value) && (value as number) >= 0, 'a revision (an integer)'];
 const positive: Check = [(value) => isNumber(value) && value > 0, 'a number above 0, in milliseconds'];
+const callback: Check = [(value) => typeof value === 'function', 'a function'];
 const anything: Check = [() => true, ''];
 
 /** What each option takes, whichever method it is for. */
@@ -39,8 +40,9 @@ const checks = {
   lease: text,
   level: [(value) => ['stale', 'default', 'consistent'].includes(String(value)), "'stale', 'default' or 'consistent'"],
   minRevision: revision,
-  onAttempt: [(value) => typeof value === 'function', 'a function'],
-  onWait: [(value) => typeof value === 'function', 'a function'],
+  onAttempt: callback,
+  onError: callback,
+  onWait: callback,
   pageSize: [(value) => Number.isSafeInteger(value) && (value as number) > 0, 'an integer above 0'],
   prefixes: texts,
   previous: yesOrNo,
@@ -58,6 +60,9 @@ const checks = {
   waitWhenLimited: yesOrNo,
 } as const satisfies Readonly<Record<string, Check>>;
 
+/** Options by which the Nest module, the test server and the simulator take part. No message offers them. */
+const internalNames = ['loop', 'onOtherCluster', 'runtime'];
+
 export type OptionName = keyof typeof checks;
 
 /**
@@ -72,7 +77,7 @@ export function checkOptions(method: string, options: object, names: readonly Op
   }
   for (const name in options) {
     const value: unknown = options[name as keyof typeof options];
-    if (value === undefined) {
+    if (value === undefined || internalNames.includes(name)) {
       continue;
     }
     if (!(names as readonly string[]).includes(name)) {

@@ -1,29 +1,33 @@
 import type { Holder, Restored } from '../../../src/api/answers.js';
-import { callNames, checkOptions, requireText } from './check-options.js';
-import { Endpoints } from './endpoints.js';
-import { RaftdbError } from './errors.js';
-import { FollowingController } from './following-controller.js';
+import { callNames, callOptionsOf, checkOptions, requireText } from './check-options.js';
 import type { JsonFormat } from './json-format.js';
 import { queryOf } from './keys.js';
-import type { ElectionOptions, LockOptions } from './locking/acquire.js';
+import { BackgroundLoop } from './lifetime/background-loop.js';
+import type { BackgroundStatus } from './lifetime/background-loop.js';
+import { Lifecycle } from './lifetime/lifecycle.js';
+import type { LockOptions } from './locking/acquire.js';
 import { elect } from './locking/election.js';
-import { runWithLock } from './locking/lock.js';
-import type { LockWork } from './locking/lock.js';
+import type { Election, ElectionOptions } from './locking/election.js';
 import { openLease } from './locking/held-lease.js';
 import type { HeldLease } from './locking/held-lease.js';
+import { runWithLock } from './locking/lock.js';
+import type { LockWork } from './locking/lock.js';
 import { Reader } from './reader.js';
 import type { ReadOptions } from './reader.js';
-import { Requester } from './requester.js';
-import type { AttemptReport, CallOptions, Method } from './requester.js';
-import { Running } from './running.js';
+import type { AttemptReport, CallOptions, Method } from './requests/call.js';
+import { Endpoints } from './requests/endpoints.js';
+import { rawCall } from './requests/raw-call.js';
+import type { RetryOptions } from './requests/raw-call.js';
+import { Requester } from './requests/requester.js';
+import { systemRuntime } from './runtime.js';
+import type { Runtime } from './runtime.js';
 import { defaultTransport } from './transport/default-transport.js';
 import type { TlsOptions, Transport } from './transport/transport.js';
 import { CachedKeys } from './watching/cached-keys.js';
+import type { CacheOptions } from './watching/cached-keys.js';
+import { openHolderWatch, openWatch } from './watching/open-watch.js';
 import { requireSelection } from './watching/selection.js';
-import { watchFromNow } from './watching/watch-from-now.js';
-import { followHolder, watch } from './watching/watch.js';
 import type { WatchEvent, WatchOptions } from './watching/watch.js';
-import { newIdempotencyKey } from './writer.js';
 
 export interface ClientOptions {
   /** Addresses of the nodes, such as `http://localhost:8091`. Any of them may be down. */
@@ -32,7 +36,7 @@ export interface ClientOptions {
   readonly token?: string | undefined;
   /** Certificates, where the authority of the nodes is a private one. With any of them, endpoints without a scheme use HTTPS. */
   readonly tls?: TlsOptions | undefined;
-  /** How long a call may take by default, with all attempts, in milliseconds. Default: 15,000. */
+  /** How long a call may take by default, with all attempts and the wait for a connection, in milliseconds. Default: 15,000. */
   readonly timeoutMs?: number | undefined;
   /** After this time without an answer another node is asked, in milliseconds. Default: 6,000. A node without a leader says so earlier. */
   readonly attemptMs?: number | undefined;
@@ -44,11 +48,8 @@ export interface ClientOptions {
   readonly json?: JsonFormat | undefined;
   /** Default: Node's HTTP client, and `fetch` in a browser. */
   readonly transport?: Transport | undefined;
-}
-
-export interface RetryOptions extends CallOptions {
-  /** Makes repeated calls take effect once, also from other processes, for the nodes' `--idempotency-retention-ms`. */
-  readonly idempotencyKey?: string | undefined;
+  /** Clocks, timers and randomness, for the test server and the simulator. @internal */
+  readonly runtime?: Runtime | undefined;
 }
 
 const clientNames = [
@@ -63,10 +64,7 @@ const clientNames = [
   'transport',
 ] as const;
 const watchNames = ['keys', 'prefixes', 'since', 'initial', 'previous', 'keysOnly', 'progress'] as const;
-const electionNames = ['ttl', 'value', 'signal', 'onWait'] as const;
-
-/** How long a restoration may take once a node has begun it, in milliseconds. */
-const transferMs = 3_600_000;
+const holderNames = ['ttl', 'value', 'signal', 'onWait'] as const;
 
 export interface Backup {
   readonly revision: number;
@@ -75,10 +73,10 @@ export interface Backup {
 
 /** A client of one cluster. It needs no connection to begin with, and can be used for the whole life of a program. */
 export class RaftdbClient extends Reader {
-  private readonly closing = new AbortController();
-  /** Work under locks that this client holds or waits for. */
-  private readonly held = new Running();
-  private readonly leases = new Set<HeldLease>();
+  /** For the Nest module. @internal */
+  readonly lifecycle: Lifecycle;
+  /** For the Nest module. @internal */
+  readonly format: JsonFormat;
 
   /** @param options - Or the endpoints alone. */
   constructor(options: ClientOptions | ClientOptions['endpoints']) {
@@ -94,10 +92,25 @@ export class RaftdbClient extends Reader {
       onAttempt,
       json = JSON,
       transport = defaultTransport(tls),
+      runtime = systemRuntime,
     } = given;
-    const endpoints = new Endpoints(given.endpoints, tls);
+    const endpoints = new Endpoints(given.endpoints, tls, runtime);
     const headers: Record<string, string> = token === undefined ? {} : { authorization: `Bearer ${token.trim()}` };
-    super(new Requester({ endpoints, transport, headers, timeoutMs, attemptMs, waitWhenLimited, onAttempt, json }));
+    const lifecycle = new Lifecycle(runtime);
+    super(
+      new Requester(lifecycle, {
+        endpoints,
+        transport,
+        headers,
+        timeoutMs,
+        attemptMs,
+        waitWhenLimited,
+        onAttempt,
+        json,
+      }),
+    );
+    this.lifecycle = lifecycle;
+    this.format = json;
   }
 
   /**
@@ -105,13 +118,9 @@ export class RaftdbClient extends Reader {
    * loop or closes the client. It starts at this call, and includes the keys that this client writes before the loop.
    */
   watch<Value = unknown>(options: WatchOptions = {}): AsyncGenerator<WatchEvent<Value>, void> {
-    checkOptions('watch', options, [...watchNames, 'signal']);
+    checkOptions('watch', options, [...watchNames, 'signal', 'onError']);
     requireSelection(options);
-    const open = (given: WatchOptions): AsyncGenerator<WatchEvent<Value>, void> =>
-      this.untilClosed(given, (signal) => watch<Value>(this.requester, { ...given, signal }));
-    return options.since === undefined && options.initial !== true
-      ? watchFromNow(this.requester, options, open)
-      : open(options);
+    return openWatch<Value>(this.requester, options);
   }
 
   /**
@@ -119,26 +128,21 @@ export class RaftdbClient extends Reader {
    *
    * @param options - `signal` also ends the copy later.
    */
-  async cached<Value = unknown>(prefix: string, options: CallOptions = {}): Promise<CachedKeys<Value>> {
+  async cached<Value = unknown>(prefix: string, options: CacheOptions = {}): Promise<CachedKeys<Value>> {
     requireText('A prefix', prefix);
-    checkOptions('cached', options, callNames);
-    const { signal, timeoutMs = this.requester.timeoutMs } = options;
-    const endMs = performance.now() + timeoutMs;
+    checkOptions('cached', options, [...callNames, 'onError']);
+    const { runtime } = this.lifecycle;
+    const endMs = runtime.nowMs() + (options.timeoutMs ?? this.requester.timeoutMs);
     // Says at once what is wrong, where a watch would go on trying.
-    await this.ready(options);
-    return CachedKeys.open<Value>(
-      (ending) => this.watch<Value>({ prefixes: [prefix], initial: true, progress: true, signal: ending }),
-      { signal, timeoutMs: endMs - performance.now() },
-    );
+    await this.ready(callOptionsOf(options));
+    return CachedKeys.open<Value>(this.requester, prefix, { ...options, timeoutMs: endMs - runtime.nowMs() });
   }
 
   /** A lease that renews itself. Keys that are written with its id go when this program dies or closes the client. */
   async lease(ttl: string, options: CallOptions = {}): Promise<HeldLease> {
     checkOptions('lease', options, callNames);
-    const lease = await this.within(options, (signal) => openLease(this.requester, ttl, { ...options, signal }));
-    this.leases.add(lease);
-    lease.ended.addEventListener('abort', () => this.leases.delete(lease));
-    return lease;
+    const { signal, timeoutMs } = options;
+    return this.lifecycle.run(signal, (scope) => openLease(this.requester, scope, { ttl, timeoutMs }));
   }
 
   /**
@@ -151,10 +155,11 @@ export class RaftdbClient extends Reader {
   lock<Result>(name: string, options: LockOptions, work: LockWork<Result>): Promise<Result>;
   async lock<Result>(name: string, ...rest: LockArguments<LockOptions, Result>): Promise<Result> {
     const { options, work } = readArguments(rest);
-    checkOptions('lock', options, [...electionNames, 'waitMs']);
-    return this.held.add(
-      this.within(options, (signal) => runWithLock(this.requester, name, { ...options, signal }, work)),
-    );
+    checkOptions('lock', options, [...holderNames, 'waitMs']);
+    return this.lifecycle.run(options.signal, (scope) => {
+      const loop = new BackgroundLoop(scope, { kind: 'lock', name });
+      return runWithLock(this.requester, { ...options, name, scope, loop }, work);
+    });
   }
 
   /**
@@ -162,12 +167,25 @@ export class RaftdbClient extends Reader {
    * `held.signal` aborts. Rejects if no node answers at first, and with what `work` throws while it leads, except for an outage or
    * a full store.
    */
-  elect(name: string, work: LockWork<unknown>): Promise<void>;
-  elect(name: string, options: ElectionOptions, work: LockWork<unknown>): Promise<void>;
-  async elect(name: string, ...rest: LockArguments<ElectionOptions, unknown>): Promise<void> {
-    const { options, work } = readArguments(rest);
-    checkOptions('elect', options, electionNames);
-    return this.held.add(this.within(options, (signal) => elect(this.requester, name, { ...options, signal }, work)));
+  elect(name: string, work: LockWork<unknown>): Election;
+  elect(name: string, options: ElectionOptions, work: LockWork<unknown>): Election;
+  elect(name: string, ...rest: LockArguments<ElectionOptions, unknown>): Election {
+    const { lifecycle, requester } = this;
+    let loop: BackgroundLoop | undefined;
+    const campaign = async (): Promise<void> => {
+      const { options, work } = readArguments(rest);
+      checkOptions('elect', options, [...holderNames, 'onError']);
+      await lifecycle.run(options.signal, (scope) => {
+        loop = options.loop ?? lifecycle.startLoop(scope, { kind: 'election', name, onError: options.onError });
+        return elect(requester, { ...options, name, scope, loop }, work);
+      });
+    };
+    return Object.defineProperty(campaign(), 'status', { get: () => loop?.status });
+  }
+
+  /** The status of every watch, copy, live configuration and election that is open, also of a copy that has failed. */
+  backgroundStatus(): BackgroundStatus[] {
+    return [...this.lifecycle.loops].map(({ status }) => status);
   }
 
   /**
@@ -182,47 +200,51 @@ export class RaftdbClient extends Reader {
   ): Promise<Body> {
     checkOptions('request', options, [...callNames, 'idempotencyKey']);
     const text = body === undefined ? undefined : this.requester.format.stringify(body);
-    return this.requester.json<Body>({ method, path, body: text, ...options, usesNodeRetention: true });
+    return this.requester.json<Body>(rawCall(this.requester, { method, path, body: text }, options));
   }
 
   /**
-   * All keys of one revision, in the form that {@link restore} takes. `timeoutMs` is for the first byte. The level `stale` gives what one
+   * All keys of one revision, in the form that {@link restore} takes. `timeoutMs` limits the wait for each piece. The level `stale` gives what one
    * node has, also without a leader.
    */
   async backup({ level, ...options }: CallOptions & Pick<ReadOptions, 'level'> = {}): Promise<Backup> {
     checkOptions('backup', { level, ...options }, ['level', ...callNames]);
-    const answer = await this.requester.open({ method: 'GET', path: `/backup${queryOf({ level })}`, ...options });
-    return { revision: Number(answer.header('raftdb-revision')), bytes: answer.bytes() };
+    const call = { method: 'GET', path: `/backup${queryOf({ level })}`, ...options } as const;
+    const stream = await this.requester.open(call, options.timeoutMs ?? this.requester.timeoutMs);
+    return { revision: Number(stream.header('raftdb-revision')), bytes: stream.bytes() };
   }
 
-  /** Replaces all keys by those of a backup. @param open - Gives its bytes, from the beginning each time. */
+  /**
+   * Replaces all keys by those of a backup. `timeoutMs` limits the time in which no node responds, not that of the upload.
+   *
+   * @param open - Gives its bytes, from the beginning each time.
+   */
   async restore(open: () => AsyncIterable<Uint8Array>, options: RetryOptions = {}): Promise<Restored> {
     checkOptions('restore', options, [...callNames, 'idempotencyKey']);
     const call = { method: 'POST', path: '/restore', body: open, ...options } as const;
-    const { idempotencyKey = newIdempotencyKey() } = options;
-    const usesNodeRetention = options.idempotencyKey !== undefined;
-    return this.requester.json<Restored>({ ...call, patienceMs: transferMs, idempotencyKey, usesNodeRetention });
+    const { idempotencyKey = this.requester.newIdempotencyKey() } = options;
+    return this.requester.json<Restored>({ ...call, idempotencyKey, usesNodeRetention: true, lane: 'streams' });
   }
 
   /** The metrics of the node that responds, in Prometheus text format. */
   async metrics(options: CallOptions = {}): Promise<string> {
     checkOptions('metrics', options, callNames);
-    return (await this.requester.open({ method: 'GET', path: '/metrics', ...options })).text();
+    return this.requester.text({ method: 'GET', path: '/metrics', ...options });
   }
 
   /** Resolves when a node can answer requests. @throws RaftdbError if none can within `timeoutMs`. */
   async ready(options: CallOptions = {}): Promise<void> {
     checkOptions('ready', options, callNames);
-    await this.read('/readyz', options);
+    await this.requester.json({ method: 'GET', path: '/readyz', lane: 'upkeep', ...options });
   }
 
   /** Who holds a lock, or leads: the present holder first, then each change. */
   followHolder<Value = unknown>(
     name: string,
-    options: Pick<CallOptions, 'signal'> = {},
+    options: Pick<WatchOptions, 'signal' | 'onError'> = {},
   ): AsyncGenerator<Holder<Value> | null, void> {
-    checkOptions('followHolder', options, ['signal']);
-    return this.untilClosed(options, (signal) => followHolder<Value>(this.requester, name, signal));
+    checkOptions('followHolder', options, ['signal', 'onError']);
+    return openHolderWatch<Value>(this.requester, name, options);
   }
 
   /**
@@ -230,40 +252,7 @@ export class RaftdbClient extends Reader {
    * are still under way then, and later ones, reject with `SHUTTING_DOWN`.
    */
   async close(): Promise<void> {
-    const reason = new RaftdbError('The client was closed.', { code: 'SHUTTING_DOWN', status: null });
-    this.closing.abort(reason);
-    await Promise.allSettled([this.held.ended(), ...[...this.leases].map((lease) => lease.revoke())]);
-    await this.requester.close(reason);
-  }
-
-  /** Ends the events with the signal of the caller, and without an error when the client is closed. */
-  private async *untilClosed<Event>(
-    { signal }: CallOptions,
-    open: (signal: AbortSignal) => AsyncGenerator<Event, void>,
-  ): AsyncGenerator<Event, void> {
-    const ending = new FollowingController(signal, this.closing.signal);
-    try {
-      yield* open(ending.signal);
-    } catch (error) {
-      if (!this.closing.signal.aborted) {
-        throw error;
-      }
-    } finally {
-      ending.unfollow();
-    }
-  }
-
-  /** Gives `work` a signal that also aborts when the client is closed. */
-  private async within<Result>(
-    { signal }: CallOptions,
-    work: (signal: AbortSignal) => Promise<Result>,
-  ): Promise<Result> {
-    const ending = new FollowingController(signal, this.closing.signal);
-    try {
-      return await work(ending.signal);
-    } finally {
-      ending.unfollow();
-    }
+    await this.lifecycle.close();
   }
 }
 

@@ -5,8 +5,9 @@ import type { ProblemCode } from '../../../src/api/problems.js';
  *
  * - `UNREACHABLE`: no endpoint answered in time.
  * - `UNEXPECTED_ANSWER`: something that is not raftdb answered, such as a proxy.
+ * - `PARSE_FAILED`: the `parse` of the option `json` threw for a valid response.
  */
-export type ErrorCode = ProblemCode | 'UNREACHABLE' | 'UNEXPECTED_ANSWER';
+export type ErrorCode = ProblemCode | 'UNREACHABLE' | 'UNEXPECTED_ANSWER' | 'PARSE_FAILED';
 
 /** What is known about a failed request. */
 export interface ErrorFacts {

@@ -34,17 +34,42 @@ function parse(response: string): unknown {
 }
 
 function stringify(value: unknown): string {
-  if (typeof value !== 'object' || value === null) {
-    return JSON.stringify(value ?? null);
+  return textOf(value, '', new Set()) ?? 'null';
+}
+
+/** Follows `JSON.stringify` in everything but {@link RawJson}. @param ancestors - The objects that contain the value. */
+function textOf(given: unknown, name: string, ancestors: Set<object>): string | undefined {
+  const { toJSON } = (given ?? {}) as { readonly toJSON?: unknown };
+  const value: unknown = typeof toJSON === 'function' ? toJSON.call(given, name) : given;
+  if (typeof value !== 'object' || value === null || isBoxed(value)) {
+    return JSON.stringify(value);
   }
   if (source in value) {
     return (value as RawJson)[source];
   }
-  if (Array.isArray(value)) {
-    return `[${value.map(stringify).join(',')}]`;
+  if (ancestors.has(value)) {
+    throw new TypeError('A value must be JSON-serializable: this one contains itself.');
   }
-  const members = Object.entries(value).filter(([, member]) => member !== undefined);
-  return `{${members.map(([name, member]) => `${JSON.stringify(name)}:${stringify(member)}`).join(',')}}`;
+  ancestors.add(value);
+  const text = Array.isArray(value) ? arrayText(value, ancestors) : objectText(value, ancestors);
+  ancestors.delete(value);
+  return text;
+}
+
+function arrayText(elements: readonly unknown[], ancestors: Set<object>): string {
+  return `[${Array.from(elements, (element, index) => textOf(element, String(index), ancestors) ?? 'null').join(',')}]`;
+}
+
+function objectText(object: object, ancestors: Set<object>): string {
+  const members = Object.entries(object).flatMap(([name, member]) => {
+    const text = textOf(member, name, ancestors);
+    return text === undefined ? [] : [`${JSON.stringify(name)}:${text}`];
+  });
+  return `{${members.join(',')}}`;
+}
+
+function isBoxed(value: object): boolean {
+  return /^\[object (?:Number|String|Boolean|BigInt)\]$/.test(Object.prototype.toString.call(value));
 }
 
 /** JSON on one line: only the whitespace between tokens is removed. */

@@ -1,17 +1,20 @@
 export { RaftdbClient } from './client.js';
-export type { Backup, ClientOptions, RetryOptions } from './client.js';
+export type { Backup, ClientOptions } from './client.js';
 export type { FolderOptions, HistoryOptions, ListOptions, ReadOptions } from './reader.js';
 export type { Folder } from './folders.js';
 export { exactJson, rawJson } from './exact-json.js';
 export type { RawJson } from './exact-json.js';
 export { hasCode, RaftdbError } from './errors.js';
 export type { ErrorCode } from './errors.js';
-export type { ElectionOptions, LockOptions } from './locking/acquire.js';
+export type { BackgroundKind, BackgroundState, BackgroundStatus } from './lifetime/background-loop.js';
+export type { LockOptions } from './locking/acquire.js';
+export type { Election, ElectionOptions } from './locking/election.js';
 export { HeldLease } from './locking/held-lease.js';
 export { HeldLock } from './locking/lock.js';
 export type { LockWork } from './locking/lock.js';
 export type { JsonFormat } from './json-format.js';
-export type { AttemptReport, CallOptions, Method } from './requester.js';
+export type { AttemptReport, CallOptions, Method } from './requests/call.js';
+export type { RetryOptions } from './requests/raw-call.js';
 export type {
   Comparison,
   Operation,
@@ -23,6 +26,7 @@ export type {
 export { FetchTransport } from './transport/fetch-transport.js';
 export type { HttpAnswer, HttpRequest, TlsOptions, Transport } from './transport/transport.js';
 export { CachedKeys } from './watching/cached-keys.js';
+export type { CacheOptions } from './watching/cached-keys.js';
 export type { WatchEvent, WatchOptions } from './watching/watch.js';
 export { Writer } from './writer.js';
 export type { Condition, DeleteOptions, Lifetime, PutOptions } from './writer.js';

@@ -6,6 +6,12 @@ export function isDots(key: string): boolean {
   return key === '.' || key === '..';
 }
 
+/** Whether a key reaches the node in a path even behind a proxy that decodes and normalizes it, as nginx does to strip a prefix. */
+export function survivesInPath(key: string): boolean {
+  requireText('A key', key);
+  return key === '' || !/(?:^|\/)\.{0,2}(?:\/|$)/.test(key);
+}
+
 /** Keys of which nothing has to be encoded. */
 const plainKey = /^[A-Za-z0-9_-]+(?:\/[A-Za-z0-9_-]+)*$/;
 
@@ -19,8 +25,7 @@ export function pathOf(key: string): string {
     return `/key/${key}`;
   }
   const parts = key.split('/').map(encode);
-  const isPlain = parts.every((part) => part !== '' && !isDots(part));
-  return `/key/${parts.join(isPlain ? '/' : '%2F')}`;
+  return `/key/${parts.join(survivesInPath(key) ? '/' : '%2F')}`;
 }
 
 /** @throws RaftdbError if the text is not well-formed. */

@@ -13,9 +13,9 @@ import { hasCode, RaftdbError } from './errors.js';
 import { exactJson } from './exact-json.js';
 import { entriesOf, groupedPage } from './folders.js';
 import type { Folder } from './folders.js';
-import { isDots, pathOf, queryOf } from './keys.js';
+import { isDots, pathOf, queryOf, survivesInPath } from './keys.js';
 import { lockPath } from './locking/lock-request.js';
-import type { CallOptions } from './requester.js';
+import type { CallOptions } from './requests/call.js';
 import { Writer } from './writer.js';
 
 /** How fresh a read is. */
@@ -56,7 +56,7 @@ export class Reader extends Writer {
   async get<Value = unknown>(key: string, options: ReadOptions = {}): Promise<Value | undefined> {
     checkOptions('get', options, readNames);
     // `exactJson` finds values by the member name `value`, which the plain form lacks.
-    if (isDots(key) || this.requester.format === exactJson) {
+    if (!survivesInPath(key) || this.requester.format === exactJson) {
       return (await this.getItem<Value>(key, options))?.value;
     }
     const found = await this.readIfThere<Record<string, Value>>(pathOf(key) + readQuery(options, {}), options);
@@ -66,19 +66,26 @@ export class Reader extends Writer {
   /** A key with its value and revisions; undefined if there is none. */
   async getItem<Value = unknown>(key: string, options: ReadOptions = {}): Promise<Item<Value> | undefined> {
     checkOptions('getItem', options, readNames);
-    if (isDots(key)) {
+    const read = (path: string, named?: string): Promise<Item<Value> | undefined> =>
+      this.readIfThere<Item<Value>>(path + readQuery(options, { key: named, meta: true }), options);
+    if (survivesInPath(key)) {
+      return read(pathOf(key));
+    }
+    return withFallback(read('/key/', key), async () => {
+      if (!isDots(key)) {
+        return read(pathOf(key));
+      }
       // Of all keys with this beginning it is the first.
       const { value: first } = await this.list<Value>(key, { ...options, pageSize: 1 }).next();
       return first?.key === key ? first : undefined;
-    }
-    return this.readIfThere<Item<Value>>(`${pathOf(key)}${readQuery(options, { meta: true })}`, options);
+    });
   }
 
   /** All keys that begin with a prefix, in byte order and of one revision, whatever is written meanwhile. */
   async *list<Value = unknown>(prefix = '', options: ListOptions = {}): AsyncGenerator<Item<Value>, void> {
     checkOptions('list', options, listNames);
     for await (const { items } of this.pages<Value>(prefix, options)) {
-      yield* items;
+      yield* this.whileWanted(items, options);
     }
   }
 
@@ -89,7 +96,7 @@ export class Reader extends Writer {
   ): AsyncGenerator<Item<Value> | Folder, void> {
     checkOptions('children', options, [...listNames, 'delimiter']);
     for await (const page of this.pages<Value>(prefix, { ...options, delimiter: options.delimiter ?? '/' })) {
-      yield* entriesOf(page);
+      yield* this.whileWanted(entriesOf(page), options);
     }
   }
 
@@ -121,10 +128,10 @@ export class Reader extends Writer {
     checkOptions('history', options, ['before', 'pageSize', 'level', ...callNames]);
     let { before } = options;
     for (;;) {
-      const query = readQuery(options, { history: true, before, limit: options.pageSize });
-      const read = (path = pathOf(key) + query): Promise<History<Value>> => this.read(path, options);
-      const page = await (isDots(key) ? withFallback(read(`/key/${query}&key=${key}`), read) : read());
-      yield* page.changes;
+      const read = (path = pathOf(key), named?: string): Promise<History<Value>> =>
+        this.read(path + readQuery(options, { key: named, history: true, before, limit: options.pageSize }), options);
+      const page = await (survivesInPath(key) ? read() : withFallback(read('/key/', key), read));
+      yield* this.whileWanted(page.changes, options);
       if (page.next === null) {
         return;
       }
@@ -156,9 +163,18 @@ export class Reader extends Writer {
     do {
       const query = readQuery(options, { prefix, after, limit: options.pageSize });
       const page = await this.read<LockPage<Value>>(`/lock${query}`, options);
-      yield* page.locks;
+      yield* this.whileWanted(page.locks, options);
       after = page.next ?? undefined;
     } while (after !== undefined);
+  }
+
+  /** The items of a page, as long as the caller's signal and the client allow. @throws The reason why they do not. */
+  private *whileWanted<Entry>(entries: readonly Entry[], { signal }: CallOptions): Generator<Entry, void> {
+    for (const entry of entries) {
+      signal?.throwIfAborted();
+      this.requester.lifecycle.requests.throwIfEnded();
+      yield entry;
+    }
   }
 
   /** All pages, at the revision of the first. */

@@ -1,10 +1,11 @@
 import type { Deleted, Written } from '../../../src/api/answers.js';
 import { callNames, callOptionsOf, checkOptions, requireText } from './check-options.js';
-import { RaftdbError } from './errors.js';
+import { hasCode, RaftdbError } from './errors.js';
 import { jsonOf } from './json-format.js';
 import type { JsonFormat } from './json-format.js';
-import { isDots, pathOf, queryOf } from './keys.js';
-import type { Call, CallOptions, Requester } from './requester.js';
+import { isDots, pathOf, queryOf, survivesInPath } from './keys.js';
+import type { Call, CallOptions } from './requests/call.js';
+import type { Requester } from './requests/requester.js';
 import type { Operation, Transaction, TransactionAnswer } from './transactions.js';
 
 /** How long a written key stays. Neither: for good. */
@@ -33,15 +34,6 @@ export interface Fence {
   readonly fence: number;
 }
 
-let lastNumber = 0;
-const program = Array.from({ length: 4 }, () => Math.random().toString(36).slice(2, 8).padEnd(6, '0')).join('');
-
-/** One that no other write has. */
-export function newIdempotencyKey(): string {
-  lastNumber += 1;
-  return `${program}-${lastNumber}`;
-}
-
 const lifetimeNames = ['ttl', 'lease'] as const;
 const conditionNames = ['ifMissing', 'ifRevision'] as const;
 const putNames = [...lifetimeNames, ...conditionNames, ...callNames];
@@ -58,9 +50,11 @@ export class Writer {
   async put(key: string, value: unknown, options: PutOptions = {}): Promise<Written> {
     checkOptions('put', options, putNames);
     const { ttl, lease } = options;
-    if (isDots(key)) {
-      const { revision } = await this.byTransaction(options, { op: 'put', key, value, ttl, lease });
-      return { revision };
+    const answer = survivesInPath(key)
+      ? null
+      : await this.byTransaction(options, { op: 'put', key, value, ttl, lease });
+    if (answer !== null) {
+      return { revision: answer.revision };
     }
     return this.write<Written>(options, {
       method: 'PUT',
@@ -91,8 +85,9 @@ export class Writer {
   /** Deletes one key. @returns `deleted: 0` if there was none. @throws RaftdbError `CONDITION_FAILED`. */
   async delete(key: string, options: DeleteOptions = {}): Promise<Deleted> {
     checkOptions('delete', options, [...conditionNames, ...callNames]);
-    if (isDots(key)) {
-      const { revision, results } = await this.byTransaction(options, { op: 'delete', key });
+    const answer = survivesInPath(key) ? null : await this.byTransaction(options, { op: 'delete', key });
+    if (answer !== null) {
+      const { revision, results } = answer;
       return { revision, deleted: (results?.[0] as { deleted?: number } | undefined)?.deleted ?? 0 };
     }
     const headers = conditionHeaders(options);
@@ -119,23 +114,26 @@ export class Writer {
 
   /** Every write passes through here. */
   protected sendWrite<Body>(call: Call): Promise<Body> {
-    const { requester } = this;
-    if (requester.startingWatches.isEmpty) {
-      return requester.json<Body>(call);
-    }
-    return requester.startingWatches
-      .wait(call.timeoutMs ?? requester.timeoutMs, call.signal)
-      .then((timeoutMs) => requester.json<Body>({ ...call, timeoutMs }));
+    return this.requester.json<Body>(call);
   }
 
-  /** Writes a key that cannot stand in a path. @throws RaftdbError `CONDITION_FAILED`. */
+  /**
+   * Writes a key that a proxy would change in a path.
+   *
+   * @returns Null if the cluster is too old for this transaction, so that only the path is left. @throws RaftdbError `CONDITION_FAILED`.
+   */
   private async byTransaction(
     options: CallOptions & Condition,
     write: Extract<Operation, { readonly key: string }>,
-  ): Promise<TransactionAnswer> {
+  ): Promise<TransactionAnswer | null> {
     const transaction = { if: conditionsOf(write.key, options), then: [write] };
-    const answer = await this.txn(transaction, callOptionsOf(options));
-    if (!answer.succeeded) {
+    const answer = await this.txn(transaction, callOptionsOf(options)).catch((error: unknown) => {
+      if (isDots(write.key) || !hasCode(error, 'UPGRADE_PENDING', 'NOT_FOUND')) {
+        throw error;
+      }
+      return null;
+    });
+    if (answer?.succeeded === false) {
       const message = 'The condition failed and nothing was changed. Read the key again before you retry.';
       throw new RaftdbError(message, { code: 'CONDITION_FAILED', status: 412 });
     }
@@ -146,8 +144,10 @@ export class Writer {
     { signal, timeoutMs }: CallOptions,
     { method, path, body, headers }: Pick<Call, 'method' | 'path' | 'body' | 'headers'>,
   ): Promise<Body> {
-    const idempotencyKey = newIdempotencyKey();
-    return this.sendWrite<Body>({ method, path, body, headers, signal, timeoutMs, idempotencyKey });
+    const { startingWatches } = this.requester;
+    const after = startingWatches.size === 0 ? undefined : Promise.all(startingWatches);
+    const idempotencyKey = this.requester.newIdempotencyKey();
+    return this.sendWrite<Body>({ method, path, body, headers, signal, timeoutMs, idempotencyKey, after });
   }
 
   private jsonOf(value: unknown): string {

@@ -6,9 +6,9 @@ import { afterEach, expect, it } from '@jest/globals';
 import { startNode } from '../../../src/index.js';
 import { FetchTransport, RaftdbClient } from '../src/index.js';
 import type { AttemptReport, ClientOptions } from '../src/index.js';
-import { pause } from '../src/pause.js';
 import { TimeoutError } from '../src/transport/transport.js';
 import { optionsThrough, startTestServer } from './in-memory-server.js';
+import { pause } from './waiting.js';
 
 /** Ends or damages an answer. */
 type Fault = (response: ServerResponse) => void;

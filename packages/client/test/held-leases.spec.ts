@@ -2,9 +2,9 @@ import { once } from 'node:events';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { RaftdbClient } from '../src/index.js';
 import type { HeldLease, HttpAnswer, HttpRequest } from '../src/index.js';
-import { pause } from '../src/pause.js';
 import type { TestServer } from '../src/testing/test-server.js';
 import { optionsThrough, startTestServer } from './in-memory-server.js';
+import { pause } from './waiting.js';
 
 let server: TestServer;
 

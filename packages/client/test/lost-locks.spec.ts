@@ -3,9 +3,9 @@ import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { Deferred } from '../../../src/lib/deferred.js';
 import { RaftdbClient, RaftdbError } from '../src/index.js';
 import type { ClientOptions, HeldLock } from '../src/index.js';
-import { untilAborted } from '../src/pause.js';
 import type { TestServer } from '../src/testing/test-server.js';
 import { optionsThrough, optionsWithOutage, startTestServer } from './in-memory-server.js';
+import { untilAborted } from './waiting.js';
 import { shiftWallClock } from './wall-clock.js';
 
 const hourMs = 3_600_000;

@@ -10,11 +10,10 @@ import { Deferred } from '../../../src/lib/deferred.js';
 import { RaftdbClient, RaftdbError } from '../src/index.js';
 import { attachClient, heldLock, LeaderOnly, OnKeyChange, RaftdbModule, WithLock } from '../src/nestjs/index.js';
 import type { KeyChange } from '../src/nestjs/index.js';
-import { untilAborted } from '../src/pause.js';
-import { settlesWithin } from '../src/settles-within.js';
 import type { TestServer } from '../src/testing/test-server.js';
 import { optionsWithOutage, startTestServer } from './in-memory-server.js';
 import { closeReplicas, startReplica } from './replicas.js';
+import { settlesWithin, untilAborted } from './waiting.js';
 
 @Injectable()
 class Service {

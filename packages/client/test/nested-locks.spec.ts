@@ -4,10 +4,10 @@ import { Injectable } from '@nestjs/common';
 import { Deferred } from '../../../src/lib/deferred.js';
 import { RaftdbClient } from '../src/index.js';
 import { heldLock, LeaderOnly, WithLock } from '../src/nestjs/index.js';
-import { untilAborted } from '../src/pause.js';
 import type { TestServer } from '../src/testing/test-server.js';
 import { startTestServer } from './in-memory-server.js';
 import { closeReplicas, startReplica } from './replicas.js';
+import { untilAborted } from './waiting.js';
 import { shiftWallClock } from './wall-clock.js';
 
 @Injectable()

@@ -9,10 +9,10 @@ import type { RunningNode } from '../../../src/index.js';
 import { RaftdbClient } from '../src/index.js';
 import type { HttpRequest } from '../src/index.js';
 import { heldLock, WithLock } from '../src/nestjs/index.js';
-import { untilAborted } from '../src/pause.js';
 import type { TestServer } from '../src/testing/test-server.js';
 import { optionsThrough, optionsWithFullStore, optionsWithOutage, startTestServer } from './in-memory-server.js';
 import { closeReplicas, startReplica } from './replicas.js';
+import { untilAborted } from './waiting.js';
 import { shiftWallClock } from './wall-clock.js';
 
 const periodMs = 3_600_000;

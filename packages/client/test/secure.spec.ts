@@ -9,7 +9,7 @@ import { freePort } from '../../../src/embedded/free-port.js';
 import { FetchTransport, RaftdbClient } from '../src/index.js';
 import type { ClientOptions } from '../src/index.js';
 import { RaftdbHealth } from '../src/nestjs/index.js';
-import { untilAborted } from '../src/pause.js';
+import { untilAborted } from './waiting.js';
 import { shiftWallClock } from './wall-clock.js';
 
 const secret = '0123456789abcdef'.repeat(4);

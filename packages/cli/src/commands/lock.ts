@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import type { Command } from 'commander';
 import { hasCode } from '../../../client/src/index.js';
 import type { Holder } from '../../../client/src/index.js';
-import { untilAborted } from '../../../client/src/pause.js';
+import { untilAborted } from '../../../client/src/lifetime/signals.js';
 import { withClient } from '../command.js';
 import { durationMs } from '../../../client/src/duration.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';

@@ -1,7 +1,8 @@
 /** The program of `Watchdog`. It kills the job when the deadline passes or its standard input closes. */
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { startTimer } from '../../../client/src/pause.js';
+import { systemRuntime } from '../../../client/src/runtime.js';
+import type { Cancel } from '../../../client/src/runtime.js';
 import { signalProcesses } from './job-processes.js';
 import { monotonicMs } from './watchdog.js';
 import type { WatchdogOrder } from './watchdog.js';
@@ -24,7 +25,7 @@ process.exit();
 async function lastOrder(): Promise<WatchdogOrder | undefined> {
   const lines = createInterface({ input: process.stdin });
   let order: WatchdogOrder | undefined;
-  let timer: ReturnType<typeof startTimer> | undefined;
+  let cancelTimer: Cancel | undefined;
   for await (const line of lines) {
     const current = JSON.parse(line) as WatchdogOrder;
     const expire = (): void => {
@@ -33,9 +34,9 @@ async function lastOrder(): Promise<WatchdogOrder | undefined> {
       }
     };
     order = current;
-    clearTimeout(timer);
+    cancelTimer?.();
     // Timers run before input is read, and a newer order may be waiting.
-    timer = startTimer(() => setImmediate(expire), Math.max(0, current.deadlineMs - monotonicMs()));
+    cancelTimer = systemRuntime.setTimer(() => setImmediate(expire), Math.max(0, current.deadlineMs - monotonicMs()));
   }
   return order;
 }

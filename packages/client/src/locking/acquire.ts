@@ -1,15 +1,15 @@
-import type { Lock } from '../../../../src/api/answers.js';
-import { limitOf, limitPauseMs } from '../back-off.js';
 import { hasCode } from '../errors.js';
 import type { RaftdbError } from '../errors.js';
 import { jsonOf } from '../json-format.js';
-import type { JsonFormat } from '../json-format.js';
-import { pause } from '../pause.js';
-import { isOutage } from '../requester.js';
-import type { Answered, Requester } from '../requester.js';
+import type { BackgroundLoop } from '../lifetime/background-loop.js';
+import type { Scope } from '../lifetime/scope.js';
+import type { Requester } from '../requests/requester.js';
+import { isFromNode, isInterruption, limitOf } from '../requests/verdict.js';
+import type { Runtime } from '../runtime.js';
 import { LockRequest } from './lock-request.js';
+import type { Grant } from './lock-request.js';
 
-export interface ElectionOptions {
+export interface HolderOptions {
   /** How long nobody can take over after this program has died: `30s`. A pause of the program must be shorter. Default: 30s. */
   readonly ttl?: string | undefined;
   /** Shown to whoever asks who holds the lock. */
@@ -19,76 +19,74 @@ export interface ElectionOptions {
   readonly onWait?: ((reason: RaftdbError) => void) | undefined;
 }
 
-export interface LockOptions extends ElectionOptions {
+export interface LockOptions extends HolderOptions {
   /** How long to wait for the lock, in milliseconds. Default: without end. 0: not at all. */
   readonly waitMs?: number | undefined;
+}
+
+/** One caller that wants a lock. */
+export interface Candidate extends Omit<LockOptions, 'signal'> {
+  readonly name: string;
+  /** Ends the wait, and tells the work to stop. */
+  readonly scope: Scope;
+  readonly loop: BackgroundLoop;
+  /** Whether the store has responded before, so that an outage is waited out like another holder. */
+  readonly isKnown?: boolean;
 }
 
 /** Longest wait of one request: proxies cut longer ones. */
 const waitPieceMs = 20_000;
 
-/** Pause after an outage, in milliseconds. A call fails without any pause if `Retry-After` exceeds its timeout. */
-const outagePauseMs = 500;
-
-export interface Waiting extends LockOptions {
-  /** Whether the store has answered before, so that an outage is waited for like another holder. */
-  readonly isKnown?: boolean;
-}
-
-/**
- * Asks until the lock is there. The request keeps its turn by its idempotency key.
- *
- * The first request does not wait. Its response tells a store that is reachable from a wrong address, so every waiter outlasts an outage.
- */
-export async function acquire(requester: Requester, name: string, options: Waiting): Promise<Answered<Lock>> {
-  options.signal?.throwIfAborted();
-  const request = new LockRequest(requester, name, bodyOf(options, requester.format));
+/** Asks until the lock is there. The request keeps its turn by its idempotency key. */
+export async function acquire(requester: Requester, candidate: Candidate): Promise<Grant> {
+  const { name, ttl = '30s', value = null } = candidate;
+  candidate.scope.throwIfEnded();
+  const request = new LockRequest(requester, name, jsonOf({ ttl, value }, requester.format));
   try {
-    return await untilGranted(request, options, (reason) => options.onWait?.(reason));
+    return await untilGranted(request, candidate);
   } catch (error) {
-    requester.cleanUp(request.withdraw());
+    request.withdraw();
     throw error;
   }
 }
 
-async function untilGranted(
-  request: LockRequest,
-  options: Waiting,
-  onWait: (reason: RaftdbError) => void,
-): Promise<Answered<Lock>> {
-  const { waitMs = Infinity, signal } = options;
-  const endMs = performance.now() + waitMs;
-  const initialOutage = new InitialOutage();
-  let hasAnswered = options.isKnown === true;
+/** The first request does not wait, nor does the first after an outage: its response shows at once that the store is there. */
+async function untilGranted(request: LockRequest, candidate: Candidate): Promise<Grant> {
+  const { scope, loop, waitMs = Infinity } = candidate;
+  const endMs = scope.runtime.nowMs() + waitMs;
+  const leftMs = (): number => Math.max(0, endMs - scope.runtime.nowMs());
+  let initialOutage = candidate.isKnown === true ? null : new InitialOutage(scope.runtime);
+  let isQueued = false;
   for (;;) {
     try {
-      return await request.ask(hasAnswered ? pieceUntil(endMs) : 0, signal);
+      return await request.ask(isQueued ? Math.round(Math.min(waitPieceMs, leftMs())) : 0, scope.signal);
     } catch (error) {
-      // The reason of a signal can look like an outage.
-      signal?.throwIfAborted();
-      if (performance.now() >= endMs) {
+      scope.throwIfEnded();
+      const isTaken = hasCode(error, 'LOCKED', 'LOCK_LOST');
+      if (leftMs() === 0 || !(isTaken || isInterruption(error))) {
         throw error;
       }
-      if (hasCode(error, 'LOCKED', 'LOCK_LOST')) {
-        hasAnswered = true;
-        onWait(error);
-        continue;
+      if (isTaken) {
+        [initialOutage, isQueued] = [null, true];
+        loop.succeed();
+        candidate.onWait?.(error);
+      } else {
+        initialOutage?.tolerate(error);
+        isQueued &&= limitOf(error) !== null;
+        await loop.recover(error, scope, { pauseMsMax: leftMs() });
       }
-      if (!isOutage(error)) {
-        throw error;
-      }
-      if (!hasAnswered) {
-        initialOutage.tolerate(error);
-      }
-      await pause(pauseAfter(error, endMs), signal);
     }
   }
 }
 
 /** A call that starts during an outage allows a store that has responded the time of one wait to recover. */
 class InitialOutage {
-  private untilMs = performance.now() + waitPieceMs;
+  private untilMs: number;
   private response: RaftdbError | null = null;
+
+  constructor(private readonly runtime: Runtime) {
+    this.untilMs = runtime.nowMs() + waitPieceMs;
+  }
 
   /** @throws The latest response of a node, if there was one: it tells an election that the address is right. */
   tolerate(error: RaftdbError): void {
@@ -99,25 +97,8 @@ class InitialOutage {
     if (isFromNode(error)) {
       this.response = error;
     }
-    if (this.response === null || performance.now() >= this.untilMs) {
+    if (this.response === null || this.runtime.nowMs() >= this.untilMs) {
       throw this.response ?? error;
     }
   }
-}
-
-/** Whether a node sent the error, rather than the network or a proxy. */
-export function isFromNode({ status, code }: RaftdbError): boolean {
-  return status !== null && code !== 'UNEXPECTED_ANSWER';
-}
-
-function pauseAfter(error: RaftdbError, endMs: number): number {
-  return Math.min(limitPauseMs(error) ?? outagePauseMs, endMs - performance.now());
-}
-
-function pieceUntil(endMs: number): number {
-  return Math.max(0, Math.round(Math.min(waitPieceMs, endMs - performance.now())));
-}
-
-function bodyOf({ ttl = '30s', value = null }: ElectionOptions, format: JsonFormat): string {
-  return jsonOf({ ttl, value }, format);
 }

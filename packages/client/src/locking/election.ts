@@ -1,28 +1,34 @@
 import { hasCode } from '../errors.js';
 import type { RaftdbError } from '../errors.js';
-import { pause } from '../pause.js';
-import { isOutage, isStoreFull, storeFullPauseMs } from '../requester.js';
-import type { Requester } from '../requester.js';
-import { isFromNode } from './acquire.js';
-import type { ElectionOptions } from './acquire.js';
+import type { BackgroundStatus, ErrorOptions, LoopOption } from '../lifetime/background-loop.js';
+import type { Requester } from '../requests/requester.js';
+import { isFromNode, isInterruption, isStoreFull } from '../requests/verdict.js';
+import type { Candidate, HolderOptions } from './acquire.js';
 import { runWithLock } from './lock.js';
 import type { HeldLock, LockWork } from './lock.js';
 
-/** Pause after the loss of an election's lock, before this client asks again. */
-const electionPauseMs = 100;
+export interface ElectionOptions extends HolderOptions, ErrorOptions, LoopOption {}
+
+/** Settles when the candidacy ends. */
+export interface Election extends Promise<void> {
+  /** Optional only so that a mock can return a plain promise. */
+  readonly status?: BackgroundStatus;
+}
+
+/** Pause after a term, before this client campaigns again, in milliseconds. */
+const termPauseMs = 100;
 
 /** See `RaftdbClient.elect`. */
-export async function elect(
-  requester: Requester,
-  name: string,
-  options: ElectionOptions & { readonly signal: AbortSignal },
-  work: LockWork<unknown>,
-): Promise<void> {
-  const { signal } = options;
-  const isOver = (): boolean => signal.aborted;
+export async function elect(requester: Requester, candidate: Candidate, work: LockWork<unknown>): Promise<void> {
+  const { scope, loop } = candidate;
   let isKnown = false;
+  const onWait = (reason: RaftdbError): void => {
+    isKnown = true;
+    candidate.onWait?.(reason);
+  };
   const lead = async (held: HeldLock): Promise<void> => {
     isKnown = true;
+    loop.succeed();
     try {
       await work(held);
     } finally {
@@ -30,28 +36,33 @@ export async function elect(
       held.throwIfLost();
     }
   };
-  while (!isOver()) {
-    let pauseMs = electionPauseMs;
+  const campaign = async (): Promise<void> => {
     try {
-      await runWithLock(requester, name, { ...options, isKnown }, lead);
+      await runWithLock(requester, { ...candidate, onWait, isKnown }, lead);
+      await scope.sleep(termPauseMs);
     } catch (error) {
+      scope.throwIfEnded();
       if (isStoreFull(error)) {
-        options.onWait?.(error as RaftdbError);
-        pauseMs = storeFullPauseMs;
-      } else if (!isOver() && !isTransient(error, isKnown)) {
-        throw error;
+        onWait(error as RaftdbError);
       }
+      const isFinal = !continuesAfter(error, isKnown);
       isKnown = true;
+      // After a loss the store may be healthy and without a leader.
+      await loop.recover(error, scope, { isFinal, pauseMsMax: hasCode(error, 'LOCK_LOST') ? termPauseMs : Infinity });
     }
-    await pause(pauseMs, signal).catch(() => undefined);
+  };
+  try {
+    for (;;) {
+      await campaign();
+    }
+  } catch (error) {
+    if (!scope.isEnded) {
+      throw error;
+    }
   }
 }
 
 /** @param isKnown - Whether a node has responded before. Until then, silence may mean a wrong address. */
-function isTransient(error: unknown, isKnown: boolean): boolean {
-  if (!isOutage(error)) {
-    return hasCode(error, 'LOCK_LOST');
-  }
-  // A client that was closed stays closed.
-  return isFromNode(error) || (isKnown && error.code !== 'SHUTTING_DOWN');
+function continuesAfter(error: unknown, isKnown: boolean): boolean {
+  return isInterruption(error) ? isKnown || isFromNode(error) : isStoreFull(error) || hasCode(error, 'LOCK_LOST');
 }

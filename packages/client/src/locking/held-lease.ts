@@ -1,9 +1,13 @@
 import type { Lease } from '../../../../src/api/answers.js';
-import { leaseClockMs } from '../clock.js';
 import { hasCode, RaftdbError } from '../errors.js';
-import { pause } from '../pause.js';
-import type { CallOptions, Requester } from '../requester.js';
-import { newIdempotencyKey } from '../writer.js';
+import type { ErrorCode } from '../errors.js';
+import { BackgroundLoop } from '../lifetime/background-loop.js';
+import { Scope } from '../lifetime/scope.js';
+import { onAbort } from '../lifetime/signals.js';
+import type { CallOptions } from '../requests/call.js';
+import type { Requester } from '../requests/requester.js';
+import type { Cancel } from '../runtime.js';
+import { keepAlive, release } from './lease-requests.js';
 
 /** A lease counts as lost this part of its time before its end: the clocks of the nodes and of this program run at other speeds. */
 const marginPart = 1 / 20;
@@ -15,48 +19,55 @@ const renewalMsMax = 24 * 3_600_000;
 /** A grant that arrives after this part of its time is renewed before anybody relies on it. */
 const stalePart = 1 / 2;
 
-/** Timers stop while the machine is suspended, so the clock is read at least this often, in milliseconds. */
-const checkMsMax = 250;
+/** A node may take this part of the time for a response. So there is time to ask two others. */
+const responsePart = 1 / 4;
 
-/** A node may take this part of the time for an answer. So there is time to ask two others. */
-const answerPart = 1 / 4;
+/** Refusals of a renewal after which the holder must stop. */
+const lossReasons: Readonly<Partial<Record<ErrorCode, string>>> = {
+  LEASE_NOT_FOUND: 'The lease has expired or was revoked.',
+  NOT_LOCKED: 'The lock was taken away.',
+  UNAUTHENTICATED: 'The lease cannot be renewed: the token or client certificate has expired or was revoked.',
+  FORBIDDEN: 'The lease cannot be renewed: the token lacks the permission.',
+};
 
-/** Pause after an attempt that failed, in milliseconds. */
-const retryMs = 50;
+/** Extends a lease. @returns From when its time counts now, by `Runtime.nowMs()`. */
+export type Renewal = (limits: CallOptions) => Promise<number>;
 
-/** A lease of this client, which is renewed until it is given back. */
+/** A lease of this client, which is renewed until it is revoked. */
 export class HeldLease {
-  private readonly lost = new AbortController();
-  private readonly stopping = new AbortController();
-  private timer: ReturnType<typeof setTimeout> | undefined;
-  private isRenewing = false;
+  private readonly safe: Scope;
+  private readonly renewing: Scope;
+  private isOver = false;
+  private cancelExpiry: Cancel | undefined;
+  private revocation: Promise<void> | null = null;
   readonly id: string;
   readonly ttlMs: number;
 
-  /**
-   * @param sinceMs - From when its time counts at the latest, by `leaseClockMs()`.
-   * @param isKept - Asked after each renewal: whether what the lease is for is still there.
-   */
+  /** @param sinceMs - From when its time counts at the latest, by `Runtime.nowMs()`. */
   constructor(
     private readonly requester: Requester,
     { lease, ttlMs }: Lease,
     private sinceMs: number,
-    private readonly isKept: (limits: CallOptions) => Promise<boolean> = () => Promise.resolve(true),
+    renew: Renewal = (limits) => keepAlive(requester, lease, limits),
   ) {
+    const { runtime } = requester.lifecycle;
     this.id = lease;
     this.ttlMs = ttlMs;
-    this.tick();
+    this.safe = new Scope(runtime, [], () => this.checkClock());
+    this.renewing = new Scope(runtime);
+    // It rejects only because `renewing` has ended.
+    this.keepRenewing(renew).catch(() => undefined);
   }
 
   /** Aborts before the lease may have ended. What goes on after that may meet another holder. Reading it checks the clock. */
   get signal(): AbortSignal {
     this.checkClock();
-    return this.lost.signal;
+    return this.safe.signal;
   }
 
   /** Aborts when the lease is not renewed any more, for whatever reason. */
   get ended(): AbortSignal {
-    return this.stopping.signal;
+    return this.renewing.signal;
   }
 
   /** How long the lease is still safely held without another renewal, in milliseconds. 0 once it is lost, revoked or stopped. */
@@ -64,80 +75,78 @@ export class HeldLease {
     return this.checkClock();
   }
 
-  /** Ends the lease now, with all keys that were written with it. */
-  async revoke(): Promise<void> {
+  /**
+   * Ends the lease now, with all keys that were written with it.
+   *
+   * @throws RaftdbError if the store refuses that or cannot be reached. The lease then expires by itself.
+   */
+  revoke(): Promise<void> {
+    const { requester, ttlMs, id } = this;
     this.stop();
-    await giveBack(this.requester, this.ttlMs, `/lease/${this.id}`);
+    this.revocation ??= release(requester, requester.lifecycle.work, { path: `/lease/${id}`, ttlMs }).catch(
+      (error: unknown) => {
+        if (!hasCode(error, 'LEASE_NOT_FOUND')) {
+          this.revocation = null;
+          throw error;
+        }
+      },
+    );
+    return this.revocation;
   }
 
   /** Lets the lease end by itself. */
   stop(): void {
-    this.stopping.abort();
-    clearTimeout(this.timer);
+    this.isOver = true;
+    this.renewing.end();
   }
 
-  /** Tells the holder to stop, unless the lease was given up before. @internal */
-  lose(reason: string): void {
-    if (!this.ended.aborted) {
-      this.stop();
-      this.lost.abort(lostError(`${reason} Stop the work: another client may have taken over.`));
+  /** Tells the holder to stop, unless it has given the lease up before. @internal */
+  lose(reason: unknown): void {
+    if (!this.isOver) {
+      this.isOver = true;
+      this.safe.end(reason);
+      this.renewing.end(reason);
     }
   }
 
-  /** Loses the lease if its time is over. No timer fires while the program blocks. @returns The time that is left. @internal */
-  checkClock(): number {
-    const leftMs = this.sinceMs + this.ttlMs * (1 - marginPart) - leaseClockMs();
-    if (leftMs <= 0) {
-      this.lose('The lease was not renewed in time.');
+  /** Loses the lease if its time is over. No timer fires while the program blocks. @returns The time that is left. */
+  private checkClock(): number {
+    const leftMs = this.safeUntilMs - this.safe.runtime.nowMs();
+    if (leftMs <= 0 && !this.isOver) {
+      this.lose(lossError('The lease was not renewed in time.'));
     }
-    return this.ended.aborted ? 0 : leftMs;
+    return this.isOver ? 0 : leftMs;
   }
 
-  /** Does what is due by the clock, and sets the timer for the next time. */
-  private tick(): void {
-    clearTimeout(this.timer);
-    const leftMs = this.checkClock();
-    if (leftMs === 0) {
-      return;
-    }
-    const renewInMs = this.sinceMs + Math.min(this.ttlMs * renewalPart, renewalMsMax) - leaseClockMs();
-    const nextMs = Math.min(checkMsMax, renewInMs > 0 ? renewInMs : leftMs);
-    this.timer = setTimeout(() => {
-      this.tick();
-    }, nextMs);
-    if (renewInMs <= 0 && !this.isRenewing) {
-      this.renew().catch(() => undefined);
+  private get safeUntilMs(): number {
+    return this.sinceMs + this.ttlMs * (1 - marginPart);
+  }
+
+  private async keepRenewing(renew: Renewal): Promise<never> {
+    const { renewing: scope, ttlMs } = this;
+    const loop = new BackgroundLoop(scope, { kind: 'lease', name: this.id });
+    for (;;) {
+      this.cancelExpiry?.();
+      this.cancelExpiry = scope.setAlarm(() => this.checkClock(), this.safeUntilMs);
+      const dueMs = this.sinceMs + Math.min(ttlMs * renewalPart, renewalMsMax);
+      await scope.wait<null>((resolve) => scope.runtime.setAlarm(resolve.bind(null, null), dueMs));
+      this.sinceMs = await this.untilRenewed(renew, loop);
     }
   }
 
-  /** Tries until a node renews the lease. @throws If the lease is stopped or lost first. */
-  private async renew(): Promise<void> {
-    this.isRenewing = true;
-    while (!(await this.renewOnce(this.ended))) {
-      await pause(retryMs, this.ended);
-    }
-    this.isRenewing = false;
-    this.tick();
-  }
-
-  /** @returns Whether a node has answered. */
-  private async renewOnce(signal: AbortSignal): Promise<boolean> {
-    const limits = { signal, timeoutMs: this.ttlMs * answerPart };
-    try {
-      this.sinceMs = await keepAlive(this.requester, this.id, limits);
-      if (!(await this.isKept(limits))) {
-        this.lose('The lock was taken away.');
+  private async untilRenewed(renew: Renewal, loop: BackgroundLoop): Promise<number> {
+    const scope = this.renewing;
+    for (;;) {
+      this.checkClock();
+      try {
+        return await renew({ signal: scope.signal, timeoutMs: this.ttlMs * responsePart });
+      } catch (error) {
+        const reason = error instanceof RaftdbError ? lossReasons[error.code] : undefined;
+        if (reason !== undefined) {
+          this.lose(lossError(reason));
+        }
+        await loop.recover(error, scope);
       }
-      return true;
-    } catch (error) {
-      if (hasCode(error, 'LEASE_NOT_FOUND')) {
-        this.lose('The lease has expired or was revoked.');
-      } else if (hasCode(error, 'UNAUTHENTICATED')) {
-        this.lose('The lease cannot be renewed: the token or client certificate has expired or was revoked.');
-      } else if (hasCode(error, 'FORBIDDEN')) {
-        this.lose('The lease cannot be renewed: the token lacks the permission.');
-      }
-      return false;
     }
   }
 }
@@ -147,37 +156,35 @@ export function lostError(message: string): RaftdbError {
   return new RaftdbError(message, { code: 'LOCK_LOST', status: null });
 }
 
+/** As {@link lostError}, for a holder that is still working. */
+export function lossError(reason: string): RaftdbError {
+  return lostError(`${reason} Stop the work: another client may have taken over.`);
+}
+
 /** Whether a lease whose time counts from `sinceMs` has too little of it left to start work. */
-export function isStale({ ttlMs }: Lease, sinceMs: number): boolean {
-  return leaseClockMs() - sinceMs >= ttlMs * stalePart;
+export function isStale({ runtime }: Scope, { ttlMs }: Lease, sinceMs: number): boolean {
+  return runtime.nowMs() - sinceMs >= ttlMs * stalePart;
 }
 
-/** Begins the time of a lease anew. @returns From when it counts, by `leaseClockMs()`. */
-export async function keepAlive(requester: Requester, id: string, limits: CallOptions): Promise<number> {
-  const call = { method: 'POST', path: `/lease/${id}/keepalive`, isRepeatable: true } as const;
-  return (await requester.timed({ ...call, ...limits })).sentMs;
-}
-
-/** Deletes what a lease holds. If no node answers, the lease ends by itself. */
-export async function giveBack(requester: Requester, ttlMs: number, path: string): Promise<void> {
-  const timeoutMs = Math.min(ttlMs, requester.timeoutMs);
-  await requester
-    .json({ method: 'DELETE', path, timeoutMs, idempotencyKey: newIdempotencyKey() })
-    .catch(() => undefined);
-}
-
-/** See `RaftdbClient.lease`. */
+/** See `RaftdbClient.lease`. @param scope - Of the request. The lease lasts until the client closes. */
 export async function openLease(
   requester: Requester,
-  ttl: string,
-  { signal, timeoutMs }: CallOptions,
+  scope: Scope,
+  { ttl, timeoutMs }: { readonly ttl: string; readonly timeoutMs: number | undefined },
 ): Promise<HeldLease> {
-  const limits = { signal, timeoutMs };
+  const limits = { signal: scope.signal, timeoutMs };
   const call = { method: 'POST', path: '/lease', body: JSON.stringify({ ttl }), ...limits } as const;
-  const { body, sentMs, isRepeated } = await requester.timed<Lease>({ ...call, idempotencyKey: newIdempotencyKey() });
+  const idempotencyKey = requester.newIdempotencyKey();
+  const { body, sentMs, isRepeated } = await requester.timed<Lease>({ ...call, idempotencyKey });
   // The time of a lease begins with the first attempt that a node has taken.
-  const sinceMs = isRepeated || isStale(body, sentMs) ? await keepAlive(requester, body.lease, limits) : sentMs;
+  const sinceMs = isRepeated || isStale(scope, body, sentMs) ? await keepAlive(requester, body.lease, limits) : sentMs;
   const lease = new HeldLease(requester, body, sinceMs);
+  const closing = requester.lifecycle.work.signal;
+  const unsubscribe = onAbort(closing, () => {
+    lease.lose(closing.reason);
+    lease.revoke().catch(() => undefined);
+  });
+  onAbort(lease.ended, unsubscribe);
   // A listener would not hear of a loss that came before.
   lease.signal.throwIfAborted();
   return lease;

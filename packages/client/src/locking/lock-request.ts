@@ -1,14 +1,23 @@
-import type { Lock } from '../../../../src/api/answers.js';
-import { hasCode } from '../errors.js';
-import type { RaftdbError } from '../errors.js';
+import type { Holder, Lock } from '../../../../src/api/answers.js';
+import { hasCode, RaftdbError } from '../errors.js';
 import { pathOf, queryOf } from '../keys.js';
-import type { Answered, Call, Requester } from '../requester.js';
-import { newIdempotencyKey } from '../writer.js';
-import { giveBack } from './held-lease.js';
+import type { Scope } from '../lifetime/scope.js';
+import { clusterIdHeader } from '../requests/call.js';
+import type { Call, CallOptions } from '../requests/call.js';
+import type { Requester } from '../requests/requester.js';
+import { keepAlive, release } from './lease-requests.js';
+
+/** A lock that the store has granted. */
+export interface Grant extends Lock {
+  /** From when its time counts at the latest, by `Runtime.nowMs()`. */
+  readonly sinceMs: number;
+  /** For requests that carry the fence: a rebuilt cluster issues the same fences again, and must refuse this one. */
+  readonly headers: Call['headers'];
+}
 
 /** The attempts of one caller to acquire a lock. Their idempotency key makes them one request to the store (ADR 24). */
 export class LockRequest {
-  private idempotencyKey = newIdempotencyKey();
+  private idempotencyKey: string;
   /** Whether an attempt has an unknown outcome: it may hold the lock, or still be on its way. */
   private isUnclear = false;
 
@@ -16,45 +25,76 @@ export class LockRequest {
     private readonly requester: Requester,
     private readonly name: string,
     private readonly body: string,
-  ) {}
+  ) {
+    this.idempotencyKey = requester.newIdempotencyKey();
+  }
 
   /** Asks for the lock, and waits at most `waitMs` for it. @throws RaftdbError; the reason of the signal. */
-  async ask(waitMs: number, signal: AbortSignal | undefined): Promise<Answered<Lock>> {
+  async ask(waitMs: number, signal: AbortSignal): Promise<Grant> {
     try {
-      const granted = await this.send(waitMs, { signal });
+      const grant = await this.send(waitMs, { signal });
       // At nodes of version 0.2.0, an abandoned attempt can withdraw a waiter's grant until another one confirms it.
-      return this.isUnclear && waitMs > 0 ? await this.send(0, { signal }) : granted;
+      return this.isUnclear && waitMs > 0 ? await this.send(0, { signal }) : grant;
     } catch (error) {
-      if (signal?.aborted !== true && hasCode(error, 'LOCK_LOST')) {
+      if (!signal.aborted && hasCode(error, 'LOCK_LOST')) {
         // This key had its grant. The next attempt is a new request, behind the other waiters.
-        this.idempotencyKey = newIdempotencyKey();
+        this.idempotencyKey = this.requester.newIdempotencyKey();
         this.isUnclear = false;
       }
       throw error;
     }
   }
 
-  /** Cancels the request, and releases the lock if an attempt got it unnoticed. @throws RaftdbError, also `LOCKED` if none did. */
-  async withdraw(): Promise<void> {
+  /** Cancels the request in the background, and releases the lock if an attempt got it unnoticed. */
+  withdraw(): void {
+    const { lifecycle } = this.requester;
     if (this.isUnclear) {
-      const { body: lock } = await this.send(0, { headers: { 'raftdb-last-attempt': 'true' } });
-      await release(this.requester, lock);
+      lifecycle
+        .cleanUp(lifecycle.work, async (signal) => {
+          const grant = await this.send(0, { signal, headers: { 'raftdb-last-attempt': 'true' } });
+          await releaseLock(this.requester, lifecycle.work, grant);
+        })
+        .catch(() => undefined);
     }
   }
 
-  private send(waitMs: number, options: Pick<Call, 'signal' | 'headers'>): Promise<Answered<Lock>> {
+  private async send(waitMs: number, options: Pick<Call, 'signal' | 'headers'>): Promise<Grant> {
     const { body, idempotencyKey } = this;
     const path = lockPath(this.name) + queryOf(waitMs === 0 ? {} : { wait: `${waitMs}ms` });
     const onFailure = ({ mayHaveHappened }: RaftdbError): void => {
       this.isUnclear ||= mayHaveHappened;
     };
-    return this.requester.timed<Lock>({ method: 'POST', path, body, idempotencyKey, waitMs, onFailure, ...options });
+    const call = { method: 'POST', path, body, idempotencyKey, waitMs, onFailure, ...options } as const;
+    const lane = waitMs === 0 ? 'locks' : 'waits';
+    const { body: lock, sentMs, clusterId } = await this.requester.timed<Lock>({ ...call, lane });
+    const headers = clusterId === null ? undefined : { [clusterIdHeader]: clusterId };
+    return { ...lock, sinceMs: sentMs + lock.waitedMs, headers };
   }
 }
 
-/** Releases a lock. If no node responds, it expires. */
-export function release(requester: Requester, { name, fence, ttlMs }: Lock): Promise<void> {
-  return giveBack(requester, ttlMs, lockPath(name) + queryOf({ fence }));
+/**
+ * Renews a lock, and confirms that it is still held: deleting the holder's key takes a lock away and leaves its lease.
+ *
+ * @returns From when its time counts now. @throws RaftdbError, `NOT_LOCKED` also if another client holds it.
+ */
+export async function renewLock(
+  requester: Requester,
+  { name, fence, lease }: Lock,
+  limits: CallOptions,
+): Promise<number> {
+  const sinceMs = await keepAlive(requester, lease, limits);
+  const { body } = await requester.timed<Holder>({ method: 'GET', path: lockPath(name), lane: 'upkeep', ...limits });
+  if (body.fence !== fence) {
+    throw new RaftdbError('Another client holds the lock.', { code: 'NOT_LOCKED', status: null });
+  }
+  return sinceMs;
+}
+
+/** Releases a lock. If that fails, it expires. @param owner - See {@link release}. */
+export function releaseLock(requester: Requester, owner: Scope, { name, fence, ttlMs, headers }: Grant): Promise<void> {
+  return release(requester, owner, { path: lockPath(name) + queryOf({ fence }), headers, ttlMs }).catch(
+    () => undefined,
+  );
 }
 
 /** The path of a lock. */

@@ -1,12 +1,14 @@
-import type { Holder, Lock } from '../../../../src/api/answers.js';
-import { hasCode } from '../errors.js';
-import { FollowingController } from '../following-controller.js';
-import type { Call, CallOptions, Requester } from '../requester.js';
+import { hasCode, RaftdbError } from '../errors.js';
+import { survivesInPath } from '../keys.js';
+import { Scope } from '../lifetime/scope.js';
+import type { Call } from '../requests/call.js';
+import type { Requester } from '../requests/requester.js';
 import { Writer } from '../writer.js';
 import { acquire } from './acquire.js';
-import type { Waiting } from './acquire.js';
-import { HeldLease, isStale, keepAlive, lostError } from './held-lease.js';
-import { lockPath, release } from './lock-request.js';
+import type { Candidate } from './acquire.js';
+import { HeldLease, isStale, lossError, lostError } from './held-lease.js';
+import { releaseLock, renewLock } from './lock-request.js';
+import type { Grant } from './lock-request.js';
 
 /** A lock that this client holds. What is written through it counts only while it does. */
 export class HeldLock extends Writer {
@@ -17,19 +19,22 @@ export class HeldLock extends Writer {
   /** @param lease - Writes go on until it may be lost, so that the work can end in order. */
   constructor(
     requester: Requester,
-    { name, fence }: Pick<Lock, 'name' | 'fence'>,
+    private readonly grant: Grant,
     private readonly lease: HeldLease,
-    private readonly ending: AbortSignal,
+    private readonly work: Scope,
   ) {
-    super(requester, { lock: name, fence });
-    this.name = name;
-    this.fence = fence;
+    super(requester, { lock: grant.name, fence: grant.fence });
+    this.name = grant.name;
+    this.fence = grant.fence;
   }
 
-  /** Aborts before the lock may be lost, and when the work should end. Reading it checks the clock, so work that blocks can poll it. */
+  /**
+   * Aborts before the lock is released or may be lost, and when the work should end. Reading it checks the clock, so work that blocks can
+   * poll it.
+   */
   get signal(): AbortSignal {
-    this.lease.checkClock();
-    return this.ending;
+    this.work.checkExpiry();
+    return this.work.signal;
   }
 
   /** How long the lock is still safely held without another renewal, in milliseconds. 0 once it is lost or released. */
@@ -44,21 +49,23 @@ export class HeldLock extends Writer {
 
   /** @throws RaftdbError `LOCK_LOST` if the lock may be lost. @internal */
   throwIfLost(): void {
-    this.lease.signal.throwIfAborted();
+    this.lost.throwIfAborted();
   }
 
   protected override async sendWrite<Body>(call: Call): Promise<Body> {
-    this.throwIfLost();
-    const ending = new FollowingController(call.signal, this.lease.signal);
+    const { lost } = this;
+    const scope = call.signal === undefined ? null : new Scope(this.work.runtime, [call.signal, lost]);
+    const headers = { ...this.grant.headers, ...call.headers };
     try {
-      return await super.sendWrite<Body>({ ...call, signal: ending.signal });
+      return await super.sendWrite<Body>({ ...call, headers, signal: scope?.signal ?? lost });
     } catch (error) {
-      if (hasCode(error, 'LOCK_LOST')) {
-        this.lease.lose('The store refused a write under the lock.');
+      // The reason of the caller's signal can be the loss of another lock.
+      if (hasCode(error, 'LOCK_LOST') && error.status !== null) {
+        this.lease.lose(lossError('The store refused a write under the lock.'));
       }
       throw error;
     } finally {
-      ending.unfollow();
+      scope?.end();
     }
   }
 }
@@ -71,17 +78,16 @@ const staleGrantsMax = 3;
 /** See `RaftdbClient.lock`. */
 export async function runWithLock<Result>(
   requester: Requester,
-  name: string,
-  options: Waiting,
+  candidate: Candidate,
   work: LockWork<Result>,
 ): Promise<Result> {
-  const { lock, sinceMs } = await acquireFresh(requester, name, options);
-  const lease = new HeldLease(requester, lock, sinceMs, (limits) => isKept(requester, lock, limits));
-  const ending = new FollowingController(lease.signal, options.signal);
-  const held = new HeldLock(requester, lock, lease, ending.signal);
+  const grant = await acquireFresh(requester, candidate);
+  const lease = new HeldLease(requester, grant, grant.sinceMs, (limits) => renewLock(requester, grant, limits));
+  const working = candidate.scope.child(lease.signal);
+  const held = new HeldLock(requester, grant, lease, working);
   try {
     // Work that waits for a signal would not hear of one that came before.
-    held.signal.throwIfAborted();
+    working.throwIfEnded();
     const result = await work(held);
     held.throwIfLost();
     return result;
@@ -92,45 +98,44 @@ export async function runWithLock<Result>(
     }
     throw error;
   } finally {
-    ending.unfollow();
     lease.stop();
-    await release(requester, lock);
+    // Whatever the work has left running learns of it before the next holder can start.
+    working.end(lostError('The lock was released, because its work has ended.'));
+    await releaseLock(requester, candidate.scope, grant);
   }
 }
 
-/** Acquires the lock with enough of its time left to start work. `sinceMs` is from when that time counts. */
-async function acquireFresh(
-  requester: Requester,
-  name: string,
-  options: Waiting,
-): Promise<{ readonly lock: Lock; readonly sinceMs: number }> {
-  const endMs = performance.now() + (options.waitMs ?? Infinity);
-  let waiting = options;
+/** Acquires the lock with enough of its time left to start work. */
+async function acquireFresh(requester: Requester, first: Candidate): Promise<Grant> {
+  const { scope, name, waitMs = Infinity } = first;
+  const endMs = scope.runtime.nowMs() + waitMs;
+  let candidate = first;
   for (let grants = 0; grants < staleGrantsMax; grants += 1) {
-    const { body: lock, sentMs } = await acquire(requester, name, waiting);
-    const grantedMs = sentMs + lock.waitedMs;
-    const sinceMs = isStale(lock, grantedMs) ? await confirm(requester, lock, options.signal) : grantedMs;
-    if (sinceMs !== null) {
-      return { lock, sinceMs };
+    const grant = await acquire(requester, candidate);
+    if (!survivesInPath(name) && grant.name !== name) {
+      await releaseLock(requester, scope, grant);
+      throw renamedError(name, grant.name);
     }
-    await release(requester, lock);
-    options.signal?.throwIfAborted();
-    waiting = { ...options, isKnown: true, waitMs: Math.max(0, endMs - performance.now()) };
+    const fresh = isStale(scope, grant, grant.sinceMs) ? await refresh(requester, scope, grant) : grant;
+    if (fresh !== null) {
+      return fresh;
+    }
+    await releaseLock(requester, scope, grant);
+    scope.throwIfEnded();
+    candidate = { ...first, isKnown: true, waitMs: Math.max(0, endMs - scope.runtime.nowMs()) };
   }
   throw lostError('Each grant of the lock arrived too late to start the work. Use a longer ttl.');
 }
 
-/** Renews a grant that arrived late. @returns From when its time counts now; null if it cannot be relied on. */
-async function confirm(requester: Requester, lock: Lock, signal: AbortSignal | undefined): Promise<number | null> {
-  const limits = { signal, timeoutMs: Math.min(lock.ttlMs, requester.timeoutMs) };
-  const sinceMs = await keepAlive(requester, lock.lease, limits).catch(() => null);
-  return sinceMs !== null && (await isKept(requester, lock, limits)) && !isStale(lock, sinceMs) ? sinceMs : null;
+/** Renews a grant that arrived late. @returns Null if it cannot be relied on. */
+async function refresh(requester: Requester, scope: Scope, grant: Grant): Promise<Grant | null> {
+  const limits = { signal: scope.signal, timeoutMs: Math.min(grant.ttlMs, requester.timeoutMs) };
+  const sinceMs = await renewLock(requester, grant, limits).catch(() => null);
+  return sinceMs === null || isStale(scope, grant, sinceMs) ? null : { ...grant, sinceMs };
 }
 
-/** Whoever deletes the key of the holder takes the lock away, and the lease stays. True if no node responds. */
-async function isKept(requester: Requester, { name, fence }: Lock, limits: CallOptions): Promise<boolean> {
-  const holder = await requester
-    .json<Holder>({ method: 'GET', path: lockPath(name), ...limits })
-    .catch((error: unknown) => (hasCode(error, 'NOT_LOCKED') ? null : undefined));
-  return holder === undefined || holder?.fence === fence;
+/** A client that connects directly would hold the lock that was meant, at the same time. */
+function renamedError(name: string, granted: string): RaftdbError {
+  const message = `A proxy changed the lock name ${JSON.stringify(name)} to ${JSON.stringify(granted)}. Use a name without empty or dot segments, or let the proxy forward paths unchanged.`;
+  return new RaftdbError(message, { code: 'INVALID_KEY', status: null });
 }

@@ -1,11 +1,17 @@
 import { RaftdbError } from '../errors.js';
-import { FollowingController } from '../following-controller.js';
-import { startTimer } from '../pause.js';
+import { Scope } from '../lifetime/scope.js';
+import type { Runtime } from '../runtime.js';
+
+interface Turn {
+  start: () => void;
+}
 
 /** Calls that share the lock of their caller. They run one at a time, in the order of their arrival. */
 export class CallQueue {
-  /** Starts each call. The first one is running. */
-  private readonly calls = new Set<() => void>();
+  /** The first one is running. */
+  private readonly calls = new Set<Turn>();
+
+  constructor(private readonly runtime: Runtime) {}
 
   get isEmpty(): boolean {
     return this.calls.size === 0;
@@ -17,36 +23,18 @@ export class CallQueue {
    * @throws RaftdbError `LOCKED` if they take longer than `waitMs`; the reason of `signal` if it ends the wait for them.
    */
   async run<Result>(work: () => Promise<Result> | Result, waitMs = Infinity, signal?: AbortSignal): Promise<Result> {
-    let start = (): void => undefined;
-    let timer: ReturnType<typeof setTimeout> | undefined;
-    const waiting = new FollowingController(signal);
+    const turn = { start: (): void => undefined };
+    const isFirst = this.isEmpty;
+    this.calls.add(turn);
     try {
-      if (this.isEmpty) {
-        this.calls.add(start);
-      } else if (waitMs === 0) {
-        throw lockedError();
-      } else {
-        signal?.throwIfAborted();
-        await new Promise<void>((resolve, reject) => {
-          start = resolve;
-          this.calls.add(start);
-          waiting.signal.addEventListener('abort', () => {
-            reject(waiting.signal.reason as Error);
-          });
-          if (waitMs !== Infinity) {
-            timer = startTimer(() => {
-              reject(lockedError());
-            }, waitMs);
-          }
-        });
+      if (!isFirst) {
+        await this.waitFor(turn, waitMs, signal);
       }
       return await work();
     } finally {
-      waiting.unfollow();
-      clearTimeout(timer);
-      this.calls.delete(start);
+      this.calls.delete(turn);
       const [first] = this.calls;
-      first?.();
+      first?.start();
     }
   }
 
@@ -54,8 +42,15 @@ export class CallQueue {
   drained(): Promise<void> {
     return this.run(() => undefined);
   }
-}
 
-function lockedError(): RaftdbError {
-  return new RaftdbError('Another call in this application holds the lock.', { code: 'LOCKED', status: null });
+  private async waitFor(turn: Turn, waitMs: number, signal: AbortSignal | undefined): Promise<void> {
+    const started = new Promise<void>((resolve) => {
+      turn.start = resolve;
+    });
+    const isStarted =
+      waitMs > 0 && (await new Scope(this.runtime, [signal]).run((scope) => scope.settlesWithin(started, waitMs)));
+    if (!isStarted) {
+      throw new RaftdbError('Another call in this application holds the lock.', { code: 'LOCKED', status: null });
+    }
+  }
 }

@@ -36,6 +36,11 @@ export interface StoredConfigOptions<Values> {
   readonly timeoutMs?: number | undefined;
 }
 
+export interface LiveConfigOptions<Values> extends StoredConfigOptions<Values> {
+  /** Called with each error that keeps the values from following the store, also with a failed validation. */
+  readonly onError?: ((error: unknown) => void) | undefined;
+}
+
 /** @throws Error that names each value that does not fit. */
 export async function checked<Values>(
   value: unknown,

@@ -1,19 +1,20 @@
 import { Logger } from '@nestjs/common';
 import type { BeforeApplicationShutdown, OnApplicationShutdown } from '@nestjs/common';
 import type { RaftdbClient } from '../client.js';
-import { RaftdbError } from '../errors.js';
+import { hasCode, RaftdbError } from '../errors.js';
+import { Running } from '../lifetime/running.js';
+import { Scope } from '../lifetime/scope.js';
 import { messageOf } from '../message-of.js';
-import { pause } from '../pause.js';
-import { isOutage, isStoreFull } from '../requester.js';
-import { Running } from '../running.js';
-import { settlesWithin } from '../settles-within.js';
+import { isInterruption, isStoreFull, limitOf } from '../requests/verdict.js';
+import type { Cancel, Runtime } from '../runtime.js';
 import { KeyCopy } from '../watching/key-copy.js';
 import type { Call } from './call.js';
-import { failurePauseMs, followKeys } from './followed-keys.js';
+import { followKeys, logFailure } from './followed-keys.js';
 import { Leadership } from './leadership.js';
+import type { Candidacy } from './leadership.js';
 import { LockedCalls } from './locked-calls.js';
 import { metadata } from './metadata.js';
-import { lacks, runMocked } from './mock-client.js';
+import { lacks, lifecycleOf, runMocked } from './mock-client.js';
 import { Outage } from './outage.js';
 
 /** What has become of a key. */
@@ -29,14 +30,9 @@ export interface KeyChangeOptions {
   readonly initial?: boolean;
 }
 
-interface Election {
-  readonly name: string;
-  readonly ttl: string | undefined;
-}
-
 /** What a method with `@LeaderOnly` or `@OnKeyChange` asks for. */
 export type Duty =
-  | ({ readonly kind: 'leader' } & Election)
+  | ({ readonly kind: 'leader' } & Candidacy)
   | { readonly kind: 'changes'; readonly prefix: string; readonly options: KeyChangeOptions };
 
 /** Metadata key of the list of a method's {@link Duty}s. */
@@ -53,59 +49,67 @@ export const startupMsMax = 5000;
 /** How long into a shutdown the requests in progress can still acquire locks, in milliseconds. */
 const graceMs = 5000;
 
-/** Pause before an application stands for election again, in milliseconds. */
-const retryPauseMs = 1000;
-
 /** Does what the decorators of an application say. */
 export class Coordination implements BeforeApplicationShutdown, OnApplicationShutdown {
   private readonly logger = new Logger('Raftdb');
-  private readonly ending = new AbortController();
-  private readonly graceOver = new AbortController();
-  private graceTimer: NodeJS.Timeout | undefined;
+  /** Ends when shutdown begins. */
+  private readonly serving: Scope;
+  /** Ends when the requests in progress have had their time. */
+  private readonly draining: Scope;
+  private cancelGrace: Cancel | undefined;
   private readonly leaderships = new Map<string, Leadership>();
   private readonly running = new Running();
   private readonly outage: Outage;
   readonly locks: LockedCalls;
+  readonly runtime: Runtime;
 
   constructor(private readonly client: RaftdbClient) {
-    this.outage = new Outage(client, this.logger, this.ending.signal);
-    this.locks = new LockedCalls(client, this.outage, this.ending.signal, this.graceOver.signal);
+    this.runtime = lifecycleOf(client).runtime;
+    this.serving = new Scope(this.runtime);
+    this.draining = new Scope(this.runtime);
+    this.outage = new Outage(client, this.logger, this.serving);
+    this.locks = new LockedCalls(client, this.outage, this.serving, this.draining);
   }
 
   /** Lets the work end in order, while the application still answers requests. */
   async beforeApplicationShutdown(): Promise<void> {
-    this.ending.abort(new RaftdbError('The application is shutting down.', { code: 'SHUTTING_DOWN', status: null }));
-    this.graceTimer ??= setTimeout(() => {
-      this.graceOver.abort(this.ending.signal.reason);
+    this.serving.end(new RaftdbError('The application is shutting down.', { code: 'SHUTTING_DOWN', status: null }));
+    this.cancelGrace ??= this.draining.setTimer(() => {
+      this.draining.end(this.serving.signal.reason);
     }, graceMs);
     await Promise.all([this.running.ended(), this.locks.ended()]);
   }
 
   onApplicationShutdown(): void {
-    clearTimeout(this.graceTimer);
+    this.cancelGrace?.();
+  }
+
+  /** Whether elections and listeners have started within {@link startupMsMax}. */
+  startsInTime(starts: readonly Promise<unknown>[]): Promise<boolean> {
+    return new Scope(this.runtime).settlesWithin(Promise.all(starts), startupMsMax);
   }
 
   /** Joins an election. Resolves when its first attempt has an outcome. */
-  async join(election: Election): Promise<void> {
+  async join(election: Candidacy): Promise<void> {
     if (!lacks(this.client, 'elect')) {
       await this.leadershipOf(election).decided;
     }
   }
 
   /** See `LeaderOnly`. */
-  async ifLeading(election: Election, { isTimed, work }: Call): Promise<unknown> {
+  async ifLeading(election: Candidacy, { isTimed, work }: Call): Promise<unknown> {
     if (lacks(this.client, 'elect')) {
       return runMocked(this.client, election.name, work);
     }
     const leadership = this.leadershipOf(election);
-    const waitMs = startupMsMax - (performance.now() - leadership.joinedMs);
+    const waitMs = startupMsMax - (this.runtime.nowMs() - leadership.joinedMs);
     if (!isTimed && !leadership.isDecided && waitMs > 0) {
-      await settlesWithin(leadership.decided, waitMs);
+      await new Scope(this.runtime).settlesWithin(leadership.decided, waitMs);
     }
     try {
       return await leadership.run(work);
     } catch (error) {
-      if (!isTimed || !isOutage(error)) {
+      if (!isTimed || !isInterruption(error)) {
         throw error;
       }
       void this.outage.over(error);
@@ -114,20 +118,33 @@ export class Coordination implements BeforeApplicationShutdown, OnApplicationShu
   }
 
   /** Takes part in the election from now on. */
-  private leadershipOf({ name, ttl }: Election): Leadership {
+  private leadershipOf(candidacy: Candidacy): Leadership {
+    const { name } = candidacy;
     const known = this.leaderships.get(name);
     if (known !== undefined) {
       return known;
     }
-    const leadership = new Leadership(this.client, name, ttl);
+    const leadership = new Leadership(this.client, this.serving.child(), candidacy);
     this.leaderships.set(name, leadership);
-    void this.running.add(this.keepStanding(name, leadership));
+    void this.running.add(leadership.stand(this.logElectionError.bind(this, name)));
     return leadership;
+  }
+
+  private logElectionError(name: string, error: unknown): void {
+    if (isStoreFull(error)) {
+      this.outage.warnFull(error);
+    } else if (hasCode(error, 'LOCK_LOST')) {
+      this.logger.warn(`The leadership of ${name} was lost: ${error.message}`);
+    } else if (!isInterruption(error)) {
+      this.logger.error(`Election ${name} failed: ${messageOf(error)} Retrying.`);
+    } else if (limitOf(error) === null) {
+      void this.outage.over(error);
+    }
   }
 
   /**
    * Tells of every change, in order and none twice. If changes were missed, it tells what has become of the keys.
-   * Resolves when the watch is established or has failed once.
+   * Resolves when the watch is established or was refused once.
    */
   async tellChanges(
     { prefix, options }: Extract<Duty, { kind: 'changes' }>,
@@ -138,9 +155,13 @@ export class Coordination implements BeforeApplicationShutdown, OnApplicationShu
       return;
     }
     let isTold = options.initial === true;
-    const copy = new KeyCopy();
+    const scope = this.serving.child(lifecycleOf(this.client).work.signal);
+    const copy = new KeyCopy(this.runtime);
     const tellEach = async (keys: readonly string[]): Promise<void> => {
       for (const key of keys) {
+        if (scope.isEnded) {
+          return;
+        }
         try {
           const { value, modRevision: revision } = copy.getItem(key) ?? {
             value: undefined,
@@ -154,45 +175,26 @@ export class Coordination implements BeforeApplicationShutdown, OnApplicationShu
       }
     };
     await new Promise<void>((resolve) => {
-      void followKeys(this.client, copy, {
-        prefix,
-        signal: this.ending.signal,
-        onEvent: async (changed) => {
-          if (isTold) {
-            await this.running.add(tellEach(changed));
-          }
-          isTold = true;
+      const onError = (error: unknown): void => {
+        logFailure(this.logger, loop, error, (reason) => `${who}: ${reason} Retrying.`);
+        if (!isInterruption(error)) {
           resolve();
-        },
-        onError: (error) => {
-          this.logger.error(`${who}: ${messageOf(error)} Retrying.`);
-          resolve();
-        },
-      }).then(resolve);
-    });
-  }
-
-  /** Stands for election until the application ends or the client is closed, and again after errors. */
-  private async keepStanding(name: string, leadership: Leadership): Promise<void> {
-    const { signal } = this.ending;
-    do {
-      let pauseMs = retryPauseMs;
-      try {
-        await leadership.stand(signal, (reason) => {
-          if (isStoreFull(reason)) {
-            this.outage.warnFull(reason);
-          }
-        });
-        return;
-      } catch (error) {
-        if (isOutage(error)) {
-          await this.outage.over(error);
-        } else {
-          this.logger.error(`Election ${name} failed: ${messageOf(error)} Retrying.`);
-          pauseMs = failurePauseMs;
         }
-      }
-      await pause(pauseMs, signal).catch(() => undefined);
-    } while (!signal.aborted);
+      };
+      const loop = lifecycleOf(this.client).startLoop(scope, {
+        kind: 'watch',
+        name: prefix,
+        isPersistent: true,
+        onError,
+      });
+      const onEvent = async (changed: readonly string[]): Promise<void> => {
+        if (isTold) {
+          await this.running.add(tellEach(changed));
+        }
+        isTold = true;
+        resolve();
+      };
+      void followKeys(this.client, copy, { prefix, scope, loop, onEvent }).then(resolve);
+    });
   }
 }

@@ -1,7 +1,6 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { OnApplicationBootstrap, OnModuleInit } from '@nestjs/common';
 import { DiscoveryService, MetadataScanner } from '@nestjs/core';
-import { settlesWithin } from '../settles-within.js';
 import { tellTimersApart } from './call.js';
 import { dutiesOf, startupMsMax } from './coordination.js';
 import type { Coordination, KeyChange } from './coordination.js';
@@ -45,7 +44,7 @@ export class DecoratedProviders implements OnModuleInit, OnApplicationBootstrap 
         ]);
       }
     }
-    if (!(await settlesWithin(Promise.all([...starts.values()].flat()), startupMsMax))) {
+    if (!(await this.coordination.startsInTime([...starts.values()].flat()))) {
       this.logger.warn(
         `@OnKeyChange or @LeaderOnly is not ready after ${startupMsMax} ms. Starting anyway and retrying in the background.`,
       );
@@ -59,7 +58,7 @@ export class DecoratedProviders implements OnModuleInit, OnApplicationBootstrap 
       if (typeof method !== 'function') {
         continue;
       }
-      tellTimersApart(instance, name, method);
+      tellTimersApart(instance, name, method as () => unknown);
       for (const duty of dutiesOf(method)) {
         const who = `${instance.constructor.name}.${name}`;
         if (duty.kind === 'leader') {

@@ -3,7 +3,7 @@ import type { ArgumentsHost, ExceptionFilter } from '@nestjs/common';
 import { STATUS_CODES } from 'node:http';
 import { ApplicationConfig, BaseExceptionFilter, HttpAdapterHost } from '@nestjs/core';
 import { RaftdbError } from '../errors.js';
-import { isPassing, isStoreFull } from '../requester.js';
+import { isStoreFull, isTransient } from '../requests/verdict.js';
 
 /** Gives expected failures of the store their HTTP status. Responses reveal no key, holder or address. */
 @Catch(RaftdbError)
@@ -40,5 +40,5 @@ function statusOf(error: RaftdbError): HttpStatus | null {
   if (error.code === 'LOCKED' || error.code === 'CONDITION_FAILED') {
     return HttpStatus.CONFLICT;
   }
-  return error.code === 'LOCK_LOST' || isPassing(error) || isStoreFull(error) ? HttpStatus.SERVICE_UNAVAILABLE : null;
+  return error.code === 'LOCK_LOST' || isStoreFull(error) || isTransient(error) ? HttpStatus.SERVICE_UNAVAILABLE : null;
 }

@@ -1,36 +1,58 @@
+import type { Logger } from '@nestjs/common';
 import type { RaftdbClient } from '../client.js';
-import { pause } from '../pause.js';
+import type { BackgroundLoop } from '../lifetime/background-loop.js';
+import type { Scope } from '../lifetime/scope.js';
+import { messageOf } from '../message-of.js';
+import { isInterruption } from '../requests/verdict.js';
 import type { KeyCopy } from '../watching/key-copy.js';
-
-/** Pause after an error that does not pass by itself, such as a missing right, in milliseconds. */
-export const failurePauseMs = 10_000;
 
 interface Following {
   readonly prefix: string;
-  readonly signal: AbortSignal;
+  /** Ended here when the client is closed. */
+  readonly scope: Scope;
+  /** A persistent one of that scope. */
+  readonly loop: BackgroundLoop;
   /** Hears of each event that the copy has taken, with the keys that it has changed. The next event waits for it. */
   readonly onEvent: (changed: readonly string[]) => Promise<void>;
-  readonly onError: (error: unknown) => void;
 }
 
-/** Lets a copy follow all keys that begin with a prefix, until the signal or the client ends that. Begins anew after errors. */
+/** Lets a copy follow all keys that begin with a prefix, until the scope ends or the client is closed. Never rejects. */
 export async function followKeys(
   client: RaftdbClient,
   copy: KeyCopy,
-  { prefix, signal, onEvent, onError }: Following,
+  { prefix, scope, loop, onEvent }: Following,
 ): Promise<void> {
-  for (;;) {
-    try {
-      for await (const event of client.watch({ prefixes: prefix, initial: true, progress: true, signal })) {
-        await onEvent(copy.take(event));
-      }
-      return;
-    } catch (error) {
-      if (signal.aborted) {
-        return;
-      }
-      onError(error);
-      await pause(failurePauseMs, signal).catch(() => undefined);
+  const { signal } = scope;
+  const options = {
+    prefixes: prefix,
+    initial: true,
+    progress: true,
+    signal,
+    loop,
+    onOtherCluster: copy.forgetRevisions,
+  };
+  try {
+    for await (const event of client.watch(options)) {
+      await onEvent(copy.take(event));
     }
+  } catch (error) {
+    // The loop outlasts every error of the store, so this is an invalid prefix or the end of the scope.
+    loop.setProblem(error);
+    return;
+  }
+  scope.end();
+}
+
+/** Logs every refusal of background work, but only the first error of an outage. */
+export function logFailure(
+  logger: Logger,
+  loop: BackgroundLoop,
+  error: unknown,
+  line: (reason: string) => string,
+): void {
+  if (!isInterruption(error)) {
+    logger.error(line(messageOf(error)));
+  } else if (loop.failureCount === 1) {
+    logger.warn(line(error.message));
   }
 }

@@ -1,4 +1,4 @@
-export type { Schema, StandardSchema, StoredConfigOptions } from './config-options.js';
+export type { LiveConfigOptions, Schema, StandardSchema, StoredConfigOptions } from './config-options.js';
 export type { KeyChange, KeyChangeOptions } from './coordination.js';
 export { LeaderOnly, OnKeyChange, WithLock } from './decorators.js';
 export type { LockName } from './decorators.js';
@@ -6,7 +6,7 @@ export { heldLock } from './held-lock.js';
 export { LiveConfig } from './live-config.js';
 export type { WithLockOptions } from './locked-calls.js';
 export { RaftdbHealth } from './raftdb-health.js';
-export type { HealthResult } from './raftdb-health.js';
+export type { HealthOptions, HealthResult } from './raftdb-health.js';
 export { RaftdbModule } from './raftdb.module.js';
 export type { RaftdbModuleOptions } from './raftdb.module.js';
 export { storedConfig } from './stored-config.js';

@@ -1,45 +1,63 @@
 import { hostname } from 'node:os';
 import type { RaftdbClient } from '../client.js';
-import type { RaftdbError } from '../errors.js';
+import { Running } from '../lifetime/running.js';
+import type { Scope } from '../lifetime/scope.js';
+import { untilAborted } from '../lifetime/signals.js';
 import type { HeldLock } from '../locking/lock.js';
-import { untilAborted } from '../pause.js';
-import { Running } from '../running.js';
 import { CallQueue } from './call-queue.js';
 import { runHolding } from './held-lock.js';
-import { completeLock } from './mock-client.js';
+import { completeLock, lifecycleOf } from './mock-client.js';
+
+/** What `@LeaderOnly` names. */
+export interface Candidacy {
+  readonly name: string;
+  readonly ttl: string | undefined;
+}
 
 /** Takes part in one election for as long as the application runs. */
 export class Leadership {
   private held: HeldLock | null = null;
   private readonly running = new Running();
-  private readonly nested = new CallQueue();
-  private readonly decision = new AbortController();
+  private readonly nested: CallQueue;
+  private readonly undecided: Scope;
   /** Resolves when the first attempt has won, lost or failed. */
-  readonly decided = untilAborted(this.decision.signal);
-  readonly joinedMs = performance.now();
+  readonly decided: Promise<void>;
+  readonly joinedMs: number;
 
   constructor(
     private readonly client: RaftdbClient,
-    private readonly name: string,
-    private readonly ttl: string | undefined,
-  ) {}
-
-  get isDecided(): boolean {
-    return this.decision.signal.aborted;
+    private readonly scope: Scope,
+    private readonly candidacy: Candidacy,
+  ) {
+    this.nested = new CallQueue(scope.runtime);
+    this.undecided = scope.child();
+    this.decided = untilAborted(this.undecided.signal);
+    this.joinedMs = scope.runtime.nowMs();
   }
 
-  /** Stands for election until `signal` aborts. */
-  async stand(signal: AbortSignal, onRefused: (reason: RaftdbError) => void): Promise<void> {
-    const onWait = (reason: RaftdbError): void => {
-      this.decision.abort();
-      onRefused(reason);
+  get isDecided(): boolean {
+    return this.undecided.isEnded;
+  }
+
+  /** Campaigns until the scope ends or the client is closed, whatever errors occur. */
+  async stand(onError: (error: unknown) => void): Promise<void> {
+    const { client, scope } = this;
+    const { name, ttl } = this.candidacy;
+    const decide = (): void => {
+      this.undecided.end();
     };
+    const report = (error: unknown): void => {
+      decide();
+      onError(error);
+    };
+    const loop = lifecycleOf(client).startLoop(scope, { kind: 'election', name, isPersistent: true, onError: report });
+    const options = { ttl, value: hostname(), signal: scope.signal, onWait: decide, loop };
     try {
-      await this.client.elect(this.name, { ttl: this.ttl, value: hostname(), signal, onWait }, (held) =>
-        this.lead(completeLock(this.client, this.name, held)),
-      );
+      await client.elect(name, options, (held) => this.lead(completeLock(client, name, held)));
+    } catch (error) {
+      onError(error);
     } finally {
-      this.decision.abort();
+      scope.end();
     }
   }
 
@@ -55,7 +73,7 @@ export class Leadership {
   /** Leads until the lock is lost or the application ends. Nobody else leads before the work has ended. */
   private async lead(held: HeldLock): Promise<void> {
     this.held = held;
-    this.decision.abort();
+    this.undecided.end();
     await untilAborted(held.signal);
     this.held = null;
     await this.running.ended();

@@ -1,12 +1,15 @@
+import { isDeepStrictEqual } from 'node:util';
 import { Logger } from '@nestjs/common';
 import type { FactoryProvider, OnApplicationShutdown } from '@nestjs/common';
 import { RaftdbClient } from '../client.js';
-import { messageOf } from '../message-of.js';
+import type { BackgroundLoop, BackgroundStatus } from '../lifetime/background-loop.js';
+import type { Scope } from '../lifetime/scope.js';
 import { KeyCopy } from '../watching/key-copy.js';
 import { checked } from './config-options.js';
-import type { StoredConfigOptions } from './config-options.js';
+import type { LiveConfigOptions } from './config-options.js';
 import { treeBelow } from './config-tree.js';
-import { followKeys } from './followed-keys.js';
+import { followKeys, logFailure } from './followed-keys.js';
+import { lifecycleOf } from './mock-client.js';
 import { keepCopy, valuesAtStart } from './stored-config.js';
 import type { StartValues } from './stored-config.js';
 
@@ -24,39 +27,41 @@ import type { StartValues } from './stored-config.js';
 export class LiveConfig<Values extends object> implements OnApplicationShutdown {
   private readonly logger = new Logger(this.constructor.name);
   private readonly listeners = new Set<(values: Values) => unknown>();
-  private readonly copy = new KeyCopy();
-  private readonly ending = new AbortController();
-  /** What was last taken from the store, in JSON. */
-  private taken: string;
+  private readonly copy: KeyCopy;
+  private readonly scope: Scope;
+  private readonly loop: BackgroundLoop;
+  /** The tree that was last taken from the store, whether it was valid or not. */
+  private taken: unknown;
+  private invalid: unknown = null;
   private current: Values;
 
   constructor(
-    client: RaftdbClient,
-    private readonly options: StoredConfigOptions<Values>,
+    private readonly client: RaftdbClient,
+    private readonly options: LiveConfigOptions<Values>,
     { values, stored }: StartValues<Values>,
   ) {
+    const { prefix } = options;
+    const lifecycle = lifecycleOf(client);
     this.current = values;
-    this.taken = JSON.stringify(stored);
+    this.taken = stored;
+    this.copy = new KeyCopy(lifecycle.runtime);
+    this.scope = lifecycle.work.child();
+    const onError = this.report.bind(this);
+    this.loop = lifecycle.startLoop(this.scope, { kind: 'configuration', name: prefix, isPersistent: true, onError });
     let isKnown = false;
-    void followKeys(client, this.copy, {
-      prefix: options.prefix,
-      signal: this.ending.signal,
-      onEvent: async (changed) => {
-        if (!isKnown || changed.length > 0) {
-          isKnown = true;
-          await this.update();
-        }
-      },
-      onError: (error) => {
-        this.logger.error(`${options.prefix} cannot be watched: ${messageOf(error)} Keeping the previous values.`);
-      },
-    });
+    const onEvent = async (changed: readonly string[]): Promise<void> => {
+      if (!isKnown || changed.length > 0) {
+        isKnown = true;
+        await this.update();
+      }
+    };
+    void followKeys(client, this.copy, { prefix, scope: this.scope, loop: this.loop, onEvent });
   }
 
   /** A provider of this class, which is ready when the application starts. It uses the client of the RaftdbModule. */
   static provide<Values extends object, Config extends LiveConfig<Values>>(
-    this: new (client: RaftdbClient, options: StoredConfigOptions<Values>, start: StartValues<Values>) => Config,
-    options: StoredConfigOptions<Values>,
+    this: new (client: RaftdbClient, options: LiveConfigOptions<Values>, start: StartValues<Values>) => Config,
+    options: LiveConfigOptions<Values>,
   ): FactoryProvider<Config> {
     return {
       provide: this,
@@ -75,6 +80,11 @@ export class LiveConfig<Values extends object> implements OnApplicationShutdown 
     return this.copy.ageMs;
   }
 
+  /** `retrying` while the watch is interrupted or refused, and while the stored values are invalid. */
+  get status(): BackgroundStatus {
+    return this.loop.status;
+  }
+
   /** Calls `listener` with the new values after each change. @returns How to stop that. */
   onChange(listener: (values: Values) => unknown): () => void {
     this.listeners.add(listener);
@@ -85,31 +95,47 @@ export class LiveConfig<Values extends object> implements OnApplicationShutdown 
 
   /** @internal */
   onApplicationShutdown(): void {
-    this.ending.abort();
+    this.scope.end();
   }
 
   private async update(): Promise<void> {
-    const { copy, options } = this;
+    const { options } = this;
+    const entries = [...this.copy.entries()];
+    const before = this.taken;
     try {
-      const stored = treeBelow(options.prefix, copy.entries());
-      const text = JSON.stringify(stored);
-      if (text === this.taken) {
+      this.taken = null;
+      this.taken = treeBelow(options.prefix, entries);
+      if (isDeepStrictEqual(this.taken, before)) {
         return;
       }
-      this.taken = text;
-      this.current = await checked(stored, options);
-      await keepCopy(options, stored);
+      // A schema may change the tree that it is given.
+      this.current = await checked(treeBelow(options.prefix, entries), options);
+      this.invalid = null;
     } catch (error) {
-      this.logger.error(`${messageOf(error)} Keeping the previous values.`);
-      return;
+      this.invalid = error;
     }
+    this.loop.setProblem(this.invalid);
+    if (this.invalid === null) {
+      await keepCopy(this.client, options, entries);
+      this.tell();
+    }
+  }
+
+  private tell(): void {
     for (const listener of this.listeners) {
       // A listener may be asynchronous, and its errors are not those of the others.
       Promise.resolve(this.current)
-        .then(listener)
+        .then((values) => (this.scope.isEnded ? undefined : listener(values)))
         .catch((error: unknown) => {
           this.logger.error(error);
         });
     }
+  }
+
+  private report(error: unknown): void {
+    const { prefix, onError } = this.options;
+    const subject = error === this.invalid ? '' : `${prefix} cannot be watched: `;
+    logFailure(this.logger, this.loop, error, (reason) => `${subject}${reason} Keeping the previous values.`);
+    onError?.(error);
   }
 }

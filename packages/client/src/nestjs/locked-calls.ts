@@ -1,16 +1,17 @@
 import type { RaftdbClient } from '../client.js';
 import { durationMs } from '../duration.js';
 import { hasCode } from '../errors.js';
+import { BackgroundLoop, storeFullPauseMs } from '../lifetime/background-loop.js';
+import { Running } from '../lifetime/running.js';
+import type { Scope } from '../lifetime/scope.js';
 import type { LockOptions } from '../locking/acquire.js';
 import type { HeldLock } from '../locking/lock.js';
-import { pause } from '../pause.js';
-import { isOutage, isStoreFull, storeFullPauseMs } from '../requester.js';
-import { Running } from '../running.js';
+import { isInterruption, isStoreFull } from '../requests/verdict.js';
 import { CallQueue } from './call-queue.js';
 import type { Call } from './call.js';
 import { runHolding, scopeOfCaller, scopesOfCallers } from './held-lock.js';
 import type { LockScope } from './held-lock.js';
-import { completeLock, lacks, runMocked } from './mock-client.js';
+import { completeLock, lacks, lifecycleOf, runMocked } from './mock-client.js';
 import type { Outage } from './outage.js';
 import { PeriodMark } from './period-mark.js';
 
@@ -35,18 +36,18 @@ const retryPauseMs = 100;
 /** Runs methods under locks. */
 export class LockedCalls {
   private readonly running = new Running();
-  /** Jobs whose time came while the store was away, and when it last did, by `Date.now()`. */
+  /** Jobs whose time came while the store was away, and when it last did, by the wall clock. */
   private readonly owed = new Map<string, number>();
 
   /**
-   * @param ending - Aborts when shutdown begins. It ends the waits and signals the work of all calls up to then.
-   * @param graceOver - The same for later calls, which come from requests that the application has already accepted.
+   * @param serving - Ends when shutdown begins. It ends the waits and signals the work of all calls up to then.
+   * @param draining - The same for later calls, which come from requests that the application has already accepted.
    */
   constructor(
     private readonly client: RaftdbClient,
     private readonly outage: Outage,
-    private readonly ending: AbortSignal,
-    private readonly graceOver: AbortSignal,
+    private readonly serving: Scope,
+    private readonly draining: Scope,
   ) {}
 
   /** Resolves when all calls have ended. */
@@ -91,15 +92,15 @@ export class LockedCalls {
   }
 
   private signalFor({ isTimed }: Call): AbortSignal {
-    return this.ending.aborted && !isTimed ? this.graceOver : this.ending;
+    return (this.serving.isEnded && !isTimed ? this.draining : this.serving).signal;
   }
 
-  private untilRetry(error: unknown): Promise<void> {
+  private untilRetry(error: unknown): Promise<unknown> {
     if (isStoreFull(error)) {
       this.outage.warnFull(error);
-      return pause(storeFullPauseMs, this.ending).catch(() => undefined);
+      return this.serving.pause(storeFullPauseMs);
     }
-    return isOutage(error) ? this.outage.over(error) : pause(retryPauseMs);
+    return isInterruption(error) ? this.outage.over(error) : this.serving.pause(retryPauseMs);
   }
 
   /** Runs `work` under the lock. Nested calls that it does not await keep the lock, but do not delay the result. */
@@ -107,7 +108,7 @@ export class LockedCalls {
     const { client } = this;
     return new Promise((resolve, reject) => {
       const hold = async (held: HeldLock): Promise<unknown> => {
-        const scope: LockScope = { held, client, nested: new CallQueue(), isExclusive: true };
+        const scope: LockScope = { held, client, nested: new CallQueue(this.serving.runtime), isExclusive: true };
         const outcome = runHolding(scope, async () => {
           held.throwIfLost();
           const result = await work(scope);
@@ -140,7 +141,12 @@ export class LockedCalls {
   }
 
   /** A job of each night has to be done, also if its time came while the store was away. */
-  private async runLate(name: string, options: WithLockOptions, call: Call, isBack: Promise<void>): Promise<unknown> {
+  private async runLate(
+    name: string,
+    options: WithLockOptions,
+    call: Call,
+    isBack: Promise<unknown>,
+  ): Promise<unknown> {
     const job = `${name}/${call.method}`;
     const owedMs = this.owed.get(job);
     this.owed.set(job, Math.max(owedMs ?? 0, call.dueMs));
@@ -150,62 +156,73 @@ export class LockedCalls {
     await isBack;
     const dueMs = this.owed.get(job) ?? call.dueMs;
     this.owed.delete(job);
-    return this.ending.aborted ? undefined : this.runOrSkip(name, options, { ...call, dueMs });
+    return this.serving.isEnded ? undefined : this.runOrSkip(name, options, { ...call, dueMs });
   }
 
   /** Does the work unless a replica has done it for the period of this call. */
   private async runOnce({ held, nested }: LockScope, oncePer: string, { method, work, dueMs }: Call): Promise<unknown> {
-    const mark = new PeriodMark(this.client, held, { method, dueMs, periodMs: durationMs('oncePer', oncePer) });
+    const { runtime } = this.serving;
+    const mark = new PeriodMark(this.client, held, {
+      method,
+      dueMs,
+      periodMs: durationMs('oncePer', oncePer),
+      runtime,
+    });
     if (await mark.isDone()) {
       return undefined;
     }
     held.throwIfLost();
-    const startedMs = Date.now();
+    const startedMs = runtime.dateMs();
     const result = await work();
     // Work that lost its lock may have returned early.
     held.throwIfLost();
+    const write = (): Promise<void> => mark.write(startedMs);
     try {
-      await mark.write(startedMs);
+      await write();
     } catch (error) {
-      if (!(isOutage(error) || isStoreFull(error)) || this.ending.aborted) {
+      if (!(isInterruption(error) || isStoreFull(error)) || this.serving.isEnded) {
         throw error;
       }
       void this.untilRetry(error);
-      const write = (): Promise<void> => mark.write(startedMs);
-      if (!(await retryWhile(isOutage, write, held.signal))) {
-        // The lock does not expire while the store is down or full. Released before the mark is stored, it would let the next holder
-        // repeat the run. A store can stay full, so that wait ends with the period.
-        const mayPass = (next: unknown): boolean => isOutage(next) || (isStoreFull(next) && mark.isCurrent(startedMs));
-        void nested.run(() => retryWhile(mayPass, write, this.ending));
+      if (!(await this.retryWhile(isInterruption, write, held.signal))) {
+        // Released before the run is recorded, the lock would let the next holder repeat it. A store can stay full, so with a
+        // substitute for the mark that wait ends with the period.
+        const mayPass = (next: unknown): boolean =>
+          isInterruption(next) || (isStoreFull(next) && mark.needsLock(startedMs));
+        void nested.run(() => this.retryWhile(mayPass, write, this.serving.signal));
         // If only this replica is cut off, another one repeats the run, and only one call of a period may succeed.
         throw error;
       }
     }
     return result;
   }
-}
 
-/** @returns Whether the write succeeded before the signal aborted or an error occurred that `mayPass` rejects. */
-async function retryWhile(
-  mayPass: (error: unknown) => boolean,
-  write: () => Promise<void>,
-  signal: AbortSignal,
-): Promise<boolean> {
-  while (!signal.aborted) {
-    try {
-      await write();
-      return true;
-    } catch (error) {
-      if (!mayPass(error)) {
-        return false;
+  /** @returns Whether the write succeeded before the signal aborted, the client closed or an error occurred that `mayPass` rejects. */
+  private retryWhile(
+    mayPass: (error: unknown) => boolean,
+    write: () => Promise<void>,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const retry = async (scope: Scope): Promise<boolean> => {
+      const loop = new BackgroundLoop(scope, { kind: 'lock', name: 'oncePer' });
+      for (;;) {
+        scope.throwIfEnded();
+        try {
+          await write();
+          return true;
+        } catch (error) {
+          await loop.recover(error, scope, { isFinal: !mayPass(error) });
+        }
       }
-      await pause(isStoreFull(error) ? storeFullPauseMs : retryPauseMs, signal).catch(() => undefined);
-    }
+    };
+    return lifecycleOf(this.client)
+      .work.child(signal)
+      .run(retry)
+      .catch(() => false);
   }
-  return false;
 }
 
 /** Whether an error that kept a scheduled call from starting passes by itself. Only a job with `oncePer` asks again for a lost lock. */
 function isTransient(error: unknown, { oncePer }: WithLockOptions): boolean {
-  return isOutage(error) || isStoreFull(error) || (oncePer !== undefined && hasCode(error, 'LOCK_LOST'));
+  return isInterruption(error) || isStoreFull(error) || (oncePer !== undefined && hasCode(error, 'LOCK_LOST'));
 }

@@ -1,11 +1,28 @@
-import type { RaftdbClient } from '../client.js';
+import { RaftdbClient } from '../client.js';
+import type { JsonFormat } from '../json-format.js';
+import { Lifecycle } from '../lifetime/lifecycle.js';
 import type { HeldLock } from '../locking/lock.js';
+import { systemRuntime } from '../runtime.js';
 import { CallQueue } from './call-queue.js';
 import { runHolding } from './held-lock.js';
 
 /** True only for a mock that a test provides in place of the client. The module then leaves out what needs the method. */
-export function lacks(client: Partial<RaftdbClient>, method: 'lock' | 'elect' | 'watch' | 'close'): boolean {
+export function lacks(client: Partial<RaftdbClient>, method: 'lock' | 'elect' | 'watch' | 'list' | 'close'): boolean {
   return client[method] === undefined;
+}
+
+/** The client's clocks and list of background work. A mock gets ones that nobody else sees. */
+export function lifecycleOf(client: object): Lifecycle {
+  return internalsOf(client).lifecycle ?? new Lifecycle(systemRuntime);
+}
+
+export function formatOf(client: object): JsonFormat {
+  return internalsOf(client).format ?? JSON;
+}
+
+/** Some mocks invent every property that they are asked for, and others inherit from the class without its fields. */
+function internalsOf(client: object): Partial<Pick<RaftdbClient, 'lifecycle' | 'format'>> {
+  return client instanceof RaftdbClient ? client : {};
 }
 
 /** Runs a decorated method as if it held its lock. @throws Error where the object is a mistake rather than a mock. */
@@ -18,7 +35,10 @@ export function runMocked(client: RaftdbClient, name: string, work: () => unknow
       `Cannot acquire ${name}: the client lacks lock() or elect(). Provide a RaftdbClient; with NODE_ENV=production, a mock needs these methods.`,
     );
   }
-  return runHolding({ held: completeLock(client, name), client, nested: new CallQueue(), isExclusive: true }, work);
+  return runHolding(
+    { held: completeLock(client, name), client, nested: new CallQueue(systemRuntime), isExclusive: true },
+    work,
+  );
 }
 
 /** Returns a real lock as it is. What a mocked `lock()` passes becomes a lock that is never lost and writes to the mock. */

@@ -1,8 +1,8 @@
 import type { Logger } from '@nestjs/common';
 import type { RaftdbClient } from '../client.js';
 import type { RaftdbError } from '../errors.js';
+import type { Scope } from '../lifetime/scope.js';
 import { messageOf } from '../message-of.js';
-import { pause } from '../pause.js';
 
 /** Pause between two looks whether the store is back, in milliseconds. */
 const retryPauseMs = 1000;
@@ -18,7 +18,7 @@ export class Outage {
   constructor(
     private readonly client: RaftdbClient,
     private readonly logger: Logger,
-    private readonly signal: AbortSignal,
+    private readonly scope: Scope,
   ) {}
 
   /** Resolves when the store can be used again, or the application ends. @param error - By which the outage was noticed. */
@@ -31,22 +31,20 @@ export class Outage {
 
   /** A full store is ready, so only a retry can show that it has space again. */
   warnFull(error: unknown): void {
-    if (performance.now() - this.warnedFullMs >= fullWarningMs) {
-      this.warnedFullMs = performance.now();
+    if (this.scope.runtime.nowMs() - this.warnedFullMs >= fullWarningMs) {
+      this.warnedFullMs = this.scope.runtime.nowMs();
       this.logger.warn(`The store is full, so jobs and elections are paused: ${messageOf(error)}`);
     }
   }
 
   private async wait({ message }: RaftdbError): Promise<void> {
-    const { client, logger, signal } = this;
-    const isEnding = (): boolean => signal.aborted;
-    if (isEnding()) {
+    const { client, logger, scope } = this;
+    if (scope.isEnded) {
       return;
     }
     logger.warn(`The store is unavailable, so jobs are paused: ${message}`);
-    while (!isEnding()) {
-      await pause(retryPauseMs, signal).catch(() => undefined);
-      const isBack = await client.ready({ signal }).then(
+    while (await scope.pause(retryPauseMs)) {
+      const isBack = await client.ready({ signal: scope.signal }).then(
         () => true,
         () => false,
       );

@@ -1,8 +1,12 @@
-import type { Item } from '../../../../src/api/answers.js';
+import type { Item, Lock } from '../../../../src/api/answers.js';
 import type { RaftdbClient } from '../client.js';
 import { hasCode } from '../errors.js';
 import type { HeldLock } from '../locking/lock.js';
+import { lockPath } from '../locking/lock-request.js';
+import { isStoreFull } from '../requests/verdict.js';
+import type { Runtime } from '../runtime.js';
 import type { Operation } from '../transactions.js';
+import { formatOf, lacks } from './mock-client.js';
 
 /** A run covers the calls of this part of its period: a schedule is not exact, and its next call must not be covered. */
 const coveredPart = 0.9;
@@ -27,8 +31,9 @@ interface Mark {
 export interface PeriodicCall {
   readonly method: string;
   readonly periodMs: number;
-  /** When the method was called, by `Date.now()`. */
+  /** When the method was called, by the wall clock. */
   readonly dueMs: number;
+  readonly runtime: Runtime;
 }
 
 /**
@@ -39,6 +44,9 @@ export interface PeriodicCall {
  *
  * Earlier clients know only the alias `LOCK.done/METHOD`, which holds a time and expires with the period. It is read and written wherever
  * the token permits, so both kinds of replica see each other's runs, and deleting it lets the method run again.
+ *
+ * A full store refuses both, but has a reserve for locks. The mark is then the value of a lock under `LOCK/done/METHOD/` that nobody
+ * renews, until the next mark replaces this substitute.
  */
 export class PeriodMark {
   private readonly key: string;
@@ -46,6 +54,9 @@ export class PeriodMark {
   private readonly coveredMs: number;
   private mayUseAlias = true;
   private readRevision = 0;
+  /** The leases of the substitutes that the next mark replaces. */
+  private replaced: string[] = [];
+  private substitute: string | null = null;
 
   constructor(
     private readonly client: RaftdbClient,
@@ -59,28 +70,77 @@ export class PeriodMark {
 
   /** Whether the method has run for the period in which it was called. */
   async isDone(): Promise<boolean> {
+    return (await this.isMarked()) || this.hasSubstitute();
+  }
+
+  private async isMarked(): Promise<boolean> {
     const alias = await this.readAlias();
-    if (alias !== undefined && !this.isAfterPeriod(String(alias.value))) {
+    if (alias !== undefined && !this.isAfterPeriod(String(this.plain(alias).value))) {
       return true;
     }
-    const mark = await this.client.getItem<Mark>(this.key, { level: 'consistent' });
-    if (mark === undefined) {
+    const found = await this.client.getItem(this.key, { level: 'consistent' });
+    if (found === undefined) {
       return false;
     }
+    const mark = this.plain<Mark>(found);
     this.readRevision = mark.modRevision;
-    const { since, retentionMs, hasAlias } = mark.value;
-    const leftMs = (mark.remainingMs ?? Infinity) - retentionMs;
-    const isAliasDeleted = hasAlias && this.mayUseAlias && alias === undefined && leftMs > 0;
-    const delayMs = Math.max(0, Date.now() - this.call.dueMs);
-    return !isAliasDeleted && leftMs + delayMs > 0 && !this.isAfterPeriod(since);
+    const isAliasDeleted = mark.value.hasAlias && this.mayUseAlias && alias === undefined && leftMsOf(mark) > 0;
+    return !isAliasDeleted && this.covers(mark);
+  }
+
+  private async hasSubstitute(): Promise<boolean> {
+    if (lacks(this.client, 'list')) {
+      return false;
+    }
+    for await (const found of this.client.list(`${this.key}/`, { level: 'consistent' })) {
+      const item = this.plain<Mark>(found);
+      if (item.lease !== undefined && typeof (item.value as Partial<Mark> | null)?.since === 'string') {
+        if (this.covers(item)) {
+          return true;
+        }
+        this.replaced.push(item.lease);
+      }
+    }
+    return false;
+  }
+
+  /** The client's format, such as `exactJson`, may leave values unparsed. */
+  private plain<Value>(item: Item): Item<Value> {
+    return { ...item, value: JSON.parse(formatOf(this.client).stringify(item.value) ?? 'null') as Value };
+  }
+
+  private covers(mark: Item<Mark>): boolean {
+    const delayMs = Math.max(0, this.call.runtime.dateMs() - this.call.dueMs);
+    return leftMsOf(mark) + delayMs > 0 && !this.isAfterPeriod(mark.value.since);
   }
 
   /**
    * Records a run. This also works after the lock is lost, unless a later holder has recorded one.
    *
-   * @param startedMs - When the run started, by `Date.now()`.
+   * @param startedMs - When the run started, by the wall clock.
    */
   async write(startedMs: number): Promise<void> {
+    try {
+      await this.writeKeys(startedMs);
+    } catch (error) {
+      if (isStoreFull(error) && this.substitute === null) {
+        // The caller tries again.
+        await this.writeSubstitute(startedMs).catch(() => undefined);
+      }
+      throw error;
+    }
+    await this.revoke(this.substitute === null ? this.replaced : [...this.replaced, this.substitute]);
+  }
+
+  /**
+   * Whether a run that a full store has not recorded could be repeated without its lock: by any replica if it has no substitute, and by an
+   * earlier client, which ignores those, during the period.
+   */
+  needsLock(startedMs: number): boolean {
+    return this.substitute === null || this.call.runtime.dateMs() < startedMs + this.coveredMs;
+  }
+
+  private async writeKeys(startedMs: number): Promise<void> {
     const { name: lock, fence } = this.held;
     const then = this.putsFor(startedMs);
     const unchanged = { key: this.key, modRevision: this.readRevision + 1, is: '<' } as const;
@@ -88,13 +148,21 @@ export class PeriodMark {
       await this.client.txn({ if: [{ lock, fence }], then, else: [{ op: 'txn', if: [unchanged], then }] });
     } catch (error) {
       this.dropAliasAfter(error);
-      await this.write(startedMs);
+      await this.writeKeys(startedMs);
     }
   }
 
-  /** Whether a run that started at `startedMs` would still cover a call that is made now. */
-  isCurrent(startedMs: number): boolean {
-    return Date.now() < startedMs + this.coveredMs;
+  private async writeSubstitute(startedMs: number): Promise<void> {
+    const { value, ttl } = this.markFor(startedMs);
+    const path = lockPath(`${this.key}/${this.held.fence}`);
+    const lock = await this.client.request<Lock>('POST', path, { body: { ttl, value } });
+    this.substitute = lock.lease;
+    await this.revoke(this.replaced.splice(0));
+  }
+
+  /** A substitute that stays does no harm, and expires. */
+  private async revoke(leases: readonly string[]): Promise<void> {
+    await Promise.allSettled(leases.map((lease) => this.client.request('DELETE', `/lease/${lease}`)));
   }
 
   private async readAlias(): Promise<Item | undefined> {
@@ -111,18 +179,23 @@ export class PeriodMark {
     return this.call.dueMs >= Date.parse(since) + this.coveredMs;
   }
 
-  private putsFor(startedMs: number): readonly Operation[] {
-    const { dueMs, periodMs } = this.call;
+  private markFor(startedMs: number): { readonly value: Mark; readonly ttl: string; readonly leftMs: number } {
+    const { dueMs, periodMs, runtime } = this.call;
     // A run that is whole periods late counts for the one in which it starts, so calls that piled up do not all run.
     const sinceMs = startedMs - (Math.max(0, startedMs - dueMs) % Math.max(1, periodMs));
-    const since = new Date(sinceMs).toISOString();
-    const leftMs = Math.round(sinceMs + this.coveredMs - Date.now());
+    const leftMs = Math.round(sinceMs + this.coveredMs - runtime.dateMs());
     const ttlMs = validTtlMs(Math.max(0, leftMs) + Math.max(periodMs, retentionMsMin));
-    const value: Mark = { since, retentionMs: ttlMs - leftMs, hasAlias: this.mayUseAlias };
-    const mark: Operation = { op: 'put', key: this.key, value, ttl: `${ttlMs}ms` };
+    const value = { since: new Date(sinceMs).toISOString(), retentionMs: ttlMs - leftMs, hasAlias: this.mayUseAlias };
+    return { value, ttl: `${ttlMs}ms`, leftMs };
+  }
+
+  private putsFor(startedMs: number): readonly Operation[] {
+    const { periodMs, runtime } = this.call;
+    const { value, ttl, leftMs } = this.markFor(startedMs);
+    const mark: Operation = { op: 'put', key: this.key, value, ttl };
     // After a late run, earlier clients that were delayed as well must still find the alias.
-    const aliasMs = validTtlMs(Math.max(leftMs, startedMs + periodMs - this.coveredMs - Date.now()));
-    return this.mayUseAlias ? [mark, { op: 'put', key: this.alias, value: since, ttl: `${aliasMs}ms` }] : [mark];
+    const aliasMs = validTtlMs(Math.max(leftMs, startedMs + periodMs - this.coveredMs - runtime.dateMs()));
+    return this.mayUseAlias ? [mark, { op: 'put', key: this.alias, value: value.since, ttl: `${aliasMs}ms` }] : [mark];
   }
 
   /** @throws The error, unless the token may lack the permission for the alias. */
@@ -132,6 +205,11 @@ export class PeriodMark {
     }
     this.mayUseAlias = false;
   }
+}
+
+/** How much longer a mark covers new calls, by the clock of the store. */
+function leftMsOf({ remainingMs = Infinity, value }: Item<Mark>): number {
+  return remainingMs - value.retentionMs;
 }
 
 function validTtlMs(ms: number): number {

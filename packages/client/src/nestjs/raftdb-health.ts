@@ -1,8 +1,9 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { RaftdbClient } from '../client.js';
 import { hasCode } from '../errors.js';
+import type { BackgroundStatus } from '../lifetime/background-loop.js';
 import { messageOf } from '../message-of.js';
-import { isOutage } from '../requester.js';
+import { isInterruption } from '../requests/verdict.js';
 
 /** What `@nestjs/terminus` expects of an indicator. */
 export type HealthResult<Name extends string> = Record<
@@ -10,21 +11,32 @@ export type HealthResult<Name extends string> = Record<
   { readonly status: 'up' | 'down'; readonly message?: string }
 >;
 
-const defaultTimeoutMs = 2000;
+export interface HealthOptions {
+  /** How long a node may take to respond, in milliseconds. Default: 2,000. */
+  readonly timeoutMs?: number | undefined;
+  /** Copies, elections and live configurations that must follow the store. `all`: everything that the client has open, with its watches. */
+  readonly include?: 'all' | readonly { readonly status?: BackgroundStatus | undefined }[] | undefined;
+  /** How long they may be reconnecting, in milliseconds. Default: 5,000, which outlasts the restart of a node. */
+  readonly graceMs?: number | undefined;
+}
 
 /** Tells `@nestjs/terminus` whether the store can be used: `() => health.isHealthy('raftdb')`. */
 @Injectable()
 export class RaftdbHealth {
   constructor(@Inject(RaftdbClient) private readonly client: RaftdbClient) {}
 
-  async isHealthy<const Name extends string>(name: Name, timeoutMs = defaultTimeoutMs): Promise<HealthResult<Name>> {
-    const state = await Promise.all([this.client.ready({ timeoutMs }), this.authenticate(timeoutMs)]).then(
-      () => ({ status: 'up' as const }),
-      (error: unknown) => ({
-        status: 'down' as const,
-        message: messageOf(error),
-      }),
+  /** @param options - Or `timeoutMs` alone. */
+  async isHealthy<const Name extends string>(
+    name: Name,
+    options: number | HealthOptions = {},
+  ): Promise<HealthResult<Name>> {
+    const given: HealthOptions = typeof options === 'number' ? { timeoutMs: options } : options;
+    const { timeoutMs = 2000 } = given;
+    const faults = await Promise.all([this.client.ready({ timeoutMs }), this.authenticate(timeoutMs)]).then(
+      () => this.backgroundFaults(given),
+      (error: unknown) => [messageOf(error)],
     );
+    const state = faults.length === 0 ? { status: 'up' } : { status: 'down', message: faults.join(' ') };
     return { [name]: state } as HealthResult<Name>;
   }
 
@@ -36,9 +48,22 @@ export class RaftdbHealth {
     try {
       await this.client.request('GET', '/lease/00000000000001', { timeoutMs });
     } catch (error) {
-      if (hasCode(error, 'UNAUTHENTICATED') || isOutage(error)) {
+      if (hasCode(error, 'UNAUTHENTICATED') || isInterruption(error)) {
         throw error;
       }
     }
+  }
+
+  private backgroundFaults({ include = [], graceMs = 5000 }: HealthOptions): string[] {
+    const statuses = include === 'all' ? this.client.backgroundStatus() : include.flatMap(({ status }) => status ?? []);
+    return statuses
+      .filter(
+        ({ state, inactiveMs }) =>
+          state === 'failed' || state === 'closed' || (state !== 'active' && inactiveMs >= graceMs),
+      )
+      .map(({ kind, name, state, error }) => {
+        const condition = state === 'failed' ? 'has failed' : `is ${state}`;
+        return `The ${kind} ${JSON.stringify(name)} ${condition}${error === null ? '.' : `: ${messageOf(error)}`}`;
+      });
   }
 }

@@ -1,20 +1,21 @@
-import { readFile, rename, writeFile } from 'node:fs/promises';
 import { Logger } from '@nestjs/common';
 import { RaftdbClient } from '../client.js';
 import type { ClientOptions } from '../client.js';
+import { hasCode } from '../errors.js';
+import { BackgroundLoop } from '../lifetime/background-loop.js';
+import type { Scope } from '../lifetime/scope.js';
 import { messageOf } from '../message-of.js';
-import { pause } from '../pause.js';
-import { isOutage } from '../requester.js';
+import { isInterruption } from '../requests/verdict.js';
+import { ConfigCopy } from './config-copy.js';
+import type { Entries } from './config-copy.js';
 import { checked } from './config-options.js';
 import type { StoredConfigOptions } from './config-options.js';
 import { treeBelow } from './config-tree.js';
+import { formatOf, lifecycleOf } from './mock-client.js';
 
 const defaultTimeoutMs = 10_000;
 
 const logger = new Logger('Raftdb');
-
-/** Pause between two attempts to reach the store, in milliseconds. */
-const retryPauseMs = 1000;
 
 /** The values with which an application starts, and what they were made of. */
 export interface StartValues<Values> {
@@ -34,62 +35,72 @@ export async function valuesAtStart<Values>(
     // An outage would be too late to find out.
     copyFileOf(options);
   }
-  const found = await read(client, options);
-  const stored = found ?? (await substitute(options));
+  const found = await lifecycleOf(client)
+    .requests.child()
+    .run((scope) => read(client, scope, options));
+  const stored = found === null ? await substitute(client, options) : treeBelow(options.prefix, found);
   const values = await checked(stored, options);
   if (found !== null) {
-    await keepCopy(options, stored);
+    await keepCopy(client, options, found);
   }
   return { values, stored };
 }
 
 /** @returns Null if the application is to start without the store. */
-async function read(client: RaftdbClient, options: StoredConfigOptions<unknown>): Promise<object | null> {
+async function read(
+  client: RaftdbClient,
+  scope: Scope,
+  options: StoredConfigOptions<unknown>,
+): Promise<Entries | null> {
   const { whenUnreachable = 'fail', timeoutMs = defaultTimeoutMs, prefix } = options;
+  const loop = new BackgroundLoop(scope, { kind: 'configuration', name: prefix });
   for (;;) {
     try {
       const entries: [string, unknown][] = [];
       for await (const { key, value } of client.list(prefix, { timeoutMs })) {
         entries.push([key, value]);
       }
-      return treeBelow(prefix, entries);
+      return entries;
     } catch (error) {
-      if (!isOutage(error) || whenUnreachable === 'fail') {
+      if (!isInterruption(error) || whenUnreachable === 'fail') {
         throw error;
       }
+      // A store that asks for patience is there, and has the values.
+      const action = error.status === 429 || hasCode(error, 'OVERLOADED') ? 'wait' : whenUnreachable;
       const next = { wait: 'Waiting.', empty: 'Starting without them.', copy: 'Starting with the last known values.' };
-      logger.warn(`The values of ${prefix} cannot be read: ${error.message} ${next[whenUnreachable]}`);
-      if (whenUnreachable !== 'wait') {
+      logger.warn(`The values of ${prefix} cannot be read: ${messageOf(error)} ${next[action]}`);
+      if (action !== 'wait') {
         return null;
       }
-      await pause(retryPauseMs);
+      await loop.recover(error, scope);
     }
   }
 }
 
 /** The values to begin with while the store cannot be reached. */
-async function substitute(options: StoredConfigOptions<unknown>): Promise<unknown> {
+async function substitute(client: RaftdbClient, options: StoredConfigOptions<unknown>): Promise<unknown> {
   if (options.whenUnreachable !== 'copy') {
     return {};
   }
   const file = copyFileOf(options);
   try {
-    return JSON.parse(await readFile(file, 'utf8')) as unknown;
+    return await new ConfigCopy(file, options.prefix, formatOf(client)).read();
   } catch (cause) {
     throw new Error(`The store cannot be reached, and there is no copy of its configuration in ${file}.`, { cause });
   }
 }
 
 /** Keeps values for the next start, all of them or the former ones. The application goes on where that fails. */
-export async function keepCopy({ copyFile }: StoredConfigOptions<unknown>, stored: unknown): Promise<void> {
+export async function keepCopy(
+  client: RaftdbClient,
+  { copyFile, prefix }: StoredConfigOptions<unknown>,
+  entries: Entries,
+): Promise<void> {
   if (copyFile === undefined) {
     return;
   }
-  // Several copies of the program can share a folder.
-  const draft = `${copyFile}.${process.pid}`;
   try {
-    await writeFile(draft, JSON.stringify(stored), { mode: 0o600, flush: true });
-    await rename(draft, copyFile);
+    await new ConfigCopy(copyFile, prefix, formatOf(client)).write(entries);
   } catch (error) {
     logger.error(`The last known configuration cannot be saved: ${messageOf(error)}`);
   }

@@ -1,9 +1,9 @@
 import { Inject, Optional } from '@nestjs/common';
 import { RaftdbClient } from '../client.js';
-import { DIRECT } from './call.js';
+import { isTimedCall, WRAPPED } from './call.js';
 import type { Call } from './call.js';
 import { Coordination } from './coordination.js';
-import { COORDINATION, metadata } from './metadata.js';
+import { COORDINATION, copyMetadata, metadata } from './metadata.js';
 
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- the arguments are those of the user's method
 type AsyncMethod = (...args: any[]) => Promise<unknown>;
@@ -40,28 +40,18 @@ export function attach(instance: unknown, coordination: Coordination): unknown {
 export function wrapMethod(around: (coordination: Coordination, call: Call) => Promise<unknown>): AsyncMethodDecorator {
   return (target, name, descriptor: PropertyDescriptor) => {
     const method = descriptor.value as AsyncMethod;
-    const run = async (instance: Instance, args: readonly unknown[], isTimed: boolean): Promise<unknown> => {
-      const coordination = coordinationOf(instance, String(name));
-      const work = (): unknown => method.apply(instance, [...args]);
+    async function wrapped(this: Instance, ...args: unknown[]): Promise<unknown> {
+      const coordination = coordinationOf(this, String(name));
       return around(coordination, {
-        method: `${instance.constructor.name}.${String(name)}`,
+        method: `${this.constructor.name}.${String(name)}`,
         args,
-        isTimed,
-        dueMs: Date.now(),
-        work,
+        isTimed: isTimedCall(this, name),
+        dueMs: coordination.runtime.dateMs(),
+        work: () => method.apply(this, args),
       });
-    };
-    function direct(this: Instance, ...args: unknown[]): Promise<unknown> {
-      return run(this, args, false);
     }
-    function wrapped(this: Instance, ...args: unknown[]): Promise<unknown> {
-      return run(this, args, this[name] === direct);
-    }
-    // Decorators that come first, such as a @Cron below this one, have left their notes at the method.
-    for (const key of metadata.getMetadataKeys(method)) {
-      metadata.defineMetadata(key, metadata.getMetadata(key, method), wrapped);
-    }
-    metadata.defineMetadata(DIRECT, direct, wrapped);
+    copyMetadata(method, wrapped);
+    metadata.defineMetadata(WRAPPED, true, target, name);
     Object.defineProperty(wrapped, 'name', { value: method.name });
     descriptor.value = wrapped;
     Reflect.defineProperty(target, CLIENT, { value: undefined, writable: true });

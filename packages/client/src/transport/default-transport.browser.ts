@@ -5,8 +5,3 @@ import type { Transport } from './transport.js';
 export function defaultTransport(): Transport {
   return new FetchTransport();
 }
-
-/** Only Node counts listeners. */
-export function allowManyListeners(): void {
-  // Nothing to do.
-}

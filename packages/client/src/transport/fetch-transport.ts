@@ -1,4 +1,5 @@
-import { FollowingController } from '../following-controller.js';
+import { Scope } from '../lifetime/scope.js';
+import { systemRuntime } from '../runtime.js';
 import { linesOf, Patience } from './transport.js';
 import type { HttpAnswer, HttpRequest, Transport } from './transport.js';
 
@@ -10,9 +11,12 @@ export class FetchTransport implements Transport {
   constructor(private readonly fetch: typeof globalThis.fetch = (...request) => globalThis.fetch(...request)) {}
 
   async send({ method, base, path, headers, body, signal, ...limits }: HttpRequest): Promise<HttpAnswer> {
-    const ending = new FollowingController(signal, this.closing.signal);
+    const scope = new Scope(systemRuntime, [signal, this.closing.signal]);
     const patience = new Patience(limits, (error) => {
-      ending.abort(error);
+      scope.end(error);
+    });
+    scope.own(() => {
+      patience.stop();
     });
     try {
       const url = base.href.replace(/\/$/, '') + path;
@@ -22,14 +26,13 @@ export class FetchTransport implements Transport {
         method,
         headers,
         body: sent,
-        signal: ending.signal,
+        signal: scope.signal,
         redirect: 'manual',
       });
       patience.renew();
-      return answerOf(response, { ending, patience });
+      return answerOf(response, { scope, patience });
     } catch (error) {
-      patience.stop();
-      ending.unfollow();
+      scope.end(error);
       throw error;
     }
   }
@@ -42,7 +45,7 @@ export class FetchTransport implements Transport {
 }
 
 interface Ending {
-  readonly ending: FollowingController;
+  readonly scope: Scope;
   readonly patience: Patience;
 }
 
@@ -68,7 +71,7 @@ function answerOf(response: Response, ending: Ending): HttpAnswer {
 /** Not every browser can iterate over the body of an answer. */
 async function* piecesOf<Piece>(
   body: ReadableStream<Piece> | undefined,
-  { ending, patience }: Ending,
+  { scope, patience }: Ending,
 ): AsyncGenerator<Piece, void> {
   const reader = body?.getReader();
   try {
@@ -77,8 +80,7 @@ async function* piecesOf<Piece>(
       yield read.value;
     }
   } finally {
-    patience.stop();
-    ending.abort();
+    scope.end();
   }
 }
 

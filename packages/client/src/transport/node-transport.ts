@@ -1,4 +1,3 @@
-import { setMaxListeners } from 'node:events';
 import { Agent as HttpAgent, request as httpRequest } from 'node:http';
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
@@ -6,29 +5,22 @@ import { Readable } from 'node:stream';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { keyPairIn, trustAnchorsIn } from '../../../../src/tls/pem.js';
+import { onAbort } from '../lifetime/signals.js';
 import { linesOf, NotSentError, Patience } from './transport.js';
 import type { HttpAnswer, HttpRequest, TlsOptions, Transport } from './transport.js';
 
 /** HTTP by Node's own client: `fetch` takes no authority, and refuses some ports. */
 export class NodeTransport implements Transport {
-  private readonly http: HttpAgent;
-  private https: HttpsAgent | undefined;
   private readonly places = new Map<URL, Place>();
 
   /** @param connect - Opens a connection in another way than by a port. */
   constructor(
     private readonly tls: TlsOptions = {},
-    connect?: () => Duplex,
-  ) {
-    // Nodes say after which time they close idle connections, and the agents close them before. Only sockets can be kept.
-    this.http = new HttpAgent({ keepAlive: connect === undefined });
-    if (connect !== undefined) {
-      this.http.createConnection = connect;
-    }
-  }
+    private readonly connect?: () => Duplex,
+  ) {}
 
   send(sent: HttpRequest): Promise<HttpAnswer> {
-    const { body, signal } = sent;
+    const { base, body, signal } = sent;
     return new Promise((resolve, reject) => {
       const request = this.open(sent, (response) => {
         patience.renew();
@@ -37,21 +29,27 @@ export class NodeTransport implements Transport {
       const patience = new Patience(sent, (error) => request.destroy(error));
       let isConnected = request.reusedSocket;
       if (!isConnected) {
+        this.dropOneIdleBeside(base);
         onConnected(request, () => {
-          isConnected = true;
+          // A process that was frozen while it connected must not send a request whose time is over.
+          isConnected = patience.check();
         });
       }
       request.on('error', (error) => {
         patience.stop();
+        if (signal?.aborted !== true || error.name === 'TimeoutError') {
+          this.dropIdle(base);
+        }
         reject(isConnected ? error : new NotSentError(error));
+      });
+      const unsubscribe = onAbort(signal, () => {
+        request.destroy(signal?.reason instanceof Error ? signal.reason : new Error('the request was aborted'));
       });
       // The timer of a response that nobody reads would keep the process alive.
       request.on('close', () => {
         patience.stop();
+        unsubscribe();
       });
-      if (signal !== null) {
-        endWith(request, signal);
-      }
       if (typeof body === 'string' || body === null) {
         request.end(body ?? undefined);
       } else {
@@ -62,8 +60,9 @@ export class NodeTransport implements Transport {
   }
 
   close(): void {
-    this.http.destroy();
-    this.https?.destroy();
+    for (const { agent } of this.places.values()) {
+      agent.destroy();
+    }
   }
 
   /** @throws NotSentError if a header or a TLS option is invalid. */
@@ -90,13 +89,33 @@ export class NodeTransport implements Transport {
       const prefix = pathname === '/' ? '' : pathname;
       const way =
         protocol === 'https:'
-          ? { request: httpsRequest, agent: (this.https ??= httpsAgent(this.tls)) }
-          : { request: httpRequest, agent: this.http };
+          ? { request: httpsRequest, agent: httpsAgent(this.tls) }
+          : { request: httpRequest, agent: httpAgent(this.connect) };
       place = { authority, host, port, prefix, ...way };
       this.places.set(base, place);
     }
     return place;
   }
+
+  /** After a proxy has failed over, its other connections are dead too, and each would cost an attempt. */
+  private dropIdle(base: URL): void {
+    for (const socket of idleSocketsOf(this.placeOf(base))) {
+      socket.destroy();
+    }
+  }
+
+  /** A new connection replaces one to a node that the client has left, so their total stays within the pool. */
+  private dropOneIdleBeside(base: URL): void {
+    const others = [...this.places].filter(([other]) => other !== base);
+    others.flatMap(([, place]) => idleSocketsOf(place))[0]?.destroy();
+  }
+}
+
+/** Oldest first. */
+function idleSocketsOf({ agent }: Place): Duplex[] {
+  return Object.values(agent.freeSockets)
+    .flatMap((sockets) => sockets ?? [])
+    .filter(({ destroyed }) => !destroyed);
 }
 
 /** An endpoint as requests need it. */
@@ -127,31 +146,6 @@ function onConnected(request: ClientRequest, listener: () => void): void {
       listener();
     }
   });
-}
-
-/** Ends a request with the reason of the signal. */
-function endWith(request: ClientRequest, signal: AbortSignal): void {
-  const stop = (): void => {
-    request.destroy(signal.reason instanceof Error ? signal.reason : new Error('the request was aborted'));
-  };
-  if (signal.aborted) {
-    stop();
-    return;
-  }
-  allowManyListeners(signal);
-  signal.addEventListener('abort', stop, { once: true });
-  request.once('close', () => {
-    signal.removeEventListener('abort', stop);
-  });
-}
-
-/** Node warns of a leak after ten listeners, and a program may end thousands of calls by one signal. */
-export function allowManyListeners(signal: AbortSignal): void {
-  try {
-    setMaxListeners(0, signal);
-  } catch {
-    // A signal of a test environment that imitates a browser counts none.
-  }
 }
 
 class NodeAnswer implements HttpAnswer {
@@ -198,6 +192,15 @@ class NodeAnswer implements HttpAnswer {
     this.response.setEncoding('utf8');
     return linesOf(this.response as AsyncIterable<string>);
   }
+}
+
+/** Nodes say after which time they close idle connections, and the agents close them before. Only sockets can be kept. */
+function httpAgent(connect: (() => Duplex) | undefined): HttpAgent {
+  const agent = new HttpAgent({ keepAlive: connect === undefined });
+  if (connect !== undefined) {
+    agent.createConnection = connect;
+  }
+  return agent;
 }
 
 /** An empty option counts as missing, as in Node. @throws CertificateError. */

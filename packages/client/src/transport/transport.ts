@@ -1,5 +1,6 @@
 import { messageOf } from '../message-of.js';
-import { startTimer } from '../pause.js';
+import { systemRuntime } from '../runtime.js';
+import type { Cancel, Runtime } from '../runtime.js';
 
 /** One HTTP request to one endpoint. */
 export interface HttpRequest {
@@ -63,46 +64,50 @@ export class NotSentError extends Error {
   }
 }
 
-/** Calls `end` when an answer is late: see {@link HttpRequest}. */
+/** Enforces the limits of an {@link HttpRequest} for a transport: calls `end` when the response is late. */
 export class Patience {
-  private readonly sinceMs = performance.now();
-  private heardMs = this.sinceMs;
-  private timer: ReturnType<typeof setTimeout>;
+  private readonly sinceMs: number;
+  private heardMs: number;
+  private cancel: Cancel;
 
   constructor(
     private readonly limits: Pick<HttpRequest, 'patienceMs' | 'wholeMs'>,
     private readonly end: (error: TimeoutError) => void,
+    private readonly runtime: Runtime = systemRuntime,
   ) {
-    this.timer = this.lookAfter(limits.patienceMs);
+    this.sinceMs = runtime.nowMs();
+    this.heardMs = this.sinceMs;
+    this.cancel = this.checkAfter(limits.patienceMs);
   }
 
   /** The head or a piece has arrived. To move the timer each time would cost more than the rest of this. */
   renew(): void {
-    this.heardMs = performance.now();
+    this.heardMs = this.runtime.nowMs();
     if (this.limits.wholeMs === null) {
       this.stop();
     }
   }
 
   stop(): void {
-    clearTimeout(this.timer);
+    this.cancel();
   }
 
-  private lookAfter(ms: number): ReturnType<typeof setTimeout> {
-    return startTimer(() => {
-      this.look();
-    }, ms);
-  }
-
-  private look(): void {
+  /** Ends the request if it is late, without waiting for the timer. @returns Whether it may go on. */
+  check(): boolean {
     const { patienceMs, wholeMs } = this.limits;
-    const nowMs = performance.now();
+    const nowMs = this.runtime.nowMs();
     const leftMs = Math.min(this.heardMs + patienceMs, this.sinceMs + (wholeMs ?? Infinity)) - nowMs;
+    this.cancel();
     if (leftMs > 0) {
-      this.timer = this.lookAfter(leftMs);
+      this.cancel = this.checkAfter(leftMs);
     } else {
       this.end(new TimeoutError(`no complete response after ${Math.round(nowMs - this.sinceMs)} ms`));
     }
+    return leftMs > 0;
+  }
+
+  private checkAfter(ms: number): Cancel {
+    return this.runtime.setTimer(() => this.check(), ms);
   }
 }
 

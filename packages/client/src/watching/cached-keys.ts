@@ -1,45 +1,62 @@
 import { RaftdbError } from '../errors.js';
-import { FollowingController } from '../following-controller.js';
-import { startTimer } from '../pause.js';
+import type { BackgroundLoop, BackgroundStatus, ErrorOptions } from '../lifetime/background-loop.js';
+import type { Scope } from '../lifetime/scope.js';
+import { messageOf } from '../message-of.js';
+import type { CallOptions } from '../requests/call.js';
+import type { Requester } from '../requests/requester.js';
 import { KeyCopy } from './key-copy.js';
-import type { WatchEvent } from './watch.js';
+import { watchEvents } from './watch.js';
+
+export interface CacheOptions extends CallOptions, ErrorOptions {}
 
 /** A live copy of some keys, which is read without a request. */
 export class CachedKeys<Value = unknown> extends KeyCopy<Value> {
   private readonly listeners = new Set<(keys: readonly string[]) => void>();
-  private readonly ending: FollowingController;
-  private failure: unknown = null;
 
-  private constructor(signal: AbortSignal | undefined) {
-    super();
-    this.ending = new FollowingController(signal);
+  private constructor(
+    private readonly scope: Scope,
+    private readonly loop: BackgroundLoop,
+  ) {
+    super(scope.runtime);
   }
 
   /** Resolves when the copy is complete for the first time. @internal */
   static async open<Value>(
-    watch: (signal: AbortSignal) => AsyncIterable<WatchEvent<Value>>,
-    { signal, timeoutMs }: { readonly signal: AbortSignal | undefined; readonly timeoutMs: number },
+    requester: Requester,
+    prefix: string,
+    { signal, onError, timeoutMs }: CacheOptions & { readonly timeoutMs: number },
   ): Promise<CachedKeys<Value>> {
-    const copy = new CachedKeys<Value>(signal);
-    const timer = startTimer(() => {
-      const message =
-        'Loading the keys timed out. If there are many, increase timeoutMs. Otherwise check the per-client limits of the nodes.';
-      copy.ending.abort(new RaftdbError(message, { code: 'UNREACHABLE', status: null }));
+    const { lifecycle } = requester;
+    const scope = lifecycle.work.child(signal);
+    const copy = new CachedKeys<Value>(scope, lifecycle.startLoop(scope, { kind: 'copy', name: prefix, onError }));
+    const cancelTimeout = scope.setTimer(() => {
+      scope.end(timeoutError(copy.status.error));
     }, timeoutMs);
     try {
       await new Promise<void>((resolve, reject) => {
-        // Whoever waits hears of the error; later ones are shown by `error`.
-        copy.follow(watch(copy.ending.signal), resolve).catch(reject);
+        // Whoever waits hears of the error; later ones are shown by `error` and `status`.
+        copy.follow(requester, prefix, resolve).catch(reject);
       });
       return copy;
+    } catch (error) {
+      scope.end(error);
+      throw error;
     } finally {
-      clearTimeout(timer);
+      cancelTimeout();
     }
   }
 
-  /** Why the copy does not follow the store any more; null: it does. */
+  /** Why the copy has stopped following the store for good; null: it follows, or is reconnecting. */
   get error(): unknown {
-    return this.failure;
+    const { state, error } = this.status;
+    if (state === 'failed') {
+      return error;
+    }
+    return state === 'closed' ? this.scope.signal.reason : null;
+  }
+
+  get status(): BackgroundStatus {
+    return this.loop.status;
   }
 
   /** Calls `listener` with the keys that have changed. What it throws is an uncaught error of the program. @returns How to stop that. */
@@ -52,24 +69,19 @@ export class CachedKeys<Value = unknown> extends KeyCopy<Value> {
 
   /** The copy stays as it is from now on. */
   close(): void {
-    this.ending.abort();
+    this.scope.end();
   }
 
-  private async follow(events: AsyncIterable<WatchEvent<Value>>, onComplete: () => void): Promise<void> {
-    try {
-      for await (const event of events) {
-        const changed = this.take(event);
-        onComplete();
-        if (changed.length > 0) {
-          this.tell(changed);
-        }
+  private async follow(requester: Requester, prefix: string, onComplete: () => void): Promise<void> {
+    const { scope, loop } = this;
+    const options = { prefixes: prefix, initial: true, onOtherCluster: this.forgetRevisions };
+    for await (const event of watchEvents<Value>({ requester, scope, loop }, options)) {
+      scope.throwIfEnded();
+      const changed = this.take(event);
+      onComplete();
+      if (changed.length > 0) {
+        this.tell(changed);
       }
-      throw new RaftdbError('The client was closed.', { code: 'SHUTTING_DOWN', status: null });
-    } catch (error) {
-      this.failure = error;
-      throw error;
-    } finally {
-      this.ending.unfollow();
     }
   }
 
@@ -77,8 +89,22 @@ export class CachedKeys<Value = unknown> extends KeyCopy<Value> {
   private tell(changed: readonly string[]): void {
     for (const listener of this.listeners) {
       queueMicrotask(() => {
-        listener(changed);
+        if (!this.scope.isEnded && this.listeners.has(listener)) {
+          listener(changed);
+        }
       });
     }
   }
+}
+
+function timeoutError(cause: unknown): RaftdbError {
+  const hint =
+    cause === null
+      ? 'If there are many, increase timeoutMs. Otherwise check the per-client limits of the nodes.'
+      : `The last attempt failed: ${messageOf(cause)}`;
+  return new RaftdbError(`Loading the keys timed out. ${hint}`, {
+    code: 'UNREACHABLE',
+    status: null,
+    cause: cause ?? undefined,
+  });
 }

@@ -1,4 +1,5 @@
 import type { Item } from '../../../../src/api/answers.js';
+import type { Runtime } from '../runtime.js';
 import { itemOf } from './watch.js';
 import type { WatchEvent } from './watch.js';
 
@@ -6,13 +7,16 @@ import type { WatchEvent } from './watch.js';
 export class KeyCopy<Value = unknown> {
   private items = new Map<string, Item<Value>>();
   private confirmedMs = -Infinity;
+  private areRevisionsComparable = true;
 
   /** The copy is of this revision. */
   revision = 0;
 
+  constructor(private readonly runtime: Pick<Runtime, 'nowMs'>) {}
+
   /** Milliseconds since a node last confirmed that nothing newer was known. Up to 15 seconds are usual while nothing changes. */
   get ageMs(): number {
-    return performance.now() - this.confirmedMs;
+    return this.runtime.nowMs() - this.confirmedMs;
   }
 
   get size(): number {
@@ -42,15 +46,23 @@ export class KeyCopy<Value = unknown> {
     }
   }
 
+  /** For the watch's `onOtherCluster`: a key with the same revision may have another value there. @internal */
+  readonly forgetRevisions = (): void => {
+    this.areRevisionsComparable = false;
+  };
+
   /** Takes the next event of the watch. @returns The keys that it has changed. @internal */
   take(event: WatchEvent<Value>): readonly string[] {
-    this.confirmedMs = performance.now();
+    this.confirmedMs = this.runtime.nowMs();
     this.revision = event.revision;
     switch (event.type) {
       case 'present': {
         const before = this.items;
         this.items = new Map(event.items.map((item) => [item.key, item]));
-        const changed = event.items.filter(({ key, modRevision }) => before.get(key)?.modRevision !== modRevision);
+        const changed = event.items.filter(
+          ({ key, modRevision }) => !this.areRevisionsComparable || before.get(key)?.modRevision !== modRevision,
+        );
+        this.areRevisionsComparable = true;
         const gone = [...before.keys()].filter((key) => !this.items.has(key));
         return [...changed.map(({ key }) => key), ...gone];
       }

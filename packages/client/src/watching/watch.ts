@@ -1,17 +1,19 @@
-import type { Change, Holder, Item } from '../../../../src/api/answers.js';
-import { hasCode, RaftdbError } from '../errors.js';
+import type { Change, Holder, Item, WatchLine } from '../../../../src/api/answers.js';
+import { hasCode } from '../errors.js';
 import { queryOf } from '../keys.js';
-import type { CallOptions, Requester } from '../requester.js';
-import { lasting } from './lines.js';
+import type { ErrorOptions, LoopOption } from '../lifetime/background-loop.js';
+import type { CallOptions } from '../requests/call.js';
+import { isOtherCluster, reconnecting, WatchConnection } from './connection.js';
+import type { WatchContext } from './connection.js';
 import { selectionOf } from './selection.js';
-import type { Selected } from './selection.js';
+import type { Selected, Selection } from './selection.js';
 
 /**
  * What a watch tells.
  *
  * - `change`: all changes of one revision that were asked for.
  * - `present`: the keys as they are at this revision. It comes first with `initial`, and again where changes were missed: the program
- *   was away for longer than the store remembers, or the data were restored.
+ *   was away for longer than the store remembers, the data were restored, or another cluster responds.
  * - `gone`: without `initial`, changes were missed. All after this revision follow, so read the keys anew when you get it.
  * - `progress`: nothing has happened up to this revision. Only with `progress`.
  */
@@ -20,7 +22,7 @@ export type WatchEvent<Value = unknown> =
   | { readonly type: 'present'; readonly revision: number; readonly items: readonly Item<Value>[] }
   | { readonly type: 'gone' | 'progress'; readonly revision: number };
 
-export interface WatchOptions extends Selected, Omit<CallOptions, 'timeoutMs'> {
+export interface WatchOptions extends Selected, Omit<CallOptions, 'timeoutMs'>, ErrorOptions, LoopOption {
   /** Begins after this revision. Default: now. */
   readonly since?: number | undefined;
   /** Tells the present keys first. */
@@ -29,98 +31,113 @@ export interface WatchOptions extends Selected, Omit<CallOptions, 'timeoutMs'> {
   readonly previous?: boolean | undefined;
   readonly keysOnly?: boolean | undefined;
   readonly progress?: boolean | undefined;
+  /** Called before the first event of another cluster, whose revisions cannot be compared with the earlier ones. @internal */
+  readonly onOtherCluster?: (() => void) | undefined;
 }
 
-/** See `RaftdbClient.watch`. */
-export async function* watch<Value>(
-  requester: Requester,
-  options: WatchOptions & { readonly signal: AbortSignal },
-): AsyncGenerator<WatchEvent<Value>, void> {
-  const { progress = false, signal } = options;
-  /** Everything up to this revision was told; null: nothing yet. */
-  let cursor = options.since ?? null;
-  let isGone = false;
-  for (;;) {
-    try {
-      for await (const event of eventsFrom<Value>(requester, options, cursor)) {
-        const { type, revision } = event;
-        cursor = revision;
-        // The first event of a watch that begins anew says from where.
-        if (isGone && type === 'progress') {
-          yield { type: 'gone', revision };
-        } else if (type !== 'progress' || progress) {
-          yield event;
-        }
-        isGone = false;
-      }
-    } catch (error) {
-      signal.throwIfAborted();
-      if (!isLost(error, cursor)) {
-        throw error;
-      }
-      isGone = true;
-      cursor = null;
-    }
+/** The events of a watch over all its connections, including `progress`. */
+export function watchEvents<Value>(
+  context: WatchContext,
+  options: WatchOptions,
+): AsyncGenerator<WatchEvent<Value>, never> {
+  const position = new WatchPosition<Value>(context, options);
+  return reconnecting(context, () => position.resume());
+}
+
+/** Where a watch stands in the history of its cluster. */
+class WatchPosition<Value> {
+  private readonly selection: Selection;
+  /** Everything up to this revision was delivered; null: the watch starts at the present. */
+  private cursor: number | null;
+  private clusterId: string | null = null;
+  /** Whether changes were missed since the last event. */
+  private isGone = false;
+
+  constructor(
+    private readonly context: WatchContext,
+    private readonly options: WatchOptions,
+  ) {
+    this.selection = selectionOf(options);
+    this.cursor = options.since ?? null;
   }
-}
 
-/** Whether the store cannot go on after the cursor. One that is ahead of the store is a wrong parameter. */
-function isLost(error: unknown, cursor: number | null): boolean {
-  // The history can also end while the present keys arrive, when there is no cursor yet.
-  return hasCode(error, 'REVISION_GONE') || (cursor !== null && hasCode(error, 'INVALID_PARAMETER'));
-}
-
-/** The events after a revision, over lost connections. @throws RaftdbError `REVISION_GONE`. */
-async function* eventsFrom<Value>(
-  requester: Requester,
-  options: WatchOptions & { readonly signal: AbortSignal },
-  since: number | null,
-): AsyncGenerator<WatchEvent<Value>, void> {
-  let cursor = since;
-  let parts: Change<Value>[] = [];
-  const { query, includes } = selectionOf(options);
-  const isPresent = (): boolean => cursor === null && options.initial === true;
-  for await (const line of lasting<Value>(requester, () => pathFor(options, query, cursor), options.signal)) {
-    if (line === 'broken') {
-      // What belongs to a revision that was cut comes again.
-      parts = [];
-      continue;
+  /** The events of one connection. Returns if the store cannot continue at the cursor: the next call starts at the present. */
+  async *resume(): AsyncGenerator<WatchEvent<Value>, void> {
+    const connection = await this.connect();
+    // What belongs to a revision that was cut comes again on the next connection.
+    const parts: Change<Value>[] = [];
+    for await (const line of connection?.lines() ?? []) {
+      if (line.event === 'gone') {
+        break;
+      }
+      const event = this.eventOf(line, parts);
+      if (event !== null) {
+        this.cursor = event.revision;
+        this.isGone = false;
+        yield event;
+      }
     }
+    this.cursor = null;
+    this.isGone = true;
+  }
+
+  /** @returns Null if the cursor means nothing to the store. */
+  private async connect(): Promise<WatchConnection<Value> | null> {
+    const { cursor } = this;
+    const connection = await WatchConnection.open<Value>(this.context, this.path).catch((error: unknown) => {
+      // A cursor that is ahead of the store is an invalid parameter.
+      if (hasCode(error, 'REVISION_GONE') || (cursor !== null && hasCode(error, 'INVALID_PARAMETER'))) {
+        return null;
+      }
+      throw error;
+    });
+    const clusterId = connection?.clusterId ?? null;
+    const isOther = isOtherCluster(this.clusterId, clusterId);
+    this.clusterId = clusterId ?? this.clusterId;
+    if (isOther) {
+      this.options.onOtherCluster?.();
+    }
+    if (isOther && cursor !== null) {
+      connection?.close();
+      return null;
+    }
+    return connection;
+  }
+
+  private get path(): string {
+    const { initial, previous, keysOnly } = this.options;
+    const query = queryOf({ ...(this.cursor === null ? { initial } : { since: this.cursor }), previous, keysOnly });
+    const named = this.selection.query;
+    return `/watch${query}${named.length === 0 ? '' : (query === '' ? '?' : '&') + named}`;
+  }
+
+  /** @param parts - Collects the changes of a revision that has several lines. @returns Null if the line completes no event. */
+  private eventOf(line: WatchLine<Value>, parts: Change<Value>[]): WatchEvent<Value> | null {
     const { revision } = line;
     switch (line.event) {
-      case 'change':
+      case 'change': {
         // The server splits events at 1 MiB, which keeps their changes below the limit on arguments.
-        parts.push(...line.changes.filter(includes));
-        if (line.more !== true) {
-          cursor = revision;
-          yield eventOf(revision, parts);
-          parts = [];
+        parts.push(...line.changes.filter(this.selection.includes));
+        if (line.more === true) {
+          return null;
         }
-        break;
+        return parts.length === 0
+          ? { type: 'progress', revision }
+          : { type: 'change', revision, changes: parts.splice(0) };
+      }
       case 'synced': {
-        const items = parts.filter((change) => change.type === 'put');
-        cursor = revision;
-        yield { type: 'present', revision, items: items.map(itemOf) };
-        parts = [];
-        break;
+        const puts = parts.splice(0).filter((change) => change.type === 'put');
+        return { type: 'present', revision, items: puts.map(itemOf) };
       }
       case 'progress':
-        if (!isPresent()) {
-          cursor = revision;
-          yield { type: 'progress', revision };
-        }
-        break;
-      case 'gone':
-        throw new RaftdbError('The watch fell behind the retained history.', { code: 'REVISION_GONE', status: null });
-      case 'holder':
-      case 'end':
-      // The next answer says more.
+        // The first event of a watch that starts again says from where.
+        return this.cursor === null && this.options.initial === true
+          ? null
+          : { type: this.isGone ? 'gone' : 'progress', revision };
+      default:
+        return null;
     }
   }
-}
-
-function eventOf<Value>(revision: number, changes: readonly Change<Value>[]): WatchEvent<Value> {
-  return changes.length === 0 ? { type: 'progress', revision } : { type: 'change', revision, changes };
 }
 
 /** The key as it is after a change. */
@@ -129,23 +146,26 @@ export function itemOf<Value>(change: Extract<Change<Value>, { type: 'put' }>): 
   return item;
 }
 
-function pathFor({ initial, previous, keysOnly }: WatchOptions, named: string, cursor: number | null): string {
-  const begin = cursor === null ? { initial } : { since: cursor };
-  const query = queryOf({ ...begin, previous, keysOnly });
-  return `/watch${query}${named.length === 0 ? '' : (query === '' ? '?' : '&') + named}`;
-}
-
-/** See `RaftdbClient.followHolder`. */
-export async function* followHolder<Value>(
-  requester: Requester,
+/** See `RaftdbClient.followHolder`. Yields undefined where a node only confirms the holder. */
+export function holderEvents<Value>(
+  context: WatchContext,
   lock: string,
-  signal: AbortSignal,
-): AsyncGenerator<Holder<Value> | null, void> {
-  let told: number | null | undefined;
-  for await (const line of lasting<Value>(requester, () => `/watch${queryOf({ lock })}`, signal)) {
-    if (line !== 'broken' && line.event === 'holder' && told !== (line.holder?.fence ?? null)) {
-      told = line.holder?.fence ?? null;
-      yield line.holder;
+): AsyncGenerator<Holder<Value> | null | undefined, never> {
+  let clusterId: string | null = null;
+  /** Of the holder that was delivered last; 0: nobody. */
+  let fence: number | undefined;
+  return reconnecting(context, async function* () {
+    const connection = await WatchConnection.open<Value>(context, `/watch${queryOf({ lock })}`);
+    if (isOtherCluster(clusterId, connection.clusterId) && fence !== 0) {
+      fence = undefined;
     }
-  }
+    clusterId = connection.clusterId ?? clusterId;
+    for await (const line of connection.lines()) {
+      if (line.event === 'holder') {
+        const before = fence;
+        fence = line.holder?.fence ?? 0;
+        yield fence === before ? undefined : line.holder;
+      }
+    }
+  });
 }

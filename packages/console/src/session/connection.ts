@@ -1,6 +1,4 @@
-import { exactJson, FetchTransport } from 'raftdb-client';
-import type { RaftdbClient } from 'raftdb-client';
-import { ProxySafeClient } from './proxy-safe-client.js';
+import { exactJson, FetchTransport, RaftdbClient } from 'raftdb-client';
 
 /** The API lies beside `/ui/`, also under the path prefix of a proxy. */
 export const apiBase = new URL('..', location.href);
@@ -39,7 +37,7 @@ export class Connection {
   }
 
   private clientOver(send: typeof fetch): RaftdbClient {
-    return new ProxySafeClient({
+    return new RaftdbClient({
       endpoints: apiBase.href.replaceAll(',', '%2C'),
       token: this.token ?? undefined,
       json: exactJson,

@@ -1,11 +1,14 @@
-import { RaftdbError } from './errors.js';
-import type { TlsOptions } from './transport/transport.js';
+import { RaftdbError } from '../errors.js';
+import type { Runtime } from '../runtime.js';
+import type { TlsOptions } from '../transport/transport.js';
 
 /** Of nodes that are told nothing else. */
 const defaultPort = 8091;
 
 /** The addresses of the nodes. One is used until it fails. */
 export class Endpoints {
+  /** Whether a node has responded at one of them. */
+  isConfirmed = false;
   private readonly urls: readonly URL[];
   private place: number;
 
@@ -15,7 +18,7 @@ export class Endpoints {
    *
    * @throws RaftdbError if one is not an address with http: or https:.
    */
-  constructor(endpoints: string | readonly string[] | undefined, tls?: TlsOptions) {
+  constructor(endpoints: string | readonly string[] | undefined, tls: TlsOptions | undefined, runtime: Runtime) {
     const listed = [endpoints ?? []]
       .flat()
       .flatMap((each) => each.split(','))
@@ -27,7 +30,7 @@ export class Endpoints {
       throw noEndpoint('The client needs `endpoints`');
     }
     // Clients that start together spread over the nodes.
-    this.place = Math.floor(Math.random() * this.urls.length);
+    this.place = Math.floor(runtime.random() * this.urls.length);
   }
 
   get count(): number {

@@ -2,6 +2,10 @@
 export class Running {
   private readonly works = new Set<Promise<unknown>>();
 
+  get isIdle(): boolean {
+    return this.works.size === 0;
+  }
+
   /** @returns The work, which counts until it has ended. */
   async add<Result>(work: Promise<Result>): Promise<Result> {
     this.works.add(work);

@@ -1,0 +1,157 @@
+import { limitPauseMs, jittered } from '../requests/back-off.js';
+import { isStoreFull } from '../requests/verdict.js';
+import type { Scope } from './scope.js';
+
+/**
+ * - `starting`: the store has not responded yet.
+ * - `active`: it follows the store. A candidate is active while it leads and while it waits for another leader.
+ * - `retrying`: it is behind the store because of `error`, and continues by itself.
+ * - `failed`: `error` has ended it.
+ * - `closed`: the program has ended it.
+ */
+export type BackgroundState = 'starting' | 'active' | 'retrying' | 'failed' | 'closed';
+
+/** How a watch, a copy or an election is doing. */
+export interface BackgroundStatus {
+  readonly kind: BackgroundKind;
+  /** The watched keys and prefixes, or the name of the lock. */
+  readonly name: string;
+  readonly state: BackgroundState;
+  /** The latest error while the state is `retrying` or `failed`; otherwise null. */
+  readonly error: unknown;
+  /** How long the work has been behind the store, in milliseconds. 0 while it is active. */
+  readonly inactiveMs: number;
+}
+
+export type BackgroundKind = 'watch' | 'copy' | 'configuration' | 'election' | 'lock' | 'lease';
+
+export interface ErrorOptions {
+  /** Called with each error that interrupts or ends the work. What it throws is an uncaught error of the program. */
+  readonly onError?: ((error: unknown) => void) | undefined;
+}
+
+export interface BackgroundOptions extends ErrorOptions {
+  readonly kind: BackgroundKind;
+  readonly name: string;
+  /** Nobody awaits the work, so it also retries after an error that would end it, in case an operator removes the cause. */
+  readonly isPersistent?: boolean;
+}
+
+/** For the Nest module, which owns the loops of its watches and elections. */
+export interface LoopOption {
+  /** @internal */
+  readonly loop?: BackgroundLoop | undefined;
+}
+
+/** The first and the longest pause between attempts, in milliseconds. A lease has little time, and a lock attempt is a write. */
+const pausesMs: Readonly<Record<BackgroundKind, readonly [first: number, longest: number]>> = {
+  watch: [100, 1000],
+  copy: [100, 1000],
+  configuration: [100, 1000],
+  election: [600, 1000],
+  lock: [600, 1000],
+  lease: [50, 50],
+};
+
+/** Pause at a full store, in milliseconds. */
+export const storeFullPauseMs = 1000;
+
+/** Pause of persistent work after an error that needs an operator, in milliseconds. */
+const refusalPauseMs = 10_000;
+
+/** Owns the backoff, the status and the error reports of work that reconnects by itself. */
+export class BackgroundLoop {
+  private state: Exclude<BackgroundState, 'closed'> = 'starting';
+  private error: unknown = null;
+  private inactiveSinceMs: number;
+  /** Errors since the last success. */
+  failureCount = 0;
+  private problem: { readonly error: unknown; readonly sinceMs: number } | null = null;
+
+  constructor(
+    private readonly scope: Scope,
+    private readonly options: BackgroundOptions,
+  ) {
+    this.inactiveSinceMs = scope.runtime.nowMs();
+  }
+
+  get status(): BackgroundStatus {
+    const { kind, name } = this.options;
+    const { problem, scope } = this;
+    const nowMs = scope.runtime.nowMs();
+    if (scope.isEnded && this.state !== 'failed') {
+      return { kind, name, state: 'closed', error: null, inactiveMs: 0 };
+    }
+    if (this.state !== 'active') {
+      const inactiveMs = nowMs - Math.min(this.inactiveSinceMs, problem?.sinceMs ?? Infinity);
+      return { kind, name, state: this.state, error: this.error, inactiveMs };
+    }
+    return problem === null
+      ? { kind, name, state: 'active', error: null, inactiveMs: 0 }
+      : { kind, name, state: 'retrying', error: problem.error, inactiveMs: nowMs - problem.sinceMs };
+  }
+
+  /** The store has responded as expected. */
+  succeed(): void {
+    this.state = 'active';
+    this.error = null;
+    this.failureCount = 0;
+  }
+
+  /** Reports that the owner cannot use what the store sends, until it calls this with null. */
+  setProblem(error: unknown): void {
+    this.problem = error === null ? null : { error, sinceMs: this.problem?.sinceMs ?? this.scope.runtime.nowMs() };
+    if (error !== null) {
+      this.notify(error);
+    }
+  }
+
+  /**
+   * Reports an error, and waits until the next attempt is due.
+   *
+   * @param scope - Of the attempts. An error that occurs after its end is only a consequence, and is not reported.
+   * @throws The error if it is final and the work is not persistent; the reason of the scope.
+   */
+  async recover(
+    error: unknown,
+    scope: Scope,
+    { isFinal = false, pauseMsMax = Infinity }: { readonly isFinal?: boolean; readonly pauseMsMax?: number } = {},
+  ): Promise<void> {
+    scope.throwIfEnded();
+    if (this.state === 'active') {
+      this.inactiveSinceMs = scope.runtime.nowMs();
+    }
+    this.state = isFinal && this.options.isPersistent !== true ? 'failed' : 'retrying';
+    this.error = error;
+    this.failureCount += 1;
+    this.notify(error);
+    if (this.state === 'failed') {
+      throw error;
+    }
+    await scope.sleep(Math.min(pauseMsMax, isFinal ? refusalPauseMs : this.pauseAfter(error)));
+  }
+
+  /** Waits before an attempt that follows no error. @throws The reason of the scope. */
+  backOff(scope: Scope): Promise<void> {
+    return scope.sleep(this.pauseAfter(null));
+  }
+
+  private pauseAfter(error: unknown): number {
+    const { runtime } = this.scope;
+    const [firstMs, longestMs] = pausesMs[this.options.kind];
+    const grownMs = Math.min(longestMs, firstMs * 2 ** Math.max(0, this.failureCount - 1));
+    return limitPauseMs(error, runtime) ?? (isStoreFull(error) ? storeFullPauseMs : jittered(grownMs, runtime));
+  }
+
+  /** In a microtask of its own, so that an error of the callback does not end the work. */
+  private notify(error: unknown): void {
+    const { onError } = this.options;
+    if (onError !== undefined) {
+      queueMicrotask(() => {
+        if (!this.scope.isEnded || this.state === 'failed') {
+          onError(error);
+        }
+      });
+    }
+  }
+}

@@ -1,0 +1,64 @@
+import { RaftdbError } from '../errors.js';
+import type { Runtime } from '../runtime.js';
+import { BackgroundLoop } from './background-loop.js';
+import type { BackgroundOptions } from './background-loop.js';
+import { Running } from './running.js';
+import { Scope } from './scope.js';
+import { onAbort } from './signals.js';
+
+/** How long a release may delay a shutdown, in milliseconds. It outlasts a leader election, but not an outage. */
+const cleanUpMsMax = 3000;
+
+/** The root scopes of a client, and the order in which it closes. */
+export class Lifecycle {
+  /** Ends when `close()` is called. Locks, elections, leases, watches and copies are its children. */
+  readonly work: Scope;
+  /** Ends once that work has finished. Requests are sent until then. */
+  readonly requests: Scope;
+  /** The background work that has a status. */
+  readonly loops = new Set<BackgroundLoop>();
+  private readonly running = new Running();
+
+  constructor(readonly runtime: Runtime) {
+    this.work = new Scope(runtime);
+    this.requests = new Scope(runtime);
+  }
+
+  /** Runs `work` in a scope that ends with the signal or the client. {@link close} waits for it. */
+  run<Result>(signal: AbortSignal | undefined, work: (scope: Scope) => Promise<Result>): Promise<Result> {
+    return this.running.add(this.work.child(signal).run(work));
+  }
+
+  /** A loop that is listed in {@link loops} until its scope ends. */
+  startLoop(scope: Scope, options: BackgroundOptions): BackgroundLoop {
+    const loop = new BackgroundLoop(scope, options);
+    this.loops.add(loop);
+    scope.own(() => this.loops.delete(loop));
+    return loop;
+  }
+
+  /**
+   * Runs requests that release something, also while the client closes.
+   *
+   * @param owner - Once it has ended, somebody is waiting to stop, and the signal of `requests` aborts within a few seconds.
+   */
+  cleanUp<Result>(owner: Scope, requests: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
+    const scope = this.requests.child();
+    const giveUp = (): void => {
+      const message = `No node confirmed the release within ${cleanUpMsMax} ms of the shutdown. It takes effect when the ttl expires.`;
+      scope.end(new RaftdbError(message, { code: 'SHUTTING_DOWN', status: null }));
+    };
+    scope.own(onAbort(owner.signal, () => scope.setTimer(giveUp, cleanUpMsMax)));
+    return this.running.add(scope.run(({ signal }) => requests(signal)));
+  }
+
+  /** Aborts all work, waits for it and its releases, and then ends the remaining requests. */
+  async close(): Promise<void> {
+    const reason = new RaftdbError('The client was closed.', { code: 'SHUTTING_DOWN', status: null });
+    this.work.end(reason);
+    while (!this.running.isIdle) {
+      await this.running.ended();
+    }
+    this.requests.end(reason);
+  }
+}

@@ -1,0 +1,172 @@
+import type { Cancel, Runtime } from '../runtime.js';
+import { onAbort } from './signals.js';
+
+type Parent = AbortSignal | null | undefined;
+
+/**
+ * The lifetime of a piece of work, and the owner of its signal, timers and child scopes.
+ *
+ * A scope ends by {@link end} or with one of its parent signals. Either way it aborts its signal first, and then cancels what it owns.
+ * An ended scope leaves nothing in its parents, unlike a signal of `AbortSignal.any`.
+ */
+export class Scope {
+  /** Reading `aborted` asks {@link isEnded}, so it is right even if the process was too busy or frozen to run a timer. */
+  readonly signal: AbortSignal;
+  private readonly controller = new AbortController();
+  private readonly owned = new Set<Cancel>();
+  private hasEnded = false;
+
+  /** @param checkClock - Ends the scope if its time is over. Called whenever somebody asks whether it has ended. */
+  constructor(
+    readonly runtime: Runtime,
+    private readonly parents: readonly Parent[] = [],
+    private readonly checkClock?: () => void,
+  ) {
+    this.signal = Object.defineProperties(this.controller.signal, {
+      aborted: { get: () => this.isEnded, configurable: true },
+      throwIfAborted: { value: this.throwIfEnded.bind(this), configurable: true, writable: true },
+    });
+    for (const parent of parents) {
+      this.own(
+        onAbort(parent, () => {
+          this.end(parent?.reason);
+        }),
+      );
+    }
+  }
+
+  get isEnded(): boolean {
+    this.checkExpiry();
+    return this.hasEnded;
+  }
+
+  /** Ends the scope now if its time, or that of a parent, is over. */
+  checkExpiry(): void {
+    if (!this.hasEnded) {
+      this.checkClock?.();
+      const aborted = this.parents.find((parent) => parent?.aborted);
+      if (aborted) {
+        this.end(aborted.reason);
+      }
+    }
+  }
+
+  /** @throws The reason with which the scope has ended. */
+  throwIfEnded(): void {
+    if (this.isEnded) {
+      throw this.signal.reason;
+    }
+  }
+
+  /** Only the first call has an effect. */
+  end(reason?: unknown): void {
+    if (this.hasEnded) {
+      return;
+    }
+    this.hasEnded = true;
+    this.controller.abort(reason);
+    for (const cancel of this.owned) {
+      cancel();
+    }
+    this.owned.clear();
+  }
+
+  /** A scope that ends with this one, and with any of the signals. */
+  child(...signals: readonly Parent[]): Scope {
+    return new Scope(this.runtime, [...signals, this.signal]);
+  }
+
+  /** Runs `work`, and then ends the scope. */
+  async run<Result>(work: (scope: Scope) => Promise<Result>): Promise<Result> {
+    try {
+      return await work(this);
+    } finally {
+      this.end();
+    }
+  }
+
+  /** Calls `cancel` when the scope ends, or at once if it has. @returns A function that calls it earlier. */
+  own(cancel: Cancel): Cancel {
+    if (this.hasEnded) {
+      cancel();
+      return cancel;
+    }
+    this.owned.add(cancel);
+    return () => {
+      this.owned.delete(cancel);
+      cancel();
+    };
+  }
+
+  /** See {@link Runtime.setTimer}. */
+  setTimer(callback: () => void, ms: number): Cancel {
+    return this.schedule((fire) => this.runtime.setTimer(fire, ms), callback);
+  }
+
+  /** See {@link Runtime.setAlarm}. */
+  setAlarm(callback: () => void, atMs: number): Cancel {
+    return this.schedule((fire) => this.runtime.setAlarm(fire, atMs), callback);
+  }
+
+  /**
+   * Waits for an event.
+   *
+   * @param listen - Subscribes to the event, which must not occur before it returns. Its subscription is cancelled however the wait ends.
+   * @throws The reason of the signal or of the scope, whichever ends first.
+   */
+  wait<Result>(listen: (resolve: (result: Result) => void) => Cancel, signal?: AbortSignal): Promise<Result> {
+    return new Promise((resolve, reject) => {
+      signal?.throwIfAborted();
+      this.throwIfEnded();
+      const cancels: Cancel[] = [];
+      const settle = (outcome: () => void): void => {
+        cancels.forEach((cancel) => {
+          cancel();
+        });
+        outcome();
+      };
+      for (const source of signal === undefined ? [this.signal] : [signal, this.signal]) {
+        cancels.push(
+          onAbort(source, () => {
+            settle(reject.bind(null, source.reason));
+          }),
+        );
+      }
+      cancels.push(
+        listen((result) => {
+          settle(resolve.bind(null, result));
+        }),
+      );
+    });
+  }
+
+  /** @throws As {@link wait}. */
+  async sleep(ms: number, signal?: AbortSignal): Promise<void> {
+    await this.wait<undefined>((resolve) => this.runtime.setTimer(resolve.bind(null, undefined), ms), signal);
+  }
+
+  /** Sleeps, but only until the scope ends. @returns Whether it is still open. */
+  async pause(ms: number): Promise<boolean> {
+    await this.sleep(ms).catch(() => undefined);
+    return !this.isEnded;
+  }
+
+  /** Whether `work` resolves or rejects within `ms`. @throws As {@link wait}. */
+  settlesWithin(work: Promise<unknown>, ms: number, signal?: AbortSignal): Promise<boolean> {
+    const settled = Promise.allSettled([work]);
+    return this.wait((resolve) => {
+      void settled.then(resolve.bind(null, true));
+      return ms === Infinity ? () => undefined : this.runtime.setTimer(resolve.bind(null, false), ms);
+    }, signal);
+  }
+
+  private schedule(start: (fire: () => void) => Cancel, callback: () => void): Cancel {
+    const cancel = this.own(
+      start(() => {
+        cancel();
+        callback();
+      }),
+    );
+    return cancel;
+  }
+}

@@ -1,0 +1,35 @@
+import type { Scope } from '../lifetime/scope.js';
+import type { Call, CallOptions } from '../requests/call.js';
+import type { Requester } from '../requests/requester.js';
+
+/** A release tries the next node after this long, in milliseconds, so that one silent node does not use up a shutdown's time. */
+const releaseAttemptMs = 1500;
+
+/** Begins the time of a lease anew. @returns From when it counts, by `Runtime.nowMs()`. */
+export async function keepAlive(requester: Requester, id: string, limits: CallOptions): Promise<number> {
+  const call = { method: 'POST', path: `/lease/${id}/keepalive`, isRepeatable: true, lane: 'upkeep' } as const;
+  return (await requester.timed({ ...call, ...limits })).sentMs;
+}
+
+/**
+ * Deletes a lease or lock, which otherwise expires after `ttlMs`.
+ *
+ * @param owner - Once it has ended, the release gets only a few seconds.
+ */
+export async function release(
+  requester: Requester,
+  owner: Scope,
+  { ttlMs, ...target }: Pick<Call, 'path' | 'headers'> & { readonly ttlMs: number },
+): Promise<void> {
+  await requester.lifecycle.cleanUp(owner, (signal) =>
+    requester.timed({
+      ...target,
+      method: 'DELETE',
+      lane: 'upkeep',
+      idempotencyKey: requester.newIdempotencyKey(),
+      timeoutMs: Math.min(ttlMs, requester.timeoutMs),
+      attemptMs: releaseAttemptMs,
+      signal,
+    }),
+  );
+}

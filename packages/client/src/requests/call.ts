@@ -1,0 +1,62 @@
+import type { RaftdbError } from '../errors.js';
+import type { Lane } from './pool.js';
+
+/** Limits of one call. */
+export interface CallOptions {
+  /** Ends the call. It rejects with the reason of the signal; a write may have happened. */
+  readonly signal?: AbortSignal | undefined;
+  /** How long the call may take, with all attempts and the wait for a connection, in milliseconds. */
+  readonly timeoutMs?: number | undefined;
+}
+
+export type Method = 'GET' | 'PUT' | 'POST' | 'PATCH' | 'DELETE';
+
+/** What a feature asks of the store. The requester turns it into attempts. */
+export interface Call extends CallOptions {
+  readonly method: Method;
+  /** Path and query. */
+  readonly path: string;
+  /** A function gives the bytes of each attempt. `timeoutMs` then limits only the time in which the node is silent. */
+  readonly body?: string | (() => AsyncIterable<Uint8Array>) | undefined;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+  /** Identifies a write: repeated attempts take effect once. */
+  readonly idempotencyKey?: string | undefined;
+  /** The key outlives `timeoutMs`, so the node decides how long it is remembered. */
+  readonly usesNodeRetention?: boolean;
+  /** Whether to retry after an attempt that may have happened. Default: only with an idempotency key. */
+  readonly isRepeatable?: boolean;
+  /** Default: `calls`. */
+  readonly lane?: Lane;
+  /** The node may wait this much longer before it responds, in milliseconds. */
+  readonly waitMs?: number;
+  /** Shortens the client's `attemptMs`. */
+  readonly attemptMs?: number;
+  /** The call is sent when this has settled, or after half of its timeout. */
+  readonly after?: Promise<unknown> | undefined;
+  /** Called for each failed attempt, also one that the signal aborted. */
+  readonly onFailure?: (error: RaftdbError) => void;
+}
+
+/** What happened to one attempt of a request, for logs and metrics. */
+export interface AttemptReport {
+  readonly method: string;
+  /** First part of the path, such as `key`: no key is in it. */
+  readonly route: string;
+  /** Address of the node. */
+  readonly endpoint: string;
+  /** From 1. */
+  readonly attempt: number;
+  /** HTTP status; null: there was no response. */
+  readonly status: number | null;
+  /** Code of the error; null: there was none. */
+  readonly code: string | null;
+  readonly ms: number;
+}
+
+/** Names the cluster in which a revision or a fence is valid. Nodes before 0.4.0 neither send nor check it. */
+export const clusterIdHeader = 'raftdb-cluster-id';
+
+/** The first part of a path, such as `key`. */
+export function routeOf(path: string): string {
+  return /^\/([^/?]*)/.exec(path)?.[1] ?? '';
+}

@@ -1,0 +1,50 @@
+import { RaftdbError } from '../errors.js';
+import type { ErrorCode } from '../errors.js';
+import type { Call } from './call.js';
+import { isTimeout } from './verdict.js';
+import type { Verdict } from './verdict.js';
+
+/** Refusals that hold for every attempt with the same idempotency key: had one taken effect, the node would have returned its result. */
+const decisiveCodes: readonly ErrorCode[] = ['CONDITION_FAILED', 'LOCKED', 'LOCK_LOST', 'LEASE_NOT_FOUND'];
+
+/** The error of a call that has given up, from the verdicts of all its attempts. There must be at least one. */
+export function outcomeOf({ idempotencyKey }: Call, verdicts: readonly Verdict[]): RaftdbError {
+  // A node that redirects has not failed.
+  const errors = verdicts.map(({ error }) => error).filter(({ status }) => status !== 307);
+  const last = verdicts.at(-1);
+  if (last === undefined) {
+    throw new Error('a call gives up only after an attempt');
+  }
+  // The last attempt may have had no time left. What a node has said tells more, and so does what the network said.
+  const telling = errors.findLast(({ status }) => status !== null) ?? errors.findLast((error) => !isTimeout(error));
+  const error = last.next === 'stop' ? last.error : (telling ?? last.error);
+  // Another cluster, which names itself, knows nothing of the earlier attempts.
+  const isDecisive =
+    idempotencyKey !== undefined && decisiveCodes.includes(error.code) && !('clusterId' in error.details);
+  return isDecisive ? error : unlessUncertain(error, verdicts);
+}
+
+/** The error itself, unless it would claim that nothing was changed although an attempt may have taken effect. */
+export function unlessUncertain(error: RaftdbError, verdicts: readonly Verdict[]): RaftdbError {
+  if (error.mayHaveHappened || !mayHaveHappened(verdicts)) {
+    return error;
+  }
+  return new RaftdbError(
+    `The write may have happened: an earlier attempt got no definite response. The last attempt failed: ${error.message}`,
+    { code: 'OUTCOME_UNKNOWN', status: error.status, mayHaveHappened: true, cause: error },
+  );
+}
+
+/** What a call rejects with after its signal has aborted: the reason, unless that would claim that nothing was changed. */
+export function abortOutcomeOf(reason: unknown, verdicts: readonly Verdict[]): unknown {
+  if (!(reason instanceof RaftdbError) || reason.mayHaveHappened || !mayHaveHappened(verdicts)) {
+    return reason;
+  }
+  const { message, code, status, requestId, details } = reason;
+  const facts = { code, status, requestId, details, mayHaveHappened: true, cause: reason };
+  return new RaftdbError(`${message} The write was in progress and may have happened.`, facts);
+}
+
+export function mayHaveHappened(verdicts: readonly Verdict[]): boolean {
+  return verdicts.some(({ happened }) => happened !== 'no');
+}

@@ -1,0 +1,34 @@
+import { routeOf } from './call.js';
+import type { Call, CallOptions, Method } from './call.js';
+import type { Requester } from './requester.js';
+
+export interface RetryOptions extends CallOptions {
+  /** Makes repeated calls take effect once, also from other processes, for the nodes' `--idempotency-retention-ms`. */
+  readonly idempotencyKey?: string | undefined;
+}
+
+/** Routes at which nodes of every version apply a write with an idempotency key once. */
+const dataRoutes = ['key', 'txn', 'lock', 'lease'];
+
+/** Routes at which only nodes from 0.3.0 on do. A second POST would create a second token at an older one. */
+const tokenRoutes = ['token', 'rights'];
+
+/** The call of `RaftdbClient.request`, with the retries that are safe for its route. */
+export function rawCall(
+  requester: Requester,
+  { method, path, body }: { readonly method: Method; readonly path: string; readonly body: string | undefined },
+  { idempotencyKey, signal, timeoutMs }: RetryOptions,
+): Call {
+  const route = routeOf(path);
+  const isUpkeep = path.startsWith('/lease/') || (route === 'lock' && method === 'DELETE');
+  const call = { method, path, body, signal, timeoutMs, lane: isUpkeep ? 'upkeep' : 'calls' } as const;
+  if (idempotencyKey !== undefined) {
+    return { ...call, idempotencyKey, usesNodeRetention: true };
+  }
+  const setsState = method === 'PUT' || method === 'DELETE';
+  if ((dataRoutes.includes(route) && method !== 'GET') || (tokenRoutes.includes(route) && setsState)) {
+    return { ...call, idempotencyKey: requester.newIdempotencyKey() };
+  }
+  // Membership has no idempotency keys. To remove a member or announce a size again changes nothing.
+  return { ...call, isRepeatable: setsState };
+}

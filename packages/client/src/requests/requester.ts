@@ -1,0 +1,224 @@
+import { RaftdbError } from '../errors.js';
+import type { JsonFormat } from '../json-format.js';
+import type { Lifecycle } from '../lifetime/lifecycle.js';
+import type { Scope } from '../lifetime/scope.js';
+import type { Cancel } from '../runtime.js';
+import { clusterIdHeader } from './call.js';
+import type { Call } from './call.js';
+import { Deadline } from './deadline.js';
+import type { Endpoints } from './endpoints.js';
+import { abortOutcomeOf, outcomeOf, unlessUncertain } from './outcome.js';
+import { Pool } from './pool.js';
+import type { LaneQueue } from './pool.js';
+import { ResponseStream } from './response-stream.js';
+import { Retries } from './retries.js';
+import { Sender } from './sender.js';
+import type { Parser, SenderOptions, Success } from './sender.js';
+import { isFromNode, limitOf } from './verdict.js';
+import type { Verdict } from './verdict.js';
+
+export interface RequesterOptions extends SenderOptions {
+  readonly endpoints: Endpoints;
+  readonly timeoutMs: number;
+  readonly attemptMs: number;
+  readonly waitWhenLimited: boolean;
+  readonly json: JsonFormat;
+}
+
+/** A response about a lock or lease. */
+export interface Timed<Body> {
+  readonly body: Body;
+  /** When the attempt that got it was sent, by `Runtime.nowMs()`. */
+  readonly sentMs: number;
+  /** An earlier attempt may have had this result already. */
+  readonly isRepeated: boolean;
+  readonly clusterId: string | null;
+}
+
+const asText: Parser = { parse: (text) => text };
+
+/**
+ * Performs calls: queues each for a connection, and sends it until it has a result or its deadline has passed.
+ *
+ * Its methods reject with a `RaftdbError`, or with the reason of the call's signal.
+ */
+export class Requester {
+  private readonly scope: Scope;
+  private readonly pool = new Pool();
+  private readonly sender: Sender;
+  private readonly keyPrefix: string;
+  private keyCount = 0;
+  /** When a per-client limit last refused an attempt. */
+  private limitedMs = -Infinity;
+  /** Watches that have no starting revision yet. A write that overtook one of them would be missing from its events. */
+  readonly startingWatches = new Set<Promise<unknown>>();
+
+  constructor(
+    readonly lifecycle: Lifecycle,
+    private readonly options: RequesterOptions,
+  ) {
+    this.scope = lifecycle.requests;
+    this.sender = new Sender(this.scope, options);
+    this.keyPrefix = lifecycle.runtime.uniqueId();
+    this.scope.own(() => {
+      options.transport.close();
+    });
+  }
+
+  /** The default timeout of a call, in milliseconds. */
+  get timeoutMs(): number {
+    return this.options.timeoutMs;
+  }
+
+  get format(): JsonFormat {
+    return this.options.json;
+  }
+
+  /** Whether a node has ever responded, which shows that the addresses are right. */
+  get hasReachedNode(): boolean {
+    return this.options.endpoints.isConfirmed;
+  }
+
+  newIdempotencyKey(): string {
+    this.keyCount += 1;
+    return `${this.keyPrefix}-${this.keyCount}`;
+  }
+
+  /** A response in the client's JSON format. */
+  async json<Body>(call: Call): Promise<Body> {
+    return (await this.perform(call, this.format)).body as Body;
+  }
+
+  async text(call: Call): Promise<string> {
+    return (await this.perform(call, asText)).body as string;
+  }
+
+  /** A response for the client's own use. The program's JSON format does not apply, so it cannot cost a lock. */
+  async timed<Body>(call: Call): Promise<Timed<Body>> {
+    const { attempt, response, body } = await this.perform(call, JSON);
+    const { sentMs, number } = attempt;
+    return { body: body as Body, sentMs, isRepeated: number > 1, clusterId: response.header(clusterIdHeader) };
+  }
+
+  /** A response that goes on for as long as the caller reads it. The call's timeout is for its headers. */
+  async open(call: Call, silenceMs: number): Promise<ResponseStream> {
+    const scope = this.scope.child(call.signal);
+    try {
+      const { attempt, response } = await this.perform({ ...call, signal: scope.signal, lane: 'streams' }, null);
+      const { endpoint } = attempt;
+      const onSilence = (): void => {
+        this.options.endpoints.leave(endpoint);
+      };
+      return new ResponseStream(scope, response, { endpoint, silenceMs, onSilence });
+    } catch (error) {
+      scope.end();
+      throw error;
+    }
+  }
+
+  private async perform(call: Call, parser: Parser): Promise<Success> {
+    const { timeoutMs = this.options.timeoutMs, attemptMs = Infinity, waitMs = 0, lane = 'calls' } = call;
+    const limits = { timeoutMs, attemptMs: Math.min(attemptMs, this.options.attemptMs), waitMs };
+    const deadline = new Deadline(this.scope.runtime, limits);
+    if (call.after !== undefined) {
+      await this.scope.settlesWithin(call.after, timeoutMs / 2, call.signal);
+    }
+    const queue = this.pool.lane(lane);
+    if (!queue.tryAcquire() && !(await this.waitInQueue(queue, call, deadline))) {
+      const message = `The call timed out before it was sent: all ${queue.size} connections were busy. If the nodes are up, raise timeoutMs or make fewer calls at once.`;
+      throw new RaftdbError(message, { code: 'UNREACHABLE', status: null });
+    }
+    try {
+      return await this.sendUntilDecided(call, parser, deadline);
+    } finally {
+      queue.release();
+    }
+  }
+
+  /** @returns Whether the call has a connection. If not, its time is over. */
+  private waitInQueue(queue: LaneQueue, call: Call, deadline: Deadline): Promise<boolean> {
+    const { runtime } = this.scope;
+    let chargedFromMs = runtime.nowMs();
+    // The calls ahead were backing off, on behalf of this one too.
+    const creditLimitedTime = (): boolean => {
+      const wasLimited = this.waitsWhenLimited(call) && this.limitedMs > chargedFromMs;
+      if (wasLimited) {
+        const nowMs = runtime.nowMs();
+        deadline.extend(nowMs - chargedFromMs);
+        chargedFromMs = nowMs;
+      }
+      return wasLimited;
+    };
+    return this.scope.wait<boolean>((resolve) => {
+      const expire = (): void => {
+        if (creditLimitedTime()) {
+          cancelTimer = runtime.setTimer(expire, deadline.queueMs);
+        } else {
+          resolve(false);
+        }
+      };
+      let cancelTimer: Cancel = runtime.setTimer(expire, deadline.queueMs);
+      const leave = queue.enqueue(() => {
+        creditLimitedTime();
+        resolve(true);
+      });
+      return () => {
+        cancelTimer();
+        leave();
+      };
+    }, call.signal);
+  }
+
+  private async sendUntilDecided(first: Call, parser: Parser, deadline: Deadline): Promise<Success> {
+    const { runtime } = this.scope;
+    const { endpoints } = this.options;
+    let retries: Retries | null = null;
+    for (let number = 1; ; number += 1) {
+      const call: Call = retries?.call ?? first;
+      const verdicts = retries?.verdicts ?? [];
+      this.throwIfEnded(call, verdicts);
+      // Immediately before the attempt: the process may have been frozen since the pause began.
+      if (number > 1 && !deadline.allows(0)) {
+        throw outcomeOf(call, verdicts);
+      }
+      const endpoint = retries?.endpoint ?? endpoints.current;
+      const attempt = { call, parser, deadline, endpoint, number, sentMs: runtime.nowMs() };
+      const result = await this.sender.send(attempt);
+      if (!('error' in result)) {
+        endpoints.isConfirmed = true;
+        return result;
+      }
+      this.noteRefusal(result.error);
+      retries ??= new Retries(call, { runtime, endpoints, deadline, waitsWhenLimited: this.waitsWhenLimited(call) });
+      const pauseMs = retries.after(attempt, result);
+      if (pauseMs === null) {
+        this.throwIfEnded(call, retries.verdicts);
+        throw outcomeOf(call, retries.verdicts);
+      }
+      if (pauseMs > 0) {
+        // The next round throws what has ended the pause.
+        await this.scope.sleep(pauseMs, call.signal).catch(() => undefined);
+      }
+    }
+  }
+
+  private noteRefusal(error: RaftdbError): void {
+    this.options.endpoints.isConfirmed ||= isFromNode(error);
+    if (limitOf(error) !== null) {
+      this.limitedMs = this.scope.runtime.nowMs();
+    }
+  }
+
+  private waitsWhenLimited({ timeoutMs }: Call): boolean {
+    return this.options.waitWhenLimited && timeoutMs === undefined;
+  }
+
+  private throwIfEnded({ signal }: Call, verdicts: readonly Verdict[]): void {
+    if (signal?.aborted === true) {
+      throw abortOutcomeOf(signal.reason, verdicts);
+    }
+    if (this.scope.isEnded) {
+      throw unlessUncertain(this.scope.signal.reason as RaftdbError, verdicts);
+    }
+  }
+}

@@ -1,0 +1,108 @@
+import type { RaftdbError } from '../errors.js';
+import type { Runtime } from '../runtime.js';
+import { retryPauseMs } from './back-off.js';
+import type { Call } from './call.js';
+import type { Deadline } from './deadline.js';
+import type { Endpoints } from './endpoints.js';
+import { mayHaveHappened } from './outcome.js';
+import type { Attempt, Failed } from './sender.js';
+import { isTimeout, isWrongSite, limitOf } from './verdict.js';
+import type { Verdict } from './verdict.js';
+
+/** So many broken uploads of a call do not count towards its timeout, unless they were shorter than `longUploadMs`. */
+const longUploadsMax = 3;
+const longUploadMs = 500;
+
+export interface RetryContext {
+  readonly runtime: Runtime;
+  readonly endpoints: Endpoints;
+  readonly deadline: Deadline;
+  /** Whether backing off at a per-client limit is left out of the call's time. */
+  readonly waitsWhenLimited: boolean;
+}
+
+/** Decides whether, when and where a call is sent again. It exists from the call's first failure. */
+export class Retries {
+  readonly verdicts: Verdict[] = [];
+  /** A node that this call tries on its own; null: the client's current node. */
+  private detour: URL | null = null;
+  private isForwarded = false;
+  private longUploads = 0;
+
+  constructor(
+    public call: Call,
+    private readonly context: RetryContext,
+  ) {}
+
+  get endpoint(): URL {
+    return this.detour ?? this.context.endpoints.current;
+  }
+
+  /** Takes the verdict of an attempt. @returns The pause before the next one, in milliseconds; null: give up. */
+  after(attempt: Attempt, failed: Failed): number | null {
+    const { runtime, endpoints, deadline } = this.context;
+    const { error } = failed;
+    this.verdicts.push(failed);
+    if (failed.happened !== 'no') {
+      deadline.noteUncertain(failed.effectiveFromMs);
+    }
+    if (failed.next === 'stop' || this.call.signal?.aborted === true) {
+      return null;
+    }
+    this.move(attempt, error);
+    const pauseMs = retryPauseMs(failed, { attempt: attempt.number, endpoints: endpoints.count }, runtime);
+    this.charge(runtime.nowMs() - attempt.sentMs, pauseMs, failed);
+    if (!this.mayRetry(attempt, failed, pauseMs) || !deadline.allows(pauseMs)) {
+      return null;
+    }
+    if (error.status === 307 && !this.isForwarded) {
+      this.askToForward();
+    }
+    return pauseMs;
+  }
+
+  /**
+   * All calls leave a node that has failed. A call that finds no free slot searches alone: others, such as keepalives, must not follow it
+   * from a healthy node to one that hangs.
+   */
+  private move({ endpoint, number, sentMs }: Attempt, error: RaftdbError): void {
+    const { endpoints, deadline } = this.context;
+    const limit = limitOf(error);
+    // What other attempts have left of the call's time can be too short for any node.
+    if (limit === null && (number === 1 || deadline.wasFair(sentMs) || !isTimeout(error))) {
+      endpoints.leave(endpoint);
+    }
+    if (limit !== 'requests' && (this.detour !== null || limit !== null)) {
+      this.detour = endpoints.after(endpoint);
+    }
+  }
+
+  private charge(spentMs: number, pauseMs: number, { error, aliveMs }: Failed): void {
+    const { deadline, waitsWhenLimited } = this.context;
+    // Not once a write may have happened: its record lasts only as long as the timeout.
+    if (waitsWhenLimited && limitOf(error) !== null && !mayHaveHappened(this.verdicts)) {
+      deadline.extend(spentMs + pauseMs);
+    } else if (aliveMs >= longUploadMs && this.longUploads < longUploadsMax) {
+      this.longUploads += 1;
+      deadline.extend(aliveMs);
+    } else {
+      deadline.noteAttempt(spentMs);
+    }
+  }
+
+  private mayRetry({ number }: Attempt, { error, happened }: Failed, pauseMs: number): boolean {
+    const { waitMs = 0, idempotencyKey, isRepeatable = idempotencyKey !== undefined } = this.call;
+    const { endpoints } = this.context;
+    // A lock waiter backs off by itself, because the pause shortens the wait of its next attempt.
+    const isLeftToCaller = waitMs > 0 && pauseMs > 0 && limitOf(error) !== null;
+    const isWrongAddress = isWrongSite(error) && !endpoints.isConfirmed && number >= endpoints.count;
+    return !isLeftToCaller && !isWrongAddress && (happened === 'no' || isRepeatable);
+  }
+
+  /** The leader's address may be unreachable for this program. */
+  private askToForward(): void {
+    const { path } = this.call;
+    this.isForwarded = true;
+    this.call = { ...this.call, path: `${path}${path.includes('?') ? '&' : '?'}redirect=false` };
+  }
+}

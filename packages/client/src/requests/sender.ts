@@ -1,0 +1,150 @@
+import { retentionMarginMs } from '../../../../src/api/retries.js';
+import type { JsonFormat } from '../json-format.js';
+import type { Scope } from '../lifetime/scope.js';
+import type { HttpAnswer, HttpRequest, Transport } from '../transport/transport.js';
+import { routeOf } from './call.js';
+import type { AttemptReport, Call } from './call.js';
+import type { Deadline } from './deadline.js';
+import { Upload } from './upload.js';
+import { verdictOf } from './verdict.js';
+import type { Failure, Verdict } from './verdict.js';
+
+export interface SenderOptions {
+  readonly transport: Transport;
+  /** Sent with every request. */
+  readonly headers: Readonly<Record<string, string>>;
+  readonly onAttempt: ((report: AttemptReport) => void) | undefined;
+}
+
+/** Reads the body of a successful response. Null: the caller reads it later, without a limit on its duration. */
+export type Parser = Pick<JsonFormat, 'parse'> | null;
+
+export interface Attempt {
+  readonly call: Call;
+  readonly parser: Parser;
+  readonly deadline: Deadline;
+  readonly endpoint: URL;
+  /** From 1. */
+  readonly number: number;
+  /** By `Runtime.nowMs()`. */
+  readonly sentMs: number;
+}
+
+export interface Success {
+  readonly attempt: Attempt;
+  readonly response: HttpAnswer;
+  readonly body: unknown;
+}
+
+export interface Failed extends Verdict {
+  /** The attempt cannot have taken effect before this time. */
+  readonly effectiveFromMs: number;
+  /** For how long an upload had signs of life from its node; 0 for other calls. */
+  readonly aliveMs: number;
+}
+
+/** Sends single attempts. */
+export class Sender {
+  constructor(
+    private readonly scope: Scope,
+    private readonly options: SenderOptions,
+  ) {}
+
+  /** Rejects only with an error of `onAttempt`. */
+  async send(attempt: Attempt): Promise<Success | Failed> {
+    const { call, parser, endpoint } = attempt;
+    const upload = typeof call.body === 'function' ? this.startUpload(attempt, call.body) : null;
+    let response: HttpAnswer | undefined;
+    let result: Success | Failure;
+    try {
+      response = await this.options.transport.send(this.requestOf(attempt, upload));
+      const text = parser === null && response.status < 300 ? '' : await response.text();
+      result = resultOf(attempt, response, text);
+    } catch (thrown) {
+      result = { kind: 'network', thrown, isAborted: call.signal?.aborted === true };
+    } finally {
+      upload?.end();
+    }
+    if (!('kind' in result)) {
+      this.report(attempt, result.response.status, null);
+      return result;
+    }
+    const effectiveFromMs = upload === null ? attempt.sentMs : upload.completedMs;
+    const canTakeEffect = call.method !== 'GET' && effectiveFromMs !== Infinity;
+    const verdict = verdictOf(result, { origin: endpoint.origin, canTakeEffect });
+    call.onFailure?.(verdict.error);
+    this.report(attempt, response?.status ?? null, verdict.error.code);
+    return { ...verdict, effectiveFromMs, aliveMs: upload?.aliveMs ?? 0 };
+  }
+
+  private startUpload({ call, deadline, endpoint }: Attempt, open: () => AsyncIterable<Uint8Array>): Upload {
+    const { transport, headers } = this.options;
+    const probe = async (signal: AbortSignal): Promise<boolean> => {
+      const limits = { patienceMs: deadline.silenceMs, wholeMs: deadline.silenceMs };
+      const request = { method: 'GET', base: endpoint, path: '/livez', headers, body: null, signal, ...limits };
+      const response = await transport.send(request);
+      await response.text();
+      return response.status < 500;
+    };
+    return new Upload(this.scope.child(call.signal), { open, probe, deadline });
+  }
+
+  private requestOf({ call, parser, deadline, endpoint, sentMs }: Attempt, upload: Upload | null): HttpRequest {
+    const { method, path, body, signal = null } = call;
+    const { patienceMs, wholeMs } = deadline.limitsAt(sentMs);
+    const request = {
+      method,
+      base: endpoint,
+      path,
+      headers: this.headersOf(call, deadline),
+      body: typeof body === 'string' ? body : null,
+      signal,
+      patienceMs,
+      wholeMs: parser === null ? null : wholeMs,
+    };
+    return upload === null ? request : { ...request, ...upload.request };
+  }
+
+  private headersOf({ headers, idempotencyKey, usesNodeRetention }: Call, deadline: Deadline): HttpRequest['headers'] {
+    if (idempotencyKey === undefined) {
+      return headers === undefined ? this.options.headers : { ...this.options.headers, ...headers };
+    }
+    const all: Record<string, string> = { 'idempotency-key': idempotencyKey };
+    if (usesNodeRetention !== true) {
+      all['idempotency-retention'] = secondsOf(deadline.retentionMs);
+    }
+    // A node with a shorter retention than the default refuses a retry that it may not recognize.
+    const { uncertainMs } = deadline;
+    if (uncertainMs > retentionMarginMs) {
+      all['idempotency-age'] = secondsOf(uncertainMs);
+    }
+    return Object.assign(all, this.options.headers, headers);
+  }
+
+  private report({ call, endpoint, number, sentMs }: Attempt, status: number | null, code: string | null): void {
+    const { onAttempt } = this.options;
+    // An attempt that the program ended itself says nothing about the node.
+    if (onAttempt === undefined || call.signal?.aborted === true) {
+      return;
+    }
+    const ms = this.scope.runtime.nowMs() - sentMs;
+    const { method, path } = call;
+    onAttempt({ method, route: routeOf(path), endpoint: endpoint.origin, attempt: number, status, code, ms });
+  }
+}
+
+function resultOf(attempt: Attempt, response: HttpAnswer, text: string): Success | Failure {
+  const { status } = response;
+  if (status >= 300) {
+    return { kind: 'status', status, retryAfter: response.header('retry-after'), text };
+  }
+  try {
+    return { attempt, response, body: attempt.parser?.parse(text) };
+  } catch (thrown) {
+    return { kind: 'body', text, thrown };
+  }
+}
+
+function secondsOf(ms: number): string {
+  return `${Math.ceil(ms / 1000)}s`;
+}

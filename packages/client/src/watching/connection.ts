@@ -1,0 +1,90 @@
+import type { WatchLine } from '../../../../src/api/answers.js';
+import type { BackgroundLoop } from '../lifetime/background-loop.js';
+import type { Scope } from '../lifetime/scope.js';
+import { clusterIdHeader } from '../requests/call.js';
+import type { Requester } from '../requests/requester.js';
+import type { ResponseStream } from '../requests/response-stream.js';
+import { isInterruption, isWrongSite } from '../requests/verdict.js';
+
+/** A node sends something every 15 seconds. One that is silent for longer is gone, or the way to it. */
+const silenceMsMax = 40_000;
+
+/** What a watch runs in. */
+export interface WatchContext {
+  readonly requester: Requester;
+  readonly scope: Scope;
+  readonly loop: BackgroundLoop;
+}
+
+/** One response to `GET /watch`. */
+export class WatchConnection<Value> {
+  private constructor(
+    private readonly requester: Requester,
+    private readonly stream: ResponseStream,
+  ) {}
+
+  static async open<Value>({ requester, scope }: WatchContext, path: string): Promise<WatchConnection<Value>> {
+    const call = { method: 'GET', path, headers: { accept: 'application/x-ndjson' }, signal: scope.signal } as const;
+    return new WatchConnection(requester, await requester.open(call, silenceMsMax));
+  }
+
+  /** Null: the node is too old to say. */
+  get clusterId(): string | null {
+    return this.stream.header(clusterIdHeader);
+  }
+
+  close(): void {
+    this.stream.close();
+  }
+
+  /** Ends only with an error, because a watch has no end. */
+  async *lines(): AsyncGenerator<WatchLine<Value>, never> {
+    let cause = 'the response has ended';
+    for await (const text of this.stream.lines()) {
+      const line = text === '' ? null : this.parse(text);
+      if (line?.event === 'end') {
+        cause = `the node closed the watch (${line.reason})`;
+      } else if (line !== null) {
+        yield line;
+      }
+    }
+    throw this.stream.errorOf({ kind: 'network', thrown: new Error(cause), isAborted: false });
+  }
+
+  private parse(text: string): WatchLine<Value> {
+    try {
+      return this.requester.format.parse(text) as WatchLine<Value>;
+    } catch (thrown) {
+      throw this.stream.errorOf({ kind: 'body', text, thrown });
+    }
+  }
+}
+
+/**
+ * The events of one connection after another, until the scope ends or an error is final.
+ *
+ * @param connect - Yields the events of one connection. It returns to be called again without an error.
+ * @throws The reason of the scope; a refusal of the store.
+ */
+export async function* reconnecting<Event>(
+  { requester, scope, loop }: WatchContext,
+  connect: () => AsyncIterable<Event>,
+): AsyncGenerator<Event, never> {
+  for (;;) {
+    try {
+      for await (const event of connect()) {
+        loop.succeed();
+        yield event;
+      }
+      await loop.backOff(scope);
+    } catch (error) {
+      const isFinal = !isInterruption(error) || (isWrongSite(error) && !requester.hasReachedNode);
+      await loop.recover(error, scope, { isFinal });
+    }
+  }
+}
+
+/** Whether two responses are known to come from different clusters. */
+export function isOtherCluster(before: string | null, now: string | null): boolean {
+  return before !== null && now !== null && before !== now;
+}
