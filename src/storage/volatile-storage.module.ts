@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { Module } from '@nestjs/common';
 import { FreeSpace } from '../ports/free-space.port.js';
 import { LogStore } from '../ports/log-store.port.js';
@@ -10,7 +11,7 @@ import { StorageFailure } from './errors/storage-failure.js';
 /** Accepts everything and keeps nothing: for a cluster of one node that never starts again, which reads nothing back. */
 class VolatileLogStore extends LogStore {
   open(nodeId: NodeId): Promise<StoredLog> {
-    const identity = { nodeId, instanceId: '0'.repeat(32), clusterId: null, bootNumber: 1 };
+    const identity = { nodeId, instanceId: randomBytes(16).toString('hex'), clusterId: null, bootNumber: 1 };
     return Promise.resolve({ identity, hardState: null, entries: [] });
   }
 
