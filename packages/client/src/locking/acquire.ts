@@ -62,11 +62,10 @@ async function untilGranted(request: LockRequest, candidate: Candidate): Promise
       return await request.ask(isQueued ? Math.round(Math.min(waitPieceMs, leftMs())) : 0, scope.signal);
     } catch (error) {
       scope.throwIfEnded();
-      const isTaken = hasCode(error, 'LOCKED', 'LOCK_LOST');
-      if (leftMs() === 0 || !(isTaken || isInterruption(error))) {
+      if (leftMs() === 0 || !canWaitAfter(error)) {
         throw error;
       }
-      if (isTaken) {
+      if (!isInterruption(error)) {
         [initialOutage, isQueued] = [null, true];
         loop.succeed();
         candidate.onWait?.(error);
@@ -77,6 +76,10 @@ async function untilGranted(request: LockRequest, candidate: Candidate): Promise
       }
     }
   }
+}
+
+function canWaitAfter(error: unknown): error is RaftdbError {
+  return hasCode(error, 'LOCKED', 'LOCK_LOST') || isInterruption(error);
 }
 
 /** A call that starts during an outage allows a store that has responded the time of one wait to recover. */

@@ -169,35 +169,36 @@ export class Requester {
     }, call.signal);
   }
 
-  private async sendUntilDecided(first: Call, parser: Parser, deadline: Deadline): Promise<Success> {
+  private async sendUntilDecided(call: Call, parser: Parser, deadline: Deadline): Promise<Success> {
     const { runtime } = this.scope;
     const { endpoints } = this.options;
-    let retries: Retries | null = null;
+    const retries = new Retries(call, { runtime, endpoints, deadline, waitsWhenLimited: this.waitsWhenLimited(call) });
+    const { verdicts } = retries;
+    this.throwIfEnded(call, verdicts);
     for (let number = 1; ; number += 1) {
-      const call: Call = retries?.call ?? first;
-      const verdicts = retries?.verdicts ?? [];
-      this.throwIfEnded(call, verdicts);
-      // Immediately before the attempt: the process may have been frozen since the pause began.
-      if (number > 1 && !deadline.allows(0)) {
-        throw outcomeOf(call, verdicts);
-      }
-      const endpoint = retries?.endpoint ?? endpoints.current;
-      const attempt = { call, parser, deadline, endpoint, number, sentMs: runtime.nowMs() };
+      const attempt = {
+        call: retries.call,
+        endpoint: retries.endpoint,
+        parser,
+        deadline,
+        number,
+        sentMs: runtime.nowMs(),
+      };
       const result = await this.sender.send(attempt);
       if (!('error' in result)) {
         endpoints.isConfirmed = true;
         return result;
       }
       this.noteRefusal(result.error);
-      retries ??= new Retries(call, { runtime, endpoints, deadline, waitsWhenLimited: this.waitsWhenLimited(call) });
       const pauseMs = retries.after(attempt, result);
-      if (pauseMs === null) {
-        this.throwIfEnded(call, retries.verdicts);
-        throw outcomeOf(call, retries.verdicts);
-      }
-      if (pauseMs > 0) {
-        // The next round throws what has ended the pause.
+      if (pauseMs !== null && pauseMs > 0) {
+        // What ends the pause early is thrown below, with the verdicts.
         await this.scope.sleep(pauseMs, call.signal).catch(() => undefined);
+      }
+      this.throwIfEnded(call, verdicts);
+      // The deadline is checked again immediately before the attempt: the process may have been frozen during the pause.
+      if (pauseMs === null || !deadline.allows(0)) {
+        throw outcomeOf(call, verdicts);
       }
     }
   }

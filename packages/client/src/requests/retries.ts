@@ -21,7 +21,7 @@ export interface RetryContext {
   readonly waitsWhenLimited: boolean;
 }
 
-/** Decides whether, when and where a call is sent again. It exists from the call's first failure. */
+/** Decides whether, when and where a call is sent again. */
 export class Retries {
   readonly verdicts: Verdict[] = [];
   /** A node that this call tries on its own; null: the client's current node. */

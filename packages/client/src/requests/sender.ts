@@ -52,7 +52,7 @@ export class Sender {
 
   /** Rejects only with an error of `onAttempt`. */
   async send(attempt: Attempt): Promise<Success | Failed> {
-    const { call, parser, endpoint } = attempt;
+    const { call, parser } = attempt;
     const upload = typeof call.body === 'function' ? this.startUpload(attempt, call.body) : null;
     let response: HttpAnswer | undefined;
     let result: Success | Failure;
@@ -65,13 +65,23 @@ export class Sender {
     } finally {
       upload?.end();
     }
-    if (!('kind' in result)) {
-      this.report(attempt, result.response.status, null);
-      return result;
-    }
-    const effectiveFromMs = upload === null ? attempt.sentMs : upload.completedMs;
+    return 'kind' in result ? this.fail(attempt, result, { response, upload }) : this.succeed(result);
+  }
+
+  private succeed(success: Success): Success {
+    this.report(success.attempt, success.response.status, null);
+    return success;
+  }
+
+  private fail(
+    attempt: Attempt,
+    failure: Failure,
+    { response, upload }: { readonly response: HttpAnswer | undefined; readonly upload: Upload | null },
+  ): Failed {
+    const { call, endpoint, sentMs } = attempt;
+    const effectiveFromMs = upload?.completedMs ?? sentMs;
     const canTakeEffect = call.method !== 'GET' && effectiveFromMs !== Infinity;
-    const verdict = verdictOf(result, { origin: endpoint.origin, canTakeEffect });
+    const verdict = verdictOf(failure, { origin: endpoint.origin, canTakeEffect });
     call.onFailure?.(verdict.error);
     this.report(attempt, response?.status ?? null, verdict.error.code);
     return { ...verdict, effectiveFromMs, aliveMs: upload?.aliveMs ?? 0 };

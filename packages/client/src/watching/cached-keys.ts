@@ -52,7 +52,7 @@ export class CachedKeys<Value = unknown> extends KeyCopy<Value> {
     if (state === 'failed') {
       return error;
     }
-    return state === 'closed' ? this.scope.signal.reason : null;
+    return state === 'closed' ? (this.scope.signal.reason as unknown) : null;
   }
 
   get status(): BackgroundStatus {
