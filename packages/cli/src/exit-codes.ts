@@ -12,7 +12,7 @@ export const exitCodes = {
   notFound: 3,
   refused: 4,
   notReached: 5,
-  /** A write may have happened. */
+  /** A write may have happened, or only some of a command's writes have. */
   unclear: 6,
 } as const;
 
@@ -26,6 +26,15 @@ export class CommandFailure extends Error {
   ) {
     super(message);
   }
+}
+
+/**
+ * The failure of a command that has applied some of its writes. The exit code of `cause` would tell a script that nothing changed.
+ *
+ * @param summary - Says what was applied.
+ */
+export function partialFailure(summary: string, cause: unknown): CommandFailure {
+  return new CommandFailure(`${summary}: ${failureOf(cause).message}`, exitCodes.unclear);
 }
 
 /** What to type after an error that the node explains without knowing this program. */

@@ -16,7 +16,7 @@ const notes = `
 Flags can also be set with environment variables, such as RAFTDB_ENDPOINTS and RAFTDB_TOKEN, or with a profile in
 ~/.config/raftctl/profiles.json.
 
-Exit codes: 1 failure, 2 invalid usage, 3 not found, 4 refused, 5 unavailable, 6 write outcome unknown.`;
+Exit codes: 1 failure, 2 invalid usage, 3 not found, 4 refused, 5 unavailable, 6 write outcome unknown or partial.`;
 
 /** @param version - Of this program. */
 export function makeProgram(version: string): Command {

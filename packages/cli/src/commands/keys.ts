@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import type { Folder, Item, PutOptions } from '../../../client/src/index.js';
 import { withClient } from '../command.js';
 import { exactJson } from '../../../client/src/exact-json.js';
-import { CommandFailure, exitCodes } from '../exit-codes.js';
+import { CommandFailure, exitCodes, partialFailure } from '../exit-codes.js';
 import { checkedJson, levelOption, readText, wholeNumber } from '../input.js';
 import { label } from '../output/escape.js';
 import { printList, writeAll } from '../output/listing.js';
@@ -35,6 +35,10 @@ interface WriteFlags {
   readonly ifRevision?: number;
 }
 
+interface DeleteFlags {
+  readonly prefix?: boolean;
+}
+
 export function addKeyCommands(program: Command): void {
   addReading(
     program
@@ -62,18 +66,7 @@ export function addKeyCommands(program: Command): void {
     .aliases(['delete', 'rm'])
     .description('delete keys, or all keys with a prefix')
     .option('--prefix', 'treat each key as a prefix')
-    .action(
-      withClient<{ readonly prefix?: boolean }>(async ({ client, output, options }, ...operands) => {
-        let deleted = 0;
-        for (const key of operands as string[]) {
-          deleted += (await (options.prefix === true ? client.deletePrefix(key) : client.delete(key))).deleted;
-        }
-        await output.result({ deleted }, () => `${deleted} deleted`);
-        if (deleted === 0) {
-          throw new CommandFailure('No key matched.', exitCodes.notFound);
-        }
-      }),
-    );
+    .action(withClient<DeleteFlags>(deleteKeys));
 
   addReading(
     program
@@ -132,6 +125,28 @@ async function valueText(given: string, { atFile }: WriteFlags): Promise<string>
   }
   return atFile === true && given.startsWith('@') ? readText(given.slice(1)) : given;
 }
+
+/** Each operand is a write of its own. */
+const deleteKeys: Parameters<typeof withClient<DeleteFlags>>[0] = async ({ client, output, options }, ...operands) => {
+  const matched: string[] = [];
+  let deleted = 0;
+  for (const key of operands as string[]) {
+    try {
+      const result = await (options.prefix === true ? client.deletePrefix(key) : client.delete(key));
+      deleted += result.deleted;
+      if (result.deleted > 0) {
+        matched.push(JSON.stringify(key));
+      }
+    } catch (error) {
+      const applied = `${options.prefix === true ? 'the keys under ' : ''}${matched.join(', ')}`;
+      throw deleted === 0 ? error : partialFailure(`Deleted ${applied}, then stopped at ${JSON.stringify(key)}`, error);
+    }
+  }
+  await output.result({ deleted }, () => `${deleted} deleted`);
+  if (deleted === 0) {
+    throw new CommandFailure('No key matched.', exitCodes.notFound);
+  }
+};
 
 const list: Parameters<typeof withClient<ListFlags>>[0] = async (context, prefix = '') => {
   const { client, output, options } = context;

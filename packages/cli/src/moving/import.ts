@@ -1,5 +1,6 @@
 import { Readable } from 'node:stream';
 import type { Context } from '../command.js';
+import { partialFailure } from '../exit-codes.js';
 import { jsonArray, writeAll } from '../output/listing.js';
 import { counted, write } from '../output/output.js';
 import type { Output } from '../output/output.js';
@@ -74,7 +75,7 @@ async function writeEntries(
   } catch (error) {
     progress.stop();
     output.note(`The import stopped after ${writer.written} of ${counted(total, 'key')}. It is safe to run it again.`);
-    throw error;
+    throw writer.written === 0 ? error : partialFailure('The import is incomplete', error);
   }
   progress.stop();
   return writer;
