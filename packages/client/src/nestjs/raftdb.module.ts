@@ -9,6 +9,7 @@ import { ErrorFilter } from './error-filter.js';
 import { COORDINATION } from './metadata.js';
 import { lacks } from './mock-client.js';
 import { RaftdbHealth } from './raftdb-health.js';
+import { FarthestModule, NearestModule } from './shutdown-order.js';
 
 /** Options of the client, or its endpoints alone. */
 export type RaftdbModuleOptions = ClientOptions | ClientOptions['endpoints'];
@@ -30,7 +31,7 @@ const Configurable: ConfigurableModuleCls<RaftdbModuleOptions, 'forRoot', 'creat
  */
 @Global()
 @Module({
-  imports: [DiscoveryModule],
+  imports: [DiscoveryModule, NearestModule, FarthestModule],
   providers: [
     {
       provide: RaftdbClient,
@@ -45,14 +46,20 @@ const Configurable: ConfigurableModuleCls<RaftdbModuleOptions, 'forRoot', 'creat
   exports: [RaftdbClient, COORDINATION, RaftdbHealth],
 })
 export class RaftdbModule extends Configurable implements OnApplicationShutdown {
-  constructor(@Inject(RaftdbClient) private readonly client: RaftdbClient) {
+  constructor(
+    @Inject(RaftdbClient) private readonly client: RaftdbClient,
+    @Inject(NearestModule) private readonly nearest: NearestModule,
+    @Inject(FarthestModule) private readonly farthest: FarthestModule,
+  ) {
     super();
   }
 
-  /** After the last request was answered. */
-  async onApplicationShutdown(): Promise<void> {
+  /** Closes the client after the shutdown hooks of all other modules, which may still use it. */
+  onApplicationShutdown(): void {
     if (!lacks(this.client, 'close')) {
-      await this.client.close();
+      // One of the two has had its turn, and the other comes last.
+      this.nearest.defer(() => this.client.close());
+      this.farthest.defer(() => this.client.close());
     }
   }
 }

@@ -1,0 +1,46 @@
+import { Inject, Module } from '@nestjs/common';
+import type { OnApplicationShutdown } from '@nestjs/common';
+import { ModulesContainer } from '@nestjs/core';
+
+/**
+ * A module at one end of the order of lifecycle hooks.
+ *
+ * Nest orders hooks by a module's distance from the root. Nest 10 shuts the nearest module down last, and later versions the farthest,
+ * so there is one module at each end. `RaftdbModule` cannot move there itself: with Nest 10 it would also be initialized last.
+ */
+abstract class OutermostModule implements OnApplicationShutdown {
+  private readonly deferred: (() => Promise<void>)[] = [];
+
+  constructor(modules: ModulesContainer, distance: number) {
+    for (const module of modules.values()) {
+      if (module.metatype === this.constructor) {
+        module.distance = distance;
+      }
+    }
+  }
+
+  /** Runs `work` in this module's shutdown hook, unless that is over. */
+  defer(work: () => Promise<void>): void {
+    this.deferred.push(work);
+  }
+
+  async onApplicationShutdown(): Promise<void> {
+    await Promise.all(this.deferred.splice(0).map((work) => work()));
+  }
+}
+
+/** Shuts down last with Nest 10. */
+@Module({ exports: [NearestModule] })
+export class NearestModule extends OutermostModule {
+  constructor(@Inject(ModulesContainer) modules: ModulesContainer) {
+    super(modules, -Infinity);
+  }
+}
+
+/** Shuts down last since Nest 11, where global modules have the distance `Number.MAX_VALUE`. */
+@Module({ exports: [FarthestModule] })
+export class FarthestModule extends OutermostModule {
+  constructor(@Inject(ModulesContainer) modules: ModulesContainer) {
+    super(modules, Infinity);
+  }
+}
