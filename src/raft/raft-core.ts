@@ -72,6 +72,12 @@ export class RaftCore {
     }
   }
 
+  /** Moves the time of the log forward by whole milliseconds, without any timeout of Raft elapsing. For test servers, on the leader. */
+  advanceLogTime(ms: number): void {
+    const { tick, timeMs } = this.state.leaderClock;
+    this.state.leaderClock = { tick, timeMs: timeMs + ms };
+  }
+
   /** A message arrived. */
   step(message: Message): void {
     step(this.state, message);
