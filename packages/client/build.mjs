@@ -18,7 +18,30 @@ await rm(dist, { recursive: true, force: true });
 await mkdir(dist, { recursive: true });
 
 const common = { entryPoints: [join(here, 'src/index.ts')], bundle: true, target: 'es2022' };
-await build({ ...common, platform: 'node', format: 'cjs', outfile: join(dist, 'index.js') });
+
+/**
+ * An application that is bundled as an ES module has no `require`. It is still tried first, because instrumentation such as
+ * OpenTelemetry's hooks into it.
+ */
+const builtinsWithoutRequire = {
+  name: 'builtins-without-require',
+  setup({ onResolve, onLoad }) {
+    const namespace = 'builtin';
+    onResolve({ filter: /^node:/ }, ({ path, namespace: from }) =>
+      from === namespace ? { path, external: true } : { path, namespace },
+    );
+    onLoad({ filter: /^/, namespace }, ({ path }) => ({
+      contents: `try { module.exports = require('${path}'); } catch { module.exports = process.getBuiltinModule('${path}'); }`,
+    }));
+  },
+};
+await build({
+  ...common,
+  platform: 'node',
+  format: 'cjs',
+  outfile: join(dist, 'index.js'),
+  plugins: [builtinsWithoutRequire],
+});
 
 /** Has the file for browsers take the place of the one for Node. */
 const forBrowsers = {
@@ -37,6 +60,17 @@ await build({
   plugins: [forBrowsers],
 });
 
+/**
+ * What `require` gets under the export condition `browser`, unless a bundler sets the condition `module` too. Jest with jsdom cannot
+ * require an ES module and has no `fetch`, so it needs the Node build. Bundles have no `module.require`, and must not include that build.
+ */
+await writeFile(
+  join(dist, 'browser-require.js'),
+  `const { require: load } = module;
+module.exports = typeof load === 'function' ? load.call(module, './index.js') : require('./browser.mjs');
+`,
+);
+
 /** Has the server in the bundle: its modules from build/, since esbuild leaves out the types of parameters, which Nest needs. */
 const withServer = {
   name: 'with-server',
@@ -46,15 +80,28 @@ const withServer = {
     }));
   },
 };
+
+/** Replaces the modules of Node that fake timers patch. The replacements themselves import the originals. */
+const withRealTime = {
+  name: 'with-real-time',
+  setup({ onResolve }) {
+    const folder = join(here, 'src/testing/real');
+    onResolve({ filter: /^(node:)?timers\/promises$/ }, () => ({ path: join(folder, 'timers-promises.ts') }));
+    onResolve({ filter: /^node:perf_hooks$/ }, ({ resolveDir }) =>
+      resolveDir === folder ? undefined : { path: join(folder, 'perf-hooks.ts') },
+    );
+  },
+};
 const { outputFiles, metafile } = await build({
   ...common,
-  entryPoints: [join(here, 'src/testing/test-server.ts')],
+  entryPoints: [join(here, 'src/testing/bundled-server.ts')],
   platform: 'node',
   format: 'cjs',
-  outfile: join(dist, 'testing.js'),
+  outfile: join(dist, 'bundled-server.js'),
   // Never reached without a disk.
   external: ['better-sqlite3', 'pg', 'typeorm'],
-  plugins: [withServer, leaveOptional],
+  plugins: [withServer, withRealTime, leaveOptional],
+  inject: [join(here, 'src/testing/real/globals.ts')],
   keepNames: true,
   // Jest runs files without import() in them, unless it is told to.
   supported: { 'dynamic-import': false },
@@ -68,6 +115,16 @@ for (const { path, text } of nameClassesAlone(outputFiles)) {
   await writeFile(path, code);
 }
 await writeFile(join(dist, 'testing.licences.txt'), licencesOf(await bundledPackages(metafile, [])));
+
+// A file of its own, so that it keeps the globals of the test.
+await build({
+  ...common,
+  entryPoints: [join(here, 'src/testing/test-server.ts')],
+  platform: 'node',
+  format: 'cjs',
+  outfile: join(dist, 'testing.js'),
+  external: ['./bundled-server.js'],
+});
 
 /**
  * The module for Nest has a build for `import` and one for `require`: since version 12 Nest itself is an ES module, which test runners

@@ -3,7 +3,9 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
+import { runInNewContext } from 'node:vm';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { build } from 'esbuild';
 import { blocksOf } from '../../../test/support/documented-commands.js';
 import { ProcessCluster } from '../../../test/support/process-cluster.js';
 
@@ -59,6 +61,92 @@ const required = createRequire(import.meta.url)('raftdb-client');
 console.log(Object.keys(required).every((name) => imported[name] === required[name]), Object.keys(required).length > 5);`;
   await writeFile(join(folder, 'both.mjs'), program);
   expect((await run(process.execPath, ['both.mjs'], { cwd: folder })).stdout).toBe('true true\n');
+});
+
+it.each(['esm', 'cjs'] as const)('works in a bundle for Node: %s', async (format) => {
+  const program = `import { RaftdbClient } from 'raftdb-client';
+import { RaftdbModule } from 'raftdb-client/nestjs';
+const store = new RaftdbClient('${cluster.node('node01').url}');
+store.put('bundled', '${format}').then(() => store.get('bundled')).then((value) => {
+  console.log(value, typeof RaftdbModule.forRoot);
+  return store.close();
+});`;
+  const outfile = join(folder, format === 'esm' ? 'bundle.mjs' : 'bundle.cjs');
+  const nest = ['@nestjs/common', '@nestjs/core'].map(
+    (name) => [name, resolve('node_modules', name, 'index.js')] as const,
+  );
+  const stdin = { contents: program, resolveDir: folder };
+  const external = nest.map(([, path]) => path);
+  await build({ stdin, outfile, format, bundle: true, platform: 'node', alias: Object.fromEntries(nest), external });
+  expect((await run(process.execPath, [outfile])).stdout).toBe(`${format} function\n`);
+});
+
+it.each([
+  ['import', `export { RaftdbClient } from 'raftdb-client';`, {}],
+  ['require', `module.exports = require('raftdb-client');`, {}],
+  ['require, without the condition module', `module.exports = require('raftdb-client');`, { conditions: [] }],
+])('gives bundlers for browsers the browser build: %s', async (_name, contents, options) => {
+  const stdin = { contents, resolveDir: folder };
+  const { outputFiles } = await build({
+    ...options,
+    stdin,
+    bundle: true,
+    platform: 'browser',
+    globalName: 'client',
+    write: false,
+  });
+  const code = outputFiles[0]?.text ?? '';
+  expect(code).not.toContain('node:http');
+  expect(
+    runInNewContext(`${code}; typeof client.RaftdbClient`, { performance, crypto, TextEncoder, TextDecoder }),
+  ).toBe('function');
+});
+
+it('works in Jest with the export condition and the globals of jsdom', async () => {
+  const program = `for (const name of ['fetch', 'Response', 'TextEncoder', 'TextDecoder', 'structuredClone', 'setImmediate']) {
+  globalThis[name] = undefined;
+}
+const { RaftdbClient } = require('raftdb-client');
+const { TestServer } = require('raftdb-client/testing');
+it('locks', async () => {
+  const server = await TestServer.start();
+  for (const store of [new RaftdbClient('${cluster.node('node01').url}'), new RaftdbClient(server.options())]) {
+    await store.lock('locks/page', {}, (held) => held.put('page', 'é'));
+    expect(await store.get('page')).toBe('é');
+    await store.close();
+  }
+  await server.stop();
+}, 120_000);`;
+  await writeFile(join(folder, 'page.test.js'), program);
+  const config = {
+    transform: {},
+    cacheDirectory: join(folder, '.cache'),
+    testEnvironmentOptions: { customExportConditions: ['browser'] },
+  };
+  const args = [resolve('node_modules/jest/bin/jest.js'), '-i', '--no-watchman', '--config', JSON.stringify(config)];
+  expect((await run(process.execPath, args, { cwd: folder })).stderr).toMatch(/Tests: +1 passed/);
+});
+
+// Unlike Jest, Vitest installs Sinon's fake timers in the main context, where they also patch the modules of Node.
+it('has a test server that works if the main context had fake timers before it was loaded', async () => {
+  const program = `const clock = require(${JSON.stringify(resolve('node_modules/@sinonjs/fake-timers'))}).install({ toNotFake: ['nextTick'] });
+// As in Vitest's jsdom environment.
+globalThis.Uint8Array = require('node:vm').runInNewContext('Uint8Array');
+const { RaftdbClient } = require('raftdb-client');
+const { TestServer } = require('raftdb-client/testing');
+TestServer.start().then(async (server) => {
+  const store = new RaftdbClient(server.options());
+  const events = store.watch({ keys: 'a' });
+  await store.put('a', 1, { ttl: '1s' });
+  for await (const event of events) {
+    if (event.changes?.[0].type === 'delete') break;
+  }
+  await store.close();
+  await server.stop();
+  console.log('expired', clock.countTimers());
+});`;
+  await writeFile(join(folder, 'faked.cjs'), program);
+  expect((await run(process.execPath, ['faked.cjs'], { cwd: folder, timeout: 60_000 })).stdout).toBe('expired 0\n');
 });
 
 it('neither warns of a leak nor has one when many calls share a signal', async () => {

@@ -1,6 +1,5 @@
-import { NodeTransport } from '../transport/node-transport.js';
 import type { Transport } from '../transport/transport.js';
-import { InMemoryNode } from './in-memory-node.js';
+import { InMemoryNode, transportTo } from './bundled-server.js';
 
 /**
  * A server for the tests of a program, in its process: raftdb itself without disk and ports, empty at first.
@@ -19,13 +18,15 @@ export class TestServer {
 
   /** What a client needs to speak to this server. Each client takes options of its own. */
   options(): { readonly endpoints: string; readonly transport: Transport } {
-    const connect = () => this.node.connect();
-    return { endpoints: 'http://localhost', transport: new NodeTransport({}, connect) };
+    return { endpoints: 'http://localhost', transport: transportTo(this.node) };
   }
 
   /** Puts the clock of the server forward, by seconds or weeks: keys, leases and locks whose time is over have gone when this resolves. */
-  skip(ms: number): Promise<void> {
-    return this.node.skip(ms);
+  async skip(ms: number): Promise<void> {
+    if (ms === Infinity) {
+      throw new RangeError('skip() takes a finite number of milliseconds.');
+    }
+    await this.node.skip(ms > 0 ? Math.ceil(ms) : 0);
   }
 
   async stop(): Promise<void> {
