@@ -1,8 +1,10 @@
-import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { EventEmitter, once } from 'node:events';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { Deferred } from '../../../src/lib/deferred.js';
 import { RaftdbClient } from '../src/index.js';
 import type { WatchEvent } from '../src/index.js';
 import type { TestServer } from '../src/testing/test-server.js';
-import { startTestServer } from './in-memory-server.js';
+import { optionsThrough, startTestServer } from './in-memory-server.js';
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
@@ -90,8 +92,107 @@ describe('skip()', () => {
     expect(await store.get('new')).toBe(1);
   });
 
+  it('aborts the signals of the leases that expire, during the call', async () => {
+    server = await startTestServer();
+    const store = connect();
+    const aborted: string[] = [];
+    for (const ttl of ['30s', '1h', '2h']) {
+      (await store.lease(ttl)).signal.addEventListener('abort', () => aborted.push(ttl));
+    }
+    const skipped = server.skip(hourMs);
+    expect(aborted).toEqual(['30s', '1h']);
+    await skipped;
+  });
+
+  it('leaves a lease that outlasts it to be renewed', async () => {
+    server = await startTestServer();
+    const renewed = new Deferred<null>();
+    const options = optionsThrough(server, async ({ path }, send) => {
+      const response = await send();
+      if (path.endsWith('/keepalive')) {
+        renewed.resolve(null);
+      }
+      return response;
+    });
+    const store = new RaftdbClient({ ...server.options(), ...options });
+    clients.push(store);
+    const lease = await store.lease('3h');
+    await store.put('a', 1, { lease: lease.id });
+    await server.skip(2 * hourMs);
+    await renewed.promise;
+    expect(await store.get('a')).toBe(1);
+    await server.skip(2 * hourMs);
+    expect([lease.signal.aborted, await store.get('a')]).toEqual([false, 1]);
+  });
+
   it('refuses an infinite time', async () => {
     server = await startTestServer();
     await expect(server.skip(Infinity)).rejects.toThrow('finite');
+  });
+});
+
+describe.each(['real', 'fake'])('after skip() with %s timers', (timers) => {
+  beforeEach(async () => {
+    if (timers === 'fake') {
+      // The pauses of clients, such as that between two campaigns, follow the fake clock.
+      jest.useFakeTimers({ advanceTimers: true });
+    }
+    server = await startTestServer();
+  });
+
+  it('a waiter gets the lock, and its former holder has stopped', async () => {
+    const isHeld = new Deferred<AbortSignal>();
+    const first = connect()
+      .lock('l', {}, ({ signal }) => {
+        isHeld.resolve(signal);
+        return once(signal, 'abort');
+      })
+      .catch((error: unknown) => error);
+    const former = await isHeld.promise;
+    const second = connect().lock('l', {}, async (held) => {
+      const hadStopped = former.aborted;
+      await held.put('a', 1);
+      return hadStopped;
+    });
+    const observer = connect();
+    while ((await observer.locks('l').next()).value?.waiters !== 1) {
+      // No event announces a waiter.
+    }
+    await server.skip(hourMs);
+    expect(await first).toMatchObject({ code: 'LOCK_LOST' });
+    expect(await second).toBe(true);
+  });
+
+  it('an election continues, and never has two leaders', async () => {
+    const terms = new EventEmitter();
+    const signals: AbortSignal[] = [];
+    let leadersMax = 0;
+    for (const store of [connect(), connect()]) {
+      void store.elect('leader', {}, async ({ signal }) => {
+        signals.push(signal);
+        leadersMax = Math.max(leadersMax, signals.filter(({ aborted }) => !aborted).length);
+        terms.emit('start');
+        await once(signal, 'abort');
+      });
+    }
+    await once(terms, 'start');
+    for (const ms of [hourMs, 365 * dayMs]) {
+      await Promise.all([once(terms, 'start'), server.skip(ms)]);
+    }
+    expect(leadersMax).toBe(1);
+  });
+
+  it('watches and copies continue', async () => {
+    const store = connect();
+    const copy = await store.cached('');
+    const events = store.watch({ keys: 'a' });
+    await store.put('a', 1, { ttl: '1h' });
+    await server.skip(7 * dayMs);
+    await untilDeleted(events);
+    const isCopied = new Promise((resolve) => copy.onChange((keys) => keys.includes('b') && resolve(null)));
+    await store.put('b', 2);
+    await isCopied;
+    expect([copy.get('a'), copy.get('b')]).toEqual([undefined, 2]);
+    expect(copy.ageMs).toBeLessThan(hourMs);
   });
 });

@@ -1,8 +1,19 @@
+import type { Runtime } from '../runtime.js';
 import type { Transport } from '../transport/transport.js';
 import { InMemoryNode, transportTo } from './bundled-server.js';
+import { SkippingRuntime } from './skipping-runtime.js';
+
+/** The options of a client of a {@link TestServer}. */
+export interface TestServerOptions {
+  readonly endpoints: string;
+  readonly transport: Transport;
+  /** @internal */
+  readonly runtime: Runtime;
+}
 
 /**
- * A server for the tests of a program, in its process: raftdb itself without disk and ports, empty at first.
+ * A server for the tests of a program, in its process: raftdb itself without disk and ports, empty at first. It runs in real time, also
+ * under fake timers.
  *
  * ```js
  * const server = await TestServer.start();
@@ -10,6 +21,8 @@ import { InMemoryNode, transportTo } from './bundled-server.js';
  * ```
  */
 export class TestServer {
+  private readonly runtime = new SkippingRuntime();
+
   private constructor(private readonly node: InMemoryNode) {}
 
   static async start(): Promise<TestServer> {
@@ -17,16 +30,21 @@ export class TestServer {
   }
 
   /** What a client needs to speak to this server. Each client takes options of its own. */
-  options(): { readonly endpoints: string; readonly transport: Transport } {
-    return { endpoints: 'http://localhost', transport: transportTo(this.node) };
+  options(): TestServerOptions {
+    return { endpoints: 'http://localhost', transport: transportTo(this.node), runtime: this.runtime };
   }
 
-  /** Puts the clock of the server forward, by seconds or weeks: keys, leases and locks whose time is over have gone when this resolves. */
+  /**
+   * Lets time pass at once, as if all clients were suspended meanwhile. Keys, leases and locks that expire in that time are gone when
+   * this resolves. The signals of their holders abort first, during the call.
+   */
   async skip(ms: number): Promise<void> {
     if (ms === Infinity) {
       throw new RangeError('skip() takes a finite number of milliseconds.');
     }
-    await this.node.skip(ms > 0 ? Math.ceil(ms) : 0);
+    const wholeMs = ms > 0 ? Math.ceil(ms) : 0;
+    this.runtime.skip(wholeMs);
+    await this.node.skip(wholeMs);
   }
 
   async stop(): Promise<void> {
