@@ -214,6 +214,24 @@ describe('idempotent writes', () => {
     await full.close();
   });
 
+  test.each([
+    ['0s', 200, undefined],
+    ['30s', 200, undefined],
+    ['31s', 504, 'OUTCOME_UNKNOWN'],
+    ['31', 400, 'INVALID_PARAMETER'],
+  ])('with a retention of a minute, a retry of age %s gets %i', async (age, status, code) => {
+    const brief = await startHttp({ idempotencyRetentionMs: 60_000 });
+    const headers = { 'idempotency-key': 'k', 'idempotency-age': age };
+    const response = await brief.app.inject({ method: 'PUT', url: '/key/a', payload: '1', headers });
+    const isStored = (await brief.app.inject({ url: '/key/a' })).statusCode === 200;
+    expect([response.statusCode, response.json<{ code?: string }>().code, isStored]).toEqual([
+      status,
+      code,
+      status === 200,
+    ]);
+    await brief.close();
+  });
+
   test('the log carries how long an answer is remembered', async () => {
     const brief = await startHttp({ idempotencyRetentionMs: 4711 });
     await brief.app.inject({ method: 'PUT', url: '/key/a', payload: '1', headers: { 'idempotency-key': 'k' } });

@@ -46,6 +46,25 @@ test('one client at a time has a lock, and the store refuses the writes of the o
   expect(await ask('GET', '/lock/jobs/nightly')).toMatchObject({ status: 404, body: { code: 'NOT_LOCKED' } });
 });
 
+test('a fence counts only in the cluster that granted it, also after a recovery', async () => {
+  const granted = await http.app.inject({ method: 'POST', url: '/lock/bound', payload: '{"ttl": "30s"}' });
+  const watched = await http.app.inject({ url: '/watch?wait=1ms' });
+  expect([granted, watched].map(({ headers }) => headers['raftdb-cluster-id'])).toEqual(['cluster-1', 'cluster-1']);
+  const { fence } = granted.json<{ fence: number }>();
+  const requests = [
+    ['PUT', `/key/bound-key?lock=bound&fence=${fence}`, 1],
+    ['POST', `/txn?lock=bound&fence=${fence}`, { then: [{ op: 'delete', key: 'bound-key' }] }],
+    ['DELETE', `/lock/bound?fence=${fence}`, undefined],
+  ] as const;
+  for (const [method, path, body] of requests) {
+    expect(await ask(method, path, body, { 'raftdb-cluster-id': 'cluster-2' })).toMatchObject({
+      status: 412,
+      body: { code: 'LOCK_LOST', clusterId: 'cluster-1' },
+    });
+    expect((await ask(method, path, body, { 'raftdb-cluster-id': 'cluster-1.2-0a1b2c3d' })).status).toBe(200);
+  }
+});
+
 test('whoever waits gets the lock when it is free, in the order of arrival', async () => {
   const { body: first } = await lock('turn');
   const waiting = [lock('turn', '?wait=20s'), lock('turn', '?wait=20s')];

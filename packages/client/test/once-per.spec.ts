@@ -6,8 +6,9 @@ import { Injectable } from '@nestjs/common';
 import { Cron } from '@nestjs/schedule';
 import { startNode } from '../../../src/index.js';
 import type { RunningNode } from '../../../src/index.js';
-import { RaftdbClient } from '../src/index.js';
-import type { HttpRequest } from '../src/index.js';
+import { Deferred } from '../../../src/lib/deferred.js';
+import { exactJson, RaftdbClient } from '../src/index.js';
+import type { ClientOptions, HttpRequest } from '../src/index.js';
 import { heldLock, WithLock } from '../src/nestjs/index.js';
 import type { TestServer } from '../src/testing/test-server.js';
 import { optionsThrough, optionsWithFullStore, optionsWithOutage, startTestServer } from './in-memory-server.js';
@@ -147,6 +148,27 @@ describe('periods', () => {
     isFull = how !== 'has space again';
     shiftWallClock(isFull ? periodMs : 0);
     expect(await job.run()).toBe(expected);
+  });
+
+  it('does not repeat a run for a waiting call of its period if the store stays full', async () => {
+    const full = (): ClientOptions => optionsWithFullStore(server, ({ path }) => path.startsWith('/txn'));
+    const refused = new Deferred<unknown>();
+    const first = await startReplica(Job, full());
+    const second = await startReplica(Job, { ...full(), onAttempt: refused.resolve });
+    const work = jest.fn();
+    await expect(first.run(work)).rejects.toMatchObject({ status: 507 });
+    const waiting = second.run(work);
+    expect(await refused.promise).toMatchObject({ code: 'LOCKED' });
+    shiftWallClock(0.95 * periodMs);
+    expect([await waiting, work.mock.calls.length]).toEqual([undefined, 1]);
+    expect([await job.run(), await store.count('l/done/Job.run/')]).toEqual(['ran', 0]);
+  });
+
+  it('reads its marks with exactJson', async () => {
+    const exact = await startReplica(Job, { ...server.options(), json: exactJson });
+    expect([await exact.run(), await exact.run()]).toEqual(['ran', undefined]);
+    shiftWallClock(periodMs);
+    expect(await exact.run()).toBe('ran');
   });
 
   it('runs a scheduled job late if the store was too full for its lock', async () => {

@@ -1,0 +1,142 @@
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { laneSizes } from '../src/requests/pool.js';
+import { openResponse, outcomeAfter, problem, scriptedClient, silence, useVirtualTime } from './scripted-client.js';
+import type { Sent } from './scripted-client.js';
+import { pause, untilAborted } from './waiting.js';
+
+const grant = { name: 'l', fence: 1, lease: '1', ttlMs: 30_000, waitedMs: 0 };
+const progress = '{"event":"progress","revision":1}\n';
+const backup = (): AsyncIterable<Uint8Array> => ReadableStream.from([new Uint8Array(8)]);
+
+beforeEach(useVirtualTime);
+
+afterEach(() => {
+  jest.useRealTimers();
+});
+
+describe('the queue', () => {
+  const many = 3 * laneSizes.calls;
+  const slowKeys = (request: Sent): Promise<Response> | Response =>
+    request.path.startsWith('/key') ? pause(4000).then(() => Response.json({ revision: 1 })) : Response.json(grant);
+
+  it('sends calls in order, and fails those whose time is over as not sent', async () => {
+    const { client, sent } = scriptedClient(slowKeys, { timeoutMs: 8500 });
+    const writes = Promise.allSettled(Array.from({ length: many }, (_, index) => client.put(`k${index}`, 1)));
+    const results = (await outcomeAfter(9000, writes)) as PromiseSettledResult<unknown>[];
+    expect(sent.map(({ path }) => path)).toEqual(
+      Array.from({ length: 2 * laneSizes.calls }, (_, index) => `/key/k${index}`),
+    );
+    expect(results.filter(({ status }) => status === 'fulfilled')).toHaveLength(sent.length);
+    expect(results.at(-1)).toMatchObject({
+      reason: { code: 'UNREACHABLE', mayHaveHappened: false, message: expect.stringMatching(/timeoutMs/) },
+    });
+  });
+
+  it('drops a call whose signal aborts, and gives its turn to the next', async () => {
+    const { client, sent } = scriptedClient(slowKeys);
+    const stop = new AbortController();
+    const writes = Array.from({ length: laneSizes.calls + 3 }, (_, index) =>
+      client.put(`k${index}`, 1, index === laneSizes.calls + 1 ? { signal: stop.signal } : {}).catch(String),
+    );
+    stop.abort(new Error('enough'));
+    const results = (await outcomeAfter(9000, Promise.all(writes))) as unknown[];
+    expect(results.slice(-3)).toEqual([{ revision: 1 }, 'Error: enough', { revision: 1 }]);
+    expect(sent).toHaveLength(laneSizes.calls + 2);
+  });
+
+  it('does not hold up locks, releases, watches or health checks', async () => {
+    const { client } = scriptedClient((request) =>
+      request.path === '/watch?since=0' ? openResponse(request, progress) : slowKeys(request),
+    );
+    void Promise.allSettled(Array.from({ length: many }, () => client.get('a')));
+    const others = [client.lock('l', () => 'ran'), client.watch({ since: 0, progress: true }).next(), client.ready()];
+    expect(await outcomeAfter(1, Promise.all(others))).toMatchObject(['ran', { done: false }, undefined]);
+    await client.close();
+  });
+
+  it('does not count the wait behind rate-limited calls with waitWhenLimited', async () => {
+    const { client } = scriptedClient(
+      ({ atMs }) =>
+        atMs < 40_000 ? problem(429, 'TOO_MANY_REQUESTS', { limit: 'requests' }) : Response.json({ a: 1 }),
+      { waitWhenLimited: true },
+    );
+    const reads = Promise.all(Array.from({ length: many }, () => client.get('a')));
+    expect(await outcomeAfter(45_000, reads)).toEqual(Array<number>(many).fill(1));
+  });
+});
+
+describe('transfers', () => {
+  it('fails a backup whose node falls silent, but not one whose reader is slow', async () => {
+    const { client } = scriptedClient((request) => openResponse(request, 'piece'));
+    const pieces = (await client.backup({ timeoutMs: 3000 })).bytes[Symbol.asyncIterator]();
+    await pieces.next();
+    await jest.advanceTimersByTimeAsync(60_000);
+    const next = pieces.next();
+    expect(await outcomeAfter(2900, next)).toBe('pending');
+    expect(await outcomeAfter(200, next)).toMatchObject({
+      code: 'UNREACHABLE',
+      message: expect.stringMatching(/silent/),
+    });
+  });
+
+  it('fails metrics that stop halfway', async () => {
+    const { client } = scriptedClient((request) => openResponse(request, '# HELP'));
+    expect(await outcomeAfter(16_000, client.metrics())).toMatchObject({ code: 'UNREACHABLE' });
+  });
+
+  it('sends a restore again after a node that is silent also to a probe', async () => {
+    const { client, sent } = scriptedClient((request, number) =>
+      number <= 2 ? silence(request) : Response.json({ keys: 1 }),
+    );
+    expect(await outcomeAfter(10_000, client.restore(backup))).toEqual({ keys: 1 });
+    expect(sent.map(({ path }) => path)).toEqual(['/restore', '/livez', '/restore']);
+  });
+
+  it('waits for a busy node beyond the timeout, and sends the restore again if it breaks then', async () => {
+    let restores = 0;
+    const { client } = scriptedClient(async ({ path }) => {
+      if (path === '/restore' && (restores += 1) === 1) {
+        await pause(240_000);
+        throw new Error('the connection was reset');
+      }
+      return Response.json({ keys: 1 });
+    });
+    expect([await outcomeAfter(250_000, client.restore(backup)), restores]).toEqual([{ keys: 1 }, 2]);
+  });
+
+  it('does not complete a second upload after the record of the first may have expired', async () => {
+    let uploads = 0;
+    async function* slowerEachTime(): AsyncGenerator<Uint8Array> {
+      uploads += 1;
+      for (let seconds = 0; seconds < (uploads === 1 ? 1 : 600); seconds += 1) {
+        yield new Uint8Array(1);
+        await pause(1000);
+      }
+    }
+    const { client, sent } = scriptedClient(({ path }) => new Response('', { status: path === '/livez' ? 200 : 502 }));
+    expect(await outcomeAfter(700_000, client.restore(slowerEachTime))).toMatchObject({ mayHaveHappened: true });
+    expect([uploads, sent.filter(({ path }) => path === '/restore').length]).toEqual([2, 1]);
+  });
+});
+
+describe('close()', () => {
+  it('leaves no timer of a watch that nobody reads', async () => {
+    const { client, sent } = scriptedClient((request) => openResponse(request, progress));
+    await client.watch({ progress: true }).next();
+    await client.close();
+    expect([jest.getTimerCount(), sent.map(({ signal }) => signal.aborted)]).toEqual([0, [true]]);
+  });
+
+  it('gives up releases after three seconds of an outage, and tells their holders first', async () => {
+    const { client } = scriptedClient((request) =>
+      request.method === 'DELETE' ? silence(request) : Response.json(grant),
+    );
+    const lease = await client.lease('30s');
+    const locked = client.lock('l', ({ signal }) => untilAborted(signal));
+    await outcomeAfter(1, locked);
+    const closed = client.close();
+    expect(lease.signal.reason).toMatchObject({ code: 'SHUTTING_DOWN' });
+    expect([await outcomeAfter(2900, closed), await outcomeAfter(200, closed)]).toEqual(['pending', undefined]);
+    expect(jest.getTimerCount()).toBe(0);
+  });
+});
