@@ -53,8 +53,8 @@ Flags are shown with their defaults.
              --only delays,quiet,stalled --blocks 3 --seconds 4 --quiet 10000
   leases     what renewing leases costs, and how fast locks are, beside etcd
              --only renewals,free,turns --blocks 3 --seconds 4 --leases 10000
-  client     the client package, beside a bare client of node:http
-             --blocks 7 --seconds 2
+  client     the client package, beside a bare client of node:http, and a burst of puts under a lock
+             --blocks 7 --seconds 2 --burst 100000
   console    PUT under full load while Chromium shows the web console, beside an empty tab
              --blocks 7 --seconds 3
   tree       listings by delimiter, of large folders beside small ones

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { Agent, request as httpRequest } from 'node:http';
 import { RaftdbClient } from '../../packages/client/src/index.js';
 import { at } from '../../src/lib/assert.js';
+import { measureBurst } from './client-burst.js';
 import { command } from './command.js';
 import { atLeast } from './figures.js';
 import type { Goal } from './figures.js';
@@ -18,7 +19,7 @@ type Send = (key: string) => Promise<unknown>;
  * The rates of the client package beside those of a bare client with as many connections, in alternating blocks. The client sends an
  * `Idempotency-Key` with each PUT, which costs the nodes something: so the bare one does it too, and once without.
  */
-export const client = command({ blocks: 7, seconds: 2 }, ({ blocks, seconds }) =>
+export const client = command({ blocks: 7, seconds: 2, burst: 100_000 }, ({ blocks, seconds, burst }) =>
   withRaftdb({}, async (cluster) => {
     const [url = ''] = await cluster.urls();
     const store = new RaftdbClient(url);
@@ -49,7 +50,9 @@ export const client = command({ blocks: 7, seconds: 2 }, ({ blocks, seconds }) =
     }
     await store.close();
     bare.close();
-    return { tables: { [`${CONNECTIONS} connections`]: found }, goals };
+    console.log(`${burst} puts at once ...`);
+    const atOnce = await measureBurst(await cluster.urls(), burst, VALUE);
+    return { tables: { [`${CONNECTIONS} connections`]: found, ...atOnce.tables }, goals: [...goals, ...atOnce.goals] };
   }),
 );
 
