@@ -14,6 +14,8 @@ export interface Limits {
   readonly attemptMs: number;
   /** For which a node may hold the request back, in addition to both. */
   readonly waitMs: number;
+  /** Whether backing off at a per-client limit is left out of `timeoutMs`. */
+  readonly waitsWhenLimited: boolean;
 }
 
 /** The time limits of one call, on a clock that counts suspension. */
@@ -24,12 +26,15 @@ export class Deadline {
   private finishByMs: number;
   /** When the first attempt was sent that may have taken effect; null: there is none. */
   private uncertainSinceMs: number | null = null;
+  /** The time in the queue is accounted for up to here. */
+  private queuedUntilMs: number;
 
   constructor(
     private readonly runtime: Runtime,
     private readonly limits: Limits,
   ) {
-    this.startByMs = runtime.nowMs() + limits.timeoutMs;
+    this.queuedUntilMs = runtime.nowMs();
+    this.startByMs = this.queuedUntilMs + limits.timeoutMs;
     this.finishByMs = this.startByMs + limits.waitMs;
   }
 
@@ -53,9 +58,9 @@ export class Deadline {
     return Math.min(this.limits.attemptMs, this.limits.timeoutMs);
   }
 
-  /** How long the call may wait for a connection. */
-  get queueMs(): number {
-    return this.startByMs - this.runtime.nowMs() - Math.min(attemptMsMin, this.limits.timeoutMs / 4);
+  /** Until when the call may wait for a connection. */
+  get leaveQueueByMs(): number {
+    return this.startByMs - Math.min(attemptMsMin, this.limits.timeoutMs / 4);
   }
 
   /** Whether an attempt may start after a pause of `pauseMs`. */
@@ -77,6 +82,23 @@ export class Deadline {
   /** An attempt that was sent at `sentMs` may have taken effect. */
   noteUncertain(sentMs: number): void {
     this.uncertainSinceMs ??= sentMs;
+  }
+
+  /** The call is still queued. @param limitedMs - When a call ahead last backed off at a limit, on behalf of this one too. */
+  noteQueued(nowMs: number, limitedMs: number): void {
+    if (limitedMs > this.queuedUntilMs && this.noteLimited(nowMs - this.queuedUntilMs)) {
+      this.queuedUntilMs = nowMs;
+    }
+  }
+
+  /** The call backs off at a per-client limit for `ms`. @returns Whether that is left out of its time. */
+  noteLimited(ms: number): boolean {
+    // Not once a write may have happened: its record lasts only as long as the timeout.
+    const isFree = this.limits.waitsWhenLimited && this.uncertainSinceMs === null;
+    if (isFree) {
+      this.extend(ms);
+    }
+    return isFree;
   }
 
   /** An attempt has taken `ms`, which count towards `waitMs` first. */

@@ -45,6 +45,6 @@ export function abortOutcomeOf(reason: unknown, verdicts: readonly Verdict[]): u
   return new RaftdbError(`${message} The write was in progress and may have happened.`, facts);
 }
 
-export function mayHaveHappened(verdicts: readonly Verdict[]): boolean {
+function mayHaveHappened(verdicts: readonly Verdict[]): boolean {
   return verdicts.some(({ happened }) => happened !== 'no');
 }

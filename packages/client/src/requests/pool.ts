@@ -1,4 +1,10 @@
+import { RaftdbError } from '../errors.js';
+import type { Scope } from '../lifetime/scope.js';
+import { onAbort } from '../lifetime/signals.js';
 import type { Cancel } from '../runtime.js';
+import type { Deadline } from './deadline.js';
+import { LinkedList } from './linked-list.js';
+import type { Linked } from './linked-list.js';
 
 /**
  * How many calls of each kind use a connection at a time. A lane has its own queue, so nothing waits behind calls of another kind.
@@ -8,7 +14,7 @@ import type { Cancel } from '../runtime.js';
 export const laneSizes = {
   /** Reads and writes. */
   calls: 96,
-  /** Keepalives, releases and health checks. Nodes answer keepalives in batches, 20 a second. */
+  /** Keepalives, releases and health checks. Nodes apply keepalives in batches, 20 a second. */
   upkeep: 256,
   /** Lock requests that do not wait. */
   locks: 64,
@@ -20,83 +26,118 @@ export const laneSizes = {
 
 export type Lane = keyof typeof laneSizes;
 
-interface Waiter {
-  readonly admit: () => void;
-  previous: Waiter | null;
-  next: Waiter | null;
+/** A search for overdue calls visits the whole queue, so searches are one millisecond apart for every so many calls. */
+const callsPerSweepMs = 1000;
+
+/** Small, and without a timer of its own: a program may queue 100,000 calls while the event loop waits, and with it the renewal of locks. */
+interface Waiter extends Linked<Waiter> {
+  readonly send: () => Promise<unknown>;
+  readonly deadline: Deadline;
+  readonly resolve: (result: Promise<unknown>) => void;
+  readonly reject: (reason: unknown) => void;
+  unsubscribe: Cancel | null;
 }
 
-/** Bounds the connections of a client. */
+/** Bounds the connections of one lane, and admits the calls beyond them in order. */
 export class Pool {
-  private readonly queues = new Map<Lane, LaneQueue>();
-
-  lane(lane: Lane): LaneQueue {
-    let queue = this.queues.get(lane);
-    if (queue === undefined) {
-      queue = new LaneQueue(laneSizes[lane]);
-      this.queues.set(lane, queue);
-    }
-    return queue;
-  }
-}
-
-/** A semaphore that admits in order of arrival. The queue is a linked list: taking the first element of a large Set is not constant time. */
-export class LaneQueue {
-  private first: Waiter | null = null;
-  private last: Waiter | null = null;
+  /** When a per-client limit last refused a call of this lane. */
+  limitedMs = -Infinity;
+  private readonly waiters = new LinkedList<Waiter>();
   private used = 0;
+  private sweep: { readonly atMs: number; readonly cancel: Cancel } | null = null;
 
-  constructor(readonly size: number) {}
+  /** @param scope - The calls that are queued when it ends reject with its reason. */
+  constructor(
+    private readonly scope: Scope,
+    private readonly size: number,
+  ) {
+    scope.own(() => {
+      for (const waiter of this.waiters) {
+        this.dismiss(waiter, scope.signal.reason);
+      }
+    });
+  }
 
-  /** Takes a place if one is free. */
-  tryAcquire(): boolean {
-    if (this.used >= this.size) {
-      return false;
+  /** Calls `send` once a connection is free. Rejects without calling it if the signal aborts or the deadline comes first. */
+  run<Result>(send: () => Promise<Result>, deadline: Deadline, signal: AbortSignal | undefined): Promise<Result> {
+    if (this.used < this.size) {
+      return this.occupy(send);
     }
+    return new Promise<unknown>((resolve, reject) => {
+      this.scope.throwIfEnded();
+      const waiter: Waiter = { send, deadline, resolve, reject, unsubscribe: null, previous: null, next: null };
+      this.waiters.push(waiter);
+      this.sweepBy(deadline.leaveQueueByMs);
+      if (signal !== undefined) {
+        waiter.unsubscribe = onAbort(signal, () => {
+          this.dismiss(waiter, signal.reason);
+        });
+      }
+    }) as Promise<Result>;
+  }
+
+  private async occupy<Result>(send: () => Promise<Result>): Promise<Result> {
     this.used += 1;
-    return true;
-  }
-
-  /** Calls `admit` when the caller has been given a place. All places must be in use. */
-  enqueue(admit: () => void): Cancel {
-    const waiter: Waiter = { admit, previous: this.last, next: null };
-    if (this.last === null) {
-      this.first = waiter;
-    } else {
-      this.last.next = waiter;
-    }
-    this.last = waiter;
-    return () => {
-      this.remove(waiter);
-    };
-  }
-
-  release(): void {
-    const { first } = this;
-    if (first === null) {
+    try {
+      return await send();
+    } finally {
       this.used -= 1;
-    } else {
-      this.remove(first);
-      first.admit();
+      this.admitNext();
     }
+  }
+
+  private admitNext(): void {
+    for (let waiter = this.waiters.first; waiter !== null; waiter = this.waiters.first) {
+      if (this.keepIfInTime(waiter, this.scope.runtime.nowMs())) {
+        this.remove(waiter);
+        waiter.resolve(this.occupy(waiter.send));
+        return;
+      }
+    }
+  }
+
+  /** @returns False if the call was dismissed. */
+  private keepIfInTime(waiter: Waiter, nowMs: number): boolean {
+    waiter.deadline.noteQueued(nowMs, this.limitedMs);
+    if (nowMs < waiter.deadline.leaveQueueByMs) {
+      return true;
+    }
+    const message = `The call timed out before it was sent: all ${this.size} connections were busy. If the nodes are up, raise timeoutMs or make fewer calls at once.`;
+    this.dismiss(waiter, new RaftdbError(message, { code: 'UNREACHABLE', status: null }));
+    return false;
+  }
+
+  private dismiss(waiter: Waiter, reason: unknown): void {
+    this.remove(waiter);
+    waiter.reject(reason);
   }
 
   private remove(waiter: Waiter): void {
-    const { previous, next } = waiter;
-    if (previous === null && this.first !== waiter) {
-      return;
+    this.waiters.remove(waiter);
+    waiter.unsubscribe?.();
+    if (this.waiters.size === 0) {
+      this.sweep?.cancel();
+      this.sweep = null;
     }
-    if (previous === null) {
-      this.first = next;
-    } else {
-      previous.next = next;
+  }
+
+  private sweepBy(atMs: number): void {
+    if (atMs < (this.sweep?.atMs ?? Infinity)) {
+      this.sweep?.cancel();
+      const cancel = this.scope.setTimer(this.dismissOverdue.bind(this), atMs - this.scope.runtime.nowMs());
+      this.sweep = { atMs, cancel };
     }
-    if (next === null) {
-      this.last = previous;
-    } else {
-      next.previous = previous;
+  }
+
+  private dismissOverdue(): void {
+    const nowMs = this.scope.runtime.nowMs();
+    let nextMs = Infinity;
+    this.sweep = null;
+    for (const waiter of this.waiters) {
+      if (this.keepIfInTime(waiter, nowMs)) {
+        nextMs = Math.min(nextMs, waiter.deadline.leaveQueueByMs);
+      }
     }
-    waiter.previous = null;
-    waiter.next = null;
+    this.sweepBy(Math.max(nextMs, nowMs + this.waiters.size / callsPerSweepMs));
   }
 }

@@ -1,15 +1,14 @@
-import { RaftdbError } from '../errors.js';
+import type { RaftdbError } from '../errors.js';
 import type { JsonFormat } from '../json-format.js';
 import type { Lifecycle } from '../lifetime/lifecycle.js';
 import type { Scope } from '../lifetime/scope.js';
-import type { Cancel } from '../runtime.js';
 import { clusterIdHeader } from './call.js';
 import type { Call } from './call.js';
 import { Deadline } from './deadline.js';
 import type { Endpoints } from './endpoints.js';
 import { abortOutcomeOf, outcomeOf, unlessUncertain } from './outcome.js';
-import { Pool } from './pool.js';
-import type { LaneQueue } from './pool.js';
+import { laneSizes, Pool } from './pool.js';
+import type { Lane } from './pool.js';
 import { ResponseStream } from './response-stream.js';
 import { Retries } from './retries.js';
 import { Sender } from './sender.js';
@@ -44,12 +43,10 @@ const asText: Parser = { parse: (text) => text };
  */
 export class Requester {
   private readonly scope: Scope;
-  private readonly pool = new Pool();
+  private readonly pools = new Map<Lane, Pool>();
   private readonly sender: Sender;
   private readonly keyPrefix: string;
   private keyCount = 0;
-  /** When a per-client limit last refused an attempt. */
-  private limitedMs = -Infinity;
   /** Watches that have no starting revision yet. A write that overtook one of them would be missing from its events. */
   readonly startingWatches = new Set<Promise<unknown>>();
 
@@ -85,12 +82,12 @@ export class Requester {
   }
 
   /** A response in the client's JSON format. */
-  async json<Body>(call: Call): Promise<Body> {
-    return (await this.perform(call, this.format)).body as Body;
+  json<Body>(call: Call): Promise<Body> {
+    return this.perform(call, this.format).then(bodyOf) as Promise<Body>;
   }
 
-  async text(call: Call): Promise<string> {
-    return (await this.perform(call, asText)).body as string;
+  text(call: Call): Promise<string> {
+    return this.perform(call, asText).then(bodyOf) as Promise<string>;
   }
 
   /** A response for the client's own use. The program's JSON format does not apply, so it cannot cost a lock. */
@@ -116,63 +113,31 @@ export class Requester {
     }
   }
 
-  private async perform(call: Call, parser: Parser): Promise<Success> {
-    const { timeoutMs = this.options.timeoutMs, attemptMs = Infinity, waitMs = 0, lane = 'calls' } = call;
-    const limits = { timeoutMs, attemptMs: Math.min(attemptMs, this.options.attemptMs), waitMs };
-    const deadline = new Deadline(this.scope.runtime, limits);
-    if (call.after !== undefined) {
-      await this.scope.settlesWithin(call.after, timeoutMs / 2, call.signal);
-    }
-    const queue = this.pool.lane(lane);
-    if (!queue.tryAcquire() && !(await this.waitInQueue(queue, call, deadline))) {
-      const message = `The call timed out before it was sent: all ${queue.size} connections were busy. If the nodes are up, raise timeoutMs or make fewer calls at once.`;
-      throw new RaftdbError(message, { code: 'UNREACHABLE', status: null });
-    }
-    try {
-      return await this.sendUntilDecided(call, parser, deadline);
-    } finally {
-      queue.release();
-    }
+  private perform(call: Call, parser: Parser): Promise<Success> {
+    const { timeoutMs = this.options.timeoutMs, waitMs = 0, after, signal } = call;
+    const attemptMs = Math.min(call.attemptMs ?? Infinity, this.options.attemptMs);
+    const waitsWhenLimited = this.options.waitWhenLimited && call.timeoutMs === undefined;
+    const deadline = new Deadline(this.scope.runtime, { timeoutMs, attemptMs, waitMs, waitsWhenLimited });
+    const pool = this.poolOf(call);
+    const send = (): Promise<Success> => this.sendUntilDecided(call, parser, deadline);
+    return after === undefined
+      ? pool.run(send, deadline, signal)
+      : this.scope.settlesWithin(after, timeoutMs / 2, signal).then(() => pool.run(send, deadline, signal));
   }
 
-  /** @returns Whether the call has a connection. If not, its time is over. */
-  private waitInQueue(queue: LaneQueue, call: Call, deadline: Deadline): Promise<boolean> {
-    const { runtime } = this.scope;
-    let chargedFromMs = runtime.nowMs();
-    // The calls ahead were backing off, on behalf of this one too.
-    const creditLimitedTime = (): boolean => {
-      const wasLimited = this.waitsWhenLimited(call) && this.limitedMs > chargedFromMs;
-      if (wasLimited) {
-        const nowMs = runtime.nowMs();
-        deadline.extend(nowMs - chargedFromMs);
-        chargedFromMs = nowMs;
-      }
-      return wasLimited;
-    };
-    return this.scope.wait<boolean>((resolve) => {
-      const expire = (): void => {
-        if (creditLimitedTime()) {
-          cancelTimer = runtime.setTimer(expire, deadline.queueMs);
-        } else {
-          resolve(false);
-        }
-      };
-      let cancelTimer: Cancel = runtime.setTimer(expire, deadline.queueMs);
-      const leave = queue.enqueue(() => {
-        creditLimitedTime();
-        resolve(true);
-      });
-      return () => {
-        cancelTimer();
-        leave();
-      };
-    }, call.signal);
+  private poolOf({ lane = 'calls' }: Call): Pool {
+    let pool = this.pools.get(lane);
+    if (pool === undefined) {
+      pool = new Pool(this.scope, laneSizes[lane]);
+      this.pools.set(lane, pool);
+    }
+    return pool;
   }
 
   private async sendUntilDecided(call: Call, parser: Parser, deadline: Deadline): Promise<Success> {
     const { runtime } = this.scope;
     const { endpoints } = this.options;
-    const retries = new Retries(call, { runtime, endpoints, deadline, waitsWhenLimited: this.waitsWhenLimited(call) });
+    const retries = new Retries(call, { runtime, endpoints, deadline });
     const { verdicts } = retries;
     this.throwIfEnded(call, verdicts);
     for (let number = 1; ; number += 1) {
@@ -189,7 +154,7 @@ export class Requester {
         endpoints.isConfirmed = true;
         return result;
       }
-      this.noteRefusal(result.error);
+      this.noteRefusal(call, result.error);
       const pauseMs = retries.after(attempt, result);
       if (pauseMs !== null && pauseMs > 0) {
         // What ends the pause early is thrown below, with the verdicts.
@@ -203,15 +168,11 @@ export class Requester {
     }
   }
 
-  private noteRefusal(error: RaftdbError): void {
+  private noteRefusal(call: Call, error: RaftdbError): void {
     this.options.endpoints.isConfirmed ||= isFromNode(error);
     if (limitOf(error) !== null) {
-      this.limitedMs = this.scope.runtime.nowMs();
+      this.poolOf(call).limitedMs = this.scope.runtime.nowMs();
     }
-  }
-
-  private waitsWhenLimited({ timeoutMs }: Call): boolean {
-    return this.options.waitWhenLimited && timeoutMs === undefined;
   }
 
   private throwIfEnded({ signal }: Call, verdicts: readonly Verdict[]): void {
@@ -222,4 +183,8 @@ export class Requester {
       throw unlessUncertain(this.scope.signal.reason as RaftdbError, verdicts);
     }
   }
+}
+
+function bodyOf({ body }: Success): unknown {
+  return body;
 }

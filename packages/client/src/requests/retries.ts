@@ -4,7 +4,6 @@ import { retryPauseMs } from './back-off.js';
 import type { Call } from './call.js';
 import type { Deadline } from './deadline.js';
 import type { Endpoints } from './endpoints.js';
-import { mayHaveHappened } from './outcome.js';
 import type { Attempt, Failed } from './sender.js';
 import { isTimeout, isWrongSite, limitOf } from './verdict.js';
 import type { Verdict } from './verdict.js';
@@ -17,8 +16,6 @@ export interface RetryContext {
   readonly runtime: Runtime;
   readonly endpoints: Endpoints;
   readonly deadline: Deadline;
-  /** Whether backing off at a per-client limit is left out of the call's time. */
-  readonly waitsWhenLimited: boolean;
 }
 
 /** Decides whether, when and where a call is sent again. */
@@ -78,11 +75,11 @@ export class Retries {
   }
 
   private charge(spentMs: number, pauseMs: number, { error, aliveMs }: Failed): void {
-    const { deadline, waitsWhenLimited } = this.context;
-    // Not once a write may have happened: its record lasts only as long as the timeout.
-    if (waitsWhenLimited && limitOf(error) !== null && !mayHaveHappened(this.verdicts)) {
-      deadline.extend(spentMs + pauseMs);
-    } else if (aliveMs >= longUploadMs && this.longUploads < longUploadsMax) {
+    const { deadline } = this.context;
+    if (limitOf(error) !== null && deadline.noteLimited(spentMs + pauseMs)) {
+      return;
+    }
+    if (aliveMs >= longUploadMs && this.longUploads < longUploadsMax) {
       this.longUploads += 1;
       deadline.extend(aliveMs);
     } else {
