@@ -193,6 +193,10 @@ it("keeps a candidate waiting through a proxy's errors", async () => {
   await leads.promise;
 });
 
+it('throws an invalid key in the loop of a watch', async () => {
+  await expect(store.watch({ keys: 'a\ud800' }).next()).rejects.toMatchObject({ code: 'INVALID_KEY' });
+});
+
 it('ends a watch at once if its address is that of another site', async () => {
   const { client, route } = behindProxy();
   route(responding(404, 'Not found'));

@@ -104,6 +104,16 @@ describe('transfers', () => {
     expect([await outcomeAfter(250_000, client.restore(backup)), restores]).toEqual([{ keys: 1 }, 2]);
   });
 
+  it('reports an error of the source at once, as one that changed nothing', async () => {
+    const cause = new Error('the file is missing');
+    const open = jest.fn((): never => {
+      throw cause;
+    });
+    const { client } = scriptedClient(() => Response.json({}));
+    expect(await outcomeAfter(20_000, client.restore(open))).toMatchObject({ cause, mayHaveHappened: false });
+    expect(open).toHaveBeenCalledTimes(1);
+  });
+
   it('does not complete a second upload after the record of the first may have expired', async () => {
     let uploads = 0;
     async function* slowerEachTime(): AsyncGenerator<Uint8Array> {

@@ -1,5 +1,6 @@
 import { limitPauseMs, jittered } from '../requests/back-off.js';
 import { isStoreFull } from '../requests/verdict.js';
+import { callBack } from './call-back.js';
 import type { Scope } from './scope.js';
 
 /**
@@ -143,11 +144,10 @@ export class BackgroundLoop {
     return limitPauseMs(error, runtime) ?? (isStoreFull(error) ? storeFullPauseMs : jittered(grownMs, runtime));
   }
 
-  /** In a microtask of its own, so that an error of the callback does not end the work. */
   private notify(error: unknown): void {
     const { onError } = this.options;
     if (onError !== undefined) {
-      queueMicrotask(() => {
+      callBack(() => {
         if (!this.scope.isEnded || this.state === 'failed') {
           onError(error);
         }

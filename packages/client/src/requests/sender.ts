@@ -61,7 +61,7 @@ export class Sender {
       const text = parser === null && response.status < 300 ? '' : await response.text();
       result = resultOf(attempt, response, text);
     } catch (thrown) {
-      result = { kind: 'network', thrown, isAborted: call.signal?.aborted === true };
+      result = upload?.sourceFailure ?? { kind: 'network', thrown, isAborted: call.signal?.aborted === true };
     } finally {
       upload?.end();
     }

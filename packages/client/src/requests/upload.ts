@@ -2,6 +2,7 @@ import type { Scope } from '../lifetime/scope.js';
 import { TimeoutError } from '../transport/transport.js';
 import type { HttpRequest } from '../transport/transport.js';
 import type { Deadline } from './deadline.js';
+import type { Failure } from './verdict.js';
 
 /** After this long without progress the node is probed, in milliseconds. */
 const probeIntervalMs = 1000;
@@ -27,6 +28,8 @@ export interface UploadOptions {
 export class Upload {
   /** When the end of the body was handed to the transport. Infinity: not yet, so the node cannot have applied it. */
   completedMs = Infinity;
+  /** Set if the program could not supply the body. */
+  sourceFailure: Failure | null = null;
   private readonly startedMs: number;
   private progressMs: number;
   private heardMs: number;
@@ -56,9 +59,18 @@ export class Upload {
   }
 
   private async *chunks(): AsyncGenerator<Uint8Array, void> {
-    for await (const chunk of this.options.open()) {
-      this.noteProgress();
-      yield chunk;
+    // A failed request throws its own error in at `yield`.
+    let isReading = true;
+    try {
+      for await (const chunk of this.options.open()) {
+        isReading = false;
+        this.noteProgress();
+        yield chunk;
+        isReading = true;
+      }
+    } catch (thrown) {
+      this.sourceFailure = isReading ? { kind: 'source', thrown } : null;
+      throw thrown;
     }
     this.noteProgress();
     this.completedMs = this.progressMs;

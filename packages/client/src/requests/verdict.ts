@@ -11,7 +11,9 @@ export type Failure =
   | { readonly kind: 'status'; readonly status: number; readonly retryAfter: string | null; readonly text: string }
   /** A successful response whose body the client's `json.parse` rejected. */
   | { readonly kind: 'body'; readonly text: string; readonly thrown: unknown }
-  /** No complete response. @param isAborted - By the caller, whose reason says nothing about this connection. */
+  /** The program's function for the body of an upload threw. */
+  | { readonly kind: 'source'; readonly thrown: unknown }
+  /** No complete response. With `isAborted` the caller ended the attempt, and its reason says nothing about this connection. */
   | { readonly kind: 'network'; readonly thrown: unknown; readonly isAborted: boolean };
 
 export interface Verdict {
@@ -75,6 +77,14 @@ function describe(failure: Failure, origin: string): Description {
             { code: 'PARSE_FAILED', status: null, cause },
             'yes',
           ];
+    }
+    case 'source': {
+      const { thrown: cause } = failure;
+      return [
+        `The data to upload cannot be read: ${messageOf(cause)}`,
+        { code: 'INVALID_PARAMETER', status: null, cause },
+        'no',
+      ];
     }
     case 'network':
       return describeNetwork(failure, origin);

@@ -1,5 +1,6 @@
 import { RaftdbError } from '../errors.js';
 import type { BackgroundLoop, BackgroundStatus, ErrorOptions } from '../lifetime/background-loop.js';
+import { callBack } from '../lifetime/call-back.js';
 import type { Scope } from '../lifetime/scope.js';
 import { messageOf } from '../message-of.js';
 import type { CallOptions } from '../requests/call.js';
@@ -85,10 +86,9 @@ export class CachedKeys<Value = unknown> extends KeyCopy<Value> {
     }
   }
 
-  /** An error of a listener must not end the copy. */
   private tell(changed: readonly string[]): void {
     for (const listener of this.listeners) {
-      queueMicrotask(() => {
+      callBack(() => {
         if (!this.scope.isEnded && this.listeners.has(listener)) {
           listener(changed);
         }

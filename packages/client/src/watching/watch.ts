@@ -40,8 +40,9 @@ export function watchEvents<Value>(
   context: WatchContext,
   options: WatchOptions,
 ): AsyncGenerator<WatchEvent<Value>, never> {
-  const position = new WatchPosition<Value>(context, options);
-  return reconnecting(context, () => position.resume());
+  let position: WatchPosition<Value> | undefined;
+  // Made inside the loop, which reports an invalid key like any other refusal.
+  return reconnecting(context, () => (position ??= new WatchPosition<Value>(context, options)).resume());
 }
 
 /** Where a watch stands in the history of its cluster. */
