@@ -189,9 +189,14 @@ describe.each(['real', 'fake'])('after skip() with %s timers', (timers) => {
     await store.put('a', 1, { ttl: '1h' });
     await server.skip(7 * dayMs);
     await untilDeleted(events);
-    const isCopied = new Promise((resolve) => copy.onChange((keys) => keys.includes('b') && resolve(null)));
+    const isCopied = new Deferred<null>();
+    copy.onChange((keys) => {
+      if (keys.includes('b')) {
+        isCopied.resolve(null);
+      }
+    });
     await store.put('b', 2);
-    await isCopied;
+    await isCopied.promise;
     expect([copy.get('a'), copy.get('b')]).toEqual([undefined, 2]);
     expect(copy.ageMs).toBeLessThan(hourMs);
   });
