@@ -164,4 +164,10 @@ describe('PendingProposals', () => {
     pending.close();
     expect([sent.code, waiting.code]).toEqual(['OUTCOME_UNKNOWN', 'SHUTTING_DOWN']);
   });
+
+  it('rejects a caller that arrives after the node has stopped', () => {
+    const { pending, ask } = newPending();
+    pending.close();
+    expect(ask().code).toBe('SHUTTING_DOWN');
+  });
 });

@@ -73,6 +73,7 @@ export class PendingProposals {
   private bytesWaiting = 0;
   /** Whether any caller has had an observer. */
   private isObserved = false;
+  private isClosed = false;
 
   /** @param origin - Names this process in proposal ids. */
   constructor(
@@ -80,8 +81,12 @@ export class PendingProposals {
     private readonly limits: ProposalLimits,
   ) {}
 
-  /** Adds a caller; rejects it at once where too many wait. */
+  /** Adds a caller; rejects it at once where too many wait, or if the node has stopped. */
   add(content: Content, caller: Caller<unknown>, deadlineMs: number): void {
+    if (this.isClosed) {
+      caller.reject(new ShuttingDownError('the node has stopped; the request was not proposed'));
+      return;
+    }
     const bytes = content.kind === 'command' ? content.data.length : 0;
     if (content.kind === 'command' && !this.hasRoomFor(bytes) && !this.mayPass(content.data)) {
       caller.reject(new OverloadedError('too many writes are pending on this node'));
@@ -204,6 +209,7 @@ export class PendingProposals {
 
   /** The node stops: rejects all callers. */
   close(): void {
+    this.isClosed = true;
     for (const waiting of this.queued.splice(0)) {
       this.drop(waiting, new ShuttingDownError('the node is stopping; the request was not proposed'));
     }
