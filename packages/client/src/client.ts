@@ -235,7 +235,7 @@ export class RaftdbClient extends Reader {
   /** Resolves when a node can answer requests. @throws RaftdbError if none can within `timeoutMs`. */
   async ready(options: CallOptions = {}): Promise<void> {
     checkOptions('ready', options, callNames);
-    await this.requester.json({ method: 'GET', path: '/readyz', lane: 'upkeep', ...options });
+    await this.requester.json({ method: 'GET', path: '/readyz', lane: 'probes', ...options });
   }
 
   /** Who holds a lock, or leads: the present holder first, then each change. */

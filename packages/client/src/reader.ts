@@ -215,8 +215,9 @@ export class Reader extends Writer {
     }
   }
 
-  protected read<Body>(path: string, { signal, timeoutMs }: CallOptions): Promise<Body> {
-    return this.requester.json<Body>({ method: 'GET', path, signal, timeoutMs });
+  protected read<Body>(path: string, { signal, timeoutMs, minRevision }: ReadOptions): Promise<Body> {
+    const lane = minRevision === undefined ? 'calls' : 'waitingReads';
+    return this.requester.json<Body>({ method: 'GET', path, signal, timeoutMs, lane });
   }
 }
 

@@ -1,4 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import type { HeldLease } from '../src/index.js';
+import { waitersPerLockMax } from '../src/locking/acquire.js';
 import { laneSizes } from '../src/requests/pool.js';
 import { openResponse, outcomeAfter, problem, scriptedClient, silence, useVirtualTime } from './scripted-client.js';
 import type { Sent } from './scripted-client.js';
@@ -54,6 +56,16 @@ describe('the queue', () => {
     await client.close();
   });
 
+  it('does not hold a write behind the reads that wait for it', async () => {
+    const { client } = scriptedClient((request) =>
+      request.method === 'GET' ? silence(request) : Response.json({ revision: 2 }),
+    );
+    const reads = [() => client.get('a', { minRevision: 2 }), () => client.request('GET', '/watch?wait=5s')];
+    void Promise.allSettled(reads.flatMap((read) => Array.from({ length: laneSizes.calls }, read)));
+    expect(await outcomeAfter(1, client.put('a', 1))).toEqual({ revision: 2 });
+    await client.close();
+  });
+
   it('does not count the wait behind rate-limited calls with waitWhenLimited', async () => {
     const { client } = scriptedClient(
       ({ atMs }) =>
@@ -62,6 +74,74 @@ describe('the queue', () => {
     );
     const reads = Promise.all(Array.from({ length: many }, () => client.get('a')));
     expect(await outcomeAfter(45_000, reads)).toEqual(Array<number>(many).fill(1));
+  });
+});
+
+describe('many leases and locks', () => {
+  /** A store that takes `ms` for each keepalive and release. Its locks have a ttl of 5 s, and its leases one of a minute. */
+  const slowStore =
+    (ms: number) =>
+    async ({ method, path }: Sent): Promise<Response> => {
+      await pause(method === 'DELETE' || path.endsWith('/keepalive') ? ms : 0);
+      return Response.json({ ...grant, ttlMs: path === '/lease' ? 60_000 : 5000 });
+    };
+  const count = 8 * laneSizes.renewals;
+
+  it('keeps a short lock beside bursts of renewals and revocations, and releases all leases at close()', async () => {
+    const { client, sent } = scriptedClient(slowStore(700));
+    const leases = (await outcomeAfter(
+      1000,
+      Promise.all(Array.from({ length: count }, () => client.lease('1m'))),
+    )) as HeldLease[];
+    const locked = client.lock('l', async () => {
+      await pause(30_000);
+      await Promise.all(leases.slice(count / 2).map((lease) => lease.revoke()));
+      return 'kept';
+    });
+    expect(await outcomeAfter(40_000, locked)).toBe('kept');
+    expect(await outcomeAfter(10_000, client.close())).toBeUndefined();
+    expect(sent.filter(({ method, path }) => method === 'DELETE' && path.startsWith('/lease'))).toHaveLength(count);
+  });
+
+  it('fails no lock and no election of a burst that takes longer than the timeout', async () => {
+    const { client } = scriptedClient(
+      ({ method }) => pause(method === 'POST' ? 1000 : 0).then(() => Response.json(grant)),
+      { timeoutMs: 3000 },
+    );
+    const locks = Array.from({ length: 6 * laneSizes.locks }, (_, index) => client.lock(`l${index}`, () => 'ran'));
+    const election = client.elect('leader', () => Promise.reject(new Error('elected'))).catch(String);
+    expect(await outcomeAfter(8000, Promise.all([...locks, election]))).toEqual([
+      ...locks.map(() => 'ran'),
+      'Error: elected',
+    ]);
+  });
+
+  it('confirms a release over a slow link', async () => {
+    const { client } = scriptedClient(slowStore(2000));
+    expect(
+      await outcomeAfter(
+        2100,
+        client.lease('1m').then((lease) => lease.revoke()),
+      ),
+    ).toBeUndefined();
+  });
+
+  it('bounds the waiters of one lock, and delays neither their waitMs nor other locks', async () => {
+    const { client, sent } = scriptedClient((request) => {
+      if (request.path.startsWith('/lock/busy?')) {
+        return silence(request);
+      }
+      return /\?/.test(request.path) ? Response.json(grant) : problem(409, 'LOCKED');
+    });
+    void Promise.allSettled(Array.from({ length: 2 * waitersPerLockMax }, () => client.lock('busy', () => 'ran')));
+    await jest.advanceTimersByTimeAsync(100);
+    const others = Promise.allSettled([
+      client.lock('busy', { waitMs: 500 }, () => 'ran'),
+      client.lock('l', () => 'ran'),
+    ]);
+    expect(await outcomeAfter(510, others)).toMatchObject([{ reason: { code: 'LOCKED' } }, { value: 'ran' }]);
+    expect(sent.filter(({ path }) => path.startsWith('/lock/busy?'))).toHaveLength(waitersPerLockMax);
+    await outcomeAfter(5000, client.close());
   });
 });
 

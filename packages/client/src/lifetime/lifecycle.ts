@@ -6,7 +6,7 @@ import { Running } from './running.js';
 import { Scope } from './scope.js';
 import { onAbort } from './signals.js';
 
-/** How long a release may delay a shutdown, in milliseconds. It outlasts a leader election, but not an outage. */
+/** How long a shutdown waits while no release succeeds, in milliseconds. It outlasts a leader election, but not an outage. */
 const cleanUpMsMax = 3000;
 
 /** The root scopes of a client, and the order in which it closes. */
@@ -18,6 +18,7 @@ export class Lifecycle {
   /** The background work that has a status. */
   readonly loops = new Set<BackgroundLoop>();
   private readonly running = new Running();
+  private lastReleaseMs = -Infinity;
 
   constructor(readonly runtime: Runtime) {
     this.work = new Scope(runtime);
@@ -40,16 +41,27 @@ export class Lifecycle {
   /**
    * Runs requests that release something, also while the client closes.
    *
-   * @param owner - Once it has ended, somebody is waiting to stop, and the signal of `requests` aborts within a few seconds.
+   * @param owner - Once it has ended, somebody is waiting to stop, and the signal of `requests` aborts after a few seconds without any success.
    */
   cleanUp<Result>(owner: Scope, requests: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
     const scope = this.requests.child();
     const giveUp = (): void => {
-      const message = `No node confirmed the release within ${cleanUpMsMax} ms of the shutdown. It takes effect when the ttl expires.`;
+      const leftMs = this.lastReleaseMs + cleanUpMsMax - this.runtime.nowMs();
+      if (leftMs > 0) {
+        scope.setTimer(giveUp, leftMs);
+        return;
+      }
+      const message = `No node confirmed a release for ${cleanUpMsMax} ms during the shutdown. It takes effect when the ttl expires.`;
       scope.end(new RaftdbError(message, { code: 'SHUTTING_DOWN', status: null }));
     };
     scope.own(onAbort(owner.signal, () => scope.setTimer(giveUp, cleanUpMsMax)));
-    return this.running.add(scope.run(({ signal }) => requests(signal)));
+    return this.running.add(
+      scope.run(async ({ signal }) => {
+        const result = await requests(signal);
+        this.lastReleaseMs = this.runtime.nowMs();
+        return result;
+      }),
+    );
   }
 
   /** Aborts all work, waits for it and its releases, and then ends the remaining requests. */

@@ -3,6 +3,7 @@ import type { RaftdbError } from '../errors.js';
 import { jsonOf } from '../json-format.js';
 import type { BackgroundLoop } from '../lifetime/background-loop.js';
 import type { Scope } from '../lifetime/scope.js';
+import { Pool } from '../requests/pool.js';
 import type { Requester } from '../requests/requester.js';
 import { isFromNode, isInterruption, limitOf } from '../requests/verdict.js';
 import type { Runtime } from '../runtime.js';
@@ -37,43 +38,97 @@ export interface Candidate extends Omit<LockOptions, 'signal'> {
 /** Longest wait of one request: proxies cut longer ones. */
 const waitPieceMs = 20_000;
 
+/** So many callers of one client wait for a lock at the store, each on a connection. Further ones wait for their turn in the client. */
+export const waitersPerLockMax = 128;
+
 /** Asks until the lock is there. The request keeps its turn by its idempotency key. */
 export async function acquire(requester: Requester, candidate: Candidate): Promise<Grant> {
-  const { name, ttl = '30s', value = null } = candidate;
-  candidate.scope.throwIfEnded();
+  const { name, scope, ttl = '30s', value = null, waitMs = Infinity } = candidate;
+  scope.throwIfEnded();
   const request = new LockRequest(requester, name, jsonOf({ ttl, value }, requester.format));
+  const endMs = scope.runtime.nowMs() + waitMs;
+  const initialOutage = candidate.isKnown === true ? null : new InitialOutage(scope.runtime);
+  const wait = async (): Promise<Grant> => {
+    for (;;) {
+      const grant = await ask(request, candidate, { endMs, isTaken: true, initialOutage: null });
+      if (grant !== null) {
+        return grant;
+      }
+    }
+  };
   try {
-    return await untilGranted(request, candidate);
+    const grant = await ask(request, candidate, { endMs, isTaken: false, initialOutage });
+    return grant ?? (await inTurn(requester, candidate, { endMs, wait }));
   } catch (error) {
     request.withdraw();
     throw error;
   }
 }
 
-/** The first request does not wait, nor does the first after an outage: its response shows at once that the store is there. */
-async function untilGranted(request: LockRequest, candidate: Candidate): Promise<Grant> {
-  const { scope, loop, waitMs = Infinity } = candidate;
-  const endMs = scope.runtime.nowMs() + waitMs;
+interface Round {
+  /** When the caller stops waiting. */
+  readonly endMs: number;
+  /** Whether the store has just named another holder. */
+  readonly isTaken: boolean;
+  readonly initialOutage: InitialOutage | null;
+}
+
+/**
+ * Asks until the store responds. The first request does not wait, nor does the first after an outage: its response shows at once that
+ * the store is there.
+ *
+ * @returns Null if another client holds the lock, and the caller has time left.
+ */
+async function ask(
+  request: LockRequest,
+  candidate: Candidate,
+  { endMs, isTaken, initialOutage }: Round,
+): Promise<Grant | null> {
+  const { scope, loop } = candidate;
   const leftMs = (): number => Math.max(0, endMs - scope.runtime.nowMs());
-  let initialOutage = candidate.isKnown === true ? null : new InitialOutage(scope.runtime);
-  let isQueued = false;
-  for (;;) {
+  for (let waits = isTaken; ;) {
     try {
-      return await request.ask(isQueued ? Math.round(Math.min(waitPieceMs, leftMs())) : 0, scope.signal);
+      return await request.ask(waits ? Math.round(Math.min(waitPieceMs, leftMs())) : 0, scope.signal);
     } catch (error) {
       scope.throwIfEnded();
       if (leftMs() === 0 || !canWaitAfter(error)) {
         throw error;
       }
       if (!isInterruption(error)) {
-        [initialOutage, isQueued] = [null, true];
         loop.succeed();
         candidate.onWait?.(error);
-      } else {
-        initialOutage?.tolerate(error);
-        isQueued &&= limitOf(error) !== null;
-        await loop.recover(error, scope, { pauseMsMax: leftMs() });
+        return null;
       }
+      initialOutage?.tolerate(error);
+      waits &&= limitOf(error) !== null;
+      await loop.recover(error, scope, { pauseMsMax: leftMs() });
+    }
+  }
+}
+
+/** Runs `wait` once it is among the client's waiters for this lock, or when its time is over, for a last request. */
+async function inTurn(
+  { lockWaits, lifecycle }: Requester,
+  { name, scope }: Candidate,
+  { endMs, wait }: { readonly endMs: number; readonly wait: () => Promise<Grant> },
+): Promise<Grant> {
+  const pool = lockWaits.get(name) ?? new Pool(lifecycle.work, waitersPerLockMax);
+  lockWaits.set(name, pool);
+  const turn = { hasCome: false };
+  const start = (): Promise<Grant> => {
+    turn.hasCome = true;
+    return wait();
+  };
+  try {
+    return await pool.run(start, { leaveQueueByMs: endMs }, scope.signal);
+  } catch (error) {
+    if (turn.hasCome) {
+      throw error;
+    }
+    return await wait();
+  } finally {
+    if (pool.isIdle && lockWaits.get(name) === pool) {
+      lockWaits.delete(name);
     }
   }
 }

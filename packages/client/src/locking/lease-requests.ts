@@ -2,12 +2,12 @@ import type { Scope } from '../lifetime/scope.js';
 import type { Call, CallOptions } from '../requests/call.js';
 import type { Requester } from '../requests/requester.js';
 
-/** A release tries the next node after this long, in milliseconds, so that one silent node does not use up a shutdown's time. */
-const releaseAttemptMs = 1500;
+/** During a shutdown a release tries the next node after this long, in milliseconds, so that one silent node does not use up its time. */
+const shutdownAttemptMs = 1500;
 
 /** Begins the time of a lease anew. @returns From when it counts, by `Runtime.nowMs()`. */
 export async function keepAlive(requester: Requester, id: string, limits: CallOptions): Promise<number> {
-  const call = { method: 'POST', path: `/lease/${id}/keepalive`, isRepeatable: true, lane: 'upkeep' } as const;
+  const call = { method: 'POST', path: `/lease/${id}/keepalive`, isRepeatable: true, lane: 'renewals' } as const;
   return (await requester.timed({ ...call, ...limits })).sentMs;
 }
 
@@ -25,10 +25,10 @@ export async function release(
     requester.timed({
       ...target,
       method: 'DELETE',
-      lane: 'upkeep',
+      lane: 'releases',
       idempotencyKey: requester.newIdempotencyKey(),
       timeoutMs: Math.min(ttlMs, requester.timeoutMs),
-      attemptMs: releaseAttemptMs,
+      attemptMs: owner.isEnded ? shutdownAttemptMs : undefined,
       signal,
     }),
   );

@@ -65,7 +65,7 @@ export class LockRequest {
       this.isUnclear ||= mayHaveHappened;
     };
     const call = { method: 'POST', path, body, idempotencyKey, waitMs, onFailure, ...options } as const;
-    const lane = waitMs === 0 ? 'locks' : 'waits';
+    const lane = waitMs === 0 ? 'locks' : 'streams';
     const { body: lock, sentMs, clusterId } = await this.requester.timed<Lock>({ ...call, lane });
     const headers = clusterId === null ? undefined : { [clusterIdHeader]: clusterId };
     return { ...lock, sinceMs: sentMs + lock.waitedMs, headers };
@@ -83,7 +83,7 @@ export async function renewLock(
   limits: CallOptions,
 ): Promise<number> {
   const sinceMs = await keepAlive(requester, lease, limits);
-  const { body } = await requester.timed<Holder>({ method: 'GET', path: lockPath(name), lane: 'upkeep', ...limits });
+  const { body } = await requester.timed<Holder>({ method: 'GET', path: lockPath(name), lane: 'renewals', ...limits });
   if (body.fence !== fence) {
     throw new RaftdbError('Another client holds the lock.', { code: 'NOT_LOCKED', status: null });
   }

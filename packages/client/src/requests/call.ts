@@ -30,7 +30,7 @@ export interface Call extends CallOptions {
   /** The node may wait this much longer before it responds, in milliseconds. */
   readonly waitMs?: number;
   /** Shortens the client's `attemptMs`. */
-  readonly attemptMs?: number;
+  readonly attemptMs?: number | undefined;
   /** The call is sent when this has settled, or after half of its timeout. */
   readonly after?: Promise<unknown> | undefined;
   /** Called for each failed attempt, also one that the signal aborted. */

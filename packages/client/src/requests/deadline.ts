@@ -16,6 +16,8 @@ export interface Limits {
   readonly waitMs: number;
   /** Whether backing off at a per-client limit is left out of `timeoutMs`. */
   readonly waitsWhenLimited: boolean;
+  /** Whether the wait in a queue that the store keeps serving is left out too. */
+  readonly waitsWhenQueued: boolean;
 }
 
 /** The time limits of one call, on a clock that counts suspension. */
@@ -84,9 +86,14 @@ export class Deadline {
     this.uncertainSinceMs ??= sentMs;
   }
 
-  /** The call is still queued. @param limitedMs - When a call ahead last backed off at a limit, on behalf of this one too. */
-  noteQueued(nowMs: number, limitedMs: number): void {
-    if (limitedMs > this.queuedUntilMs && this.noteLimited(nowMs - this.queuedUntilMs)) {
+  /** The call is still queued. @param queue - When a call ahead last backed off at a limit, also on behalf of this one, and was last served. */
+  noteQueued(nowMs: number, queue: { readonly limitedMs: number; readonly servedMs: number }): void {
+    const { limits, queuedUntilMs } = this;
+    if (
+      (limits.waitsWhenLimited && queue.limitedMs > queuedUntilMs) ||
+      (limits.waitsWhenQueued && queue.servedMs > queuedUntilMs)
+    ) {
+      this.extend(nowMs - queuedUntilMs);
       this.queuedUntilMs = nowMs;
     }
   }

@@ -6,33 +6,20 @@ export interface Linked<Item> {
 /** A queue from which any item leaves in constant time. A Set would have to skip its deleted entries to find the first item. */
 export class LinkedList<Item extends Linked<Item>> {
   first: Item | null = null;
+  last: Item | null = null;
   size = 0;
-  private last: Item | null = null;
 
-  push(item: Item): void {
-    item.previous = this.last;
-    if (this.last === null) {
-      this.first = item;
-    } else {
-      this.last.next = item;
-    }
-    this.last = item;
+  /** @param previous - Null: the item becomes the first. */
+  insertAfter(previous: Item | null, item: Item): void {
+    const next = previous === null ? this.first : previous.next;
+    this.link(previous, item);
+    this.link(item, next);
     this.size += 1;
   }
 
   /** The item must be in this list. */
   remove(item: Item): void {
-    const { previous, next } = item;
-    if (previous === null) {
-      this.first = next;
-    } else {
-      previous.next = next;
-    }
-    if (next === null) {
-      this.last = previous;
-    } else {
-      next.previous = previous;
-    }
+    this.link(item.previous, item.next);
     item.previous = null;
     item.next = null;
     this.size -= 1;
@@ -44,6 +31,19 @@ export class LinkedList<Item extends Linked<Item>> {
       const { next }: Linked<Item> = item;
       yield item;
       item = next;
+    }
+  }
+
+  private link(previous: Item | null, next: Item | null): void {
+    if (previous === null) {
+      this.first = next;
+    } else {
+      previous.next = next;
+    }
+    if (next === null) {
+      this.last = previous;
+    } else {
+      next.previous = previous;
     }
   }
 }

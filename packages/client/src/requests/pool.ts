@@ -14,13 +14,16 @@ import type { Linked } from './linked-list.js';
 export const laneSizes = {
   /** Reads and writes. */
   calls: 96,
-  /** Keepalives, releases and health checks. Nodes apply keepalives in batches, 20 a second. */
-  upkeep: 256,
+  /** Reads with `minRevision`, which may be waiting for one of those writes. */
+  waitingReads: 96,
+  /** Renewals of leases and locks, the most urgent first. Nodes apply keepalives in batches, 20 a second. */
+  renewals: 256,
+  releases: 128,
+  /** Health checks. */
+  probes: 16,
   /** Lock requests that do not wait. */
   locks: 64,
-  /** Lock requests that wait, for up to 20 seconds each. */
-  waits: 1024,
-  /** Watches and backups, which last until the program ends them. */
+  /** Watches, lock waits and transfers, which last until the program ends them. */
   streams: Infinity,
 } as const;
 
@@ -29,51 +32,71 @@ export type Lane = keyof typeof laneSizes;
 /** A search for overdue calls visits the whole queue, so searches are one millisecond apart for every so many calls. */
 const callsPerSweepMs = 1000;
 
+type QueueLimit = Pick<Deadline, 'leaveQueueByMs'> & Partial<Pick<Deadline, 'noteQueued'>>;
+
 /** Small, and without a timer of its own: a program may queue 100,000 calls while the event loop waits, and with it the renewal of locks. */
 interface Waiter extends Linked<Waiter> {
   readonly send: () => Promise<unknown>;
-  readonly deadline: Deadline;
+  readonly deadline: QueueLimit;
   readonly resolve: (result: Promise<unknown>) => void;
   readonly reject: (reason: unknown) => void;
   unsubscribe: Cancel | null;
 }
 
-/** Bounds the connections of one lane, and admits the calls beyond them in order. */
+/** Bounds the connections of one kind of call, and queues the calls beyond them. */
 export class Pool {
   /** When a per-client limit last refused a call of this lane. */
   limitedMs = -Infinity;
+  /** When the latest attempt was sent that a node has served. */
+  servedMs = -Infinity;
   private readonly waiters = new LinkedList<Waiter>();
   private used = 0;
+  /** Leaves the scope, which the pool follows only while calls are queued. */
+  private unsubscribe: Cancel | null = null;
   private sweep: { readonly atMs: number; readonly cancel: Cancel } | null = null;
 
   /** @param scope - The calls that are queued when it ends reject with its reason. */
   constructor(
     private readonly scope: Scope,
     private readonly size: number,
-  ) {
-    scope.own(() => {
-      for (const waiter of this.waiters) {
-        this.dismiss(waiter, scope.signal.reason);
-      }
-    });
+    private readonly order: 'arrival' | 'deadline' = 'arrival',
+  ) {}
+
+  get isIdle(): boolean {
+    return this.used === 0;
   }
 
   /** Calls `send` once a connection is free. Rejects without calling it if the signal aborts or the deadline comes first. */
-  run<Result>(send: () => Promise<Result>, deadline: Deadline, signal: AbortSignal | undefined): Promise<Result> {
+  run<Result>(send: () => Promise<Result>, deadline: QueueLimit, signal: AbortSignal | undefined): Promise<Result> {
     if (this.used < this.size) {
       return this.occupy(send);
     }
     return new Promise<unknown>((resolve, reject) => {
       this.scope.throwIfEnded();
       const waiter: Waiter = { send, deadline, resolve, reject, unsubscribe: null, previous: null, next: null };
-      this.waiters.push(waiter);
-      this.sweepBy(deadline.leaveQueueByMs);
+      this.enqueue(waiter);
       if (signal !== undefined) {
         waiter.unsubscribe = onAbort(signal, () => {
           this.dismiss(waiter, signal.reason);
         });
       }
     }) as Promise<Result>;
+  }
+
+  private enqueue(waiter: Waiter): void {
+    const { waiters, scope, order } = this;
+    const { leaveQueueByMs } = waiter.deadline;
+    let previous = waiters.last;
+    while (order === 'deadline' && previous !== null && previous.deadline.leaveQueueByMs > leaveQueueByMs) {
+      ({ previous } = previous);
+    }
+    waiters.insertAfter(previous, waiter);
+    this.sweepBy(leaveQueueByMs);
+    this.unsubscribe ??= onAbort(scope.signal, () => {
+      for (const each of waiters) {
+        this.dismiss(each, scope.signal.reason);
+      }
+    });
   }
 
   private async occupy<Result>(send: () => Promise<Result>): Promise<Result> {
@@ -98,7 +121,7 @@ export class Pool {
 
   /** @returns False if the call was dismissed. */
   private keepIfInTime(waiter: Waiter, nowMs: number): boolean {
-    waiter.deadline.noteQueued(nowMs, this.limitedMs);
+    waiter.deadline.noteQueued?.(nowMs, this);
     if (nowMs < waiter.deadline.leaveQueueByMs) {
       return true;
     }
@@ -118,6 +141,8 @@ export class Pool {
     if (this.waiters.size === 0) {
       this.sweep?.cancel();
       this.sweep = null;
+      this.unsubscribe?.();
+      this.unsubscribe = null;
     }
   }
 

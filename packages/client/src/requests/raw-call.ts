@@ -1,5 +1,6 @@
 import { routeOf } from './call.js';
 import type { Call, CallOptions, Method } from './call.js';
+import type { Lane } from './pool.js';
 import type { Requester } from './requester.js';
 
 export interface RetryOptions extends CallOptions {
@@ -20,8 +21,7 @@ export function rawCall(
   { idempotencyKey, signal, timeoutMs }: RetryOptions,
 ): Call {
   const route = routeOf(path);
-  const isUpkeep = path.startsWith('/lease/') || (route === 'lock' && method === 'DELETE');
-  const call = { method, path, body, signal, timeoutMs, lane: isUpkeep ? 'upkeep' : 'calls' } as const;
+  const call = { method, path, body, signal, timeoutMs, lane: laneOf(method, path) } as const;
   if (idempotencyKey !== undefined) {
     return { ...call, idempotencyKey, usesNodeRetention: true };
   }
@@ -31,4 +31,18 @@ export function rawCall(
   }
   // Membership has no idempotency keys. To remove a member or announce a size again changes nothing.
   return { ...call, isRepeatable: setsState };
+}
+
+function laneOf(method: Method, path: string): Lane {
+  if (method === 'DELETE' && /^\/(?:lease|lock)\//.test(path)) {
+    return 'releases';
+  }
+  if (path.startsWith('/lease/')) {
+    // `RaftdbHealth` looks a lease up.
+    return method === 'GET' ? 'probes' : 'renewals';
+  }
+  if (/[?&]wait=/.test(path)) {
+    return 'streams';
+  }
+  return /[?&]min-revision=/.test(path) ? 'waitingReads' : 'calls';
 }

@@ -12,7 +12,7 @@ import type { Lane } from './pool.js';
 import { ResponseStream } from './response-stream.js';
 import { Retries } from './retries.js';
 import { Sender } from './sender.js';
-import type { Parser, SenderOptions, Success } from './sender.js';
+import type { Attempt, Parser, SenderOptions, Success } from './sender.js';
 import { isFromNode, limitOf } from './verdict.js';
 import type { Verdict } from './verdict.js';
 
@@ -49,6 +49,8 @@ export class Requester {
   private keyCount = 0;
   /** Watches that have no starting revision yet. A write that overtook one of them would be missing from its events. */
   readonly startingWatches = new Set<Promise<unknown>>();
+  /** For each lock that callers of this client wait for, those that do so at the store. */
+  readonly lockWaits = new Map<string, Pool>();
 
   constructor(
     readonly lifecycle: Lifecycle,
@@ -117,7 +119,15 @@ export class Requester {
     const { timeoutMs = this.options.timeoutMs, waitMs = 0, after, signal } = call;
     const attemptMs = Math.min(call.attemptMs ?? Infinity, this.options.attemptMs);
     const waitsWhenLimited = this.options.waitWhenLimited && call.timeoutMs === undefined;
-    const deadline = new Deadline(this.scope.runtime, { timeoutMs, attemptMs, waitMs, waitsWhenLimited });
+    // The program cannot raise the timeout of these.
+    const waitsWhenQueued = call.lane === 'locks' || call.lane === 'releases';
+    const deadline = new Deadline(this.scope.runtime, {
+      timeoutMs,
+      attemptMs,
+      waitMs,
+      waitsWhenLimited,
+      waitsWhenQueued,
+    });
     const pool = this.poolOf(call);
     const send = (): Promise<Success> => this.sendUntilDecided(call, parser, deadline);
     return after === undefined
@@ -128,7 +138,7 @@ export class Requester {
   private poolOf({ lane = 'calls' }: Call): Pool {
     let pool = this.pools.get(lane);
     if (pool === undefined) {
-      pool = new Pool(this.scope, laneSizes[lane]);
+      pool = new Pool(this.scope, laneSizes[lane], lane === 'renewals' ? 'deadline' : 'arrival');
       this.pools.set(lane, pool);
     }
     return pool;
@@ -150,11 +160,10 @@ export class Requester {
         sentMs: runtime.nowMs(),
       };
       const result = await this.sender.send(attempt);
+      this.noteResponse(attempt, 'error' in result ? result : null);
       if (!('error' in result)) {
-        endpoints.isConfirmed = true;
         return result;
       }
-      this.noteRefusal(call, result.error);
       const pauseMs = retries.after(attempt, result);
       if (pauseMs !== null && pauseMs > 0) {
         // What ends the pause early is thrown below, with the verdicts.
@@ -168,10 +177,17 @@ export class Requester {
     }
   }
 
-  private noteRefusal(call: Call, error: RaftdbError): void {
-    this.options.endpoints.isConfirmed ||= isFromNode(error);
-    if (limitOf(error) !== null) {
-      this.poolOf(call).limitedMs = this.scope.runtime.nowMs();
+  /** @param verdict - Null: the attempt has succeeded. */
+  private noteResponse({ call, sentMs }: Attempt, verdict: Verdict | null): void {
+    if (verdict !== null && !isFromNode(verdict.error)) {
+      return;
+    }
+    const pool = this.poolOf(call);
+    this.options.endpoints.isConfirmed = true;
+    if (verdict === null || verdict.next === 'stop') {
+      pool.servedMs = Math.max(pool.servedMs, sentMs);
+    } else if (limitOf(verdict.error) !== null) {
+      pool.limitedMs = this.scope.runtime.nowMs();
     }
   }
 
