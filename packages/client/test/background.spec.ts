@@ -147,6 +147,37 @@ describe('a copy', () => {
     expect([copy.status.state, client.backgroundStatus()]).toEqual(['closed', []]);
   });
 
+  it('stays retrying while every connection breaks at the same change', async () => {
+    async function* untilLong(lines: AsyncIterable<string>): AsyncGenerator<string> {
+      for await (const line of lines) {
+        if (line.length > 1000) {
+          return;
+        }
+        yield line;
+      }
+    }
+    const client = connect(
+      optionsThrough(server, async (_request, send) => {
+        const response = await send();
+        const lines = response.lines.bind(response);
+        return Object.assign(response, { lines: () => untilLong(lines()) });
+      }),
+    );
+    const seen: { readonly inactiveMs: number; readonly ageMs: number }[] = [];
+    const done = new Deferred<null>();
+    const copy = await client.cached('f/', {
+      onError: () => {
+        if (seen.push({ inactiveMs: copy.status.inactiveMs, ageMs: copy.ageMs }) === 5) {
+          done.resolve(null);
+        }
+      },
+    });
+    await store.put('f/long', 'x'.repeat(1000));
+    await done.promise;
+    // The pauses since the second error are at least 50, 100 and 200 ms.
+    expect(Math.min(seen[4]?.inactiveMs ?? 0, seen[4]?.ageMs ?? 0)).toBeGreaterThan(340);
+  });
+
   it('fails at a refusal of the store, and stays listed', async () => {
     const { client, route } = behindProxy();
     const errors: unknown[] = [];

@@ -121,6 +121,19 @@ it.each([
   expect(await storedConfig({ ...cutOff, prefix: 'f/', whenUnreachable: 'copy', copyFile })()).toEqual({ a: two });
 });
 
+it('takes the correction of a value that its json option rejected', async () => {
+  const parse = (text: string): unknown => JSON.parse(text.includes('constructor') ? '' : text);
+  const client = new RaftdbClient({ ...server.options(), json: { ...exactJson, parse } });
+  const failed = new Deferred<unknown>();
+  const flags = await flagsOf(client, { onError: failed.resolve });
+  const nextChange = (): Promise<unknown> => new Promise((resolve) => flags.onChange(resolve));
+  await Promise.all([nextChange(), store.put('f/a', 1)]);
+  await store.put('f/a', { constructor: 1 });
+  expect(await failed.promise).toMatchObject({ code: 'PARSE_FAILED' });
+  expect(await Promise.all([nextChange(), store.put('f/a', 2)])).toMatchObject([{ a: 2 }, {}]);
+  await client.close();
+});
+
 it('waits for its configuration at a rate limit instead of starting empty', async () => {
   await store.put('f/a', 1);
   let requests = 0;

@@ -17,7 +17,7 @@ export function scriptedClient(
 ): { readonly client: RaftdbClient; readonly sent: Sent[] } {
   const sent: Sent[] = [];
   const transport = new FetchTransport(async (url, init) => {
-    const { pathname, search } = new URL(url as string);
+    const { pathname, search } = new URL(url);
     const request = { ...init, path: pathname + search, atMs: performance.now() } as Sent;
     return respond(request, sent.push(request));
   });

@@ -131,7 +131,7 @@ describe('many leases and locks', () => {
       if (request.path.startsWith('/lock/busy?')) {
         return silence(request);
       }
-      return /\?/.test(request.path) ? Response.json(grant) : problem(409, 'LOCKED');
+      return request.path.includes('?') ? Response.json(grant) : problem(409, 'LOCKED');
     });
     void Promise.allSettled(Array.from({ length: 2 * waitersPerLockMax }, () => client.lock('busy', () => 'ran')));
     await jest.advanceTimersByTimeAsync(100);

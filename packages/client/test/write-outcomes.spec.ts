@@ -73,6 +73,11 @@ it('retries no longer than the idempotency record lasts, whatever the timeout, a
   expect(last?.headers['idempotency-age']).toMatch(/^5(69|70)s$/);
 });
 
+it('stops at a node that refuses a retry as too old', async () => {
+  const { client, sent } = scriptedClient(() => problem(504, 'OUTCOME_UNKNOWN', { retentionMs: 60_000 }));
+  expect([await outcomeAfter(20_000, client.put('a', 1)), sent.length]).toMatchObject([unknown, 1]);
+});
+
 it('retries for longer while no attempt may have happened', async () => {
   const { client } = scriptedClient(({ atMs }) =>
     atMs < 900_000 ? problem(503, 'NO_LEADER') : Response.json({ revision: 1 }),

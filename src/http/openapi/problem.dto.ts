@@ -29,6 +29,10 @@ export const problemSchema = z
       .optional()
       .meta({ description: 'With `NOT_READY` and `verbose`: the individual checks.' }),
     limit: z.enum(limitNames).optional().meta({ description: 'With a 429 caused by a per-client limit: which one.' }),
+    retentionMs: z
+      .int()
+      .optional()
+      .meta({ description: "With a 504 caused by `Idempotency-Age`: the node's retention." }),
     usedBytes: z.int().optional().meta({ description: 'With a 507 caused by the quota: bytes in use.' }),
     limitBytes: z.int().optional().meta({ description: 'With a 507 caused by the quota: the quota in bytes.' }),
   })

@@ -61,7 +61,8 @@ export function verdictOf(
   const happened = request.canTakeEffect ? ifWrite : 'no';
   const error = new RaftdbError(message, { ...facts, mayHaveHappened: happened !== 'no' });
   const next = limitOf(error) === 'requests' ? 'later' : 'elsewhere';
-  return { error, happened, next: isTransient(error) ? next : 'stop' };
+  // A node names its retention when it refuses a retry as too old.
+  return { error, happened, next: isTransient(error) && !('retentionMs' in error.details) ? next : 'stop' };
 }
 
 function describe(failure: Failure, origin: string): Description {

@@ -18,6 +18,9 @@ export interface WatchContext {
 
 /** One response to `GET /watch`. */
 export class WatchConnection<Value> {
+  /** Whether the node has announced the end of the response, as it does when it shuts down. */
+  isClosedByNode = false;
+
   private constructor(
     private readonly requester: Requester,
     private readonly stream: ResponseStream,
@@ -33,6 +36,11 @@ export class WatchConnection<Value> {
     return this.stream.header(clusterIdHeader);
   }
 
+  /** The revision of the store when the watch was opened. 0: the node is too old to say. */
+  get revision(): number {
+    return Number(this.stream.header('raftdb-revision'));
+  }
+
   close(): void {
     this.stream.close();
   }
@@ -43,6 +51,7 @@ export class WatchConnection<Value> {
     for await (const text of this.stream.lines()) {
       const line = text === '' ? null : this.parse(text);
       if (line?.event === 'end') {
+        this.isClosedByNode = true;
         cause = `the node closed the watch (${line.reason})`;
       } else if (line !== null) {
         yield line;

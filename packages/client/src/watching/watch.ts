@@ -53,6 +53,8 @@ class WatchPosition<Value> {
   private clusterId: string | null = null;
   /** Whether changes were missed since the last event. */
   private isGone = false;
+  /** Whether the last connection broke before it got past the cursor, although the store was ahead. */
+  private isStuck = false;
 
   constructor(
     private readonly context: WatchContext,
@@ -65,19 +67,40 @@ class WatchPosition<Value> {
   /** The events of one connection. Returns if the store cannot continue at the cursor: the next call starts at the present. */
   async *resume(): AsyncGenerator<WatchEvent<Value>, void> {
     const connection = await this.connect();
+    if (connection !== null) {
+      yield* this.eventsOf(connection);
+    }
+    this.restart();
+  }
+
+  private async *eventsOf(connection: WatchConnection<Value>): AsyncGenerator<WatchEvent<Value>, void> {
+    const behindAt = this.cursor !== null && this.cursor < connection.revision ? this.cursor : null;
     // What belongs to a revision that was cut comes again on the next connection.
     const parts: Change<Value>[] = [];
-    for await (const line of connection?.lines() ?? []) {
-      if (line.event === 'gone') {
-        break;
+    try {
+      for await (const line of connection.lines()) {
+        if (line.event === 'gone') {
+          return;
+        }
+        const event = this.eventOf(line, parts);
+        // A resumed watch first repeats its cursor. If it keeps breaking at the next change, that must not pass for being up to date.
+        if (event !== null && !(this.isStuck && event.revision === behindAt)) {
+          this.cursor = event.revision;
+          this.isGone = false;
+          yield event;
+        }
       }
-      const event = this.eventOf(line, parts);
-      if (event !== null) {
-        this.cursor = event.revision;
-        this.isGone = false;
-        yield event;
+    } catch (error) {
+      this.isStuck = behindAt !== null && this.cursor === behindAt && !connection.isClosedByNode;
+      if (hasCode(error, 'PARSE_FAILED')) {
+        // The history keeps that value, also once it is corrected.
+        this.restart();
       }
+      throw error;
     }
+  }
+
+  private restart(): void {
     this.cursor = null;
     this.isGone = true;
   }

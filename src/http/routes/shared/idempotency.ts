@@ -36,6 +36,7 @@ export function idempotencyOf(
     throw new Problem(
       'OUTCOME_UNKNOWN',
       'This retry was refused, because the result of its first attempt may have expired (--idempotency-retention-ms). Read back before you write again.',
+      { members: { retentionMs: write.retentionMs } },
     );
   }
   // A program that sends a key with every write would otherwise fill the memory for results in minutes.

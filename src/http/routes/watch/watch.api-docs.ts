@@ -65,6 +65,7 @@ export function ApiWatch(): MethodDecorator {
         ...requestIdHeader,
         ...headersOf({
           'X-Accel-Buffering': '`no`, which disables buffering in nginx.',
+          'Raftdb-Revision': 'Revision of the store when the watch was opened.',
           'Raftdb-Cluster-Id': 'ID of the cluster. If it changes, revisions cannot be compared: read the keys again.',
         }),
       },

@@ -24,7 +24,7 @@ export class WatchController {
   async watch(@ParsedRequest() request: ApiRequest): Promise<Answer> {
     const options = watchOptions(request);
     const watch = await this.watches.admit(request, options);
-    const headers = this.cluster.headers();
+    const headers = [...this.cluster.headers(), 'raftdb-revision', String(watch.holders.revision())];
     return options.waitMs === null
       ? streamAnswer(watch, options, headers)
       : pollAnswer(watch, options, { waitMs: options.waitMs, headers });
