@@ -159,6 +159,17 @@ describe('transfers', () => {
     });
   });
 
+  it('reads a piece that waits in the socket when a paused process runs its overdue timers', async () => {
+    let controller: ReadableStreamDefaultController<Uint8Array> | undefined;
+    const { client } = scriptedClient(
+      () => new Response(new ReadableStream({ start: (given) => void (controller = given) })),
+    );
+    const next = (await client.backup({ timeoutMs: 3000 })).bytes[Symbol.asyncIterator]().next();
+    await jest.advanceTimersByTimeAsync(3000);
+    controller?.enqueue(new Uint8Array(1));
+    expect(await outcomeAfter(1, next)).toMatchObject({ done: false });
+  });
+
   it('fails metrics that stop halfway', async () => {
     const { client } = scriptedClient((request) => openResponse(request, '# HELP'));
     expect(await outcomeAfter(16_000, client.metrics())).toMatchObject({ code: 'UNREACHABLE' });
@@ -217,7 +228,7 @@ describe('close()', () => {
     expect([jest.getTimerCount(), sent.map(({ signal }) => signal.aborted)]).toEqual([0, [true]]);
   });
 
-  it('gives up releases after three seconds of an outage, and tells their holders first', async () => {
+  it('gives up releases after three seconds of an outage', async () => {
     const { client } = scriptedClient((request) =>
       request.method === 'DELETE' ? silence(request) : Response.json(grant),
     );
@@ -225,7 +236,8 @@ describe('close()', () => {
     const locked = client.lock('l', ({ signal }) => untilAborted(signal));
     await outcomeAfter(1, locked);
     const closed = client.close();
-    expect(lease.signal.reason).toMatchObject({ code: 'SHUTTING_DOWN' });
+    // A program that registers again after a loss must not do so at its shutdown.
+    expect([lease.ended.aborted, lease.signal.aborted]).toEqual([true, false]);
     expect([await outcomeAfter(2900, closed), await outcomeAfter(200, closed)]).toEqual(['pending', undefined]);
     expect(jest.getTimerCount()).toBe(0);
   });

@@ -24,6 +24,7 @@ export interface BackgroundStatus {
   readonly inactiveMs: number;
 }
 
+/** Locks and leases use a loop only for its backoff, and show no status. */
 export type BackgroundKind = 'watch' | 'copy' | 'configuration' | 'election' | 'lock' | 'lease';
 
 export interface ErrorOptions {

@@ -179,9 +179,7 @@ export async function openLease(
   // The time of a lease begins with the first attempt that a node has taken.
   const sinceMs = isRepeated || isStale(scope, body, sentMs) ? await keepAlive(requester, body.lease, limits) : sentMs;
   const lease = new HeldLease(requester, body, sinceMs);
-  const closing = requester.lifecycle.work.signal;
-  const unsubscribe = onAbort(closing, () => {
-    lease.lose(closing.reason);
+  const unsubscribe = onAbort(requester.lifecycle.work.signal, () => {
     lease.revoke().catch(() => undefined);
   });
   onAbort(lease.ended, unsubscribe);

@@ -5,6 +5,9 @@ import type { HttpAnswer } from '../transport/transport.js';
 import { verdictOf } from './verdict.js';
 import type { Failure } from './verdict.js';
 
+/** A process that was paused runs its timers before it reads its sockets, so silence is confirmed after this long, in milliseconds. */
+const recheckMs = 50;
+
 export interface StreamOptions {
   readonly endpoint: URL;
   /** How long the node may be silent while the caller waits for the next item, in milliseconds. */
@@ -56,14 +59,17 @@ export class ResponseStream {
       options.onSilence();
       scope.end(new TimeoutError(`the response was silent for ${Math.round(options.silenceMs)} ms`));
     };
+    const recheck = (): void => {
+      cancel = scope.setTimer(endSilence, recheckMs);
+    };
+    let cancel = scope.setTimer(recheck, options.silenceMs);
     try {
       scope.throwIfEnded();
-      let cancel = scope.setTimer(endSilence, options.silenceMs);
       for await (const item of items) {
         cancel();
         scope.throwIfEnded();
         yield item;
-        cancel = scope.setTimer(endSilence, options.silenceMs);
+        cancel = scope.setTimer(recheck, options.silenceMs);
       }
       scope.throwIfEnded();
     } catch (thrown) {
