@@ -4,7 +4,6 @@ import { BackgroundLoop } from './background-loop.js';
 import type { BackgroundOptions } from './background-loop.js';
 import { Running } from './running.js';
 import { Scope } from './scope.js';
-import { onAbort } from './signals.js';
 
 /** How long a shutdown waits while no release succeeds, in milliseconds. It outlasts a leader election, but not an outage. */
 const cleanUpMsMax = 3000;
@@ -54,7 +53,7 @@ export class Lifecycle {
       const message = `No node confirmed a release for ${cleanUpMsMax} ms during the shutdown. It takes effect when the ttl expires.`;
       scope.end(new RaftdbError(message, { code: 'SHUTTING_DOWN', status: null }));
     };
-    scope.own(onAbort(owner.signal, () => scope.setTimer(giveUp, cleanUpMsMax)));
+    scope.own(owner.onEnd(() => scope.setTimer(giveUp, cleanUpMsMax)));
     return this.running.add(
       scope.run(async ({ signal }) => {
         const result = await requests(signal);

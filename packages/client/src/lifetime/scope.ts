@@ -1,20 +1,25 @@
 import type { Cancel, Runtime } from '../runtime.js';
 import { onAbort } from './signals.js';
 
-type Parent = AbortSignal | null | undefined;
+/** The Nest module is bundled with its own copy of this class, so it passes the client a signal. */
+type Parent = Scope | AbortSignal | null | undefined;
+
+/** The reason of `end()` without one, as `abort()` has it. It is shared because its stack trace costs more than the rest of a scope. */
+let defaultReason: unknown;
 
 /**
  * The lifetime of a piece of work, and the owner of its signal, timers and child scopes.
  *
- * A scope ends by {@link end} or with one of its parent signals. Either way it aborts its signal first, and then cancels what it owns.
+ * A scope ends by {@link end} or with one of its parents. Either way it aborts its signal first, and then cancels what it owns.
  * An ended scope leaves nothing in its parents, unlike a signal of `AbortSignal.any`.
  */
 export class Scope {
-  /** Reading `aborted` asks {@link isEnded}, so it is right even if the process was too busy or frozen to run a timer. */
-  readonly signal: AbortSignal;
-  private readonly controller = new AbortController();
+  /** Made on demand: most scopes never need a signal, and Node is slow to make and abort one. */
+  private controller: AbortController | null = null;
   private readonly owned = new Set<Cancel>();
   private hasEnded = false;
+  /** Why the scope has ended. */
+  reason: unknown;
 
   /** @param checkClock - Ends the scope if its time is over. Called whenever somebody asks whether it has ended. */
   constructor(
@@ -22,17 +27,27 @@ export class Scope {
     private readonly parents: readonly Parent[] = [],
     private readonly checkClock?: () => void,
   ) {
-    this.signal = Object.defineProperties(this.controller.signal, {
-      aborted: { get: () => this.isEnded, configurable: true },
-      throwIfAborted: { value: this.throwIfEnded.bind(this), configurable: true, writable: true },
-    });
     for (const parent of parents) {
-      this.own(
-        onAbort(parent, () => {
-          this.end(parent?.reason);
-        }),
-      );
+      const end = (): void => {
+        this.end(parent?.reason);
+      };
+      this.own(parent instanceof Scope ? parent.onEnd(end) : onAbort(parent, end));
     }
+  }
+
+  /** Reading `aborted` asks {@link isEnded}, so it is right even if the process was too busy or frozen to run a timer. */
+  get signal(): AbortSignal {
+    if (this.controller === null) {
+      this.controller = new AbortController();
+      Object.defineProperties(this.controller.signal, {
+        aborted: { get: () => this.isEnded, configurable: true },
+        throwIfAborted: { value: this.throwIfEnded.bind(this), configurable: true, writable: true },
+      });
+      if (this.hasEnded) {
+        this.controller.abort(this.reason);
+      }
+    }
+    return this.controller.signal;
   }
 
   get isEnded(): boolean {
@@ -44,9 +59,9 @@ export class Scope {
   checkExpiry(): void {
     if (!this.hasEnded) {
       this.checkClock?.();
-      const aborted = this.parents.find((parent) => parent?.aborted);
-      if (aborted) {
-        this.end(aborted.reason);
+      const ended = this.parents.find((parent) => (parent instanceof Scope ? parent.isEnded : parent?.aborted));
+      if (ended) {
+        this.end(ended.reason);
       }
     }
   }
@@ -54,7 +69,7 @@ export class Scope {
   /** @throws The reason with which the scope has ended. */
   throwIfEnded(): void {
     if (this.isEnded) {
-      throw this.signal.reason;
+      throw this.reason;
     }
   }
 
@@ -64,16 +79,17 @@ export class Scope {
       return;
     }
     this.hasEnded = true;
-    this.controller.abort(reason);
+    this.reason = reason ?? (defaultReason ??= AbortSignal.abort().reason);
+    this.controller?.abort(this.reason);
     for (const cancel of this.owned) {
       cancel();
     }
     this.owned.clear();
   }
 
-  /** A scope that ends with this one, and with any of the signals. */
-  child(...signals: readonly Parent[]): Scope {
-    return new Scope(this.runtime, [...signals, this.signal]);
+  /** A scope that ends with this one, and with any of the others. */
+  child(...others: readonly Parent[]): Scope {
+    return new Scope(this.runtime, [...others, this]);
   }
 
   /** Runs `work`, and then ends the scope. */
@@ -96,6 +112,12 @@ export class Scope {
       this.owned.delete(cancel);
       cancel();
     };
+  }
+
+  /** Calls `callback` when the scope ends, or at once if it has. @returns A function that unsubscribes. */
+  onEnd(callback: () => void): Cancel {
+    this.own(callback);
+    return () => this.owned.delete(callback);
   }
 
   /** See {@link Runtime.setTimer}. */
@@ -125,13 +147,13 @@ export class Scope {
         });
         outcome();
       };
-      for (const source of signal === undefined ? [this.signal] : [signal, this.signal]) {
-        cancels.push(
-          onAbort(source, () => {
-            settle(reject.bind(null, source.reason));
-          }),
-        );
+      const fail = (source: Scope | AbortSignal) => (): void => {
+        settle(reject.bind(null, source.reason));
+      };
+      if (signal !== undefined) {
+        cancels.push(onAbort(signal, fail(signal)));
       }
+      cancels.push(this.onEnd(fail(this)));
       cancels.push(
         listen((result) => {
           settle(resolve.bind(null, result));

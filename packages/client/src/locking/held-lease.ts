@@ -3,7 +3,6 @@ import { hasCode, RaftdbError } from '../errors.js';
 import type { ErrorCode } from '../errors.js';
 import { BackgroundLoop } from '../lifetime/background-loop.js';
 import { Scope } from '../lifetime/scope.js';
-import { onAbort } from '../lifetime/signals.js';
 import type { CallOptions } from '../requests/call.js';
 import type { Requester } from '../requests/requester.js';
 import type { Cancel } from '../runtime.js';
@@ -35,8 +34,10 @@ export type Renewal = (limits: CallOptions) => Promise<number>;
 
 /** A lease of this client, which is renewed until it is revoked. */
 export class HeldLease {
-  private readonly safe: Scope;
-  private readonly renewing: Scope;
+  /** Ends when the lease may be lost. @internal */
+  readonly safe: Scope;
+  /** @internal */
+  readonly renewing: Scope;
   private isOver = false;
   private cancelExpiry: Cancel | undefined;
   private revocation: Promise<void> | null = null;
@@ -179,11 +180,11 @@ export async function openLease(
   // The time of a lease begins with the first attempt that a node has taken.
   const sinceMs = isRepeated || isStale(scope, body, sentMs) ? await keepAlive(requester, body.lease, limits) : sentMs;
   const lease = new HeldLease(requester, body, sinceMs);
-  const unsubscribe = onAbort(requester.lifecycle.work.signal, () => {
+  const unsubscribe = requester.lifecycle.work.onEnd(() => {
     lease.revoke().catch(() => undefined);
   });
-  onAbort(lease.ended, unsubscribe);
+  lease.renewing.own(unsubscribe);
   // A listener would not hear of a loss that came before.
-  lease.signal.throwIfAborted();
+  lease.safe.throwIfEnded();
   return lease;
 }

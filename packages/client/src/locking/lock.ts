@@ -49,7 +49,7 @@ export class HeldLock extends Writer {
 
   /** @throws RaftdbError `LOCK_LOST` if the lock may be lost. @internal */
   throwIfLost(): void {
-    this.lost.throwIfAborted();
+    this.lease.safe.throwIfEnded();
   }
 
   protected override async sendWrite<Body>(call: Call): Promise<Body> {
@@ -83,7 +83,7 @@ export async function runWithLock<Result>(
 ): Promise<Result> {
   const grant = await acquireFresh(requester, candidate);
   const lease = new HeldLease(requester, grant, grant.sinceMs, (limits) => renewLock(requester, grant, limits));
-  const working = candidate.scope.child(lease.signal);
+  const working = candidate.scope.child(lease.safe);
   const held = new HeldLock(requester, grant, lease, working);
   try {
     // Work that waits for a signal would not hear of one that came before.

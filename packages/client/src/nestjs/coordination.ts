@@ -75,7 +75,7 @@ export class Coordination implements BeforeApplicationShutdown, OnApplicationShu
   async beforeApplicationShutdown(): Promise<void> {
     this.serving.end(new RaftdbError('The application is shutting down.', { code: 'SHUTTING_DOWN', status: null }));
     this.cancelGrace ??= this.draining.setTimer(() => {
-      this.draining.end(this.serving.signal.reason);
+      this.draining.end(this.serving.reason);
     }, graceMs);
     await Promise.all([this.running.ended(), this.locks.ended()]);
   }

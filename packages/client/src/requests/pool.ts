@@ -92,9 +92,9 @@ export class Pool {
     }
     waiters.insertAfter(previous, waiter);
     this.sweepBy(leaveQueueByMs);
-    this.unsubscribe ??= onAbort(scope.signal, () => {
+    this.unsubscribe ??= scope.onEnd(() => {
       for (const each of waiters) {
-        this.dismiss(each, scope.signal.reason);
+        this.dismiss(each, scope.reason);
       }
     });
   }

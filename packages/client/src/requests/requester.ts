@@ -196,7 +196,7 @@ export class Requester {
       throw abortOutcomeOf(signal.reason, verdicts);
     }
     if (this.scope.isEnded) {
-      throw unlessUncertain(this.scope.signal.reason as RaftdbError, verdicts);
+      throw unlessUncertain(this.scope.reason as RaftdbError, verdicts);
     }
   }
 }

@@ -76,7 +76,7 @@ export class ResponseStream {
       if (!this.isSilent) {
         scope.throwIfEnded();
       }
-      throw this.errorOf({ kind: 'network', thrown: this.isSilent ? scope.signal.reason : thrown, isAborted: false });
+      throw this.errorOf({ kind: 'network', thrown: this.isSilent ? scope.reason : thrown, isAborted: false });
     } finally {
       scope.end();
     }

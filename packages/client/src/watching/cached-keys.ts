@@ -53,7 +53,7 @@ export class CachedKeys<Value = unknown> extends KeyCopy<Value> {
     if (state === 'failed') {
       return error;
     }
-    return state === 'closed' ? (this.scope.signal.reason as unknown) : null;
+    return state === 'closed' ? this.scope.reason : null;
   }
 
   get status(): BackgroundStatus {
