@@ -1,0 +1,40 @@
+import type { World } from '../world.js';
+import { skewMsMax } from '../world/simulated-process.js';
+
+export const periodMs = 15_000;
+
+/** A run covers 90% of the period after its call, by wall clocks that differ. */
+const coveredMs = 0.9 * periodMs - 2 * skewMsMax;
+
+interface Success {
+  readonly who: string;
+  readonly calledMs: number;
+}
+
+/** Checks that no two calls of one period both run the job and succeed. */
+export class PeriodCheck {
+  private readonly successes: Success[] = [];
+  /** When a restore or a rebuild discarded the record of the last run. */
+  private readonly resetsMs: number[] = [];
+
+  constructor(private readonly world: World) {}
+
+  noteReset(): void {
+    this.resetsMs.push(this.world.clock.nowMs);
+  }
+
+  noteSuccess(who: string, calledMs: number): void {
+    const { report } = this.world;
+    report.count('periodRun');
+    report.trace(`${who} ran the job that was called at ${calledMs} ms`);
+    for (const other of this.successes.filter((each) => Math.abs(each.calledMs - calledMs) < coveredMs)) {
+      if (!this.resetsMs.some((resetMs) => resetMs >= Math.min(other.calledMs, calledMs))) {
+        report.violate(
+          'once-per',
+          `the calls of ${other.who} at ${other.calledMs} ms and ${who} at ${calledMs} ms ran`,
+        );
+      }
+    }
+    this.successes.push({ who, calledMs });
+  }
+}

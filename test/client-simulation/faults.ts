@@ -1,0 +1,171 @@
+import { Administrator } from './administrator.js';
+import { startJobs } from './program/jobs.js';
+import { Program } from './program/program.js';
+import { startReading } from './program/reading.js';
+import { startWriting } from './program/writing.js';
+import { tokenNames } from './world.js';
+import type { World } from './world.js';
+import { delayMsMax, requestFaults } from './world/connection.js';
+import type { Dice } from './world/dice.js';
+
+const faultKinds = [
+  'outage',
+  'cutConnections',
+  'silenceConnections',
+  'delayConnections',
+  'stop',
+  'suspend',
+  'freezeBetweenAttempts',
+  'kill',
+  'close',
+  'fillStore',
+  'narrowToken',
+  'removeLock',
+  'restore',
+  'rebuild',
+] as const;
+
+type FaultKind = (typeof faultKinds)[number];
+
+/** Longer than every idempotency record of a write with the default timeout. */
+const freezeMsMax = 60_000;
+
+/** Starts the programs, and injects faults into them, the network and the cluster. */
+export class Faults {
+  /** All that have started, also those that have exited or were killed. */
+  readonly programs: Program[] = [];
+  private readonly administrator: Administrator;
+
+  /** Not shared with the network and the programs, so that a seed keeps its faults when the client changes. */
+  private readonly dice: Dice;
+
+  constructor(private readonly world: World) {
+    this.dice = world.dice.fork();
+    this.administrator = new Administrator(world, this.dice.fork());
+    tokenNames.forEach((name) => {
+      this.start(name);
+    });
+  }
+
+  get running(): Program[] {
+    return this.programs.filter(({ isRunning, process }) => isRunning && process.state !== 'dead');
+  }
+
+  /** Begins faults for `ms`. Resolves when the last one has ended. */
+  async inject(ms: number): Promise<void> {
+    const { world, dice } = this;
+    const { clock } = world;
+    // Runs that leave out some kinds reach states which the others would cut short.
+    const kinds = ['outage', ...faultKinds.filter(() => dice.chance(0.5))] as const;
+    const pauseMsMax = dice.pick([4000, 10_000]);
+    const episodes = [clock.sleep(dice.range(0, ms / 8)).then(() => this.administrator.saveBackup())];
+    world.noise = dice.pick([0, 0.03, 0.15]);
+    for (const untilMs = clock.nowMs + ms; clock.nowMs < untilMs;) {
+      await clock.sleep(dice.range(1, pauseMsMax));
+      const targets = this.running.filter(({ process }) => process.state === 'running');
+      const own = dice.fork();
+      if (targets.length > 0) {
+        episodes.push(this.begin(own.pick(kinds), own.pick(targets), own));
+      }
+    }
+    world.noise = 0;
+    await Promise.all(episodes);
+  }
+
+  private start(tokenName: string): void {
+    const program = new Program(this.world, `${tokenName}${this.programs.length}`, tokenName);
+    this.programs.push(program);
+    startWriting(program);
+    startReading(program);
+    startJobs(program);
+  }
+
+  private begin(kind: FaultKind, program: Program, dice: Dice): Promise<void> {
+    const { report } = this.world;
+    const { administrator } = this;
+    const lengthMs = dice.scale(500, 30_000);
+    report.trace(`fault: ${kind} at ${program.name}`);
+    // The others are counted only if they find something to hit.
+    if (kind !== 'outage' && kind !== 'freezeBetweenAttempts' && kind !== 'restore' && kind !== 'removeLock') {
+      report.count(kind);
+    }
+    const faults: Record<FaultKind, () => unknown> = {
+      outage: () => this.outage(dice.chance(0.3) ? this.running : [program], lengthMs, dice),
+      cutConnections: () => {
+        program.transport.disturb('cut');
+      },
+      silenceConnections: () => {
+        program.transport.disturb('silence');
+      },
+      delayConnections: () => {
+        program.transport.disturb(dice.scale(100, delayMsMax));
+      },
+      stop: () => this.freeze(program, 'stop', dice.scale(200, freezeMsMax)),
+      suspend: () => this.freeze(program, 'suspend', dice.scale(200, freezeMsMax)),
+      freezeBetweenAttempts: () => this.freezeBetweenAttempts(program, dice),
+      kill: () => {
+        program.process.kill();
+        program.transport.disturb(dice.pick(['cut', 'silence'] as const));
+        this.start(program.tokenName);
+      },
+      close: () => {
+        void program.exit(dice.pick(['close', 'close', 'abort'] as const));
+        this.start(program.tokenName);
+      },
+      fillStore: () => administrator.fillStore(lengthMs),
+      narrowToken: () => administrator.narrowToken(program.tokenName, lengthMs),
+      removeLock: () => administrator.removeLock(),
+      restore: () => administrator.restore(),
+      rebuild: () => administrator.rebuild(),
+    };
+    return Promise.resolve(faults[kind]()).then(() => undefined);
+  }
+
+  /** One fault hits all new requests of these programs. */
+  private async outage(programs: readonly Program[], ms: number, dice: Dice): Promise<void> {
+    const { clock, report } = this.world;
+    const fault = dice.pick([...requestFaults, 'proxyRefusal'] as const);
+    const cutsConnections = dice.chance(0.5);
+    report.trace(`outage: ${fault} for ${ms} ms at ${programs.map(({ name }) => name).join()}`);
+    for (const { transport } of programs) {
+      transport.outage = fault;
+      if (cutsConnections) {
+        transport.disturb('cut');
+      }
+    }
+    await clock.sleep(ms);
+    for (const { transport } of programs) {
+      transport.outage = null;
+    }
+  }
+
+  private async freeze({ process, name }: Program, kind: 'stop' | 'suspend', ms: number): Promise<void> {
+    const { report, locks } = this.world;
+    if (process.state === 'running') {
+      report.trace(`${name} freezes by ${kind} for ${ms} ms`);
+      await process.freeze(kind, ms, () => {
+        report.trace(`${name} resumes`);
+        locks.readSignals();
+      });
+    }
+  }
+
+  /** A random freeze seldom hits the short pause before a write is sent again, so this one waits for it. */
+  private async freezeBetweenAttempts(program: Program, dice: Dice): Promise<void> {
+    const { clock, report } = this.world;
+    const { transport } = program;
+    const failed = new Promise<boolean>((resolve) => {
+      transport.onUnclearWrite = () => {
+        resolve(true);
+      };
+    });
+    transport.outage = 'cutResponse';
+    const hasFailed = await Promise.race([failed, clock.sleep(3000).then(() => false)]);
+    transport.outage = null;
+    if (hasFailed) {
+      await clock.sleep(0);
+      report.count('freezeBetweenAttempts');
+      await this.freeze(program, dice.pick(['stop', 'suspend'] as const), dice.range(freezeMsMax / 2, freezeMsMax));
+    }
+  }
+}

@@ -1,0 +1,93 @@
+import { Module } from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
+import { periodMs } from '../checks/period-check.js';
+import { dataPrefix } from '../checks/watch-check.js';
+import type { Program } from './program.js';
+import { write } from './writing.js';
+
+interface Jobs {
+  report(): Promise<'ran' | undefined>;
+}
+
+/** Calls a method with `oncePer` in each period, in a Nest application or on an instance with an attached client. */
+export function startJobs(program: Program): void {
+  const { world, client } = program;
+  const type = decoratedClass(program);
+  if (world.dice.chance(0.3)) {
+    schedule(program, world.client.attachClient(new type(), client), type);
+    return;
+  }
+  const application = createApplication(program, type);
+  program.application = application;
+  void program.spawn(async () => {
+    schedule(program, (await application).get(type), type);
+  });
+}
+
+function schedule(program: Program, jobs: Jobs, type: new () => Jobs): void {
+  const { world, process, name } = program;
+  const call = async (): Promise<void> => {
+    const calledMs = world.clock.nowMs;
+    // `@nestjs/schedule` calls the method of the class, by which the client tells a timer from other callers.
+    const result = await (world.dice.chance(0.7) ? (type.prototype as Jobs).report.call(jobs) : jobs.report());
+    if (result === 'ran') {
+      world.periods.noteSuccess(name, calledMs);
+    } else {
+      world.report.count('periodSkipped');
+    }
+  };
+  program.repeat(1, async () => {
+    await program.sleep(periodMs - (process.dateMs() % periodMs) + world.dice.range(300, 600));
+    if (program.isRunning && world.phase !== 'quiet') {
+      void program.spawn(call);
+    }
+  });
+}
+
+/** The decorators are applied by hand, because they belong to the bundle of this run. */
+function decoratedClass(program: Program): new () => Jobs {
+  const { dice, locks, client } = program.world;
+  class Reports implements Jobs {
+    async report(): Promise<'ran'> {
+      const held = client.heldLock();
+      locks.enter(program, held);
+      await program.sleep(dice.scale(10, 4000), held.signal);
+      held.signal.throwIfAborted();
+      if (dice.chance(0.5)) {
+        await write(program, held);
+      }
+      return 'ran';
+    }
+
+    async onChange(): Promise<void> {
+      program.noteDelivery('a change for @OnKeyChange');
+      await program.sleep(dice.range(1, 200));
+    }
+  }
+  const decorate = (key: keyof Reports, ...decorators: unknown[]): void => {
+    const descriptor = Object.getOwnPropertyDescriptor(Reports.prototype, key);
+    const decorated = Reflect.decorate(decorators as MethodDecorator[], Reports.prototype, key, descriptor);
+    Object.defineProperty(Reports.prototype, key, decorated);
+  };
+  const scheduled: MethodDecorator = (_target, _key, { value }) => {
+    Reflect.defineMetadata('SCHEDULER_TYPE', 'cron', value as object);
+  };
+  decorate('report', scheduled, client.WithLock('locks/job', { ttl: '6s', oncePer: `${periodMs}ms` }));
+  decorate('onChange', client.OnKeyChange(dataPrefix));
+  return Reports;
+}
+
+function createApplication(
+  program: Program,
+  type: new () => Jobs,
+): ReturnType<typeof NestFactory.createApplicationContext> {
+  const { RaftdbModule, RaftdbClient } = program.world.client;
+  const raftdb = RaftdbModule.forRoot('127.0.0.1');
+  const withClient = [...(raftdb.providers ?? []), { provide: RaftdbClient, useValue: program.client }];
+  const root = { module: Root, imports: [{ ...raftdb, providers: withClient }], providers: [type] };
+  // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- Nest reads a plain object
+  return NestFactory.createApplicationContext(root, { logger: false, abortOnError: false });
+}
+
+@Module({})
+class Root {}

@@ -1,0 +1,65 @@
+import { LockCheck } from './checks/lock-check.js';
+import { PeriodCheck } from './checks/period-check.js';
+import { WriteCheck } from './checks/write-check.js';
+import type { ClientModule } from './load-client.js';
+import type { Report } from './report.js';
+import { Cluster } from './world/cluster.js';
+import type { Served } from './world/connection.js';
+import type { Dice } from './world/dice.js';
+import { Server } from './world/server.js';
+import type { VirtualClock } from './world/virtual-clock.js';
+
+/** One process at a time uses each of these tokens. */
+export const tokenNames = ['a', 'b', 'c'] as const;
+
+export const quotaBytes = 2 ** 17;
+
+/** What all parts of one run share. */
+export class World {
+  /** All clusters so far. The last one has the address. */
+  readonly clusters: Cluster[] = [];
+  readonly locks = new LockCheck(this);
+  readonly writes = new WriteCheck(this);
+  readonly periods = new PeriodCheck(this);
+  /** The probability that a fault hits a request outside an outage. */
+  noise = 0;
+  /** `calm`: the faults have stopped. `quiet`: programs start no further writes, locks or jobs. */
+  phase: 'faults' | 'calm' | 'quiet' = 'faults';
+
+  constructor(
+    readonly clock: VirtualClock,
+    readonly dice: Dice,
+    readonly report: Report,
+    readonly client: ClientModule,
+  ) {}
+
+  get cluster(): Cluster {
+    const cluster = this.clusters.at(-1);
+    if (cluster === undefined) {
+      throw new Error('No cluster has started.');
+    }
+    return cluster;
+  }
+
+  /** Starts an empty cluster, which clients cannot reach yet. */
+  async bootstrap(): Promise<Cluster> {
+    // With the short history, watches that were away for a while have to start again.
+    const historyBytesMax = this.dice.pick([2 ** 13, 2 ** 20]);
+    // Without a disk, the id of the cluster follows from that of its node alone.
+    const id = `node-${this.clusters.length}`;
+    const server = await Server.start(this.clock, { id, storeBytesMax: quotaBytes, historyBytesMax });
+    const cluster = new Cluster(server, this.clusters.length, ({ generation }, change) => {
+      this.report.trace(`store: ${change.type} ${change.key} ${change.type === 'put' ? change.modRevision : ''}`);
+      this.locks.onChange(generation, change);
+      this.writes.onChange(generation, change);
+    });
+    await cluster.provision(tokenNames);
+    this.clusters.push(cluster);
+    return cluster;
+  }
+
+  onServed(served: Served): void {
+    this.locks.onServed(served);
+    this.writes.onServed(served);
+  }
+}
