@@ -118,6 +118,32 @@ describe('periods', () => {
     expect(await next.run()).toBe(expected);
   });
 
+  it('fails a run whose lock was taken away unnoticed, because the next holder runs too', async () => {
+    const next = await startReplica(Job, server.options());
+    const first = job.run(async () => {
+      await store.request('DELETE', `/lock/l?fence=${heldLock().fence}`);
+      expect(await next.run()).toBe('ran');
+    });
+    await expect(first).rejects.toMatchObject({ code: 'LOCK_LOST' });
+  });
+
+  it('fails a run that is recorded without its lock while the next holder repeats it', async () => {
+    const next = await startReplica(Job, server.options());
+    const [started, finish] = [new Deferred<void>(), new Deferred<void>()];
+    let second: Promise<string> | undefined;
+    const first = job.run(async () => {
+      await store.request('DELETE', `/lock/l?fence=${heldLock().fence}`);
+      second = next.run(() => {
+        started.resolve();
+        return finish.promise;
+      });
+      await started.promise;
+    });
+    const [outcome] = await Promise.allSettled([first]);
+    finish.resolve();
+    expect([outcome, await second]).toMatchObject([{ status: 'rejected', reason: { code: 'LOCK_LOST' } }, 'ran']);
+  });
+
   it('records a run after an outage, before the next holder looks', async () => {
     let writes = 0;
     const isDown = ({ path }: HttpRequest): boolean => path.startsWith('/txn') && (writes += 1) <= 2;

@@ -1,11 +1,12 @@
 import type { Item, Lock } from '../../../../src/api/answers.js';
 import type { RaftdbClient } from '../client.js';
 import { hasCode } from '../errors.js';
+import { lossError } from '../locking/held-lease.js';
 import type { HeldLock } from '../locking/lock.js';
 import { lockPath } from '../locking/lock-request.js';
 import { isStoreFull } from '../requests/verdict.js';
 import type { Runtime } from '../runtime.js';
-import type { Operation } from '../transactions.js';
+import type { Operation, TransactionAnswer } from '../transactions.js';
 import { formatOf, lacks } from './mock-client.js';
 
 /** A run covers the calls of this part of its period: a schedule is not exact, and its next call must not be covered. */
@@ -118,10 +119,13 @@ export class PeriodMark {
    * Records a run. This also works after the lock is lost, unless a later holder has recorded one.
    *
    * @param startedMs - When the run started, by the wall clock.
+   * @throws RaftdbError `LOCK_LOST` if a later holder may have repeated the run, or may be repeating it.
    */
   async write(startedMs: number): Promise<void> {
+    // A mock may return nothing.
+    let response: TransactionAnswer | undefined;
     try {
-      await this.writeKeys(startedMs);
+      response = await this.writeKeys(startedMs);
     } catch (error) {
       if (isStoreFull(error) && this.substitute === null) {
         // The caller tries again.
@@ -130,6 +134,9 @@ export class PeriodMark {
       throw error;
     }
     await this.revoke(this.substitute === null ? this.replaced : [...this.replaced, this.substitute]);
+    if (response?.succeeded === false && !(await this.isOnlyRun(response))) {
+      throw lossError('The lock was lost before the run was recorded.');
+    }
   }
 
   /**
@@ -140,15 +147,37 @@ export class PeriodMark {
     return this.substitute === null || this.call.runtime.dateMs() < startedMs + this.coveredMs;
   }
 
-  private async writeKeys(startedMs: number): Promise<void> {
+  private async writeKeys(startedMs: number): Promise<TransactionAnswer | undefined> {
     const { name: lock, fence } = this.held;
     const then = this.putsFor(startedMs);
     const unchanged = { key: this.key, modRevision: this.readRevision + 1, is: '<' } as const;
     try {
-      await this.client.txn({ if: [{ lock, fence }], then, else: [{ op: 'txn', if: [unchanged], then }] });
+      return await this.client.txn({ if: [{ lock, fence }], then, else: [{ op: 'txn', if: [unchanged], then }] });
     } catch (error) {
       this.dropAliasAfter(error);
-      await this.writeKeys(startedMs);
+      return this.writeKeys(startedMs);
+    }
+  }
+
+  /** After a write without the lock. A holder that read before that write still has the lock, has replaced the mark, or fails. */
+  private async isOnlyRun({ results, revision }: TransactionAnswer): Promise<boolean> {
+    const isRecorded = (results?.[0] as Partial<TransactionAnswer> | undefined)?.succeeded === true;
+    return (
+      isRecorded &&
+      (await this.isUnlocked()) &&
+      (await this.client.getItem(this.key, { level: 'consistent' }))?.modRevision === revision
+    );
+  }
+
+  private async isUnlocked(): Promise<boolean> {
+    try {
+      await this.client.request('GET', `${lockPath(this.held.name)}?level=consistent`);
+      return false;
+    } catch (error) {
+      if (hasCode(error, 'NOT_LOCKED')) {
+        return true;
+      }
+      throw error;
     }
   }
 
