@@ -42,6 +42,7 @@ async function answerAfter(turns: number, { withPresent }: { readonly withPresen
     subscription,
     begin,
     waitMs,
+    headers: [],
     whenGone,
     through: (outlet) => outlet,
     onStreamed: () => undefined,
