@@ -163,19 +163,18 @@ class NodeAnswer implements HttpAnswer {
     return typeof value === 'string' ? value : null;
   }
 
-  /** By events: an iterator would take longer than the rest of a request. */
+  /** By events, and decoded once: an iterator would take longer than the rest of a request. */
   text(): Promise<string> {
     const { response, patience } = this;
     return new Promise((resolve, reject) => {
-      let text = '';
-      response.setEncoding('utf8');
-      response.on('data', (piece: string) => {
-        text += piece;
+      const pieces: Buffer[] = [];
+      response.on('data', (piece: Buffer) => {
+        pieces.push(piece);
         patience.renew();
       });
       response.on('end', () => {
         patience.stop();
-        resolve(text);
+        resolve(((pieces.length === 1 ? pieces[0] : undefined) ?? Buffer.concat(pieces)).toString());
       });
       response.on('error', (error) => {
         patience.stop();
@@ -194,9 +193,12 @@ class NodeAnswer implements HttpAnswer {
   }
 }
 
+/** Otherwise Node derives a TLS server name for every request, also over plain HTTP. */
+const withoutServerName = { servername: '' };
+
 /** Nodes say after which time they close idle connections, and the agents close them before. Only sockets can be kept. */
 function httpAgent(connect: (() => Duplex) | undefined): HttpAgent {
-  const agent = new HttpAgent({ keepAlive: connect === undefined });
+  const agent = new HttpAgent({ keepAlive: connect === undefined, ...withoutServerName });
   if (connect !== undefined) {
     agent.createConnection = connect;
   }
