@@ -163,6 +163,12 @@ describe('a refusal says what to write', () => {
     expect(refusalOf(['d'], { [name]: text })).toMatch(/; it has an unexpanded variable$/);
   });
 
+  it.each(['${LOGS}', '${LOGS:-logs}', '${LOGS?unset}'])('and that nothing has replaced the path %s', (text) => {
+    expect(refusalOf(['d'], { RAFTDB_AUDIT_FILE: text })).toMatch(
+      /; it has an unexpanded variable: write the whole path$/,
+    );
+  });
+
   it.each([
     ['https://app.example.com/', 'a path or a trailing slash'],
     ['https://App.example.com', 'upper case letters'],

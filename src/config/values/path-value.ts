@@ -28,7 +28,7 @@ export function unresolvedIn(text: string): string | null {
 }
 
 const unresolved: readonly (readonly [find: RegExp, what: string])[] = [
-  [/\$\w|\$\{\w+\}|\$\(\w+\)|%[A-Z]\w+%/, unreplaced],
+  [/\$\{?\w|\$\(\w+\)|%[A-Z]\w+%/, unreplaced],
   [/^~[^/]+\//, "another user's home directory, which only a shell expands"],
   [/^[a-z][a-z\d+.-]+:\/\//i, 'the form of a URL'],
   ...(process.platform === 'win32' ? [] : ([[/^[A-Za-z]:[\\/]/, 'the form of a Windows path']] as const)),
