@@ -57,12 +57,13 @@ export function addMemberCommands(program: Command): void {
 }
 
 export function membersTable(members: readonly MemberState[]): Promise<string> {
-  const rows = members.map(({ id, role, voter, httpAddr, healthy, lagEntries }) => [
+  const rows = members.map(({ id, role, voter, httpAddr, healthy, lagEntries, lastContactMs }) => [
     id,
     voter || role === 'learner' ? role : `${role}, no vote`,
     httpAddr,
     healthy === null ? 'unknown' : healthy ? 'yes' : 'no contact',
-    lagEntries,
+    // A new leader counts its whole log as the lag of a member that it has not heard from.
+    healthy === false && lastContactMs === null ? null : lagEntries,
   ]);
   return tableOf(['MEMBER', 'ROLE', 'ADDRESS', 'HEALTHY', 'LAG'], rows);
 }
