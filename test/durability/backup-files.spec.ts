@@ -38,7 +38,11 @@ withStrace('a backup is on the disk before an older one is gone', () => {
     const calls = await traced(['packages/cli/dist/raftctl.js', 'backup', join(folder, 'a')], {
       RAFTDB_ENDPOINTS: cluster.node('node01').url,
     });
-    expect(calls).toEqual(['fsync a.new', 'rename a.new', 'fsync .']);
+    expect(calls).toEqual([
+      expect.stringMatching(/^fsync a\.\w+\.new$/),
+      calls[0]?.replace('fsync', 'rename'),
+      'fsync .',
+    ]);
   });
 
   it('with retention, as in the CronJob of the chart', async () => {

@@ -1,11 +1,27 @@
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
-import type { RequestListener } from 'node:http';
+import { once } from 'node:events';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
+import type { RequestListener, ServerResponse } from 'node:http';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { ListMultipartUploadsCommand, ListObjectsV2Command, PutObjectCommand } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { eventually } from '../../../scripts/cluster/eventually.js';
+import { makeCertificates } from '../../../src/commands/make-certificates.js';
+import { Deferred } from '../../../src/lib/deferred.js';
 import { inJobs } from '../../../test/support/in-jobs.js';
 import { describeIf, hasProgram } from '../../../test/support/optional.js';
 import { ProcessCluster } from '../../../test/support/process-cluster.js';
@@ -166,9 +182,74 @@ describe('a directory', () => {
     expect([abandoned, active].map(existsSync)).toEqual([false, true]);
   });
 
+  it('loses the abandoned drafts of a single file, and of no other', async () => {
+    const drafts = await Promise.all(['one', 'other'].map((name) => put(`single/${name}.0123456789ab.new`, 'x')));
+    drafts.forEach((draft) => {
+      utimesSync(draft, 0, 0);
+    });
+    await raftctl(['backup', 'single/one']);
+    expect(drafts.map(existsSync)).toEqual([false, true]);
+  });
+
+  it('keeps a file whole when two runs overlap', async () => {
+    const paused = new Deferred<ServerResponse>();
+    const respond: RequestListener = (_request, response) => {
+      response.write(whole.subarray(0, -100));
+      paused.resolve(response);
+    };
+    await withServer(respond, async (endpoint) => {
+      mkdirSync(join(folder, 'overlap'));
+      const slow = raftctl(['backup', 'overlap/f', '--endpoints', endpoint, '--timeout', '5m']);
+      const response = await paused.promise;
+      await eventually(async () => (await names('overlap'))[0] ?? null, {
+        timeoutMs: 60_000,
+        failure: () => 'no draft',
+      });
+      expect(await raftctl(['backup', 'overlap/f'])).toMatchObject({ code: 0 });
+      response.end(whole.subarray(-100));
+      expect(await slow).toMatchObject({ code: 0 });
+    });
+    expect([readFileSync(join(folder, 'overlap/f')).equals(whole), await names('overlap')]).toEqual([true, ['f']]);
+  });
+
+  it('says how to restore what comes from standard input', async () => {
+    expect(await raftctl(['restore', '-', '--yes'])).toMatchObject({
+      code: 2,
+      errors: expect.stringContaining('Save it to a file'),
+    });
+  });
+
   it.each(['one.backup --keep 1', 'series/ --keep 0', 'gs://bucket/prefix'])('refuses backup %s', async (args) => {
     expect(await raftctl(['backup', ...args.split(' ')])).toMatchObject({ code: 2 });
   });
+});
+
+it('uploads several parts to an S3 server with a private CA', async () => {
+  const certificates = join(folder, 'certificates');
+  await makeCertificates({ hosts: ['127.0.0.1'], folder: certificates });
+  const [cert, key] = ['tls.crt', 'tls.key'].map((name) => readFileSync(join(certificates, '127.0.0.1', name)));
+  const partBytes: number[] = [];
+  const s3 = createServer({ cert, key }, (request, response) => {
+    void buffer(request).then(({ length }) => {
+      if (request.method === 'PUT') {
+        partBytes.push(length);
+      }
+      response
+        .setHeader('etag', '"part"')
+        .end(request.method === 'POST' ? '<Result><UploadId>1</UploadId></Result>' : '');
+    });
+  });
+  await once(s3.listen(0, '127.0.0.1'), 'listening');
+  const run = await raftctl(
+    ['backup', 's3://bucket/a.backup', '--s3-endpoint', `https://127.0.0.1:${(s3.address() as AddressInfo).port}`],
+    {
+      AWS_ACCESS_KEY_ID: 'id',
+      AWS_SECRET_ACCESS_KEY: 'secret',
+      AWS_CA_BUNDLE: join(certificates, 'ca.crt'),
+    },
+  );
+  s3.close();
+  expect([run, partBytes.length]).toMatchObject([{ code: 0, errors: '' }, 2]);
 });
 
 describeIf(hasProgram(weed, ['version']))('S3', () => {

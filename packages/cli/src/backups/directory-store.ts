@@ -2,7 +2,7 @@ import { createReadStream } from 'node:fs';
 import type { Stats } from 'node:fs';
 import { mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { draftSuffix, replaceFile } from '../output/replace-file.js';
+import { replaceFile, targetOfDraft } from '../output/replace-file.js';
 import type { BackupStore, StoredFile } from './backup-store.js';
 import { isBackupName } from './series.js';
 
@@ -32,7 +32,10 @@ export class DirectoryStore implements BackupStore {
   async write(name: string, content: AsyncIterable<Uint8Array>): Promise<void> {
     if (isBackupName(name)) {
       await mkdir(this.path, { recursive: true, mode: 0o700 });
-      await this.deleteAbandonedDrafts();
+      await this.deleteAbandonedDrafts(isBackupName);
+    } else {
+      // A single file can be written into a directory that may not be listed.
+      await this.deleteAbandonedDrafts((target) => target === name).catch(() => undefined);
     }
     await replaceFile(this.locate(name), content);
   }
@@ -45,9 +48,8 @@ export class DirectoryStore implements BackupStore {
     // Nothing stays open between calls.
   }
 
-  private async deleteAbandonedDrafts(): Promise<void> {
-    const isDraft = (name: string): boolean =>
-      name.endsWith(draftSuffix) && isBackupName(name.slice(0, -draftSuffix.length));
+  private async deleteAbandonedDrafts(isTarget: (name: string) => boolean): Promise<void> {
+    const isDraft = (name: string): boolean => isTarget(targetOfDraft(name) ?? '');
     for (const [name, { mtimeMs }] of await this.filesWhere(isDraft)) {
       if (Date.now() - mtimeMs > draftIdleMsMax) {
         await this.delete(name);

@@ -21,6 +21,12 @@ const suggestionsMax = 10;
 /** `raftctl restore`. The node verifies the backup before it replaces any key. */
 export async function restore(context: Context<RestoreFlags>, source = ''): Promise<void> {
   const { output, options, interruption } = context;
+  if (source === '-') {
+    throw new CommandFailure(
+      'A restore cannot read standard input, because a retry sends the backup again. Save it to a file, and restore that.',
+      exitCodes.wrongUse,
+    );
+  }
   const signal = interruption();
   await withLocation(source, { ...options, signal, allowsLatest: true }, async (location) => {
     const backup = await find(location);

@@ -27,6 +27,8 @@ export function openS3Client({ s3Endpoint, s3Addressing }: S3Flags): S3Client {
     // Many S3-compatible servers reject the SDK's CRC headers. Parts carry an MD5, and a backup has its own SHA-256.
     requestChecksumCalculation: 'WHEN_REQUIRED',
     responseChecksumValidation: 'WHEN_REQUIRED',
+    // The SDK would send parts from 2 MiB on through an agent of its own, which lacks the CA below.
+    expectContinueHeader: false,
     requestHandler: {
       connectionTimeout: connectMsMax,
       socketTimeout: idleMsMax,
