@@ -1,4 +1,5 @@
-import { readFile, rename, writeFile } from 'node:fs/promises';
+import { randomUUID } from 'node:crypto';
+import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { JsonFormat } from '../json-format.js';
 import { treeBelow } from './config-tree.js';
@@ -31,10 +32,15 @@ export class ConfigCopy {
 
   /** Replaces the file as a whole. */
   async write(entries: Entries): Promise<void> {
-    // Several replicas can share a folder.
-    const draft = `${this.file}.${process.pid}`;
-    await writeFile(draft, this.textOf(entries), { mode: 0o600, flush: true });
-    await rename(draft, this.file);
+    // Several replicas can share a folder, and in containers also a process id.
+    const draft = `${this.file}.${randomUUID()}`;
+    try {
+      await writeFile(draft, this.textOf(entries), { mode: 0o600, flush: true });
+      await rename(draft, this.file);
+    } catch (error) {
+      await rm(draft, { force: true });
+      throw error;
+    }
   }
 
   private textOf(entries: Entries): string {
