@@ -73,11 +73,6 @@ export interface Backup {
 
 /** A client of one cluster. It needs no connection to begin with, and can be used for the whole life of a program. */
 export class RaftdbClient extends Reader {
-  /** For the Nest module. @internal */
-  readonly lifecycle: Lifecycle;
-  /** For the Nest module. @internal */
-  readonly format: JsonFormat;
-
   /** @param options - Or the endpoints alone. */
   constructor(options: ClientOptions | ClientOptions['endpoints']) {
     const isList = typeof options !== 'object' || Array.isArray(options);
@@ -109,8 +104,6 @@ export class RaftdbClient extends Reader {
         json,
       }),
     );
-    this.lifecycle = lifecycle;
-    this.format = json;
   }
 
   /**
@@ -131,7 +124,7 @@ export class RaftdbClient extends Reader {
   async cached<Value = unknown>(prefix: string, options: CacheOptions = {}): Promise<CachedKeys<Value>> {
     requireText('A prefix', prefix);
     checkOptions('cached', options, [...callNames, 'onError']);
-    const { runtime } = this.lifecycle;
+    const { runtime } = this.requester.lifecycle;
     const endMs = runtime.nowMs() + (options.timeoutMs ?? this.requester.timeoutMs);
     // Says at once what is wrong, where a watch would go on trying.
     await this.ready(callOptionsOf(options));
@@ -142,7 +135,7 @@ export class RaftdbClient extends Reader {
   async lease(ttl: string, options: CallOptions = {}): Promise<HeldLease> {
     checkOptions('lease', options, callNames);
     const { signal, timeoutMs } = options;
-    return this.lifecycle.run(signal, (scope) => openLease(this.requester, scope, { ttl, timeoutMs }));
+    return this.requester.lifecycle.run(signal, (scope) => openLease(this.requester, scope, { ttl, timeoutMs }));
   }
 
   /**
@@ -156,7 +149,7 @@ export class RaftdbClient extends Reader {
   async lock<Result>(name: string, ...rest: LockArguments<LockOptions, Result>): Promise<Result> {
     const { options, work } = readArguments(rest);
     checkOptions('lock', options, [...holderNames, 'waitMs']);
-    return this.lifecycle.run(options.signal, (scope) => {
+    return this.requester.lifecycle.run(options.signal, (scope) => {
       const loop = new BackgroundLoop(scope, { kind: 'lock', name });
       return runWithLock(this.requester, { ...options, name, scope, loop }, work);
     });
@@ -170,7 +163,8 @@ export class RaftdbClient extends Reader {
   elect(name: string, work: LockWork<unknown>): Election;
   elect(name: string, options: ElectionOptions, work: LockWork<unknown>): Election;
   elect(name: string, ...rest: LockArguments<ElectionOptions, unknown>): Election {
-    const { lifecycle, requester } = this;
+    const { requester } = this;
+    const { lifecycle } = requester;
     let loop: BackgroundLoop | undefined;
     const campaign = async (): Promise<void> => {
       const { options, work } = readArguments(rest);
@@ -185,7 +179,7 @@ export class RaftdbClient extends Reader {
 
   /** The status of every watch, copy, live configuration and election that is open, also of a copy that has failed. */
   backgroundStatus(): BackgroundStatus[] {
-    return [...this.lifecycle.loops].map(({ status }) => status);
+    return [...this.requester.lifecycle.loops].map(({ status }) => status);
   }
 
   /**
@@ -252,7 +246,7 @@ export class RaftdbClient extends Reader {
    * are still under way then, and later ones, reject with `SHUTTING_DOWN`.
    */
   async close(): Promise<void> {
-    await this.lifecycle.close();
+    await this.requester.lifecycle.close();
   }
 }
 

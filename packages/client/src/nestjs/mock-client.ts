@@ -2,6 +2,7 @@ import { RaftdbClient } from '../client.js';
 import type { JsonFormat } from '../json-format.js';
 import { Lifecycle } from '../lifetime/lifecycle.js';
 import type { HeldLock } from '../locking/lock.js';
+import type { Requester } from '../requests/requester.js';
 import { systemRuntime } from '../runtime.js';
 import { CallQueue } from './call-queue.js';
 import { runHolding } from './held-lock.js';
@@ -20,9 +21,11 @@ export function formatOf(client: object): JsonFormat {
   return internalsOf(client).format ?? JSON;
 }
 
-/** Some mocks invent every property that they are asked for, and others inherit from the class without its fields. */
-function internalsOf(client: object): Partial<Pick<RaftdbClient, 'lifecycle' | 'format'>> {
-  return client instanceof RaftdbClient ? client : {};
+/** The client's protected requester. Some mocks invent every property, and others inherit from the class without its fields. */
+function internalsOf(client: object): Partial<Pick<Requester, 'lifecycle' | 'format'>> {
+  return (
+    (client instanceof RaftdbClient ? (Reflect.get(client, 'requester') as Requester | undefined) : undefined) ?? {}
+  );
 }
 
 /** Runs a decorated method as if it held its lock. @throws Error where the object is a mistake rather than a mock. */
