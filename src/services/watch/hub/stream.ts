@@ -55,7 +55,8 @@ export class Stream {
   readonly readers = new Set<Reader>();
   readonly writer: EventEncoder;
   private present: PresentKeys | null = null;
-  private unread: Unread | null = null;
+  /** Weak, because it refers to history that the store may drop while a stalled reader holds the stream up. */
+  private unread: WeakRef<Unread> | null = null;
   /** The number of changes up to where the first event of a long revision ends: see `EventEncoder.add`. */
   private marked: number | null = null;
   batch: Batch | null = null;
@@ -181,7 +182,7 @@ export class Stream {
       }
       count += 1;
       if (fill === 'full' || (count % changesPerLook === 0 && isOver())) {
-        this.unread = unread;
+        this.unread = new WeakRef(unread);
         return false;
       }
     }
@@ -192,8 +193,9 @@ export class Stream {
 
   private unreadOf(store: FollowedStore): Unread {
     const [revision, written] = [store.revision(), store.historyWritten];
-    return this.unread?.revision === revision && this.unread.written === written
-      ? this.unread
+    const kept = this.unread?.deref();
+    return kept?.revision === revision && kept.written === written
+      ? kept
       : { changes: store.past.changesAfter(this.position.revision, this.position.skipped), revision, written };
   }
 
