@@ -1,7 +1,9 @@
 import { textHash } from './text-hash.js';
 
-interface Keyed {
-  readonly key: string;
+/** An array, or a list that creates each item when it is read. */
+interface KeyedList {
+  readonly length: number;
+  at(place: number): { readonly key: string } | undefined;
 }
 
 /** Up to this many keys, a set of all of them is faster. */
@@ -12,17 +14,24 @@ const directKeysMax = 1000;
  *
  * A set of 200,000 strings takes several times as long as sorting their hashes, so only keys with equal hashes are put into one.
  */
-export function repeatedKey(items: readonly Keyed[]): string | undefined {
+export function repeatedKey(items: KeyedList): string | undefined {
   if (items.length < 2) {
     return undefined;
   }
+  const isSuspect = items.length <= directKeysMax ? null : sharesHash(items);
   const seen = new Set<string>();
-  const suspects = items.length <= directKeysMax ? items : withEqualHashes(items);
-  return suspects.find(({ key }) => seen.size === seen.add(key).size)?.key;
+  for (let place = 0; place < items.length; place += 1) {
+    const key = isSuspect?.(place) === false ? undefined : items.at(place)?.key;
+    if (key !== undefined && seen.size === seen.add(key).size) {
+      return key;
+    }
+  }
+  return undefined;
 }
 
-function withEqualHashes(items: readonly Keyed[]): readonly Keyed[] {
-  const hashes = new Int32Array(items.length).map((_, place) => textHash(items[place]?.key ?? ''));
+/** @returns Whether the key at a place has the hash of another one. */
+function sharesHash(items: KeyedList): (place: number) => boolean {
+  const hashes = new Int32Array(items.length).map((_, place) => textHash(items.at(place)?.key ?? ''));
   const shared = new Set(hashes.toSorted().filter((hash, place, sorted) => hash === sorted[place + 1]));
-  return items.filter((_, place) => shared.has(hashes[place] ?? 0));
+  return (place) => shared.has(hashes[place] ?? 0);
 }

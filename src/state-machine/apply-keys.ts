@@ -9,6 +9,7 @@ import type {
   PutCommand,
   TransactionCommand,
 } from './commands/commands.js';
+import { keysPerLeaseMax } from './commands/lifetimes.js';
 import type { Lifetime } from './commands/lifetimes.js';
 import type { GrowthResultOf, Result, ResultOf } from './commands/result-handlers.js';
 import type { StoreState } from './state/store-state.js';
@@ -30,7 +31,7 @@ export function applyPut(state: StoreState, command: PutCommand): GrowthResultOf
       lifetimeRefusal(
         state,
         lifetime,
-        entries.map(({ key }) => key),
+        entries.slice(0, keysPerLeaseMax + 1).map(({ key }) => key),
       )) ??
     growthRefusal(state, writtenBytes(command), () => state.prepared.replacedBytes ?? replacedBytes(state, command));
   if (refusal) {

@@ -83,7 +83,7 @@ function growthOf(state: StoreState, command: Command): number {
   switch (command.kind) {
     case 'put': {
       const { condition, entries } = command;
-      const isMet = condition === null || entries.every(({ key }) => holds(condition, keys.modRevision(key)));
+      const isMet = condition === null || [...entries].every(({ key }) => holds(condition, keys.modRevision(key)));
       return isMet ? writtenBytes(command) - (prepared.replacedBytes ?? replacedBytes(state, command)) : 0;
     }
     case 'delete':

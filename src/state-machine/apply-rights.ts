@@ -1,5 +1,5 @@
 import type { Actor, CommandEnvelope } from './commands/commands.js';
-import { needsOf } from './commands/needs.js';
+import { joinNeeds, needsOf } from './commands/needs.js';
 import { credentialsLevel, rootTokenId, tokensMax } from './commands/rights.js';
 import type { Need, RightsCommand, Token } from './commands/rights.js';
 import type { ResultOf } from './commands/result-handlers.js';
@@ -24,7 +24,9 @@ export function commandRefusal(state: StoreState, envelope: CommandEnvelope): Ac
     return null;
   }
   const needs = needsOf(envelope);
-  return needs === null ? null : accessRefusal(state, envelope.actor, [...needs, ...leasedKeyNeeds(state, envelope)]);
+  return needs === null
+    ? null
+    : accessRefusal(state, envelope.actor, joinNeeds(needs, leasedKeyNeeds(state, envelope)));
 }
 
 /** Whoever ends a lease deletes its keys. Tokens of one name can have other rules. */
@@ -38,7 +40,7 @@ function leasedKeyNeeds({ keys }: StoreState, { command }: CommandEnvelope): rea
 export function accessRefusal(
   { rights, leases, lastTimeMs }: Parts,
   actor: Actor | undefined,
-  needs: readonly Need[],
+  needs: Iterable<Need>,
 ): AccessRefusal | null {
   const token = actor && rights.findActor(actor.tokenId);
   if (token === undefined) {
@@ -47,8 +49,12 @@ export function accessRefusal(
   const isOwned = (need: Need): boolean =>
     'lease' in need && mayUse(leases.find(need.lease, lastTimeMs)?.owner ?? '', token.name);
   const rules = RuleIndex.of(token.rules);
-  const missing = needs.find((need) => !rules.allows(need) && !isOwned(need));
-  return missing === undefined ? null : { kind: 'forbidden', need: missing };
+  for (const need of needs) {
+    if (!rules.allows(need) && !isOwned(need)) {
+      return { kind: 'forbidden', need };
+    }
+  }
+  return null;
 }
 
 /** Whether a client with a token of this name may use a lease. One from before there were tokens is free to all. */

@@ -54,7 +54,10 @@ export function* bulkSteps(
 }
 
 /** Calls `each` with some of the keys in each step. */
-export function* inPortions<Key>(keys: readonly Key[], each: (portion: Key[]) => void): Generator<void, void> {
+export function* inPortions<Key>(
+  keys: { readonly length: number; slice(from: number, until: number): readonly Key[] },
+  each: (portion: readonly Key[]) => void,
+): Generator<void, void> {
   for (let from = 0; from < keys.length; from += keysPerStep) {
     each(keys.slice(from, from + keysPerStep));
     yield;

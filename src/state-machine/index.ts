@@ -79,5 +79,5 @@ export { itemJson, revisionsJson } from './json/item-json.js';
 export { scanOutline } from './json/json-outline.js';
 export type { JsonOutlineOptions, JsonPart, JsonPath } from './json/json-outline.js';
 export { decodeString, scanMembers, scanValue } from './json/json-scanner.js';
-export type { JsonFault, JsonMember, JsonScanOptions, ScannedMembers, ScannedValue } from './json/json-scanner.js';
+export type { JsonFault, JsonScanOptions, ScannedMembers, ScannedValue } from './json/json-scanner.js';
 export { snapshotChunkBytesMax, snapshotPieceBytesMax } from './snapshot/snapshot-format.js';

@@ -11,7 +11,8 @@ import { applyRestore, expireStaging, forgetStaging } from './apply-restore.js';
 import { bulkSteps, isBulk } from './bulk-commands.js';
 import { keyBlocks } from './snapshot/backup-blocks.js';
 import type { BackupContents } from './snapshot/backup-blocks.js';
-import { decodeCommand, freesSpace, isUrgent } from './commands/command-codec.js';
+import { decodeCommand } from './commands/command-codec.js';
+import { bulkCostOf, freesSpace, isRevocation, isUrgent } from './commands/command-priority.js';
 import type {
   Actor,
   Command,
@@ -162,9 +163,17 @@ export class KeyValueStore {
     return freesSpace(command);
   }
 
-  /** Whether a command keeps a lease alive, ends one or gives a lock back: an overloaded node takes it too. */
+  /** Whether a command keeps a lease alive, ends one, releases a lock or revokes a token: an overloaded node takes it too. */
   isUrgent(command: Uint8Array): boolean {
     return isUrgent(command);
+  }
+
+  isRevocation(command: Uint8Array): boolean {
+    return isRevocation(command);
+  }
+
+  bulkCostOf(command: Uint8Array): number {
+    return bulkCostOf(command);
   }
 
   /** 16 hexadecimal digits, equal on all nodes that applied the same commands. Takes constant time. */
@@ -318,7 +327,7 @@ export class KeyValueStore {
   }
 
   /** Why the owner of a token may not do what takes all of `needs`; null: he may. */
-  refusalOf(actor: Actor | undefined, needs: readonly Need[]): AccessRefusal | null {
+  refusalOf(actor: Actor | undefined, needs: Iterable<Need>): AccessRefusal | null {
     return accessRefusal(this.state, actor, needs);
   }
 

@@ -39,10 +39,12 @@ export async function changeStoredValue(dataDir: string, key: string, value: str
 
 function withValue(entry: Entry, key: string, value: string): { readonly entry: Entry; readonly isChanged: boolean } {
   const envelope = entry.kind === 'command' ? decodeCommand(entry.data) : null;
-  if (envelope?.command.kind !== 'put' || !envelope.command.entries.some((each) => each.key === key)) {
+  if (envelope?.command.kind !== 'put' || ![...envelope.command.entries].some((each) => each.key === key)) {
     return { entry, isChanged: false };
   }
-  const entries = envelope.command.entries.map((each) => (each.key === key ? { key, value: encodeText(value) } : each));
+  const entries = [...envelope.command.entries].map((each) =>
+    each.key === key ? { key, value: encodeText(value) } : each,
+  );
   const data = encodeCommand({ ...envelope, command: { ...envelope.command, entries } });
   return { entry: { ...entry, data }, isChanged: true };
 }

@@ -37,7 +37,7 @@ export function checkJson(inputs: Inputs): void {
   }
   const members = unlessRefused(Problem, () => membersOf(body, valueBytesMax));
   if (members !== null) {
-    deepStrictEqual(Object.fromEntries(members.map((member) => [member.key, parse(member.value)])), parse(body));
+    deepStrictEqual(Object.fromEntries([...members].map((member) => [member.key, parse(member.value)])), parse(body));
   }
   unlessRefused(Problem, () => lockBodyOf(body));
 }

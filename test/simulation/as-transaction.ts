@@ -5,8 +5,8 @@ export function asTransaction(command: Command): Command {
   switch (command.kind) {
     case 'put':
       return transactionOf(
-        command.entries.map((entry) => ({ op: 'put', ...entry })),
-        command.entries.flatMap(({ key }) => conditionOf(key, command.condition)),
+        [...command.entries].map((entry) => ({ op: 'put', ...entry })),
+        [...command.entries].flatMap(({ key }) => conditionOf(key, command.condition)),
       );
     case 'delete':
       return transactionOf([{ op: 'delete', key: command.key }], conditionOf(command.key, command.condition));

@@ -92,7 +92,7 @@ export class Client {
     if (operation.kind === 'write') {
       const record = this.world.watch.clients.begin(operation.id, this.world.timeline.nowMs);
       if (operation.command.kind === 'put' && operation.command.condition === null) {
-        const keys = operation.command.entries.map((entry) => entry.key);
+        const keys = [...operation.command.entries].map((entry) => entry.key);
         this.parts.history.noteWrite(operation.id, keys);
       }
       this.attemptWrite(operation, { record, attempts: 1, mayAppear: false }, onEnd);

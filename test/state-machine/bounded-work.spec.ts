@@ -294,7 +294,9 @@ test.each([
   const replica = new Replica();
   const { entries } = put('k/', 20);
   replica.apply(put('k/', 20));
-  const conditions = entries.map(({ key }) => ({ key, field: 'value', is: '=', value: encodeText(text) }) as const);
+  const conditions = [...entries].map(
+    ({ key }) => ({ key, field: 'value', is: '=', value: encodeText(text) }) as const,
+  );
   const matches = jest.spyOn(JsonMatcher.prototype, 'matches');
   const counts: number[] = [];
   const command: Command = { kind: 'transaction', if: conditions, then: [], else: [] };

@@ -126,7 +126,7 @@ export class Model {
     if (command.kind === 'deletePrefix') {
       return this.delete([...this.keys.keys()].filter((key) => key.startsWith(command.prefix)));
     }
-    const keys = command.kind === 'put' ? command.entries.map(({ key }) => key) : [command.key];
+    const keys = command.kind === 'put' ? [...command.entries].map(({ key }) => key) : [command.key];
     for (const key of keys) {
       const modRevision = this.keys.get(key)?.modRevision ?? null;
       if (!allows(command.condition, modRevision)) {

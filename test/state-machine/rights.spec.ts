@@ -50,6 +50,8 @@ class Driver {
   }
 }
 
+const listOf = <T>(items: Iterable<T> | null) => items && [...items];
+
 describe('what a command needs', () => {
   const write = (key: string): Need => ({ access: 'write', key });
   const read = (key: string): Need => ({ access: 'read', key });
@@ -123,12 +125,12 @@ describe('what a command needs', () => {
       ],
     ],
   ])('%s', (_name, command, needs) => {
-    expect(needsOf({ command })).toEqual(needs);
+    expect(listOf(needsOf({ command }))).toEqual(needs);
   });
 
   test('a fence adds that its lock may be read', () => {
     const fence = { lock: 'l', fence: 1 };
-    expect(needsOf({ command: put('a'), fence })).toEqual([write('a'), { access: 'read', prefix: 'l/' }]);
+    expect(listOf(needsOf({ command: put('a'), fence }))).toEqual([write('a'), { access: 'read', prefix: 'l/' }]);
   });
 });
 

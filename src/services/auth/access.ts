@@ -32,7 +32,7 @@ export class Access {
   }
 
   /** Why the client may not do this now; null: he may. */
-  refusal(caller: Caller, needs: readonly Need[]): AccessRefusal | null {
+  refusal(caller: Caller, needs: Iterable<Need>): AccessRefusal | null {
     const { rights } = this.store;
     if (!rights.hasRoot) {
       return null;
@@ -45,7 +45,7 @@ export class Access {
   }
 
   /** As {@link refusal}, for what needs a token even while tokens are not required. */
-  strictRefusal(caller: Pick<Caller, 'client'>, needs: readonly Need[]): AccessRefusal | null {
+  strictRefusal(caller: Pick<Caller, 'client'>, needs: Iterable<Need>): AccessRefusal | null {
     return this.store.refusalOf(this.validClient(caller) ?? undefined, needs);
   }
 

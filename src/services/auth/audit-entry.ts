@@ -14,7 +14,13 @@ export function endOf(result: CommandResult): Pick<AuditEntry, 'outcome' | 'revi
 export function describeCommand(command: Command): Pick<AuditEntry, 'action' | 'on'> | null {
   switch (command.kind) {
     case 'put':
-      return { action: 'put', on: keysOf(command.entries.map(({ key }) => key)) };
+      return {
+        action: 'put',
+        on: keysOf(
+          command.entries.slice(0, keysMax).map(({ key }) => key),
+          command.entries.length,
+        ),
+      };
     case 'delete':
       return { action: 'delete', on: { key: command.key } };
     case 'deletePrefix':
@@ -65,9 +71,9 @@ function describeRights(command: Extract<Command, { kind: 'rights' }>): Pick<Aud
   }
 }
 
-function keysOf(keys: readonly string[]): AuditEntry['on'] {
+function keysOf(keys: readonly string[], count = keys.length): AuditEntry['on'] {
   const [key] = keys;
-  return keys.length === 1 ? { key } : { keys: keys.slice(0, keysMax), count: keys.length };
+  return count === 1 ? { key } : { keys: keys.slice(0, keysMax), count };
 }
 
 /** Both branches: the line also says what the transaction could have written. */

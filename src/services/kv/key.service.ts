@@ -173,7 +173,7 @@ export class KeyService {
     precondition: Precondition,
     options: WriteOptions,
   ): Promise<WriteResult> {
-    const key = command.kind === 'put' ? command.entries[0]?.key : command.key;
+    const key = command.kind === 'put' ? command.entries.at(0)?.key : command.key;
     assert(key !== undefined, 'a put has an entry');
     await this.barrier.wait(call, linearizable);
     let modRevision = this.store.get(key)?.modRevision ?? null;

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { ByteWriter, encodeText, MalformedBytesError } from '../../lib/bytes.js';
-import { decodeCommand, encodeCommand, freesSpace } from './command-codec.js';
+import { decodeCommand, encodeCommand } from './command-codec.js';
+import { freesSpace } from './command-priority.js';
 import type { CommandEnvelope, Condition, RestoreCommand } from './commands.js';
 
 const conditions: (Condition | null)[] = [

@@ -12,17 +12,16 @@ import type {
   PutCommand,
 } from './commands.js';
 import { isFingerprint, isIdempotencyKey, isVisibleAscii, tokenTextLengthMax } from './visible-ascii.js';
-import { leaseStepBytes, readLeaseCommand, readLifetime, writeLeaseCommand, writeLifetime } from './lease-codec.js';
-import { lockStepBytes, readLockCommand, readLockName, writeLockCommand } from './lock-codec.js';
+import { readLeaseCommand, readLifetime, writeLeaseCommand, writeLifetime } from './lease-codec.js';
+import { readLockCommand, readLockName, writeLockCommand } from './lock-codec.js';
 import { readQuotaCommand, writeQuotaCommand } from './quota-codec.js';
 import { readRestoreCommand, writeRestoreCommand } from './restore-codec.js';
 import { readRightsCommand, writeRightsCommand } from './rights-codec.js';
 import { readTransaction, writeTransaction } from './transaction-codec.js';
-import { mayPut } from './transactions.js';
-import { readKey, readPrefix, readValue } from './value-codec.js';
+import { readEntries, readKey, readPrefix } from './value-codec.js';
 
 /** Versions of the format below. A command is written as `plain` if possible. A reader refuses any other version. */
-const formats = { plain: 1, levelled: 2 } as const;
+export const formats = { plain: 1, levelled: 2 } as const;
 
 /** Commands can share memory: those that are created together also leave the log at about the same time. */
 const commandMemory = new BytePool(32 * 1024);
@@ -33,7 +32,7 @@ const putHeadBytes = 4 + 4;
 const lengthPrefixesBytes = 4 + 4;
 const retentionBytes = 8;
 
-const kindBytes = {
+export const kindBytes = {
   put: 1,
   delete: 2,
   deletePrefix: 3,
@@ -158,7 +157,7 @@ export function decodeCommand(bytes: Uint8Array): CommandEnvelope {
 }
 
 /** All that stands before the contents of a command. */
-function readHead(
+export function readHead(
   reader: ByteReader,
 ): Omit<CommandEnvelope, 'command'> & { readonly kind: number; readonly version: number } {
   const version = reader.u8();
@@ -171,65 +170,6 @@ function readHead(
   const kind = reader.u8();
   const fence = version === formats.levelled && kind === kindBytes.fenced ? readFence(reader) : undefined;
   return { idempotency, actor, fence, version, kind: fence === undefined ? kind : reader.u8() };
-}
-
-/**
- * Whether the bytes are a step that keeps a lease alive, ends one, or gives a lock back. Reads no more than it has to: a node asks
- * when it is overloaded.
- */
-export function isUrgent(bytes: Uint8Array): boolean {
-  if (bytes[0] !== formats.levelled) {
-    return false;
-  }
-  try {
-    const reader = new ByteReader(bytes);
-    const { kind } = readHead(reader);
-    return (
-      (kind === kindBytes.lease && reader.u8() !== leaseStepBytes.grant) ||
-      (kind === kindBytes.lock && reader.u8() !== lockStepBytes.acquire)
-    );
-  } catch (error) {
-    return falseIfMalformed(error);
-  }
-}
-
-/** Whether the bytes are a command that deletes keys or aborts a restore, or an urgent one. False if they cannot be read. */
-export function freesSpace(bytes: Uint8Array): boolean {
-  if (isUrgent(bytes)) {
-    return true;
-  }
-  try {
-    return onlyRemoves(decodeCommand(bytes).command);
-  } catch (error) {
-    return falseIfMalformed(error);
-  }
-}
-
-function onlyRemoves(command: Command): boolean {
-  switch (command.kind) {
-    case 'delete':
-    case 'deletePrefix':
-      return true;
-    case 'restore':
-      return command.step === 'abort';
-    case 'transaction':
-      return !mayPut(command);
-    case 'put':
-    case 'level':
-    case 'history':
-    case 'lease':
-    case 'lock':
-    case 'quota':
-    case 'rights':
-      return false;
-  }
-}
-
-function falseIfMalformed(error: unknown): false {
-  if (error instanceof MalformedBytesError) {
-    return false;
-  }
-  throw error;
 }
 
 /** Initial capacity in bytes: exact for a put without a condition, lifetime or fence, enough for most other commands. */
@@ -365,17 +305,14 @@ function readPut(reader: ByteReader): PutCommand {
   if (count === 0 || (count > 1 && condition !== null)) {
     throw new MalformedBytesError(`a put has ${count} entries, or a condition on several`);
   }
-  const entries: { key: string; value: Uint8Array }[] = [];
-  for (let position = 0; position < count; position += 1) {
-    entries.push({ key: readKey(reader), value: readValue(reader) });
-  }
+  const entries = readEntries(reader, count);
   if (repeatedKey(entries) !== undefined) {
     throw new MalformedBytesError('a put has a key twice');
   }
   return { kind: 'put', entries, condition };
 }
 
-function readCondition(reader: ByteReader): Condition | null {
+export function readCondition(reader: ByteReader): Condition | null {
   const condition = reader.u8();
   switch (condition) {
     case conditionBytes.none:

@@ -1,3 +1,4 @@
+import type { Entries } from '../../lib/packed-entries.js';
 import type { LeaseId, Lifetime } from './lifetimes.js';
 import type { RightsCommand } from './rights.js';
 import type { Transaction } from './transactions.js';
@@ -33,7 +34,7 @@ export interface Idempotency {
 export interface PutCommand {
   readonly kind: 'put';
   /** At least one entry, and no key twice. `value` is a JSON text in UTF-8, stored as it was given. */
-  readonly entries: readonly { readonly key: string; readonly value: Uint8Array }[];
+  readonly entries: Entries;
   /** Null if there are several entries. */
   readonly condition: Condition | null;
   /** Missing if the keys stay for good. */

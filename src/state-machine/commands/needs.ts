@@ -1,14 +1,20 @@
-import type { Command, CommandEnvelope, Fence, LeaseCommand, LockCommand } from './commands.js';
+import type { Command, CommandEnvelope, Fence, LeaseCommand, LockCommand, PutCommand } from './commands.js';
 import type { Lifetime } from './lifetimes.js';
 import type { Need, RightsCommand } from './rights.js';
 import type { Operation, Transaction, TransactionCondition } from './transactions.js';
 
 const admin: readonly Need[] = [{ access: 'admin' }];
 
-/** What a command takes that clients ask for: a token, and what that allows. Null: nodes propose it themselves, for nobody. */
-export function needsOf({ command, fence }: Pick<CommandEnvelope, 'command' | 'fence'>): readonly Need[] | null {
+/** What a command takes that clients ask for: a token, and what that allows. Null: nodes propose it themselves, for nobody. Iterate it once. */
+export function needsOf({ command, fence }: Pick<CommandEnvelope, 'command' | 'fence'>): Iterable<Need> | null {
   const needs = needsOfCommand(command);
-  return needs === null || fence === undefined ? needs : [...needs, ...fenceNeeds(fence)];
+  return needs === null || fence === undefined ? needs : joinNeeds(needs, fenceNeeds(fence));
+}
+
+/** Creates no list, since a put can have hundreds of thousands of keys. */
+export function* joinNeeds(first: Iterable<Need>, second: Iterable<Need>): Generator<Need, void> {
+  yield* first;
+  yield* second;
 }
 
 /** The holder of a lock is a key below its name. */
@@ -16,13 +22,17 @@ export function lockNeed(name: string, access: 'read' | 'write'): Need {
   return { access, prefix: `${name}/` };
 }
 
-function needsOfCommand(command: Command): readonly Need[] | null {
+function* putNeeds({ entries, lifetime }: PutCommand): Generator<Need, void> {
+  for (const { key } of entries) {
+    yield { access: 'write', key };
+  }
+  yield* lifetimeNeeds(lifetime);
+}
+
+function needsOfCommand(command: Command): Iterable<Need> | null {
   switch (command.kind) {
     case 'put':
-      return [
-        ...command.entries.map(({ key }): Need => ({ access: 'write', key })),
-        ...lifetimeNeeds(command.lifetime),
-      ];
+      return putNeeds(command);
     case 'delete':
       return [{ access: 'write', key: command.key }];
     case 'deletePrefix':

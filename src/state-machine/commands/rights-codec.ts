@@ -6,7 +6,7 @@ import type { Access, RightsCommand, Rule, Token } from './rights.js';
 import { requireValid } from './value-codec.js';
 import { isVisibleAscii, tokenTextLengthMax } from './visible-ascii.js';
 
-const stepBytes = { root: 1, create: 2, change: 3, remove: 4, require: 5, expire: 6 } as const;
+export const rightsStepBytes = { root: 1, create: 2, change: 3, remove: 4, require: 5, expire: 6 } as const;
 const accessBytes = { read: 1, write: 2, admin: 3 } as const;
 const scopeBytes = { key: 1, prefix: 2 } as const;
 
@@ -24,7 +24,7 @@ const digestForm = /^[0-9a-f]{64}$/;
  * - expire: nowMs u53.
  */
 export function writeRightsCommand(writer: ByteWriter, command: RightsCommand): void {
-  writer.u8(stepBytes[command.step]);
+  writer.u8(rightsStepBytes[command.step]);
   switch (command.step) {
     case 'root':
       writer.text(command.digest).u8(command.replaces ? 1 : 0);
@@ -50,17 +50,17 @@ export function writeRightsCommand(writer: ByteWriter, command: RightsCommand): 
 export function readRightsCommand(reader: ByteReader): RightsCommand {
   const step = reader.u8();
   switch (step) {
-    case stepBytes.root:
+    case rightsStepBytes.root:
       return { kind: 'rights', step: 'root', digest: readDigest(reader), replaces: reader.flag() };
-    case stepBytes.create:
+    case rightsStepBytes.create:
       return { kind: 'rights', step: 'create', token: readToken(reader) };
-    case stepBytes.change:
+    case rightsStepBytes.change:
       return { kind: 'rights', step: 'change', id: readTokenId(reader), rules: readRules(reader) };
-    case stepBytes.remove:
+    case rightsStepBytes.remove:
       return { kind: 'rights', step: 'remove', id: readTokenId(reader) };
-    case stepBytes.require:
+    case rightsStepBytes.require:
       return { kind: 'rights', step: 'require', required: reader.flag() };
-    case stepBytes.expire:
+    case rightsStepBytes.expire:
       return { kind: 'rights', step: 'expire', nowMs: reader.u53() };
     default:
       throw new NewerFormatError(`a change of rights has an unknown type: ${step}`);

@@ -1,8 +1,12 @@
-import type { ByteReader } from '../../lib/bytes.js';
-import { MalformedBytesError, requireUtf8 } from '../../lib/bytes.js';
+import { ByteReader, decodeTextAt, MalformedBytesError, requireUtf8 } from '../../lib/bytes.js';
+import { PackedEntries, unpackedEntriesMax } from '../../lib/packed-entries.js';
+import type { Entries, KeyValue } from '../../lib/packed-entries.js';
 import { valueBytesMax } from './commands.js';
 import { validateKey, validatePrefix } from './keys.js';
 import type { KeyCheck } from './keys.js';
+
+/** Bytes of the length before a key or a value. */
+const lengthBytes = 4;
 
 /** Reads a key of 1 to 1,024 bytes. @throws MalformedBytesError if it is invalid. */
 export function readKey(reader: ByteReader): string {
@@ -25,6 +29,33 @@ export function readValue(reader: ByteReader): Uint8Array {
   const value = reader.raw(length);
   requireUtf8(value);
   return value;
+}
+
+/** Reads keys, each with its value, which must be all that is left. @throws MalformedBytesError. */
+export function readEntries(reader: ByteReader, count: number): Entries {
+  if (count > unpackedEntriesMax) {
+    return packEntries(reader.raw(reader.remaining), count);
+  }
+  const entries: KeyValue[] = [];
+  while (entries.length < count) {
+    entries.push({ key: readKey(reader), value: readValue(reader) });
+  }
+  return entries;
+}
+
+function packEntries(bytes: Uint8Array, count: number): Entries {
+  const reader = new ByteReader(bytes);
+  const offset = (): number => bytes.length - reader.remaining;
+  const entries = new PackedEntries(bytes, decodeTextAt);
+  while (entries.length < count) {
+    const from = offset() + lengthBytes;
+    readKey(reader);
+    const until = offset();
+    readValue(reader);
+    entries.add({ from, until }, { from: until + lengthBytes, until: offset() });
+  }
+  reader.end();
+  return entries;
 }
 
 /** @throws MalformedBytesError if a value cannot have this length. Only a value that is not JSON may be empty. */

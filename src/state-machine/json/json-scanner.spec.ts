@@ -269,7 +269,7 @@ describe('against JSON.parse', () => {
           const scanned = scanMembers(bytesOf(JSON.stringify(object, null, space)), options);
           const members = scanned.kind === 'members' ? scanned.members : [];
           expect(scanned.kind).toBe(Object.keys(object).length === 0 ? 'emptyObject' : 'members');
-          const parsed = members.map(({ key, value }) => [key, JSON.parse(decodeText(value))] as const);
+          const parsed = [...members].map(({ key, value }) => [key, JSON.parse(decodeText(value))] as const);
           expect(new Map(parsed)).toEqual(new Map(Object.entries(JSON.parse(JSON.stringify(object)) as object)));
         },
       ),

@@ -1,4 +1,6 @@
 import { decodeTextAt } from '../../lib/bytes.js';
+import { PackedEntries } from '../../lib/packed-entries.js';
+import type { Entries, Span } from '../../lib/packed-entries.js';
 import { repeatedKey } from '../../lib/repeated-key.js';
 import { JsonCursor } from './json-cursor.js';
 
@@ -6,14 +8,6 @@ import { JsonCursor } from './json-cursor.js';
 export interface JsonScanOptions {
   /** Maximum nesting depth of arrays and objects; 0: only scalars. At most a few thousand, since the scan recurses. */
   readonly depthMax: number;
-}
-
-/** One member of an object. */
-export interface JsonMember {
-  /** The name, with escapes resolved. */
-  readonly key: string;
-  /** The value exactly as it was written, without the white space around it. A view of the body. */
-  readonly value: Uint8Array;
 }
 
 /**
@@ -32,7 +26,7 @@ export interface JsonFault {
 export type ScannedValue = { readonly kind: 'value'; readonly value: Uint8Array } | JsonFault;
 
 export type ScannedMembers =
-  | { readonly kind: 'members'; readonly members: readonly JsonMember[] }
+  | { readonly kind: 'members'; readonly members: Entries }
   | { readonly kind: 'notAnObject' }
   | { readonly kind: 'emptyObject' }
   | { readonly kind: 'duplicateKey'; readonly key: string }
@@ -52,7 +46,7 @@ export function scanValue(body: Uint8Array, options: JsonScanOptions): ScannedVa
 }
 
 /**
- * Finds the members of the JSON object that `body` holds.
+ * Finds the members of the JSON object that `body` holds. Each value is a view of its exact text, without the white space around it.
  *
  * The object itself does not count towards the depth, so a value may be nested as deep here as in {@link scanValue}.
  * Keys are compared with escapes resolved. Only the outermost object's keys must differ.
@@ -64,15 +58,14 @@ export function scanMembers(body: Uint8Array, options: JsonScanOptions): Scanned
     const other = scanValue(body, options);
     return other.kind === 'value' ? { kind: 'notAnObject' } : other;
   }
-  const members: JsonMember[] = [];
+  const packed = new PackedEntries(body, decodeName);
   cursor.skipSpace();
   if (!cursor.take(closeBrace)) {
     do {
-      const member = scanMember(cursor, body);
-      if ('kind' in member) {
-        return member;
+      const fault = scanMember(cursor, body, packed);
+      if (fault !== null) {
+        return fault;
       }
-      members.push(member);
     } while (cursor.take(comma));
     if (!cursor.take(closeBrace)) {
       return faultOf(cursor);
@@ -82,6 +75,7 @@ export function scanMembers(body: Uint8Array, options: JsonScanOptions): Scanned
   if (!cursor.isAtEnd) {
     return faultOf(cursor);
   }
+  const members = packed.finish();
   const key = repeatedKey(members);
   if (key !== undefined) {
     return { kind: 'duplicateKey', key };
@@ -93,21 +87,25 @@ export const openBrace = 0x7b;
 export const closeBrace = 0x7d;
 export const comma = 0x2c;
 
-/** Reads a member and the white space after it. */
-function scanMember(cursor: JsonCursor, body: Uint8Array): JsonMember | JsonFault {
+/** Reads a member and the white space after it, and adds it to `members`. */
+function scanMember(cursor: JsonCursor, body: Uint8Array, members: PackedEntries): JsonFault | null {
   cursor.skipSpace();
   const keyStart = cursor.offset;
   if (!cursor.skipName()) {
     return faultOf(cursor);
   }
-  const key = decodeString(body, keyStart, cursor.nameEnd);
+  const name = { from: keyStart, until: cursor.nameEnd };
   const valueStart = cursor.offset;
   if (!cursor.skipValue()) {
-    return { ...faultOf(cursor), key };
+    return { ...faultOf(cursor), key: decodeName(body, name) };
   }
-  const value = body.subarray(valueStart, cursor.offset);
+  members.add(name, { from: valueStart, until: cursor.offset });
   cursor.skipSpace();
-  return { key, value };
+  return null;
+}
+
+function decodeName(body: Uint8Array, { from, until }: Span): string {
+  return decodeString(body, from, until);
 }
 
 /** The text that a JSON string stands for. @param quoted - Has a valid one, with its quotes, from `from` to before `until`. */

@@ -63,15 +63,20 @@ export function leaseRefusal(state: StoreState, addedBytes: number): Result<'quo
 
 /** The cost of the keys that a put writes. */
 export function writtenBytes({ entries, lifetime }: PutCommand): number {
-  return entries.reduce(
-    (sum, { key, value }) => sum + keyCost(textBytes(key), value.length, lifetime !== undefined),
-    0,
-  );
+  let bytes = 0;
+  for (const { key, value } of entries) {
+    bytes += keyCost(textBytes(key), value.length, lifetime !== undefined);
+  }
+  return bytes;
 }
 
 /** The cost of the keys that a put replaces. */
 export function replacedBytes({ keys }: StoreState, { entries }: PutCommand): number {
-  return entries.reduce((sum, { key }) => sum + keys.costOf(key), 0);
+  let bytes = 0;
+  for (const { key } of entries) {
+    bytes += keys.costOf(key);
+  }
+  return bytes;
 }
 
 /** The room that a new lock request needs. */

@@ -171,7 +171,7 @@ export class ReferenceState {
   private affectedKeys({ command }: CommandEnvelope): string[] {
     switch (command.kind) {
       case 'put':
-        return command.entries.map((entry) => entry.key);
+        return [...command.entries].map((entry) => entry.key);
       case 'delete':
         return [command.key];
       case 'deletePrefix':

@@ -1,6 +1,7 @@
 import { Problem } from '../../index.js';
 import type { ProblemCode } from '../../index.js';
 import { oneLine } from '../../../lib/one-line.js';
+import type { Entries } from '../../../lib/packed-entries.js';
 import {
   scanMembers,
   scanValue,
@@ -8,7 +9,7 @@ import {
   valueBytesMax as storableBytesMax,
   valueDepthMax,
 } from '../../../state-machine/index.js';
-import type { JsonFault, JsonMember } from '../../../state-machine/index.js';
+import type { JsonFault } from '../../../state-machine/index.js';
 import { describeFault } from './json-fault.js';
 
 /** Characters of a key that a refusal shows. */
@@ -20,7 +21,7 @@ const SHOWN_KEY_MAX = 64;
  * @param valueBytesMax - Limit of each value in bytes.
  * @throws Problem INVALID_JSON, EMPTY_WRITE, INVALID_KEY, VALUE_TOO_LARGE.
  */
-export function membersOf(body: Uint8Array, valueBytesMax: number): readonly JsonMember[] {
+export function membersOf(body: Uint8Array, valueBytesMax: number): Entries {
   const scanned = scanMembers(body, { depthMax: valueDepthMax });
   switch (scanned.kind) {
     case 'members':

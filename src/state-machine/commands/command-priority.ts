@@ -1,0 +1,95 @@
+import { ByteReader, MalformedBytesError } from '../../lib/bytes.js';
+import { smallWriteBytesMax, writeCost } from '../../lib/write-cost.js';
+import { decodeCommand, formats, kindBytes, readCondition, readHead } from './command-codec.js';
+import type { Command } from './commands.js';
+import { leaseStepBytes, readLifetime } from './lease-codec.js';
+import { lockStepBytes } from './lock-codec.js';
+import { rightsStepBytes } from './rights-codec.js';
+import { mayPut } from './transactions.js';
+
+/*
+ * What a node needs to know of an encoded command to admit it. Nodes ask when they are overloaded, so these functions read no more
+ * than they have to. None decides a result.
+ */
+
+/** Whether the bytes are a step that keeps a lease alive, ends one, releases a lock or revokes a token. */
+export function isUrgent(bytes: Uint8Array): boolean {
+  return hasStep(
+    bytes,
+    (kind, step) =>
+      (kind === kindBytes.lease && step !== leaseStepBytes.grant) ||
+      (kind === kindBytes.lock && step !== lockStepBytes.acquire) ||
+      revokes(kind, step),
+  );
+}
+
+/** Whether the bytes revoke a token. */
+export function isRevocation(bytes: Uint8Array): boolean {
+  return hasStep(bytes, revokes);
+}
+
+/** Whether the bytes are a command that deletes keys, limits the history or aborts a restore, or an urgent one. */
+export function freesSpace(bytes: Uint8Array): boolean {
+  return isUrgent(bytes) || (unlessMalformed(() => onlyRemoves(decodeCommand(bytes).command)) ?? false);
+}
+
+/** The `writeCost` of a large put, transaction or part of a restore; 0 for other commands. */
+export function bulkCostOf(bytes: Uint8Array): number {
+  const keys = bytes.length > smallWriteBytesMax ? unlessMalformed(() => countKeys(new ByteReader(bytes))) : null;
+  return keys === null ? 0 : writeCost({ bytes: bytes.length, keys });
+}
+
+/** @returns Null if the command writes no keys of a client. Only those of a put are counted. */
+function countKeys(reader: ByteReader): number | null {
+  const { kind } = readHead(reader);
+  if (kind === kindBytes.putFor) {
+    readLifetime(reader);
+  } else if (kind !== kindBytes.put) {
+    return kind === kindBytes.transaction || kind === kindBytes.restore ? 0 : null;
+  }
+  readCondition(reader);
+  return reader.u32();
+}
+
+function revokes(kind: number, step: number): boolean {
+  return kind === kindBytes.rights && step === rightsStepBytes.remove;
+}
+
+function hasStep(bytes: Uint8Array, matches: (kind: number, step: number) => boolean): boolean {
+  if (bytes[0] !== formats.levelled) {
+    return false;
+  }
+  const reader = new ByteReader(bytes);
+  return unlessMalformed(() => matches(readHead(reader).kind, reader.u8())) ?? false;
+}
+
+function onlyRemoves(command: Command): boolean {
+  switch (command.kind) {
+    case 'delete':
+    case 'deletePrefix':
+    case 'history':
+      return true;
+    case 'restore':
+      return command.step === 'abort';
+    case 'transaction':
+      return !mayPut(command);
+    case 'put':
+    case 'level':
+    case 'lease':
+    case 'lock':
+    case 'quota':
+    case 'rights':
+      return false;
+  }
+}
+
+function unlessMalformed<T>(read: () => T): T | null {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof MalformedBytesError) {
+      return null;
+    }
+    throw error;
+  }
+}
