@@ -47,6 +47,9 @@ export abstract class SnapshotStore {
   /** Drops an unfinished draft. */
   abstract discard(draft: SnapshotDraft): Promise<void>;
 
+  /** Drops the second newest snapshot, if the newest is known to be intact. Resolves when the space of all dropped ones is free. */
+  abstract dropPrevious(): Promise<void>;
+
   /**
    * One chunk of the complete snapshot at `index`; null if it does not exist.
    *

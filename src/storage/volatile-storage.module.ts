@@ -27,6 +27,7 @@ class VolatileSnapshotStore extends SnapshotStore {
   write = done;
   commit = done;
   discard = done;
+  dropPrevious = done;
   read = none;
 }
 

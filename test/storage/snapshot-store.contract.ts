@@ -109,6 +109,18 @@ export function describeSnapshotStore(name: string, makeFixture: () => StoreFixt
       expect(await readAll(10)).toEqual(chunksAt(10, 3));
     });
 
+    it('gives up the previous snapshot on request, and never the newest', async () => {
+      await takeSnapshot(stores.snapshots, 10);
+      await takeSnapshot(stores.snapshots, 20);
+      await stores.snapshots.dropPrevious();
+      await stores.snapshots.dropPrevious();
+      expect(await readAll(10)).toEqual([]);
+      await restart();
+
+      expect((await stores.snapshots.latest())?.lastIncludedIndex).toBe(20);
+      expect(await readAll(20)).toEqual(chunksAt(20, 3));
+    });
+
     it('forgets a draft when another of its kind is begun, or it is discarded', async () => {
       await stores.snapshots.begin('received');
       await stores.snapshots.write('received', 0, new Uint8Array([1]));

@@ -262,6 +262,12 @@ export class InMemorySnapshotStore extends SnapshotStore {
     });
   }
 
+  dropPrevious(): Promise<void> {
+    return this.run(() => {
+      this.disk.snapshots = this.disk.snapshots.slice(0, 1);
+    });
+  }
+
   read(index: LogIndex, chunk: number): Promise<Uint8Array | null> {
     return this.run(() => {
       const found = this.disk.snapshots.find((snapshot) => snapshot.metadata.lastIncludedIndex === index);

@@ -60,6 +60,7 @@ class TestSnapshots extends SnapshotStore {
   write = unused;
   commit = unused;
   discard = unused;
+  dropPrevious = unused;
 }
 
 function unused(): Promise<void> {

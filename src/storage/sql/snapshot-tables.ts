@@ -160,6 +160,16 @@ export class SnapshotTables {
     this.scheduleSweep();
   }
 
+  async dropPrevious(): Promise<void> {
+    await this.session.run(async () => {
+      const [newest, ...older] = await this.complete();
+      if (newest !== undefined && older.length > 0 && this.verified.has(newest.id)) {
+        await this.session.transaction(0, () => this.drop(older.map(({ id }) => id)));
+      }
+    });
+    await this.sweep();
+  }
+
   read(index: LogIndex, chunk: number): Promise<Uint8Array | null> {
     return this.session.run(async () => {
       const row = (await this.complete()).find((candidate) => candidate.lastIncludedIndex === index);
@@ -275,13 +285,15 @@ export class SnapshotTables {
     return bytes;
   }
 
-  /** Deletes the chunks of dropped snapshots. A sweep that fails is repeated after the next change or start. */
+  /** A sweep that fails is repeated after the next change or start. */
   private scheduleSweep(): void {
-    const sweep = async (): Promise<void> => {
-      await this.session.runSlices(() => this.sweepSlice());
-      await this.session.giveBackSpace();
-    };
-    sweep().catch(() => undefined);
+    this.sweep().catch(() => undefined);
+  }
+
+  /** Deletes the chunks of dropped snapshots. */
+  private async sweep(): Promise<void> {
+    await this.session.runSlices(() => this.sweepSlice());
+    await this.session.giveBackSpace();
   }
 
   /** @returns Whether there is more to delete. */

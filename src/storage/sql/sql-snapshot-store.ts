@@ -34,6 +34,10 @@ export class SqlSnapshotStore extends SnapshotStore {
     return this.client.call('discardSnapshot', [draft]);
   }
 
+  dropPrevious(): Promise<void> {
+    return this.client.call('dropPreviousSnapshot', []);
+  }
+
   read(index: LogIndex, chunk: number): Promise<Uint8Array | null> {
     return this.client.call('readChunk', [index, chunk]);
   }

@@ -16,6 +16,7 @@ const calls = {
   commitSnapshot: ({ snapshots }: NodeTables, draft: SnapshotDraft, metadata: EncodedMetadata) =>
     snapshots.commit(draft, metadata),
   discardSnapshot: ({ snapshots }: NodeTables, draft: SnapshotDraft) => snapshots.discard(draft),
+  dropPreviousSnapshot: ({ snapshots }: NodeTables) => snapshots.dropPrevious(),
   readChunk: ({ snapshots }: NodeTables, index: LogIndex, chunk: number) => snapshots.read(index, chunk),
 };
 
