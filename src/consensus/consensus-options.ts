@@ -1,4 +1,5 @@
 import type { Settings } from '../config/table/settings.js';
+import { bulkCostMax } from '../lib/write-cost.js';
 import type { CoreConfig } from '../raft/index.js';
 import type { StoredIdentity } from '../ports/log-store.port.js';
 import type { StateMachine } from '../ports/state-machine.port.js';
@@ -47,10 +48,22 @@ export function coreConfig(settings: Settings, identity: StoredIdentity, stateMa
     inflightBatchesMax: settings.inflightBatchesMax,
     applyBytesMax,
     logBytesMax: settings.logBytesMax,
-    mayUseReserve: (command) => stateMachine.mayUseReserve(command),
-    isUrgent: (command) => stateMachine.isUrgent(command),
+    ...commandRules(stateMachine),
+    bulkCostMax,
     promoteLagEntriesMax: settings.promoteLagEntriesMax,
     commitPersistTicks: ticks(commitPersistMs),
+  };
+}
+
+/** What the core asks the state machine about a command. */
+export function commandRules(
+  stateMachine: StateMachine,
+): Pick<CoreConfig, 'mayUseReserve' | 'isUrgent' | 'isRevocation' | 'bulkCostOf'> {
+  return {
+    mayUseReserve: (command) => stateMachine.mayUseReserve(command),
+    isUrgent: (command) => stateMachine.isUrgent(command),
+    isRevocation: (command) => stateMachine.isRevocation(command),
+    bulkCostOf: (command) => stateMachine.bulkCostOf(command),
   };
 }
 

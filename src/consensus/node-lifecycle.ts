@@ -51,6 +51,8 @@ export interface Shown {
 export class NodeLifecycle {
   /** How the cluster excluded this node; set by whoever finds out. */
   exclusion: Exclusion | null = null;
+  /** Whether the storage is unavailable because a write found no space at all. */
+  isOutOfSpace = false;
   private readonly logger = new Logger('Node');
   private readonly failed = new Deferred<Error>();
   private readonly greeted = new Deferred<ForeignGreeting>();
@@ -222,6 +224,11 @@ export class NodeLifecycle {
     return this.transport.readableLevel(nodeId, instanceId);
   }
 
+  /** See `PeerTransport.isConnectedTo`. */
+  isConnectedTo(nodeId: NodeId): boolean {
+    return this.transport.isConnectedTo(nodeId);
+  }
+
   /** Transfers leadership, so that the others need no election. Requests are still served. */
   async transferLeadership(): Promise<void> {
     this.currentPhase = 'stopping';
@@ -308,6 +315,7 @@ export class NodeLifecycle {
     let error: Error | null = cause;
     while (isOutage(error)) {
       this.failureText = error.message;
+      this.isOutOfSpace = isFull(error);
       await sleep(backoff.nextMs(), undefined, { ref: false });
       if (!this.isWaitingForStorage) {
         error = null;
@@ -315,6 +323,7 @@ export class NodeLifecycle {
         error = await this.load();
       }
     }
+    this.isOutOfSpace = false;
     if (error !== null) {
       this.fail(error);
     } else if (this.isWaitingForStorage) {

@@ -32,6 +32,9 @@ export function nodeStatus({ core, loop }: RaftNode, stateMachine: StateMachine)
     configurationIndex: state.log.configurationIndex,
     isStorageStalled: state.isStorageStalled,
     isStorageFull: state.isStorageFull,
+    hasSnapshotFailed: loop.hasSnapshotFailed,
+    fullMemberIds: [...state.progress].flatMap(([id, { isStorageFull }]) => (isStorageFull ? [id] : [])),
+    isReceivingSnapshot: state.receiving !== null && state.receiving.metadata.lastIncludedIndex > state.commitIndex,
     findings: loop.comparison.alarms.findings,
   };
 }

@@ -96,7 +96,7 @@ export class RaftNode implements LoopEffects {
       nextTurn: setImmediate,
     });
     parts.transport.onMessage((message) => {
-      if (message.type !== 'appendEntries' || !this.isLogOverfull()) {
+      if (message.type !== 'appendEntries' || message.entries.length === 0 || !this.isLogOverfull()) {
         this.submit({ type: 'message', message });
       }
     });
@@ -256,7 +256,7 @@ export class RaftNode implements LoopEffects {
 
   /**
    * Whether a follower must ignore further entries until a snapshot has shortened its log. Only the leader's own log limits writes,
-   * and it may be larger or be compacted sooner. The leader sends the entries again.
+   * and it may be larger or be compacted sooner. Its probes tell it to send the entries again, or its snapshot.
    */
   private isLogOverfull(): boolean {
     const { log, commitIndex } = this.core.state;

@@ -130,6 +130,13 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
     }, options);
   }
 
+  /** Like {@link read} at the default level, for a read that no client asked for: it counts in no metric of reads. */
+  readOwn(options: RequestOptions): Promise<void> {
+    return this.ask((node, caller: Caller<void>, deadlineMs) => {
+      node.loop.reads.add('contact', caller, deadlineMs);
+    }, options);
+  }
+
   /** Resolves once this node has applied store revision `revision`. @throws ReadTimeoutError, StartingError. */
   waitForRevision(revision: number, options: RequestOptions): Promise<void> {
     return this.ask((node, caller: Caller<void>, deadlineMs) => {
@@ -217,6 +224,11 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
    */
   readableLevel(id: NodeId, instanceId: InstanceId): number | null {
     return this.lifecycle.readableLevel(id, instanceId);
+  }
+
+  /** Whether this node has a connection to a member, whichever of the two has opened it. */
+  isConnectedTo(id: NodeId): boolean {
+    return this.lifecycle.isConnectedTo(id);
   }
 
   /** Asks the storage; sizes that it does not report within an election timeout are null. Never rejects. */
@@ -401,7 +413,10 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
       configuration: Configuration.empty,
       configurationIndex: 0,
       isStorageStalled: false,
-      isStorageFull: false,
+      isStorageFull: this.lifecycle.isOutOfSpace,
+      hasSnapshotFailed: false,
+      fullMemberIds: [],
+      isReceivingSnapshot: false,
       findings: { comparedIndex: 0, divergences: [] },
     };
   }

@@ -36,6 +36,9 @@ export abstract class PeerTransport {
   /** Whether a peer has dialled this very instance, which shows that its configuration lists it. */
   abstract isDialledBy(nodeId: NodeId): boolean;
 
+  /** Whether a connection to a peer is open, in either direction. One is enough for both to send. */
+  abstract isConnectedTo(nodeId: NodeId): boolean;
+
   /** Sends the message or drops it. Never blocks and never throws. */
   abstract send(message: PeerMessage): void;
 

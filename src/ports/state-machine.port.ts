@@ -86,6 +86,12 @@ export abstract class StateMachine {
   /** Whether a command must not wait for others: it is accepted by an overloaded node too. */
   abstract isUrgent(command: Uint8Array): boolean;
 
+  /** Whether an urgent command withdraws a client's access: it is accepted when other urgent ones have filled the log. */
+  abstract isRevocation(command: Uint8Array): boolean;
+
+  /** The `writeCost` of a command that may wait for smaller ones; otherwise 0. */
+  abstract bulkCostOf(command: Uint8Array): number;
+
   /** A digest of the whole state, idempotency table included. Takes constant time. */
   abstract checksum(): string;
 

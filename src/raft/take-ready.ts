@@ -1,6 +1,7 @@
 import type { RaftState } from './facts/raft-state.js';
 import type { CoreWrite, Ready, StatusChange } from './facts/ready.js';
 import { forwardReads } from './replication/serve-reads.js';
+import { appendHeld } from './replication/propose.js';
 import { replicateToAll } from './replication/replicate.js';
 import { startReadRound, stepDownIfRemoved } from './roles/leader.js';
 import type { Entry, HardState } from './facts/types.js';
@@ -8,6 +9,7 @@ import type { Entry, HardState } from './facts/types.js';
 /** Empties the outbox: everything that has to be done for the inputs since the last Ready. */
 export function takeReady(state: RaftState, lastChange: StatusChange | null): Ready {
   if (state.isLeader) {
+    appendHeld(state);
     replicateToAll(state);
     startReadRound(state);
     stepDownIfRemoved(state);

@@ -89,6 +89,10 @@ export class TcpPeerTransport extends PeerTransport implements OnApplicationShut
     return peer !== null && peer.toInstanceId === this.links.identity?.instanceId;
   }
 
+  override isConnectedTo(nodeId: NodeId): boolean {
+    return this.clients.get(nodeId)?.isUp('raft') === true || this.links.find(nodeId, 'raft') !== null;
+  }
+
   override send(message: PeerMessage): void {
     const kind = channelOf(message);
     const client = this.clients.get(message.to);

@@ -119,6 +119,29 @@ describe('sending a snapshot', () => {
     expect(leader.state.log.firstIndex).toBe(6);
   });
 
+  it('§5 they go if the follower responds but accepts no chunk, and it is then offered the newest snapshot', () => {
+    const cluster = clusterWithLaggard();
+    const leader = cluster.node('a');
+    untilFirstChunk(cluster);
+    leader.propose('x5');
+    const firstIndexes = [4, 2].map((timeouts) => {
+      for (let tick = 0; tick < timeouts * electionTicks; tick += 1) {
+        leader.tick();
+        do {
+          cluster.drop({ type: 'installSnapshot' });
+        } while (cluster.deliver().length > 0);
+      }
+      leader.propose('more');
+      cluster.stabilize(['a', 'b']);
+      leader.takeSnapshot();
+      leader.compact(leader.state.lastApplied);
+      return leader.state.log.firstIndex;
+    });
+
+    expect(firstIndexes).toEqual([6, 9]);
+    expect(leader.state.progress.get('c')?.snapshot?.metadata.lastIncludedIndex).toBe(7);
+  });
+
   it('§5 they stay while a silent follower may be loading a large snapshot, but not for good', () => {
     const cluster = clusterWithLaggard();
     const leader = cluster.node('a');

@@ -81,4 +81,27 @@ describe('with a full log', () => {
     expect(outcomes(node, 'put', 'renew')).toEqual(['overloaded', 'accepted']);
     expect(outcomes(node, long('renew', 100), long('renew', 1))).toEqual(['overloaded', 'accepted']);
   });
+
+  it('each remedy has room that the commands before it cannot use up', () => {
+    const startsWith =
+      (...words: string[]) =>
+      (command: Uint8Array) =>
+        words.some((word) => decodeText(command).startsWith(word));
+    const config = {
+      isUrgent: startsWith('renew', 'revoke'),
+      isRevocation: startsWith('revoke'),
+      mayUseReserve: startsWith('renew', 'revoke', 'delete'),
+      logBytesMax: 16_000,
+    };
+    const node = leadingNode({ config });
+    node.proposalOutcomes = [];
+    /** @returns Whether any was accepted before the first refusal. */
+    const exhaust = (text: string): boolean =>
+      outcomes(node, ...Array.from({ length: 500 }, () => text))[0] === 'accepted';
+    expect(['put', 'delete', 'renew'].map(exhaust)).toEqual([true, false, true]);
+    noteStorage(node, true);
+    expect(outcomes(node, 'put')).toEqual(['storageFull']);
+    expect(['renew', 'delete', 'delete', 'revoke', 'revoke'].map(exhaust)).toEqual([false, true, false, true, false]);
+    expect(node.state.log.bytes).toBeLessThan((16_000 * 9) / 8 + 100);
+  });
 });

@@ -1,3 +1,4 @@
+import { commandRules } from '../../src/consensus/consensus-options.js';
 import type { Caller, PendingProposals } from '../../src/consensus/callers/pending-proposals.js';
 import type { RaftInput } from '../../src/consensus/contract/raft-input.js';
 import { RaftLoop } from '../../src/consensus/loop/raft-loop.js';
@@ -314,10 +315,17 @@ export class SimProcess {
   private coreConfig(): CoreConfig {
     const { timing, core, leases } = this.world.parameters;
     const { nodeId, instanceId, bootNumber } = this.disk;
-    const mayUseReserve = (command: Uint8Array): boolean => this.stateMachine.mayUseReserve(command);
-    const isUrgent = (command: Uint8Array): boolean => this.stateMachine.isUrgent(command);
     const tickMs = leases?.tickMs ?? timing.tickMs;
-    return { nodeId, instanceId, bootNumber, mayUseReserve, isUrgent, ...timing, tickMs, ...core };
+    return {
+      nodeId,
+      instanceId,
+      bootNumber,
+      ...commandRules(this.stateMachine),
+      bulkCostMax: 2,
+      ...timing,
+      tickMs,
+      ...core,
+    };
   }
 
   private makeLoop(origin: string): RaftLoop {

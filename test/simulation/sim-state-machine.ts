@@ -57,6 +57,15 @@ export class SimStateMachine extends StateMachine {
     return this.store.isUrgent(command);
   }
 
+  override isRevocation(command: Uint8Array): boolean {
+    return this.store.isRevocation(command);
+  }
+
+  /** Simulated commands are short, so some of those that may wait stand in for large ones. */
+  override bulkCostOf(command: Uint8Array): number {
+    return command.length % 4 === 0 && !this.store.isUrgent(command) ? 1 : 0;
+  }
+
   override checksum(): string {
     return this.store.checksum();
   }

@@ -27,6 +27,8 @@ export class SingleNodeRaft implements Pick<
   RaftService,
   | 'propose'
   | 'proposeOwn'
+  | 'readOwn'
+  | 'isConnectedTo'
   | 'isFull'
   | 'noteRefusal'
   | 'read'
@@ -223,6 +225,8 @@ export class SingleNodeRaft implements Pick<
     });
   }
 
+  failOnOwnRead: ConsensusError | null = null;
+  unconnectedIds: NodeId[] = [];
   configurationIndex = 0;
   events = [{ time: '2026-01-02T03:04:05.678Z', text: 'role leader in term 3, leader: node01' }];
 
@@ -234,6 +238,14 @@ export class SingleNodeRaft implements Pick<
 
   storageSizes(): Promise<StorageSizes> {
     return Promise.resolve(this.sizes);
+  }
+
+  readOwn(): Promise<void> {
+    return this.failOnOwnRead === null ? Promise.resolve() : Promise.reject(this.failOnOwnRead);
+  }
+
+  isConnectedTo(id: NodeId): boolean {
+    return !this.unconnectedIds.includes(id);
   }
 
   /** See `RaftService.readableLevel`: there is no other member. */
@@ -270,6 +282,9 @@ export class SingleNodeRaft implements Pick<
       isMembershipConfirmed: this.isMembershipConfirmed,
       isStorageStalled: this.isStorageStalled,
       isStorageFull: false,
+      hasSnapshotFailed: false,
+      fullMemberIds: [],
+      isReceivingSnapshot: false,
       failure: this.failure,
       findings: this.findings,
     };

@@ -45,6 +45,14 @@ export class TextStateMachine extends StateMachine {
     return false;
   }
 
+  override isRevocation(): boolean {
+    return false;
+  }
+
+  override bulkCostOf(): number {
+    return 0;
+  }
+
   override isUrgent(): boolean {
     return false;
   }

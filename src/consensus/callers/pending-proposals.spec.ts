@@ -20,6 +20,7 @@ function newPending(countMax = 10): {
     countMax,
     bytesMax: 1000,
     isUrgent: (command) => command[0] === urgent,
+    retryMs: 2000,
   });
   const ask = (deadlineMs = 100, firstByte = 0): Settled => {
     const settled: Settled = { value: undefined, code: null };
@@ -48,6 +49,17 @@ describe('PendingProposals', () => {
     const [first, ...others] = Array.from({ length: 1001 }, () => ask(100, urgent));
     expect([first, others.at(-1), ask()].map((settled) => settled?.code)).toEqual([null, null, 'OVERLOADED']);
     expect(ask(100, urgent).code).toBe('OVERLOADED');
+  });
+
+  it('proposes a held write again, unless it could be held past its deadline', () => {
+    const { pending, ask } = newPending();
+    const callers = [ask(2999), ask(3000)];
+    pending.expire(1000);
+    for (const { id } of pending.takeBatch().proposals) {
+      pending.noteOutcome({ kind: 'refused', sequence: id.sequence, reason: 'notReady' });
+    }
+    expect(callers.map(({ code }) => code)).toEqual(['OVERLOADED', null]);
+    expect(pending.takeBatch().proposals).toHaveLength(1);
   });
 
   it('is full from the last caller that it takes until one has its answer', () => {

@@ -51,6 +51,8 @@ export interface ProposalLimits {
   readonly bytesMax: number;
   /** Whether a command is taken above the limits too. */
   readonly isUrgent: (command: Uint8Array) => boolean;
+  /** A command that the leader has held back and returned is proposed again if its caller waits at least this much longer. */
+  readonly retryMs: number;
 }
 
 /** What the core takes next, in this order: the sequence numbers rise. */
@@ -74,6 +76,8 @@ export class PendingProposals {
   /** Whether any caller has had an observer. */
   private isObserved = false;
   private isClosed = false;
+  /** The time of the last call of {@link expire}. */
+  private nowMs = 0;
 
   /** @param origin - Names this process in proposal ids. */
   constructor(
@@ -199,6 +203,7 @@ export class PendingProposals {
 
   /** Rejects callers whose deadline has passed. */
   expire(nowMs: number): void {
+    this.nowMs = nowMs;
     const overdue = this.queued.filter((waiting) => waiting.deadlineMs <= nowMs);
     this.queued = this.queued.filter((waiting) => waiting.deadlineMs > nowMs);
     for (const waiting of overdue) {
@@ -231,7 +236,12 @@ export class PendingProposals {
   }
 
   private refuse(waiting: Waiting, reason: ProposalRefusal): void {
-    const error = refusalError(reason);
+    const wasHeld = reason === 'notReady' && waiting.content.kind === 'command';
+    // Held past its deadline, it would end with an unknown outcome.
+    const error =
+      wasHeld && waiting.deadlineMs - this.nowMs < this.limits.retryMs
+        ? new OverloadedError('large writes arrive faster than the cluster stores them')
+        : refusalError(reason);
     if (error !== null) {
       this.drop(waiting, error);
       return;

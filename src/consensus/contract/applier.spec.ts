@@ -7,7 +7,7 @@ import { PendingProposals } from '../callers/pending-proposals.js';
 import { PendingReads } from '../callers/pending-reads.js';
 
 function newApplier() {
-  const proposals = new PendingProposals('x.1', { countMax: 1, bytesMax: 1, isUrgent: () => false });
+  const proposals = new PendingProposals('x.1', { countMax: 1, bytesMax: 1, isUrgent: () => false, retryMs: 0 });
   const reads = new PendingReads(1, { index: 0, revision: 0 });
   const stateMachine = new TextStateMachine();
   const applier = new Applier(stateMachine, { proposals, reads }, 0);

@@ -62,11 +62,12 @@ export class RaftLoop {
 
   constructor(private readonly parts: LoopParts) {
     const { core, stateMachine, effects, limits } = parts;
-    const { lastApplied } = core.state;
+    const { lastApplied, config } = core.state;
     this.proposals = new PendingProposals(parts.origin, {
       countMax: limits.proposalsPendingMax,
       bytesMax: limits.proposalsPendingBytesMax,
       isUrgent: (command) => stateMachine.isUrgent(command),
+      retryMs: 2 * config.electionTimeoutTicks * config.tickMs,
     });
     this.reads = new PendingReads(limits.readsPendingMax, { index: lastApplied, revision: stateMachine.revision() });
     this.writer = new LogWriter((write) => {
@@ -116,6 +117,11 @@ export class RaftLoop {
     return this.applier.termStart;
   }
 
+  /** See {@link Snapshotter.hasFailed}. */
+  get hasSnapshotFailed(): boolean {
+    return this.snapshotter.hasFailed;
+  }
+
   /** See {@link Applier.digest}. */
   get digest(): Applier['digest'] {
     return this.applier.digest;
@@ -156,10 +162,7 @@ export class RaftLoop {
         core.noteWatched(input.isWatched);
         return;
       case 'storage':
-        core.noteStorage(input.isFull);
-        if (!input.isFull) {
-          this.snapshotter.noteRoom();
-        }
+        this.snapshotter.noteDisk(input.isFull);
         return;
       case 'persisted':
         this.completeWrite();

@@ -73,8 +73,14 @@ export interface RaftStatus {
   readonly isMembershipConfirmed: boolean;
   /** A write takes longer than an election timeout. */
   readonly isStorageStalled: boolean;
-  /** Less than the reserve is free. */
+  /** Less than the reserve is free, or too little for the snapshot that the log needs. */
   readonly isStorageFull: boolean;
+  /** The last snapshot found no space. */
+  readonly hasSnapshotFailed: boolean;
+  /** The other members that have reported a full storage. Only a leader knows any. */
+  readonly fullMemberIds: readonly NodeId[];
+  /** The leader is sending its snapshot, so this node cannot serve requests until that is installed. */
+  readonly isReceivingSnapshot: boolean;
   /** Results of the latest comparison of the members' states that this node knows of. */
   readonly findings: ComparisonFindings;
   /** Why the storage failed or is unavailable; null if it works. */

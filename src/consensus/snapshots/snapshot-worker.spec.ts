@@ -64,9 +64,9 @@ afterEach(() => {
   Logger.overrideLogger(true);
 });
 
-function take(): Promise<RaftInput> {
+function take(lastIncludedIndex = position.lastIncludedIndex): Promise<RaftInput> {
   ended = new Deferred();
-  worker.take({ position, pieces: newStateMachine().snapshot() });
+  worker.take({ position: { ...position, lastIncludedIndex }, pieces: newStateMachine().snapshot() });
   return ended.promise;
 }
 
@@ -118,5 +118,14 @@ describe('a quarter of the reserve', () => {
     space.free = 200;
     expect(await take()).toMatchObject({ type: 'snapshotTaken' });
     expect(await receive()).toMatchObject({ type: 'chunkStored' });
+  });
+
+  it('is regained by dropping the previous snapshot', async () => {
+    for (const lastIncludedIndex of [1, 2]) {
+      await take(lastIncludedIndex);
+    }
+    space.bytes = () => Promise.resolve(disk.snapshots.length > 1 ? 199 : 200);
+    expect(await take(3)).toMatchObject({ type: 'snapshotTaken' });
+    expect(disk.snapshots.map(({ metadata }) => metadata.lastIncludedIndex)).toEqual([3]);
   });
 });

@@ -4,21 +4,15 @@ import { MalformedBytesError } from '../../lib/bytes.js';
 import { sizeText } from '../../lib/size-text.js';
 import type { Metrics } from '../../metrics/metrics.js';
 import type { FreeSpace } from '../../ports/free-space.port.js';
-import type { PassingError } from '../../ports/outage.js';
 import { isFull } from '../../ports/outage.js';
-import type { SnapshotDraft, SnapshotStore } from '../../ports/snapshot-store.port.js';
+import type { SnapshotStore } from '../../ports/snapshot-store.port.js';
 import type { StateMachine, StateRestore } from '../../ports/state-machine.port.js';
 import type { SnapshotMetadata, SnapshotTask } from '../../raft/index.js';
 import type { SnapshotPlan } from '../contract/loop-effects.js';
 import type { RaftInput } from '../contract/raft-input.js';
 import { fitsAlone, fitsBeside, ReloadRequired } from './second-state.js';
+import { NoRoomError, SnapshotRoom } from './snapshot-room.js';
 import { writeSnapshot } from './write-snapshot.js';
-
-/** Chunks of a snapshot between two checks of the free space. */
-const chunksPerLook = 16;
-
-/** The part of the reserve that snapshots leave to the log. */
-const logPart = 1 / 4;
 
 /**
  * Reads, stores and installs snapshots chunk by chunk, between other work of the event loop. Tasks run in order; a snapshot of
@@ -33,6 +27,7 @@ export class SnapshotWorker {
   /** Resolves when no local snapshot is being written. */
   private writing: Promise<void> = Promise.resolve();
   private isReloading = false;
+  private readonly disk: SnapshotRoom;
   private readonly logger = new Logger('Snapshots');
 
   /**
@@ -53,7 +48,9 @@ export class SnapshotWorker {
       readonly reserveBytes: number;
       readonly memoryBytes: number;
     },
-  ) {}
+  ) {
+    this.disk = new SnapshotRoom(store, room);
+  }
 
   run(task: SnapshotTask): void {
     this.tail = this.tail.then(() => this.do(task)).catch(this.report.fail);
@@ -94,7 +91,7 @@ export class SnapshotWorker {
   }
 
   private async storeChunk(task: Extract<SnapshotTask, { kind: 'storeChunk' }>): Promise<void> {
-    await this.maybeRequireRoom(task.chunk);
+    await this.disk.require(task.chunk, task.metadata.byteCount);
     this.requireMemory(task.metadata.byteCount);
     if (task.chunk === 0) {
       const sizes = { snapshotBytes: task.metadata.byteCount, memoryBytes: this.room.memoryBytes };
@@ -118,6 +115,7 @@ export class SnapshotWorker {
     this.receiver = this.restore = null;
     receiver.verify();
     await this.store.commit('received', metadata);
+    await unlessFull(this.disk.release());
     if (restore === null) {
       // Opening the storage again drops all drafts, so none may be in use.
       this.isReloading = true;
@@ -145,7 +143,7 @@ export class SnapshotWorker {
       }
       this.logger.warn(`a snapshot from the leader was not installed: ${error.message}`);
       this.receiver = this.restore = null;
-      await this.discard('received');
+      await unlessFull(this.store.discard('received'));
       this.report.submit({ type: 'snapshotRejected' });
     }
   }
@@ -153,43 +151,30 @@ export class SnapshotWorker {
   /** @returns Null where there was no space: the draft is deleted then. */
   private async write(plan: SnapshotPlan): Promise<SnapshotMetadata | null> {
     try {
-      return await writeSnapshot(this.store, plan, (chunk) => this.maybeRequireRoom(chunk));
+      const { bytesMax = Infinity } = plan;
+      const metadata = await writeSnapshot(this.store, plan, (chunk) => this.disk.require(chunk, bytesMax));
+      await unlessFull(this.disk.release());
+      return metadata;
     } catch (error) {
       if (!isFull(error)) {
         throw error;
       }
-      this.logger.warn(`the snapshot failed and will be retried: ${error.message}`);
-      await this.discard('local');
+      this.logger.warn(`the snapshot failed and will be retried: ${error.message}. Delete keys or enlarge the volume`);
+      await unlessFull(this.store.discard('local'));
       return null;
     } finally {
       plan.pieces.release?.();
     }
   }
-
-  /** Where there is no space even for the deletion, the next draft replaces the old one. */
-  private async discard(draft: SnapshotDraft): Promise<void> {
-    try {
-      await this.store.discard(draft);
-    } catch (error) {
-      if (!isFull(error)) {
-        throw error;
-      }
-    }
-  }
-
-  /** Checks the free space at some chunks: the log needs the rest of the reserve, even to store deletes. */
-  private async maybeRequireRoom(chunk: number): Promise<void> {
-    if (chunk % chunksPerLook !== 0) {
-      return;
-    }
-    const freeBytes = await this.room.freeSpace.bytes();
-    if (freeBytes !== null && freeBytes < this.room.reserveBytes * logPart) {
-      throw new NoRoomError(`${Math.floor(freeBytes / 2 ** 20)} MiB are free, which are left to the log`);
-    }
-  }
 }
 
-class NoRoomError extends Error implements PassingError {
-  readonly isOutage = true;
-  readonly isFull = true;
+/** If there is no space even for a deletion, the next snapshot makes up for it. */
+async function unlessFull(deletion: Promise<void>): Promise<void> {
+  try {
+    await deletion;
+  } catch (error) {
+    if (!isFull(error)) {
+      throw error;
+    }
+  }
 }

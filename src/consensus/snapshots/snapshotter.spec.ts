@@ -26,7 +26,7 @@ beforeEach(() => {
   compacted = [];
   stateMachine = new SimStateMachine(idempotencyLimits, 1000);
   const waiting = {
-    proposals: new PendingProposals('a', { countMax: 10, bytesMax: 1000, isUrgent: () => false }),
+    proposals: new PendingProposals('a', { countMax: 10, bytesMax: 1000, isUrgent: () => false, retryMs: 0 }),
     reads: new PendingReads(10, { index: 0, revision: 0 }),
   };
   applier = new Applier(stateMachine, waiting, 0);
@@ -56,12 +56,6 @@ function pass(timeouts: number): number[] {
   node.tick(timeouts * electionTicks);
   snapshotter.maybeStart();
   return begun.splice(0);
-}
-
-function noteStorage(isFull: boolean): void {
-  node.input((core) => {
-    core.noteStorage(isFull);
-  });
 }
 
 describe('a snapshot', () => {
@@ -152,11 +146,38 @@ describe('a snapshot that found no space', () => {
     expect(compacted).toEqual([10]);
   });
 
+  it('is tried again at once when keys were deleted', () => {
+    stateMachine.size = () => ({ records: 1, bytes: 800, historyBytes: 0 });
+    applyUpTo(10);
+    pass(0);
+    snapshotter.noteFailed();
+    expect(pass(1)).toEqual([]);
+    stateMachine.size = () => ({ records: 1, bytes: 600, historyBytes: 0 });
+    expect(pass(0)).toEqual([10]);
+  });
+
+  it('makes the storage count as full once half of the log is used, until one succeeds', () => {
+    applyUpTo(10);
+    pass(0);
+    snapshotter.noteFailed();
+    pass(0);
+    expect(node.state.isStorageFull).toBe(false);
+    applyUpTo(20, 'z'.repeat(6000));
+    expect([pass(10), node.state.isStorageFull]).toEqual([[20], true]);
+    for (const timeouts of [20, 30, 30]) {
+      snapshotter.noteFailed();
+      expect([pass(timeouts - 1), pass(1)]).toEqual([[], [20]]);
+    }
+    finish();
+    pass(0);
+    expect(node.state.isStorageFull).toBe(false);
+  });
+
   it('is tried again once there is room', () => {
     applyUpTo(10);
     pass(0);
     snapshotter.noteFailed();
-    snapshotter.noteRoom();
+    snapshotter.noteDisk(false);
     expect(pass(0)).toEqual([10]);
   });
 });
@@ -166,7 +187,7 @@ describe('while the storage is full', () => {
     applyUpTo(10);
     pass(0);
     finish();
-    noteStorage(true);
+    snapshotter.noteDisk(true);
     expect(pass(60)).toEqual([]);
     applyUpTo(11);
     expect(pass(0)).toEqual([11]);

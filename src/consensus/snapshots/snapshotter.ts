@@ -22,10 +22,13 @@ export interface SnapshotLimits {
 /** A snapshot that found no space is tried again after this many election timeouts, doubled each time up to the second. */
 const retryTimeouts = { first: 10, longest: 160 };
 
+/** It is tried again after one election timeout if the state has shrunk to this part. */
+const retryPart = 7 / 8;
+
 /** A history below this part of the limit in bytes costs little: it delays no snapshot. */
 const smallHistoryPart = 1 / 8;
 
-/** While the storage is full a snapshot is due after this many election timeouts if anything was applied. */
+/** While the storage is full a snapshot is due, or is tried again, after this many election timeouts if anything was applied. */
 const fullStorageTimeouts = 30;
 
 /** A state that has lost half its size and this many bytes gets a snapshot: a restart would load the deleted data otherwise. */
@@ -34,8 +37,16 @@ const shrunkBytesMin = 16 * 2 ** 20;
 /** A snapshot hurries once this part of the log is used. */
 const urgentLogPart = 3 / 4;
 
-/** Decides when to take a snapshot, one at a time, and how far to compact the log then. */
+/**
+ * Decides when to take a snapshot, one at a time, and how far to compact the log then.
+ *
+ * It also tells the core when the storage is full. That includes a disk without room for the snapshot of a half-full log: the other
+ * half is kept for the deletes that make the snapshot fit.
+ */
 export class Snapshotter {
+  /** Whether the last snapshot found no space. */
+  hasFailed = false;
+  private isDiskFull = false;
   private isTaking = false;
   /** When the last one ended. */
   private endTick = 0;
@@ -48,6 +59,8 @@ export class Snapshotter {
 
   /** The largest size of the state since the last snapshot began, in bytes. */
   private peakBytes: number;
+  /** The size of the state with its history when the last snapshot began, in bytes. */
+  private startedBytes = 0;
   /** Whether the last snapshot began because the state had shrunk. */
   private wasShrunk = false;
 
@@ -66,13 +79,14 @@ export class Snapshotter {
 
   /** Starts a snapshot of the present state if one is due. */
   maybeStart(): void {
+    this.reportStorage();
     if (this.isTaking || this.applier.isWithinEntry) {
       return;
     }
     if (this.isCrowded) {
       this.compact();
     }
-    if (!this.isPast(this.waitTimeouts) || !this.isDue()) {
+    if (!this.isPast(this.pauseTimeouts) || !this.isDue()) {
       return;
     }
     // What a snapshot reads cannot be freed until it ends, and under load the next one follows at once.
@@ -84,7 +98,8 @@ export class Snapshotter {
     const entry = log.entry(index);
     assert(entry !== undefined, 'the last applied entry is in the log');
     this.isTaking = true;
-    const { bytes } = this.parts.stateMachine.size();
+    const { bytes, historyBytes } = this.parts.stateMachine.size();
+    this.startedBytes = bytes + historyBytes;
     this.wasShrunk = this.isShrunk(bytes);
     this.peakBytes = bytes;
     this.startedLevel = this.parts.stateMachine.level;
@@ -97,6 +112,7 @@ export class Snapshotter {
         configuration: log.configurationAsOf(index),
       },
       pieces: this.parts.stateMachine.snapshot(),
+      bytesMax: this.startedBytes,
       isUrgent: () => log.bytes > this.parts.limits.logBytesMax * urgentLogPart,
     });
   }
@@ -114,13 +130,32 @@ export class Snapshotter {
     this.noteEnd(Math.min(retryTimeouts.longest, Math.max(retryTimeouts.first, 2 * this.waitTimeouts)));
   }
 
-  /** There is free storage again: a failed snapshot is tried at once. */
-  noteRoom(): void {
-    this.waitTimeouts = 0;
+  /** Less than the reserve is free, or no longer: a failed snapshot is then tried at once. */
+  noteDisk(isFull: boolean): void {
+    this.isDiskFull = isFull;
+    this.waitTimeouts = isFull ? this.waitTimeouts : 0;
+    this.reportStorage();
+  }
+
+  private reportStorage(): void {
+    this.core.noteStorage(this.isDiskFull || (this.hasFailed && this.isCrowded));
+  }
+
+  /** Election timeouts between the last snapshot and the next. */
+  private get pauseTimeouts(): number {
+    if (this.waitTimeouts === 0) {
+      return 0;
+    }
+    const { bytes, historyBytes } = this.parts.stateMachine.size();
+    if (bytes + historyBytes < this.startedBytes * retryPart) {
+      return 1;
+    }
+    return this.core.state.isStorageFull ? Math.min(this.waitTimeouts, fullStorageTimeouts) : this.waitTimeouts;
   }
 
   private noteEnd(waitTimeouts: number): void {
     this.isTaking = false;
+    this.hasFailed = waitTimeouts > 0;
     this.endTick = this.core.state.now;
     this.waitTimeouts = waitTimeouts;
   }
@@ -158,6 +193,7 @@ export class Snapshotter {
       this.isGrown(size, unsnapshotted) ||
       this.isShrunk(size.bytes) ||
       isLevelRaised ||
+      this.hasFailed ||
       this.isCrowded ||
       (this.core.state.isStorageFull && this.isPast(fullStorageTimeouts))
     );

@@ -2,6 +2,7 @@ import { assert } from '../../lib/assert.js';
 import type { RaftState } from '../facts/raft-state.js';
 import { abandonForwardedReads, abandonLeaderReads } from '../replication/serve-reads.js';
 import { appendNoop, noteCommitted } from '../replication/leader-log.js';
+import { abandonHeld } from '../replication/propose.js';
 import { broadcastHeartbeat, syncProgress } from '../replication/replicate.js';
 import type { NodeId, RoleReason, Term } from '../facts/types.js';
 
@@ -75,6 +76,7 @@ export function forgetLeader(state: RaftState): void {
 function leaveRole(state: RaftState): void {
   if (state.isLeader) {
     abandonLeaderReads(state);
+    abandonHeld(state);
     state.progress.clear();
     state.leadershipTransfer = null;
   }

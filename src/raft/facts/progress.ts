@@ -22,10 +22,12 @@ export type ProgressState = 'probe' | 'replicate' | 'snapshot';
 
 /** A snapshot on its way to a follower. */
 interface SnapshotTransfer {
-  readonly metadata: SnapshotMetadata;
+  metadata: SnapshotMetadata;
   nextChunk: number;
   /** Tick at which the chunk was last asked for; it is asked for again when no answer comes. */
   sentTick: number;
+  /** Tick at which the transfer began, or the follower last acknowledged a chunk. */
+  advancedTick: number;
 }
 
 /** The start of a member's progress, before the leader knows what the member stores. */
@@ -70,6 +72,10 @@ export class Progress {
   isWiped = false;
   /** It said so with its last answer to a heartbeat: little storage is free there. */
   isStorageFull = false;
+  /** Since when each of its responses to a heartbeat has asked for a pause in bulk writes; null: the last one did not. */
+  busySinceTick: number | null = null;
+  /** It has asked for a pause since its last response to a round. */
+  hasAskedForPause = false;
   /** Where the current round of catching up ends, and when it began (Ongaro 2014 §4.2.1). */
   catchUp: { readonly target: LogIndex; readonly sinceTick: number };
   /** The last finished round of catching up was shorter than an election timeout. */
@@ -151,6 +157,6 @@ export class Progress {
   becomeSnapshot(metadata: SnapshotMetadata, tick: number): void {
     this.becomeProbe();
     this.state = 'snapshot';
-    this.snapshot = { metadata, nextChunk: 0, sentTick: tick };
+    this.snapshot = { metadata, nextChunk: 0, sentTick: tick, advancedTick: tick };
   }
 }

@@ -1,4 +1,5 @@
 import type { Random } from '../../lib/random.js';
+import { BulkQueue } from './bulk-queue.js';
 import type { CoreConfig } from './core-config.js';
 import { RaftLog } from './raft-log.js';
 import type { Configuration } from './configuration.js';
@@ -75,7 +76,7 @@ export class RaftState {
   commitHandedTick = 0;
   /** When this node, as leader, last moved its commit index. */
   commitTick = 0;
-  /** Less than the reserve of storage is free on this node. */
+  /** Less than the reserve of storage is free on this node, or too little for the snapshot that its log needs. */
   isStorageFull = false;
   /** When this node last transferred leadership because its storage stalled or was full; null: never. */
   storageTransferTick: number | null = null;
@@ -95,12 +96,15 @@ export class RaftState {
   /** Tick at which this node became leader, and time of the log then, less what does not count since. */
   leaderClock = { tick: 0, timeMs: 0 };
   readonly forwardLedger = new ForwardLedger();
+  readonly bulk = new BulkQueue();
 
   // Followers.
   /** Clients follow the changes on this node. */
   isWatched = false;
   readonly forwardedReads: ForwardedReads;
   receiving: ReceivingSnapshot | null = null;
+  /** A commit index, and the tick at which it was known. It is replaced once it is applied. */
+  applyMark = { index: 0, tick: 0 };
   /** Time of the last entry of the log, kept over compaction. */
   lastEntryTimeMs: number;
 

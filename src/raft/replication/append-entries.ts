@@ -1,7 +1,8 @@
 import { assert } from '../../lib/assert.js';
 import type { AppendEntries, Heartbeat } from '../facts/messages.js';
 import type { RaftState } from '../facts/raft-state.js';
-import type { Entry, LogIndex, Term } from '../facts/types.js';
+import type { Entry, LogIndex, NodeId, Term } from '../facts/types.js';
+import { needsPause } from './back-pressure.js';
 
 /**
  * Appends what the leader sent and answers once it is durable (Raft paper §5.3, AppendEntries RPC).
@@ -40,14 +41,16 @@ export function handleHeartbeat(state: RaftState, message: Heartbeat): void {
   if (message.round === 0) {
     return;
   }
-  state.send({
-    type: 'heartbeatResponse',
-    storageFull: state.isStorageFull,
-    to: message.from,
-    round: message.round,
-    durableIndex: state.log.writes.durableIndex,
-  });
+  if (needsPause(state)) {
+    sendHeartbeatResponse(state, message.from, 0);
+  }
+  sendHeartbeatResponse(state, message.from, message.round);
   askForCommits(state);
+}
+
+function sendHeartbeatResponse(state: RaftState, to: NodeId, round: number): void {
+  const { durableIndex } = state.log.writes;
+  state.send({ type: 'heartbeatResponse', storageFull: state.isStorageFull, to, round, durableIndex });
 }
 
 /** If clients follow the changes here, the leader announces each commit at once. */

@@ -29,6 +29,12 @@ export function handleAppendEntriesResponse(state: RaftState, message: AppendEnt
 /** Confirms waiting reads, and finds out when a batch was lost on the way. */
 export function handleHeartbeatResponse(state: RaftState, message: HeartbeatResponse): void {
   const progress = progressOf(state, message.from);
+  if (message.round === 0) {
+    progress.hasAskedForPause = true;
+    return;
+  }
+  progress.busySinceTick = progress.hasAskedForPause ? (progress.busySinceTick ?? state.now) : null;
+  progress.hasAskedForPause = false;
   progress.isStorageFull = message.storageFull;
   if (message.round > progress.matchRound && message.durableIndex < progress.matchIndex) {
     progress.isWiped = true;

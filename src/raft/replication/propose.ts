@@ -1,27 +1,22 @@
+import type { HeldProposal } from '../facts/bulk-queue.js';
 import { proposalOrigin } from '../facts/core-config.js';
-import type { ChangeMembership, Proposal, ProposalRefusal, Propose, ProposeResponse } from '../facts/messages.js';
+import type { Proposal, ProposalRefusal, Propose, ProposeResponse } from '../facts/messages.js';
 import type { RaftState } from '../facts/raft-state.js';
 import type { LogIndex } from '../facts/types.js';
+import { hasBulkRoom } from './back-pressure.js';
 import { appendAsLeader } from './leader-log.js';
+import { hasLogRoom } from './log-room.js';
 import { noteAwaited } from './replicate.js';
 import { hasStorageRoom } from './storage-room.js';
 
-/** Room for urgent commands in a full log, as a part of its size. */
-const urgentLogPart = 1 / 16;
-
-/** Appends proposals of this node's callers, or forwards them to the leader; each has an outcome in the next Ready. */
+/** Appends proposals of this node's callers, or forwards them to the leader. Each has an outcome in the next Ready, unless it is held. */
 export function propose(state: RaftState, proposals: readonly Proposal[]): void {
   if (state.isLeader) {
     const hasRoom = hasStorageRoom(state);
     for (const proposal of proposals) {
-      const { sequence } = proposal.id;
-      const decided = appendProposal(state, proposal, hasRoom);
-      // Spelled out: V8 11 gives each object that a spread begins and other names follow a hidden class of its own.
-      state.proposalOutcomes.push(
-        decided.kind === 'accepted'
-          ? { kind: 'accepted', sequence, index: decided.index, term: state.currentTerm }
-          : { kind: 'refused', sequence, reason: decided.reason },
-      );
+      if (!hasRoom || !holdIfBulk(state, proposal, null)) {
+        reportOwn(state, proposal, appendProposal(state, proposal, hasRoom));
+      }
     }
     return;
   }
@@ -51,11 +46,12 @@ export function handlePropose(state: RaftState, message: Propose): void {
   }
   const leadsTerm = state.isLeader && message.term === state.currentTerm;
   const hasRoom = leadsTerm && hasStorageRoom(state);
+  const sender = { from: message.from, term: message.term };
   const accepted: { sequence: number; index: LogIndex }[] = [];
   const refused: { sequence: number; reason: ProposalRefusal }[] = [];
   for (const proposal of message.proposals) {
     const { origin, sequence } = proposal.id;
-    if (state.forwardLedger.note(origin, sequence) === 'seen') {
+    if (state.forwardLedger.note(origin, sequence) === 'seen' || (hasRoom && holdIfBulk(state, proposal, sender))) {
       continue;
     }
     const decided: Decided = leadsTerm
@@ -68,6 +64,33 @@ export function handlePropose(state: RaftState, message: Propose): void {
     }
   }
   respond(state, message, { origin: message.proposals[0]?.id.origin ?? '', accepted, refused });
+}
+
+/** Appends the held bulk proposals that there is room for. One that has waited for an election timeout goes back to its sender. */
+export function appendHeld(state: RaftState): void {
+  const { bulk } = state;
+  for (let [next] = bulk.held; next !== undefined; [next] = bulk.held) {
+    const hasRoom = hasStorageRoom(state);
+    const mustWait = hasRoom && !hasBulkRoom(state);
+    if (mustWait && state.isRecent(next.sinceTick)) {
+      return;
+    }
+    bulk.held.shift();
+    const decided: Decided = mustWait
+      ? { kind: 'refused', reason: 'notReady' }
+      : appendProposal(state, next.proposal, hasRoom);
+    if (decided.kind === 'accepted') {
+      bulk.noteAppended(decided.index, next.cost);
+    }
+    reportHeld(state, next, decided);
+  }
+}
+
+/** This node stops leading: the held proposals go back to their senders, for the next leader. */
+export function abandonHeld(state: RaftState): void {
+  for (const held of state.bulk.clear()) {
+    reportHeld(state, held, { kind: 'refused', reason: 'notLeader' });
+  }
 }
 
 /** The leader says what became of forwarded proposals of this process. */
@@ -92,11 +115,11 @@ function appendProposal(state: RaftState, proposal: Proposal, hasRoom: boolean):
   if (state.leadershipTransfer !== null) {
     return { kind: 'refused', reason: 'transferring' };
   }
-  if (!hasLogRoom(state, proposal.data)) {
-    return { kind: 'refused', reason: 'overloaded' };
-  }
   if (!hasRoom && !state.config.mayUseReserve(proposal.data)) {
     return { kind: 'refused', reason: 'storageFull' };
+  }
+  if (!hasLogRoom(state, proposal.data, hasRoom)) {
+    return { kind: 'refused', reason: 'overloaded' };
   }
   return {
     kind: 'accepted',
@@ -104,11 +127,33 @@ function appendProposal(state: RaftState, proposal: Proposal, hasRoom: boolean):
   };
 }
 
-/** Urgent commands find room in a full log too: a holder must not lose its lease since others write too much. */
-function hasLogRoom({ log, config }: RaftState, command: Uint8Array): boolean {
-  const bytes = log.bytes + command.length;
-  const { logBytesMax } = config;
-  return bytes <= logBytesMax || (bytes <= logBytesMax * (1 + urgentLogPart) && config.isUrgent(command));
+/** @returns Whether the proposal is left to {@link appendHeld}. */
+function holdIfBulk(state: RaftState, proposal: Proposal, forwarded: HeldProposal['forwarded']): boolean {
+  const cost = state.config.bulkCostOf(proposal.data);
+  if (cost > 0) {
+    state.bulk.held.push({ proposal, cost, forwarded, sinceTick: state.now });
+  }
+  return cost > 0;
+}
+
+function reportOwn(state: RaftState, { id: { sequence } }: Proposal, decided: Decided): void {
+  // Spelled out: V8 11 gives each object that a spread begins and other names follow a hidden class of its own.
+  state.proposalOutcomes.push(
+    decided.kind === 'accepted'
+      ? { kind: 'accepted', sequence, index: decided.index, term: state.currentTerm }
+      : { kind: 'refused', sequence, reason: decided.reason },
+  );
+}
+
+function reportHeld(state: RaftState, { proposal, forwarded }: HeldProposal, decided: Decided): void {
+  const { origin, sequence } = proposal.id;
+  if (forwarded === null) {
+    reportOwn(state, proposal, decided);
+  } else if (decided.kind === 'accepted') {
+    respond(state, forwarded, { origin, accepted: [{ sequence, index: decided.index }], refused: [] });
+  } else {
+    respond(state, forwarded, { origin, accepted: [], refused: [{ sequence, reason: decided.reason }] });
+  }
 }
 
 /** Cuts proposals into messages of at most `bytesMax`; a larger one travels alone. */
@@ -131,7 +176,7 @@ function batchesOf(proposals: readonly Proposal[], bytesMax: number): Proposal[]
 /** Answers a node that forwarded proposals. */
 export function respond(
   state: RaftState,
-  request: Propose | ChangeMembership,
+  request: Pick<Propose, 'from' | 'term'>,
   outcome: Pick<ProposeResponse, 'origin' | 'accepted' | 'refused'>,
 ): void {
   noteAwaited(state, request.from, outcome.accepted.at(-1)?.index ?? 0);

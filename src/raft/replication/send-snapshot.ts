@@ -8,6 +8,9 @@ import { progressOf, replicateTo } from './replicate.js';
 /** A follower may be silent for one election timeout for each so many bytes of a snapshot that it loads. */
 const loadedBytesPerTimeout = 16 * 2 ** 20;
 
+/** The log is kept for a transfer until it has not advanced for this many election timeouts. */
+const stalledTimeouts = 5;
+
 /** A chunk that the store was asked for. `data` null: there is no such snapshot any more. */
 export interface ReadChunk {
   readonly to: NodeId;
@@ -51,6 +54,9 @@ export function handleInstallSnapshotResponse(state: RaftState, message: Install
     transfer?.metadata.lastIncludedIndex === message.snapshotIndex &&
     transfer.metadata.lastIncludedTerm === message.snapshotTerm;
   if (isCurrent && message.nextChunk !== transfer.nextChunk && message.nextChunk < transfer.metadata.chunkCount) {
+    if (message.nextChunk > transfer.nextChunk) {
+      transfer.advancedTick = state.now;
+    }
     transfer.nextChunk = message.nextChunk;
     askForChunk(state, message.from, progress);
   }
@@ -68,15 +74,20 @@ export function resendOverdueChunks(state: RaftState): void {
 /**
  * The lowest index that the log must keep for snapshots that are being sent; null where there is none.
  *
- * A follower that is silent does not count: it may never come back, and the log would fill up for its sake.
+ * A follower that is silent or accepts no chunk does not count: it may never finish, and the log would fill up for its sake.
  */
 export function lowestTransferIndex(state: RaftState): LogIndex | null {
   const indexes = [...state.progress].flatMap(([id, { snapshot }]) =>
-    snapshot === null || !(state.isRecentlyActive(id) || mayBeLoading(state, id))
+    snapshot === null || !(isAdvancing(state, id) || mayBeLoading(state, id))
       ? []
       : [snapshot.metadata.lastIncludedIndex],
   );
   return indexes.length === 0 ? null : Math.min(...indexes);
+}
+
+function isAdvancing(state: RaftState, id: NodeId): boolean {
+  const advancedTick = progressOf(state, id).snapshot?.advancedTick ?? -Infinity;
+  return state.isRecentlyActive(id) && state.now - advancedTick < stalledTimeouts * state.config.electionTimeoutTicks;
 }
 
 /** A follower without memory for two states restarts from the snapshot after its last chunk, and needs the entries that follow. */
@@ -86,7 +97,9 @@ function mayBeLoading(state: RaftState, id: NodeId): boolean {
     return false;
   }
   const timeouts = snapshot.metadata.byteCount / loadedBytesPerTimeout;
-  return state.now - lastHeardTick < timeouts * state.config.electionTimeoutTicks;
+  const { now, config } = state;
+  const sinceTick = Math.min(lastHeardTick, snapshot.advancedTick + stalledTimeouts * config.electionTimeoutTicks);
+  return now - sinceTick < timeouts * config.electionTimeoutTicks;
 }
 
 function finish(state: RaftState, message: InstallSnapshotResponse, progress: Progress): void {
@@ -108,6 +121,11 @@ function askForChunk(state: RaftState, to: NodeId, progress: Progress): void {
   const transfer = progress.snapshot;
   if (transfer === null) {
     return;
+  }
+  const { snapshot: newest } = state.log;
+  // A transfer that starts again takes the newest snapshot, which may be small enough, and needs less of the log.
+  if (transfer.nextChunk === 0 && newest !== null) {
+    transfer.metadata = newest;
   }
   transfer.sentTick = state.now;
   const index = transfer.metadata.lastIncludedIndex;

@@ -1,0 +1,38 @@
+import type { Proposal } from './messages.js';
+import type { LogIndex, NodeId, Term } from './types.js';
+
+/** A bulk proposal that the leader has not appended yet. */
+export interface HeldProposal {
+  readonly proposal: Proposal;
+  readonly cost: number;
+  /** The node that forwarded it, and the term of that message; null if it is the leader's own. */
+  readonly forwarded: { readonly from: NodeId; readonly term: Term } | null;
+  readonly sinceTick: number;
+}
+
+/** The bulk proposals of a leader, from their arrival until it has applied them. */
+export class BulkQueue {
+  /** Oldest first. */
+  readonly held: HeldProposal[] = [];
+  private readonly appended: { readonly index: LogIndex; readonly cost: number }[] = [];
+  private appendedCost = 0;
+
+  noteAppended(index: LogIndex, cost: number): void {
+    this.appended.push({ index, cost });
+    this.appendedCost += cost;
+  }
+
+  /** The cost of the bulk entries after `lastApplied`, which must not decrease from call to call. */
+  costAfter(lastApplied: LogIndex): number {
+    while ((this.appended[0]?.index ?? Infinity) <= lastApplied) {
+      this.appendedCost -= this.appended.shift()?.cost ?? 0;
+    }
+    return this.appendedCost;
+  }
+
+  /** Forgets everything. @returns The proposals that were held. */
+  clear(): HeldProposal[] {
+    this.costAfter(Number.MAX_SAFE_INTEGER);
+    return this.held.splice(0);
+  }
+}
