@@ -7,6 +7,7 @@ import { Authenticator } from './auth/authenticator.js';
 import { NodeSecrets } from './auth/node-secrets.js';
 import { OpenRequests } from './auth/open-requests.js';
 import { Visitors } from './auth/visitors.js';
+import { BulkWrites } from './gateway/bulk-writes.js';
 import { Gateway } from './gateway/gateway.js';
 import { ReadBarrier } from './gateway/read-barrier.js';
 import { HistoryNotes } from './kv/history-notes.js';
@@ -31,6 +32,7 @@ const exported = [
   Access,
   AuditLog,
   Authenticator,
+  BulkWrites,
   ClientLimits,
   Gateway,
   HistoryNotes,

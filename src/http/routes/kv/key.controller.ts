@@ -3,6 +3,7 @@ import { ApiTags } from '@nestjs/swagger';
 import { SETTINGS } from '../../../config/config.module.js';
 import type { Settings } from '../../../config/table/settings.js';
 import type { Freshness } from '../../../services/gateway/read-barrier.js';
+import { BulkWrites } from '../../../services/gateway/bulk-writes.js';
 import { KeyService } from '../../../services/kv/key.service.js';
 import type { KeyWriteOptions, ReadAt, WriteResult } from '../../../services/kv/key.service.js';
 import { ApiRequestId, HttpProblem, LeaderRouting, ParsedRequest, Problem, Traits } from '../../index.js';
@@ -43,6 +44,7 @@ import { ReadHeaders } from './read-headers.js';
 export class KeyController {
   constructor(
     private readonly keys: KeyService,
+    private readonly bulk: BulkWrites,
     private readonly routing: LeaderRouting,
     private readonly readHeaders: ReadHeaders,
     private readonly cluster: ClusterIdentity,
@@ -54,8 +56,10 @@ export class KeyController {
   @Traits({ access: 'token', isWrite: true })
   writeKeys(@ParsedRequest() request: ApiRequest): Promise<Answer> {
     refuseCondition(request);
-    const put = { entries: membersOf(request.body, this.settings.valueBytesMax), lifetime: lifetimeOf(request) };
-    return this.write(request, severalKeys, (options) => this.keys.put(request, put, options));
+    return this.bulk.inTurn(request, 'members', () => {
+      const put = { entries: membersOf(request.body, this.settings.valueBytesMax), lifetime: lifetimeOf(request) };
+      return this.write(request, severalKeys, (options) => this.keys.put(request, put, options));
+    });
   }
 
   @ApiListKeys()
@@ -126,9 +130,11 @@ export class KeyController {
   @Traits({ access: 'token', body: 'value', isWrite: true })
   putKey(@ParsedRequest() request: ApiRequest): Promise<Answer> {
     const target = oneKey(request);
-    const entries = [{ key: target.key, value: valueOf(request.body, this.settings.valueBytesMax) }];
-    const put = { entries, lifetime: lifetimeOf(request) };
-    return this.write(request, target, (options) => this.keys.put(request, put, options));
+    return this.bulk.inTurn(request, 'value', () => {
+      const entries = [{ key: target.key, value: valueOf(request.body, this.settings.valueBytesMax) }];
+      const put = { entries, lifetime: lifetimeOf(request) };
+      return this.write(request, target, (options) => this.keys.put(request, put, options));
+    });
   }
 
   @ApiDeleteKey()

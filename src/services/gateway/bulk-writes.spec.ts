@@ -1,0 +1,66 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { expect, test } from '@jest/globals';
+import type { Settings } from '../../config/table/settings.js';
+import type { RaftService } from '../../consensus/raft.service.js';
+import { Deferred } from '../../lib/deferred.js';
+import { Deadline } from '../call/call.js';
+import { BulkWrites } from './bulk-writes.js';
+
+const KIB = 1024;
+
+function setUp(proposalsPendingMax = 384) {
+  const settings = { proposalsPendingMax, proposalsPendingBytesMax: 2048 * KIB } as Settings;
+  const bulk = new BulkWrites({ noteRefusal: () => undefined } as unknown as RaftService, settings);
+  const running = new Map<string, Deferred<void>>();
+  const send = (name: string, body: Uint8Array, { timeoutMs = 60_000, isGone = false } = {}) =>
+    bulk.inTurn({ body, deadline: new Deadline(timeoutMs), isGone: () => isGone }, 'members', () => {
+      const done = new Deferred<void>();
+      running.set(name, done);
+      return done.promise;
+    });
+  /** Ends the running writes. @returns Their names. */
+  const finish = async () => {
+    const names = [...running.keys()];
+    for (const done of running.values()) {
+      done.resolve();
+    }
+    running.clear();
+    await nextTurn();
+    await nextTurn();
+    return names;
+  };
+  return { send, finish };
+}
+
+const value = (kib: number) => Buffer.alloc(kib * KIB, 'x');
+const tinyKeys = (kib: number) => Buffer.alloc(kib * KIB, '"abc":1,');
+
+test('a body of tiny keys takes the room of many values of its size, and small writes never wait', async () => {
+  const { send, finish } = setUp();
+  void Promise.all([send('a', value(100)), send('b', value(100)), send('c', tinyKeys(100)), send('d', tinyKeys(100))]);
+  void send('small', tinyKeys(4));
+  expect([await finish(), await finish()]).toEqual([['a', 'b', 'c', 'small'], ['d']]);
+});
+
+test('cheap writes overtake an expensive one by at most its own cost', async () => {
+  const { send, finish } = setUp(2);
+  void Promise.all([send('first', value(10)), send('large', value(25)), send('a', value(10))]);
+  const order = await finish();
+  for (const name of ['b', 'c']) {
+    void send(name, value(10));
+    order.push(...(await finish()));
+  }
+  expect([...order, ...(await finish()), ...(await finish())]).toEqual(['first', 'a', 'b', 'large', 'c']);
+});
+
+test('a write is refused unparsed after half of its timeout, when too many wait, or when its client is gone', async () => {
+  const { send, finish } = setUp(2);
+  const overloaded = { code: 'OVERLOADED' };
+  void send('first', value(10));
+  await expect(send('late', value(10), { timeoutMs: 10 })).rejects.toMatchObject(overloaded);
+  const gone = send('gone', value(10), { isGone: true }).catch((error: unknown) => error);
+  void send('patient', value(10));
+  await expect(send('surplus', value(10))).rejects.toMatchObject(overloaded);
+  expect([await finish(), await finish()]).toEqual([['first'], ['patient']]);
+  expect(await gone).toMatchObject(overloaded);
+});
