@@ -42,3 +42,15 @@ it('/status tells the version, the settings, the sizes and the lag of a real nod
     settings: { id: 'node01', storage: 'sqlite', readyLagEntriesMax: 10_000, postgresPassword: null },
   });
 });
+
+it('a restarted node is ready only when it has applied its few large entries', async () => {
+  for (const folder of ['a', 'b', 'c']) {
+    const keys = Array.from({ length: 60_000 }, (_, place) => `"${folder}/${place}":1`);
+    expect((await node.json('/key?timeout=30s', { method: 'POST', body: `{${keys.join()}}` })).status).toBe(200);
+  }
+  const { revision } = await cluster.view(node);
+  await node.stop('SIGKILL');
+  node.start();
+  await node.ready();
+  expect((await node.json('/status')).body).toMatchObject({ store: { revision }, raft: { applyLag: 0 } });
+});

@@ -1,5 +1,10 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { MembershipConflictError, RemovalRefusedError } from '../../src/consensus/callers/consensus.errors.js';
+import {
+  MembershipConflictError,
+  OverloadedError,
+  ReadTimeoutError,
+  RemovalRefusedError,
+} from '../../src/consensus/callers/consensus.errors.js';
 import { Readiness } from '../../src/http/routes/health/readiness.js';
 import { Configuration } from '../../src/raft/index.js';
 import type { Member } from '../../src/raft/index.js';
@@ -370,9 +375,37 @@ describe('health', () => {
         { name: 'phase', ok: true, detail: 'running' },
         { name: 'leader', ok: true, detail: 'known' },
         { name: 'lag', ok: true, detail: '0 entries' },
+        { name: 'peers', ok: true, detail: 'reached' },
         { name: 'membership', ok: true, detail: 'voter' },
       ],
     });
+  });
+
+  test('a node is ready from its first read in time until one waits for entries too long', async () => {
+    const late = new ReadTimeoutError('late');
+    http.raft.failOnOwnRead = late;
+    expect(await readiness()).toEqual({ status: 503, failed: ['lag'] });
+    const statuses = [];
+    for (const error of [null, new OverloadedError('many reads'), null, late, late, null]) {
+      http.raft.failOnOwnRead = error;
+      statuses.push((await readiness()).status);
+    }
+    expect(statuses).toEqual([200, 200, 200, 200, 503, 200]);
+  });
+
+  test('a started voter is ready once it has reached all voters that the leader reaches', async () => {
+    const { raft } = http;
+    const leaderKnows = (healthy: boolean) => [{ id: 'n3', matchIndex: 1, lastContactMs: 1, healthy }];
+    raft.configuration = new Configuration([raft.self, member('n2'), member('n3')]);
+    raft.unconnectedIds = ['n3'];
+    for (const progress of [null, leaderKnows(true)]) {
+      raft.progress = progress;
+      expect(await readiness()).toEqual({ status: 503, failed: ['peers'] });
+    }
+    for (const progress of [leaderKnows(false), leaderKnows(true)]) {
+      raft.progress = progress;
+      expect(await readiness()).toEqual({ status: 200, failed: [] });
+    }
   });
 
   test('a learner for good is ready once it has caught up', async () => {

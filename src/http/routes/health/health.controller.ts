@@ -53,7 +53,7 @@ export class HealthController {
   @ApiOperation({
     summary: 'Readiness probe',
     description:
-      'Succeeds if a leader is known, the storage accepts writes, and the node is a voter or permanent learner at most `ready-lag-entries-max` entries behind. Send it no requests while this fails.',
+      'Succeeds if a leader is known, the storage accepts writes, and the node is a voter or permanent learner that has caught up. After its start, a voter must also have reached all running voters. Send it no requests while this fails.',
   })
   @ApiOption('verbose', 'Lists the individual checks.')
   @ApiJsonResponse('The node is ready.', readinessSchema)

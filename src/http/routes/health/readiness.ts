@@ -9,15 +9,22 @@ import { exclusionWords, shownPhase } from '../../../consensus/reports/raft-stat
 import type { RaftStatus } from '../../../consensus/reports/raft-status.js';
 import { NodeSecrets } from '../../../services/auth/node-secrets.js';
 import { KeyValueStore } from '../../../state-machine/index.js';
+import { CatchUp } from './catch-up.js';
+import { PeerReach } from './peer-reach.js';
 
 export const healthCheckSchema = z.object({ name: z.string(), ok: z.boolean(), detail: z.string() });
 
 type HealthCheck = z.infer<typeof healthCheckSchema>;
 
+/** A probe waits for this part of the election timeout for the node to catch up. */
+const caughtUpPart = 1 / 2;
+
 /** Whether this node should be sent requests. */
 @Injectable()
 export class Readiness implements OnModuleDestroy {
   private isOff = false;
+  private readonly catchUp: CatchUp;
+  private readonly peers: PeerReach;
 
   constructor(
     private readonly raft: RaftService,
@@ -25,7 +32,11 @@ export class Readiness implements OnModuleDestroy {
     private readonly store: KeyValueStore,
     private readonly secrets: NodeSecrets,
     private readonly membersFile: MembersFile,
-  ) {}
+  ) {
+    const caughtUpMs = settings.electionTimeoutMs * caughtUpPart;
+    this.catchUp = new CatchUp(raft, { caughtUpMs, behindMs: Math.max(settings.requestTimeoutMs, caughtUpMs) });
+    this.peers = new PeerReach(raft);
+  }
 
   /** From here on the node is not ready, for good. */
   turnOff(): void {
@@ -39,17 +50,34 @@ export class Readiness implements OnModuleDestroy {
 
   /** All checks, whether they hold or not. Their texts name no node and no address. */
   async checks(): Promise<HealthCheck[]> {
-    const { usedBytes } = await this.raft.storageSizes();
+    const before = this.raft.status();
+    const [{ usedBytes }, hasCaughtUp, unreached] = await Promise.all([
+      this.raft.storageSizes(),
+      this.hasCaughtUp(before),
+      this.peers.countUnreached(before),
+    ]);
     const status = this.raft.status();
     return [
       check('process', !this.isOff && status.phase !== 'stopping', { ok: 'serving', failed: 'shutting down' }),
       storageCheck(status, usedBytes !== null),
       check('phase', status.phase === 'running', { ok: 'running', failed: shownPhase(status.phase) }),
       check('leader', status.leaderId !== null, { ok: 'known', failed: 'unknown' }),
-      lagCheck(status, this.settings.readyLagEntriesMax),
+      lagCheck(status, hasCaughtUp, this.settings.readyLagEntriesMax),
+      check('peers', unreached === 0, {
+        ok: 'reached',
+        failed: `no connection yet to ${unreached} of the running voters`,
+      }),
       membershipCheck(status, this.membersFile.isLeaving),
       ...(this.secrets.rootDigest === null ? [] : [this.tokenCheck()]),
     ];
+  }
+
+  private async hasCaughtUp({ phase, leaderId, isReceivingSnapshot }: RaftStatus): Promise<boolean> {
+    if (isReceivingSnapshot || (phase !== 'running' && phase !== 'stopping')) {
+      this.catchUp.reset();
+      return false;
+    }
+    return this.catchUp.check({ mayRead: leaderId !== null });
   }
 
   private tokenCheck(): HealthCheck {
@@ -72,10 +100,15 @@ function storageCheck({ failure, phase, isStorageStalled }: RaftStatus, doesAnsw
 }
 
 /** A node that does not know of any committed entry does not know how far it lags. */
-function lagCheck({ commitIndex, lagEntries }: RaftStatus, lagEntriesMax: number): HealthCheck {
-  const hasCaughtUp = commitIndex > 0 && lagEntries <= lagEntriesMax;
-  const failed = commitIndex === 0 ? 'nothing was received yet' : `${lagEntries} entries are not applied yet`;
-  return check('lag', hasCaughtUp, { ok: `${lagEntries} entries`, failed });
+function lagCheck(status: RaftStatus, hasCaughtUp: boolean, lagEntriesMax: number): HealthCheck {
+  const { commitIndex, lagEntries, phase, leaderId } = status;
+  // Other checks report why no read could tell.
+  const isLate = !hasCaughtUp && phase === 'running' && leaderId !== null;
+  const lag = lagEntries > 0 ? `${lagEntries} entries are not applied yet` : 'catching up';
+  return check('lag', commitIndex > 0 && lagEntries <= lagEntriesMax && !isLate, {
+    ok: `${lagEntries} entries`,
+    failed: commitIndex === 0 ? 'nothing was received yet' : lag,
+  });
 }
 
 function membershipCheck(status: RaftStatus, isLeaving: boolean): HealthCheck {
