@@ -12,6 +12,7 @@ import { MemoryGuard } from '../services/quota/memory-guard.js';
 import { QuotaService } from '../services/quota/quota.service.js';
 import { TokenWatch } from '../services/token/token-watch.js';
 import { AlarmWatch } from './alarms/alarm-watch.js';
+import { FullWatch } from './alarms/full-watch.js';
 import { MemberClient } from './asking/member-client.js';
 import { Bootstrap } from './founding/bootstrap.js';
 import { joinCluster } from './joining/joiner.js';
@@ -37,6 +38,7 @@ export class Admission implements BeforeApplicationShutdown {
     private readonly removal: MemberRemoval,
     private readonly recovery: RecoveryWatch,
     private readonly alarms: AlarmWatch,
+    private readonly full: FullWatch,
     private readonly level: LevelWatch,
     private readonly historyNotes: HistoryNotes,
     private readonly leaseClock: LeaseClock,
@@ -69,6 +71,7 @@ export class Admission implements BeforeApplicationShutdown {
     this.removal.start();
     this.recovery.start();
     this.alarms.start();
+    this.full.start();
     await this.level.start();
     await this.tokens.start();
     this.historyNotes.start();

@@ -2,6 +2,7 @@ import { Module } from '@nestjs/common';
 import { ServicesModule } from '../services/services.module.js';
 import { Admission } from './admission.js';
 import { AlarmWatch } from './alarms/alarm-watch.js';
+import { FullWatch } from './alarms/full-watch.js';
 import { MemberClient } from './asking/member-client.js';
 import { ClusterService } from './cluster.service.js';
 import { Bootstrap } from './founding/bootstrap.js';
@@ -25,5 +26,9 @@ const exported = [
 ];
 
 /** Membership, bootstrap, feature level, alarms and recovery. The application provides SETTINGS and RaftService globally. */
-@Module({ imports: [ServicesModule], providers: [...exported, AlarmWatch, MemberRemoval], exports: exported })
+@Module({
+  imports: [ServicesModule],
+  providers: [...exported, AlarmWatch, FullWatch, MemberRemoval],
+  exports: exported,
+})
 export class ClusterModule {}

@@ -8,6 +8,7 @@ import { failuresTolerated, shownPhase, unknownInstance } from '../consensus/rep
 import type { Divergence, MemberProgress, RaftStatus } from '../consensus/reports/raft-status.js';
 import { QuotaService } from '../services/quota/quota.service.js';
 import { AlarmWatch } from './alarms/alarm-watch.js';
+import { FullWatch } from './alarms/full-watch.js';
 import type { ClusterView, StatusView } from './dto/cluster.dto.js';
 import { LevelWatch } from './level/level-watch.js';
 
@@ -24,6 +25,7 @@ export class ClusterService {
   constructor(
     private readonly raft: RaftService,
     private readonly alarms: AlarmWatch,
+    private readonly full: FullWatch,
     private readonly level: LevelWatch,
     private readonly quota: QuotaService,
     @Inject(SETTINGS) private readonly settings: Settings,
@@ -54,6 +56,7 @@ export class ClusterService {
         ...status.findings.divergences.map(alarmView),
         ...this.alarms.alarms(status, progress),
         ...this.quotaAlarms(status),
+        ...this.full.alarms(status),
       ],
     };
   }

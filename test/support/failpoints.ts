@@ -57,6 +57,12 @@ export class Failpoints {
     await (isFull ? writeFile(this.fullFile, '') : rm(this.fullFile, { force: true }));
   }
 
+  /** Stops each snapshot at its next check of the free space, while the log keeps working. */
+  async holdSnapshots(isHeld: boolean): Promise<void> {
+    const file = `${this.fullFile}.held`;
+    await (isHeld ? writeFile(file, '') : rm(file, { force: true }));
+  }
+
   async disarm(): Promise<void> {
     await Promise.all([rm(this.file, { force: true }), rm(this.fullFile, { force: true })]);
   }

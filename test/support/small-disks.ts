@@ -27,10 +27,10 @@ export class SmallDisks {
   }
 
   /** Mounts a small disk at `folder`. @returns False where this machine does not allow it. */
-  async mount(folder: string): Promise<boolean> {
+  async mount(folder: string, sizeMib = diskMib): Promise<boolean> {
     await mkdir(folder, { recursive: true });
     try {
-      await run('mount', ['-t', 'tmpfs', '-o', `size=${diskMib}m`, 'raftdb-chaos', folder]);
+      await run('mount', ['-t', 'tmpfs', '-o', `size=${sizeMib}m`, 'raftdb-chaos', folder]);
     } catch {
       return false;
     }

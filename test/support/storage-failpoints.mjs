@@ -3,11 +3,12 @@
  * only, in the main thread and in the storage worker; the program itself knows nothing of it.
  *
  * CHAOS_FAILPOINT_FILE names a file that says at which statement what happens; see failpoints.ts for its form. While
- * the file CHAOS_NO_SPACE_FILE exists, the volume of the data looks full.
+ * the file CHAOS_NO_SPACE_FILE exists, the volume of the data looks full. While that name with `.held` exists, snapshots wait.
  */
 import fs from 'node:fs';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
 import { basename } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 
 const { CHAOS_FAILPOINT_FILE: failpointFile, CHAOS_NO_SPACE_FILE: fullFile } = process.env;
 
@@ -96,6 +97,10 @@ function act(Database, action) {
 function wrapFreeSpace(file) {
   const { statfs } = fs.promises;
   fs.promises.statfs = async function (...parameters) {
+    const isForSnapshot = fs.existsSync(`${file}.held`) && new Error().stack.includes('SnapshotRoom');
+    while (isForSnapshot && fs.existsSync(`${file}.held`)) {
+      await pause(20);
+    }
     const answer = await statfs.apply(this, parameters);
     if (fs.existsSync(file)) {
       answer.bavail = 0;

@@ -35,17 +35,27 @@ const memberSchema = z
 
 const alarmSchema = z
   .object({
-    code: z.enum(['STATE_DIVERGED', 'MEMBER_MISSING', 'QUORUM_LOST', 'NO_LEADER', 'STORE_NEARLY_FULL']).meta({
-      description:
-        '`STATE_DIVERGED`: members have different data. `MEMBER_MISSING`: members are missing, but a majority is left. `QUORUM_LOST`: this node cannot reach a majority, so nothing can be written. `NO_LEADER`: nothing can be written although a majority responds. `STORE_NEARLY_FULL`: 80 % of the quota or more is used.',
-    }),
+    code: z
+      .enum([
+        'STATE_DIVERGED',
+        'MEMBER_MISSING',
+        'QUORUM_LOST',
+        'NO_LEADER',
+        'STORE_NEARLY_FULL',
+        'DISK_FULL',
+        'LOG_FULL',
+      ])
+      .meta({
+        description:
+          '`STATE_DIVERGED`: members have different data. `MEMBER_MISSING`: members are missing, but a majority is left. `QUORUM_LOST`: this node cannot reach a majority, so nothing can be written. `NO_LEADER`: nothing can be written although a majority responds. `STORE_NEARLY_FULL`: 80 % of the quota or more is used. `DISK_FULL`: a disk is full or has no room for a snapshot; a leader reports it for all members. `LOG_FULL`: the log of this node waits for a snapshot.',
+      }),
     index: z.int().meta({
       description:
         'For `STATE_DIVERGED` the applied index at which the states were compared, else the commit index of this node.',
     }),
     members: z.array(z.string()).meta({
       description:
-        'IDs of the missing members; for `STATE_DIVERGED` of those that differ from the majority or, without a majority, of all that responded; for `STORE_NEARLY_FULL` of the member that limits the quota.',
+        'IDs of the missing members; for `STATE_DIVERGED` of those that differ from the majority or, without a majority, of all that responded; for `STORE_NEARLY_FULL` of the member that limits the quota; for `DISK_FULL` and `LOG_FULL` of the affected members.',
     }),
     detail: z.string().meta({ description: 'The impact and the remedy, for operators.' }),
     sinceMs: z.number().meta({ description: 'Age of the alarm in milliseconds, as far as this node knows.' }),

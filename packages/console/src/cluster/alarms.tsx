@@ -37,6 +37,8 @@ const guidance: Readonly<Record<string, Guidance>> = {
     remedy: 'Keep a copy of every data directory, and follow "Troubleshooting" in docs/operations.md.',
   },
   STORE_NEARLY_FULL: { tone: 'warning', title: 'The store is nearly full' },
+  DISK_FULL: { tone: 'critical', title: 'A disk is full' },
+  LOG_FULL: { tone: 'critical', title: 'The log is full' },
 };
 
 export function Alarms({ cluster }: { readonly cluster: Cluster }): VNode {

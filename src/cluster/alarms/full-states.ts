@@ -1,0 +1,38 @@
+import type { RaftStatus } from '../../consensus/reports/raft-status.js';
+import { sizeText } from '../../lib/size-text.js';
+
+/** The log counts as full from this part of its limit on: the write that is refused would have filled the rest. */
+const fullLogPart = 15 / 16;
+
+export interface FullState {
+  readonly code: 'DISK_FULL' | 'LOG_FULL';
+  readonly members: string[];
+  /** The impact and the remedy. */
+  readonly detail: string;
+}
+
+/** The full disks that this node knows of, and its own log if that is full. */
+export function fullStates(status: RaftStatus, logBytesMax: number): FullState[] {
+  const isDiskShort = status.isStorageFull || status.hasSnapshotFailed;
+  const members = [...(isDiskShort ? [status.nodeId] : []), ...status.fullMemberIds];
+  return [
+    ...(members.length > 0 ? [fullDisk(status, members)] : []),
+    ...(status.logBytes >= logBytesMax * fullLogPart ? [fullLog(status, isDiskShort)] : []),
+  ];
+}
+
+function fullDisk({ phase, nodeId }: RaftStatus, members: string[]): FullState {
+  const detail =
+    phase === 'storageUnavailable'
+      ? `the disk of ${nodeId} has no space even for deletes, and the node waits. Remove other files or enlarge the volume.`
+      : `the disk of ${members.join(', ')} is full or has no room for a snapshot; writes need a majority with space. Delete keys, best by prefix, or enlarge the volume. Deleted values take space while they fit into --history-bytes-max.`;
+  return { code: 'DISK_FULL', members, detail };
+}
+
+function fullLog({ nodeId, logBytes }: RaftStatus, isDiskShort: boolean): FullState {
+  const remedy = isDiskShort
+    ? 'The snapshot does not fit on the disk: delete keys by prefix, or enlarge the volume.'
+    : 'Write less, or give the nodes more memory or a higher --log-bytes-max.';
+  const detail = `the log of ${nodeId} is full at ${sizeText(logBytes)}, and takes no writes until a snapshot shortens it. ${remedy}`;
+  return { code: 'LOG_FULL', members: [nodeId], detail };
+}

@@ -1,0 +1,52 @@
+import { Inject, Injectable } from '@nestjs/common';
+import { SETTINGS } from '../../config/config.module.js';
+import type { Settings } from '../../config/table/settings.js';
+import { RaftService } from '../../consensus/raft.service.js';
+import type { RaftStatus } from '../../consensus/reports/raft-status.js';
+import { Watch } from '../../services/call/watch.js';
+import type { ClusterView } from '../dto/cluster.dto.js';
+import { fullStates } from './full-states.js';
+import type { FullState } from './full-states.js';
+
+/** Under overload the log is full before each snapshot. An alarm is logged at most once in this time. */
+const warningIntervalMs = 60_000;
+
+/** Raises the alarms for a full disk and a full log. */
+@Injectable()
+export class FullWatch extends Watch {
+  private raisedAtMs = new Map<FullState['code'], number>();
+  private readonly warnedAtMs = new Map<FullState['code'], number>();
+
+  constructor(
+    private readonly raft: RaftService,
+    @Inject(SETTINGS) private readonly settings: Settings,
+  ) {
+    super();
+  }
+
+  start(): void {
+    this.lookEvery(this.settings.electionTimeoutMs);
+  }
+
+  /** The alarms of this moment. Logs those that are new. */
+  alarms(status: RaftStatus): ClusterView['alarms'] {
+    const nowMs = performance.now();
+    const before = this.raisedAtMs;
+    this.raisedAtMs = new Map();
+    return fullStates(status, this.settings.logBytesMax).map((state) => {
+      const { code, detail } = state;
+      if (!before.has(code) && nowMs - (this.warnedAtMs.get(code) ?? -Infinity) >= warningIntervalMs) {
+        this.warnedAtMs.set(code, nowMs);
+        this.raft.noteWarning(detail);
+      }
+      const raisedAtMs = before.get(code) ?? nowMs;
+      this.raisedAtMs.set(code, raisedAtMs);
+      return { ...state, index: status.commitIndex, sinceMs: Math.round(nowMs - raisedAtMs) };
+    });
+  }
+
+  protected override lookOnce(): Promise<void> {
+    this.alarms(this.raft.status());
+    return Promise.resolve();
+  }
+}
