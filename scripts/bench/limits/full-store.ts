@@ -3,31 +3,24 @@ import type { Findings } from '../command.js';
 import { atLeast, atMost } from '../figures.js';
 import type { Goal } from '../figures.js';
 import { withRaftdb } from '../systems/raftdb.js';
+import { cappedNodes } from './capped-nodes.js';
+import type { MemoryCap } from './capped-nodes.js';
 import { measureDelays } from './delays.js';
 import { KnownData } from './known-data.js';
-import { createMemoryGroups } from './memory-groups.js';
 import type { MemoryGroup } from './memory-groups.js';
 import { samplePeaks } from './memory-peaks.js';
 import { PatientClient } from './patient-client.js';
 import { checkReplicas, fill, stepNames, steps } from './steps.js';
 import type { Scene } from './steps.js';
 
-/** The default of `heapPercent` in the chart. */
-const HEAP_PART = 0.7;
-
-/** A full store takes long to load or to copy. */
-const READY_TIMEOUT_MS = 180_000;
-
 /** What a node should hold. */
 const CAPACITY = { memoryMib: 1024, valueBytes: 10_240, valuesMib: [350, 550] };
 
-interface Size {
-  readonly 'memory-mib': number;
+interface Size extends MemoryCap {
   /** Separated by commas, like `steps`. */
   readonly 'value-bytes': string;
   readonly steps: string;
   readonly 'slow-clients': number;
-  readonly 'no-cgroups': boolean;
 }
 
 type Step = (scene: Scene) => Promise<void>;
@@ -44,14 +37,7 @@ export async function fullStore(size: Size): Promise<Required<Findings>> {
   const chosen = readNames(size.steps, ['fill', ...stepNames]);
   const plan = Object.entries<Step>({ fill, ...steps }).filter(([name]) => ['fill', ...chosen].includes(name));
   const valueSizes = size['value-bytes'].split(',').map((text) => wholeNumber('value-bytes', text));
-  const groups = size['no-cgroups'] ? [] : availableGroups(memoryMib);
-  const cap = groups[0] === undefined ? 'no cap, judged by peak RSS' : `cgroup v${groups[0].version}`;
-  const shape = {
-    flags: groups.length > 0 ? [] : ['--memory-bytes', String(memoryMib * 2 ** 20)],
-    env: { NODE_OPTIONS: `--max-old-space-size=${Math.floor(memoryMib * HEAP_PART)}` },
-    launchers: groups.map(({ launcher }) => launcher),
-    readyTimeoutMs: READY_TIMEOUT_MS,
-  };
+  const { groups, cap, shape } = cappedNodes(size);
   const tables: Record<string, Record<string, Row>> = {};
   const goals: Goal[] = [];
   for (const valueBytes of valueSizes) {
@@ -65,15 +51,6 @@ export async function fullStore(size: Size): Promise<Required<Findings>> {
     goals.push(...goalsOf(Object.values(rows), { memoryMib, valueBytes, stepCount: plan.length }));
   }
   return { tables, goals };
-}
-
-function availableGroups(memoryMib: number): MemoryGroup[] {
-  try {
-    return createMemoryGroups(3, memoryMib * 2 ** 20);
-  } catch (error) {
-    console.log(`No memory cap can be set (${String(error)}). The nodes are judged by their peak RSS.`);
-    return [];
-  }
 }
 
 /** Ends at the first step that fails. */
