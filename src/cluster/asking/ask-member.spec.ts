@@ -73,6 +73,24 @@ describe('a member that is asked', () => {
     expect(seen).toEqual([['POST', 'application/json', '{"id":"é"}']]);
   });
 
+  test('gets the name that its address was resolved from as Host', async () => {
+    const url = await member((request, response) => response.end(request.headers.host));
+    expect(await askMember(url, { ...get, name: 'peers.data.svc' })).toMatchObject({
+      text: `peers.data.svc:${url.port}`,
+    });
+    expect(await askMember(url, get)).toMatchObject({ text: url.host });
+  });
+
+  test('is asked by its address if it refuses that name', async () => {
+    const hosts: unknown[] = [];
+    const url = await member(({ headers: { host } }, response) => {
+      hosts.push(host);
+      response.writeHead(host === url.host ? 200 : 421).end();
+    });
+    expect(await askMember(url, { ...get, name: 'seeds.example.com' })).toMatchObject({ status: 200 });
+    expect(hosts).toEqual([`seeds.example.com:${url.port}`, url.host]);
+  });
+
   test('is given up when its time is over, or the asker has enough', async () => {
     const url = await member(() => undefined);
     const late = askMember(url, { ...get, timeoutMs: 20 });

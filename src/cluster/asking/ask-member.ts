@@ -9,11 +9,16 @@ import { abortAfter } from './abort-after.js';
 /** Longest answer in bytes that is read: a list of members is far shorter. */
 const ANSWER_BYTES_MAX = 1024 * 1024;
 
+const MISDIRECTED = 421;
+
 /** Says which level of the replicated state the program of the asking node reads. Older programs do not send it. */
 export const levelHeader = 'raftdb-level';
 
 export interface MemberQuestion {
-  /** Name that the certificate of the other side must have. Default: the host of the URL. */
+  /**
+   * The name that the URL's address was resolved from. The certificate must have it, and it is sent as `Host`, by which a service
+   * mesh routes. Default: the host of the URL.
+   */
   readonly name?: string | undefined;
   readonly method: 'GET' | 'POST' | 'DELETE';
   /** JSON; null: none. */
@@ -44,16 +49,16 @@ export function memberUrl(httpAddr: string, path: string, { tls: { scheme } }: M
  * `fetch` would refuse some ports that an operator may choose, 10080 and 6000 among them, since browsers do.
  */
 export async function askMember(url: URL, question: MemberQuestion): Promise<MemberAnswer> {
-  const { timeoutMs, signal, client } = question;
+  const { timeoutMs, signal, name } = question;
   const timed = abortAfter(timeoutMs, signal === undefined ? [] : [signal]);
+  const host = name === undefined ? url.host : `${name}${url.port && `:${url.port}`}`;
   try {
-    const response = await send(url, question, timed.signal).catch((error: unknown) => {
-      if (url.protocol !== 'https:' || !client.tls.takesPlainHttp || !isWithoutTls(error)) {
-        throw error;
-      }
-      // The cluster moves to TLS, and that member has none yet.
-      return send(new URL(url.href.replace(/^https/, 'http')), question, timed.signal);
-    });
+    let response = await sendByEitherScheme(url, { ...question, host, signal: timed.signal });
+    if (response.statusCode === MISDIRECTED && host !== url.host) {
+      // A member that listens on loopback refuses names that it does not know, before it changes anything.
+      response.resume();
+      response = await sendByEitherScheme(url, { ...question, host: url.host, signal: timed.signal });
+    }
     return {
       status: response.statusCode ?? 0,
       location: response.headers.location ?? null,
@@ -89,15 +94,28 @@ export function parseAnswer<T>(schema: z.ZodType<T>, text: string | null): T | n
   }
 }
 
+interface Attempt extends MemberQuestion {
+  /** The `Host` header. */
+  readonly host: string;
+  readonly signal: AbortSignal;
+}
+
+function sendByEitherScheme(url: URL, attempt: Attempt): Promise<IncomingMessage> {
+  return send(url, attempt).catch((error: unknown) => {
+    if (url.protocol !== 'https:' || !attempt.client.tls.takesPlainHttp || !isWithoutTls(error)) {
+      throw error;
+    }
+    // The cluster moves to TLS, and that member has none yet.
+    return send(new URL(url.href.replace(/^https/, 'http')), attempt);
+  });
+}
+
 /** Each request has a new connection: requests are rare, and one on a kept connection is lost if the other side closes that just then. */
-function send(
-  url: URL,
-  { method, body, client, name, ...question }: MemberQuestion,
-  signal: AbortSignal,
-): Promise<IncomingMessage> {
+function send(url: URL, { method, body, client, name, host, signal, ...question }: Attempt): Promise<IncomingMessage> {
   const payload = body ?? '';
   const authorization = question.authorization ?? client.authorization;
   const headers = {
+    host,
     [levelHeader]: String(levelMax),
     ...(authorization === null ? {} : { authorization }),
     ...(body === null ? {} : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(payload) }),
