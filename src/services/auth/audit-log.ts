@@ -1,17 +1,10 @@
-import { createWriteStream } from 'node:fs';
-import type { WriteStream } from 'node:fs';
-import { stat } from 'node:fs/promises';
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { OnApplicationShutdown } from '@nestjs/common';
 import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
+import { QuietLog } from '../../lib/quiet-log.js';
 import type { Caller } from '../call/call.js';
-
-/** Lines that wait for the disk, in bytes. More are dropped, so that no write waits for the log. */
-const waitingBytesMax = 4 * 1024 * 1024;
-
-/** How often the node looks whether the file was moved away, in milliseconds. */
-const lookMs = 1000;
+import { AuditFile } from './audit-file.js';
 
 /** One change that a client asked for. */
 export interface AuditEntry {
@@ -34,37 +27,29 @@ export interface AuditedWork<T> extends Pick<AuditEntry, 'action' | 'on'> {
 /** Writes one JSON line for each change that clients of this node ask for, if an operator wants that. */
 @Injectable()
 export class AuditLog implements OnApplicationShutdown {
-  private readonly logger = new Logger('Audit');
-  private readonly timer: NodeJS.Timeout | null = null;
-  private output: WriteStream | null = null;
-  private inode: number | null = null;
-  private dropped = 0;
+  private readonly file: AuditFile | null = null;
 
   constructor(@Inject(SETTINGS) private readonly settings: Settings) {
     if (settings.auditFile !== null) {
-      this.open(settings.auditFile);
-      this.timer = setInterval(() => void this.reopenIfMoved(), lookMs).unref();
+      const logger = new Logger('Audit');
+      // Every batch can fail, and a line for each would flood the log.
+      const log = new QuietLog({ log: logger.log.bind(logger), warn: logger.error.bind(logger) }, performance);
+      this.file = new AuditFile(settings.auditFile, ({ message }) => {
+        log.sometimes('warn', 'write', `the audit log cannot be written: ${message}`);
+      });
     }
   }
 
   get isOn(): boolean {
-    return this.output !== null;
+    return this.file !== null;
   }
 
   note({ client, address }: Caller, entry: AuditEntry): void {
-    const { output } = this;
-    if (output === null) {
-      return;
-    }
-    if (output.writableLength > waitingBytesMax) {
-      this.dropped += 1;
+    if (this.file === null) {
       return;
     }
     const token = client && { id: client.tokenId, name: client.tokenName };
-    const missing = this.dropped === 0 ? {} : { droppedBefore: this.dropped };
-    this.dropped = 0;
-    const line = { time: new Date().toISOString(), node: this.settings.id, token, from: address, ...entry, ...missing };
-    output.write(`${JSON.stringify(line)}\n`);
+    this.file.append({ time: new Date().toISOString(), node: this.settings.id, token, from: address, ...entry });
   }
 
   /** Notes how `work` ends, or the code of its error. */
@@ -84,42 +69,7 @@ export class AuditLog implements OnApplicationShutdown {
   }
 
   async onApplicationShutdown(): Promise<void> {
-    clearInterval(this.timer ?? undefined);
-    await new Promise<void>((resolve) => {
-      if (this.output === null || this.output.destroyed) {
-        resolve();
-      } else {
-        this.output.end(resolve);
-      }
-    });
-  }
-
-  private open(path: string): void {
-    const output = createWriteStream(path, { flags: 'a', mode: 0o600 });
-    output.on('error', (error) => {
-      this.logger.error(`the audit log cannot be written: ${error.message}`);
-    });
-    this.output = output;
-    this.inode = null;
-  }
-
-  /** Programs that rotate logs move the file and expect a new one. */
-  private async reopenIfMoved(): Promise<void> {
-    const { auditFile } = this.settings;
-    if (auditFile === null) {
-      return;
-    }
-    const inode = await stat(auditFile).then(
-      ({ ino }) => ino,
-      () => null,
-    );
-    const isMoved = inode === null || (this.inode !== null && inode !== this.inode);
-    if (isMoved || this.output?.destroyed === true) {
-      this.output?.end();
-      this.open(auditFile);
-    } else {
-      this.inode = inode;
-    }
+    await this.file?.close();
   }
 }
 

@@ -1,0 +1,121 @@
+import type { BigIntStats } from 'node:fs';
+import { open, stat } from 'node:fs/promises';
+import type { FileHandle } from 'node:fs/promises';
+
+/** Lines that wait for the disk, in bytes. More are dropped, so that no write waits for the log. */
+const waitingBytesMax = 4 * 1024 * 1024;
+
+/** How often an idle file is checked for a rotation, in milliseconds. */
+const idleCheckMs = 1000;
+
+/**
+ * Appends lines of JSON to whichever file has the path, so that a rotation needs neither a signal nor a delay.
+ *
+ * The file stays open between writes, because the reader of a named pipe would take a close for the end.
+ */
+export class AuditFile {
+  private readonly timer: NodeJS.Timeout;
+  private current: { readonly handle: FileHandle; readonly identity: BigIntStats } | null = null;
+  private waiting: string[] = [];
+  /** Includes the lines that are being written. */
+  private waitingBytes = 0;
+  /** Lost records that no line has reported yet. */
+  private dropped = 0;
+  /** Records that are lost if `waiting` cannot be written: its own, and those that it reports as dropped. */
+  private waitingRecords = 0;
+  private flushing: Promise<void> | null = null;
+  private isClosed = false;
+
+  constructor(
+    private readonly path: string,
+    private readonly onError: (error: Error) => void,
+  ) {
+    this.flush();
+    this.timer = setInterval(this.flush.bind(this), idleCheckMs).unref();
+  }
+
+  /** Never waits. After records were lost, the next line has their number in `droppedBefore`. */
+  append(record: object): void {
+    if (this.isClosed || this.waitingBytes > waitingBytesMax) {
+      this.dropped += 1;
+      return;
+    }
+    const line = `${JSON.stringify(this.dropped === 0 ? record : { ...record, droppedBefore: this.dropped })}\n`;
+    this.waiting.push(line);
+    this.waitingBytes += Buffer.byteLength(line);
+    this.waitingRecords += 1 + this.dropped;
+    this.dropped = 0;
+    this.flush();
+  }
+
+  /** Resolves once the waiting lines are written. */
+  async close(): Promise<void> {
+    this.isClosed = true;
+    clearInterval(this.timer);
+    await this.flushing;
+    await this.current?.handle.close().catch(this.onError);
+  }
+
+  private flush(): void {
+    this.flushing ??= this.writeWaiting();
+  }
+
+  private async writeWaiting(): Promise<void> {
+    do {
+      const batch = Buffer.from(this.waiting.join(''));
+      const records = this.waitingRecords;
+      this.waiting = [];
+      this.waitingRecords = 0;
+      try {
+        await this.write(batch);
+      } catch (error) {
+        this.dropped += records;
+        this.onError(error as Error);
+      }
+      this.waitingBytes -= batch.length;
+    } while (this.waiting.length > 0);
+    this.flushing = null;
+  }
+
+  private async write(batch: Buffer): Promise<void> {
+    const handle = await this.followPath();
+    if (batch.length === 0) {
+      return;
+    }
+    await handle.appendFile(batch);
+    // A rotation may have compressed and deleted the file since the check. A repeated line is better than a lost one.
+    if ((await handle.stat()).nlink === 0) {
+      const next = await this.followPath();
+      if (next !== handle) {
+        await next.appendFile(batch);
+      }
+    }
+  }
+
+  /** The file at the path, or the previous one while that cannot be opened. */
+  private async followPath(): Promise<FileHandle> {
+    const { current } = this;
+    if (current === null) {
+      return this.reopen();
+    }
+    const found = await stat(this.path, { bigint: true }).catch(() => null);
+    if (found?.ino === current.identity.ino && found.dev === current.identity.dev) {
+      return current.handle;
+    }
+    return this.reopen().catch((error: unknown) => {
+      this.onError(error as Error);
+      return current.handle;
+    });
+  }
+
+  private async reopen(): Promise<FileHandle> {
+    const handle = await open(this.path, 'a', 0o600);
+    const identity = await handle.stat({ bigint: true }).catch(async (error: unknown) => {
+      await handle.close();
+      throw error;
+    });
+    await this.current?.handle.close().catch(this.onError);
+    this.current = { handle, identity };
+    return handle;
+  }
+}
