@@ -4,7 +4,6 @@
 # this machine does not know: leave ?redirect=true out here.
 
 x-node: &node
-  build: .
   image: raftdb:local
   restart: unless-stopped
   # Longer than the node's own shutdown-timeout-ms.
@@ -32,6 +31,8 @@ x-node: &node
 services:
   raft-cluster-host-01:
     <<: *node
+    # Only this service builds the image: parallel builds of one tag collide.
+    build: .
     hostname: raft-cluster-host-01
     command: [-id, node01, -haddr, raft-cluster-host-01:8091, -raddr, raft-cluster-host-01:8089]
     ports:
@@ -41,6 +42,7 @@ services:
 
   raft-cluster-host-02:
     <<: *node
+    pull_policy: never
     hostname: raft-cluster-host-02
     command:
       [
@@ -60,6 +62,7 @@ services:
 
   raft-cluster-host-03:
     <<: *node
+    pull_policy: never
     hostname: raft-cluster-host-03
     command:
       [

@@ -3,8 +3,9 @@ import { parse } from 'yaml';
 import { z } from 'zod';
 
 const service = z.object({
-  build: z.string(),
+  build: z.string().optional(),
   image: z.string(),
+  pull_policy: z.string().optional(),
   hostname: z.string(),
   command: z.array(z.string()),
   ports: z.array(z.string()),

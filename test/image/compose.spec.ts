@@ -45,6 +45,14 @@ describe('docker-compose.yml', () => {
     expect(used).toEqual(Object.keys(volumes));
   });
 
+  it('builds the image in one service, and the others use it without asking a registry', () => {
+    expect(Object.values(services).map(({ image, build, pull_policy }) => [image, build, pull_policy])).toEqual([
+      ['raftdb:local', '.', undefined],
+      ['raftdb:local', undefined, 'never'],
+      ['raftdb:local', undefined, 'never'],
+    ]);
+  });
+
   it('lets nobody in from outside this machine and gives the nodes no right that they do not need', () => {
     const ports = Object.values(services).flatMap((service) => {
       expect(service).toMatchObject({
