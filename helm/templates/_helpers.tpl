@@ -26,22 +26,22 @@
 
 {{/* Labels by which services and policies find the nodes; they never change. */}}
 {{- define "raftdb.selectorLabels" -}}
-app.kubernetes.io/name: {{ include "raftdb.name" . }}
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/name: {{ include "raftdb.name" . | quote }}
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/component: node
 {{- end }}
 
 {{/* Labels of the test pod. The guard has them too: the NetworkPolicy of every chart version admits them. */}}
 {{- define "raftdb.testLabels" -}}
-app.kubernetes.io/name: {{ include "raftdb.name" . }}
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/name: {{ include "raftdb.name" . | quote }}
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/component: test
 {{- end }}
 
 {{/* Labels of the pods that make backups. */}}
 {{- define "raftdb.backupLabels" -}}
-app.kubernetes.io/name: {{ include "raftdb.name" . }}
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/name: {{ include "raftdb.name" . | quote }}
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/component: backup
 {{- end }}
 
@@ -116,8 +116,8 @@ the upgrade has not reached yet too. Those have no TLS while the mode becomes `a
 {{/* Labels of every object. */}}
 {{- define "raftdb.labels" -}}
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
-app.kubernetes.io/name: {{ include "raftdb.name" . }}
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/name: {{ include "raftdb.name" . | quote }}
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- with .Values.commonLabels }}

@@ -27,7 +27,7 @@ enableServiceLinks: false
 securityContext:
   {{- include "raftdb.podSecurityContext" . | nindent 2 }}
 {{- with .Values.priorityClassName }}
-priorityClassName: {{ . }}
+priorityClassName: {{ . | quote }}
 {{- end }}
 {{- with (default dict .Values.affinity).nodeAffinity }}
 affinity:
@@ -58,7 +58,7 @@ securityContext:
 {{- with include "raftdb.tlsSecret" .root }}
 - name: tls
   secret:
-    secretName: {{ . }}
+    secretName: {{ . | quote }}
     {{- if $.optional }}
     optional: true
     {{- end }}
@@ -75,8 +75,8 @@ securityContext:
 - name: RAFTDB_TOKEN
   valueFrom:
     secretKeyRef:
-      name: {{ . }}
-      key: {{ ternary (include "raftdb.rootKey" $.root) (default "token" $own.tokenKey) (empty $own.tokenSecret) }}
+      name: {{ . | quote }}
+      key: {{ ternary (include "raftdb.rootKey" $.root) (default "token" $own.tokenKey) (empty $own.tokenSecret) | quote }}
       {{- if $.optional }}
       optional: true
       {{- end }}

@@ -17,7 +17,7 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  serviceAccountName: {{ include "raftdb.serviceAccountName" . }}
+  serviceAccountName: {{ include "raftdb.serviceAccountName" . | quote }}
   automountServiceAccountToken: false
   enableServiceLinks: false
   terminationGracePeriodSeconds: {{ .Values.termination.gracePeriodSeconds }}
@@ -34,7 +34,7 @@ spec:
   {{- end }}
   containers:
     - name: raftdb
-      image: {{ include "raftdb.image" . }}
+      image: {{ include "raftdb.image" . | quote }}
       imagePullPolicy: {{ .Values.image.pullPolicy }}
       args:
         - --id=$(POD_NAME)
@@ -130,18 +130,18 @@ spec:
     # The whole secret: a renewed certificate comes through, and the nodes take it over.
     - name: tls
       secret:
-        secretName: {{ . }}
+        secretName: {{ . | quote }}
         # 0440 in octal digits.
         defaultMode: 288
     {{- end }}
     {{- with include "raftdb.tokenSecret" . }}
     - name: tokens
       secret:
-        secretName: {{ . }}
+        secretName: {{ . | quote }}
         defaultMode: 288
         # The secret may hold tokens for others too.
         items:
-          - key: {{ include "raftdb.rootKey" $ }}
+          - key: {{ include "raftdb.rootKey" $ | quote }}
             path: root-token
     {{- end }}
     {{- with $configFile.existingSecret }}

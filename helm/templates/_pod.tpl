@@ -67,14 +67,14 @@ values name one.
 - name: RAFTDB_POSTGRES_URL
   valueFrom:
     secretKeyRef:
-      name: {{ .Values.postgres.existingSecret }}
-      key: {{ .Values.postgres.urlKey }}
+      name: {{ .Values.postgres.existingSecret | quote }}
+      key: {{ .Values.postgres.urlKey | quote }}
 {{- with .Values.postgres.passwordKey }}
 - name: RAFTDB_POSTGRES_PASSWORD
   valueFrom:
     secretKeyRef:
-      name: {{ $.Values.postgres.existingSecret }}
-      key: {{ . }}
+      name: {{ $.Values.postgres.existingSecret | quote }}
+      key: {{ . | quote }}
 {{- end }}
 {{- end }}
 {{- include "raftdb.tracingEnvironment" . }}
@@ -146,7 +146,7 @@ capabilities:
 {{/* On which machines the nodes run. */}}
 {{- define "raftdb.scheduling" -}}
 {{- with .Values.priorityClassName }}
-priorityClassName: {{ . }}
+priorityClassName: {{ . | quote }}
 {{- end }}
 {{- with .Values.nodeSelector }}
 nodeSelector:

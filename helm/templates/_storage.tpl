@@ -15,11 +15,11 @@
     {{- if eq .Values.storage.storageClassName "-" }}
     storageClassName: ''
     {{- else if .Values.storage.storageClassName }}
-    storageClassName: {{ .Values.storage.storageClassName }}
+    storageClassName: {{ .Values.storage.storageClassName | quote }}
     {{- end }}
     resources:
       requests:
-        storage: {{ .Values.storage.size }}
+        storage: {{ .Values.storage.size | quote }}
 {{- end }}
 
 {{/* A Kubernetes quantity in bytes. */}}

@@ -5,13 +5,13 @@ apiVersion: batch/v1
 kind: CronJob
 metadata:
   name: {{ include "raftdb.fullname" $ }}-backup
-  namespace: {{ $.Release.Namespace }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels:
     {{- include "raftdb.labels" $ | nindent 4 }}
     app.kubernetes.io/component: backup
 spec:
   schedule: {{ .schedule | quote }}
-  timeZone: {{ .timeZone }}
+  timeZone: {{ .timeZone | quote }}
   {{- if .suspend }}
   suspend: true
   {{- end }}
@@ -31,7 +31,7 @@ spec:
           {{- end }}
           containers:
             - name: backup
-              image: {{ include "raftdb.jobImage" $ }}
+              image: {{ include "raftdb.jobImage" $ | quote }}
               command: [sh, -ec]
               # With RESTORE the job restores instead: once, even if Kubernetes starts a second pod for it.
               args:

@@ -5,7 +5,7 @@ spec:
   {{- include "raftdb.jobPod" . | nindent 2 }}
   containers:
     - name: bind
-      image: {{ include "raftdb.jobImage" . }}
+      image: {{ include "raftdb.jobImage" . | quote }}
       command: [test, -w, /backups]
       {{- include "raftdb.jobContainer" . | nindent 6 }}
       volumeMounts:
@@ -23,7 +23,7 @@ apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   name: {{ include "raftdb.fullname" $ }}-backups
-  namespace: {{ $.Release.Namespace }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels:
     {{- include "raftdb.labels" $ | nindent 4 }}
     app.kubernetes.io/component: backup
@@ -35,11 +35,11 @@ spec:
   {{- if eq .storageClassName "-" }}
   storageClassName: ''
   {{- else if .storageClassName }}
-  storageClassName: {{ .storageClassName }}
+  storageClassName: {{ .storageClassName | quote }}
   {{- end }}
   resources:
     requests:
-      storage: {{ .size }}
+      storage: {{ .size | quote }}
 ---
 # A WaitForFirstConsumer class binds the claim only once a pod uses it, and `helm --wait` waits for that.
 apiVersion: batch/v1
@@ -47,7 +47,7 @@ kind: Job
 metadata:
   # The template of a job is immutable, so another template needs another name.
   name: {{ include "raftdb.fullname" $ }}-bind-{{ include "raftdb.bindPod" $ | sha256sum | trunc 8 }}
-  namespace: {{ $.Release.Namespace }}
+  namespace: {{ $.Release.Namespace | quote }}
   labels:
     {{- include "raftdb.labels" $ | nindent 4 }}
     app.kubernetes.io/component: backup

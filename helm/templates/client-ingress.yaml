@@ -2,8 +2,8 @@
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
-  name: {{ include "raftdb.fullname" . }}
-  namespace: {{ .Release.Namespace }}
+  name: {{ include "raftdb.fullname" . | quote }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "raftdb.labels" . | nindent 4 }}
   {{- $annotations := deepCopy (default dict .Values.ingress.annotations) }}
@@ -16,7 +16,7 @@ metadata:
   {{- end }}
 spec:
   {{- with .Values.ingress.className }}
-  ingressClassName: {{ . }}
+  ingressClassName: {{ . | quote }}
   {{- end }}
   {{- with .Values.ingress.tls }}
   tls:
@@ -28,11 +28,11 @@ spec:
       http:
         paths:
           {{- range include "raftdb.ingressPaths" (dict "root" $ "host" .) | fromJsonArray }}
-          - path: {{ . }}
+          - path: {{ . | quote }}
             pathType: Prefix
             backend:
               service:
-                name: {{ include "raftdb.fullname" $ }}
+                name: {{ include "raftdb.fullname" $ | quote }}
                 port:
                   name: http
           {{- end }}

@@ -15,7 +15,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   name: {{ $name }}-guard
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "raftdb.labels" . | nindent 4 }}
     app.kubernetes.io/component: guard
@@ -34,17 +34,17 @@ spec:
     spec:
       {{- include "raftdb.jobPod" . | nindent 6 }}
       {{- if not .Values.serviceAccount.create }}
-      serviceAccountName: {{ include "raftdb.serviceAccountName" . }}
+      serviceAccountName: {{ include "raftdb.serviceAccountName" . | quote }}
       {{- end }}
       # An image that cannot be pulled or started never reaches a node.
       initContainers:
         - name: image
-          image: {{ include "raftdb.image" . }}
+          image: {{ include "raftdb.image" . | quote }}
           args: [--version]
           {{- include "raftdb.jobContainer" . | nindent 10 }}
       containers:
         - name: guard
-          image: {{ include "raftdb.jobImage" . }}
+          image: {{ include "raftdb.jobImage" . | quote }}
           command: [raftctl, prepare-rollout]
           args:
             - --deployed=/etc/raftdb

@@ -3,14 +3,14 @@
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
-  name: {{ $client }}
-  namespace: {{ .Release.Namespace }}
+  name: {{ $client | quote }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "raftdb.labels" . | nindent 4 }}
 spec:
-  secretName: {{ include "raftdb.tlsSecret" . }}
+  secretName: {{ include "raftdb.tlsSecret" . | quote }}
   issuerRef:
-    name: {{ .Values.tls.certificate.issuerName }}
+    name: {{ .Values.tls.certificate.issuerName | quote }}
     kind: {{ default "Issuer" .Values.tls.certificate.issuerKind }}
   privateKey:
     algorithm: ECDSA
@@ -19,8 +19,8 @@ spec:
   usages: [digital signature, server auth, client auth]
   dnsNames:
     {{- range $service := list $client (printf "%s-stale" $client) }}
-    - {{ $service }}
-    - {{ $service }}.{{ $.Release.Namespace }}
+    - {{ $service | quote }}
+    - {{ printf "%s.%s" $service $.Release.Namespace | quote }}
     - {{ $service }}.{{ $.Release.Namespace }}.svc
     - {{ $service }}.{{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain }}
     {{- end }}

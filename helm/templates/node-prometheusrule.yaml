@@ -3,8 +3,8 @@
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  name: {{ include "raftdb.fullname" . }}
-  namespace: {{ .Release.Namespace }}
+  name: {{ include "raftdb.fullname" . | quote }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "raftdb.labels" . | nindent 4 }}
     {{- with .Values.metrics.rules.labels }}
@@ -12,7 +12,7 @@ metadata:
     {{- end }}
 spec:
   groups:
-    - name: {{ include "raftdb.fullname" . }}
+    - name: {{ include "raftdb.fullname" . | quote }}
       rules:
         {{- $values := .Values.metrics.rules }}
         {{- $text := .Files.Get "files/alerts.yaml" | replace "SELECTOR" $selector | replace "HOLD" (printf "%ds" (int $values.forSeconds)) }}

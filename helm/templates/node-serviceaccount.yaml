@@ -2,8 +2,8 @@
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: {{ include "raftdb.serviceAccountName" . }}
-  namespace: {{ .Release.Namespace }}
+  name: {{ include "raftdb.serviceAccountName" . | quote }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "raftdb.labels" . | nindent 4 }}
   {{- with .Values.serviceAccount.annotations }}

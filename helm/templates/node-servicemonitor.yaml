@@ -2,8 +2,8 @@
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
-  name: {{ include "raftdb.fullname" . }}
-  namespace: {{ .Release.Namespace }}
+  name: {{ include "raftdb.fullname" . | quote }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "raftdb.labels" . | nindent 4 }}
     {{- with .Values.metrics.serviceMonitor.labels }}
@@ -14,11 +14,11 @@ spec:
   # The service that lists every node once, ready or not.
   selector:
     matchLabels:
-      app.kubernetes.io/name: {{ include "raftdb.name" . }}
-      app.kubernetes.io/instance: {{ .Release.Name }}
+      app.kubernetes.io/name: {{ include "raftdb.name" . | quote }}
+      app.kubernetes.io/instance: {{ .Release.Name | quote }}
       app.kubernetes.io/component: peers
   namespaceSelector:
-    matchNames: [{{ .Release.Namespace }}]
+    matchNames: [{{ .Release.Namespace | quote }}]
   endpoints:
     - port: http
       path: /metrics
@@ -26,17 +26,17 @@ spec:
       {{- with .Values.metrics.serviceMonitor.tokenSecret }}
       authorization:
         credentials:
-          name: {{ . }}
-          key: {{ default "token" $.Values.metrics.serviceMonitor.tokenKey }}
+          name: {{ . | quote }}
+          key: {{ default "token" $.Values.metrics.serviceMonitor.tokenKey | quote }}
       {{- end }}
       {{- if eq (include "raftdb.steadyScheme" .) "https" }}
       scheme: https
       tlsConfig:
         # Prometheus asks the pods by their addresses, and the certificate has names.
-        serverName: {{ include "raftdb.clientHost" . }}
+        serverName: {{ include "raftdb.clientHost" . | quote }}
         ca:
           secret:
-            name: {{ include "raftdb.tlsSecret" . }}
+            name: {{ include "raftdb.tlsSecret" . | quote }}
             key: ca.crt
       {{- end }}
 {{- end }}

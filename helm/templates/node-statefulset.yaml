@@ -2,14 +2,14 @@
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ include "raftdb.fullname" . }}
-  namespace: {{ .Release.Namespace }}
+  name: {{ include "raftdb.fullname" . | quote }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "raftdb.labels" . | nindent 4 }}
     app.kubernetes.io/component: node
 spec:
   replicas: {{ .Values.replicaCount }}
-  serviceName: {{ include "raftdb.peersName" . }}
+  serviceName: {{ include "raftdb.peersName" . | quote }}
   # Empty nodes bootstrap the cluster together, so none can wait for another to be ready.
   podManagementPolicy: Parallel
   updateStrategy:

@@ -2,8 +2,8 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ include "raftdb.peersName" . }}
-  namespace: {{ .Release.Namespace }}
+  name: {{ include "raftdb.peersName" . | quote }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "raftdb.labels" . | nindent 4 }}
     app.kubernetes.io/component: peers

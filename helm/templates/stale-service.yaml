@@ -4,7 +4,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ include "raftdb.fullname" . }}-stale
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | quote }}
   labels:
     {{- include "raftdb.labels" . | nindent 4 }}
     app.kubernetes.io/component: stale

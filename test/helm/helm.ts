@@ -31,6 +31,10 @@ export interface Values {
   readonly set?: Readonly<Record<string, string | number | boolean>>;
   /** Another folder than that of the chart. */
   readonly folder?: string;
+  /** Another release name than `raftdb`. */
+  readonly release?: string;
+  /** Further arguments of helm. */
+  readonly flags?: readonly string[];
 }
 
 /** Every object of the chart, as the release `raftdb` in the namespace `data`. @throws where the chart refuses the values. */
@@ -61,7 +65,7 @@ export function renderDashboard(): Dashboard {
 
 /** What is printed after an installation. */
 export function renderNotes(values: Values = {}): string {
-  const printed = run(values, ['install', 'raftdb'], ['--dry-run=client']);
+  const printed = run({ ...values, flags: [...(values.flags ?? []), '--dry-run=client'] }, 'install');
   return printed.slice(printed.indexOf('NOTES:'));
 }
 
@@ -76,13 +80,12 @@ export function refusal(set: NonNullable<Values['set']>, folder = chart): string
 }
 
 function run(
-  { variant, set = {}, folder = chart }: Values,
-  command = ['template', 'raftdb'],
-  flags: string[] = [],
+  { variant, set = {}, folder = chart, release = 'raftdb', flags = [] }: Values,
+  command = 'template',
 ): string {
   const files = variant === undefined ? [] : ['--values', `${chart}/ci/${variant}-values.yaml`];
   const single = Object.entries(set).flatMap(([path, value]) => ['--set', `${path}=${value}`]);
-  const args = [...command, folder, '--namespace', 'data', ...files, ...single, ...flags];
+  const args = [command, release, folder, '--namespace', 'data', ...files, ...single, ...flags];
   const key = JSON.stringify(args);
   const output =
     outputs.get(key) ?? execFileSync(helm ?? '', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });

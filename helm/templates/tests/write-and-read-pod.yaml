@@ -3,7 +3,7 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: {{ include "raftdb.fullname" . }}-test
-  namespace: {{ .Release.Namespace }}
+  namespace: {{ .Release.Namespace | quote }}
   {{- $metadata := include "raftdb.jobMetadata" (dict "root" . "labels" "raftdb.testLabels") | fromYaml }}
   labels:
     {{- merge $metadata.labels (include "raftdb.labels" . | fromYaml) | toYaml | nindent 4 }}
@@ -18,7 +18,7 @@ spec:
   {{- include "raftdb.jobPod" . | nindent 2 }}
   containers:
     - name: test
-      image: {{ include "raftdb.jobImage" . }}
+      image: {{ include "raftdb.jobImage" . | quote }}
       command: [sh, -ec]
       args:
         - |
