@@ -194,7 +194,7 @@ export class Metrics {
   );
   readonly traceSpans = this.counter(
     'trace_spans_total',
-    'Sampled spans, by outcome: exported, or dropped because the receiver was slow or unavailable.',
+    'Sampled spans, by outcome: exported, or dropped because the receiver was slow, unavailable or rejected them.',
     ['outcome'],
   );
 

@@ -1,6 +1,8 @@
 import { ExportResultCode, getNumberFromEnv } from '@opentelemetry/core';
 import { BatchSpanProcessor } from '@opentelemetry/sdk-trace-base';
 import type { ReadableSpan, SpanExporter, SpanProcessor } from '@opentelemetry/sdk-trace-base';
+import { takeRejection } from './sdk-warnings.js';
+import type { Rejection } from './sdk-warnings.js';
 
 /** The default of the specification. */
 const QUEUED_SPANS_MAX = 2048;
@@ -27,7 +29,7 @@ export class ExportQueue implements SpanProcessor {
         this.queued -= spans.length;
         exporter.export(spans, ({ code, error }) => {
           if (code === ExportResultCode.SUCCESS) {
-            listener.onExported(spans.length);
+            this.countDelivered(spans.length, takeRejection());
           } else {
             listener.onDropped(spans.length, reasonOf(error));
           }
@@ -64,6 +66,14 @@ export class ExportQueue implements SpanProcessor {
 
   shutdown(): Promise<void> {
     return this.batches.shutdown();
+  }
+
+  private countDelivered(spans: number, rejection: Rejection | null): void {
+    const rejected = Math.min(spans, rejection?.rejectedSpans ?? 0);
+    this.listener.onExported(spans - rejected);
+    if (rejection !== null) {
+      this.listener.onDropped(rejected, `the receiver rejected them (${rejection.errorMessage || 'no reason given'})`);
+    }
   }
 }
 

@@ -1,4 +1,4 @@
-import { defaultTextMapGetter, diag, DiagLogLevel, ROOT_CONTEXT } from '@opentelemetry/api';
+import { defaultTextMapGetter, ROOT_CONTEXT } from '@opentelemetry/api';
 import { W3CTraceContextPropagator } from '@opentelemetry/core';
 import { OTLPTraceExporter as JsonExporter } from '@opentelemetry/exporter-trace-otlp-http';
 import { OTLPTraceExporter as ProtobufExporter } from '@opentelemetry/exporter-trace-otlp-proto';
@@ -16,6 +16,7 @@ import { exportAgent } from './export-agent.js';
 import { ExportQueue } from './export-queue.js';
 import type { ExportListener } from './export-queue.js';
 import { RequestSpans } from './request-spans.js';
+import { onSdkWarning } from './sdk-warnings.js';
 
 const MESSAGE_CHARACTERS_MAX = 300;
 
@@ -26,7 +27,7 @@ export function otlpTracer(
 ): RequestTracer {
   const log = new QuietLog(logger, performance);
   onSdkWarning((message) => {
-    logger.warn(message);
+    logger.warn(oneLine(message, MESSAGE_CHARACTERS_MAX));
   });
   if (process.env.OTEL_TRACES_SAMPLER !== undefined) {
     // The specification allows any case. The SDK would fall back to sampling everything.
@@ -43,7 +44,7 @@ export function otlpTracer(
   });
   // All variables are read. Further warnings can recur with each request.
   onSdkWarning((message) => {
-    log.sometimes('warn', 'sdk', message);
+    log.sometimes('warn', 'sdk', oneLine(message, MESSAGE_CHARACTERS_MAX));
   });
   const spans = new RequestSpans(provider, nodeId);
   const propagator = new W3CTraceContextPropagator();
@@ -55,14 +56,6 @@ export function otlpTracer(
       ),
     close: () => provider.shutdown().catch(() => undefined),
   };
-}
-
-function onSdkWarning(listener: (message: string) => void): void {
-  const warn = (...parts: readonly unknown[]): void => {
-    listener(oneLine(parts.filter((part) => typeof part === 'string').join(' '), MESSAGE_CHARACTERS_MAX));
-  };
-  const options = { logLevel: DiagLogLevel.WARN, suppressOverrideMessage: true };
-  diag.setLogger({ error: warn, warn, info: warn, debug: warn, verbose: warn }, options);
 }
 
 /** Detects only from variables: other detectors run programs or ask metadata servers. */
