@@ -31,7 +31,7 @@ imagePullSecrets: []
 # Replaces the chart name in object names and labels. Cannot be changed later.
 nameOverride: ''
 
-# Prefix of all object names. Cannot be changed later, because it is part of the member IDs.
+# Prefix of all object names, at most 40 characters. Cannot be changed later, because it is part of the member IDs.
 fullnameOverride: ''
 
 # DNS domain of the Kubernetes cluster.
@@ -222,6 +222,8 @@ networkPolicy:
   enabled: true
   # NetworkPolicy `from` rules for the client port. Include Prometheus and the Ingress controller. Empty: everyone.
   httpFrom: []
+  # Further ports that the nodes and those clients may reach, such as 15008 for Istio's ambient mode.
+  extraPorts: []
 
 backup:
   # Creates a CronJob that writes unencrypted backups to S3 or to a volume.
@@ -334,11 +336,14 @@ podLabels: {}
 podAnnotations: {}
 
 podSecurityContext:
-  # User of the process; it must not be root. Null: the platform chooses one, as OpenShift must.
+  # `true` omits the three IDs below, so that the platform assigns them. `auto` omits their defaults on OpenShift,
+  # unless the deployed pods have them. `false` never does.
+  assignedByPlatform: auto
+  # User of the process; it must not be root. Null: the platform chooses one.
   runAsUser: 65532
   # Group of the process. Null: the platform chooses one.
   runAsGroup: 65532
-  # Group that owns the volumes. Null: the platform chooses one, as OpenShift must.
+  # Group that owns the volumes. Null: the platform chooses one.
   fsGroup: 65532
 
 serviceAccount:

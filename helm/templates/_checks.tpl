@@ -1,5 +1,6 @@
 {{/* Refuses values that do not fit together; values.schema.json refuses each that is wrong by itself. */}}
 {{- define "raftdb.check" -}}
+{{- include "raftdb.checkName" . }}
 {{- $count := int .Values.replicaCount }}
 {{- if and (eq (mod $count 2) 0) (not .Values.allowEvenReplicas) }}
 {{- fail (printf "replicaCount is %d: an even number tolerates no more failures than %d nodes do. Use an odd number, or set allowEvenReplicas: true" $count (sub $count 1)) }}

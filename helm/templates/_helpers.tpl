@@ -1,19 +1,3 @@
-{{/* Name of the chart, for labels. */}}
-{{- define "raftdb.name" -}}
-{{- default .Chart.Name .Values.nameOverride | trunc 40 | trimSuffix "-" }}
-{{- end }}
-
-{{/* What the names of all objects begin with, and the nodes are called. 40 characters leave room for what follows. */}}
-{{- define "raftdb.fullname" -}}
-{{- if .Values.fullnameOverride }}
-{{- .Values.fullnameOverride | trunc 40 | trimSuffix "-" }}
-{{- else if contains (include "raftdb.name" .) .Release.Name }}
-{{- .Release.Name | trunc 40 | trimSuffix "-" }}
-{{- else }}
-{{- printf "%s-%s" .Release.Name (include "raftdb.name" .) | trunc 40 | trimSuffix "-" }}
-{{- end }}
-{{- end }}
-
 {{/* The service under whose name the nodes find each other. */}}
 {{- define "raftdb.peersName" -}}
 {{- include "raftdb.fullname" . }}-peers
@@ -71,6 +55,16 @@ the upgrade has not reached yet too. Those have no TLS while the mode becomes `a
 */}}
 {{- define "raftdb.steadyScheme" -}}
 {{- ternary "http" (include "raftdb.scheme" .) (eq (include "raftdb.tlsMode" .) "accept") }}
+{{- end }}
+
+{{/*
+What the port `http` of a service speaks with TLS. Without this, a service mesh goes by the port's name and parses it as plain HTTP.
+The name stays, because Ingresses and monitors refer to it.
+*/}}
+{{- define "raftdb.appProtocol" -}}
+{{- if include "raftdb.tlsSecret" . }}
+{{- ternary "tcp" "https" (eq (include "raftdb.tlsMode" .) "accept") }}
+{{- end }}
 {{- end }}
 
 {{/* The service for clients in the DNS. */}}

@@ -88,6 +88,13 @@ spec:
             seconds: {{ .Values.termination.preStopSeconds }}
       resources:
         {{- toYaml .Values.resources | nindent 8 }}
+      {{- /* Earlier versions drop the field, which GitOps tools would report as drift. */}}
+      {{- if semverCompare ">=1.33.0-0" .Capabilities.KubeVersion.Version }}
+      # A node derives its quota and buffers from the memory limit at startup.
+      resizePolicy:
+        - resourceName: memory
+          restartPolicy: RestartContainer
+      {{- end }}
       securityContext:
         {{- include "raftdb.securityContext" . | nindent 8 }}
       volumeMounts:

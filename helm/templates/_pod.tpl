@@ -117,32 +117,6 @@ readinessProbe:
   {{- toYaml .Values.probes.readiness | nindent 2 }}
 {{- end }}
 
-{{/* Of a pod: for the nodes, the test and the backups. What is null is left to the platform. */}}
-{{- define "raftdb.podSecurityContext" -}}
-runAsNonRoot: true
-{{- with .Values.podSecurityContext.runAsUser }}
-runAsUser: {{ int64 . }}
-{{- end }}
-{{- with .Values.podSecurityContext.runAsGroup }}
-runAsGroup: {{ int64 . }}
-{{- end }}
-{{- with .Values.podSecurityContext.fsGroup }}
-fsGroup: {{ int64 . }}
-# Volumes that belong to the group already are not walked through at every start.
-fsGroupChangePolicy: OnRootMismatch
-{{- end }}
-seccompProfile:
-  type: RuntimeDefault
-{{- end }}
-
-{{/* Of a container. */}}
-{{- define "raftdb.securityContext" -}}
-allowPrivilegeEscalation: false
-readOnlyRootFilesystem: true
-capabilities:
-  drop: [ALL]
-{{- end }}
-
 {{/* On which machines the nodes run. */}}
 {{- define "raftdb.scheduling" -}}
 {{- with .Values.priorityClassName }}

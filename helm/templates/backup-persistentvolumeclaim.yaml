@@ -28,8 +28,10 @@ metadata:
     {{- include "raftdb.labels" $ | nindent 4 }}
     app.kubernetes.io/component: backup
   annotations:
-    # The backups outlive the release.
+    # The backups outlive the release, and a switch to S3. Argo CD ignores Helm's policy when it prunes.
     helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
 spec:
   accessModes: [ReadWriteOnce]
   {{- if eq .storageClassName "-" }}

@@ -23,3 +23,6 @@ spec:
     - name: http
       port: {{ .Values.service.port }}
       targetPort: http
+      {{- with include "raftdb.appProtocol" . }}
+      appProtocol: {{ . }}
+      {{- end }}

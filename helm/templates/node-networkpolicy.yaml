@@ -22,10 +22,18 @@ spec:
           protocol: TCP
         - port: http
           protocol: TCP
+        {{- range .Values.networkPolicy.extraPorts }}
+        - port: {{ int . }}
+          protocol: TCP
+        {{- end }}
     # Clients, Prometheus, and the pods of `helm test`, the guard and the backups.
     - ports:
         - port: http
           protocol: TCP
+        {{- range .Values.networkPolicy.extraPorts }}
+        - port: {{ int . }}
+          protocol: TCP
+        {{- end }}
       {{- with .Values.networkPolicy.httpFrom }}
       from:
         - podSelector:

@@ -16,6 +16,10 @@ spec:
     - name: http
       port: {{ .Values.ports.http }}
       targetPort: http
+      {{- with include "raftdb.appProtocol" . }}
+      appProtocol: {{ . }}
+      {{- end }}
     - name: raft
       port: {{ .Values.ports.raft }}
       targetPort: raft
+      appProtocol: tcp

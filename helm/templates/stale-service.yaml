@@ -20,4 +20,7 @@ spec:
     - name: http
       port: {{ .Values.service.port }}
       targetPort: http
+      {{- with include "raftdb.appProtocol" . }}
+      appProtocol: {{ . }}
+      {{- end }}
 {{- end }}

@@ -48,6 +48,7 @@ export interface Container {
   readonly livenessProbe: Probe;
   readonly readinessProbe: Probe;
   readonly lifecycle: { readonly preStop: { readonly sleep: { readonly seconds: number } } };
+  readonly resizePolicy?: unknown;
   readonly securityContext: unknown;
   readonly volumeMounts?: readonly VolumeMount[];
 }
@@ -100,7 +101,12 @@ export interface Service extends Manifest {
     readonly publishNotReadyAddresses?: boolean;
     readonly loadBalancerSourceRanges?: readonly string[];
     readonly selector: Labels;
-    readonly ports: readonly { readonly name: string; readonly port: number; readonly targetPort: string }[];
+    readonly ports: readonly {
+      readonly name: string;
+      readonly port: number;
+      readonly targetPort: string;
+      readonly appProtocol?: string;
+    }[];
   };
 }
 

@@ -1,0 +1,46 @@
+{{/*
+The fields of podSecurityContext that pods get, as JSON. OpenShift refuses the default ID, so `auto` omits it there, except where the
+deployed nodes have it: their files belong to that ID.
+*/}}
+{{- define "raftdb.podIds" -}}
+{{- $context := .Values.podSecurityContext }}
+{{- $assigned := toString (dig "assignedByPlatform" "auto" $context) }}
+{{- $ids := ternary dict (pick $context "runAsUser" "runAsGroup" "fsGroup") (eq $assigned "true") }}
+{{- if and (eq $assigned "auto") (.Capabilities.APIVersions.Has "security.openshift.io/v1") }}
+{{- $nodes := (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "raftdb.fullname" .)) }}
+{{- $deployed := dig "spec" "template" "spec" "securityContext" dict $nodes }}
+{{- range $field := keys $ids }}
+{{- if and (eq (int64 (get $ids $field)) 65532) (ne (int64 (get $deployed $field)) 65532) }}
+{{- $_ := unset $ids $field }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- toJson $ids }}
+{{- end }}
+
+{{/* Of a pod: for the nodes, the test and the backups. What is null is left to the platform. */}}
+{{- define "raftdb.podSecurityContext" -}}
+{{- $ids := include "raftdb.podIds" . | fromJson -}}
+runAsNonRoot: true
+{{- with $ids.runAsUser }}
+runAsUser: {{ int64 . }}
+{{- end }}
+{{- with $ids.runAsGroup }}
+runAsGroup: {{ int64 . }}
+{{- end }}
+{{- with $ids.fsGroup }}
+fsGroup: {{ int64 . }}
+# Volumes that belong to the group already are not walked through at every start.
+fsGroupChangePolicy: OnRootMismatch
+{{- end }}
+seccompProfile:
+  type: RuntimeDefault
+{{- end }}
+
+{{/* Of a container. */}}
+{{- define "raftdb.securityContext" -}}
+allowPrivilegeEscalation: false
+readOnlyRootFilesystem: true
+capabilities:
+  drop: [ALL]
+{{- end }}
