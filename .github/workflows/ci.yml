@@ -40,6 +40,11 @@ jobs:
       matrix:
         system: [ubuntu-24.04, macos-15, windows-2025]
         node: ['20.19', '22', '24', '26']
+        # Node.js 20 has to compile SQLite, and its node-gyp knows no Visual Studio after 2022.
+        exclude:
+          - { system: windows-2025, node: '20.19' }
+        include:
+          - { system: windows-2022, node: '20.19' }
     defaults:
       run:
         shell: bash
@@ -60,6 +65,7 @@ jobs:
           mv raftdb-*.tgz ../installed
           cd ../installed
           npm init --yes
+          npm pkg set allowScripts.better-sqlite3=true --json
           npm install ./raftdb-*.tgz
           npx raftd --version
           cd "$GITHUB_WORKSPACE"

@@ -70,7 +70,10 @@ export function nativeError(thrown: unknown): NativeError {
   };
 }
 
-/** The addon is missing after `npm install --ignore-scripts`, and does not load under another major version of Node. */
+/**
+ * The addon is missing if its install script did not run, which npm 12 skips until it is approved, even in `npm rebuild`. It does not
+ * load under another major version of Node.
+ */
 function addonError({ code, message }: NativeError, cause: unknown): StorageError | null {
   const isMissing = message.startsWith('Could not locate the bindings file');
   if (!isMissing && code !== 'ERR_DLOPEN_FAILED') {
@@ -78,7 +81,8 @@ function addonError({ code, message }: NativeError, cause: unknown): StorageErro
   }
   return new StorageError(
     'UNUSABLE',
-    'the native module of SQLite cannot be loaded; run "npm rebuild better-sqlite3" with install scripts enabled ' +
+    'the native module of SQLite cannot be loaded; run "npm rebuild better-sqlite3" with install scripts enabled; ' +
+      'npm 12 first needs "npm approve-scripts better-sqlite3", or --allow-scripts=better-sqlite3 for a global package ' +
       `(${isMissing ? 'missing' : message})`,
     { cause },
   );

@@ -26,9 +26,9 @@ function loadIncompatible(): void {
 it.each([
   ['was not built', loadMissing],
   ['is incompatible', loadIncompatible],
-])('advises a rebuild if the addon of SQLite %s', async (_what, load) => {
+])('advises a rebuild and its approval if the addon of SQLite %s', async (_what, load) => {
   expect(await Promise.resolve().then(load).catch(toStorageError)).toMatchObject({
     code: 'UNUSABLE',
-    message: expect.stringMatching(/^.*"npm rebuild better-sqlite3".*$/),
+    message: expect.stringMatching(/^.*"npm rebuild better-sqlite3".*"npm approve-scripts better-sqlite3".*$/),
   });
 });
