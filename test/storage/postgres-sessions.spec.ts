@@ -56,6 +56,19 @@ describeWithPostgres('the sessions of a node', () => {
     );
   });
 
+  it('wait for a database that allows no connections', async () => {
+    await startServer([]);
+    const closed = new PostgresFixture(server, { url: await server.database('maintained') });
+    const { log } = closed.start();
+    await server.query('ALTER DATABASE maintained ALLOW_CONNECTIONS false');
+
+    await expect(log.open('n1')).rejects.toMatchObject({ code: 'DISCONNECTED', isOutage: true });
+
+    await server.query('ALTER DATABASE maintained ALLOW_CONNECTIONS true');
+    expect((await log.open('n1')).identity.bootNumber).toBe(1);
+    await closed.remove();
+  });
+
   it('wait for a server behind a Unix socket, whose file is gone while it is away', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'raftdb-socket-'));
     chmodSync(folder, 0o777);

@@ -47,6 +47,25 @@ describe('an error of the database or the file system', () => {
     expect(toStorageError(cause)).toMatchObject({ code, cause });
   });
 
+  it.each('08P01 25P03 25P04 40001 40P01 53000 53200 53300 53400 55000 57000 57P02 57P03 57P04 57P05'.split(' '))(
+    'is an outage if Postgres ends or refuses a session with %s, in any language',
+    (code) => {
+      const cause = Object.assign(withCode(code), { severity: 'ВАЖНО' });
+
+      expect(toStorageError(cause)).toMatchObject({ code: 'DISCONNECTED', isOutage: true });
+    },
+  );
+
+  it.each([
+    ['XX000', 'FATAL', 'DISCONNECTED'],
+    ['58030', 'PANIC', 'DISCONNECTED'],
+    ['XX000', 'ERROR', 'IO'],
+    ['28P01', 'FATAL', 'UNUSABLE'],
+    ['53100', 'PANIC', 'FULL'],
+  ])('%s with the severity %s is %s', (nativeCode, severity, code) => {
+    expect(toStorageError(Object.assign(withCode(nativeCode), { severity }))).toMatchObject({ code });
+  });
+
   it.each(['Connection terminated unexpectedly', 'Query read timeout', 'timeout expired'])(
     'is a lost connection where the driver says "%s" without a code',
     (words) => {

@@ -59,13 +59,14 @@ export function toStorageError(cause: unknown): StorageError | InvariantViolatio
   return addonError(native, cause) ?? serverError(native, cause) ?? fileError(native, cause);
 }
 
-/** The error of the database or the system, without TypeORM's wrapper. `code` and `syscall` are empty if unknown. */
+/** The error of the database or the system, without TypeORM's wrapper. Unknown properties are empty. */
 export function nativeError(thrown: unknown): NativeError {
   const error = thrownByDriver(thrown) ?? thrown;
   return {
     error,
     code: textOf(error, 'code') ?? '',
     syscall: textOf(error, 'syscall') ?? '',
+    severity: textOf(error, 'severity') ?? '',
     message: textOf(error, 'message') ?? String(error),
   };
 }
@@ -114,7 +115,7 @@ function thrownByDriver(error: unknown): unknown {
 }
 
 /** An error of a native module may be no `Error` of this realm, so only its properties are read. */
-function textOf(error: unknown, name: 'code' | 'syscall' | 'message'): string | null {
+function textOf(error: unknown, name: Exclude<keyof NativeError, 'error'>): string | null {
   const value: unknown = typeof error === 'object' && error !== null ? Reflect.get(error, name) : null;
   return typeof value === 'string' ? value : null;
 }

@@ -7,17 +7,38 @@ export interface NativeError {
   readonly code: string;
   /** The system call that failed; empty if it is unknown. */
   readonly syscall: string;
+  /** The severity that Postgres reported, in the language of the server; empty for other errors. */
+  readonly severity: string;
   readonly message: string;
 }
 
-/** Error codes of Postgres, by prefix (appendix A of its manual). Any other code means `IO`, a fault of the server. */
+/** Codes with which Postgres ends a session, refuses a new one or aborts a statement, for a reason that can pass. */
+const transientCodes = [
+  '08', // connection_exception, and every error of PgBouncer
+  '25006', // read_only_sql_transaction: the server has become a standby
+  '25P03', // idle_in_transaction_session_timeout
+  '25P04', // transaction_timeout
+  '40', // transaction_rollback, also by a conflict with recovery
+  '53', // insufficient_resources: memory, connections, configured limits
+  '55000', // object_not_in_prerequisite_state: the database does not allow connections
+  '55006', // object_in_use
+  '57', // operator_intervention: cancellation, shutdown, crash, startup, dropped database, idle_session_timeout
+];
+
+/**
+ * Error codes of Postgres, by prefix (appendix A of its manual); the first match counts. Any other code means `IO`, a
+ * fault of the server, unless it has one of the {@link endingSeverities}.
+ */
 const serverClasses: readonly (readonly [StorageErrorCode, readonly string[]])[] = [
   ['FULL', ['53100']],
-  ['DISCONNECTED', ['08', '57P', '53200', '53300', '55006', '25006', '57014', '40']],
+  ['DISCONNECTED', transientCodes],
   ['LOCKED', ['55P03']],
   ['CORRUPT', ['XX001', 'XX002', '23', '42P01', '42703']],
   ['UNUSABLE', ['28', '3D000', '3F000', '42501', '0LP01', '22023', '42704']],
 ];
+
+/** The session is gone after these, whichever code an extension or a proxy gives. A new one reads what is durable. */
+const endingSeverities = ['FATAL', 'PANIC'];
 
 /**
  * System calls of Node that connect to a server. Their errors are always temporary: while the server restarts, the file
@@ -71,7 +92,7 @@ export function serverError(native: NativeError, cause: unknown): StorageError |
   return new StorageError(code, `${serverAdvice[code] ?? 'the storage failed'} (${message})`, { cause });
 }
 
-function codeFor({ code, syscall, message }: NativeError): StorageErrorCode | null {
+function codeFor({ code, syscall, severity, message }: NativeError): StorageErrorCode | null {
   if (networkCalls.includes(syscall) || networkCodes.includes(code) || lostConnection.test(message)) {
     return 'DISCONNECTED';
   }
@@ -81,5 +102,6 @@ function codeFor({ code, syscall, message }: NativeError): StorageErrorCode | nu
   if (!/^[0-9A-Z]{5}$/.test(code) || /^E[A-Z]+$/.test(code)) {
     return null;
   }
-  return serverClasses.find(([, prefixes]) => prefixes.some((prefix) => code.startsWith(prefix)))?.[0] ?? 'IO';
+  const listed = serverClasses.find(([, prefixes]) => prefixes.some((prefix) => code.startsWith(prefix)));
+  return listed?.[0] ?? (endingSeverities.includes(severity) ? 'DISCONNECTED' : 'IO');
 }
