@@ -10,16 +10,12 @@ import { lockKey, postgresLogOptions, postgresSnapshotOptions } from './postgres
 import type { PostgresOptions } from './postgres-options.js';
 import { enterSchema, makeSchema, schemaExists } from './postgres-schema.js';
 import { PostgresSession } from './postgres-session.js';
+import { requireSessions } from './require-sessions.js';
+import { configureSession } from './session-settings.js';
 
 /** The session of a process that has just ended may hold a lock for this long; milliseconds. */
 const lockPatienceMs = 1000;
 const lockRetryMs = 50;
-
-/** How long a statement waits for a lock of a row or a table, in milliseconds: no other process should hold one. */
-const lockTimeoutMs = 2000;
-
-/** Keeps the sessions of an idle node open, whatever applies to others. Servers before version 14 end no idle ones. */
-const stayConnected = "SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'idle_session_timeout'";
 
 export interface PostgresSessions {
   readonly log: PostgresSession;
@@ -52,6 +48,8 @@ export async function connectPostgres(
     const log = await connect(postgresLogOptions(options, name));
     const snapshots = await connect(postgresSnapshotOptions(options, name));
     await requireSessions(log, snapshots);
+    await configureSession(log);
+    await configureSession(snapshots);
     if (areReplaced) {
       await endFormerSessions(log, snapshots, name);
     }
@@ -80,38 +78,7 @@ async function openSession(
   const runner = dataSource.createQueryRunner();
   const session = new PostgresSession(dataSource, runner, (await runner.connect()) as ClientBase);
   await session.requireDurable(acceptsWeak, warn);
-  await session.setDurable(true);
-  await session.connection.query(`SET lock_timeout = ${lockTimeoutMs}`);
-  await session.connection.query(stayConnected);
   return session;
-}
-
-/**
- * Refuses a pooler that assigns a session to each transaction, because locks have no effect behind it. While a
- * transaction of the second connection keeps a session busy, such a pooler gives the first connection another session,
- * which lacks its setting.
- *
- * @throws StorageError UNUSABLE.
- */
-async function requireSessions(
-  { connection: first }: PostgresSession,
-  { connection: second }: PostgresSession,
-): Promise<void> {
-  const ask = async (): Promise<string> =>
-    JSON.stringify(
-      (await first.query("SELECT current_setting('raftdb.session', true) AS value, pg_backend_pid() AS id")).rows,
-    );
-  await first.query(`SET raftdb.session = 'kept'`);
-  const before = await ask();
-  await second.query('BEGIN');
-  const after = await ask();
-  await second.query('ROLLBACK');
-  if (before !== after) {
-    throw new StorageError(
-      'UNUSABLE',
-      'a proxy between this node and Postgres pools transactions; connect to the server, or pool sessions',
-    );
-  }
 }
 
 /** Ends the sessions that this process has lost. They may hold their locks until their transactions end. */
