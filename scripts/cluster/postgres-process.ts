@@ -1,5 +1,5 @@
 import { execFile, spawn } from 'node:child_process';
-import type { ChildProcess } from 'node:child_process';
+import type { ChildProcess, SpawnOptions } from 'node:child_process';
 import { chmodSync, chownSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -15,6 +15,8 @@ export interface ServerPlan {
   readonly password: string;
   /** As `name=value`. */
   readonly settings: readonly string[];
+  /** An `nsenter` command that puts the server into other namespaces. */
+  readonly launcher?: readonly string[];
 }
 
 /** A Postgres server that runs as a child of this process. It can be stopped and started on the same data. */
@@ -33,7 +35,7 @@ export class PostgresProcess {
     const args = ['-D', join(folder, 'data'), '-p', String(port), ...all.flatMap((one) => ['-c', one])];
     // In a group of its own the server does not get the terminal's Ctrl-C before the nodes have stopped.
     const detached = process.platform !== 'win32';
-    const child = spawn(pathOf('postgres'), args, { ...serverUser(), detached, stdio: ['ignore', 'ignore', 'pipe'] });
+    const child = this.spawnServer(args, { detached, stdio: ['ignore', 'ignore', 'pipe'] });
     const killWithParent = (): void => void child.kill('SIGQUIT');
     process.once('exit', killWithParent);
     child.once('exit', () => process.removeListener('exit', killWithParent));
@@ -50,6 +52,17 @@ export class PostgresProcess {
       child.kill(signal);
       await ended;
     }
+  }
+
+  private spawnServer(args: readonly string[], options: SpawnOptions): ChildProcess {
+    const [launcher, ...flags] = this.plan.launcher ?? [];
+    const user = serverUser();
+    if (launcher === undefined) {
+      return spawn(pathOf('postgres'), args, { ...user, ...options });
+    }
+    // Entering a namespace needs the privileges that the server must not have.
+    const asUser = user === null ? [] : [`--setuid=${user.uid}`, `--setgid=${user.gid}`];
+    return spawn(launcher, [...flags, ...asUser, pathOf('postgres'), ...args], options);
   }
 
   private async initialise(): Promise<void> {

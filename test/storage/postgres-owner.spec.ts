@@ -138,6 +138,19 @@ describeWithPostgres('sessions that are lost', () => {
     expect(found.entries.map(({ index }) => index)).toEqual(Array.from({ length: last }, (_, place) => place + 1));
   });
 
+  it('are not replaced once another process has owned the schema, even if that is gone again', async () => {
+    const { log } = fixture.start();
+    await log.open('n1');
+    await fixture.endSessions();
+    const { log: successor } = fixture.start();
+    await successor.open('n1');
+    await successor.close();
+
+    await expect(log.open('n1')).rejects.toMatchObject({ code: 'LOCKED' });
+
+    expect(await inSchema('SELECT epoch::int FROM SCHEMA.store_owner')).toEqual([{ epoch: 2 }]);
+  });
+
   it('are not followed by data that lack what was confirmed', async () => {
     const { log } = fixture.start();
     await log.open('n1');

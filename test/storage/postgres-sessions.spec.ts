@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { afterEach, expect, it } from '@jest/globals';
 import pg from 'pg';
 import { PostgresServer } from '../../scripts/cluster/postgres-server.js';
+import { connectPostgres } from '../../src/storage/postgres/connect-postgres.js';
+import { OwnerEpoch } from '../../src/storage/postgres/owner-epoch.js';
 import { describeWithPostgres } from '../support/postgres.js';
 import { PostgresFixture } from './postgres-fixture.js';
 import { append, entry, hardState, places } from './samples.js';
@@ -54,6 +56,24 @@ describeWithPostgres('the sessions of a node', () => {
     expect(keepAliveTimers(Number(new URL(server.url).port)).filter((timer) => timer <= keepAliveWithin)).toHaveLength(
       2,
     );
+  });
+
+  it.each([
+    { settings: [], expected: [3, 30, 10, 60_000] },
+    { settings: ['tcp_keepalives_idle=600', 'tcp_user_timeout=1h'], expected: [3, 30, 10, 60_000] },
+    { settings: ['tcp_keepalives_idle=5', 'tcp_keepalives_count=2'], expected: [2, 5, 10, 25_000] },
+  ])('end after at most a minute of silence on a server with $settings', async ({ settings, expected }) => {
+    await startServer(settings);
+    const connecting = { name: 'test', areReplaced: false, ownerEpoch: new OwnerEpoch(), warn: () => undefined };
+    const { log, snapshots } = await connectPostgres(fixture.options, connecting);
+
+    for (const session of [log, snapshots]) {
+      const { rows } = await session.connection.query<{ readonly setting: string }>(
+        "SELECT setting FROM pg_settings WHERE starts_with(name, 'tcp_') ORDER BY name",
+      );
+      await session.close();
+      expect(rows.map(({ setting }) => Number(setting))).toEqual(expected);
+    }
   });
 
   it('wait for a database that allows no connections', async () => {

@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClientBase } from 'pg';
 import { DataSource } from 'typeorm';
 import type { DataSourceOptions } from 'typeorm';
@@ -6,37 +5,38 @@ import { bytes } from '../entities/bytes.js';
 import { toStorageError } from '../errors/classify-error.js';
 import { StorageError } from '../errors/storage.errors.js';
 import { migrate } from '../sql/migrate.js';
-import { lockKey, postgresLogOptions, postgresSnapshotOptions } from './postgres-options.js';
+import type { OwnerEpoch } from './owner-epoch.js';
+import { postgresLogOptions, postgresSnapshotOptions } from './postgres-options.js';
 import type { PostgresOptions } from './postgres-options.js';
 import { enterSchema, makeSchema, schemaExists } from './postgres-schema.js';
 import { PostgresSession } from './postgres-session.js';
 import { requireSessions } from './require-sessions.js';
+import { takeLock } from './schema-locks.js';
 import { configureSession } from './session-settings.js';
-
-/** The session of a process that has just ended may hold a lock for this long; milliseconds. */
-const lockPatienceMs = 1000;
-const lockRetryMs = 50;
 
 export interface PostgresSessions {
   readonly log: PostgresSession;
   readonly snapshots: PostgresSession;
 }
 
+/** The process that connects. */
+interface Connecting {
+  /** The name of the sessions at the server. */
+  readonly name: string;
+  /** Whether this process had sessions of this name before: they are ended first, since they may hold the locks. */
+  readonly areReplaced: boolean;
+  readonly ownerEpoch: OwnerEpoch;
+  readonly warn: (message: string) => void;
+}
+
 /**
  * Connects twice, takes the locks of the schema, migrates its tables, and becomes their owner.
  *
- * @param name - The name of the sessions at the server.
- * @param areReplaced - Whether this process had sessions of this name before: they are ended first, since they may hold
- *   the locks.
  * @throws StorageError if the server or the schema cannot be used. Nothing stays connected then.
  */
 export async function connectPostgres(
   options: PostgresOptions,
-  {
-    name,
-    areReplaced,
-    warn,
-  }: { readonly name: string; readonly areReplaced: boolean; readonly warn: (message: string) => void },
+  { name, areReplaced, ownerEpoch, warn }: Connecting,
 ): Promise<PostgresSessions> {
   const opened: DataSource[] = [];
   const connect = async (dataSourceOptions: DataSourceOptions): Promise<PostgresSession> => {
@@ -58,7 +58,7 @@ export async function connectPostgres(
     for (const session of [log, snapshots]) {
       await useSchema(session, options);
     }
-    const epoch = await raiseEpoch(log);
+    const epoch = await ownerEpoch.raise(log);
     await log.own(epoch);
     await snapshots.own(epoch);
     return { log, snapshots };
@@ -90,28 +90,6 @@ async function endFormerSessions(log: PostgresSession, snapshots: PostgresSessio
   );
 }
 
-/** @throws StorageError LOCKED. */
-async function takeLock({ connection }: PostgresSession, schema: string, what: 'log' | 'snapshots'): Promise<void> {
-  const deadline = performance.now() + lockPatienceMs;
-  const key = lockKey(schema, what);
-  for (;;) {
-    const { rows } = await connection.query<{ readonly taken: boolean }>(
-      'SELECT pg_try_advisory_lock($1::bigint) AS taken',
-      [key],
-    );
-    if (rows[0]?.taken === true) {
-      return;
-    }
-    if (performance.now() > deadline) {
-      throw new StorageError(
-        'LOCKED',
-        `another process uses the schema ${schema}; stop it, or give this node a schema of its own`,
-      );
-    }
-    await sleep(lockRetryMs);
-  }
-}
-
 /** Makes a session use the schema, which is created if it is missing, and migrates its tables. */
 async function useSchema(
   { dataSource, runner }: PostgresSession,
@@ -125,12 +103,4 @@ async function useSchema(
   }
   await enterSchema(dataSource, runner, schema);
   await migrate(dataSource, runner);
-}
-
-async function raiseEpoch({ connection }: PostgresSession): Promise<number> {
-  const { rows } = await connection.query<{ readonly epoch: string }>(
-    'INSERT INTO store_owner (id, epoch) VALUES (1, 1) ON CONFLICT (id) DO UPDATE SET epoch = store_owner.epoch + 1 ' +
-      'RETURNING epoch',
-  );
-  return Number(rows[0]?.epoch);
 }

@@ -13,6 +13,7 @@ import { StorageClient } from '../sql/storage-client.js';
 import { answerCall } from '../sql/table-calls.js';
 import type { CallName, CallResult, CallValues } from '../sql/table-calls.js';
 import { connectPostgres } from './connect-postgres.js';
+import { OwnerEpoch } from './owner-epoch.js';
 import { sessionName } from './postgres-options.js';
 import type { PostgresOptions } from './postgres-options.js';
 
@@ -33,6 +34,7 @@ const sizeSql =
  */
 export class PostgresClient extends StorageClient {
   private readonly name: string;
+  private readonly ownerEpoch = new OwnerEpoch();
   private tables: NodeTables | null = null;
   /** The possible positions of the log, as far as the last sessions knew. */
   private known: readonly LogPosition[] = [];
@@ -62,11 +64,11 @@ export class PostgresClient extends StorageClient {
 
   protected async connect(nodeId: NodeId, take: (batch: EntryBatch) => void): Promise<OpenedLog> {
     await this.disconnect();
-    const { known } = this;
+    const { known, name, ownerEpoch } = this;
     const warn = (message: string): void => {
       this.events.onWarning(message);
     };
-    const sessions = await connectPostgres(this.options, { name: this.name, areReplaced: known.length > 0, warn });
+    const sessions = await connectPostgres(this.options, { name, areReplaced: known.length > 0, ownerEpoch, warn });
     const tables = new NodeTables(new LogTables(sessions.log, known), new SnapshotTables(sessions.snapshots, warn));
     this.tables = tables;
     for (const { connection } of [sessions.log, sessions.snapshots]) {

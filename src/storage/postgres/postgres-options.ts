@@ -1,4 +1,4 @@
-import { createHash, randomBytes } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import type { DataSourceOptions } from 'typeorm';
 import { faultOfFiles } from '../../config/values/postgres-url.js';
 import { postgresNameBytesMax } from '../../config/values/text-value.js';
@@ -35,11 +35,6 @@ export function sessionName(schema: string): string {
   const suffix = ` ${randomBytes(6).toString('hex')}`;
   // The server keeps only printable ASCII in the name of a session.
   return `raftd ${schema.replace(/[^ -~]/g, '?')}`.slice(0, postgresNameBytesMax - suffix.length) + suffix;
-}
-
-/** The key of the lock that a process holds on `what` of a schema until its session ends. */
-export function lockKey(schema: string, what: 'log' | 'snapshots'): string {
-  return createHash('sha256').update(`raftdb ${what} ${schema}`).digest().readBigInt64BE().toString();
 }
 
 /** Options for the one connection for the log and the owner. */

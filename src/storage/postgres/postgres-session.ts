@@ -143,6 +143,11 @@ function weakSettings(server: ServerState): readonly string[] {
 
 function requireOne(owners: number | undefined): void {
   if (owners !== 1) {
-    throw new StorageError('LOCKED', 'another process has taken over the schema of this node: nothing was written');
+    throw takenOver();
   }
+}
+
+/** The error of a process that is no longer the owner of its schema. */
+export function takenOver(): StorageError {
+  return new StorageError('LOCKED', 'another process has taken over the schema of this node: nothing was written');
 }

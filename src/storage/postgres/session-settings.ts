@@ -6,9 +6,34 @@ const lockTimeoutMs = 2000;
 /** Keeps the sessions of an idle node open, whatever applies to others. Servers before version 14 end no idle ones. */
 const stayConnected = "SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'idle_session_timeout'";
 
+/**
+ * With these the server ends the sessions of a vanished machine, and so releases their locks, after 60 seconds. A node
+ * that is only cut off notices that after 40 seconds, so it leaves the cluster before a successor can start.
+ */
+const keepAlive = { idleSeconds: 30, intervalSeconds: 10, count: 3 } as const;
+
 /** Changes the settings of a session, which must belong to this process alone. */
 export async function configureSession(session: PostgresSession): Promise<void> {
   await session.setDurable(true);
   await session.connection.query(`SET lock_timeout = ${lockTimeoutMs}`);
   await session.connection.query(stayConnected);
+  const idleSeconds = await limitSetting(session, 'tcp_keepalives_idle', keepAlive.idleSeconds);
+  const intervalSeconds = await limitSetting(session, 'tcp_keepalives_interval', keepAlive.intervalSeconds);
+  const count = await limitSetting(session, 'tcp_keepalives_count', keepAlive.count);
+  // TCP sends no keepalives while a response is unacknowledged.
+  await limitSetting(session, 'tcp_user_timeout', 1000 * (idleSeconds + count * intervalSeconds));
+}
+
+/**
+ * Lowers a setting to `max`. A lower value of the operator is kept; 0 stands for the default of the operating system.
+ *
+ * @returns The value in effect.
+ */
+async function limitSetting({ connection }: PostgresSession, name: string, max: number): Promise<number> {
+  const { rows } = await connection.query<{ readonly value: string }>(
+    'SELECT set_config(name, least(nullif(greatest(setting::int, 0), 0), $2::int)::text, false) AS value ' +
+      'FROM pg_settings WHERE name = $1',
+    [name, max],
+  );
+  return Number(rows[0]?.value ?? max);
 }

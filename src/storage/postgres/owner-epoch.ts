@@ -1,0 +1,32 @@
+import { takenOver } from './postgres-session.js';
+import type { PostgresSession } from './postgres-session.js';
+
+/** The epochs in which one process has owned a schema. Each new pair of sessions raises the stored epoch. */
+export class OwnerEpoch {
+  /** The highest epoch that this process may have stored; null until it has been the owner. */
+  private highest: number | null = null;
+
+  /**
+   * Raises the epoch, after which no statement of an earlier session matches. The caller holds the locks of the schema.
+   *
+   * @throws StorageError LOCKED if another process has been the owner since this one was. That one replaces this
+   *   process, even if it is not connected at the moment.
+   */
+  async raise({ connection }: PostgresSession): Promise<number> {
+    if (this.highest !== null) {
+      const { rows } = await connection.query<{ readonly epoch: string }>('SELECT epoch FROM store_owner');
+      const stored = Number(rows[0]?.epoch ?? 0);
+      if (stored > this.highest) {
+        throw takenOver();
+      }
+      // The response to the next statement may be lost.
+      this.highest = Math.max(this.highest, stored + 1);
+    }
+    const { rows } = await connection.query<{ readonly epoch: string }>(
+      'INSERT INTO store_owner (id, epoch) VALUES (1, 1) ON CONFLICT (id) DO UPDATE SET epoch = store_owner.epoch + 1 ' +
+        'RETURNING epoch',
+    );
+    this.highest = Number(rows[0]?.epoch);
+    return this.highest;
+  }
+}

@@ -1,0 +1,60 @@
+import { createHash } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { StorageError } from '../errors/storage.errors.js';
+import type { PostgresSession } from './postgres-session.js';
+
+/** The session of a process that has just ended may hold a lock for this long; milliseconds. */
+const lockPatienceMs = 1000;
+const lockRetryMs = 50;
+
+/** The session that holds an advisory lock. The server hides the address and start of another role's session. */
+interface Holder {
+  readonly pid: number;
+  readonly name: string | null;
+  readonly address: string | null;
+  readonly since: Date | null;
+}
+
+/** `pg_locks` shows the two halves of a 64-bit key in `classid` and `objid`. */
+const holderQuery =
+  'SELECT pid, application_name AS name, host(client_addr) AS address, backend_start AS since ' +
+  "FROM pg_locks JOIN pg_stat_activity USING (pid) WHERE locktype = 'advisory' AND granted AND objsubid = 1 " +
+  'AND datname = current_database() AND ((classid::bigint << 32) | objid::bigint) = $1::bigint';
+
+/**
+ * Takes the lock on `what` of a schema, which the session holds until it ends.
+ *
+ * @throws StorageError LOCKED, which names the holder.
+ */
+export async function takeLock(
+  { connection }: PostgresSession,
+  schema: string,
+  what: 'log' | 'snapshots',
+): Promise<void> {
+  const deadline = performance.now() + lockPatienceMs;
+  const key = createHash('sha256').update(`raftdb ${what} ${schema}`).digest().readBigInt64BE().toString();
+  for (;;) {
+    const { rows } = await connection.query<{ readonly taken: boolean }>(
+      'SELECT pg_try_advisory_lock($1::bigint) AS taken',
+      [key],
+    );
+    if (rows[0]?.taken === true) {
+      return;
+    }
+    if (performance.now() > deadline) {
+      const [holder] = (await connection.query<Holder>(holderQuery, [key])).rows;
+      throw new StorageError(
+        'LOCKED',
+        `another process uses the schema ${schema}; stop it, or give this node a schema of its own` +
+          `${holder === undefined ? '' : describeHolder(holder)}. If its machine is gone, Postgres releases the lock after about a minute`,
+      );
+    }
+    await sleep(lockRetryMs);
+  }
+}
+
+function describeHolder({ pid, name, address, since }: Holder): string {
+  const origin = address === null ? '' : ` from ${address}`;
+  const start = since === null ? '' : ` since ${since.toISOString()}`;
+  return ` (held by backend ${pid} "${name ?? ''}"${origin}${start})`;
+}
