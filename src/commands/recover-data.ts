@@ -48,7 +48,7 @@ export function startNextEpoch(request: RecoverRequest, settings: Settings): Pro
 function existing(settings: Settings): StorageOptions {
   const options = storageOptions(settings);
   if (options.kind === 'postgres') {
-    return { ...options, mustExist: true };
+    return { ...options, isRecovery: true };
   }
   if (!existsSync(join(options.dataDir, logFile))) {
     throw new RescueRefusedError(`there are no data in ${options.dataDir}: nothing to recover`);

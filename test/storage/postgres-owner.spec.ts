@@ -162,6 +162,22 @@ describeWithPostgres('sessions that are lost', () => {
 
     await expect(log.open('n1')).rejects.toMatchObject({ code: 'CORRUPT' });
   });
+
+  it('are not followed by an empty schema, in this process or a later one', async () => {
+    const { log } = fixture.start();
+    await log.open('n1');
+    await log.write(append([entry(1)], hardState(1)));
+    await fixture.endSessions();
+    await server.dropSchema(fixture.schema);
+    const refusal = { code: 'CORRUPT', message: expect.stringContaining('has lost acknowledged writes') };
+
+    await expect(log.open('n1')).rejects.toMatchObject(refusal);
+
+    const { log: abandoned } = new PostgresFixture(server, { schema: fixture.schema, isRecovery: true }).start();
+    await abandoned.open('n1');
+    await abandoned.close();
+    await expect(fixture.start().log.open('n1')).rejects.toMatchObject(refusal);
+  });
 });
 
 describeWithPostgres('a server', () => {

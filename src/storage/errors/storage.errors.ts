@@ -40,6 +40,17 @@ export function corrupt(what: string, options?: ErrorOptions): StorageError {
   return new StorageError('CORRUPT', `the stored data are damaged: ${what}; ${replaceAdvice}`, options);
 }
 
+/** The log is consistent in itself, but lacks writes that the database has confirmed to this process. */
+export class LostWritesError extends StorageError {
+  /** @param found - Where the log ends now. */
+  constructor(readonly found: { readonly lastIndex: number; readonly lastTerm: number }) {
+    super(
+      'CORRUPT',
+      corrupt(`the log ends at entry ${found.lastIndex}, which differs from what was durably stored`).message,
+    );
+  }
+}
+
 /** The error for data that a later version of the program wrote. */
 export function newerVersion(what: string): StorageError {
   return new StorageError(

@@ -93,10 +93,10 @@ async function endFormerSessions(log: PostgresSession, snapshots: PostgresSessio
 /** Makes a session use the schema, which is created if it is missing, and migrates its tables. */
 async function useSchema(
   { dataSource, runner }: PostgresSession,
-  { schema, mustExist = false }: PostgresOptions,
+  { schema, isRecovery = false }: PostgresOptions,
 ): Promise<void> {
   if (!(await schemaExists(runner, schema))) {
-    if (mustExist) {
+    if (isRecovery) {
       throw new StorageError('UNUSABLE', `there is no schema ${schema}; specify the schema of the node`);
     }
     await makeSchema(runner, schema);

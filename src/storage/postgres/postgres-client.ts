@@ -13,6 +13,7 @@ import { StorageClient } from '../sql/storage-client.js';
 import { answerCall } from '../sql/table-calls.js';
 import type { CallName, CallResult, CallValues } from '../sql/table-calls.js';
 import { connectPostgres } from './connect-postgres.js';
+import { LossMark } from './loss-mark.js';
 import { OwnerEpoch } from './owner-epoch.js';
 import { sessionName } from './postgres-options.js';
 import type { PostgresOptions } from './postgres-options.js';
@@ -36,6 +37,8 @@ export class PostgresClient extends StorageClient {
   private readonly name: string;
   private readonly ownerEpoch = new OwnerEpoch();
   private tables: NodeTables | null = null;
+  /** Uses the same session as the log of {@link tables}. */
+  private lossMark: LossMark | null = null;
   /** The possible positions of the log, as far as the last sessions knew. */
   private known: readonly LogPosition[] = [];
 
@@ -77,8 +80,13 @@ export class PostgresClient extends StorageClient {
       });
     }
     tables.snapshots.onVerification = (step) => this.onVerification(step);
+    const lossMark = new LossMark(sessions.log, this.options.schema);
+    this.lossMark = lossMark;
     try {
-      return await tables.open(nodeId, take);
+      if (this.options.isRecovery !== true) {
+        await lossMark.requireUnset();
+      }
+      return await lossMark.setOnLoss(() => tables.open(nodeId, take));
     } catch (error) {
       await this.disconnect();
       throw toStorageError(error);
@@ -86,7 +94,15 @@ export class PostgresClient extends StorageClient {
   }
 
   protected ask<Name extends CallName>(name: Name, values: CallValues<Name>): Promise<CallResult<Name>> {
-    return this.within((tables) => answerCall(tables, name, values));
+    const answer = this.within((tables) => answerCall(tables, name, values));
+    return name === 'setClusterId' && this.options.isRecovery === true ? this.finishRecovery(answer) : answer;
+  }
+
+  /** Lost writes belong to the former epoch of the cluster, so the mark is cleared only once the next one is stored. */
+  private async finishRecovery<T>(nextEpoch: Promise<T>): Promise<T> {
+    const result = await nextEpoch;
+    await this.lossMark?.clear();
+    return result;
   }
 
   /** Runs a task that needs both sessions. After an outage every call is refused. */

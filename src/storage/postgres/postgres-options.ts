@@ -23,8 +23,8 @@ export interface PostgresOptions {
   readonly timeoutMs: number;
   /** Whether a server that could lose commits in a crash is accepted. */
   readonly acceptsWeak: boolean;
-  /** Whether a missing schema is refused instead of created. */
-  readonly mustExist?: boolean;
+  /** For `raftd recover`: a missing schema is refused instead of created, and one that has lost writes is accepted. */
+  readonly isRecovery?: boolean;
 }
 
 /** Idle time before a keep-alive: load balancers drop idle connections after minutes, and Linux waits two hours. */

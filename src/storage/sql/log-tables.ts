@@ -8,7 +8,7 @@ import { HardStateEntity } from '../entities/hard-state.entity.js';
 import { LogBaseEntity } from '../entities/log-base.entity.js';
 import { LogBatchEntity } from '../entities/log-batch.entity.js';
 import { NodeIdentityEntity } from '../entities/node-identity.entity.js';
-import { StorageError, closed, corrupt } from '../errors/storage.errors.js';
+import { LostWritesError, StorageError, closed, corrupt } from '../errors/storage.errors.js';
 import { cutBatch } from './batch-codec.js';
 import type { EncodedWrite, EntryBatch } from './batch-codec.js';
 import { loadLog, toBatch } from './load-log.js';
@@ -257,7 +257,7 @@ function requireOwner(found: NodeIdentityEntity | null, nodeId: NodeId): void {
 /**
  * Checks that the database still has every write that it has confirmed. A standby that lagged may lack some.
  *
- * @throws StorageError CORRUPT.
+ * @throws LostWritesError
  */
 function requireKept(known: readonly LogPosition[], found: LogPosition): void {
   const place = ({ lastIndex, lastTerm, hardState }: LogPosition): string =>
@@ -269,6 +269,6 @@ function requireKept(known: readonly LogPosition[], found: LogPosition): void {
       hardState?.commitIndex ?? 0,
     ]);
   if (known.length > 0 && !known.some((position) => place(position) === place(found))) {
-    throw corrupt(`the log ends at entry ${found.lastIndex}, which differs from what was durably stored`);
+    throw new LostWritesError(found);
   }
 }

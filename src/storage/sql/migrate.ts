@@ -2,6 +2,9 @@ import { MigrationExecutor } from 'typeorm';
 import type { DataSource, QueryRunner } from 'typeorm';
 import { newerVersion } from '../errors/storage.errors.js';
 
+/** A row with this timestamp in the table of migrations is a mark on the data, not a migration. */
+export const markTimestamp = -1;
+
 /**
  * Runs the migrations that the tables lack, in one transaction.
  *
@@ -11,7 +14,9 @@ export async function migrate(dataSource: DataSource, runner: QueryRunner): Prom
   const known = dataSource.migrations.map((migration) => migration.name ?? migration.constructor.name);
   const table = dataSource.options.migrationsTableName ?? 'migrations';
   const rows = (await runner.hasTable(table))
-    ? ((await runner.query(`SELECT name FROM ${table}`)) as readonly { readonly name: string }[])
+    ? ((await runner.query(`SELECT name FROM ${table} WHERE "timestamp" <> ${markTimestamp}`)) as readonly {
+        readonly name: string;
+      }[])
     : [];
   const unknown = rows.find(({ name }) => !known.includes(name));
   if (unknown !== undefined) {
