@@ -62,11 +62,13 @@ export function storageOptions(settings: Settings): StorageOptions {
     return { kind: 'sqlite', dataDir };
   }
   assert(url !== null && schema !== null, 'Postgres has an address, and a node its schema');
+  const { postgresSchemaPreferred: preferred, id: nodeId, raddr: raftAddr } = settings;
   return {
     kind: 'postgres',
     url,
     password: settings.postgresPassword ?? settings.postgresPasswordFile,
     schema,
+    ...(preferred === null ? {} : { preferred: { schema: preferred, nodeId, raftAddr } }),
     timeoutMs: settings.postgresTimeoutMs,
     acceptsWeak: settings.postgresWeakDurability === 'accept',
   };

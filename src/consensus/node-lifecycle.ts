@@ -344,8 +344,7 @@ export class NodeLifecycle {
 
   /** The folder or the schema of the data, as operators know it. */
   private get place(): string {
-    const { storage, dataDir, postgresSchema } = this.settings;
-    return storage === 'sqlite' ? (dataDir ?? '') : `the schema ${postgresSchema ?? ''}`;
+    return this.log.place() ?? this.settings.dataDir ?? '';
   }
 
   /** A getter, since the phase changes during awaits. */

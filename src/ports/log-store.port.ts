@@ -44,6 +44,11 @@ export abstract class LogStore {
   /** Called when the storage becomes unavailable between two calls. A call that meets an outage fails instead. */
   onOutage: OutageListener = () => undefined;
 
+  /** Where the opened data are, as operators know it; null for a data directory. */
+  place(): string | null {
+    return null;
+  }
+
   /**
    * Opens the data of `nodeId`, creates them if there are none, and counts the start.
    *

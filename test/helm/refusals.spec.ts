@@ -90,7 +90,13 @@ describeWithHelm('the chart takes', () => {
   it('every setting of a node but those that it makes itself', () => {
     const made =
       'id haddr raddr http-bind raft-bind join bootstrap-expect learner replace members-file storage log-format';
-    const others = ['shutdown-timeout-ms', 'postgres-url', 'postgres-password-file', 'postgres-schema'];
+    const others = [
+      'shutdown-timeout-ms',
+      'postgres-url',
+      'postgres-password-file',
+      'postgres-schema',
+      'postgres-schema-preferred',
+    ];
     const tokens = ['root-token-file', 'join-token-file'];
     const flags = settingTable.map(({ flag }) => flag?.slice(2)).filter((flag) => flag !== undefined);
     const tls = flags.filter((flag) => /^(peer-)?tls-/.test(flag));

@@ -54,9 +54,9 @@ export function loadSettings(args: readonly string[], env: Environment, files = 
   const given = withoutUnused(new Map([...variables, ...line.given]));
   const values = settingTable.map((setting) => [setting.name, valueOf(setting, given.get(setting.name))]);
   const read = Object.fromEntries(values) as unknown as Settings;
-  const settings = withDerived({ ...read, postgresSchema: read.postgresSchema ?? `raftdb_${read.id}` }, (name) =>
-    given.has(name),
-  );
+  const schemas =
+    read.postgresSchema === null ? { postgresSchema: `raftdb_${read.id}` } : { postgresSchemaPreferred: null };
+  const settings = withDerived({ ...read, ...schemas }, (name) => given.has(name));
   checkTogether(settings, { given, files, env });
   const { storage, dataDir: path } = settings;
   if (storage === 'sqlite' && path !== null) {

@@ -71,7 +71,12 @@ export function notesOfStorage(
   if (storage === 'postgres') {
     return [...(postgresUrl === null ? [] : notesOfPostgresUrl(postgresUrl)), ...notesOfTexts(given)];
   }
-  const ofPostgres: readonly SettingName[] = ['postgresSchema', 'postgresPassword', 'postgresPasswordFile'];
+  const ofPostgres: readonly SettingName[] = [
+    'postgresSchema',
+    'postgresSchemaPreferred',
+    'postgresPassword',
+    'postgresPasswordFile',
+  ];
   const unused = ofPostgres
     .flatMap((name) => given.get(name) ?? [])
     .map(({ source }): SettingsNote => ({ level: 'warn', text: `${source} is not used: the data are kept in files` }));
@@ -95,7 +100,12 @@ function notesOfOtherDirectory(
 
 /** A password can have quotes around it and a schema a dollar sign in its name. Both are probably accidents. */
 function notesOfTexts(given: AllGiven): readonly SettingsNote[] {
-  const texts: readonly SettingName[] = ['postgresUrl', 'postgresPassword', 'postgresSchema'];
+  const texts: readonly SettingName[] = [
+    'postgresUrl',
+    'postgresPassword',
+    'postgresSchema',
+    'postgresSchemaPreferred',
+  ];
   return texts.flatMap((name): readonly SettingsNote[] => {
     const { source, text } = given.get(name) ?? { source: '', text: '' };
     const cause = hasVariable(text) ? unreplaced : name === 'postgresPassword' ? slipIn(text)?.cause : undefined;

@@ -269,6 +269,12 @@ export const furtherSettings = {
       default: null,
       help: 'Schema for the data of this node alone. It is created if it is missing.',
     },
+    postgresSchemaPreferred: {
+      kind: 'text',
+      form: 'schema',
+      default: null,
+      help: 'Schema to use if --postgres-schema is not set, unless the default schema already holds the data of this node. Data of a pod in another Kubernetes namespace do not count. The Helm chart sets it.',
+    },
     postgresTimeoutMs: {
       ...integer({ unit: 'ms', min: 100, max: 10 * MINUTE_MS, default: 10_000 }),
       help: 'How long a statement or a connection attempt may take before the connection counts as lost, and how long a starting node waits for the server.',

@@ -57,7 +57,7 @@ export function acceptedValues(row: SettingRow): string {
 }
 
 /** The default as people read it. */
-export function describeDefault(row: SettingRow): string {
+export function describeDefault(row: SettingRow & { readonly name: string }): string {
   switch (row.kind) {
     case 'id':
       return 'the host name';
@@ -68,7 +68,7 @@ export function describeDefault(row: SettingRow): string {
     case 'directory':
       return 'none, required if data are kept in files';
     case 'text':
-      return row.form === 'schema' ? '"raftdb_" and the id of the node' : 'none';
+      return row.name === 'postgresSchema' ? '"raftdb_" and the id of the node' : 'none';
     case 'integer':
       return describeNumber(row);
     case 'flag':

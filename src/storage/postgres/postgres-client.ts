@@ -12,6 +12,7 @@ import { SnapshotTables } from '../sql/snapshot-tables.js';
 import { StorageClient } from '../sql/storage-client.js';
 import { answerCall } from '../sql/table-calls.js';
 import type { CallName, CallResult, CallValues } from '../sql/table-calls.js';
+import { chooseSchema } from './choose-schema.js';
 import { connectPostgres } from './connect-postgres.js';
 import { LossMark } from './loss-mark.js';
 import { OwnerEpoch } from './owner-epoch.js';
@@ -34,7 +35,8 @@ const sizeSql =
  * refused until {@link PostgresClient.open} has connected again and read back what is durable.
  */
 export class PostgresClient extends StorageClient {
-  private readonly name: string;
+  /** The schema and the name of the sessions; null until the server has been asked which schema to use. */
+  private chosen: { readonly schema: string; readonly name: string } | null = null;
   private readonly ownerEpoch = new OwnerEpoch();
   private tables: NodeTables | null = null;
   /** Uses the same session as the log of {@link tables}. */
@@ -47,7 +49,10 @@ export class PostgresClient extends StorageClient {
     events: StorageEvents,
   ) {
     super(events);
-    this.name = sessionName(options.schema);
+  }
+
+  override place(): string {
+    return `the schema ${(this.chosen ?? this.options).schema}`;
   }
 
   /** Size of the schema in bytes; null if the server does not answer. Writes to the log do not wait for it. */
@@ -67,11 +72,16 @@ export class PostgresClient extends StorageClient {
 
   protected async connect(nodeId: NodeId, take: (batch: EntryBatch) => void): Promise<OpenedLog> {
     await this.disconnect();
-    const { known, name, ownerEpoch } = this;
+    const schema = this.chosen?.schema ?? (await chooseSchema(this.options));
+    const { name } = (this.chosen ??= { schema, name: sessionName(schema) });
+    const { known, ownerEpoch } = this;
     const warn = (message: string): void => {
       this.events.onWarning(message);
     };
-    const sessions = await connectPostgres(this.options, { name, areReplaced: known.length > 0, ownerEpoch, warn });
+    const sessions = await connectPostgres(
+      { ...this.options, schema },
+      { name, areReplaced: known.length > 0, ownerEpoch, warn },
+    );
     const tables = new NodeTables(new LogTables(sessions.log, known), new SnapshotTables(sessions.snapshots, warn));
     this.tables = tables;
     for (const { connection } of [sessions.log, sessions.snapshots]) {
@@ -80,7 +90,7 @@ export class PostgresClient extends StorageClient {
       });
     }
     tables.snapshots.onVerification = (step) => this.onVerification(step);
-    const lossMark = new LossMark(sessions.log, this.options.schema);
+    const lossMark = new LossMark(sessions.log, schema);
     this.lossMark = lossMark;
     try {
       if (this.options.isRecovery !== true) {

@@ -19,12 +19,21 @@ export interface PostgresOptions {
   readonly password: string | null;
   /** The schema of this node. No other node uses it. */
   readonly schema: string;
+  /** If it is given, `schema` is the default one, and `chooseSchema` decides between them. */
+  readonly preferred?: PreferredSchema;
   /** Milliseconds after which a connection or a statement without an answer counts as lost. */
   readonly timeoutMs: number;
   /** Whether a server that could lose commits in a crash is accepted. */
   readonly acceptsWeak: boolean;
   /** For `raftd recover`: a missing schema is refused instead of created, and one that has lost writes is accepted. */
   readonly isRecovery?: boolean;
+}
+
+/** The schema for new data, and how to recognize the data of this node in the default schema. */
+export interface PreferredSchema {
+  readonly schema: string;
+  readonly nodeId: string;
+  readonly raftAddr: string;
 }
 
 /** Idle time before a keep-alive: load balancers drop idle connections after minutes, and Linux waits two hours. */

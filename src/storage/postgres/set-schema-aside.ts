@@ -4,6 +4,7 @@ import { postgresNameBytesMax } from '../../config/values/text-value.js';
 import { isOutage } from '../../ports/outage.js';
 import type { InstanceId } from '../../raft/index.js';
 import { toStorageError } from '../errors/classify-error.js';
+import { chooseSchema } from './choose-schema.js';
 import { postgresPlainOptions } from './postgres-options.js';
 import type { PostgresOptions } from './postgres-options.js';
 import { quoted, schemaExists } from './postgres-schema.js';
@@ -22,11 +23,14 @@ const retryMs = 200;
  */
 export async function setSchemaAside(options: PostgresOptions, instanceId: InstanceId): Promise<string> {
   const suffix = `_removed_${instanceId.slice(0, shownIdLength)}`;
-  const name = cutTo(options.schema, postgresNameBytesMax - suffix.length) + suffix;
   const deadlineMs = performance.now() + options.timeoutMs;
+  let schema: string | null = null;
   for (;;) {
     try {
-      await rename(options, name);
+      // Chosen once: after a rename whose response was lost, the choice could be another.
+      schema ??= await chooseSchema(options);
+      const name = cutTo(schema, postgresNameBytesMax - suffix.length) + suffix;
+      await rename({ ...options, schema }, name);
       return `schema ${name}`;
     } catch (error) {
       const known = toStorageError(error);

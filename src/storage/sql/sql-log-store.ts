@@ -14,6 +14,10 @@ export class SqlLogStore extends LogStore {
     };
   }
 
+  override place(): string | null {
+    return this.client.place();
+  }
+
   async open(nodeId: NodeId): Promise<StoredLog> {
     const entries: Entry[] = [];
     const { identity, hardState } = await this.client.open(nodeId, (batch) => {

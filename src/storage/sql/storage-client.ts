@@ -29,6 +29,11 @@ export abstract class StorageClient {
 
   constructor(protected readonly events: StorageEvents) {}
 
+  /** See `LogStore.place`. */
+  place(): string | null {
+    return null;
+  }
+
   /** Connects if there is no connection, and opens the tables. Disconnects if the first attempt fails. */
   protected abstract connect(nodeId: NodeId, take: (batch: EntryBatch) => void): Promise<OpenedLog>;
 

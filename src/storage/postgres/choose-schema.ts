@@ -1,0 +1,66 @@
+import { DataSource } from 'typeorm';
+import type { QueryRunner } from 'typeorm';
+import { nativeError, toStorageError } from '../errors/classify-error.js';
+import { StorageError } from '../errors/storage.errors.js';
+import { postgresPlainOptions } from './postgres-options.js';
+import type { PostgresOptions, PreferredSchema } from './postgres-options.js';
+import { schemaExists } from './postgres-schema.js';
+import { storedMember } from './stored-member.js';
+
+/** The address of a pod of a StatefulSet: `POD.SERVICE.NAMESPACE.svc`, the domain of the cluster, and a port. */
+const podAddress = /^[^.]+\.[^.]+\.([^.]+)\.svc[.:]/;
+
+const insufficientPrivilege = '42501';
+
+/**
+ * Decides between the default schema of a node and the preferred one, without changing either. The default has only
+ * the node's id in its name, which Helm releases of one name share across namespaces. A node keeps it if its data are
+ * there: a chart cannot know that, because tools such as Argo CD render every upgrade as an installation.
+ *
+ * @throws StorageError if the server is unavailable, or the default schema cannot be read.
+ */
+export async function chooseSchema(options: PostgresOptions): Promise<string> {
+  const { schema, preferred } = options;
+  if (preferred === undefined) {
+    return schema;
+  }
+  const dataSource = new DataSource(postgresPlainOptions(options));
+  try {
+    const runner = (await dataSource.initialize()).createQueryRunner();
+    // The owner of the default schema may be compacting its log.
+    await runner.query('BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY');
+    const isKept = await keepsDefault(runner, schema, preferred);
+    await runner.query('COMMIT');
+    return isKept ? schema : preferred.schema;
+  } catch (error) {
+    if (nativeError(error).code !== insufficientPrivilege || !dataSource.isInitialized) {
+      throw toStorageError(error);
+    }
+    throw new StorageError(
+      'UNUSABLE',
+      `Postgres does not let this role use the schema ${schema}, which may hold the data of this node; check its ` +
+        `privileges, or create the schema ${preferred.schema} if the other belongs to another release`,
+    );
+  } finally {
+    if (dataSource.isInitialized) {
+      await dataSource.destroy();
+    }
+  }
+}
+
+async function keepsDefault(runner: QueryRunner, schema: string, preferred: PreferredSchema): Promise<boolean> {
+  if ((await schemaExists(runner, preferred.schema)) || !(await schemaExists(runner, schema))) {
+    return false;
+  }
+  const member = await storedMember(runner, { schema, nodeId: preferred.nodeId });
+  if (member === null) {
+    // An administrator has prepared the empty schema if the role cannot create one.
+    const [role] = (await runner.query(
+      `SELECT has_database_privilege(current_database(), 'CREATE') AS "mayCreate"`,
+    )) as readonly { readonly mayCreate: boolean }[];
+    return role?.mayCreate !== true;
+  }
+  // Ports and domains can change, and other addresses prove nothing. Only another namespace shows another release.
+  const [stored, own] = [member.raftAddr, preferred.raftAddr].map((address) => podAddress.exec(address)?.[1]);
+  return stored === undefined || own === undefined || stored === own;
+}
