@@ -69,6 +69,10 @@ values name one.
     secretKeyRef:
       name: {{ .Values.postgres.existingSecret | quote }}
       key: {{ .Values.postgres.urlKey | quote }}
+{{- with include "raftdb.preferredSchema" . }}
+- name: RAFTDB_POSTGRES_SCHEMA_PREFERRED
+  value: {{ quote . }}
+{{- end }}
 {{- with .Values.postgres.passwordKey }}
 - name: RAFTDB_POSTGRES_PASSWORD
   valueFrom:

@@ -35,6 +35,8 @@ export interface Values {
   readonly release?: string;
   /** Further arguments of helm. */
   readonly flags?: readonly string[];
+  /** Another namespace than `data`. */
+  readonly namespace?: string;
 }
 
 /** Every object of the chart, as the release `raftdb` in the namespace `data`. @throws where the chart refuses the values. */
@@ -80,12 +82,12 @@ export function refusal(set: NonNullable<Values['set']>, folder = chart): string
 }
 
 function run(
-  { variant, set = {}, folder = chart, release = 'raftdb', flags = [] }: Values,
+  { variant, set = {}, folder = chart, release = 'raftdb', namespace = 'data', flags = [] }: Values,
   command = 'template',
 ): string {
   const files = variant === undefined ? [] : ['--values', `${chart}/ci/${variant}-values.yaml`];
   const single = Object.entries(set).flatMap(([path, value]) => ['--set', `${path}=${value}`]);
-  const args = [command, release, folder, '--namespace', 'data', ...files, ...single, ...flags];
+  const args = [command, release, folder, '--namespace', namespace, ...files, ...single, ...flags];
   const key = JSON.stringify(args);
   const output =
     outputs.get(key) ?? execFileSync(helm ?? '', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });
