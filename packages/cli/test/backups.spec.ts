@@ -21,11 +21,13 @@ import { ListMultipartUploadsCommand, ListObjectsV2Command, PutObjectCommand } f
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { eventually } from '../../../scripts/cluster/eventually.js';
 import { makeCertificates } from '../../../src/commands/make-certificates.js';
+import { nextEpoch } from '../../../src/lib/cluster-epoch.js';
 import { Deferred } from '../../../src/lib/deferred.js';
 import { inJobs } from '../../../test/support/in-jobs.js';
 import { describeIf, hasProgram } from '../../../test/support/optional.js';
 import { ProcessCluster } from '../../../test/support/process-cluster.js';
 import { RaftdbClient } from '../../client/src/index.js';
+import { backupOf } from './support/backup-of.js';
 import { endOf, startIn, withServer } from './support/raftctl.js';
 import type { Environment, Run } from './support/raftctl.js';
 import { bucket, startSeaweed, weed } from './support/seaweed.js';
@@ -41,6 +43,7 @@ interface Storage {
 
 let cluster: ProcessCluster;
 let client: RaftdbClient;
+let clusterId: string;
 let folder: string;
 let env: Environment;
 /** Larger than one part of an S3 upload. */
@@ -56,6 +59,7 @@ beforeAll(async () => {
     await client.put(`large/${index}`, randomBytes(500_000).toString('hex'));
   }
   whole = await buffer((await client.backup()).bytes);
+  clusterId = (await fetch(`${url}/backup`, { method: 'HEAD' })).headers.get('raftdb-cluster-id') ?? '';
 });
 
 afterAll(async () => {
@@ -86,18 +90,63 @@ function itStoresBackups(storage: Storage): void {
     expect(await client.get('state')).toBe('later');
   });
 
-  it('lets a new cluster evict only empty backups', async () => {
+  it('never lets a reinstalled cluster evict or hide the backups of the lost one', async () => {
     const fresh = await ProcessCluster.start(1);
-    const backUp = (series: string): Promise<Run> =>
-      raftctl(['backup', `${root}/${series}/`, '--keep', '1', '--endpoints', fresh.node('node01').url]);
+    const { url } = fresh.node('node01');
+    const run = (...args: string[]): Promise<Run> => raftctl([...args, '--endpoints', url]);
+    const backUp = (series: string): Promise<Run> => run('backup', `${root}/${series}/`, '--keep', '1');
+    const refused = { code: 1, errors: expect.stringContaining('Restore it first') };
+    const lost = [nameOf(2020), nameOf(2021)];
     try {
-      await storage.put(`lost/${nameOf(2020)}`, whole);
-      expect(await backUp('lost')).toMatchObject({ code: 1, errors: expect.stringContaining('Restore it first') });
-      expect(await storage.names('lost/')).toEqual([nameOf(2020)]);
+      await Promise.all(lost.map((name) => storage.put(`lost/${name}`, whole)));
+      expect(await backUp('lost')).toMatchObject(refused);
+      await fetch(`${url}/lock/leader`, { method: 'POST', body: '{"ttl": "1h"}' });
+      expect(await backUp('lost')).toMatchObject(refused);
+      expect(await run('backup', `${root}/lost/${nameOf(2021)}`)).toMatchObject(refused);
+      expect(await storage.names('lost/')).toEqual(lost);
       expect([await backUp('unused'), await backUp('unused')]).toMatchObject([{ code: 0 }, { code: 0 }]);
+      expect(await storage.names('unused/')).toHaveLength(1);
+
+      await fetch(`${url}/key/early`, { method: 'PUT', body: '1' });
+      const kept = { code: 0, errors: expect.stringContaining('Kept 2 backups of other clusters') };
+      expect([await backUp('lost'), await backUp('lost')]).toMatchObject([kept, kept]);
+      expect(await storage.names('lost/')).toEqual([...lost, expect.any(String)]);
     } finally {
       await fresh.destroy();
     }
+  });
+
+  it('keeps the last backup with data of a cluster whose keys were deleted', async () => {
+    await storage.put(`emptied/${nameOf(2020)}`, whole);
+    await storage.put(`emptied/${nameOf(2021)}`, whole);
+    const empty = await backupOf(clusterId, []);
+    await storage.put(`emptied/${nameOf(2022)}`, empty);
+    await withServer(
+      (_request, response) => response.end(empty),
+      async (endpoint) => {
+        expect(await raftctl(['backup', `${root}/emptied`, '--keep', '1', '--endpoints', endpoint])).toMatchObject({
+          code: 0,
+          errors: expect.stringContaining(`Kept ${nameOf(2021)}`),
+        });
+      },
+    );
+    expect(await storage.names('emptied/')).toEqual([nameOf(2021), expect.not.stringContaining('2022-01-31')]);
+  });
+
+  it('evicts the backups of another epoch, but none that it cannot read', async () => {
+    await storage.put(`epochs/${nameOf(2020)}`, 'encrypted in place');
+    await storage.put(`epochs/${nameOf(2021)}`, await backupOf(nextEpoch(clusterId, '0123abcd'), ['key']));
+    const { out, errors } = await raftctl(['backup', `${root}/epochs`, '--keep', '1', '-o', 'json']);
+    expect(JSON.parse(out)).toMatchObject({ deleted: [nameOf(2021)] });
+    expect(errors).toContain(`${nameOf(2020)}: the backup cannot be used`);
+  });
+
+  it('keeps a whole backup when two runs apply retention at once', async () => {
+    await storage.put(`twice/${nameOf(2020)}`, whole);
+    const runs = await Promise.all([1, 2].map(() => raftctl(['backup', `${root}/twice`, '--keep', '1'])));
+    expect(runs).toMatchObject([{ code: 0 }, { code: 0 }]);
+    expect(await storage.names('twice/')).not.toContain(nameOf(2020));
+    expect(await raftctl(['restore', `${root}/twice/latest`, '--yes'])).toMatchObject({ code: 0 });
   });
 
   it('applies retention to more than 1,000 backups, and to nothing else', async () => {
@@ -109,8 +158,9 @@ function itStoresBackups(storage: Storage): void {
       nameOf(9999),
     ];
     const old = Array.from({ length: 1010 }, (_, index) => nameOf(1000 + index));
-    await inJobs([...foreign, ...old], 16, (name) => storage.put(`kept/${name}`, 'x'));
-    await storage.put(`kept-too/${nameOf(1000)}`, 'x');
+    const small = await backupOf(clusterId, ['key']);
+    await inJobs([...foreign, ...old], 16, (name) => storage.put(`kept/${name}`, small));
+    await storage.put(`kept-too/${nameOf(1000)}`, small);
     expect(JSON.parse((await raftctl(['backups', `${root}/kept`, '-o', 'json'])).out)).toHaveLength(1011);
     const { out } = await raftctl(['backup', `${root}/kept`, '--keep', '2', '-o', 'json']);
     const written = (JSON.parse(out) as { file: string }).file.split('/').at(-1);
@@ -123,7 +173,7 @@ function itStoresBackups(storage: Storage): void {
     ['is the page of a proxy', (_request, response) => response.end('<html>Sign in</html>')],
     ['is cut off', (_request, response) => response.write(whole.subarray(0, -1), () => response.destroy())],
   ])('stores and evicts nothing if the download %s', async (_how, respond) => {
-    await storage.put(`cut/${nameOf(2020)}`, 'x');
+    await storage.put(`cut/${nameOf(2020)}`, await backupOf(clusterId, ['key']));
     await withServer(respond, async (endpoint) => {
       expect(await raftctl(['backup', `${root}/cut`, '--keep', '1', '--endpoints', endpoint])).toMatchObject({
         code: 1,
@@ -137,7 +187,7 @@ function itStoresBackups(storage: Storage): void {
     ['SIGTERM', 143],
     ['SIGKILL', null],
   ] as const)('counts and evicts nothing after %s', async (signal, code) => {
-    await storage.put(`${signal}/${nameOf(2020)}`, 'x');
+    await storage.put(`${signal}/${nameOf(2020)}`, await backupOf(clusterId, ['key']));
     let interrupt = (): boolean => false;
     // More than socket buffers hold, so raftctl has stored a part when the write completes.
     const respond: RequestListener = (_request, response) => response.write(Buffer.alloc(2 ** 25), () => interrupt());

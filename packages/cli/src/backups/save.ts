@@ -4,10 +4,14 @@ import type { Context } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { counted, write } from '../output/output.js';
 import { withByteProgress } from '../output/progress.js';
-import type { BackupStore } from './backup-store.js';
+import { refuseToHideData } from './empty-backup-guard.js';
 import { withLocation } from './location.js';
+import type { Location } from './location.js';
+import { applyRetention } from './retention.js';
 import type { S3Flags } from './s3-client.js';
-import { applyRetention, backupName, listBackups } from './series.js';
+import { backupName } from './series.js';
+import { Summarizer } from './summary.js';
+import type { Summary } from './summary.js';
 import { verified } from './verified.js';
 
 export interface SaveFlags extends S3Flags, Pick<ReadOptions, 'level'> {
@@ -32,13 +36,14 @@ export async function save({ client, output, options, interruption }: Context<Sa
     }
     return;
   }
-  await withLocation(target, { ...options, signal }, async ({ store, name: given }) => {
+  await withLocation(target, { ...options, signal }, async (location) => {
+    const { store, name: given } = location;
     checkKeep(keep, given === null);
     const { revision, bytes } = await client.backup({ level, signal });
     const name = given ?? backupName(new Date());
     const file = given === null ? store.locate(name) : target;
-    const content = revision === 0 && keep !== undefined ? unlessHidingData(bytes, store) : bytes;
-    await store.write(name, withByteProgress('backup', verified(content), null)).catch((error: unknown) => {
+    const isGuarded = keep !== undefined || given !== null;
+    const summary = await writeBackup(location, bytes, { name, isGuarded }).catch((error: unknown) => {
       throw new CommandFailure(`The backup to ${file} failed: ${messageOf(error)}`);
     });
     const saved = `Saved revision ${revision} to ${file}`;
@@ -46,9 +51,12 @@ export async function save({ client, output, options, interruption }: Context<Sa
       await output.result({ file, revision }, () => saved);
       return;
     }
-    const deleted = await applyRetention(store, name, keep).catch((error: unknown) => {
+    const { deleted, notes } = await applyRetention(store, { name, summary }, keep).catch((error: unknown) => {
       throw new CommandFailure(`${saved}, but could not delete old backups: ${messageOf(error)}`);
     });
+    for (const note of notes) {
+      output.note(note);
+    }
     await output.result(
       { file, revision, deleted },
       () => `${saved} and deleted ${counted(deleted.length, 'old backup')}`,
@@ -56,22 +64,26 @@ export async function save({ client, output, options, interruption }: Context<Sa
   });
 }
 
-/** The scheduled backup of a new cluster that awaits its restore must neither become the latest nor evict a backup with data. */
-async function* unlessHidingData(
-  empty: AsyncIterable<Uint8Array>,
-  store: BackupStore,
-): AsyncGenerator<Uint8Array, void> {
-  let emptyBytes = 0;
-  for await (const chunk of empty) {
-    emptyBytes += chunk.length;
-    yield chunk;
+/** The checksum and the guard are evaluated after the last byte, before the file appears. */
+async function writeBackup(
+  location: Location,
+  backup: AsyncIterable<Uint8Array>,
+  { name, isGuarded }: { readonly name: string; readonly isGuarded: boolean },
+): Promise<Summary> {
+  const summarizer = new Summarizer();
+  async function* checked(): AsyncGenerator<Uint8Array, void> {
+    let bytes = 0;
+    for await (const chunk of verified(backup)) {
+      summarizer.add(chunk);
+      bytes += chunk.length;
+      yield chunk;
+    }
+    if (isGuarded) {
+      await refuseToHideData(location, summarizer.finish(), bytes);
+    }
   }
-  const latest = (await listBackups(store)).at(-1);
-  if (latest !== undefined && latest.bytes > emptyBytes) {
-    throw new Error(
-      `the cluster was never written to, but ${latest.name} has data. Restore it first, or use another location.`,
-    );
-  }
+  await location.store.write(name, withByteProgress('backup', checked(), null));
+  return summarizer.finish();
 }
 
 function checkKeep(keep: number | undefined, isSeries: boolean): void {

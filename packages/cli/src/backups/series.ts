@@ -17,18 +17,3 @@ export async function listBackups(store: BackupStore): Promise<readonly StoredFi
     .filter(({ name, bytes }) => isBackupName(name) && bytes > 0)
     .sort((one, other) => (one.name < other.name ? -1 : 1));
 }
-
-/**
- * Deletes old backups until `keep` are left, counting back from `written`. Later ones are neither counted nor deleted: concurrent runs
- * would delete each other's backup, and a clock that was once ahead would evict every new one.
- *
- * @returns The names that were deleted.
- */
-export async function applyRetention(store: BackupStore, written: string, keep: number): Promise<readonly string[]> {
-  const older = (await listBackups(store)).map(({ name }) => name).filter((name) => name < written);
-  const expired = [...older, written].slice(0, -keep);
-  for (const name of expired) {
-    await store.delete(name);
-  }
-  return expired;
-}

@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { withLocation } from '../backups/location.js';
 import { restore } from '../backups/restore.js';
 import type { S3Flags } from '../backups/s3-client.js';
-import { save } from '../backups/save.js';
+import type { SaveFlags } from '../backups/save.js';
 import { listBackups } from '../backups/series.js';
 import { withClient } from '../command.js';
 import type { Context } from '../command.js';
@@ -21,9 +21,14 @@ S3 uses the standard AWS settings, such as AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_
 export function addBackupCommands(program: Command): void {
   addS3Options(program.command('backup <location>'))
     .description('back up all keys to a file, a directory or S3; - is standard output')
-    .option('--keep <count>', 'afterwards, delete all but this many backups of the series', wholeNumber)
+    .option('--keep <count>', 'afterwards, delete all but this many backups of this cluster in the series', wholeNumber)
     .addOption(levelOption())
-    .action(withClient(save));
+    .action(
+      withClient<SaveFlags>(async (context, location) => {
+        const { save } = await import('../backups/save.js');
+        await save(context, location);
+      }),
+    );
   addS3Options(program.command('backups <location>'))
     .description('list the backups in a directory or S3 prefix, oldest first')
     .action(withClient(list));
