@@ -10,7 +10,8 @@ import type { Stores } from '../consensus/start/load-state.js';
 import { rescue } from '../consensus/start/rescue.js';
 import { nextEpoch } from '../lib/cluster-epoch.js';
 import { runOffline, withStores } from './offline.js';
-import { encodeCommand, KeyValueStore, rightsLevel } from '../state-machine/index.js';
+import { recoveryCommands } from './recovery-commands.js';
+import { KeyValueStore } from '../state-machine/index.js';
 import { logFile } from '../storage/sqlite/data-files.js';
 import type { StorageOptions } from '../storage/storage.module.js';
 
@@ -61,16 +62,14 @@ async function rewrite(stores: Stores, { keep, bump: revisionBump }: RecoverRequ
   const store = new KeyValueStore();
   // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- the port is met by structure
   const found = await loadState(stores, store, self.id);
-  // It was loaded only for verification, and a node may start in this process next.
+  const commands = recoveryCommands(store, found.durable, revisionBump);
+  // A node may start in this process next.
   store.reset();
   const { clusterId } = found.identity;
   if (clusterId === null) {
     throw new RescueRefusedError(`the data of ${self.id} belong to no cluster: there is nothing to recover`);
   }
-  // Whoever read a revision that the survivor does not know must not find it again on another write.
-  // A higher level stays. Raising it further would lock out members of version 0.2.0 in the middle of an upgrade.
-  const command = encodeCommand({ idempotency: null, command: { kind: 'level', level: rightsLevel, revisionBump } });
-  const { write, uncommittedCount } = rescue(found, keep, command);
+  const { write, uncommittedCount } = rescue(found, keep, commands);
   const next = nextEpoch(clusterId, newClusterId());
   await stores.log.setClusterId(next, write);
   return { clusterId: next, uncommittedCount };

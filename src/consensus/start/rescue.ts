@@ -19,18 +19,18 @@ export interface Rescue {
 }
 
 /**
- * Appends an entry with the new members, in a new term, and a command behind it. All entries of the survivor are kept, since any of them may have been acknowledged.
+ * Appends an entry with the new members, in a new term, and commands behind it. All entries of the survivor are kept, since any of them may have been acknowledged.
  *
  * The first of `keep` is the survivor; the others are learners until a node with an empty disk joins under their id. No later change of the
  * members needs the lost majority.
  *
- * @param command - The first command of the new epoch.
+ * @param commands - The first commands of the new epoch.
  * @throws RescueRefusedError if the data are not a member's, or `keep` has a member that they do not know.
  */
 export function rescue(
   { identity, durable }: LoadedState,
   keep: readonly [Kept, ...Kept[]],
-  command: Uint8Array,
+  commands: readonly Uint8Array[],
 ): Rescue {
   const { hardState, snapshot } = durable;
   // As a start reads them: a log that lacks the position of the snapshot is dropped.
@@ -62,7 +62,14 @@ export function rescue(
       proposal: null,
       data: encodeConfiguration(configuration),
     },
-    { index: lastIndex + 2, term, kind: 'command', timeMs, proposal: null, data: command },
+    ...commands.map((data, n): Entry => ({
+      index: lastIndex + 2 + n,
+      term,
+      kind: 'command',
+      timeMs,
+      proposal: null,
+      data,
+    })),
   ];
   const { reset } = log.takeUnwritten();
   return {
