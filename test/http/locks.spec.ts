@@ -46,6 +46,15 @@ test('one client at a time has a lock, and the store refuses the writes of the o
   expect(await ask('GET', '/lock/jobs/nightly')).toMatchObject({ status: 404, body: { code: 'NOT_LOCKED' } });
 });
 
+test('a refusal shows the value of the holder as it was written', async () => {
+  const value = '{"id":1234567890123456789,"2":2.50,"1":"\\u00e9"}';
+  const request = { method: 'POST', url: '/lock/exact', payload: `{"ttl":"30s","value":${value}}` } as const;
+  await http.app.inject(request);
+  const refusal = await http.app.inject(request);
+  expect(refusal.json()).toMatchObject({ code: 'LOCKED', holder: { name: 'exact' } });
+  expect(refusal.body).toContain(`"value":${value}}`);
+});
+
 test('a fence counts only in the cluster that granted it, also after a recovery', async () => {
   const granted = await http.app.inject({ method: 'POST', url: '/lock/bound', payload: '{"ttl": "30s"}' });
   const watched = await http.app.inject({ url: '/watch?wait=1ms' });

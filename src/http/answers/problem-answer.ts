@@ -29,7 +29,8 @@ export const PROBLEM_CONTENT_TYPE = 'application/problem+json; charset=utf-8';
 /** The body of an answer that reports `problem`. */
 export function problemBody(problem: Problem, requestId: string): string {
   const { status, title } = problemKinds[problem.code];
-  return bodyOf({ status, title, code: problem.code, detail: problem.detail, requestId, ...problem.members });
+  const { code, detail, members, jsonMembers } = problem;
+  return bodyOf({ status, title, code, detail, requestId, ...members }, jsonMembers);
 }
 
 /** The answer that reports `problem`. */
@@ -68,7 +69,11 @@ const codesOfStatus: Readonly<Partial<Record<number, ProblemCode>>> = {
   500: 'INTERNAL',
 };
 
-function bodyOf({ title, status, detail, code, requestId, ...members }: ProblemBody): string {
+function bodyOf(
+  { title, status, detail, code, requestId, ...members }: ProblemBody,
+  jsonMembers: Problem['jsonMembers'] = {},
+): string {
   const type = `urn:raftdb:problem:${code.toLowerCase().replaceAll('_', '-')}`;
-  return `${JSON.stringify({ type, title, status, detail, code, requestId, ...members })}\n`;
+  const verbatim = Object.entries(jsonMembers).map(([name, json]) => `,${JSON.stringify(name)}:${json}`);
+  return `${JSON.stringify({ type, title, status, detail, code, requestId, ...members }).slice(0, -1)}${verbatim.join('')}}\n`;
 }

@@ -6,6 +6,8 @@ export interface ProblemExtras {
   readonly retryAfterSeconds?: number;
   /** Further members of the body. */
   readonly members?: Readonly<Record<string, unknown>>;
+  /** Members that are JSON text already. A stored value goes here, because parsing it would rewrite its numbers. */
+  readonly jsonMembers?: Readonly<Record<string, string>>;
 }
 
 /**
@@ -14,6 +16,7 @@ export interface ProblemExtras {
 export class Problem extends Error {
   readonly retryAfterSeconds: number | null;
   readonly members: Readonly<Record<string, unknown>>;
+  readonly jsonMembers: Readonly<Record<string, string>>;
 
   /**
    * @param code - Which error it is.
@@ -32,5 +35,6 @@ export class Problem extends Error {
     this.name = 'Problem';
     this.retryAfterSeconds = extras.retryAfterSeconds ?? null;
     this.members = extras.members ?? {};
+    this.jsonMembers = extras.jsonMembers ?? {};
   }
 }

@@ -1,7 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { Injectable } from '@nestjs/common';
 import type { Holder, Lock, Written } from '../../api/answers.js';
-import { decodeText } from '../../lib/bytes.js';
 import {
   KeyValueStore,
   leaseLevel,
@@ -21,6 +20,7 @@ import { ReadBarrier } from '../gateway/read-barrier.js';
 import type { Freshness } from '../gateway/read-barrier.js';
 import { lockLost, refusalProblem, refuseWith } from '../gateway/refusals.js';
 import { randomLease } from '../lease/random-lease.js';
+import { holderJson } from './holder-json.js';
 import { LockLimits } from './lock-limits.js';
 import type { LockRequest } from './lock-request.js';
 import { LockWaits } from './lock-waits.js';
@@ -139,9 +139,8 @@ export class LockService {
     if (outcome === 'over') {
       this.access.require(call, [lockNeed(name, 'write')]);
       const found = this.store.lockHolder(name);
-      const holder =
-        found && ({ name, fence: found.fence, value: JSON.parse(decodeText(found.value)) } satisfies Holder);
-      throw new Problem('LOCKED', 'Another client holds the lock.', { members: { holder } });
+      const holder = found === null ? 'null' : holderJson(name, found);
+      throw new Problem('LOCKED', 'Another client holds the lock.', { jsonMembers: { holder } });
     }
     if ('kind' in outcome) {
       throw refusalProblem(outcome);

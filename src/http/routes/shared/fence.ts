@@ -1,5 +1,3 @@
-import type { Holder } from '../../../api/answers.js';
-import { decodeText } from '../../../lib/bytes.js';
 import { validateLockName } from '../../../state-machine/index.js';
 import type { Fence } from '../../../state-machine/index.js';
 import { Problem } from '../../index.js';
@@ -24,9 +22,4 @@ export function checkedLockName(name: string): string {
     throw new Problem('INVALID_KEY', check.reason);
   }
   return name;
-}
-
-/** Who holds a lock, as JSON. The value is the text that was given. */
-export function holderJson(name: string, { fence, value }: Omit<Holder<Uint8Array>, 'name'>): string {
-  return `{"name":${JSON.stringify(name)},"fence":${fence},"value":${decodeText(value)}}`;
 }

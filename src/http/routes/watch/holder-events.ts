@@ -1,7 +1,7 @@
+import { holderJson } from '../../../services/lock/holder-json.js';
 import type { EventsInfo, Outlet } from '../../../services/watch/hub/reader.js';
 import type { Subscription } from '../../../services/watch/hub/subscription.js';
 import type { KeyValueStore } from '../../../state-machine/index.js';
-import { holderJson } from '../shared/fence.js';
 import { eventFormat } from './event-writer.js';
 import type { EventForm } from './event-writer.js';
 
