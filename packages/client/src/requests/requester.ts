@@ -21,7 +21,6 @@ export interface RequesterOptions extends SenderOptions {
   readonly timeoutMs: number;
   readonly attemptMs: number;
   readonly waitWhenLimited: boolean;
-  readonly json: JsonFormat;
 }
 
 /** A response about a lock or lease. */

@@ -11,6 +11,7 @@ import type { Failure, Verdict } from './verdict.js';
 
 export interface SenderOptions {
   readonly transport: Transport;
+  readonly json: JsonFormat;
   /** Sent with every request. */
   readonly headers: Readonly<Record<string, string>>;
   readonly onAttempt: ((report: AttemptReport) => void) | undefined;
@@ -59,7 +60,7 @@ export class Sender {
     try {
       response = await this.options.transport.send(this.requestOf(attempt, upload));
       const text = parser === null && response.status < 300 ? '' : await response.text();
-      result = resultOf(attempt, response, text);
+      result = resultOf(attempt, response, text, this.options.json);
     } catch (thrown) {
       result = upload?.sourceFailure ?? { kind: 'network', thrown, isAborted: call.signal?.aborted === true };
     } finally {
@@ -143,10 +144,10 @@ export class Sender {
   }
 }
 
-function resultOf(attempt: Attempt, response: HttpAnswer, text: string): Success | Failure {
+function resultOf(attempt: Attempt, response: HttpAnswer, text: string, json: JsonFormat): Success | Failure {
   const { status } = response;
   if (status >= 300) {
-    return { kind: 'status', status, retryAfter: response.header('retry-after'), text };
+    return { kind: 'status', status, retryAfter: response.header('retry-after'), text, json };
   }
   try {
     return { attempt, response, body: attempt.parser?.parse(text) };

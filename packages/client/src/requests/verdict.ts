@@ -2,13 +2,21 @@ import { problemStatuses } from '../../../../src/api/problems.js';
 import type { ProblemCode } from '../../../../src/api/problems.js';
 import { hasCode, RaftdbError } from '../errors.js';
 import type { ErrorCode, ErrorFacts } from '../errors.js';
+import type { JsonFormat } from '../json-format.js';
 import { messageOf } from '../message-of.js';
 import type { NotSentError } from '../transport/transport.js';
 
 /** Why an attempt has no result. */
 export type Failure =
   /** A status from 300 on. */
-  | { readonly kind: 'status'; readonly status: number; readonly retryAfter: string | null; readonly text: string }
+  | {
+      readonly kind: 'status';
+      readonly status: number;
+      readonly retryAfter: string | null;
+      readonly text: string;
+      /** The client's format, for a stored value in the problem. */
+      readonly json: JsonFormat;
+    }
   /** A successful response whose body the client's `json.parse` rejected. */
   | { readonly kind: 'body'; readonly text: string; readonly thrown: unknown }
   /** The program's function for the body of an upload threw. */
@@ -92,7 +100,7 @@ function describe(failure: Failure, origin: string): Description {
   }
 }
 
-function describeStatus({ status, retryAfter, text }: Extract<Failure, { kind: 'status' }>): Description {
+function describeStatus({ status, retryAfter, text, json }: Extract<Failure, { kind: 'status' }>): Description {
   const body = objectIn(text) ?? {};
   const { code, detail, requestId } = body;
   if (typeof code !== 'string' || !Object.hasOwn(problemStatuses, code)) {
@@ -100,7 +108,9 @@ function describeStatus({ status, retryAfter, text }: Extract<Failure, { kind: '
     const happened = status >= 500 || status === 408 ? 'unknown' : 'no';
     return [`A response with status ${status} is not from raftdb: ${text.slice(0, 200)}`, unexpected(status), happened];
   }
-  const members = Object.fromEntries(Object.entries(body).filter(([name]) => !describedMembers.includes(name)));
+  // The holder of a lock has a stored value. If the format rejects it, the lock is held all the same.
+  const parsed = code === 'LOCKED' ? (objectIn(text, json) ?? body) : body;
+  const members = Object.fromEntries(Object.entries(parsed).filter(([name]) => !describedMembers.includes(name)));
   const facts = {
     code: code as ProblemCode,
     status,
@@ -127,9 +137,9 @@ function unexpected(status: number | null, cause?: unknown): ErrorFacts {
   return { code: 'UNEXPECTED_ANSWER', status, cause };
 }
 
-function objectIn(text: string): Readonly<Record<string, unknown>> | null {
+function objectIn(text: string, parser: Pick<JsonFormat, 'parse'> = JSON): Readonly<Record<string, unknown>> | null {
   try {
-    const body: unknown = JSON.parse(text);
+    const body: unknown = parser.parse(text);
     return typeof body === 'object' ? (body as Readonly<Record<string, unknown>> | null) : null;
   } catch {
     return null;
