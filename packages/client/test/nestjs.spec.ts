@@ -314,6 +314,47 @@ it('lets a call end when the application does, and refuses those that wait', asy
   await closed;
 });
 
+it.each(['waiting', 'waitingOnce', 'leading'] as const)(
+  'ends the scheduled call %s quietly when the application shuts down',
+  async (method) => {
+    const isAsking = new Deferred<null>();
+    @Injectable()
+    class Jobs {
+      @Cron('0 2 * * *')
+      @WithLock('locks/taken')
+      waiting(): Promise<string> {
+        return Promise.resolve('done');
+      }
+
+      @Cron('0 2 * * *')
+      @WithLock('locks/taken', { oncePer: '1h' })
+      waitingOnce(): Promise<string> {
+        return Promise.resolve('done');
+      }
+
+      @Cron('0 2 * * *')
+      @LeaderOnly('locks/jobs')
+      leading(): Promise<string> {
+        return this.waiting();
+      }
+    }
+    const way = optionsThrough(server, ({ path }, send) => {
+      if (path.includes('taken')) {
+        isAsking.resolve(null);
+      }
+      return send();
+    });
+    await store.lock('locks/taken', {}, async () => {
+      const app = await start([Jobs], [], way);
+      // The scheduler calls the method of the class.
+      const outcome = Promise.allSettled([Jobs.prototype[method].call(app.get(Jobs))]);
+      await isAsking.promise;
+      await app.close();
+      expect(await outcome).toEqual([{ status: 'fulfilled', value: undefined }]);
+    });
+  },
+);
+
 it('works in the application that leads, and in the next one as soon as that ends', async () => {
   const workers = new Map<object, () => void>();
   @Injectable()

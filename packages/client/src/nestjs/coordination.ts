@@ -5,7 +5,7 @@ import { hasCode, RaftdbError } from '../errors.js';
 import { Running } from '../lifetime/running.js';
 import { Scope } from '../lifetime/scope.js';
 import { messageOf } from '../message-of.js';
-import { isInterruption, isStoreFull, limitOf } from '../requests/verdict.js';
+import { isInterruption, isLocalShutdown, isStoreFull, limitOf } from '../requests/verdict.js';
 import type { Cancel, Runtime } from '../runtime.js';
 import { KeyCopy } from '../watching/key-copy.js';
 import type { Call } from './call.js';
@@ -109,6 +109,9 @@ export class Coordination implements BeforeApplicationShutdown, OnApplicationShu
     try {
       return await leadership.run(work);
     } catch (error) {
+      if (isTimed && isLocalShutdown(error)) {
+        return undefined;
+      }
       if (!isTimed || !isInterruption(error)) {
         throw error;
       }

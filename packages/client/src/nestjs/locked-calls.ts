@@ -6,7 +6,7 @@ import { Running } from '../lifetime/running.js';
 import type { Scope } from '../lifetime/scope.js';
 import type { LockOptions } from '../locking/acquire.js';
 import type { HeldLock } from '../locking/lock.js';
-import { isInterruption, isStoreFull } from '../requests/verdict.js';
+import { isInterruption, isLocalShutdown, isStoreFull } from '../requests/verdict.js';
 import { CallQueue } from './call-queue.js';
 import type { Call } from './call.js';
 import { runHolding, scopeOfCaller, scopesOfCallers } from './held-lock.js';
@@ -79,10 +79,10 @@ export class LockedCalls {
       if (progress.hasBegun) {
         throw error;
       }
-      if (ifTaken === 'skip' && hasCode(error, 'LOCKED')) {
+      if (isSkipped(error, options, call)) {
         return undefined;
       }
-      if (!call.isTimed || !isTransient(error, options)) {
+      if (!call.isTimed || !mayStartLater(error, options)) {
         throw error;
       }
       const isBack = this.untilRetry(error);
@@ -222,7 +222,12 @@ export class LockedCalls {
   }
 }
 
+/** Whether a call that could not start returns undefined. Nobody awaits a scheduled call, so the scheduler would log its error. */
+function isSkipped(error: unknown, { ifTaken }: WithLockOptions, { isTimed }: Call): boolean {
+  return (ifTaken === 'skip' && hasCode(error, 'LOCKED')) || (isTimed && isLocalShutdown(error));
+}
+
 /** Whether an error that kept a scheduled call from starting passes by itself. Only a job with `oncePer` asks again for a lost lock. */
-function isTransient(error: unknown, { oncePer }: WithLockOptions): boolean {
+function mayStartLater(error: unknown, { oncePer }: WithLockOptions): boolean {
   return isInterruption(error) || isStoreFull(error) || (oncePer !== undefined && hasCode(error, 'LOCK_LOST'));
 }

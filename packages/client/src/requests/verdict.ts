@@ -176,9 +176,12 @@ export function isWrongSite(error: unknown): boolean {
 
 /** Whether background work should wait and try again. That excludes raftdb's own refusals and the errors of the program. */
 export function isInterruption(error: unknown): error is RaftdbError {
-  // A client that was closed stays closed.
-  const isClosed = hasCode(error, 'SHUTTING_DOWN') && error.status === null;
-  return !isClosed && (isTransient(error) || hasCode(error, 'UNEXPECTED_ANSWER'));
+  return !isLocalShutdown(error) && (isTransient(error) || hasCode(error, 'UNEXPECTED_ANSWER'));
+}
+
+/** Whether the client was closed or its application is shutting down. Unlike the shutdown of a node, that is final. */
+export function isLocalShutdown(error: unknown): boolean {
+  return hasCode(error, 'SHUTTING_DOWN') && error.status === null;
 }
 
 /** Whether a node sent the error, rather than the network, a proxy or the client. */
