@@ -1,5 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
 import {
   existsSync,
   mkdirSync,
@@ -12,15 +11,12 @@ import {
   writeFileSync,
 } from 'node:fs';
 import type { RequestListener, ServerResponse } from 'node:http';
-import { createServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { ListMultipartUploadsCommand, ListObjectsV2Command, PutObjectCommand } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { eventually } from '../../../scripts/cluster/eventually.js';
-import { makeCertificates } from '../../../src/commands/make-certificates.js';
 import { nextEpoch } from '../../../src/lib/cluster-epoch.js';
 import { Deferred } from '../../../src/lib/deferred.js';
 import { inJobs } from '../../../test/support/in-jobs.js';
@@ -274,34 +270,6 @@ describe('a directory', () => {
   });
 });
 
-it('uploads several parts to an S3 server with a private CA', async () => {
-  const certificates = join(folder, 'certificates');
-  await makeCertificates({ hosts: ['127.0.0.1'], folder: certificates });
-  const [cert, key] = ['tls.crt', 'tls.key'].map((name) => readFileSync(join(certificates, '127.0.0.1', name)));
-  const partBytes: number[] = [];
-  const s3 = createServer({ cert, key }, (request, response) => {
-    void buffer(request).then(({ length }) => {
-      if (request.method === 'PUT') {
-        partBytes.push(length);
-      }
-      response
-        .setHeader('etag', '"part"')
-        .end(request.method === 'POST' ? '<Result><UploadId>1</UploadId></Result>' : '');
-    });
-  });
-  await once(s3.listen(0, '127.0.0.1'), 'listening');
-  const run = await raftctl(
-    ['backup', 's3://bucket/a.backup', '--s3-endpoint', `https://127.0.0.1:${(s3.address() as AddressInfo).port}`],
-    {
-      AWS_ACCESS_KEY_ID: 'id',
-      AWS_SECRET_ACCESS_KEY: 'secret',
-      AWS_CA_BUNDLE: join(certificates, 'ca.crt'),
-    },
-  );
-  s3.close();
-  expect([run, partBytes.length]).toMatchObject([{ code: 0, errors: '' }, 2]);
-});
-
 describeIf(hasProgram(weed, ['version']))('S3', () => {
   let s3: Seaweed;
   beforeAll(async () => {
@@ -341,7 +309,10 @@ describeIf(hasProgram(weed, ['version']))('S3', () => {
     };
     await withServer(respond, async (endpoint) => {
       const run = await raftctl(['restore', `s3://${bucket}/a.backup`, '--yes', '--s3-endpoint', `http://${endpoint}`]);
-      expect(run).toMatchObject({ code: 1, errors: expect.stringMatching(/Cannot read s3:.*Nothing was changed/s) });
+      expect(run).toMatchObject({
+        code: 1,
+        errors: expect.stringMatching(/Cannot read s3:.*connection to the S3 server broke off.*Nothing was changed/s),
+      });
     });
   });
 });

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { S3Client, S3ServiceException } from '@aws-sdk/client-s3';
+import { S3Client } from '@aws-sdk/client-s3';
 import { loadConfig } from '@smithy/core/config';
+import { explainCredentialsError, explainS3Error } from './s3-errors.js';
 
 export interface S3Flags {
   readonly s3Endpoint?: string;
@@ -8,10 +9,14 @@ export interface S3Flags {
 }
 
 const connectMsMax = 10_000;
-const idleMsMax = 120_000;
 
-/** Credentials come from the SDK's default chain: variables, `~/.aws`, web identity, and container or instance roles. */
-export function openS3Client({ s3Endpoint, s3Addressing }: S3Flags): S3Client {
+/**
+ * Credentials come from the SDK's default chain: variables, `~/.aws`, web identity, and container or instance roles. The errors of
+ * its requests name cause and remedy.
+ *
+ * @param idleMsMax - How long a request may make no progress. It does not limit a slow transfer.
+ */
+export function openS3Client({ s3Endpoint, s3Addressing }: S3Flags, idleMsMax = 120_000): S3Client {
   // The SDK is bundled, so its notice about future versions concerns no user.
   process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED ??= 'true';
   const endpoint = s3Endpoint ?? variable('AWS_ENDPOINT_URL_S3', 'AWS_ENDPOINT_URL');
@@ -19,7 +24,7 @@ export function openS3Client({ s3Endpoint, s3Addressing }: S3Flags): S3Client {
     throw new TypeError(`The S3 endpoint "${endpoint}" must be a URL that starts with https:// or http://.`);
   }
   const caFile = variable('AWS_CA_BUNDLE');
-  return new S3Client({
+  const client = new S3Client({
     ...(endpoint === undefined ? {} : { endpoint }),
     region: regionProvider(),
     followRegionRedirects: true,
@@ -35,6 +40,16 @@ export function openS3Client({ s3Endpoint, s3Addressing }: S3Flags): S3Client {
       httpsAgent: caFile === undefined ? {} : { ca: readFileSync(caFile) },
     },
   });
+  client.middlewareStack.add(
+    (next) => async (request) => {
+      // Resolved apart, because an error of STS or of a token file cannot be told from one of S3 later. The SDK caches the result.
+      await client.config.credentials().catch(failWith(explainCredentialsError));
+      return next(request).catch(failWith(explainS3Error));
+    },
+    // Outermost, so that retries and region redirects still see the SDK's own errors.
+    { step: 'initialize', priority: 'high' },
+  );
+  return client;
 }
 
 /** The first of the variables that is not empty. */
@@ -51,25 +66,8 @@ function regionProvider(): () => Promise<string> {
   });
 }
 
-/** The cause and the remedy of an SDK error. */
-export function explainS3Error(error: Error): string {
-  if (error.name === 'CredentialsProviderError') {
-    return `No S3 credentials (${error.message}). Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE.`;
-  }
-  if (!(error instanceof S3ServiceException)) {
-    const reason = error.message || ((error as NodeJS.ErrnoException).code ?? error.name);
-    const remedy = /certificate/i.test(reason)
-      ? 'Set AWS_CA_BUNDLE to its CA'
-      : 'Check --s3-endpoint or AWS_ENDPOINT_URL';
-    return `The request to the S3 server failed: ${reason}. ${remedy}.`;
-  }
-  const status = error.$metadata.httpStatusCode ?? 0;
-  // The response to a HEAD request has no body, and so no message.
-  const detail = error.message.startsWith('Unknown') ? '' : ` ${error.name}: ${error.message.replace(/\.$/, '')}`;
-  return `S3 responded with ${status}${detail}.${remedies[status] ?? ''}`;
+function failWith(explain: (error: Error) => string): (cause: unknown) => never {
+  return (cause) => {
+    throw new Error(explain(cause as Error), { cause });
+  };
 }
-
-const remedies: Readonly<Partial<Record<number, string>>> = {
-  403: ' Check the credentials, their permissions and AWS_REGION.',
-  404: ' Check the bucket and the name.',
-};

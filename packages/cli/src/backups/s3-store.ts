@@ -11,8 +11,9 @@ import {
 } from '@aws-sdk/client-s3';
 import type { CompletedPart, S3Client } from '@aws-sdk/client-s3';
 import type { BackupStore, StoredFile } from './backup-store.js';
-import { explainS3Error, openS3Client } from './s3-client.js';
+import { openS3Client } from './s3-client.js';
 import type { S3Flags } from './s3-client.js';
+import { explainS3Error } from './s3-errors.js';
 
 export interface S3Prefix {
   readonly bucket: string;
@@ -36,14 +37,6 @@ export class S3Store implements BackupStore {
   ) {
     this.client = openS3Client(flags);
     this.options = { abortSignal: signal };
-    this.client.middlewareStack.add(
-      (next) => (request) =>
-        next(request).catch((cause: unknown) => {
-          throw new Error(explainS3Error(cause as Error), { cause });
-        }),
-      // Outermost, so that retries and region redirects still see the SDK's own errors.
-      { step: 'initialize', priority: 'high' },
-    );
   }
 
   locate(name: string): string {
@@ -67,7 +60,11 @@ export class S3Store implements BackupStore {
 
   async *read(name: string): AsyncGenerator<Uint8Array, void> {
     const { Body } = await this.client.send(new GetObjectCommand(this.objectOf(name)), this.options);
-    yield* Body as AsyncIterable<Uint8Array>;
+    try {
+      yield* Body as AsyncIterable<Uint8Array>;
+    } catch (cause) {
+      throw new Error(explainS3Error(cause as Error), { cause });
+    }
   }
 
   /** A multipart upload is invisible until it is completed, even if this process is killed. */

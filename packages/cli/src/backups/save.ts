@@ -4,6 +4,7 @@ import type { Context } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { counted, write } from '../output/output.js';
 import { withByteProgress } from '../output/progress.js';
+import { download } from './download.js';
 import { refuseToHideData } from './empty-backup-guard.js';
 import { withLocation } from './location.js';
 import type { Location } from './location.js';
@@ -39,12 +40,15 @@ export async function save({ client, output, options, interruption }: Context<Sa
   await withLocation(target, { ...options, signal }, async (location) => {
     const { store, name: given } = location;
     checkKeep(keep, given === null);
-    const { revision, bytes } = await client.backup({ level, signal });
-    const name = given ?? backupName(new Date());
-    const file = given === null ? store.locate(name) : target;
     const isGuarded = keep !== undefined || given !== null;
-    const summary = await writeBackup(location, bytes, { name, isGuarded }).catch((error: unknown) => {
-      throw new CommandFailure(`The backup to ${file} failed: ${messageOf(error)}`);
+    const source = { open: () => client.backup({ level, signal }), output, signal };
+    const { name, file, revision, summary } = await download(source, async (backup) => {
+      const name = given ?? backupName(new Date());
+      const file = given === null ? store.locate(name) : target;
+      const summary = await writeBackup(location, backup.bytes, { name, isGuarded }).catch((cause: unknown) => {
+        throw new CommandFailure(`The backup to ${file} failed: ${messageOf(cause)}`, exitCodes.failed, { cause });
+      });
+      return { name, file, revision: backup.revision, summary };
     });
     const saved = `Saved revision ${revision} to ${file}`;
     if (keep === undefined) {
@@ -64,7 +68,7 @@ export async function save({ client, output, options, interruption }: Context<Sa
   });
 }
 
-/** The checksum and the guard are evaluated after the last byte, before the file appears. */
+/** The guard runs after the last byte, before the file appears. */
 async function writeBackup(
   location: Location,
   backup: AsyncIterable<Uint8Array>,
@@ -73,7 +77,7 @@ async function writeBackup(
   const summarizer = new Summarizer();
   async function* checked(): AsyncGenerator<Uint8Array, void> {
     let bytes = 0;
-    for await (const chunk of verified(backup)) {
+    for await (const chunk of backup) {
       summarizer.add(chunk);
       bytes += chunk.length;
       yield chunk;

@@ -1,11 +1,9 @@
-import { randomUUID } from 'node:crypto';
-import { open, rm } from 'node:fs/promises';
+import { open } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { messageOf } from '../../../client/src/message-of.js';
 import { CommandFailure } from '../exit-codes.js';
 import { nameOf, standardInput } from '../input.js';
+import { openTemporary } from '../temporary-file.js';
 
 /** Input that can be read more than once: first to validate it, then to write it. */
 export interface ImportFile {
@@ -43,14 +41,6 @@ async function spool(name: string, pipe: AsyncIterable<Uint8Array>): Promise<Imp
   return handle === undefined
     ? { name, chunks: () => [Buffer.concat(pending.slice(0, 2)), ...pending.slice(2)] }
     : onDisk(name, handle);
-}
-
-/** Unlinked at once, so that no data is left behind however the process ends. */
-async function openTemporary(): Promise<FileHandle> {
-  const path = join(tmpdir(), `raftctl-${randomUUID()}`);
-  const handle = await open(path, 'wx+', 0o600);
-  await rm(path);
-  return handle;
 }
 
 function explainSpoolError(error: unknown): never {
