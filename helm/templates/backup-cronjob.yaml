@@ -91,11 +91,12 @@ spec:
           {{- $mounts = append $mounts (dict "name" "s3-ca" "mountPath" "/etc/raftdb-s3" "readOnly" true) }}
           {{- $volumes = append $volumes (dict "name" "s3-ca" "secret" (dict "secretName" . "items" (list (dict "key" "ca.crt" "path" "ca.crt")))) }}
           {{- end }}
-          {{- if $volumes }}
+          {{- /* raftctl buffers a backup there if the storage is too slow for a stream. */}}
+          {{- $mounts = append $mounts (dict "name" "tmp" "mountPath" "/tmp") }}
+          {{- $volumes = append $volumes (dict "name" "tmp" "emptyDir" (dict)) }}
               volumeMounts:
                 {{- toYaml $mounts | nindent 16 }}
           volumes:
             {{- toYaml $volumes | nindent 12 }}
-          {{- end }}
 {{- end }}
 {{- end }}

@@ -65,7 +65,11 @@ describeWithHelm('the jobs', () => {
     const objects = render({ variant: 's3' });
     const { spec } = one(objects, 'CronJob').spec.jobTemplate.spec.template;
     expect(all(objects, 'PersistentVolumeClaim')).toEqual([]);
-    expect(spec).toMatchObject({ serviceAccountName: 'backups', volumes: [{ secret: { secretName: 's3-ca' } }] });
+    expect(spec).toMatchObject({
+      serviceAccountName: 'backups',
+      volumes: [{ secret: { secretName: 's3-ca' } }, { name: 'tmp', emptyDir: {} }],
+    });
+    expect(spec.containers[0].volumeMounts).toContainEqual({ name: 'tmp', mountPath: '/tmp' });
     expect(Object.fromEntries(spec.containers[0].env.map(({ name, value }) => [name, value]))).toMatchObject({
       BACKUPS: 's3://backups/raftdb',
       AWS_REGION: 'eu-central-1',
