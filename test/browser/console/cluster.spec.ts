@@ -1,8 +1,10 @@
 import { createReadStream } from 'node:fs';
+import { buffer } from 'node:stream/consumers';
 import { expect, it } from '@jest/globals';
 import type { Cluster } from '../../../src/api/cluster.js';
 import { describeWithBrowser } from '../../support/browser.js';
-import { ConsoleCluster, mebibyte } from './console-cluster.js';
+import { ConsoleCluster, insecureHost, mebibyte, rootToken } from './console-cluster.js';
+import { withPrefixProxy } from './prefix-proxy.js';
 
 // The first test needs the cluster empty, and the last one kills its nodes.
 describeWithBrowser('the cluster view of the web console', () => {
@@ -62,6 +64,22 @@ describeWithBrowser('the cluster view of the web console', () => {
     await cluster.client.delete('backed-up');
     await cluster.client.restore(() => createReadStream(file));
     expect(await cluster.client.get('backed-up')).toBe(1);
+  });
+
+  it('saves a whole backup but no truncated one, also on plain HTTP', async () => {
+    const whole = await buffer((await cluster.client.backup()).bytes);
+    await withPrefixProxy({ nodeUrl: cluster.url, prefix: '/raftdb' }, async (port) => {
+      const tab = await cluster.visit(`http://${insecureHost}:${port}/raftdb/ui`);
+      const downloads: unknown[] = [];
+      tab.page.on('download', (download) => downloads.push(download));
+      await tab.signIn(rootToken);
+      await tab.page.route('**/backup?*', (route) => route.fulfill({ body: whole.subarray(0, -1) }), { times: 1 });
+      await tab.button('Download backup').click();
+      await tab.button('Download').click();
+      await tab.sees('truncated or damaged');
+      await Promise.all([tab.page.waitForEvent('download'), tab.button('Download').click()]);
+      expect([downloads.length, await tab.page.evaluate('typeof crypto.subtle')]).toEqual([1, 'undefined']);
+    });
   });
 
   it('raises the quota alarm, and keeps an edit that the full store refuses', async () => {

@@ -7,6 +7,7 @@ import { Dialog } from '../ui/dialog.js';
 import type { Closable } from '../ui/dialog.js';
 import { Select } from '../ui/fields.js';
 import { Notice } from '../ui/notice.js';
+import { collectBackup } from './collect-backup.js';
 
 type ClusterDialogProps = Closable & { readonly cluster: Cluster };
 
@@ -43,7 +44,7 @@ export function BackupDialog({ cluster, onClose }: ClusterDialogProps): VNode {
   const level = cluster.leaderId === null ? 'stale' : 'consistent';
   const run = async (): Promise<void> => {
     const { revision, bytes } = await client.backup({ level, signal: closing.signal });
-    saveFile(await collect(bytes, setReceivedBytes), `raftdb-${revision}.backup`);
+    saveFile(await collectBackup(bytes, setReceivedBytes), `raftdb-${revision}.backup`);
     onClose();
   };
   return (
@@ -60,22 +61,6 @@ export function BackupDialog({ cluster, onClose }: ClusterDialogProps): VNode {
       {receivedBytes > 0 && <p class="muted">{formatBytes(receivedBytes)} received</p>}
     </Dialog>
   );
-}
-
-/** Collects into blobs, which the browser can move to disk. */
-async function collect(pieces: AsyncIterable<Uint8Array>, onProgress: (bytes: number) => void): Promise<Blob> {
-  const parts: Blob[] = [];
-  let bytes = 0;
-  try {
-    for await (const piece of pieces) {
-      parts.push(new Blob([piece as Uint8Array<ArrayBuffer>]));
-      bytes += piece.length;
-      onProgress(bytes);
-    }
-  } catch (cause) {
-    throw new Error('The download was interrupted, so no file was saved. Try again.', { cause });
-  }
-  return new Blob(parts, { type: 'application/octet-stream' });
 }
 
 function saveFile(content: Blob, name: string): void {
