@@ -4,6 +4,7 @@ import { addKeyCommands } from './commands/keys.js';
 import { addLeaseCommands } from './commands/lease.js';
 import { addLeaderCommands } from './commands/leader.js';
 import { addLockCommands } from './commands/lock.js';
+import { addLockListCommand } from './commands/locks.js';
 import { addMemberCommands } from './commands/members.js';
 import { addMoveCommands } from './commands/move.js';
 import { addRolloutCommand } from './commands/rollout.js';
@@ -40,6 +41,7 @@ export function makeProgram(version: string): Command {
   addWatchCommands(program);
   program.commandsGroup('Locks and leaders:');
   addLockCommands(program);
+  addLockListCommand(program);
   addLeaseCommands(program);
   program.commandsGroup('Cluster:');
   addStatusCommands(program);

@@ -1,9 +1,12 @@
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import fc from 'fast-check';
+import { LIST_LIMIT_DEFAULT } from '../../../src/http/routes/shared/read-options.js';
+import { inJobs } from '../../../test/support/in-jobs.js';
 import { describeIf, hasProgram } from '../../../test/support/optional.js';
 import { ProcessCluster } from '../../../test/support/process-cluster.js';
 import { RaftdbClient } from '../../client/src/index.js';
@@ -186,17 +189,67 @@ it('status shows the quota', async () => {
   expect((await raftctl(['status'])).out).toMatch(/^quota [\d.]+ MiB of [\d.]+ MiB used \(\d+%\)/m);
 });
 
-describeIf(hasProgram('script', ['-qec', 'true', '/dev/null']))('control characters', () => {
+const acquire = (name: string, value = '1'): Promise<Response> =>
+  fetch(`${cluster.node('node01').url}/lock/${name}`, { method: 'POST', body: `{"ttl":"1h","value":${value}}` });
+
+it('locks lists all pages of the locks with a prefix', async () => {
+  const names = Array.from({ length: LIST_LIMIT_DEFAULT + 1 }, (_, index) => `jobs/${10_000 + index}`);
+  await inJobs([...names, 'other'], 16, (name) => acquire(name, '2.50'));
+  expect(JSON.parse((await raftctl(['locks', 'jobs/', '-o', 'json'])).out)).toMatchObject(
+    names.map((name) => ({ name })),
+  );
+  expect((await raftctl(['locks', 'o'])).out).toMatch(/^LOCK +FENCE.*\nother +\d+ +\d+s +\d+s +0 +2\.50\n$/);
+});
+
+it('lock names the holder with its value as it was written', async () => {
+  await acquire('taken', '1234567890123456789');
+  expect((await raftctl(['lock', 'taken', '--no-wait'])).errors).toContain('by 1234567890123456789,');
+});
+
+it('lock list acquires a lock of that name, and points to locks', async () => {
+  const child = startIn(folder, ['lock', 'list'], env);
+  const run = endOf(child);
+  await once(child.stdout, 'readable');
+  child.kill('SIGINT');
+  expect(await run).toMatchObject({
+    out: expect.stringContaining('list is held'),
+    errors: expect.stringContaining('`raftctl locks`'),
+  });
+});
+
+const withTerminal = describeIf(hasProgram('script', ['-qec', 'true', '/dev/null']));
+
+async function onTerminal(command: string): Promise<string> {
+  const args = ['-qec', `'${process.execPath}' '${program}' ${command}`, '/dev/null'];
+  return (await endOf(spawn('script', args, { cwd: folder, env: { ...env, PATH: process.env.PATH } }))).out;
+}
+
+withTerminal('on a terminal', () => {
+  it('ls -l shortens a long value, which get and a pipe show whole', async () => {
+    const [long, short] = ['😀'.repeat(81), 'x'.repeat(80)];
+    await client.putMany({ long, short });
+    expect(await onTerminal('ls -l')).toMatch(/ 😀{79}…\s+short .* x{80}\s*$/u);
+    for (const command of ['ls -l | cat', 'ls -l -o json', 'get --prefix l']) {
+      expect(await onTerminal(command)).toContain(long);
+    }
+  });
+
+  it('export counts the keys while it writes to a file', async () => {
+    await client.putMany({ a: 1, b: 2 });
+    expect(await onTerminal('export > keys.json')).toContain('export: 2 keys');
+    expect(JSON.parse(readFileSync(join(folder, 'keys.json'), 'utf8'))).toEqual({ a: 1, b: 2 });
+    expect(JSON.parse(await onTerminal('export'))).toEqual({ a: 1, b: 2 });
+  });
+});
+
+withTerminal('control characters', () => {
   const text = 'a\u001b[1m\u009b1m';
 
-  it.each(['ls', 'get b', 'get b -o json', 'export', 'lock --no-wait held'])(
+  it.each(['ls', 'get b', 'get b -o json', 'export', 'lock --no-wait held', 'locks'])(
     'are escaped on a terminal by %s',
     async (command) => {
       await client.putMany({ [text]: 1, b: text });
-      const args = ['-qec', `'${process.execPath}' '${program}' ${command}`, '/dev/null'];
-      const { out } = await client.lock('held', { value: text }, () =>
-        endOf(spawn('script', args, { env: { ...env, PATH: process.env.PATH } })),
-      );
+      const out = await client.lock('held', { value: text }, () => onTerminal(command));
       expect(out).toContain('a\\u001b[1m\\u009b1m');
     },
   );

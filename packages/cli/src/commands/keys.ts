@@ -7,7 +7,7 @@ import { CommandFailure, exitCodes, partialFailure } from '../exit-codes.js';
 import { checkedJson, levelOption, readText, wholeNumber } from '../input.js';
 import { label } from '../output/escape.js';
 import { printList, writeAll } from '../output/listing.js';
-import { textOf } from '../output/output.js';
+import { shortened, textOf } from '../output/output.js';
 
 interface ReadFlags {
   readonly level?: 'stale' | 'default' | 'consistent';
@@ -23,6 +23,8 @@ interface GetFlags extends ReadFlags {
 interface ListFlags extends ReadFlags {
   readonly long?: boolean;
   readonly delimiter?: string;
+  /** Set for `get --prefix`, which never shortens a value. */
+  readonly isWhole?: boolean;
 }
 
 interface WriteFlags {
@@ -73,7 +75,7 @@ export function addKeyCommands(program: Command): void {
       .command('ls [prefix]')
       .alias('list')
       .description('list keys')
-      .option('-l, --long', 'also show values and revisions')
+      .option('-l, --long', 'also show revisions and values, which a terminal gets shortened')
       .option('-d, --delimiter <text>', 'list one level: group keys into folders by this separator, such as /')
       .addOption(new Option('--prefix', 'accepted for symmetry with get').hideHelp()),
   ).action(withClient<ListFlags>(list));
@@ -99,7 +101,7 @@ const get: Parameters<typeof withClient<GetFlags>>[0] = async (context, key = ''
   const { client, output, options } = context;
   const { level, revision, prefix = false, keysOnly = false } = options;
   if (prefix || keysOnly) {
-    await list({ ...context, options: { ...options, long: !keysOnly } }, key);
+    await list({ ...context, options: { ...options, long: !keysOnly, isWhole: true } }, key);
     return;
   }
   const item = await client.getItem(key, { level, revision });
@@ -159,11 +161,12 @@ const list: Parameters<typeof withClient<ListFlags>>[0] = async (context, prefix
     await writeAll(keyLines(items));
     return;
   }
+  const cellOf = (value: unknown): string => (options.isWhole === true ? textIn(value) : shortened(textIn(value)));
   await printList(output, items, {
     head: ['KEY', 'REVISION', 'VERSION', 'VALUE'],
     rowOf: (entry) =>
       'key' in entry
-        ? [entry.key, entry.modRevision, entry.version, textIn(entry.value)]
+        ? [entry.key, entry.modRevision, entry.version, cellOf(entry.value)]
         : [entry.prefix, null, null, null],
   });
 };

@@ -4,6 +4,7 @@ import type { RaftdbClient } from '../../../client/src/index.js';
 import { queryOf } from '../../../client/src/keys.js';
 import { withClient } from '../command.js';
 import { printList } from '../output/listing.js';
+import { seconds } from '../output/output.js';
 
 export function addLeaseCommands(program: Command): void {
   const lease = program.command('lease').description('manage leases, which make keys expire together');
@@ -72,8 +73,4 @@ async function* allLeases(client: RaftdbClient): AsyncGenerator<LeaseStatus, voi
 /** etcdctl takes seconds without a unit. */
 function withUnit(ttl = ''): string {
   return /^\d+$/.test(ttl) ? `${ttl}s` : ttl;
-}
-
-function seconds(ms: number): string {
-  return `${Math.round(ms / 1000)}s`;
 }

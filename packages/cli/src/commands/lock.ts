@@ -63,6 +63,9 @@ const lock: Parameters<typeof withClient<LockFlags>>[0] = async (
     // Its flags would be taken for those of this program.
     throw new CommandFailure(`Put -- before the command: raftctl lock ${name} -- ${program}`, exitCodes.wrongUse);
   }
+  if (program === undefined && (name === 'list' || name === 'ls')) {
+    output.note(`Acquiring the lock named "${name}". To list locks, run \`raftctl locks\`.`);
+  }
   const waitMs = wait === false ? 0 : typeof wait === 'string' ? durationMs('--wait', wait) : undefined;
   const times = { ttlMs: durationMs('--ttl', ttl), graceMs: durationMs('--grace', options.grace) };
   const signal = interruption();

@@ -3,15 +3,19 @@ import type { Context } from '../command.js';
 import { exactJson } from '../../../client/src/exact-json.js';
 import { writeAll } from '../output/listing.js';
 import { counted } from '../output/output.js';
+import { showProgress } from '../output/progress.js';
 import { currentPage, ExpiringKeys, lifetimeOf } from './expiring-keys.js';
 import type { Lifetime } from './expiring-keys.js';
 
 /** `raftctl export`. It skips keys with a lease or a TTL, because an import would make them permanent. */
 export async function exportKeys({ client, output }: Context<unknown>, prefix = ''): Promise<void> {
+  // On a terminal the keys themselves show the progress, and a counter would garble them.
+  const progress = process.stdout.isTTY ? null : await showProgress('export', 'keys', null);
   let skipped = 0;
   async function* lines(): AsyncGenerator<string, void> {
     let before = '{';
     for await (const [{ key, value }, lifetime] of classifiedItems(client, prefix)) {
+      progress?.add(1);
       if (lifetime === 'expiring') {
         skipped += 1;
       } else if (lifetime === 'unknown') {
@@ -26,7 +30,7 @@ export async function exportKeys({ client, output }: Context<unknown>, prefix = 
     }
     yield before === '{' ? '{}\n' : '\n}\n';
   }
-  await writeAll(lines());
+  await writeAll(lines()).finally(() => progress?.stop());
   if (skipped > 0) {
     output.note(`Skipped ${counted(skipped, 'key')} with a lease or TTL.`);
   }

@@ -2,6 +2,9 @@ import { styleText } from 'node:util';
 import { compactJson } from '../../../client/src/exact-json.js';
 import { inLine, printable } from './escape.js';
 
+/** A table on a terminal shows this much of a value. */
+const shownCharactersMax = 80;
+
 export type Style = 'green' | 'red' | 'yellow';
 
 /** Prints results: for people, or in JSON for programs. */
@@ -59,4 +62,17 @@ export function textOf(value: unknown): string {
 /** `1 key`, `2 keys`. */
 export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+export function seconds(ms: number): string {
+  return `${Math.round(ms / 1000)}s`;
+}
+
+/** A value in a table: whole in a pipe, and cut short on a terminal. */
+export function shortened(text: string): string {
+  // A character takes up to two code units.
+  const characters = Array.from(text.slice(0, 2 * shownCharactersMax + 1));
+  return process.stdout.isTTY && characters.length > shownCharactersMax
+    ? `${characters.slice(0, shownCharactersMax - 1).join('')}…`
+    : text;
 }
