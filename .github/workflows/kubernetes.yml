@@ -14,8 +14,8 @@ concurrency:
   cancel-in-progress: true
 
 env:
-  # Version 0.2.0, from which the suite upgrades.
-  PREVIOUS_COMMIT: cf9ac6f466e603c9423bb6532783b8956d02e1a3
+  # Version 0.3.0, from which the suite upgrades.
+  PREVIOUS_COMMIT: dab5d9ea7a22c36bca3d53a5a2da504b108057e8
 
 jobs:
   kind:

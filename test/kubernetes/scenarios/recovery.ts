@@ -20,7 +20,7 @@ export const lostVolume: Scenario = {
     const { shell, steps } = context;
     await install(context);
     await steps.fault('a volume is lost', async () => {
-      await shell.run('kubectl delete pvc/data-raftdb-1 pod/raftdb-1');
+      await shell.run('kubectl delete pvc data-raftdb-1 --wait=false', 'kubectl delete pod raftdb-1');
       await shell.until('kubectl logs raftdb-1', /raftctl member replace raftdb-1/);
     });
     await steps.planned('restarts and evictions are refused meanwhile', async () => {
@@ -50,7 +50,11 @@ export const lostQuorum: Scenario = {
     await writer.connect({ endpoints: 'https://raftdb:8091', tls: { ca }, token });
     const keptCount = await steps.planned('helm test with TLS and tokens', () => shell.run('helm test raftdb'));
     await steps.disaster('recover from the loss of two volumes', keptCount, async () => {
-      await shell.run('kubectl delete pvc/data-raftdb-1 pod/raftdb-1 pvc/data-raftdb-2 pod/raftdb-2');
+      await shell.run(
+        'kubectl delete pvc data-raftdb-1 data-raftdb-2 --wait=false',
+        'kubectl delete pod raftdb-1',
+        'kubectl delete pod raftdb-2',
+      );
       await shell.until('kubectl get pods raftdb-0 raftdb-1 raftdb-2 --no-headers', /^raftdb-0 +0\/1/);
       const advice = await shell.run(...manual('Recover from quorum loss'));
       shell.env.TICKET = /recovery=(\S+)/.exec(advice)?.[1] ?? assert.fail(`no ticket in: ${advice}`);

@@ -34,11 +34,11 @@ export const upgrade: Scenario = {
       `helm install raftdb ./previous --set image.repository="$REPOSITORY" --set-string image.tag=${previous.TAG} --wait`,
     );
     await steps.planned('upgrade from the previous release', async () => {
-      await expectRefusal(
-        shell,
-        `${helmUpgrade} --set-string image.tag="$TAG" --set replicaCount=1`,
-        /Upgrade them first/,
-      );
+      // Nodes before 0.3.0 cannot scale down.
+      if (/^version: ['"]?0\.[12]\./m.test(await shell.run('helm show chart ./previous'))) {
+        const scaleDown = `${helmUpgrade} --set-string image.tag="$TAG" --set replicaCount=1`;
+        await expectRefusal(shell, scaleDown, /Upgrade them first/);
+      }
       await shell.run(...manual('Upgrade'));
       await expectImage(options.image);
     });
