@@ -1,3 +1,6 @@
+import { textBytes } from './bytes.js';
+import { textHash } from './text-hash.js';
+
 /** A key with its value, which is a view of a request body or a command. */
 export interface KeyValue {
   readonly key: string;
@@ -20,7 +23,27 @@ export interface Span {
   readonly until: number;
 }
 
-const boundsPerEntry = 4;
+/** The sums of the lengths in UTF-8. */
+export interface EntrySizes {
+  keyBytes: number;
+  valueBytes: number;
+}
+
+/** The offsets of the key and of the value, and the hash of the key. */
+const numbersPerEntry = 5;
+
+/** Takes constant time for packed entries. */
+export function sizesOf(entries: Entries): Readonly<EntrySizes> {
+  if (entries instanceof PackedEntries) {
+    return entries.sizes;
+  }
+  const sizes = { keyBytes: 0, valueBytes: 0 };
+  for (const { key, value } of entries) {
+    sizes.keyBytes += textBytes(key);
+    sizes.valueBytes += value.length;
+  }
+  return sizes;
+}
 
 /**
  * Entries that are decoded each time they are read. As objects, small entries take twenty times their bytes, and live long enough
@@ -28,31 +51,47 @@ const boundsPerEntry = 4;
  */
 export class PackedEntries implements Entries {
   length = 0;
+  readonly sizes: EntrySizes = { keyBytes: 0, valueBytes: 0 };
   /** V8 allocates a typed array of up to 64 bytes on the heap, which is much faster. */
-  private bounds = new Uint32Array(4 * boundsPerEntry);
+  private numbers = new Int32Array(3 * numbersPerEntry);
+  private readonly buffer: ArrayBufferLike;
+  private readonly offset: number;
 
-  /** @param decodeKey - Gets only keys that the caller of {@link add} has validated. */
   constructor(
     private readonly bytes: Uint8Array,
     private readonly decodeKey: (bytes: Uint8Array, span: Span) => string,
-  ) {}
+  ) {
+    this.buffer = bytes.buffer;
+    this.offset = bytes.byteOffset;
+  }
 
-  add(key: Span, value: Span): void {
-    const start = this.length * boundsPerEntry;
-    if (start === this.bounds.length) {
-      const grown = new Uint32Array(2 * start);
-      grown.set(this.bounds);
-      this.bounds = grown;
+  /** @returns The key. @throws What `decodeKey` throws. */
+  add(keySpan: Span, value: Span): string {
+    const key = this.decodeKey(this.bytes, keySpan);
+    const start = this.length * numbersPerEntry;
+    if (start === this.numbers.length) {
+      const grown = new Int32Array(2 * start);
+      grown.set(this.numbers);
+      this.numbers = grown;
     }
-    this.bounds[start] = key.from;
-    this.bounds[start + 1] = key.until;
-    this.bounds[start + 2] = value.from;
-    this.bounds[start + 3] = value.until;
+    this.numbers[start] = keySpan.from;
+    this.numbers[start + 1] = keySpan.until;
+    this.numbers[start + 2] = value.from;
+    this.numbers[start + 3] = value.until;
+    this.numbers[start + 4] = textHash(key);
     this.length += 1;
+    this.sizes.keyBytes += textBytes(key);
+    this.sizes.valueBytes += value.until - value.from;
+    return key;
   }
 
   at(place: number): KeyValue | undefined {
     return place < this.length ? this.read(place) : undefined;
+  }
+
+  /** The `textHash` of a key. */
+  hashAt(place: number): number {
+    return this.numbers[place * numbersPerEntry + 4] ?? 0;
   }
 
   slice(from: number, until: number): KeyValue[] {
@@ -75,11 +114,13 @@ export class PackedEntries implements Entries {
   }
 
   private read(place: number): KeyValue {
-    const { bytes, bounds } = this;
-    const start = place * boundsPerEntry;
+    const { bytes, numbers } = this;
+    const start = place * numbersPerEntry;
+    const valueFrom = numbers[start + 2] ?? 0;
     return {
-      key: this.decodeKey(bytes, { from: bounds[start] ?? 0, until: bounds[start + 1] ?? 0 }),
-      value: bytes.subarray(bounds[start + 2], bounds[start + 3]),
+      key: this.decodeKey(bytes, { from: numbers[start] ?? 0, until: numbers[start + 1] ?? 0 }),
+      // `subarray` takes twice as long.
+      value: new Uint8Array(this.buffer, this.offset + valueFrom, (numbers[start + 3] ?? 0) - valueFrom),
     };
   }
 }

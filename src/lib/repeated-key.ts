@@ -4,6 +4,8 @@ import { textHash } from './text-hash.js';
 interface KeyedList {
   readonly length: number;
   at(place: number): { readonly key: string } | undefined;
+  /** The `textHash` of a key, if the list has it at hand. */
+  hashAt?(place: number): number;
 }
 
 /** Up to this many keys, a set of all of them is faster. */
@@ -31,7 +33,10 @@ export function repeatedKey(items: KeyedList): string | undefined {
 
 /** @returns Whether the key at a place has the hash of another one. */
 function sharesHash(items: KeyedList): (place: number) => boolean {
-  const hashes = new Int32Array(items.length).map((_, place) => textHash(items.at(place)?.key ?? ''));
+  const hashes = new Int32Array(items.length);
+  for (let place = 0; place < items.length; place += 1) {
+    hashes[place] = items.hashAt?.(place) ?? textHash(items.at(place)?.key ?? '');
+  }
   const shared = new Set(hashes.toSorted().filter((hash, place, sorted) => hash === sorted[place + 1]));
   return (place) => shared.has(hashes[place] ?? 0);
 }

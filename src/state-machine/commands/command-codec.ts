@@ -1,4 +1,5 @@
-import { BytePool, ByteReader, ByteWriter, MalformedBytesError, NewerFormatError, textBytes } from '../../lib/bytes.js';
+import { BytePool, ByteReader, ByteWriter, MalformedBytesError, NewerFormatError } from '../../lib/bytes.js';
+import { sizesOf } from '../../lib/packed-entries.js';
 import { repeatedKey } from '../../lib/repeated-key.js';
 import { levelMax } from './commands.js';
 import type {
@@ -184,10 +185,8 @@ function capacityFor({ command, idempotency, actor, fence }: CommandEnvelope): n
   if (actor !== undefined) {
     bytes += 1 + lengthPrefixesBytes + actor.tokenId.length + actor.tokenName.length;
   }
-  for (const { key, value } of command.entries) {
-    bytes += lengthPrefixesBytes + textBytes(key) + value.length;
-  }
-  return bytes;
+  const { keyBytes, valueBytes } = sizesOf(command.entries);
+  return bytes + command.entries.length * lengthPrefixesBytes + keyBytes + valueBytes;
 }
 
 function writePut(writer: ByteWriter, { condition, entries }: PutCommand): void {

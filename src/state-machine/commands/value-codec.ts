@@ -49,10 +49,10 @@ function packEntries(bytes: Uint8Array, count: number): Entries {
   const entries = new PackedEntries(bytes, decodeTextAt);
   while (entries.length < count) {
     const from = offset() + lengthBytes;
-    readKey(reader);
+    reader.skip(reader.u32());
     const until = offset();
     readValue(reader);
-    entries.add({ from, until }, { from: until + lengthBytes, until: offset() });
+    requireValid(entries.add({ from, until }, { from: until + lengthBytes, until: offset() }), validateKey);
   }
   reader.end();
   return entries;

@@ -1,6 +1,7 @@
 import type { MemberCapacity, PutCommand } from '../commands/commands.js';
 import type { Result } from '../commands/result-handlers.js';
 import { textBytes } from '../../lib/bytes.js';
+import { sizesOf } from '../../lib/packed-entries.js';
 import { keyCost } from '../records/key-cost.js';
 import type { StoreState } from './store-state.js';
 
@@ -63,11 +64,10 @@ export function leaseRefusal(state: StoreState, addedBytes: number): Result<'quo
 
 /** The cost of the keys that a put writes. */
 export function writtenBytes({ entries, lifetime }: PutCommand): number {
-  let bytes = 0;
-  for (const { key, value } of entries) {
-    bytes += keyCost(textBytes(key), value.length, lifetime !== undefined);
-  }
-  return bytes;
+  const { keyBytes, valueBytes } = sizesOf(entries);
+  const hasExtra = lifetime !== undefined;
+  // The cost is linear in both lengths.
+  return keyCost(keyBytes, valueBytes, hasExtra) + (entries.length - 1) * keyCost(0, 0, hasExtra);
 }
 
 /** The cost of the keys that a put replaces. */
