@@ -5,7 +5,7 @@ import { command, durableState, electionTicks, members, message } from '../suppo
 import { TestNode } from '../support/raft-node.js';
 
 const config = {
-  bulkCostOf: (data: Uint8Array) => (decodeText(data).startsWith('bulk') ? 10 : 0),
+  bulkCostOf: (data: Uint8Array) => ({ bulk: 10, wide: 20 })[decodeText(data).slice(0, 4)] ?? 0,
   bulkCostMax: 20,
   logBytesMax: 4000,
 };
@@ -150,6 +150,13 @@ describe('a follower asks for a pause', () => {
     const node = follower('bulk');
     expect(asks(node)).toBe(false);
     node.tick(node.state.config.heartbeatIntervalTicks);
+    expect(asks(node)).toBe(true);
+    node.settle();
+    expect(asks(node)).toBe(false);
+  });
+
+  it('at once for an entry that is all that the leader allows, until it is applied', () => {
+    const node = follower('wide');
     expect(asks(node)).toBe(true);
     node.settle();
     expect(asks(node)).toBe(false);

@@ -11,6 +11,9 @@ const chunkBytesMax = 256 * 1024;
 /** Milliseconds of work between two pauses for requests. */
 const WORK_MS = 1;
 
+/** Beside a large entry, the snapshot pauses as if it had worked this long. */
+const YIELD_MS = 50;
+
 /**
  * Writes a state of this node, with pauses for requests, and makes it the newest snapshot, durable when the promise
  * resolves.
@@ -37,7 +40,7 @@ export async function writeSnapshot(
 }
 
 /** Joins the pieces to chunks, with pauses. Each chunk overwrites the one before it. */
-async function* chunksOf({ pieces, isUrgent }: SnapshotPlan): AsyncGenerator<Uint8Array, void> {
+async function* chunksOf({ pieces, isUrgent, isInTheWay }: SnapshotPlan): AsyncGenerator<Uint8Array, void> {
   const share = new LoopShare();
   const chunk = new ByteWriter(chunkBytesMax);
   let workMs = 0;
@@ -49,7 +52,8 @@ async function* chunksOf({ pieces, isUrgent }: SnapshotPlan): AsyncGenerator<Uin
     chunk.raw(piece);
     workMs += pieceMs;
     if (workMs >= WORK_MS) {
-      await share.rest(isUrgent?.() === true ? 0 : workMs);
+      const restMs = isUrgent?.() === true ? 0 : workMs;
+      await share.rest(isInTheWay?.() === true ? YIELD_MS : restMs);
       workMs = 0;
     }
   }

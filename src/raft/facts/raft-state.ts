@@ -105,6 +105,8 @@ export class RaftState {
   receiving: ReceivingSnapshot | null = null;
   /** A commit index, and the tick at which it was known. It is replaced once it is applied. */
   applyMark = { index: 0, tick: 0 };
+  /** The last received entry that alone costs `bulkCostMax`. */
+  wideEntryIndex: LogIndex = 0;
   /** Time of the last entry of the log, kept over compaction. */
   lastEntryTimeMs: number;
 

@@ -1,5 +1,6 @@
 import type { Progress } from '../facts/progress.js';
 import type { RaftState } from '../facts/raft-state.js';
+import type { Entry } from '../facts/types.js';
 
 /** Bulk writes leave the rest of the log to other commands. Snapshots begin at half of it. */
 const bulkLogPart = 3 / 4;
@@ -16,14 +17,22 @@ export function hasBulkRoom(state: RaftState): boolean {
   );
 }
 
+/** Call it for each entry that a follower appends. */
+export function noteReceived(state: RaftState, { kind, data, index }: Entry): void {
+  if (kind === 'command' && state.config.bulkCostOf(data) >= state.config.bulkCostMax) {
+    state.wideEntryIndex = index;
+  }
+}
+
 /** Whether this follower needs a pause in bulk writes. Call it for each heartbeat: that is how it notices slow applying. */
 export function needsPause(state: RaftState): boolean {
   if (state.lastApplied >= state.applyMark.index) {
     state.applyMark = { index: state.commitIndex, tick: state.now };
   }
   const isApplyingLate = state.now - state.applyMark.tick >= state.config.heartbeatIntervalTicks;
+  const hasWideEntry = state.lastApplied < Math.min(state.wideEntryIndex, state.log.lastIndex);
   // No pause would shorten the log of a node whose disk is full.
-  return isApplyingLate || (isLogCrowded(state) && !state.isStorageFull);
+  return isApplyingLate || hasWideEntry || (isLogCrowded(state) && !state.isStorageFull);
 }
 
 function isLogCrowded({ log, config }: RaftState): boolean {
@@ -31,9 +40,7 @@ function isLogCrowded({ log, config }: RaftState): boolean {
 }
 
 function isWaitedFor(state: RaftState, progress: Progress | undefined): boolean {
-  if (progress?.busySinceTick === undefined || progress.busySinceTick === null) {
-    return false;
-  }
+  const { busySinceTick = null, lastHeardTick = null } = progress ?? {};
   const ticksMax = busyTimeoutsMax * state.config.electionTimeoutTicks;
-  return state.isRecent(progress.lastHeardTick) && state.now - progress.busySinceTick < ticksMax;
+  return busySinceTick !== null && state.isRecent(lastHeardTick) && state.now - busySinceTick < ticksMax;
 }
