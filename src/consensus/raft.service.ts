@@ -205,12 +205,11 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
 
   /** The present status of this node; computed on each call and cheap. */
   status(): RaftStatus {
-    const { node, identity, phase, clusterId, failure } = this.lifecycle;
-    const { exclusion } = this.lifecycle;
+    const { node, phase, failure, exclusion } = this.lifecycle;
     const isMembershipConfirmed = this.lifecycle.isMembershipConfirmed();
     const shell = {
       phase,
-      clusterId: clusterId ?? identity?.clusterId ?? null,
+      clusterId: this.clusterId,
       failure,
       exclusion,
       isMembershipConfirmed,
@@ -303,6 +302,11 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
       return null;
     }
     return { logMs, sinceRevision: node.loop.termStart.revision };
+  }
+
+  /** Null while this node belongs to no cluster. */
+  get clusterId(): string | null {
+    return this.lifecycle.clusterId ?? this.lifecycle.identity?.clusterId ?? null;
   }
 
   /** Level of the state that this node has applied. */

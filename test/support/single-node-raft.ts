@@ -28,6 +28,7 @@ export class SingleNodeRaft implements Pick<
   | 'propose'
   | 'proposeOwn'
   | 'readOwn'
+  | 'clusterId'
   | 'isConnectedTo'
   | 'isFull'
   | 'noteRefusal'
@@ -226,6 +227,7 @@ export class SingleNodeRaft implements Pick<
   }
 
   failOnOwnRead: ConsensusError | null = null;
+  readonly clusterId = 'cluster-1';
   unconnectedIds: NodeId[] = [];
   configurationIndex = 0;
   events = [{ time: '2026-01-02T03:04:05.678Z', text: 'role leader in term 3, leader: node01' }];

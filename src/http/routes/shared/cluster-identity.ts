@@ -13,7 +13,7 @@ export class ClusterIdentity {
 
   /** For a response that hands out a revision or a fence. */
   headers(): HeaderList {
-    return [header, this.raft.status().clusterId ?? ''];
+    return [header, this.raft.clusterId ?? ''];
   }
 
   /**
@@ -26,7 +26,7 @@ export class ClusterIdentity {
     if (typeof expected !== 'string') {
       return;
     }
-    const { clusterId } = this.raft.status();
+    const { clusterId } = this.raft;
     if (clusterId === null) {
       throw new Problem('STARTING', 'This node does not belong to a cluster yet. Retry on another node.');
     }
