@@ -167,7 +167,7 @@ probes:
     # Probe timeout in seconds.
     timeoutSeconds: 5
   readiness:
-    # Seconds between probes of `/readyz`: a leader is known, storage works, the node is a member.
+    # Seconds between probes of `/readyz`: the node is a member that has caught up and reached the others.
     periodSeconds: 5
     # Failed probes allowed before the node leaves the service.
     failureThreshold: 2

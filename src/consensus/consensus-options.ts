@@ -58,11 +58,11 @@ export function coreConfig(settings: Settings, identity: StoredIdentity, stateMa
 /** What the core asks the state machine about a command. */
 export function commandRules(
   stateMachine: StateMachine,
-): Pick<CoreConfig, 'mayUseReserve' | 'isUrgent' | 'isRevocation' | 'bulkCostOf'> {
+): Pick<CoreConfig, 'mayUseReserve' | 'isUrgent' | 'remedyOf' | 'bulkCostOf'> {
   return {
     mayUseReserve: (command) => stateMachine.mayUseReserve(command),
     isUrgent: (command) => stateMachine.isUrgent(command),
-    isRevocation: (command) => stateMachine.isRevocation(command),
+    remedyOf: (command) => stateMachine.remedyOf(command),
     bulkCostOf: (command) => stateMachine.bulkCostOf(command),
   };
 }

@@ -33,7 +33,9 @@ export function nodeStatus({ core, loop }: RaftNode, stateMachine: StateMachine)
     isStorageStalled: state.isStorageStalled,
     isStorageFull: state.isStorageFull,
     hasSnapshotFailed: loop.hasSnapshotFailed,
-    fullMemberIds: [...state.progress].flatMap(([id, { isStorageFull }]) => (isStorageFull ? [id] : [])),
+    fullMemberIds: [...state.progress].flatMap(([id, { isStorageFull }]) =>
+      isStorageFull && state.isHealthy(id) ? [id] : [],
+    ),
     isReceivingSnapshot: state.receiving !== null && state.receiving.metadata.lastIncludedIndex > state.commitIndex,
     findings: loop.comparison.alarms.findings,
   };

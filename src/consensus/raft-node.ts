@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { Logger } from '@nestjs/common';
-import { followerLogBytesMax } from '../config/table/memory-budget.js';
+import { followerLogBytes } from '../config/table/memory-budget.js';
 import type { Settings } from '../config/table/settings.js';
 import { Random } from '../lib/random.js';
 import type { Metrics } from '../metrics/metrics.js';
@@ -12,7 +12,7 @@ import { isFull } from '../ports/outage.js';
 import type { PeerTransport } from '../ports/peer-transport.port.js';
 import type { StateMachine } from '../ports/state-machine.port.js';
 import type { LogIndex, NodeId, SnapshotTask, StatusChange } from '../raft/index.js';
-import { proposalOrigin, RaftCore } from '../raft/index.js';
+import { logLimits, proposalOrigin, RaftCore } from '../raft/index.js';
 import { coreConfig, loopLimits } from './consensus-options.js';
 import { countChange, describeChange, isRoutine } from './reports/describe-change.js';
 import { describeDivergence } from './comparison/describe-divergence.js';
@@ -260,7 +260,7 @@ export class RaftNode implements LoopEffects {
    */
   private isLogOverfull(): boolean {
     const { log, commitIndex } = this.core.state;
-    return log.bytes > followerLogBytesMax(this.parts.settings) && commitIndex > log.snapshotIndex;
+    return log.bytes > followerLogBytes(this.parts.settings) * logLimits.revocation && commitIndex > log.snapshotIndex;
   }
 
   private tick(): void {

@@ -1,8 +1,14 @@
-/** A write of up to this many bytes is never delayed. Larger ones are bulk writes (ADR 29). */
+/** A request body or a command of more bytes is a bulk write (ADR 29). */
 export const smallWriteBytesMax = 4 * 1024;
 
 /** The cost of the bulk writes that may be in progress together: about a tenth of a second of applying. */
 export const bulkCostMax = 8 * 2 ** 20;
+
+/**
+ * The longest wait of a bulk write at each of its two queues. Together they stay below `retentionMarginMs`, or a retry could outlast
+ * the record of its first attempt and be applied again.
+ */
+export const bulkWaitMsMax = 10_000;
 
 /** A key takes about as much time to apply, and as much memory while it is decoded, as this many bytes of a value. */
 const keyCostBytes = 400;

@@ -86,8 +86,8 @@ export abstract class StateMachine {
   /** Whether a command must not wait for others: it is accepted by an overloaded node too. */
   abstract isUrgent(command: Uint8Array): boolean;
 
-  /** Whether an urgent command withdraws a client's access: it is accepted when other urgent ones have filled the log. */
-  abstract isRevocation(command: Uint8Array): boolean;
+  /** `purge`: the command can free much space at once. `revocation`: it withdraws a client's access. Both have room in a full log. */
+  abstract remedyOf(command: Uint8Array): 'purge' | 'revocation' | null;
 
   /** The `writeCost` of a command that may wait for smaller ones; otherwise 0. */
   abstract bulkCostOf(command: Uint8Array): number;

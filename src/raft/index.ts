@@ -20,3 +20,4 @@ export {
   entryFormatVersion,
   writeEntriesBlock,
 } from './facts/entry-codec.js';
+export { logLimits } from './replication/log-room.js';

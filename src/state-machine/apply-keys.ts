@@ -31,7 +31,7 @@ export function applyPut(state: StoreState, command: PutCommand): GrowthResultOf
       lifetimeRefusal(
         state,
         lifetime,
-        entries.slice(0, keysPerLeaseMax + 1).map(({ key }) => key),
+        entries.slice(0, 'lease' in lifetime ? keysPerLeaseMax + 1 : 0).map(({ key }) => key),
       )) ??
     growthRefusal(state, writtenBytes(command), () => state.prepared.replacedBytes ?? replacedBytes(state, command));
   if (refusal) {

@@ -12,7 +12,7 @@ import { bulkSteps, isBulk } from './bulk-commands.js';
 import { keyBlocks } from './snapshot/backup-blocks.js';
 import type { BackupContents } from './snapshot/backup-blocks.js';
 import { decodeCommand } from './commands/command-codec.js';
-import { bulkCostOf, freesSpace, isRevocation, isUrgent } from './commands/command-priority.js';
+import { bulkCostOf, freesSpace, isUrgent, remedyOf } from './commands/command-priority.js';
 import type {
   Actor,
   Command,
@@ -168,8 +168,8 @@ export class KeyValueStore {
     return isUrgent(command);
   }
 
-  isRevocation(command: Uint8Array): boolean {
-    return isRevocation(command);
+  remedyOf(command: Uint8Array): ReturnType<typeof remedyOf> {
+    return remedyOf(command);
   }
 
   bulkCostOf(command: Uint8Array): number {

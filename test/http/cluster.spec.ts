@@ -402,10 +402,17 @@ describe('health', () => {
       raft.progress = progress;
       expect(await readiness()).toEqual({ status: 503, failed: ['peers'] });
     }
-    for (const progress of [leaderKnows(false), leaderKnows(true)]) {
-      raft.progress = progress;
-      expect(await readiness()).toEqual({ status: 200, failed: [] });
+    const statuses = [];
+    for (const [isHealthy, unconnectedIds] of [
+      [false, ['n3']],
+      [true, ['n3']],
+      [true, []],
+      [true, ['n3']],
+    ] as const) {
+      Object.assign(raft, { progress: leaderKnows(isHealthy), unconnectedIds });
+      statuses.push((await readiness()).status);
     }
+    expect(statuses).toEqual([200, 503, 200, 200]);
   });
 
   test('a learner for good is ready once it has caught up', async () => {

@@ -5,8 +5,8 @@ import { command, durableState, electionTicks, members, message } from '../suppo
 import { TestNode } from '../support/raft-node.js';
 
 const config = {
-  bulkCostOf: (data: Uint8Array) => ({ bulk: 10, wide: 20 })[decodeText(data).slice(0, 4)] ?? 0,
-  bulkCostMax: 20,
+  bulkCostOf: (data: Uint8Array) => ({ some: 20, bulk: 1000, wide: 2000 })[decodeText(data).slice(0, 4)] ?? 0,
+  bulkCostMax: 2000,
   logBytesMax: 4000,
 };
 
@@ -42,6 +42,20 @@ describe('a leader', () => {
     expect(outcomes(node)).toEqual(['1 accepted', '2 accepted', '4 accepted']);
     acknowledge(node);
     expect(outcomes(node)).toEqual(['3 accepted']);
+  });
+
+  it('lets a write of moderate size pass a pause, at a bounded rate', () => {
+    const node = leader();
+    node.propose('wide', 'bulk', 'some', 'some');
+    expect(outcomes(node)).toEqual(['1 accepted']);
+    node.tick(electionTicks - 1);
+    expect(outcomes(node)).toEqual(['3 accepted']);
+  });
+
+  it('holds no more than half of its log in memory', () => {
+    const node = leader();
+    node.propose('wide', ...Array.from({ length: 3 }, () => 'bulk'.padEnd(1000)));
+    expect(outcomes(node)).toEqual(['1 accepted', '2 overloaded']);
   });
 
   it('keeps the last quarter of its log for small writes', () => {
@@ -170,5 +184,13 @@ describe('a follower asks for a pause', () => {
       core.noteStorage(true);
     });
     expect(asks(node)).toBe(false);
+  });
+
+  it('with a full disk, once only remedies fit into its log', () => {
+    const node = follower('bulk'.padEnd(4300));
+    node.input((core) => {
+      core.noteStorage(true);
+    });
+    expect(asks(node)).toBe(true);
   });
 });

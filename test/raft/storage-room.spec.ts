@@ -82,26 +82,41 @@ describe('with a full log', () => {
     expect(outcomes(node, long('renew', 100), long('renew', 1))).toEqual(['overloaded', 'accepted']);
   });
 
+  const startsWith =
+    (...words: string[]) =>
+    (command: Uint8Array) =>
+      words.some((word) => decodeText(command).startsWith(word));
+  const config = {
+    isUrgent: startsWith('renew', 'revocation'),
+    remedyOf: (command: Uint8Array) =>
+      (['purge', 'revocation'] as const).find((kind) => decodeText(command) === kind) ?? null,
+    mayUseReserve: startsWith('renew', 'revocation', 'delete', 'purge'),
+    logBytesMax: 16_000,
+  };
+
   it('each remedy has room that the commands before it cannot use up', () => {
-    const startsWith =
-      (...words: string[]) =>
-      (command: Uint8Array) =>
-        words.some((word) => decodeText(command).startsWith(word));
-    const config = {
-      isUrgent: startsWith('renew', 'revoke'),
-      isRevocation: startsWith('revoke'),
-      mayUseReserve: startsWith('renew', 'revoke', 'delete'),
-      logBytesMax: 16_000,
-    };
     const node = leadingNode({ config });
     node.proposalOutcomes = [];
     /** @returns Whether any was accepted before the first refusal. */
     const exhaust = (text: string): boolean =>
       outcomes(node, ...Array.from({ length: 500 }, () => text))[0] === 'accepted';
-    expect(['put', 'delete', 'renew'].map(exhaust)).toEqual([true, false, true]);
+    expect(['put', 'purge', 'renew'].map(exhaust)).toEqual([true, false, true]);
     noteStorage(node, true);
-    expect(outcomes(node, 'put')).toEqual(['storageFull']);
-    expect(['renew', 'delete', 'delete', 'revoke', 'revoke'].map(exhaust)).toEqual([false, true, false, true, false]);
+    expect(outcomes(node, 'put', 'renew', 'delete')).toEqual(['storageFull', 'overloaded', 'overloaded']);
+    expect(['purge', 'purge', 'revocation', 'revocation'].map(exhaust)).toEqual([true, false, true, false]);
     expect(node.state.log.bytes).toBeLessThan((16_000 * 9) / 8 + 100);
+  });
+
+  it('a leader with an empty log takes only remedies once the logs of its full followers have no other room', () => {
+    const node = leadingNode({ config, durable: durableState({ configuration: members('a b c') }) });
+    const report = (from: string, ...rounds: number[]): void => {
+      node.step(...rounds.map((round) => message(`${from}->a`, 1, 'heartbeatResponse', { round, storageFull: true })));
+    };
+    report('b', 0, 1);
+    report('c', 1);
+    expect(outcomes(node, 'renew', 'delete')).toEqual(['accepted', 'accepted']);
+    report('c', 0, 1);
+    expect(outcomes(node, 'renew', 'delete')).toEqual(['overloaded', 'overloaded']);
+    expect(outcomes(node, 'purge', 'revocation')).toEqual(['accepted', 'accepted']);
   });
 });

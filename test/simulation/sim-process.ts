@@ -15,7 +15,7 @@ import { OlderStateMachine } from './older-state-machine.js';
 import { SimClock } from './sim-clock.js';
 import type { SimDisk } from './sim-disk.js';
 import { SimEffects } from './sim-effects.js';
-import { SimStateMachine } from './sim-state-machine.js';
+import { bulkCost, SimStateMachine } from './sim-state-machine.js';
 import type { SimWorld } from './sim-world.js';
 import { SnapshotWork } from './snapshot-work.js';
 import { StoreQueue } from './store-queue.js';
@@ -321,7 +321,7 @@ export class SimProcess {
       instanceId,
       bootNumber,
       ...commandRules(this.stateMachine),
-      bulkCostMax: 2,
+      bulkCostMax: 2 * bulkCost,
       ...timing,
       tickMs,
       ...core,

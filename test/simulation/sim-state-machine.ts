@@ -1,7 +1,11 @@
+import { smallWriteBytesMax } from '../../src/lib/write-cost.js';
 import { StateMachine } from '../../src/ports/state-machine.port.js';
 import type { AppliedCommand, StateRestore, StateSize } from '../../src/ports/state-machine.port.js';
 import { KeyValueStore } from '../../src/state-machine/index.js';
 import type { IdempotencyLimits } from '../../src/state-machine/index.js';
+
+/** Of each simulated bulk write. It is too high to pass a pause. */
+export const bulkCost = 2 ** 30;
 
 /** The real store of one process; says what is applied, and cuts snapshots into small chunks. */
 export class SimStateMachine extends StateMachine {
@@ -57,13 +61,15 @@ export class SimStateMachine extends StateMachine {
     return this.store.isUrgent(command);
   }
 
-  override isRevocation(command: Uint8Array): boolean {
-    return this.store.isRevocation(command);
+  override remedyOf(command: Uint8Array): ReturnType<StateMachine['remedyOf']> {
+    return this.store.remedyOf(command);
   }
 
-  /** Simulated commands are short, so some of those that may wait stand in for large ones. */
+  /** Simulated commands are short, so some puts and transactions stand in for large ones. */
   override bulkCostOf(command: Uint8Array): number {
-    return command.length % 4 === 0 && !this.store.isUrgent(command) ? 1 : 0;
+    const padded = new Uint8Array(command.length % 4 === 0 ? command.length + smallWriteBytesMax : 0);
+    padded.set(command.subarray(0, padded.length));
+    return this.store.bulkCostOf(padded) > 0 ? bulkCost : 0;
   }
 
   override checksum(): string {

@@ -45,7 +45,7 @@ export function coreConfig(nodeId: NodeId, changes: Partial<CoreConfig> = {}): C
     logBytesMax: 1024 * 1024,
     mayUseReserve: () => false,
     isUrgent: () => false,
-    isRevocation: () => false,
+    remedyOf: () => null,
     bulkCostOf: () => 0,
     bulkCostMax: 1,
     promoteLagEntriesMax: 10,

@@ -45,8 +45,8 @@ export class TextStateMachine extends StateMachine {
     return false;
   }
 
-  override isRevocation(): boolean {
-    return false;
+  override remedyOf(): null {
+    return null;
   }
 
   override bulkCostOf(): number {

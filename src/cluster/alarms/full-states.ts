@@ -1,8 +1,9 @@
+import { logLimits } from '../../consensus/reports/raft-status.js';
 import type { RaftStatus } from '../../consensus/reports/raft-status.js';
 import { sizeText } from '../../lib/size-text.js';
 
-/** The log counts as full from this part of its limit on: the write that is refused would have filled the rest. */
-const fullLogPart = 15 / 16;
+/** From about here on the log takes no bulk writes. The one that is refused would have filled the rest. */
+const fullLogPart = logLimits.trickle - 1 / 32;
 
 export interface FullState {
   readonly code: 'DISK_FULL' | 'LOG_FULL';
@@ -25,7 +26,7 @@ function fullDisk({ phase, nodeId }: RaftStatus, members: string[]): FullState {
   const detail =
     phase === 'storageUnavailable'
       ? `the disk of ${nodeId} has no space even for deletes, and the node waits. Remove other files or enlarge the volume.`
-      : `the disk of ${members.join(', ')} is full or has no room for a snapshot; writes need a majority with space. Delete keys, best by prefix, or enlarge the volume. Deleted values take space while they fit into --history-bytes-max.`;
+      : `disk space on ${members.join(', ')} is below the reserve or too little for a snapshot; writes need a majority with space. Delete keys, best by prefix, or enlarge the volume. Deleted values take space while they fit into --history-bytes-max.`;
   return { code: 'DISK_FULL', members, detail };
 }
 
@@ -33,6 +34,6 @@ function fullLog({ nodeId, logBytes }: RaftStatus, isDiskShort: boolean): FullSt
   const remedy = isDiskShort
     ? 'The snapshot does not fit on the disk: delete keys by prefix, or enlarge the volume.'
     : 'Write less, or give the nodes more memory or a higher --log-bytes-max.';
-  const detail = `the log of ${nodeId} is full at ${sizeText(logBytes)}, and takes no writes until a snapshot shortens it. ${remedy}`;
+  const detail = `the log of ${nodeId} is nearly full at ${sizeText(logBytes)}: large writes, and then all, are refused until a snapshot shortens it. ${remedy}`;
   return { code: 'LOG_FULL', members: [nodeId], detail };
 }

@@ -38,9 +38,9 @@ export function budgetOf(name: BudgetName, memoryBytes: number): number {
   return Math.min(Number(settingOf(name).default), Math.max(1, Math.floor(share / MIB)) * MIB);
 }
 
-/** How long the log of a follower may grow while it takes a snapshot. The excess covers the urgent commands of a full leader. */
-export function followerLogBytesMax({ logBytesMax, memoryBytes }: Settings): number {
-  return (Math.max(logBytesMax, shares.logBytesMax * usableBytes(memoryBytes)) * 9) / 8;
+/** The log that a follower has memory for. Its leader may have a higher limit than its own. */
+export function followerLogBytes({ logBytesMax, memoryBytes }: Settings): number {
+  return Math.max(logBytesMax, shares.logBytesMax * usableBytes(memoryBytes));
 }
 
 /** Derives the limits that were not given from `memoryBytes`. */

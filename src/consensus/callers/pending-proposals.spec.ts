@@ -62,6 +62,18 @@ describe('PendingProposals', () => {
     expect(pending.takeBatch().proposals).toHaveLength(1);
   });
 
+  it('gives a held write up within the margin of idempotent retries, however long its caller waits', () => {
+    const { pending, ask } = newPending();
+    const caller = ask(600_000);
+    let nowMs = 0;
+    while (caller.code === null && nowMs < 600_000) {
+      const { proposals } = pending.takeBatch();
+      pending.expire((nowMs += 1000));
+      pending.noteOutcome({ kind: 'refused', sequence: proposals[0]?.id.sequence ?? 0, reason: 'notReady' });
+    }
+    expect([caller.code, nowMs]).toEqual(['OVERLOADED', 10_000]);
+  });
+
   it('is full from the last caller that it takes until one has its answer', () => {
     const { pending, ask } = newPending(2);
     ask();

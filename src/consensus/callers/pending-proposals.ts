@@ -1,4 +1,5 @@
 import { Numbered } from '../../lib/numbered.js';
+import { bulkWaitMsMax } from '../../lib/write-cost.js';
 import type {
   Entry,
   LogIndex,
@@ -36,6 +37,8 @@ interface Waiting {
   readonly observer: ProposalObserver | undefined;
   readonly deadlineMs: number;
   readonly bytes: number;
+  /** When the leader first returned it after holding it back. */
+  returnedMs: number | null;
   /** The term in which it is appended or never; null before it is proposed. */
   term: Term | null;
   /** Index of its entry, null while that is not known. */
@@ -99,7 +102,7 @@ export class PendingProposals {
     this.bytesWaiting += bytes;
     const observer = content.kind === 'command' ? content.observer : undefined;
     this.isObserved ||= observer !== undefined;
-    this.queued.push({ content, caller, observer, deadlineMs, bytes, term: null, index: null });
+    this.queued.push({ content, caller, observer, deadlineMs, bytes, returnedMs: null, term: null, index: null });
   }
 
   /** Whether a further command would be refused, however short it is. */
@@ -237,16 +240,21 @@ export class PendingProposals {
 
   private refuse(waiting: Waiting, reason: ProposalRefusal): void {
     const wasHeld = reason === 'notReady' && waiting.content.kind === 'command';
-    // Held past its deadline, it would end with an unknown outcome.
-    const error =
-      wasHeld && waiting.deadlineMs - this.nowMs < this.limits.retryMs
-        ? new OverloadedError('large writes arrive faster than the cluster stores them')
-        : refusalError(reason);
+    const error = wasHeld ? this.heldTooLong(waiting) : refusalError(reason);
     if (error !== null) {
       this.drop(waiting, error);
       return;
     }
     this.queueAgain(waiting);
+  }
+
+  /** Null if it may be proposed again. Held past its deadline, it would end with an unknown outcome. */
+  private heldTooLong(waiting: Waiting): ConsensusError | null {
+    waiting.returnedMs ??= this.nowMs;
+    const untilMs = Math.min(waiting.deadlineMs, waiting.returnedMs + bulkWaitMsMax);
+    return untilMs - this.nowMs < this.limits.retryMs
+      ? new OverloadedError('large writes arrive faster than the cluster stores them')
+      : null;
   }
 
   private queueAgain(waiting: Waiting): void {

@@ -212,6 +212,7 @@ export class RaftLoop {
         this.applier.install(input.metadata, input.restore);
         this.parts.effects.noteApplied();
         core.snapshotInstalled(input.metadata);
+        this.snapshotter.noteInstalled();
         return;
       case 'snapshotRejected':
         core.snapshotRejected();

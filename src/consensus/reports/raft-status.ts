@@ -1,4 +1,4 @@
-export { unknownInstance } from '../../raft/index.js';
+export { logLimits, unknownInstance } from '../../raft/index.js';
 export type { Divergence, MemberProgress } from '../../ports/member-messages.js';
 export type { Configuration, MembershipChange, RemovalRefusal } from '../../raft/index.js';
 import type { ComparisonFindings, MemberProgress } from '../../ports/member-messages.js';

@@ -1,5 +1,6 @@
 import { assert } from '../../lib/assert.js';
 import type { StateMachine, StateSize } from '../../ports/state-machine.port.js';
+import { logLimits } from '../../raft/index.js';
 import type { LogIndex, RaftCore } from '../../raft/index.js';
 import type { Applier } from '../contract/applier.js';
 import type { LoopEffects } from '../contract/loop-effects.js';
@@ -33,9 +34,6 @@ const fullStorageTimeouts = 30;
 
 /** A state that has lost half its size and this many bytes gets a snapshot: a restart would load the deleted data otherwise. */
 const shrunkBytesMin = 16 * 2 ** 20;
-
-/** A snapshot hurries once this part of the log is used. */
-const urgentLogPart = 3 / 4;
 
 /**
  * Decides when to take a snapshot, one at a time, and how far to compact the log then.
@@ -114,7 +112,7 @@ export class Snapshotter {
       pieces: this.parts.stateMachine.snapshot(),
       bytesMax: this.startedBytes,
       isInTheWay: () => this.applier.isWithinEntry,
-      isUrgent: () => log.bytes > this.parts.limits.logBytesMax * urgentLogPart,
+      isUrgent: () => log.bytes > this.parts.limits.logBytesMax * logLimits.bulk,
     });
   }
 
@@ -129,6 +127,11 @@ export class Snapshotter {
   noteFailed(): void {
     this.applier.noteSnapshotFailed();
     this.noteEnd(Math.min(retryTimeouts.longest, Math.max(retryTimeouts.first, 2 * this.waitTimeouts)));
+  }
+
+  /** The leader's snapshot has replaced the state, so none is overdue. */
+  noteInstalled(): void {
+    this.hasFailed = false;
   }
 
   /** Less than the reserve is free, or no longer: a failed snapshot is then tried at once. */

@@ -13,11 +13,25 @@ export interface HeldProposal {
 /** The bulk proposals of a leader, from their arrival until it has applied them. */
 export class BulkQueue {
   /** Oldest first. */
-  readonly held: HeldProposal[] = [];
+  readonly held = new Set<HeldProposal>();
+  heldBytes = 0;
+  /** When the last one was appended. */
+  appendedTick = 0;
   private readonly appended: { readonly index: LogIndex; readonly cost: number }[] = [];
   private appendedCost = 0;
 
-  noteAppended(index: LogIndex, cost: number): void {
+  hold(held: HeldProposal): void {
+    this.held.add(held);
+    this.heldBytes += held.proposal.data.length;
+  }
+
+  take(held: HeldProposal): void {
+    this.held.delete(held);
+    this.heldBytes -= held.proposal.data.length;
+  }
+
+  noteAppended(index: LogIndex, cost: number, tick: number): void {
+    this.appendedTick = tick;
     this.appended.push({ index, cost });
     this.appendedCost += cost;
   }
@@ -33,6 +47,9 @@ export class BulkQueue {
   /** Forgets everything. @returns The proposals that were held. */
   clear(): HeldProposal[] {
     this.costAfter(Number.MAX_SAFE_INTEGER);
-    return this.held.splice(0);
+    const held = [...this.held];
+    this.held.clear();
+    this.heldBytes = 0;
+    return held;
   }
 }

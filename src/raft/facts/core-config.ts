@@ -29,8 +29,8 @@ export interface CoreConfig {
   readonly mayUseReserve: (command: Uint8Array) => boolean;
   /** Whether a command may be appended to a full log, within a sixteenth of its size. Pure. */
   readonly isUrgent: (command: Uint8Array) => boolean;
-  /** Whether a command revokes a token: it has room in a log that urgent commands have filled. Pure. */
-  readonly isRevocation: (command: Uint8Array) => boolean;
+  /** Whether a command has room in a log that urgent commands have filled, and as what (`logLimits`). Pure. */
+  readonly remedyOf: (command: Uint8Array) => 'purge' | 'revocation' | null;
   /** The cost of a bulk write; 0 for a command that is never held back. Pure. */
   readonly bulkCostOf: (command: Uint8Array) => number;
   /** A leader holds bulk writes back while those that it has not applied cost this much. */

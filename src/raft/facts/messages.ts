@@ -65,7 +65,7 @@ export interface Heartbeat extends Envelope {
 
 export interface HeartbeatResponse extends Envelope {
   readonly type: 'heartbeatResponse';
-  /** 0: asks for a pause in bulk writes, and is followed by the response to the round. Leaders before 0.4.0 ignore it. */
+  /** 0: asks for a pause (`needsPause`), before the response to the round. Leaders before 0.4.0 take it for an old response. */
   readonly round: number;
   /** Less than its reserve of storage is free on the sender. */
   readonly storageFull: boolean;

@@ -1,20 +1,30 @@
 import type { Progress } from '../facts/progress.js';
 import type { RaftState } from '../facts/raft-state.js';
 import type { Entry } from '../facts/types.js';
-
-/** Bulk writes leave the rest of the log to other commands. Snapshots begin at half of it. */
-const bulkLogPart = 3 / 4;
+import { logLimits, logPart } from './log-room.js';
 
 /** A follower delays bulk writes for at most this many election timeouts in a row. */
 const busyTimeoutsMax = 30;
 
-/** Whether this leader may append a bulk write now, without making small ones wait on any voter (ADR 29). */
-export function hasBulkRoom(state: RaftState): boolean {
-  return (
-    !isLogCrowded(state) &&
-    state.bulk.costAfter(state.lastApplied) < state.config.bulkCostMax &&
-    !state.configuration.voterIds.some((id) => isWaitedFor(state, state.progress.get(id)))
-  );
+/** During a pause, bulk writes may cost this part of the log in each election timeout. */
+const tricklePart = 1 / 128;
+
+/**
+ * The highest cost of a bulk write that this leader may append now, without making small ones wait on any voter (ADR 29). During a
+ * pause it grows with the time since the last one, so that a write of moderate size still passes.
+ */
+export function bulkAllowance(state: RaftState): number {
+  const { bulk, config } = state;
+  const isPaused =
+    logPart(state) > logLimits.bulk ||
+    bulk.costAfter(state.lastApplied) >= config.bulkCostMax ||
+    state.configuration.voterIds.some((id) => isWaitedFor(state, state.progress.get(id)));
+  if (!isPaused) {
+    return Infinity;
+  }
+  const timeouts = (state.now - bulk.appendedTick) / config.electionTimeoutTicks;
+  const roomPart = logLimits.trickle - logPart(state);
+  return Math.min(timeouts * tricklePart, roomPart) * config.logBytesMax;
 }
 
 /** Call it for each entry that a follower appends. */
@@ -24,23 +34,27 @@ export function noteReceived(state: RaftState, { kind, data, index }: Entry): vo
   }
 }
 
-/** Whether this follower needs a pause in bulk writes. Call it for each heartbeat: that is how it notices slow applying. */
+/**
+ * Whether this follower needs a pause in bulk writes or, with a full disk, in all commands but remedies. Call it for each heartbeat:
+ * that is how it notices slow applying.
+ */
 export function needsPause(state: RaftState): boolean {
   if (state.lastApplied >= state.applyMark.index) {
     state.applyMark = { index: state.commitIndex, tick: state.now };
   }
+  if (state.isStorageFull) {
+    return logPart(state) > logLimits.urgent;
+  }
   const isApplyingLate = state.now - state.applyMark.tick >= state.config.heartbeatIntervalTicks;
   const hasWideEntry = state.lastApplied < Math.min(state.wideEntryIndex, state.log.lastIndex);
-  // No pause would shorten the log of a node whose disk is full.
-  return isApplyingLate || hasWideEntry || (isLogCrowded(state) && !state.isStorageFull);
+  return isApplyingLate || hasWideEntry || logPart(state) > logLimits.bulk;
 }
 
-function isLogCrowded({ log, config }: RaftState): boolean {
-  return log.bytes > config.logBytesMax * bulkLogPart;
-}
-
+/** No pause helps a follower whose disk is full. */
 function isWaitedFor(state: RaftState, progress: Progress | undefined): boolean {
-  const { busySinceTick = null, lastHeardTick = null } = progress ?? {};
+  const { busySinceTick = null, lastHeardTick = null, isStorageFull = false } = progress ?? {};
   const ticksMax = busyTimeoutsMax * state.config.electionTimeoutTicks;
-  return busySinceTick !== null && state.isRecent(lastHeardTick) && state.now - busySinceTick < ticksMax;
+  return (
+    busySinceTick !== null && !isStorageFull && state.isRecent(lastHeardTick) && state.now - busySinceTick < ticksMax
+  );
 }

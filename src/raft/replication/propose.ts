@@ -3,7 +3,7 @@ import { proposalOrigin } from '../facts/core-config.js';
 import type { Proposal, ProposalRefusal, Propose, ProposeResponse } from '../facts/messages.js';
 import type { RaftState } from '../facts/raft-state.js';
 import type { LogIndex } from '../facts/types.js';
-import { hasBulkRoom } from './back-pressure.js';
+import { bulkAllowance } from './back-pressure.js';
 import { appendAsLeader } from './leader-log.js';
 import { hasLogRoom } from './log-room.js';
 import { noteAwaited } from './replicate.js';
@@ -66,23 +66,29 @@ export function handlePropose(state: RaftState, message: Propose): void {
   respond(state, message, { origin: message.proposals[0]?.id.origin ?? '', accepted, refused });
 }
 
-/** Appends the held bulk proposals that there is room for. One that has waited for an election timeout goes back to its sender. */
+/**
+ * Appends the held bulk proposals that there is room for. The others go back to their senders after an election timeout, or at once if
+ * they take more memory than half of the log.
+ */
 export function appendHeld(state: RaftState): void {
   const { bulk } = state;
-  for (let [next] = bulk.held; next !== undefined; [next] = bulk.held) {
-    const hasRoom = hasStorageRoom(state);
-    const mustWait = hasRoom && !hasBulkRoom(state);
-    if (mustWait && state.isRecent(next.sinceTick)) {
-      return;
+  if (bulk.held.size === 0) {
+    return;
+  }
+  const hasRoom = hasStorageRoom(state);
+  const currentAllowance = (): number => (hasRoom ? bulkAllowance(state) : Infinity);
+  let allowance = currentAllowance();
+  for (const held of bulk.held) {
+    const decided = held.cost <= allowance ? appendProposal(state, held.proposal, hasRoom) : refusalToHold(state, held);
+    if (decided === null) {
+      continue;
     }
-    bulk.held.shift();
-    const decided: Decided = mustWait
-      ? { kind: 'refused', reason: 'notReady' }
-      : appendProposal(state, next.proposal, hasRoom);
+    bulk.take(held);
+    reportHeld(state, held, decided);
     if (decided.kind === 'accepted') {
-      bulk.noteAppended(decided.index, next.cost);
+      bulk.noteAppended(decided.index, held.cost, state.now);
+      allowance = currentAllowance();
     }
-    reportHeld(state, next, decided);
   }
 }
 
@@ -131,9 +137,16 @@ function appendProposal(state: RaftState, proposal: Proposal, hasRoom: boolean):
 function holdIfBulk(state: RaftState, proposal: Proposal, forwarded: HeldProposal['forwarded']): boolean {
   const cost = state.config.bulkCostOf(proposal.data);
   if (cost > 0) {
-    state.bulk.held.push({ proposal, cost, forwarded, sinceTick: state.now });
+    state.bulk.hold({ proposal, cost, forwarded, sinceTick: state.now });
   }
   return cost > 0;
+}
+
+function refusalToHold(state: RaftState, { sinceTick }: HeldProposal): Decided | null {
+  if (state.bulk.heldBytes > state.config.logBytesMax / 2) {
+    return { kind: 'refused', reason: 'overloaded' };
+  }
+  return state.isRecent(sinceTick) ? null : { kind: 'refused', reason: 'notReady' };
 }
 
 function reportOwn(state: RaftState, { id: { sequence } }: Proposal, decided: Decided): void {

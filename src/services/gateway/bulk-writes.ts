@@ -2,7 +2,7 @@ import { Inject, Injectable } from '@nestjs/common';
 import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
-import { bulkCostMax, smallWriteBytesMax, writeCost } from '../../lib/write-cost.js';
+import { bulkCostMax, bulkWaitMsMax, smallWriteBytesMax, writeCost } from '../../lib/write-cost.js';
 import type { Call } from '../call/call.js';
 import { Problem } from '../call/problem.js';
 
@@ -47,7 +47,7 @@ export class BulkWrites {
    * Calls `write` when it is the turn of this request.
    *
    * @param shape - `members`: the body is an object that is parsed member by member.
-   * @throws Problem OVERLOADED if that is not within half of its timeout.
+   * @throws Problem OVERLOADED if that is not within half of its timeout, or within `bulkWaitMsMax`.
    */
   inTurn<T>(call: WriteCall, shape: 'value' | 'members', write: () => Promise<T>): Promise<T> {
     const { body } = call;
@@ -82,7 +82,7 @@ export class BulkWrites {
         reject(busy);
       };
       const mayWait = this.waiters.size < this.settings.proposalsPendingMax;
-      const timer = setTimeout(refuse, mayWait ? call.deadline.timeoutMs / 2 : 0);
+      const timer = setTimeout(refuse, mayWait ? Math.min(call.deadline.timeoutMs / 2, bulkWaitMsMax) : 0);
       const start = (): void => {
         clearTimeout(timer);
         if (call.isGone()) {

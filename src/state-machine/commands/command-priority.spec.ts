@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { encodeText } from '../../lib/bytes.js';
 import { decodeCommand, encodeCommand } from './command-codec.js';
-import { bulkCostOf, freesSpace, isRevocation, isUrgent } from './command-priority.js';
+import { bulkCostOf, freesSpace, isUrgent, remedyOf } from './command-priority.js';
 import type { Command, CommandEnvelope } from './commands.js';
 
 const encode = (command: Command, more: Partial<CommandEnvelope> = {}) =>
@@ -11,10 +11,12 @@ const entriesOf = (count: number) =>
   Array.from({ length: count }, (_, place) => ({ key: `ké${place}`, value: encodeText(String(place)) }));
 
 test('only the revocation of a token passes every full state', () => {
-  const verdicts = (command: Command) => [isRevocation, isUrgent, freesSpace].map((ask) => ask(encode(command)));
-  expect(verdicts({ kind: 'rights', step: 'remove', id: 'abc' })).toEqual([true, true, true]);
-  expect(verdicts({ kind: 'rights', step: 'require', required: true })).toEqual([false, false, false]);
-  expect(verdicts({ kind: 'lease', step: 'revoke', id: 1 })).toEqual([false, true, true]);
+  const verdicts = (command: Command) => [remedyOf, isUrgent, freesSpace].map((ask) => ask(encode(command)));
+  expect(verdicts({ kind: 'rights', step: 'remove', id: 'abc' })).toEqual(['revocation', true, true]);
+  expect(verdicts({ kind: 'rights', step: 'require', required: true })).toEqual([null, false, false]);
+  expect(verdicts({ kind: 'deletePrefix', prefix: 'a' })).toEqual(['purge', false, true]);
+  expect(verdicts({ kind: 'delete', key: 'a', condition: null })).toEqual([null, false, true]);
+  expect(verdicts({ kind: 'lease', step: 'revoke', id: 1 })).toEqual([null, true, true]);
 });
 
 test('a large put costs its bytes and its keys, whatever precedes them', () => {

@@ -23,9 +23,13 @@ export function isUrgent(bytes: Uint8Array): boolean {
   );
 }
 
-/** Whether the bytes revoke a token. */
-export function isRevocation(bytes: Uint8Array): boolean {
-  return hasStep(bytes, revokes);
+/** `revocation` if the bytes revoke a token; `purge` if they delete a prefix or limit the history. */
+export function remedyOf(bytes: Uint8Array): 'purge' | 'revocation' | null {
+  if (hasStep(bytes, revokes)) {
+    return 'revocation';
+  }
+  const kind = unlessMalformed(() => readHead(new ByteReader(bytes)).kind);
+  return kind === kindBytes.deletePrefix || kind === kindBytes.history ? 'purge' : null;
 }
 
 /** Whether the bytes are a command that deletes keys, limits the history or aborts a restore, or an urgent one. */
