@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -73,4 +73,28 @@ it('reports the records of a failed write in the next line', async () => {
   file.append({ n: 3 });
   await file.close();
   expect(readFileSync(path, 'utf8')).toBe('{"n":3,"droppedBefore":2}\n');
+});
+
+it('starts a new line after a write that stopped within one', async () => {
+  beforeNextWrite(() => {
+    appendFileSync(path, '{"n"');
+    throw new Error('no space left');
+  });
+  const file = await new Promise<AuditFile>((resolve) => {
+    const failing: AuditFile = new AuditFile(path, () => {
+      resolve(failing);
+    });
+    failing.append({ n: 1 });
+  });
+  file.append({ n: 2 });
+  await file.close();
+  expect(readFileSync(path, 'utf8')).toBe('{"n"\n{"n":2,"droppedBefore":1}\n');
+});
+
+it.each(['{"n"', '{"n"\n'])('starts one new line after %j from an earlier process', async (left) => {
+  appendFileSync(path, left);
+  const file = new AuditFile(path, jest.fn());
+  file.append({ n: 2 });
+  await file.close();
+  expect(readFileSync(path, 'utf8')).toBe('{"n"\n{"n":2}\n');
 });

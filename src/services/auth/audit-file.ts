@@ -8,6 +8,8 @@ const waitingBytesMax = 4 * 1024 * 1024;
 /** How often an idle file is checked for a rotation, in milliseconds. */
 const idleCheckMs = 1000;
 
+const lineFeed = 0x0a;
+
 /**
  * Appends lines of JSON to whichever file has the path, so that a rotation needs neither a signal nor a delay.
  *
@@ -25,6 +27,8 @@ export class AuditFile {
   private waitingRecords = 0;
   private flushing: Promise<void> | null = null;
   private isClosed = false;
+  /** Why the file may end within a line: a full disk stops a write anywhere, also that of an earlier process. */
+  private doubt: 'opened' | 'failed' | null = null;
 
   constructor(
     private readonly path: string,
@@ -70,6 +74,7 @@ export class AuditFile {
         await this.write(batch);
       } catch (error) {
         this.dropped += records;
+        this.doubt = 'failed';
         this.onError(error as Error);
       }
       this.waitingBytes -= batch.length;
@@ -82,14 +87,23 @@ export class AuditFile {
     if (batch.length === 0) {
       return;
     }
-    await handle.appendFile(batch);
+    await this.appendLines(handle, batch);
     // A rotation may have compressed and deleted the file since the check. A repeated line is better than a lost one.
     if ((await handle.stat()).nlink === 0) {
       const next = await this.followPath();
       if (next !== handle) {
-        await next.appendFile(batch);
+        await this.appendLines(next, batch);
       }
     }
+  }
+
+  private async appendLines(handle: FileHandle, batch: Buffer): Promise<void> {
+    const { doubt } = this;
+    // If the end cannot be read, an empty line is better than a record that is joined to a fragment.
+    const needsBreak =
+      doubt !== null && ((await endsWithinLine(handle, this.path).catch(() => null)) ?? doubt === 'failed');
+    await handle.appendFile(needsBreak ? Buffer.concat([Buffer.of(lineFeed), batch]) : batch);
+    this.doubt = null;
   }
 
   /** The file at the path, or the previous one while that cannot be opened. */
@@ -116,6 +130,26 @@ export class AuditFile {
     });
     await this.current?.handle.close().catch(this.onError);
     this.current = { handle, identity };
+    this.doubt ??= 'opened';
     return handle;
+  }
+}
+
+/** `handle` is open only for writing, so this reads through `path`. Null if that is another file by now. */
+async function endsWithinLine(handle: FileHandle, path: string): Promise<boolean | null> {
+  const written = await handle.stat({ bigint: true });
+  if (!written.isFile() || written.size === 0n) {
+    return false;
+  }
+  const reader = await open(path, 'r');
+  try {
+    const { ino, dev } = await reader.stat({ bigint: true });
+    if (ino !== written.ino || dev !== written.dev) {
+      return null;
+    }
+    const { buffer, bytesRead } = await reader.read(Buffer.alloc(1), 0, 1, Number(written.size) - 1);
+    return bytesRead === 1 && buffer[0] !== lineFeed;
+  } finally {
+    await reader.close();
   }
 }
