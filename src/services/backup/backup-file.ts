@@ -22,8 +22,8 @@ import type { BackupContents } from '../../state-machine/index.js';
 export const backupFormats = { plain: 1, levelled: 2 } as const;
 
 /** "RAFTDBB" in ASCII. */
-const magic: readonly number[] = [0x52, 0x41, 0x46, 0x54, 0x44, 0x42, 0x42];
-const preambleBytes = magic.length + 1;
+export const backupMagic: readonly number[] = [0x52, 0x41, 0x46, 0x54, 0x44, 0x42, 0x42];
+const preambleBytes = backupMagic.length + 1;
 const lengthBytes = 4;
 const digestBytes = 32;
 
@@ -53,7 +53,7 @@ export async function* backupPieces(
     hash.update(bytes);
     return bytes;
   };
-  yield pass(Uint8Array.of(...magic, level === 0 ? backupFormats.plain : backupFormats.levelled));
+  yield pass(Uint8Array.of(...backupMagic, level === 0 ? backupFormats.plain : backupFormats.levelled));
   const header = new ByteWriter().text(origin.clusterId).u53(revision).u53(keyCount).u53(origin.createdMs);
   if (level > 0) {
     header.u53(level);
@@ -199,10 +199,10 @@ export class BackupReader {
 /** @returns The version of the form. */
 function readPreamble(preamble: Uint8Array): number {
   requireThat(
-    magic.every((byte, index) => byte === preamble[index]),
+    backupMagic.every((byte, index) => byte === preamble[index]),
     'it is not a raftdb backup',
   );
-  const version = preamble[magic.length] ?? 0;
+  const version = preamble[backupMagic.length] ?? 0;
   const { plain, levelled } = backupFormats;
   requireThat(
     version >= plain && version <= levelled,

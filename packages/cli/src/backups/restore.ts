@@ -4,8 +4,10 @@ import { messageOf } from '../../../client/src/message-of.js';
 import type { Context } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { counted } from '../output/output.js';
+import type { Output } from '../output/output.js';
 import { withByteProgress } from '../output/progress.js';
 import type { BackupStore, StoredFile } from './backup-store.js';
+import { refuseDoubtfulLatest } from './latest-guard.js';
 import { withLocation } from './location.js';
 import type { Location } from './location.js';
 import type { S3Flags } from './s3-client.js';
@@ -29,7 +31,7 @@ export async function restore(context: Context<RestoreFlags>, source = ''): Prom
   }
   const signal = interruption();
   await withLocation(source, { ...options, signal, allowsLatest: true }, async (location) => {
-    const backup = await find(location);
+    const backup = await find(location, output);
     const file = location.store.locate(backup.name);
     if (options.yes !== true) {
       await confirm(file, signal);
@@ -44,15 +46,16 @@ export async function restore(context: Context<RestoreFlags>, source = ''): Prom
   });
 }
 
-async function find({ store, name }: Location): Promise<StoredFile> {
+async function find({ store, name }: Location, output: Output): Promise<StoredFile> {
   if (name === null) {
-    const latest = (await listBackups(store)).at(-1);
+    const [latest, ...older] = (await listBackups(store)).toReversed();
     if (latest === undefined) {
       throw new CommandFailure(
         `There is no backup named raftdb-TIMESTAMP.backup in ${store.locate('')}. Check the location, or name one .backup file.`,
         exitCodes.notFound,
       );
     }
+    await refuseDoubtfulLatest(store, { latest: latest.name, older: older.map((each) => each.name) }, output);
     return latest;
   }
   try {

@@ -8,6 +8,7 @@ import { download } from './download.js';
 import { refuseToHideData } from './empty-backup-guard.js';
 import { withLocation } from './location.js';
 import type { Location } from './location.js';
+import { refuseToReplaceData } from './replace-guard.js';
 import { applyRetention } from './retention.js';
 import type { S3Flags } from './s3-client.js';
 import { backupName } from './series.js';
@@ -17,11 +18,12 @@ import { verified } from './verified.js';
 
 export interface SaveFlags extends S3Flags, Pick<ReadOptions, 'level'> {
   readonly keep?: number;
+  readonly force?: boolean;
 }
 
 /** `raftctl backup`. Old backups are deleted only once the new one is verified and durable. */
 export async function save({ client, output, options, interruption }: Context<SaveFlags>, target = ''): Promise<void> {
-  const { level, keep } = options;
+  const { level, keep, force = false } = options;
   const signal = interruption();
   if (target === '-') {
     checkKeep(keep, false);
@@ -40,7 +42,7 @@ export async function save({ client, output, options, interruption }: Context<Sa
   await withLocation(target, { ...options, signal }, async (location) => {
     const { store, name: given } = location;
     checkKeep(keep, given === null);
-    const isGuarded = keep !== undefined || given !== null;
+    const isGuarded = !force && (keep !== undefined || given !== null);
     const source = { open: () => client.backup({ level, signal }), output, signal };
     const { name, file, revision, summary } = await download(source, async (backup) => {
       const name = given ?? backupName(new Date());
@@ -83,7 +85,10 @@ async function writeBackup(
       yield chunk;
     }
     if (isGuarded) {
-      await refuseToHideData(location, summarizer.finish(), bytes);
+      const summary = summarizer.finish();
+      await (location.name === null
+        ? refuseToHideData(location.store, summary, bytes)
+        : refuseToReplaceData(location.store, name, summary));
     }
   }
   await location.store.write(name, withByteProgress('backup', checked(), null));

@@ -1,28 +1,35 @@
-import { BackupReader } from '../../../../src/services/backup/backup-file.js';
+import { backupMagic, BackupReader } from '../../../../src/services/backup/backup-file.js';
 import { messageOf } from '../../../client/src/message-of.js';
 import type { BackupStore } from './backup-store.js';
 
-/** What retention must know about a backup. */
+/** What retention and the guards must know about a backup. */
 export type Summary =
-  | {
-      readonly kind: 'readable';
-      readonly clusterId: string;
-      readonly revision: number;
-      /** Whether a restore would bring back a key. It skips locks and keys with a lease or TTL. */
-      readonly hasData: boolean;
-    }
-  | { readonly kind: 'unreadable'; readonly reason: string };
+  ReadableSummary | { readonly kind: 'unreadable'; readonly cause: UnreadableCause; readonly reason: string };
+
+export interface ReadableSummary {
+  readonly kind: 'readable';
+  readonly clusterId: string;
+  readonly revision: number;
+  /** Whether a restore would bring back a key. It skips locks and keys with a lease or TTL. */
+  readonly hasData: boolean;
+}
+
+/** `format`: a backup that is damaged or newer than this program. `failed`: any other error of the storage. */
+type UnreadableCause = 'missing' | 'denied' | 'failed' | 'notBackup' | 'format';
 
 /** Parses a backup up to its first permanent key. It never throws: a newer node may write a format that is unknown here. */
 export class Summarizer {
   private readonly reader = new BackupReader();
   private summary: Summary | null = null;
+  /** The first bytes, up to the length of the magic. */
+  private readonly start: number[] = [];
 
   get isDone(): boolean {
     return this.summary !== null;
   }
 
   add(chunk: Uint8Array): void {
+    this.start.push(...chunk.subarray(0, backupMagic.length - this.start.length));
     this.summary ??= this.attempt(() => ([...this.reader.add(chunk)].length > 0 ? this.readable(true) : null));
   }
 
@@ -43,7 +50,8 @@ export class Summarizer {
     try {
       return parse();
     } catch (error) {
-      return unreadable(error);
+      const isBackup = backupMagic.every((byte, index) => byte === this.start[index]);
+      return { kind: 'unreadable', cause: isBackup ? 'format' : 'notBackup', reason: messageOf(error) };
     }
   }
 }
@@ -64,6 +72,22 @@ export async function summarize(store: BackupStore, name: string): Promise<Summa
   return summarizer.finish();
 }
 
-function unreadable(error: unknown): Summary {
-  return { kind: 'unreadable', reason: messageOf(error) };
+/** False only if it is certain that a restore of the file would bring back no key. */
+export function mayHaveData(summary: Summary): boolean {
+  return summary.kind === 'readable' ? summary.hasData : summary.cause !== 'missing' && summary.cause !== 'notBackup';
+}
+
+/** The summary of a file for which the store threw `error`. */
+export function unreadable(error: unknown): Summary {
+  return { kind: 'unreadable', cause: causeOf(error), reason: messageOf(error) };
+}
+
+/** An error of the S3 client has the SDK's error as its cause. */
+function causeOf(error: unknown): UnreadableCause {
+  const { code, cause } = error as { code?: string; cause?: { $metadata?: { httpStatusCode?: number } } };
+  const status = cause?.$metadata?.httpStatusCode;
+  if (code === 'ENOENT' || status === 404) {
+    return 'missing';
+  }
+  return code === 'EACCES' || code === 'EPERM' || status === 403 ? 'denied' : 'failed';
 }

@@ -22,6 +22,7 @@ export function addBackupCommands(program: Command): void {
   addS3Options(program.command('backup <location>'))
     .description('back up all keys to a file, a directory or S3; - is standard output')
     .option('--keep <count>', 'afterwards, delete all but this many backups of this cluster in the series', wholeNumber)
+    .option('--force', 'save even if that replaces or supersedes a backup with data that this cluster lacks')
     .addOption(levelOption())
     .action(
       withClient<SaveFlags>(async (context, location) => {

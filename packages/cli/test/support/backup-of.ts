@@ -5,7 +5,7 @@ import { encodeCommand, KeyValueStore } from '../../../../src/state-machine/inde
 import type { Command } from '../../../../src/state-machine/index.js';
 
 /** The backup of a cluster that has been written to and now has these keys, in the format of the first release. */
-export function backupOf(clusterId: string, keys: readonly string[]): Promise<Buffer> {
+export function backupOf(clusterId: string, keys: readonly string[], revisionBump = 0): Promise<Buffer> {
   const store = new KeyValueStore();
   const entries = [...keys, 'deleted'].map((key) => ({ key, value: encodeText('1') }));
   const commands: Command[] = [
@@ -15,5 +15,6 @@ export function backupOf(clusterId: string, keys: readonly string[]): Promise<Bu
   for (const [index, command] of commands.entries()) {
     store.apply({ index: index + 1, timeMs: 0, data: encodeCommand({ idempotency: null, command }) });
   }
-  return buffer(backupPieces({ clusterId, createdMs: 0 }, store.backup()));
+  const contents = store.backup();
+  return buffer(backupPieces({ clusterId, createdMs: 0 }, { ...contents, revision: contents.revision + revisionBump }));
 }

@@ -1,0 +1,44 @@
+import { isSameCluster } from '../../../../src/lib/cluster-epoch.js';
+import { revisionBump } from '../../../../src/lib/revision-bump.js';
+import type { BackupStore } from './backup-store.js';
+import { mayHaveData, summarize, unreadable } from './summary.js';
+import type { Summary } from './summary.js';
+
+const otherwise = 'use another location, or replace it with --force.';
+
+/**
+ * A single file may be the only backup of its data.
+ *
+ * @throws unless the file is known to have no data, or the new backup has data and continues the file's history. A backup with data
+ *   also passes if reading is denied, so that permission to write is enough for it.
+ */
+export async function refuseToReplaceData(store: BackupStore, name: string, next: Summary): Promise<void> {
+  // The size comes first, because reading a named pipe would block.
+  const old = await store.sizeOf(name).then((bytes) => (bytes === 0 ? null : summarize(store, name)), unreadable);
+  const refusal = old !== null && mayHaveData(old) ? refusalOf(name, old, next) : null;
+  if (refusal !== null) {
+    throw new Error(refusal);
+  }
+}
+
+function refusalOf(name: string, old: Summary, next: Summary): string | null {
+  if (next.kind === 'unreadable') {
+    return `${name} may have data, and the new backup cannot be checked (${next.reason}). Use the raftctl of the nodes' version, ${otherwise}`;
+  }
+  if (old.kind === 'unreadable') {
+    if (old.cause !== 'denied') {
+      const remedy = old.cause === 'format' ? 'Use a raftctl that reads it' : 'Try again';
+      return `${name} may have data, but cannot be checked (${old.reason}). ${remedy}, ${otherwise}`;
+    }
+    return next.hasData
+      ? null
+      : `this cluster has no permanent keys, and ${name} may have data (${old.reason}). Allow reading it (in S3: s3:GetObject and s3:ListBucket), ${otherwise}`;
+  }
+  if (!next.hasData) {
+    return `this cluster has no permanent keys, but ${name} has data. Restore it first, ${otherwise}`;
+  }
+  // A backup does not record what its cluster was restored from. The raised revision is the only trace.
+  return isSameCluster(old.clusterId, next.clusterId) || next.revision >= old.revision + revisionBump
+    ? null
+    : `${name} has data of another cluster, and this cluster's revision shows no restore from it. Restore it first, ${otherwise}`;
+}

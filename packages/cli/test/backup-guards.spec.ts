@@ -1,0 +1,164 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import type { RequestListener } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { nextEpoch } from '../../../src/lib/cluster-epoch.js';
+import { revisionBump } from '../../../src/lib/revision-bump.js';
+import { backupOf } from './support/backup-of.js';
+import { endOf, startIn, withServer } from './support/raftctl.js';
+import type { Run } from './support/raftctl.js';
+
+type Kind = 'data' | 'emptied' | 'recovered' | 'otherEmpty' | 'reinstalled' | 'restored' | 'newer' | 'text' | 'nothing';
+
+let backups: Readonly<Record<Kind, Buffer>>;
+let folder: string;
+
+beforeAll(async () => {
+  const data = await backupOf('first', ['a', 'b']);
+  backups = {
+    data,
+    emptied: await backupOf('first', []),
+    recovered: await backupOf(nextEpoch('first', '0123abcd'), ['c']),
+    otherEmpty: await backupOf('second', []),
+    reinstalled: await backupOf('second', ['c']),
+    restored: await backupOf('second', ['a', 'b'], revisionBump),
+    newer: Buffer.from(data).fill(9, 7, 8),
+    text: Buffer.from('notes'),
+    nothing: Buffer.alloc(0),
+  };
+});
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'raftctl-guards-'));
+});
+
+afterEach(() => {
+  rmSync(folder, { recursive: true });
+});
+
+/** One mock server is both the node and S3. */
+async function raftctl(args: readonly string[], respond: RequestListener): Promise<Run | undefined> {
+  let run: Run | undefined;
+  await withServer(respond, async (endpoint) => {
+    const env = { AWS_ACCESS_KEY_ID: 'id', AWS_SECRET_ACCESS_KEY: 'secret', AWS_ENDPOINT_URL: `http://${endpoint}` };
+    run = await endOf(startIn(folder, [...args, '--endpoints', endpoint], env));
+  });
+  return run;
+}
+
+describe('a backup to one file', () => {
+  async function replace(old: Kind, next: Kind, ...flags: string[]): Promise<readonly [Run | undefined, Buffer]> {
+    writeFileSync(join(folder, 'f'), backups[old]);
+    const run = await raftctl(['backup', 'f', ...flags], (_request, response) => response.end(backups[next]));
+    return [run, readFileSync(join(folder, 'f'))];
+  }
+
+  it.each<[Kind, Kind, RegExp]>([
+    ['data', 'emptied', /no permanent keys, but f has data.*--force/],
+    ['data', 'reinstalled', /f has data of another cluster.*--force/],
+    ['newer', 'otherEmpty', /f may have data.*format 9.*--force/],
+    ['newer', 'reinstalled', /f may have data.*format 9.*--force/],
+  ])('does not replace "%s" with "%s"', async (old, next, message) => {
+    expect(await replace(old, next)).toEqual([
+      { code: 1, out: '', errors: expect.stringMatching(message) },
+      backups[old],
+    ]);
+  });
+
+  it.each<[Kind, Kind]>([
+    ['data', 'recovered'],
+    ['data', 'restored'],
+    ['emptied', 'otherEmpty'],
+    ['text', 'emptied'],
+    ['nothing', 'emptied'],
+  ])('replaces "%s" with "%s"', async (old, next) => {
+    expect(await replace(old, next)).toEqual([expect.objectContaining({ code: 0 }), backups[next]]);
+  });
+
+  it('replaces anything with --force', async () => {
+    expect(await replace('data', 'emptied', '--force')).toEqual([
+      expect.objectContaining({ code: 0 }),
+      backups.emptied,
+    ]);
+  });
+});
+
+describe('a backup to one object', () => {
+  it.each<[Kind, number, boolean, RegExp]>([
+    ['otherEmpty', 403, false, /may have data.*s3:GetObject.*--force/],
+    ['otherEmpty', 503, false, /may have data.*503/],
+    ['reinstalled', 503, false, /may have data.*503/],
+    ['otherEmpty', 404, true, /^$/],
+    ['reinstalled', 403, true, /^$/],
+  ])('of "%s", if reading the object gives %i, is stored: %s', async (next, status, isStored, message) => {
+    let isCompleted = false;
+    const run = await raftctl(['backup', 's3://bucket/a.backup'], ({ method, url = '' }, response) => {
+      isCompleted ||= method === 'POST' && url.includes('uploadId');
+      if (!url.startsWith('/bucket')) {
+        response.end(backups[next]);
+      } else if (method === 'HEAD' || method === 'GET') {
+        response.writeHead(status).end();
+      } else {
+        response.setHeader('etag', '"part"').end('<Result><UploadId>1</UploadId></Result>');
+      }
+    });
+    expect([run, isCompleted]).toMatchObject([
+      { code: isStored ? 0 : 1, errors: expect.stringMatching(message) },
+      isStored,
+    ]);
+  });
+});
+
+describe('a restore from a series', () => {
+  const nameOf = (index: number): string => `raftdb-${2020 + index}-01-31T02-00-00.000Z.backup`;
+
+  async function restore(series: readonly Kind[], name = 'latest'): Promise<readonly [Run | undefined, Buffer[]]> {
+    mkdirSync(join(folder, 'series'));
+    for (const [index, kind] of series.entries()) {
+      writeFileSync(join(folder, 'series', nameOf(index)), backups[kind]);
+    }
+    const received: Buffer[] = [];
+    const run = await raftctl(['restore', `series/${name}`, '--yes'], (request, response) => {
+      void buffer(request).then((body) => {
+        received.push(...(request.method === 'POST' ? [body] : []));
+        response.setHeader('content-type', 'application/json').end('{"keys":1,"revision":1,"leftOut":0}');
+      });
+    });
+    return [run, received];
+  }
+
+  it.each<[Kind[]]>([
+    [['data', 'emptied']],
+    [['data', 'otherEmpty', 'otherEmpty']],
+    [['data', 'reinstalled', 'reinstalled']],
+    [['newer', 'emptied']],
+  ])('refuses the latest of %j and names the candidates', async (series) => {
+    const errors = expect.stringMatching(new RegExp(`${nameOf(series.length - 1)}.*${nameOf(0)}`, 's'));
+    expect(await restore(series)).toEqual([{ code: 4, out: '', errors }, []]);
+  });
+
+  it.each<[Kind, Kind]>([
+    ['data', 'recovered'],
+    ['data', 'restored'],
+    ['emptied', 'otherEmpty'],
+    ['emptied', 'reinstalled'],
+  ])('after "%s", takes "%s" as the latest', async (older, latest) => {
+    expect(await restore([older, latest])).toEqual([expect.objectContaining({ code: 0 }), [backups[latest]]]);
+  });
+
+  it('warns if it cannot compare the latest with an older backup', async () => {
+    expect(await restore(['newer', 'data'])).toEqual([
+      expect.objectContaining({ code: 0, errors: expect.stringContaining(nameOf(0)) }),
+      [backups.data],
+    ]);
+  });
+
+  it('takes an empty backup by its name', async () => {
+    expect(await restore(['data', 'emptied'], nameOf(1))).toEqual([
+      expect.objectContaining({ code: 0 }),
+      [backups.emptied],
+    ]);
+  });
+});
