@@ -60,6 +60,8 @@ describe('an error of the database or the file system', () => {
     ['XX000', 'FATAL', 'DISCONNECTED'],
     ['58030', 'PANIC', 'DISCONNECTED'],
     ['XX000', 'ERROR', 'IO'],
+    ['55000', 'FATAL', 'DISCONNECTED'],
+    ['55000', 'ERROR', 'IO'],
     ['28P01', 'FATAL', 'UNUSABLE'],
     ['53100', 'PANIC', 'FULL'],
   ])('%s with the severity %s is %s', (nativeCode, severity, code) => {

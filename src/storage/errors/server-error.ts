@@ -102,6 +102,14 @@ function codeFor({ code, syscall, severity, message }: NativeError): StorageErro
   if (!/^[0-9A-Z]{5}$/.test(code) || /^E[A-Z]+$/.test(code)) {
     return null;
   }
+  return codeForSqlState(code, severity);
+}
+
+function codeForSqlState(code: string, severity: string): StorageErrorCode {
+  // For a statement this code is a lasting fault, such as a missing replica identity. A translated severity tells nothing.
+  if (code === '55000' && severity === 'ERROR') {
+    return 'IO';
+  }
   const listed = serverClasses.find(([, prefixes]) => prefixes.some((prefix) => code.startsWith(prefix)));
   return listed?.[0] ?? (endingSeverities.includes(severity) ? 'DISCONNECTED' : 'IO');
 }
