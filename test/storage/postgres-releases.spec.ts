@@ -138,6 +138,25 @@ describeWithPostgres('releases of one name in one database', () => {
     expect(await setAside(optionsIn('staging'), 'abc')).toBe('schema raftdb_staging_kv-0_removed_abc');
   });
 
+  it('keep the default schema for a node that replaces one there, so that a rollback finds it', async () => {
+    await (await earlierNode(addressIn('production'))).log.close();
+    await setAside(optionsIn('production'), 'abc');
+
+    expect(await placeOf(optionsIn('staging'))).toBe('the schema raftdb_staging_kv-0');
+    expect(await placeOf(optionsIn('production'))).toBe('the schema raftdb_kv-0');
+    // It has not joined yet, so the schema does not show whose it is.
+    expect(await placeOf(optionsIn('production'))).toBe('the schema raftdb_kv-0');
+  });
+
+  it('keep the preferred schema for a node that replaces one there', async () => {
+    const { log } = await open(optionsIn('staging'));
+    await log.write(append([configurationEntry(1, addressIn('staging'))], hardState(1)));
+    await log.close();
+    await setAside(optionsIn('staging'), 'abc');
+
+    expect(await placeOf(optionsIn('staging'))).toBe('the schema raftdb_staging_kv-0');
+  });
+
   it('use a schema that is named explicitly', async () => {
     expect(await placeOf(optionsIn('staging', { RAFTDB_POSTGRES_SCHEMA: 'raftdb_own' }))).toBe('the schema raftdb_own');
   });

@@ -49,8 +49,11 @@ export async function chooseSchema(options: PostgresOptions): Promise<string> {
 }
 
 async function keepsDefault(runner: QueryRunner, schema: string, preferred: PreferredSchema): Promise<boolean> {
-  if ((await schemaExists(runner, preferred.schema)) || !(await schemaExists(runner, schema))) {
+  if (await schemaExists(runner, preferred.schema)) {
     return false;
+  }
+  if (!(await schemaExists(runner, schema))) {
+    return wasSetAside(runner, schema, preferred);
   }
   const member = await storedMember(runner, { schema, nodeId: preferred.nodeId });
   if (member === null) {
@@ -58,9 +61,31 @@ async function keepsDefault(runner: QueryRunner, schema: string, preferred: Pref
     const [role] = (await runner.query(
       `SELECT has_database_privilege(current_database(), 'CREATE') AS "mayCreate"`,
     )) as readonly { readonly mayCreate: boolean }[];
-    return role?.mayCreate !== true;
+    return role?.mayCreate !== true || wasSetAside(runner, schema, preferred);
   }
   // Ports and domains can change, and other addresses prove nothing. Only another namespace shows another release.
-  const [stored, own] = [member.raftAddr, preferred.raftAddr].map((address) => podAddress.exec(address)?.[1]);
+  const [stored, own] = [member.raftAddr, preferred.raftAddr].map(namespaceOf);
   return stored === undefined || own === undefined || stored === own;
+}
+
+/** Whether a former instance of this pod had the default schema. Its successor stays there, where a rollback looks. */
+async function wasSetAside(runner: QueryRunner, schema: string, preferred: PreferredSchema): Promise<boolean> {
+  // The former name may have been cut to make room for the suffix.
+  const removed = (await runner.query(
+    "SELECT nspname AS name FROM pg_namespace WHERE pg_has_role(nspowner, 'USAGE') " +
+      "AND strpos($1, substring(nspname::text FROM '^(.+)_removed_')) = 1",
+    [schema],
+  )) as readonly { readonly name: string }[];
+  const own = namespaceOf(preferred.raftAddr);
+  for (const { name } of removed) {
+    const member = await storedMember(runner, { schema: name, nodeId: preferred.nodeId });
+    if (member !== null && own !== undefined && namespaceOf(member.raftAddr) === own) {
+      return true;
+    }
+  }
+  return false;
+}
+
+function namespaceOf(address: string): string | undefined {
+  return podAddress.exec(address)?.[1];
 }
