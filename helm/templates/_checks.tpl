@@ -11,6 +11,7 @@
 {{- end }}
 {{- include "raftdb.checkScaleDown" . }}
 {{- include "raftdb.checkStorage" . }}
+{{- include "raftdb.checkDowngrade" . }}
 {{- $stop := add (int .Values.termination.preStopSeconds) (int .Values.termination.shutdownSeconds) }}
 {{- if le (int .Values.termination.gracePeriodSeconds) $stop }}
 {{- fail (printf "termination.gracePeriodSeconds is %d: it must exceed preStopSeconds and shutdownSeconds together (%d)" (int .Values.termination.gracePeriodSeconds) $stop) }}

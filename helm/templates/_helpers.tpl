@@ -135,6 +135,14 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end }}
 {{- end }}
 
+{{/* Takes the root and a version. Not empty if the tag of the image names an earlier release; other tags tell nothing. */}}
+{{- define "raftdb.imageIsBefore" -}}
+{{- $tag := toString (first .).Values.image.tag }}
+{{- if regexMatch "^v?0\\.[1-9]\\.(0|[1-9][0-9]*)$" $tag }}
+{{- if semverCompare (print "<" (last .)) $tag }}true{{ end }}
+{{- end }}
+{{- end }}
+
 {{/* How many members the cluster is to have. */}}
 {{- define "raftdb.memberCount" -}}
 {{- int (default .Values.replicaCount .Values.memberCount) }}

@@ -1,6 +1,6 @@
 {{/* Not empty if the nodes run a release whose image has no raftctl. */}}
 {{- define "raftdb.lacksRaftctl" -}}
-{{- if regexMatch "^v?0\\.[12]\\.[0-9]+$" (default "" .Values.image.tag) }}true{{ end }}
+{{- include "raftdb.imageIsBefore" (list . "0.3.0") }}
 {{- end }}
 
 {{- define "raftdb.jobImage" -}}

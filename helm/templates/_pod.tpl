@@ -69,9 +69,10 @@ values name one.
     secretKeyRef:
       name: {{ .Values.postgres.existingSecret | quote }}
       key: {{ .Values.postgres.urlKey | quote }}
-{{- with include "raftdb.preferredSchema" . }}
-- name: RAFTDB_POSTGRES_SCHEMA_PREFERRED
-  value: {{ quote . }}
+{{- /* Its absence tells raftdb.checkDowngrade that the nodes already use `raftdb_POD`. */}}
+{{- if not (include "raftdb.imageIsBefore" (list . "0.4.0")) }}
+- name: {{ include "raftdb.preferredSchemaVariable" . }}
+  value: {{ include "raftdb.preferredSchema" . | quote }}
 {{- end }}
 {{- with .Values.postgres.passwordKey }}
 - name: RAFTDB_POSTGRES_PASSWORD

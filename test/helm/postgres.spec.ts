@@ -2,6 +2,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { readVariables } from '../../src/config/reading/read-variables.js';
 import { chart, describeWithHelm, render } from './helm.js';
 import type { Values } from './helm.js';
 import { one } from './manifests.js';
@@ -12,8 +13,9 @@ const nodesOf = (values: Values): StatefulSet => one(render({ variant: 'postgres
 /** The preferred schema of the pod with the longest name. */
 function schemaOf(values: Values): string | undefined {
   const { metadata, spec } = nodesOf(values);
-  const variable = spec.template.spec.containers[0].env.find(({ name }) => name === 'RAFTDB_POSTGRES_SCHEMA_PREFERRED');
-  return variable?.value?.replace('$(POD_NAME)', `${metadata.name}-999`);
+  const { env } = spec.template.spec.containers[0];
+  const given = readVariables(Object.fromEntries(env.map(({ name, value }) => [name, value])));
+  return given.get('postgresSchemaPreferred')?.text.replace('$(POD_NAME)', `${metadata.name}-999`);
 }
 
 describeWithHelm('the schema of a new node', () => {
@@ -56,13 +58,26 @@ describeWithHelm('the schema of a new node', () => {
     expect(schemaOf({ set: { 'image.tag': '0.3.0' } })).toBeUndefined();
   });
 
-  it('is not given to an image of unknown version that already runs without it', () => {
-    const set = { 'image.tag': 'nightly' };
-    const earlier = JSON.stringify(nodesOf({ set })).replace('RAFTDB_POSTGRES_SCHEMA_PREFERRED', 'OTHER');
-    const besideEarlier = beside(JSON.parse(earlier) as StatefulSet);
+  it.each<Record<string, string>>([{ 'image.tag': 'nightly' }, { 'image.digest': `sha256:${'a'.repeat(64)}` }])(
+    'reaches the image %j in a variable that 0.3.0 ignores',
+    (set) => {
+      // From 0.3.0, which refuses other unknown variables.
+      const ignored = /^RAFTDB_(?:\w+_)?(?:SERVICE_HOST|SERVICE_PORT(?:_\w+)?|PORT_\d+_(?:TCP|UDP|SCTP)(?:_\w+)?)$/;
+      const names = nodesOf({ set }).spec.template.spec.containers[0].env.map(({ name }) => name);
 
-    expect(schemaOf({ set, folder: besideEarlier })).toBeUndefined();
-    expect(schemaOf({ set: { 'image.tag': 'next' }, folder: besideEarlier })).toBe('raftdb_data_raftdb-999');
-    expect(schemaOf({ set, folder: beside(nodesOf({ set })) })).toBe('raftdb_data_raftdb-999');
+      expect(names.filter((name) => name.includes('SCHEMA'))).toEqual([expect.stringMatching(ignored)]);
+      expect(schemaOf({ set })).toBe('raftdb_data_raftdb-999');
+    },
+  );
+
+  it('must be named before a downgrade to an image that would look elsewhere', () => {
+    const set = { 'image.tag': '0.3.0' };
+    const named = { ...set, 'extraEnv[0].name': 'RAFTDB_POSTGRES_SCHEMA', 'extraEnv[0].value': 'own_$(POD_NAME)' };
+    const besideNewer = beside(nodesOf({}));
+
+    expect(() => nodesOf({ set, folder: besideNewer })).toThrow('raftdb_data_$(POD_NAME)');
+    expect(() => nodesOf({ set: named, folder: besideNewer })).not.toThrow();
+    expect(() => nodesOf({ folder: besideNewer })).not.toThrow();
+    expect(() => nodesOf({ set, folder: beside(nodesOf({ set })) })).not.toThrow();
   });
 });

@@ -19,12 +19,22 @@ const COMMAND_LINE_VARIABLE = /^RAFTDB_(?:ENDPOINTS|TOKEN|TOKEN_FILE|CACERT|CERT
 const SERVICE_LINK = /^RAFTDB_(?:\w+_)?(?:SERVICE_HOST|SERVICE_PORT(?:_\w+)?|PORT_\d+_(?:TCP|UDP|SCTP)(?:_\w+)?)$/;
 const SERVICE_LINK_URL = /^(?:tcp|udp|sctp):\/\//;
 
+/**
+ * How the Helm chart sets `--postgres-schema-preferred`. It cannot know the version of every image, and versions before
+ * 0.4.0 ignore this name as a {@link SERVICE_LINK} instead of refusing it.
+ */
+const CHART_SCHEMA_VARIABLE = 'RAFTDB_POSTGRES_SCHEMA_PREFERRED_SERVICE_HOST';
+
 /** Wrong beginnings of our variables: the name of the program, or lower case. */
 const NEAR_PREFIX = /^(RAFTDB|RAFTD|RAFT_DB|RAFT)[_.-]+(.+)$/i;
 
 /** @throws SettingsError for a variable that starts with `RAFTDB_` and names no setting. */
 export function readVariables(env: Environment): Map<SettingName, Given> {
   const given = new Map<SettingName, Given>();
+  const chartSchema = env[CHART_SCHEMA_VARIABLE];
+  if (chartSchema !== undefined) {
+    given.set('postgresSchemaPreferred', { source: CHART_SCHEMA_VARIABLE, text: chartSchema });
+  }
   for (const [name, text] of Object.entries(env)) {
     const setting = text === undefined ? null : settingOfVariable({ name, text });
     if (setting !== null && text !== undefined) {

@@ -273,7 +273,7 @@ export const furtherSettings = {
       kind: 'text',
       form: 'schema',
       default: null,
-      help: 'Schema to use if --postgres-schema is not set, unless the default schema already holds the data of this node. Data of a pod in another Kubernetes namespace do not count. The Helm chart sets it.',
+      help: 'Schema to use if --postgres-schema is not set, unless the default schema already holds the data of this node. Data of a pod in another Kubernetes namespace do not count. The Helm chart sets it as RAFTDB_POSTGRES_SCHEMA_PREFERRED_SERVICE_HOST, a name that earlier versions ignore.',
     },
     postgresTimeoutMs: {
       ...integer({ unit: 'ms', min: 100, max: 10 * MINUTE_MS, default: 10_000 }),
