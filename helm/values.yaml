@@ -336,15 +336,15 @@ podLabels: {}
 podAnnotations: {}
 
 podSecurityContext:
-  # `true` omits the three IDs below, so that the platform assigns them. `auto` omits their defaults on OpenShift,
-  # unless the deployed pods have them. `false` never does.
+  # `true` omits the three IDs below, so that the platform assigns them. `auto` does so only in a subchart on OpenShift, and
+  # keeps IDs that the deployed pods have or that you set as numbers. `false` never omits them.
   assignedByPlatform: auto
   # User of the process; it must not be root. Null: the platform chooses one.
-  runAsUser: 65532
+  runAsUser: '65532'
   # Group of the process. Null: the platform chooses one.
-  runAsGroup: 65532
+  runAsGroup: '65532'
   # Group that owns the volumes. Null: the platform chooses one.
-  fsGroup: 65532
+  fsGroup: '65532'
 
 serviceAccount:
   # Creates a service account. It has no permissions, and no token is mounted.

@@ -19,16 +19,13 @@
 {{- end }}
 
 {{/*
-Refuses a name whose distinguishing end is cut off, unless Helm itself would notice a collision: with access to the cluster, it
-refuses the objects of another release, though not those of another alias in the same release. A hash in the name is no remedy,
-because `helm template` cannot tell a new release from one whose objects must keep their names.
+Refuses a release name whose distinguishing end is cut off, if the renderer knows no cluster. Helm and Argo CD pass the kinds of the
+cluster, and notice the objects of another release themselves. A hash in the name is no remedy, because `helm template` cannot tell a
+new release from one whose objects must keep their names.
 */}}
 {{- define "raftdb.checkName" -}}
-{{- $name := include "raftdb.untruncatedName" . }}
-{{- if and (gt (len (trimSuffix "-raftdb" $name)) 40) (not .Release.IsUpgrade) }}
-{{- $isConnected := (lookup "apps/v1" "StatefulSet" .Release.Namespace "") }}
-{{- if not (and $isConnected (eq .Chart.Name "raftdb")) }}
-{{- fail (printf "the name %s is longer than 40 characters, and its shortened form may collide with another. For a new release, choose a unique fullnameOverride of at most 40. For an existing one, set fullnameOverride to %q to keep its objects and data" $name (include "raftdb.fullname" .)) }}
-{{- end }}
+{{- $isCut := and (not .Values.fullnameOverride) (gt (len (trimSuffix "-raftdb" .Release.Name)) 40) }}
+{{- if and $isCut (not .Release.IsUpgrade) (not (.Capabilities.APIVersions.Has "apps/v1/StatefulSet")) }}
+{{- fail (printf "the release name %s is longer than 40 characters, and its shortened form may collide with another. For a new release, choose a unique fullnameOverride of at most 40. For an existing one, set fullnameOverride to %q to keep its objects and data" .Release.Name (include "raftdb.fullname" .)) }}
 {{- end }}
 {{- end }}

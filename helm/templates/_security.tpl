@@ -1,16 +1,17 @@
 {{/*
-The fields of podSecurityContext that pods get, as JSON. OpenShift refuses the default ID, so `auto` omits it there, except where the
-deployed nodes have it: their files belong to that ID.
+The fields of podSecurityContext that pods get, as JSON. OpenShift usually refuses the default IDs, and Helm 4.2 ignores the nulls with
+which a parent chart removes them. So `auto` omits them there, unless the deployed nodes have them: their files belong to that ID. Only
+the defaults are strings, which tells them from the same number in the values.
 */}}
 {{- define "raftdb.podIds" -}}
 {{- $context := .Values.podSecurityContext }}
 {{- $assigned := toString (dig "assignedByPlatform" "auto" $context) }}
 {{- $ids := ternary dict (pick $context "runAsUser" "runAsGroup" "fsGroup") (eq $assigned "true") }}
-{{- if and (eq $assigned "auto") (.Capabilities.APIVersions.Has "security.openshift.io/v1") }}
+{{- if and (eq $assigned "auto") (contains "/charts/" .Template.BasePath) (.Capabilities.APIVersions.Has "security.openshift.io/v1") }}
 {{- $nodes := (lookup "apps/v1" "StatefulSet" .Release.Namespace (include "raftdb.fullname" .)) }}
 {{- $deployed := dig "spec" "template" "spec" "securityContext" dict $nodes }}
 {{- range $field := keys $ids }}
-{{- if and (eq (int64 (get $ids $field)) 65532) (ne (int64 (get $deployed $field)) 65532) }}
+{{- if and (kindIs "string" (get $ids $field)) (ne (int64 (get $deployed $field)) (int64 (get $ids $field))) }}
 {{- $_ := unset $ids $field }}
 {{- end }}
 {{- end }}

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
 import { stringify } from 'yaml';
-import { chart, describeWithHelm, render } from './helm.js';
+import { chart, describeWithHelm, render, renderNotes } from './helm.js';
 import type { Values } from './helm.js';
 import { all, one } from './manifests.js';
 
@@ -90,16 +90,28 @@ describeWithHelm('the user and groups of all pods', () => {
     return [...new Set(found.map(([, field, id]) => `${field} ${id}`))].sort();
   }
 
-  it('are left to OpenShift, unless values choose them', () => {
+  const subchartWith = (podSecurityContext: object, subchart = chart): Values => ({
+    folder: umbrella({ raftdb: { podSecurityContext } }, subchart),
+    flags: openShift,
+  });
+
+  it('are fixed, also on OpenShift, unless values remove them', () => {
     expect(idsOf({})).toEqual(fixed);
-    expect(idsOf({ flags: openShift })).toEqual([]);
-    expect(idsOf({ flags: openShift, set: { 'podSecurityContext.fsGroup': 1000 } })).toEqual(['fsGroup 1000']);
-    expect(idsOf({ flags: openShift, set: { 'podSecurityContext.assignedByPlatform': false } })).toEqual(fixed);
+    expect(idsOf({ flags: openShift })).toEqual(fixed);
+    expect(idsOf({ flags: openShift, set: { 'podSecurityContext.runAsUser': 'null' } })).toEqual(fixed.slice(0, 2));
+    expect(idsOf({ flags: openShift, set: { 'podSecurityContext.assignedByPlatform': true } })).toEqual([]);
+  });
+
+  it('are left to OpenShift in a subchart, unless values choose them', () => {
+    expect(idsOf({ ...subchartWith({}), flags: [] })).toEqual(fixed);
+    expect(idsOf(subchartWith({ runAsUser: null, runAsGroup: null, fsGroup: null }))).toEqual([]);
+    expect(idsOf(subchartWith({ fsGroup: 1000 }))).toEqual(['fsGroup 1000']);
+    expect(idsOf(subchartWith({ runAsUser: 65532, runAsGroup: 65532, fsGroup: 65532 }))).toEqual(fixed);
+    expect(idsOf(subchartWith({ assignedByPlatform: false }))).toEqual(fixed);
   });
 
   it('stay on OpenShift if the deployed pods have them', () => {
-    const folder = connected('_security.tpl', one(render(), 'StatefulSet'));
-    expect(idsOf({ folder, flags: openShift })).toEqual(fixed);
+    expect(idsOf(subchartWith({}, connected('_security.tpl', one(render(), 'StatefulSet'))))).toEqual(fixed);
   });
 
   it('can be dropped by an umbrella chart, whose nulls some versions of Helm ignore', () => {
@@ -115,7 +127,6 @@ describeWithHelm('a name beyond 40 characters', () => {
 
   it('is refused where nothing would notice a collision, with the value that keeps its objects', () => {
     expect(() => render({ release })).toThrow(`set fullnameOverride to "${kept}"`);
-    expect(() => render({ set: { fullnameOverride: release } })).toThrow('longer than 40 characters');
     const upgraded = render({ release, flags: ['--is-upgrade'] });
     expect(one(upgraded, 'StatefulSet').metadata.name).toBe(kept);
     expect(render({ release, set: { fullnameOverride: kept } })).toEqual(upgraded);
@@ -126,11 +137,16 @@ describeWithHelm('a name beyond 40 characters', () => {
     expect(nameOf({ release: kept.slice(4) })).toBe(`${kept.slice(4)}-raf`);
   });
 
-  it('is installed by Helm, which refuses objects of other releases, but not under an alias', () => {
-    const folder = connected('_names.tpl', { items: [] });
-    expect(nameOf({ release, folder })).toBe(kept);
-    const aliased = umbrella({ 'kv-a': {}, 'kv-b': {} }, folder);
-    expect(() => render({ release: kept.slice(4), folder: aliased })).toThrow('longer than 40 characters');
+  it('is accepted from Helm and Argo CD, which know the cluster and notice objects of other releases', () => {
+    expect(nameOf({ release, flags: ['--api-versions', 'apps/v1/StatefulSet'] })).toBe(kept);
+  });
+
+  it('is accepted with a warning if it comes from a value or an alias', () => {
+    const set = { fullnameOverride: release };
+    expect(nameOf({ set })).toBe(kept);
+    expect(nameOf({ release: kept.slice(4), folder: umbrella({ 'kv-a': {} }) })).toBe(`${kept.slice(4)}-kv`);
+    expect(renderNotes({ set })).toContain(`is cut to ${kept}`);
+    expect(renderNotes({ release: kept })).not.toContain('is cut to');
   });
 });
 
