@@ -29,6 +29,7 @@ it('docs/operations.md has a section for each thing that is to be done, in this 
     'Recover from quorum loss',
     'Alerts',
     'Troubleshooting',
+    'When something is full',
   ]);
 });
 
