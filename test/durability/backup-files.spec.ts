@@ -47,7 +47,10 @@ withStrace('a backup is on the disk before an older one is gone', () => {
 
   it('with retention, as in the CronJob of the chart', async () => {
     const older = 'raftdb-2020-01-01T00-00-00.000Z.backup';
-    writeFileSync(join(folder, older), 'an older backup');
+    writeFileSync(
+      join(folder, older),
+      Buffer.from(await (await fetch(`${cluster.node('node01').url}/backup`)).arrayBuffer()),
+    );
     const calls = await traced(['packages/cli/dist/raftctl.js', 'backup', `${folder}/`, '--keep', '1'], {
       RAFTDB_ENDPOINTS: cluster.node('node01').url,
     });
