@@ -97,7 +97,7 @@ export function writeChange(
   bytes[offset + kindOffset] = kind;
   bytes[offset + nameOffset] = head.tokenName.length;
   putAscii(bytes, offset + nameOffset + 1, head.tokenName);
-  const recordStart = recordStartOf(bytes, offset);
+  const recordStart = offset + nameOffset + 1 + head.tokenName.length;
   if (typeof record === 'string') {
     view.setUint32(recordStart, textBytes(record));
     if (!putAscii(bytes, recordStart + lengthBytes, record)) {

@@ -18,7 +18,7 @@ class Ring {
       writeU53(view, offset, (this.revision += 1));
       buffers.add(view.buffer);
       if (this.memory.count > KEPT_COUNT) {
-        this.memory.dropOldest();
+        this.memory.dropOldestRevision();
       }
     }
     return buffers;

@@ -1,5 +1,4 @@
 import { assert, at } from '../../lib/assert.js';
-import { readU53, writeU53 } from '../../lib/bytes.js';
 import {
   addressOf,
   aligned,
@@ -16,11 +15,11 @@ import type { Hash64 } from '../records/state-checksum.js';
 import { revisionAt } from './change-format.js';
 import type { Memory } from './change-format.js';
 
-/** Before each change: length u32, count u32, previous u53, milestone u53, hash. See {@link Links}. */
-const countOffset = 4;
-const previousOffset = 8;
-const milestoneOffset = 16;
-const hashOffset = 24;
+/** Before each change: its length and `count` as words, `previous` and `milestone` as doubles, its hash. See {@link Links}. */
+const wordBytes = 4;
+const doubleBytes = 8;
+const word = { length: 0, count: 1, hashHigh: 6, hashLow: 7 } as const;
+const double = { previous: 1, milestone: 2 } as const;
 const headBytes = 32;
 
 /** Changes from one mark of a slab to the next. */
@@ -39,6 +38,8 @@ export interface Links {
 }
 
 interface Slab extends Memory {
+  readonly words: Int32Array;
+  readonly doubles: Float64Array;
   used: number;
   /** How many changes were appended to it. */
   count: number;
@@ -89,10 +90,6 @@ export class ChangeMemory {
     return addressOf(this.firstNumber, this.firstOffset);
   }
 
-  get isEmpty(): boolean {
-    return this.changesBytes === 0;
-  }
-
   /** Size of all changes. */
   get bytes(): number {
     return this.changesBytes;
@@ -111,7 +108,7 @@ export class ChangeMemory {
   ): Place & { readonly address: ChangeAddress } {
     const taken = aligned(headBytes + length);
     const slab = this.slabWithRoom(taken);
-    const { bytes, view, used: start } = slab;
+    const { bytes, view, words, doubles, used: start } = slab;
     slab.used += taken;
     if (slab.count % markDistance === 0) {
       slab.marks.push(start);
@@ -122,12 +119,12 @@ export class ChangeMemory {
     this.sum.add(hash);
     this.changesBytes += taken;
     this.totalBytes += taken;
-    view.setUint32(start, taken);
-    view.setUint32(start + countOffset, count);
-    writeU53(view, start + previousOffset, previous);
-    writeU53(view, start + milestoneOffset, milestone);
-    view.setInt32(start + hashOffset, hash.high);
-    view.setInt32(start + hashOffset + 4, hash.low);
+    words[start / wordBytes + word.length] = taken;
+    words[start / wordBytes + word.count] = count;
+    doubles[start / doubleBytes + double.previous] = previous;
+    doubles[start / doubleBytes + double.milestone] = milestone;
+    words[start / wordBytes + word.hashHigh] = hash.high;
+    words[start / wordBytes + word.hashLow] = hash.low;
     const number = this.firstNumber + this.slabs.length - 1;
     return { bytes, view, offset: start + headBytes, address: addressOf(number, start) };
   }
@@ -139,12 +136,12 @@ export class ChangeMemory {
   }
 
   links(address: ChangeAddress): Links {
-    const { view } = this.slabOf(address);
+    const slab = this.slabOf(address);
     const start = offsetOf(address);
     return {
-      previous: readU53(view, start + previousOffset),
-      milestone: readU53(view, start + milestoneOffset),
-      count: view.getUint32(start + countOffset),
+      previous: slab.doubles[start / doubleBytes + double.previous] ?? 0,
+      milestone: slab.doubles[start / doubleBytes + double.milestone] ?? 0,
+      count: wordAt(slab, start, word.count),
     };
   }
 
@@ -153,13 +150,26 @@ export class ChangeMemory {
     return address >= this.first;
   }
 
+  /** Drops all changes of the oldest revision. There must be one. @returns That revision. */
+  dropOldestRevision(): number {
+    const revision = this.oldestRevision();
+    do {
+      this.dropOldest();
+    } while (this.changesBytes > 0 && this.oldestRevision() === revision);
+    return revision;
+  }
+
+  private oldestRevision(): number {
+    return revisionAt(at(this.slabs, 0).view, this.firstOffset + headBytes);
+  }
+
   /** Drops the oldest change, or its whole slab if all of that belongs to one revision. */
-  dropOldest(): void {
+  private dropOldest(): void {
     const slab = at(this.slabs, 0);
     const next = this.firstOffset === 0 ? this.slabs[1] : undefined;
     const isWhole = next !== undefined && revisionAt(next.view, headBytes) === revisionAt(slab.view, headBytes);
-    const length = isWhole ? slab.used : slab.view.getUint32(this.firstOffset);
-    this.sum.subtract(isWhole ? slab.sum.value() : hashAt(slab.view, this.firstOffset));
+    const length = isWhole ? slab.used : wordAt(slab, this.firstOffset, word.length);
+    this.sum.subtract(isWhole ? slab.sum.value() : hashAt(slab, this.firstOffset));
     this.changeCount -= isWhole ? slab.count : 1;
     this.firstOffset += length;
     this.changesBytes -= length;
@@ -257,17 +267,22 @@ export class ChangeMemory {
 
 function* placesIn(slabs: readonly Slab[], firstOffset: number): Generator<Place, void> {
   let start = firstOffset;
-  for (const { bytes, view, used } of slabs) {
+  for (const slab of slabs) {
+    const { bytes, view, used } = slab;
     while (start < used) {
       yield { bytes, view, offset: start + headBytes };
-      start += view.getUint32(start);
+      start += wordAt(slab, start, word.length);
     }
     start = 0;
   }
 }
 
-function hashAt(view: DataView, start: number): Hash64 {
-  return { high: view.getInt32(start + hashOffset), low: view.getInt32(start + hashOffset + 4) };
+function wordAt({ words }: Slab, start: number, number: number): number {
+  return words[start / wordBytes + number] ?? 0;
+}
+
+function hashAt(slab: Slab, start: number): Hash64 {
+  return { high: wordAt(slab, start, word.hashHigh), low: wordAt(slab, start, word.hashLow) };
 }
 
 function newSlab(length: number): Slab {
@@ -275,6 +290,8 @@ function newSlab(length: number): Slab {
   return {
     bytes,
     view: new DataView(bytes.buffer),
+    words: new Int32Array(bytes.buffer, 0, length / wordBytes),
+    doubles: new Float64Array(bytes.buffer, 0, length / doubleBytes),
     used: 0,
     count: 0,
     sum: new Checksum(),

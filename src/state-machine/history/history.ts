@@ -235,7 +235,7 @@ export class History implements ChangeObserver {
     }
     const { head } = this;
     const hash = hashChange(head, kind, former);
-    const record = typeof former === 'string' ? former : former.bytes;
+    const record = typeof former === 'string' ? former : former.encoded;
     const place = this.memory.append(changeBytes(head, record), links, hash);
     writeChange(place, place.offset, { head, kind, record });
     return place.address;
@@ -252,10 +252,7 @@ export class History implements ChangeObserver {
 
   private trim(): void {
     while (this.memory.bytes > this.bytesMax) {
-      this.oldest = this.revisionOf(this.memory.first);
-      while (!this.memory.isEmpty && this.revisionOf(this.memory.first) === this.oldest) {
-        this.memory.dropOldest();
-      }
+      this.oldest = this.memory.dropOldestRevision();
       this.clock.forgetBefore(this.oldest);
     }
     this.deletions.tidy();

@@ -1,4 +1,4 @@
-import { at } from '../../lib/assert.js';
+import { assert, at } from '../../lib/assert.js';
 import { floorIndex } from '../../lib/sorted-strings.js';
 import { KeyLeaf, KeyTotals } from './key-leaf.js';
 import type { IndexedRecords, RecordSummary } from './key-leaf.js';
@@ -42,6 +42,9 @@ export class KeyIndex {
   private readonly bounds = [''];
   /** See {@link nextExpiryMs}; null if it has to be computed again. */
   private earliestMs: number | null = null;
+  /** Where the latest search ended. Large writes often have their keys in order, so the next search looks there first. */
+  private latestLeafNumber = 0;
+  private latestPosition = 0;
 
   /** @param leafLengthMax - Only tests pass their own. */
   constructor(
@@ -50,9 +53,9 @@ export class KeyIndex {
   ) {}
 
   find(form: string): KeyCursor {
-    const leafNumber = floorIndex(this.bounds, form);
-    const leaf = at(this.leaves, leafNumber);
-    const position = leaf.positionOf(form, this.records);
+    const leaf = this.leafOf(form);
+    const leafNumber = this.latestLeafNumber;
+    const position = this.positionIn(leaf, form);
     return position < 0
       ? { form, slot: undefined, leaf, leafNumber, position: leaf.countBelow(form, this.records) }
       : { form, slot: leaf.slots[position], leaf, leafNumber, position };
@@ -60,8 +63,8 @@ export class KeyIndex {
 
   /** Like {@link find}, without searching for the position of a missing key. */
   slotOf(form: string): Slot | undefined {
-    const leaf = at(this.leaves, floorIndex(this.bounds, form));
-    const position = leaf.positionOf(form, this.records);
+    const leaf = this.leafOf(form);
+    const position = this.positionIn(leaf, form);
     return position < 0 ? undefined : leaf.slots[position];
   }
 
@@ -175,6 +178,22 @@ export class KeyIndex {
   /** The slots of all keys in order, leaf by leaf. Later changes do not affect them. */
   freeze(): readonly (readonly Slot[])[] {
     return this.leaves.map((leaf) => leaf.freeze());
+  }
+
+  /** Also sets {@link latestLeafNumber}. */
+  private leafOf(form: string): KeyLeaf {
+    const { bounds, latestLeafNumber: latest } = this;
+    const [lower, upper] = [bounds[latest], bounds[latest + 1]];
+    if (lower === undefined || form < lower || (upper !== undefined && form >= upper)) {
+      this.latestLeafNumber = floorIndex(bounds, form);
+    }
+    const leaf = this.leaves[this.latestLeafNumber];
+    assert(leaf !== undefined, 'each bound has a leaf');
+    return leaf;
+  }
+
+  private positionIn(leaf: KeyLeaf, form: string): number {
+    return (this.latestPosition = leaf.positionOf(form, this.records, this.latestPosition + 1));
   }
 
   private formAt({ slots }: KeyLeaf, position: number): string {

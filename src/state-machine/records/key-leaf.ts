@@ -83,9 +83,16 @@ export class KeyLeaf {
     return this.earliestMs;
   }
 
-  /** -1 if the leaf has no such key. A binary search would wait for memory at each record that it reads. */
-  positionOf(form: string, records: IndexedRecords): number {
+  /**
+   * -1 if the leaf has no such key. A binary search would wait for memory at each record that it reads.
+   *
+   * @param guess - The position that is tried first. It need not exist.
+   */
+  positionOf(form: string, records: IndexedRecords, guess: number): number {
     const tag = tagOf(form);
+    if (guess < this.length && this.tags[guess] === tag && records.compare(this.slots[guess] ?? 0, form) === 0) {
+      return guess;
+    }
     let position = -1;
     for (let count = 0; count < equalTagsMax; count += 1) {
       position = this.tags.indexOf(tag, position + 1);

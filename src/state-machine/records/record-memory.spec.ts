@@ -112,7 +112,7 @@ describe('a record', () => {
     const address = driver.addresses.get(7) ?? NaN;
     const { createRevision, modRevision, version } = record;
     expect(kept(driver.memory.read(address))).toEqual({ value, createRevision, modRevision, version });
-    expect(driver.memory.hash(address)).toEqual({ high: -7, low: 7 });
+    expect(driver.memory.held(address).hash).toEqual({ high: -7, low: 7 });
     const frozen = driver.memory.freeze().record(address);
     // Jest compares bytes one by one, which takes seconds for some megabytes.
     expect(kept(readKeyRecord(frozen, modRevision))).toEqual(kept(record));

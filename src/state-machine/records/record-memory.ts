@@ -1,12 +1,10 @@
 import { assert, at } from '../../lib/assert.js';
-import type { RecordSummary } from './key-leaf.js';
 import type { KeyRecord, RecordExtra, RecordReader } from './key-record.js';
 import { readRecordBytes, recordBytes } from './record-slab.js';
-import type { RecordHead, RecordSlab, Slot } from './record-slab.js';
+import type { HeldRecord, RecordHead, RecordSlab, Slot } from './record-slab.js';
 import { addressOf, aligned, nextSlabBytes, offsetOf, slabBytesMax, slabNumberOf } from './slab-addresses.js';
 import type { SlabAddress } from './slab-addresses.js';
 import { SlabPool } from './slab-pool.js';
-import type { Hash64 } from './state-checksum.js';
 import type { StoredValue } from '../commands/results.js';
 
 /** A record with more bytes than this has a slab of its own, of its length. */
@@ -149,19 +147,7 @@ export class RecordMemory {
 
   /** The value is a view, valid until the next change. */
   read(address: RecordAddress): StoredValue {
-    const slab = this.slabOf(address);
-    const offset = offsetOf(address);
-    return {
-      value: slab.valueAt(offset),
-      createRevision: slab.createRevisionAt(offset),
-      modRevision: slab.modRevisionAt(offset),
-      version: slab.versionAt(offset),
-    };
-  }
-
-  /** The record in the format of key-record.ts, as a view, valid until the next change. */
-  bytes(address: RecordAddress): Uint8Array {
-    return this.slabOf(address).recordAt(offsetOf(address));
+    return this.slabOf(address).storedAt(offsetOf(address));
   }
 
   /** What the record counts towards the quota. */
@@ -169,15 +155,9 @@ export class RecordMemory {
     return this.slabOf(address).costAt(offsetOf(address));
   }
 
-  summary(address: RecordAddress): RecordSummary {
-    const slab = this.slabOf(address);
-    const offset = offsetOf(address);
-    return {
-      bytes: aligned(slab.lengthAt(offset)),
-      cost: slab.costAt(offset),
-      hash: slab.hashAt(offset),
-      extra: slab.extraAt(offset),
-    };
+  /** Its bytes are a view, valid until the next change. */
+  held(address: RecordAddress): HeldRecord {
+    return this.slabOf(address).heldAt(offsetOf(address));
   }
 
   form(address: RecordAddress): string {
@@ -188,24 +168,12 @@ export class RecordMemory {
     return this.slabOf(address).compareFormAt(offsetOf(address), form);
   }
 
-  hash(address: RecordAddress): Hash64 {
-    return this.slabOf(address).hashAt(offsetOf(address));
-  }
-
-  createRevision(address: RecordAddress): number {
-    return this.slabOf(address).createRevisionAt(offsetOf(address));
-  }
-
   modRevision(address: RecordAddress): number {
     return this.slabOf(address).modRevisionAt(offsetOf(address));
   }
 
   extra(address: RecordAddress): RecordExtra | null {
     return this.slabOf(address).extraAt(offsetOf(address));
-  }
-
-  version(address: RecordAddress): number {
-    return this.slabOf(address).versionAt(offsetOf(address));
   }
 
   /**
@@ -340,7 +308,7 @@ export class RecordMemory {
   }
 
   private placeAt(number: number): Place {
-    const place = at(this.places, number);
+    const place = this.places[number] ?? null;
     assert(place !== null, 'a record lies in a slab that is held');
     return place;
   }

@@ -1,9 +1,11 @@
 import { decodeTextAt, readU53, putAscii, textEncoder, writeU53 } from '../../lib/bytes.js';
+import type { StoredValue } from '../commands/results.js';
 import { keyCost } from './key-cost.js';
+import type { RecordSummary } from './key-leaf.js';
 import { toOrderedForm } from './key-order.js';
 import { extraBytesOf, hasExtra, keyHeadOf, keyLengthOf, readExtra, writeExtra } from './key-record.js';
 import type { KeyRecord, RecordExtra, RecordReader } from './key-record.js';
-import { allocateSlab } from './slab-addresses.js';
+import { aligned, allocateSlab } from './slab-addresses.js';
 import { compareUnits } from './sorted-tree.js';
 import type { Hash64 } from './state-checksum.js';
 
@@ -29,6 +31,12 @@ export interface RecordHead {
   readonly hash: Hash64;
 }
 
+/** A record that is about to be replaced or deleted. */
+export interface HeldRecord extends RecordSummary, Pick<KeyRecord, 'createRevision' | 'version'> {
+  /** In the format of key-record.ts, as a view. */
+  readonly encoded: Uint8Array;
+}
+
 /** Bytes that a record takes in a slab. @param keyBytes - Length of its key in bytes of UTF-8. */
 export function recordBytes({ value, extra }: KeyRecord, keyBytes: number): number {
   return bytesOf(keyHeadOf(keyBytes, extra), value.length);
@@ -47,17 +55,22 @@ export function readRecordBytes({ start, end }: RecordReader): number {
  */
 export class RecordSlab {
   private readonly bytes: Uint8Array<ArrayBuffer>;
+  private readonly buffer: ArrayBuffer;
   private readonly view: DataView;
+  /** For the slot and the hash before each record. */
+  private readonly words: Int32Array;
 
   constructor(readonly length: number) {
     this.bytes = allocateSlab(length);
-    this.view = new DataView(this.bytes.buffer);
+    this.buffer = this.bytes.buffer;
+    this.view = new DataView(this.buffer);
+    this.words = new Int32Array(this.buffer, 0, length / wordBytes);
   }
 
   /** Returns the memory to the operating system without waiting for the garbage collector. All views become empty. */
   free(): void {
-    if (this.bytes.buffer.resizable) {
-      this.bytes.buffer.resize(0);
+    if (this.buffer.resizable) {
+      this.buffer.resize(0);
     }
   }
 
@@ -67,7 +80,7 @@ export class RecordSlab {
    * @param keyBytes - Length of its key in bytes of UTF-8.
    */
   write(offset: number, record: KeyRecord, { keyBytes, slot, hash }: RecordHead & { readonly keyBytes: number }): void {
-    this.writeHead(offset, { slot, hash });
+    this.writeHead(offset, slot, hash);
     const keyStart = offset + headBytes + wordBytes;
     this.view.setUint32(keyStart - wordBytes, keyHeadOf(keyBytes, record.extra));
     this.writeKey(keyStart, record.key, keyBytes);
@@ -85,7 +98,7 @@ export class RecordSlab {
 
   /** Writes the record that a reader has just read. */
   writeRead(offset: number, { bytes, start, end }: RecordReader, { slot, hash }: RecordHead): void {
-    this.writeHead(offset, { slot, hash });
+    this.writeHead(offset, slot, hash);
     this.bytes.set(bytes.subarray(start, end), offset + headBytes);
   }
 
@@ -96,21 +109,55 @@ export class RecordSlab {
 
   /** Bytes that the record at `offset` takes in the slab. */
   lengthAt(offset: number): number {
-    return bytesOf(this.keyHead(offset), this.valueLength(offset));
+    const keyHead = this.keyHead(offset);
+    return bytesOf(keyHead, this.valueLength(offset, keyHead));
   }
 
   /** What the record at `offset` counts towards the quota. */
   costAt(offset: number): number {
     const keyHead = this.keyHead(offset);
-    return keyCost(keyLengthOf(keyHead), this.valueLength(offset), hasExtra(keyHead));
+    return keyCost(keyLengthOf(keyHead), this.valueLength(offset, keyHead), hasExtra(keyHead));
+  }
+
+  heldAt(offset: number): HeldRecord {
+    const { view } = this;
+    const keyHead = this.keyHead(offset);
+    const valueBytes = this.valueLength(offset, keyHead);
+    const length = bytesOf(keyHead, valueBytes);
+    const numbersStart = valueStartOf(offset, keyHead) + valueBytes;
+    return {
+      bytes: aligned(length),
+      cost: keyCost(keyLengthOf(keyHead), valueBytes, hasExtra(keyHead)),
+      hash: this.hashAt(offset),
+      extra: readExtra(view, keyHead, numbersStart + numbersBytes),
+      createRevision: readU53(view, numbersStart),
+      version: readU53(view, numbersStart + 2 * numberBytes),
+      encoded: new Uint8Array(this.buffer, offset + headBytes, length - headBytes),
+    };
+  }
+
+  /** The value is a view, valid until the record is overwritten or the slab is reused. */
+  storedAt(offset: number): StoredValue {
+    const { view } = this;
+    const keyHead = this.keyHead(offset);
+    const valueStart = valueStartOf(offset, keyHead);
+    const valueBytes = this.valueLength(offset, keyHead);
+    const numbersStart = valueStart + valueBytes;
+    return {
+      value: new Uint8Array(this.buffer, valueStart, valueBytes),
+      createRevision: readU53(view, numbersStart),
+      modRevision: readU53(view, numbersStart + numberBytes),
+      version: readU53(view, numbersStart + 2 * numberBytes),
+    };
   }
 
   slotAt(offset: number): Slot {
-    return this.view.getUint32(offset);
+    return this.words[offset / wordBytes] ?? 0;
   }
 
-  hashAt(offset: number): Hash64 {
-    return { high: this.view.getInt32(offset + wordBytes), low: this.view.getInt32(offset + 2 * wordBytes) };
+  private hashAt(offset: number): Hash64 {
+    const first = offset / wordBytes;
+    return { high: this.words[first + 1] ?? 0, low: this.words[first + 2] ?? 0 };
   }
 
   /** The form of the key, see key-order.ts. */
@@ -136,22 +183,8 @@ export class RecordSlab {
     return length - form.length;
   }
 
-  /** The value as a view, valid until the record is overwritten or the slab is reused. */
-  valueAt(offset: number): Uint8Array {
-    const start = this.valueStart(offset);
-    return this.bytes.subarray(start, start + this.valueLength(offset));
-  }
-
-  createRevisionAt(offset: number): number {
-    return readU53(this.view, this.numbersStart(offset));
-  }
-
   modRevisionAt(offset: number): number {
     return readU53(this.view, this.numbersStart(offset) + numberBytes);
-  }
-
-  versionAt(offset: number): number {
-    return readU53(this.view, this.numbersStart(offset) + 2 * numberBytes);
   }
 
   extraAt(offset: number): RecordExtra | null {
@@ -161,13 +194,14 @@ export class RecordSlab {
 
   /** The record in the format of key-record.ts, as a view. */
   recordAt(offset: number): Uint8Array {
-    return this.bytes.subarray(offset + headBytes, offset + this.lengthAt(offset));
+    return new Uint8Array(this.buffer, offset + headBytes, this.lengthAt(offset) - headBytes);
   }
 
-  private writeHead(offset: number, { slot, hash }: RecordHead): void {
-    this.view.setUint32(offset, slot);
-    this.view.setInt32(offset + wordBytes, hash.high);
-    this.view.setInt32(offset + 2 * wordBytes, hash.low);
+  private writeHead(offset: number, slot: Slot, hash: Hash64): void {
+    const first = offset / wordBytes;
+    this.words[first] = slot;
+    this.words[first + 1] = hash.high;
+    this.words[first + 2] = hash.low;
   }
 
   private writeKey(start: number, key: string, keyBytes: number): void {
@@ -182,18 +216,18 @@ export class RecordSlab {
     return this.view.getUint32(offset + headBytes);
   }
 
-  private valueLength(offset: number): number {
-    return this.view.getUint32(this.valueStart(offset) - wordBytes);
-  }
-
-  private valueStart(offset: number): number {
-    return offset + headBytes + 2 * wordBytes + keyLengthOf(this.keyHead(offset));
+  private valueLength(offset: number, keyHead: number): number {
+    return this.view.getUint32(valueStartOf(offset, keyHead) - wordBytes);
   }
 
   private numbersStart(offset: number): number {
-    const start = this.valueStart(offset);
-    return start + this.view.getUint32(start - wordBytes);
+    const keyHead = this.keyHead(offset);
+    return valueStartOf(offset, keyHead) + this.valueLength(offset, keyHead);
   }
+}
+
+function valueStartOf(offset: number, keyHead: number): number {
+  return offset + headBytes + 2 * wordBytes + keyLengthOf(keyHead);
 }
 
 function bytesOf(keyHead: number, valueBytes: number): number {

@@ -45,6 +45,9 @@ export function nextSlabBytes(heldBytes: number): number {
 /**
  * Memory for a slab. V8 maps a resizable buffer directly and unmaps it when it is collected. A plain one comes from malloc, which
  * keeps freed memory in the process.
+ *
+ * On Node.js 20 each `DataView` call on a resizable buffer takes 10 ns, three times as long as an element of a typed array. So code
+ * that runs for each key reads a field only once, and fields that never leave the process are in the byte order of the machine.
  */
 export function allocateSlab(length: number): Uint8Array<ArrayBuffer> {
   return new Uint8Array(new ArrayBuffer(length, length > mappedBytesMin ? { maxByteLength: length } : {}), 0, length);

@@ -15,7 +15,7 @@ import type { RecordAddress } from './record-memory.js';
 import type { RangeItem, RangeRequest, RangeResult, StoredValue } from '../commands/results.js';
 import { SlotTable } from './slot-table.js';
 import { recordBytes } from './record-slab.js';
-import type { RecordHead, Slot } from './record-slab.js';
+import type { HeldRecord, RecordHead, Slot } from './record-slab.js';
 import { aligned } from './slab-addresses.js';
 import { hashReadRecord, hashRecord } from './record-hash.js';
 import type { Hash64 } from './state-checksum.js';
@@ -30,12 +30,7 @@ export interface FrozenKeys {
 }
 
 /** A record that is replaced or deleted, as a view that is valid during the call. */
-export interface FormerRecord {
-  /** In the format of key-record.ts. */
-  readonly bytes: Uint8Array;
-  /** See {@link hashRecord}. */
-  readonly hash: Hash64;
-}
+export type FormerRecord = Pick<HeldRecord, 'encoded' | 'hash'>;
 
 /** Is told of each change of a map, before the record of the key changes. */
 export interface ChangeObserver {
@@ -60,7 +55,7 @@ export interface ChangeObserver {
  */
 export class VersionedMap {
   private readonly index = new KeyIndex({
-    summary: (slot) => this.memory.summary(this.slots.get(slot)),
+    summary: (slot) => this.memory.held(this.slots.get(slot)),
     form: (slot) => this.formOf(slot),
     compare: (slot, form) => this.memory.compareForm(this.slots.get(slot), form),
   });
@@ -166,10 +161,11 @@ export class VersionedMap {
       return;
     }
     const old = this.slots.get(slot);
-    this.observer?.noteReplaced(slot, this.formerRecord(old));
-    const createRevision = isNew ? revision : this.memory.createRevision(old);
-    const version = isNew ? 1 : this.memory.version(old) + 1;
-    const before = this.forget(form, slot, old);
+    const before = this.memory.held(old);
+    this.observer?.noteReplaced(slot, before);
+    const createRevision = isNew ? revision : before.createRevision;
+    const version = isNew ? 1 : before.version + 1;
+    this.forgetExtra(form, slot, before.extra);
     const record = { key, value, extra, createRevision, modRevision: revision, version };
     const after = this.store(form, record, { slot, hash: hashRecord(form, record), replaced: old });
     this.index.replace(cursor, { before, after });
@@ -201,7 +197,7 @@ export class VersionedMap {
     const slot = this.slots.add();
     this.noteExtra(form, slot, record.extra);
     this.slots.set(slot, this.memory.addRead(record, { slot, hash }));
-    this.index.insert(cursor, slot, this.memory.summary(this.slots.get(slot)));
+    this.index.insert(cursor, slot, this.memory.held(this.slots.get(slot)));
     return true;
   }
 
@@ -217,8 +213,10 @@ export class VersionedMap {
       const cursor = this.index.find(form);
       if (cursor.slot !== undefined) {
         const address = this.slots.get(cursor.slot);
-        this.observer?.noteDeleted(cursor.slot, this.formerRecord(address), form);
-        this.index.remove(cursor, this.forget(form, cursor.slot, address));
+        const record = this.memory.held(address);
+        this.observer?.noteDeleted(cursor.slot, record, form);
+        this.forgetExtra(form, cursor.slot, record.extra);
+        this.index.remove(cursor, record);
         this.memory.remove(address);
         this.slots.free(cursor.slot);
       }
@@ -348,37 +346,32 @@ export class VersionedMap {
     const keyBytes = textBytes(key);
     this.noteExtra(form, slot, extra);
     const head = { keyBytes, slot, hash };
-    this.slots.set(
-      slot,
-      replaced === undefined ? this.memory.add(record, head) : this.memory.replace(replaced, record, head),
-    );
+    const address =
+      replaced === undefined ? this.memory.add(record, head) : this.memory.replace(replaced, record, head);
+    if (address !== replaced) {
+      this.slots.set(slot, address);
+    }
     const cost = keyCost(keyBytes, record.value.length, extra !== null);
     return { bytes: aligned(recordBytes(record, keyBytes)), cost, hash, extra };
   }
 
-  private reportDeleted({ slots, totals }: KeyLeaf, observer: ChangeObserver | null): void {
+  private reportDeleted({ slots }: KeyLeaf, observer: ChangeObserver | null): void {
     for (const slot of slots) {
       const address = this.slots.get(slot);
       const form = this.memory.form(address);
-      observer?.noteDeleted(slot, this.formerRecord(address), form);
-      const extra = totals.holderCount > 0 ? this.memory.extra(address) : null;
-      if (extra !== null) {
-        this.holders.delete(form, extra);
+      const record = this.memory.held(address);
+      observer?.noteDeleted(slot, record, form);
+      if (record.extra !== null) {
+        this.holders.delete(form, record.extra);
       }
     }
   }
 
-  private formerRecord(address: RecordAddress): FormerRecord {
-    return { bytes: this.memory.bytes(address), hash: this.memory.hash(address) };
-  }
-
   /** Takes a record out of the indexes of leases and locks. */
-  private forget(form: string, slot: Slot, address: RecordAddress): RecordSummary {
-    const record = this.memory.summary(address);
-    if (record.extra !== null) {
-      this.lifetimes.delete(slot, record.extra);
-      this.holders.delete(form, record.extra);
+  private forgetExtra(form: string, slot: Slot, extra: RecordExtra | null): void {
+    if (extra !== null) {
+      this.lifetimes.delete(slot, extra);
+      this.holders.delete(form, extra);
     }
-    return record;
   }
 }

@@ -277,7 +277,7 @@ export class SnapshotReader {
       requireThat(isInOrder && revision <= state.revision, 'changes are not in order');
       progress.revision = revision;
       const form = toOrderedForm(key);
-      const record = former && { bytes: bytes.subarray(recordStart, end), hash: hashRecord(form, former) };
+      const record = former && { encoded: bytes.subarray(recordStart, end), hash: hashRecord(form, former) };
       state.history.addRead(change, state.keys.slotOf(form), record ?? key);
       offset = end;
     }

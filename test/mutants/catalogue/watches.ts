@@ -55,12 +55,10 @@ export const watchMutants: readonly Mutant[] = [
     bug: 'The history drops a deletion together with the revision before it.',
     edits: [
       {
-        file: 'src/state-machine/history/history.ts',
-        before: 'while (!this.memory.isEmpty && this.revisionOf(this.memory.first) === this.oldest) {',
+        file: 'src/state-machine/history/change-memory.ts',
+        before: 'this.oldestRevision() === revision);',
         after:
-          'const isDropped = () => this.revisionOf(this.memory.first) === this.oldest' +
-          ' || this.read(this.memory.first).kind === changeKinds.deleted;\n' +
-          '      while (!this.memory.isEmpty && isDropped()) {',
+          '(this.oldestRevision() === revision || this.slabs[0]?.bytes[this.firstOffset + headBytes + 16] === 3));',
       },
     ],
     killers: bySimulator,
