@@ -78,6 +78,17 @@ export function requireUtf8(bytes: Uint8Array): void {
   }
 }
 
+/** Like {@link requireUtf8} for a part of the bytes. */
+export function requireUtf8At(bytes: Uint8Array, from: number, until: number): void {
+  let seen = until - from <= SHORT_TEXT_BYTES_MAX ? 0 : 0x80;
+  for (let index = from; index < until && seen < 0x80; index += 1) {
+    seen |= bytes[index] ?? 0;
+  }
+  if (seen >= 0x80) {
+    requireUtf8(bytes.subarray(from, until));
+  }
+}
+
 /** How many bytes `text` takes in UTF-8. */
 export function textBytes(text: string): number {
   let bytes = text.length;

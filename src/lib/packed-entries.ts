@@ -70,9 +70,7 @@ export class PackedEntries implements Entries {
     const key = this.decodeKey(this.bytes, keySpan);
     const start = this.length * numbersPerEntry;
     if (start === this.numbers.length) {
-      const grown = new Int32Array(2 * start);
-      grown.set(this.numbers);
-      this.numbers = grown;
+      this.grow(keySpan.from);
     }
     this.numbers[start] = keySpan.from;
     this.numbers[start + 1] = keySpan.until;
@@ -111,6 +109,14 @@ export class PackedEntries implements Entries {
   /** These entries, as an array if they are few. */
   finish(): Entries {
     return this.length <= unpackedEntriesMax ? this.slice(0, this.length) : this;
+  }
+
+  /** Many entries get room for all that the remaining bytes seem to hold, since each copy is garbage outside the heap. */
+  private grow(readBytes: number): void {
+    const factor = this.length < unpackedEntriesMax ? 2 : this.bytes.length / readBytes + 1 / 8;
+    const grown = new Int32Array(Math.ceil(this.length * factor) * numbersPerEntry);
+    grown.set(this.numbers);
+    this.numbers = grown;
   }
 
   private read(place: number): KeyValue {

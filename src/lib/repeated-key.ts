@@ -11,10 +11,13 @@ interface KeyedList {
 /** Up to this many keys, a set of all of them is faster. */
 const directKeysMax = 1000;
 
+/** There are at least two to this power of counters for each key. */
+const spareBits = 3;
+
 /**
  * The first key that an earlier item has too.
  *
- * A set of 200,000 strings takes several times as long as sorting their hashes, so only keys with equal hashes are put into one.
+ * A set of 200,000 strings takes ten times as long as counting their hashes, so only keys with similar hashes are put into one.
  */
 export function repeatedKey(items: KeyedList): string | undefined {
   if (items.length < 2) {
@@ -31,12 +34,15 @@ export function repeatedKey(items: KeyedList): string | undefined {
   return undefined;
 }
 
-/** @returns Whether the key at a place has the hash of another one. */
+/** @returns Whether the hash of the key at a place begins like that of another one. */
 function sharesHash(items: KeyedList): (place: number) => boolean {
-  const hashes = new Int32Array(items.length);
+  const shift = Math.clz32(items.length) - spareBits;
+  const counts = new Uint8ClampedArray(2 ** (32 - shift));
+  const counterOf = (place: number): number =>
+    (items.hashAt?.(place) ?? textHash(items.at(place)?.key ?? '')) >>> shift;
   for (let place = 0; place < items.length; place += 1) {
-    hashes[place] = items.hashAt?.(place) ?? textHash(items.at(place)?.key ?? '');
+    const counter = counterOf(place);
+    counts[counter] = (counts[counter] ?? 0) + 1;
   }
-  const shared = new Set(hashes.toSorted().filter((hash, place, sorted) => hash === sorted[place + 1]));
-  return (place) => shared.has(hashes[place] ?? 0);
+  return (place) => (counts[counterOf(place)] ?? 0) > 1;
 }

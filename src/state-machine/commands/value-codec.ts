@@ -1,4 +1,4 @@
-import { ByteReader, decodeTextAt, MalformedBytesError, requireUtf8 } from '../../lib/bytes.js';
+import { ByteReader, decodeTextAt, MalformedBytesError, requireUtf8, requireUtf8At } from '../../lib/bytes.js';
 import { PackedEntries, unpackedEntriesMax } from '../../lib/packed-entries.js';
 import type { Entries, KeyValue } from '../../lib/packed-entries.js';
 import { valueBytesMax } from './commands.js';
@@ -51,8 +51,12 @@ function packEntries(bytes: Uint8Array, count: number): Entries {
     const from = offset() + lengthBytes;
     reader.skip(reader.u32());
     const until = offset();
-    readValue(reader);
-    requireValid(entries.add({ from, until }, { from: until + lengthBytes, until: offset() }), validateKey);
+    const valueBytes = reader.u32();
+    requireValueLength(valueBytes);
+    reader.skip(valueBytes);
+    const value = { from: until + lengthBytes, until: offset() };
+    requireUtf8At(bytes, value.from, value.until);
+    requireValid(entries.add({ from, until }, value), validateKey);
   }
   reader.end();
   return entries;

@@ -105,7 +105,8 @@ function scanMember(cursor: JsonCursor, body: Uint8Array, members: PackedEntries
 }
 
 function decodeName(body: Uint8Array, { from, until }: Span): string {
-  return decodeString(body, from, until);
+  const unquoted = decodeTextAt(body, { from: from + 1, until: until - 1 });
+  return unquoted.includes('\\') ? decodeString(body, from, until) : unquoted;
 }
 
 /** The text that a JSON string stands for. @param quoted - Has a valid one, with its quotes, from `from` to before `until`. */
