@@ -24,7 +24,7 @@ const imports = {
  */
 const rooms = {
   raft: ['facts', 'replication', 'membership', 'election', 'roles'],
-  'state-machine': ['commands', 'json', 'records', 'leases', 'rights', 'history', 'state', 'transactions', 'snapshot'],
+  'state-machine': ['commands', 'json', 'tables', 'keyspace', 'idempotency'],
   consensus: ['callers', 'reports', 'contract', 'members', 'snapshots', 'comparison', 'loop', 'start'],
   storage: ['errors', 'entities', 'migrations', 'sql', 'sqlite', 'postgres'],
   transport: ['wire', 'links'],

@@ -3,10 +3,10 @@ import { inPortions } from './bulk-commands.js';
 import type { Actor, LeaseCommand } from './commands/commands.js';
 import type { LeaseId, Lifetime } from './commands/lifetimes.js';
 import type { GrowthResultOf, Result, ResultOf } from './commands/result-handlers.js';
-import { changeKinds } from './history/change-format.js';
+import { changeKinds } from './keyspace/history/change-format.js';
 import { leasesMax } from './leases/lease-table.js';
-import { toOrderedForm } from './records/key-order.js';
-import type { RecordExtra } from './records/key-record.js';
+import { toOrderedForm } from './keyspace/records/key-order.js';
+import type { RecordExtra } from './keyspace/records/key-record.js';
 import type { StoreState } from './state/store-state.js';
 import { leaseRefusal, leaseCost } from './state/usage.js';
 

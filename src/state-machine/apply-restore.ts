@@ -1,7 +1,7 @@
 import type { RestoreCommand } from './commands/commands.js';
 import { stagingPatienceMs } from './commands/commands.js';
 import { LeaseTable } from './leases/lease-table.js';
-import { RestoreStaging } from './state/restore-staging.js';
+import { RestoreStaging } from './restore/restore-staging.js';
 import type { GrowthResultOf, Result, ResultOf } from './commands/result-handlers.js';
 import type { RestoreRefusal } from './commands/results.js';
 import type { StoreState } from './state/store-state.js';

@@ -4,9 +4,9 @@ import { credentialsLevel, rootTokenId, tokensMax } from './commands/rights.js';
 import type { Need, RightsCommand, Token } from './commands/rights.js';
 import type { ResultOf } from './commands/result-handlers.js';
 import type { CommandResult } from './commands/results.js';
-import { fromOrderedForm } from './records/key-order.js';
-import type { Rights } from './rights/rights.js';
-import { RuleIndex } from './rights/rule-index.js';
+import { fromOrderedForm } from './keyspace/records/key-order.js';
+import type { Rights } from './auth/token-table.js';
+import { RuleIndex } from './auth/rule-index.js';
 import type { StoreState } from './state/store-state.js';
 
 /** Why somebody may not do what he asks for. `need`: the first thing that his token does not allow. */

@@ -7,7 +7,7 @@ import { operationsOf } from './commands/transactions.js';
 import type { Transaction } from './commands/transactions.js';
 import type { Prepared, StoreState } from './state/store-state.js';
 import { growthRefusal, replacedBytes, writtenBytes } from './state/usage.js';
-import { compareValues, valueConditionsOf } from './transactions/compare-values.js';
+import { compareValues, valueConditionsOf } from './kv/compare-values.js';
 
 /** A transaction with more conditions on values is applied in steps: each may scan a megabyte of white space. */
 const directComparisonsMax = 8;

@@ -16,7 +16,7 @@ export { credentialsLevel, rootActorId, rootTokenId, rulesPerTokenMax, tokensMax
 export type { Need, RightsCommand, RightsRefusal, Rule, Token } from './commands/rights.js';
 export { lockNeed, needsOf } from './commands/needs.js';
 export type { AccessRefusal } from './apply-rights.js';
-export type { Rights } from './rights/rights.js';
+export type { Rights } from './auth/token-table.js';
 export { keysPerLeaseMax, ttlMsMax, ttlMsMin } from './commands/lifetimes.js';
 export type {
   Actor,
@@ -62,19 +62,19 @@ export type {
 export { handleResult } from './commands/result-handlers.js';
 export type { Result, ResultHandlers, ResultKindOf, ResultOf } from './commands/result-handlers.js';
 export { decodeCommand, encodeCommand } from './commands/command-codec.js';
-export type { FollowedChange } from './state/past.js';
-export type { FolderResult } from './state/folder-listing.js';
+export type { FollowedChange } from './keyspace/past.js';
+export type { FolderResult } from './keyspace/folder-listing.js';
 export type { ListedLock } from './lock-listing.js';
 export type { Lease } from './leases/lease-table.js';
-export { placeKeptMs } from './leases/lock-places.js';
+export { placeKeptMs } from './locks/wait-queue.js';
 export { leaseText } from './apply-lock.js';
-export type { LockHolder } from './records/lock-holders.js';
+export type { LockHolder } from './keyspace/records/lock-holders.js';
 export { KeyValueStore } from './key-value-store.js';
 export { fingerprintLengthMax, idempotencyKeyLengthMax, isIdempotencyKey } from './commands/visible-ascii.js';
 export { keyBytesMax, validateKey, validateLockName, validatePrefix } from './commands/keys.js';
 export type { KeyCheck } from './commands/keys.js';
-export { idempotencyLimits } from './state/idempotency-table.js';
-export type { IdempotencyLimits } from './state/idempotency-table.js';
+export { idempotencyLimits } from './idempotency/idempotency-table.js';
+export type { IdempotencyLimits } from './idempotency/idempotency-table.js';
 export { itemJson, revisionsJson } from './json/item-json.js';
 export { scanOutline } from './json/json-outline.js';
 export type { JsonOutlineOptions, JsonPart, JsonPath } from './json/json-outline.js';

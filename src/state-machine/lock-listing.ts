@@ -1,7 +1,7 @@
 import { assert } from '../lib/assert.js';
 import { holderOf } from './apply-lock.js';
-import { toOrderedForm } from './records/key-order.js';
-import type { LockHolder } from './records/lock-holders.js';
+import { toOrderedForm } from './keyspace/records/key-order.js';
+import type { LockHolder } from './keyspace/records/lock-holders.js';
 import type { StoreState } from './state/store-state.js';
 import type { Lease } from './leases/lease-table.js';
 

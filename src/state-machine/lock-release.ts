@@ -1,8 +1,8 @@
 import { accessRefusal } from './apply-rights.js';
 import type { AccessRefusal } from './apply-rights.js';
 import type { Actor } from './commands/commands.js';
-import { fromOrderedForm, toOrderedForm } from './records/key-order.js';
-import type { LockHolder } from './records/lock-holders.js';
+import { fromOrderedForm, toOrderedForm } from './keyspace/records/key-order.js';
+import type { LockHolder } from './keyspace/records/lock-holders.js';
 import type { StoreState } from './state/store-state.js';
 
 /** Why the actor may not release this lock: its lease would take along keys that the actor may not delete. */

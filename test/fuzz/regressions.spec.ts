@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { ByteWriter } from '../../src/lib/bytes.js';
 import { revisionBump } from '../../src/lib/revision-bump.js';
-import { keyHeadOf } from '../../src/state-machine/records/key-record.js';
+import { keyHeadOf } from '../../src/state-machine/keyspace/records/key-record.js';
 import { raiseLevel, startHttp } from '../support/http-harness.js';
 import type { HttpHarness } from '../support/http-harness.js';
 import { backupFile } from './backups.js';

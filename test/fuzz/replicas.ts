@@ -1,7 +1,7 @@
 import { deepStrictEqual, notStrictEqual, ok, strictEqual } from 'node:assert';
 import { KeyValueStore } from '../../src/state-machine/index.js';
 import type { CommandResult } from '../../src/state-machine/index.js';
-import type { VersionedMap } from '../../src/state-machine/records/versioned-map.js';
+import type { VersionedMap } from '../../src/state-machine/keyspace/records/versioned-map.js';
 import type { StoreState } from '../../src/state-machine/state/store-state.js';
 import { withLittleStack } from './little-stack.js';
 

@@ -3,7 +3,7 @@ import type { LeasePage, LockPage } from '../../src/api/answers.js';
 import { encodeText } from '../../src/lib/bytes.js';
 import { encodeCommand, keysPerLeaseMax } from '../../src/state-machine/index.js';
 import type { Command } from '../../src/state-machine/index.js';
-import { VersionedMap } from '../../src/state-machine/records/versioned-map.js';
+import { VersionedMap } from '../../src/state-machine/keyspace/records/versioned-map.js';
 import { bearer, TokenNode } from '../support/token-node.js';
 
 const value = encodeText('1');

@@ -2,15 +2,15 @@ import { createHash } from 'node:crypto';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { decodeText, encodeText, textEncoder } from '../../src/lib/bytes.js';
 import { Steps } from '../../src/lib/steps.js';
-import { ChangeMemory } from '../../src/state-machine/history/change-memory.js';
+import { ChangeMemory } from '../../src/state-machine/keyspace/history/change-memory.js';
 import { encodeCommand, keysPerLeaseMax, KeyValueStore } from '../../src/state-machine/index.js';
 import type { Command, CommandResult, PutCommand } from '../../src/state-machine/index.js';
 import { JsonMatcher } from '../../src/state-machine/json/same-json.js';
-import { KeyIndex } from '../../src/state-machine/records/key-index.js';
-import { KeyLifetimes } from '../../src/state-machine/records/key-lifetimes.js';
-import { RecordMemory } from '../../src/state-machine/records/record-memory.js';
-import { EntryHasher } from '../../src/state-machine/records/state-checksum.js';
-import { VersionedMap } from '../../src/state-machine/records/versioned-map.js';
+import { KeyIndex } from '../../src/state-machine/keyspace/records/key-index.js';
+import { KeyLifetimes } from '../../src/state-machine/keyspace/records/key-lifetimes.js';
+import { RecordMemory } from '../../src/state-machine/keyspace/records/record-memory.js';
+import { EntryHasher } from '../../src/state-machine/tables/state-checksum.js';
+import { VersionedMap } from '../../src/state-machine/keyspace/records/versioned-map.js';
 import { largeCommands } from './large-commands.js';
 
 class Replica {

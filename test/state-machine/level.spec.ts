@@ -4,7 +4,7 @@ import { encodeText, NewerFormatError } from '../../src/lib/bytes.js';
 import { Random } from '../../src/lib/random.js';
 import { decodeCommand, encodeCommand, KeyValueStore, levelMax } from '../../src/state-machine/index.js';
 import type { Command, CommandResult } from '../../src/state-machine/index.js';
-import type { KeyRecord, RecordExtra } from '../../src/state-machine/records/key-record.js';
+import type { KeyRecord, RecordExtra } from '../../src/state-machine/keyspace/records/key-record.js';
 import { StoreState } from '../../src/state-machine/state/store-state.js';
 import { keyBlocks } from '../../src/state-machine/snapshot/backup-blocks.js';
 import { SnapshotReader } from '../../src/state-machine/snapshot/snapshot-reader.js';

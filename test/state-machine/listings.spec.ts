@@ -3,10 +3,10 @@ import fc from 'fast-check';
 import { decodeText, encodeText } from '../../src/lib/bytes.js';
 import { encodeCommand, KeyValueStore, levelMax } from '../../src/state-machine/index.js';
 import type { Command } from '../../src/state-machine/index.js';
-import { toOrderedForm } from '../../src/state-machine/records/key-order.js';
-import { listFolder } from '../../src/state-machine/state/folder-listing.js';
-import type { FolderRequest, FolderResult, FormsFrom } from '../../src/state-machine/state/folder-listing.js';
-import { Past } from '../../src/state-machine/state/past.js';
+import { toOrderedForm } from '../../src/state-machine/keyspace/records/key-order.js';
+import { listFolder } from '../../src/state-machine/keyspace/folder-listing.js';
+import type { FolderRequest, FolderResult, FormsFrom } from '../../src/state-machine/keyspace/folder-listing.js';
+import { Past } from '../../src/state-machine/keyspace/past.js';
 import { compareBytes, listings, modelListing, names } from './folder-model.js';
 
 const top = { prefix: '', delimiter: '/', after: null, limit: 100 };

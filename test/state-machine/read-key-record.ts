@@ -1,7 +1,7 @@
 import { requireUtf8 } from '../../src/lib/bytes.js';
-import { RecordReader } from '../../src/state-machine/records/key-record.js';
+import { RecordReader } from '../../src/state-machine/keyspace/records/key-record.js';
 import { levelMax } from '../../src/state-machine/index.js';
-import type { KeyRecord } from '../../src/state-machine/records/key-record.js';
+import type { KeyRecord } from '../../src/state-machine/keyspace/records/key-record.js';
 
 /**
  * The one record that the bytes are.

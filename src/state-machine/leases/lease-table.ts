@@ -1,7 +1,7 @@
 import type { LeaseId } from '../commands/lifetimes.js';
-import { SortedTree } from '../records/sorted-tree.js';
-import { Checksum, EntryHasher } from '../records/state-checksum.js';
-import type { Hash64 } from '../records/state-checksum.js';
+import { SortedTree } from '../tables/sorted-tree.js';
+import { Checksum, EntryHasher } from '../tables/state-checksum.js';
+import type { Hash64 } from '../tables/state-checksum.js';
 
 /** Distinguishes the hash of a lease from those of the other parts of the state. */
 const hashDomain = 7;

@@ -1,12 +1,12 @@
-import { recordCost } from '../records/key-cost.js';
-import { toOrderedForm } from '../records/key-order.js';
-import type { RecordReader } from '../records/key-record.js';
-import { hashReadRecord } from '../records/record-hash.js';
-import { Checksum } from '../records/state-checksum.js';
-import type { Hash64 } from '../records/state-checksum.js';
-import { VersionedMap } from '../records/versioned-map.js';
-import { hashEntry, idempotencyLimits, IdempotencyTable } from '../state/idempotency-table.js';
-import type { IdempotencyEntry } from '../state/idempotency-table.js';
+import { recordCost } from '../keyspace/records/key-cost.js';
+import { toOrderedForm } from '../keyspace/records/key-order.js';
+import type { RecordReader } from '../keyspace/records/key-record.js';
+import { hashReadRecord } from '../keyspace/records/record-hash.js';
+import { Checksum } from '../tables/state-checksum.js';
+import type { Hash64 } from '../tables/state-checksum.js';
+import { VersionedMap } from '../keyspace/records/versioned-map.js';
+import { hashEntry, idempotencyLimits, IdempotencyTable } from '../idempotency/idempotency-table.js';
+import type { IdempotencyEntry } from '../idempotency/idempotency-table.js';
 import { StoreState } from '../state/store-state.js';
 import { SnapshotReader } from './snapshot-reader.js';
 

@@ -1,14 +1,14 @@
 import { ByteWriter } from '../../lib/bytes.js';
 import { lockAttemptsLevel, rightsLevel } from '../commands/commands.js';
-import { changeAt } from '../history/change-format.js';
-import type { Place } from '../history/change-memory.js';
-import type { FrozenHistory } from '../history/history.js';
+import { changeAt } from '../keyspace/history/change-format.js';
+import type { Place } from '../keyspace/history/change-memory.js';
+import type { FrozenHistory } from '../keyspace/history/history.js';
 import type { Lease } from '../leases/lease-table.js';
 import { writeCapacity } from '../commands/quota-codec.js';
 import { writeToken } from '../commands/rights-codec.js';
-import { placePhases } from '../leases/lock-places.js';
-import type { Place as LockPlace } from '../leases/lock-places.js';
-import type { IdempotencyEntry } from '../state/idempotency-table.js';
+import { placePhases } from '../locks/wait-queue.js';
+import type { Place as LockPlace } from '../locks/wait-queue.js';
+import type { IdempotencyEntry } from '../idempotency/idempotency-table.js';
 import type { RememberedResult } from '../commands/results.js';
 import {
   pageKinds,
@@ -18,7 +18,7 @@ import {
   snapshotPageBytes,
   snapshotPieceBytesMax,
 } from './snapshot-format.js';
-import type { Rights } from '../rights/rights.js';
+import type { Rights } from '../auth/token-table.js';
 import type { FrozenState } from '../state/store-state.js';
 
 /**

@@ -1,19 +1,19 @@
-import { DeferredChanges } from './deferred-changes.js';
-import { IdempotencyTable } from './idempotency-table.js';
-import type { IdempotencyLimits } from './idempotency-table.js';
-import { MemberCapacities } from './member-capacities.js';
-import type { RestoreStaging, StagingPosition } from './restore-staging.js';
+import { DeferredChanges } from '../keyspace/deferred-changes.js';
+import { IdempotencyTable } from '../idempotency/idempotency-table.js';
+import type { IdempotencyLimits } from '../idempotency/idempotency-table.js';
+import { MemberCapacities } from '../quota/member-capacities.js';
+import type { RestoreStaging, StagingPosition } from '../restore/restore-staging.js';
 import { historyLevel, leaseLevel, lockAttemptsLevel, rightsLevel } from '../commands/commands.js';
 import type { TransactionCondition } from '../commands/transactions.js';
-import { History } from '../history/history.js';
-import type { FrozenHistory } from '../history/history.js';
+import { History } from '../keyspace/history/history.js';
+import type { FrozenHistory } from '../keyspace/history/history.js';
 import { LeaseTable } from '../leases/lease-table.js';
-import { LockPlaces } from '../leases/lock-places.js';
-import type { Place } from '../leases/lock-places.js';
-import { Checksum, EntryHasher } from '../records/state-checksum.js';
-import { Rights } from '../rights/rights.js';
-import { VersionedMap } from '../records/versioned-map.js';
-import type { FrozenKeys } from '../records/versioned-map.js';
+import { LockPlaces } from '../locks/wait-queue.js';
+import type { Place } from '../locks/wait-queue.js';
+import { Checksum, EntryHasher } from '../tables/state-checksum.js';
+import { Rights } from '../auth/token-table.js';
+import { VersionedMap } from '../keyspace/records/versioned-map.js';
+import type { FrozenKeys } from '../keyspace/records/versioned-map.js';
 
 /** Distinguishes the hash of the counters from those of the other parts of the state. */
 const hashDomain = 3;

@@ -2,7 +2,7 @@ import type { MemberCapacity, PutCommand } from '../commands/commands.js';
 import type { Result } from '../commands/result-handlers.js';
 import { textBytes } from '../../lib/bytes.js';
 import { sizesOf } from '../../lib/packed-entries.js';
-import { keyCost } from '../records/key-cost.js';
+import { keyCost } from '../keyspace/records/key-cost.js';
 import type { StoreState } from './store-state.js';
 
 /*

@@ -7,10 +7,10 @@ import { transactionReadBytesMax } from '../commands/transactions.js';
 import type { NumberCondition, Operation, Transaction, TransactionCondition } from '../commands/transactions.js';
 import { itemJson } from '../json/item-json.js';
 import { sameJson } from '../json/same-json.js';
-import type { RecordExtra } from '../records/key-record.js';
-import type { VersionedMap } from '../records/versioned-map.js';
-import type { ComparedValues } from './compare-values.js';
-import { PendingWrites } from './pending-writes.js';
+import type { RecordExtra } from '../keyspace/records/key-record.js';
+import type { VersionedMap } from '../keyspace/records/versioned-map.js';
+import type { ComparedValues } from '../kv/compare-values.js';
+import { PendingWrites } from '../keyspace/pending-writes.js';
 
 /** A transaction after its conditions: the branch that runs, and whether it is `then`. */
 interface Decided {

@@ -4,7 +4,7 @@ import { bySimulator } from '../mutant.js';
 const leaderLog = 'src/raft/replication/leader-log.ts';
 const transitions = 'src/raft/election/transitions.ts';
 const lock = 'src/state-machine/apply-lock.ts';
-const places = 'src/state-machine/leases/lock-places.ts';
+const places = 'src/state-machine/locks/wait-queue.ts';
 
 /** Bugs in when leases end, in who gets a lock, and in whose writes count. */
 export const leaseMutants: readonly Mutant[] = [
@@ -97,7 +97,7 @@ export const leaseMutants: readonly Mutant[] = [
     bug: 'A node that has its state from a snapshot does not know who holds locks.',
     edits: [
       {
-        file: 'src/state-machine/records/versioned-map.ts',
+        file: 'src/state-machine/keyspace/records/versioned-map.ts',
         before:
           '    this.noteExtra(form, slot, record.extra);\n' +
           '    this.slots.set(slot, this.memory.addRead(record, { slot, hash }));\n',

@@ -35,7 +35,7 @@ export const rightsMutants: readonly Mutant[] = [
     bug: 'Whoever may read a part of a prefix may list all of it.',
     edits: [
       {
-        file: 'src/state-machine/rights/rule-index.ts',
+        file: 'src/state-machine/auth/rule-index.ts',
         before: 'return coveringPrefix(prefixes, need.prefix) !== undefined;',
         after: 'return prefixes.some((prefix) => need.prefix.startsWith(prefix) || prefix.startsWith(need.prefix));',
       },

@@ -55,7 +55,7 @@ export const watchMutants: readonly Mutant[] = [
     bug: 'The history drops a deletion together with the revision before it.',
     edits: [
       {
-        file: 'src/state-machine/history/change-memory.ts',
+        file: 'src/state-machine/keyspace/history/change-memory.ts',
         before: 'this.oldestRevision() === revision);',
         after:
           '(this.oldestRevision() === revision || this.slabs[0]?.bytes[this.firstOffset + headBytes + 16] === 3));',

@@ -1,0 +1,52 @@
+import { rememberedRequest } from '../apply-lock.js';
+import type { Command } from '../commands/commands.js';
+import type { CommandResult, RememberedResult } from '../commands/results.js';
+import { rememberedResultsBytesMax } from '../commands/transactions.js';
+
+/** Does not compile while a kind of result is missing, or disagrees with {@link RememberedResult}. */
+const isKindRemembered: {
+  readonly [Kind in CommandResult['kind']]: Kind extends RememberedResult['kind'] ? true : false;
+} = {
+  written: true,
+  deleted: true,
+  conditionFailed: true,
+  transaction: true,
+  leased: true,
+  locked: false,
+  lockHeld: false,
+  idempotencyKeyReused: false,
+  idempotencyTableFull: false,
+  quotaExceeded: false,
+  staged: false,
+  restoreRefused: false,
+  transactionTooLarge: false,
+  keptAlive: false,
+  leaseNotFound: false,
+  leaseFull: false,
+  leaseTableFull: false,
+  lockLost: false,
+  lockTableFull: false,
+  renewed: false,
+  expired: false,
+  noted: false,
+  levelRaised: false,
+  unauthenticated: false,
+  forbidden: false,
+  rightsRefused: false,
+  malformed: false,
+};
+
+/** What a retry of the command gets; null: it is executed anew. */
+export function rememberedOf(command: Command, result: CommandResult, revision: number): RememberedResult | null {
+  if (result.kind === 'locked' || result.kind === 'lockHeld') {
+    return command.kind === 'lock' && command.step === 'acquire' ? rememberedRequest(command, result, revision) : null;
+  }
+  if (result.kind === 'transaction' && (result.results?.length ?? 0) > rememberedResultsBytesMax) {
+    return { ...result, results: null };
+  }
+  return isRemembered(result) ? result : null;
+}
+
+function isRemembered(result: CommandResult): result is RememberedResult {
+  return isKindRemembered[result.kind];
+}

@@ -1,0 +1,288 @@
+import type { StoredValue } from '../../commands/results.js';
+import type { KeyTotals } from '../records/key-leaf.js';
+import { toOrderedForm } from '../records/key-order.js';
+import type { Slot } from '../records/record-slab.js';
+import { EntryHasher } from '../../tables/state-checksum.js';
+import type { Hash64 } from '../../tables/state-checksum.js';
+import type { ChangeObserver, FormerRecord } from '../records/versioned-map.js';
+import { changeBytes, changeKinds, readChange, revisionAt, writeChange } from './change-format.js';
+import type { Change, ChangeHead, ChangeKind, DeletionKind } from './change-format.js';
+import { ChangeMemory } from './change-memory.js';
+import type { ChangeAddress, FrozenChanges, Links, Place } from './change-memory.js';
+import { DayClock } from './day-clock.js';
+import type { ClockSegment } from './day-clock.js';
+import { Deletions } from './deletions.js';
+import { SlotLinks } from './slot-links.js';
+
+/** Distinguish the hashes of the history from those of the other parts of the state. */
+const changeDomain = 5;
+const historyDomain = 6;
+
+/** How much is kept until a leader says something else, in bytes. */
+const historyBytesDefault = 64 * 1024 * 1024;
+
+/** Changes of a key from one milestone to the next. */
+const milestoneDistance = 512;
+
+/** A deletion takes at least this many bytes more in the history than its record does in a slab, whatever the padding. */
+const deletionOverheadBytesMin = 32;
+
+const none: ChangeAddress = 0;
+const noLinks: Links = { previous: none, milestone: none, count: 0 };
+
+/** The history at one moment. */
+export interface FrozenHistory extends Pick<History, 'oldest' | 'bytesMax' | 'count'> {
+  readonly clock: readonly ClockSegment[];
+  /** All changes, oldest first. */
+  readonly changes: FrozenChanges;
+}
+
+/**
+ * The latest changes of all keys, each with the record that it replaced. When they take too much memory, the changes of
+ * the oldest revision are dropped, all together.
+ *
+ * The changes of a key are linked, from its newest one back. Each also leads to a milestone, of which there is one for
+ * {@link milestoneDistance} changes: a search goes from milestone to milestone first.
+ */
+export class History implements ChangeObserver {
+  /** The oldest revision that can be read: every later change is known. */
+  oldest = 0;
+  bytesMax = historyBytesDefault;
+  readonly clock = new DayClock();
+  private readonly memory = new ChangeMemory();
+  /** Why the present command deletes keys. */
+  deletionKind: DeletionKind = changeKinds.deleted;
+  private head: ChangeHead = { revision: 0, timeMs: 0, tokenName: '' };
+  /** The newest change of each key, also after it was dropped. */
+  private newest = new SlotLinks();
+  private deletions = this.newDeletions();
+
+  /** Number of changes. */
+  get count(): number {
+    return this.memory.count;
+  }
+
+  /** Memory of all changes. */
+  get bytes(): number {
+    return this.memory.bytes;
+  }
+
+  /** Covers every field. */
+  get checksum(): Hash64 {
+    const { high, low } = this.memory.checksum;
+    const hasher = new EntryHasher(historyDomain).number(this.oldest).number(this.bytesMax).number(this.count);
+    return this.clock.addTo(hasher.number(high >>> 0).number(low >>> 0)).finish();
+  }
+
+  /** Says what the next changes have in common. */
+  begin(head: ChangeHead): void {
+    this.head = head;
+    this.deletionKind = changeKinds.deleted;
+  }
+
+  /** Says who makes the next changes, if not the one that {@link begin} named. */
+  setTokenName(tokenName: string): void {
+    this.head = { ...this.head, tokenName };
+  }
+
+  noteCreated(slot: Slot, key: string, form: string): void {
+    const links = this.linksAfterDeletion(this.deletions.take(form));
+    this.newest.set(slot, this.append(changeKinds.created, key, links), links);
+    this.trim();
+  }
+
+  noteReplaced(slot: Slot, record: FormerRecord): void {
+    const links = this.linksAfterNewest(slot);
+    this.newest.set(slot, this.append(changeKinds.replaced, record, links), links);
+    this.trim();
+  }
+
+  noteDeleted(slot: Slot, record: FormerRecord, form: string): void {
+    const address = this.append(this.deletionKind, record, this.linksAfterNewest(slot));
+    this.newest.set(slot, none, noLinks);
+    if (address !== none) {
+      this.deletions.set(form, address);
+    }
+    this.trim();
+  }
+
+  /** Deletions that cannot fit end the history at once, with the result that recording them one by one would have. */
+  admitDeletions({ count, bytes }: Pick<KeyTotals, 'count' | 'bytes'>): boolean {
+    if (this.isRecording() && bytes + count * deletionOverheadBytesMin > this.bytesMax) {
+      this.restart(this.head.revision);
+    }
+    return this.isRecording();
+  }
+
+  /**
+   * Adds a change that was read from a snapshot. Changes come in their order, and after all keys.
+   *
+   * @param slot - Of the key, if it exists now.
+   * @param former - The record that the change replaced, with its hash; the key if it was new.
+   */
+  addRead(change: Change, slot: Slot | undefined, former: FormerRecord | string): void {
+    const form = toOrderedForm(change.key);
+    this.head = change;
+    if (slot === undefined) {
+      const links = this.linksAfterDeletion(this.deletionOf(form));
+      this.deletions.set(form, this.append(change.kind, former, links));
+    } else {
+      const links = this.linksAfterNewest(slot);
+      this.newest.set(slot, this.append(change.kind, former, links), links);
+    }
+  }
+
+  setBytesMax(bytesMax: number): void {
+    this.bytesMax = bytesMax;
+    this.trim();
+  }
+
+  /** Forgets all changes: `revision` is the oldest that can be read. */
+  restart(revision: number): void {
+    this.memory.clear();
+    this.newest = new SlotLinks();
+    this.deletions = this.newDeletions();
+    this.oldest = revision;
+    this.clock.forgetBefore(revision);
+  }
+
+  freeze(): FrozenHistory {
+    const { oldest, bytesMax, count, clock } = this;
+    return { oldest, bytesMax, count, clock: clock.segments, changes: this.memory.freeze() };
+  }
+
+  /** The newest change of an existing key. @returns 0 if it was dropped. */
+  newestOf(slot: Slot): ChangeAddress {
+    return this.known(this.newest.address(slot));
+  }
+
+  /** The deletion of a key that does not exist any more. @returns 0 if it is not known. */
+  deletionOf(form: string): ChangeAddress {
+    return this.deletions.get(form);
+  }
+
+  /** Keys that do not exist any more, by their form, from `first` to the end of `prefix`, each with its deletion. */
+  deletionsFrom(first: string, prefix: string): Iterator<[form: string, ChangeAddress]> {
+    return this.deletions.from(first, prefix);
+  }
+
+  /** The change of the same key before this one. @returns 0 if it is not known. */
+  previousOf(address: ChangeAddress): ChangeAddress {
+    return this.known(this.memory.links(address).previous);
+  }
+
+  /** The value of the change is a view, valid until the store changes. */
+  read(address: ChangeAddress): Change {
+    const { bytes, view, offset } = this.memory.place(address);
+    return readChange({ bytes, view }, offset, { revision: Infinity, level: Infinity });
+  }
+
+  revisionOf(address: ChangeAddress): number {
+    const { view, offset } = this.memory.place(address);
+    return revisionAt(view, offset);
+  }
+
+  /** The first change of a key after `revision`. @param newest - A later change of that key. */
+  firstAfter(revision: number, newest: ChangeAddress): ChangeAddress {
+    const isAfter = (address: ChangeAddress): boolean => address !== none && this.revisionOf(address) > revision;
+    let address = newest;
+    for (;;) {
+      const links = this.memory.links(address);
+      const [previous, milestone] = [this.known(links.previous), this.known(links.milestone)];
+      if (!isAfter(previous)) {
+        return address;
+      }
+      address = isAfter(milestone) ? milestone : previous;
+    }
+  }
+
+  /** What a key had at `revision`, which can be read. @param newest - A change of that key; 0: none is known. */
+  valueAt(revision: number, newest: ChangeAddress): StoredValue | undefined {
+    const isChanged = newest !== none && this.revisionOf(newest) > revision;
+    return isChanged ? (storedOf(this.read(this.firstAfter(revision, newest))) ?? undefined) : undefined;
+  }
+
+  /** The changes after `revision`, oldest first, without the first `skipped` ones, where they are in memory. */
+  changesAfter(revision: number, skipped = 0): Generator<Place, void> {
+    return this.memory.after(revision, skipped);
+  }
+
+  /** Bytes of all changes that were ever added. */
+  get written(): number {
+    return this.memory.writtenBytes;
+  }
+
+  private newDeletions(): Deletions {
+    return new Deletions((address) => this.memory.has(address));
+  }
+
+  private known(address: ChangeAddress): ChangeAddress {
+    return this.memory.has(address) ? address : none;
+  }
+
+  /** Whether changes of the present revision are kept. Call it only for a change: without room, that ends the history. */
+  private isRecording(): boolean {
+    if (this.bytesMax === 0) {
+      this.oldest = Math.max(this.oldest, this.head.revision);
+    }
+    return this.head.revision > this.oldest;
+  }
+
+  /** @returns 0 if the history has no room for the present revision. */
+  private append(kind: ChangeKind, former: FormerRecord | string, links: Links): ChangeAddress {
+    if (!this.isRecording()) {
+      return none;
+    }
+    const { head } = this;
+    const hash = hashChange(head, kind, former);
+    const record = typeof former === 'string' ? former : former.encoded;
+    const place = this.memory.append(changeBytes(head, record), links, hash);
+    writeChange(place, place.offset, { head, kind, record });
+    return place.address;
+  }
+
+  private linksAfterNewest(slot: Slot): Links {
+    const previous = this.newestOf(slot);
+    return previous === none ? noLinks : linksAfter(previous, this.newest.links(slot));
+  }
+
+  private linksAfterDeletion(previous: ChangeAddress): Links {
+    return previous === none ? noLinks : linksAfter(previous, this.memory.links(previous));
+  }
+
+  private trim(): void {
+    while (this.memory.bytes > this.bytesMax) {
+      this.oldest = this.memory.dropOldestRevision();
+      this.clock.forgetBefore(this.oldest);
+    }
+    this.deletions.tidy();
+  }
+}
+
+/** Links of the change that follows `previous`. */
+function linksAfter(previous: ChangeAddress, { milestone, count }: Pick<Links, 'milestone' | 'count'>): Links {
+  return count + 1 < milestoneDistance
+    ? { previous, milestone, count: count + 1 }
+    : { previous, milestone: previous, count: 0 };
+}
+
+/** What the key had before the change; null for a new key. */
+export function storedOf({ former }: Change): StoredValue | null {
+  if (former === null) {
+    return null;
+  }
+  const { value, createRevision, modRevision, version } = former;
+  return { value, createRevision, modRevision, version };
+}
+
+/** The hash of one change in the checksum of the history. */
+function hashChange(head: ChangeHead, kind: ChangeKind, former: FormerRecord | string): Hash64 {
+  const hasher = new EntryHasher(changeDomain).number(head.revision).number(head.timeMs).number(kind);
+  hasher.text(head.tokenName);
+  return typeof former === 'string'
+    ? hasher.text(former).finish()
+    : hasher
+        .number(former.hash.high >>> 0)
+        .number(former.hash.low >>> 0)
+        .finish();
+}
