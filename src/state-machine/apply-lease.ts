@@ -1,6 +1,7 @@
 import { accessRefusal } from './apply-rights.js';
 import { inPortions } from './bulk-commands.js';
 import type { Actor, LeaseCommand } from './commands/commands.js';
+import { batchLimitsLevel, sortedDeletionLevel } from './commands/levels.js';
 import type { LeaseId, Lifetime } from './commands/lifetimes.js';
 import type { GrowthResultOf, Result, ResultOf } from './commands/result-handlers.js';
 import { changeKinds } from './keyspace/history/change-format.js';
@@ -22,18 +23,12 @@ const directKeysMax = 2000;
  */
 const expiredKeysMax = 2000;
 
-/** Below this level the keys of a lease are deleted in insertion order, as older members do. It orders events and lock grants. */
-const sortedDeletionLevel = 5;
-
-/** From this level on, one command handles a limited number of leases, places and grants. */
-const portionsLevel = 5;
-
 /** A lease costs as much as several keys. Finding expired places reads all of them, so smaller portions would cost more. */
 const portions = { leases: 250, places: 2000, grants: 2000 } as const;
 
 /** How many leases or places one command expires, or how many locks it passes on. */
 export function portionOf({ level }: StoreState, work: keyof typeof portions): number {
-  return level >= portionsLevel ? portions[work] : Infinity;
+  return level >= batchLimitsLevel ? portions[work] : Infinity;
 }
 
 /** Applies one step in the life of leases. The time of the log is that of its entry. */

@@ -1,6 +1,6 @@
 import { endLease, endLeaseInSteps, portionOf, renewLease } from './apply-lease.js';
 import type { AccessRefusal } from './apply-rights.js';
-import { lockReleaseLevel } from './commands/commands.js';
+import { chainedGrantsLevel, lockReleaseLevel } from './commands/levels.js';
 import type { Actor, Fence, LockCommand, PlaceName } from './commands/commands.js';
 import type { LeaseId } from './commands/lifetimes.js';
 import type { GrowthResultOf, Result, ResultOf } from './commands/result-handlers.js';
@@ -21,9 +21,6 @@ const leaseDigits = 14;
 
 /** A waiter's idempotency key is remembered at least this long after its wait ends, in milliseconds of the log. */
 const retryWindowMs = 40_000;
-
-/** Below this level, a lock that the grant of another one frees is passed on by the next command. */
-const chainedGrantsLevel = 5;
 
 /** A lease as it stands in the keys of holders, and as clients see it. */
 export function leaseText(id: LeaseId): string {

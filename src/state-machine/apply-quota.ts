@@ -1,7 +1,7 @@
 import { textBytes } from '../lib/bytes.js';
 import { groundOf, holds } from './apply-keys.js';
 import { commandRefusal } from './apply-rights.js';
-import { quotaLevel } from './commands/commands.js';
+import { quotaLevel } from './commands/levels.js';
 import type { Command, CommandEnvelope, Idempotency, QuotaCommand } from './commands/commands.js';
 import type { Result, ResultOf } from './commands/result-handlers.js';
 import { rememberedResultsBytesMax } from './commands/transactions.js';

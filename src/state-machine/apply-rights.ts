@@ -1,6 +1,7 @@
 import type { Actor, CommandEnvelope } from './commands/commands.js';
 import { joinNeeds, needsOf } from './commands/needs.js';
-import { credentialsLevel, rootTokenId, tokensMax } from './commands/rights.js';
+import { rootTokenId, tokensMax } from './commands/rights.js';
+import { credentialsLevel } from './commands/levels.js';
 import type { Need, RightsCommand, Token } from './commands/rights.js';
 import type { ResultOf } from './commands/result-handlers.js';
 import type { CommandResult } from './commands/results.js';

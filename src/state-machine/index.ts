@@ -1,7 +1,10 @@
 /** Everything that the shell may import from the state machine. */
 export { backupBlockBytesMax, restorableOf } from './snapshot/backup-blocks.js';
 export type { BackupContents } from './snapshot/backup-blocks.js';
+export { valueBytesMax, valueDepthMax } from './commands/commands.js';
 export {
+  anyBranchingLevel,
+  credentialsLevel,
   historyLevel,
   leaseLevel,
   levelMax,
@@ -9,10 +12,8 @@ export {
   lockReleaseLevel,
   quotaLevel,
   rightsLevel,
-  valueBytesMax,
-  valueDepthMax,
-} from './commands/commands.js';
-export { credentialsLevel, rootActorId, rootTokenId, rulesPerTokenMax, tokensMax } from './commands/rights.js';
+} from './commands/levels.js';
+export { rootActorId, rootTokenId, rulesPerTokenMax, tokensMax } from './commands/rights.js';
 export type { Need, RightsCommand, RightsRefusal, Rule, Token } from './commands/rights.js';
 export { lockNeed, needsOf } from './commands/needs.js';
 export type { AccessRefusal } from './apply-rights.js';

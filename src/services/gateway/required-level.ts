@@ -1,4 +1,5 @@
 import {
+  anyBranchingLevel,
   historyLevel,
   leaseLevel,
   lockAttemptsLevel,
@@ -8,9 +9,6 @@ import {
 } from '../../state-machine/index.js';
 import type { Command, CommandEnvelope, Transaction } from '../../state-machine/index.js';
 import { overloadsLegacyCheck } from './legacy-check-cost.js';
-
-/** From this level on every member can apply any transaction within the limits. */
-const anyBranchingLevel = 5;
 
 /** The feature level from which every member can apply a command. */
 export function requiredLevel({ command, fence }: Pick<CommandEnvelope, 'command' | 'fence'>): number {

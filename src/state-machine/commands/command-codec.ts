@@ -1,7 +1,7 @@
 import { BytePool, ByteReader, ByteWriter, MalformedBytesError, NewerFormatError } from '../../lib/bytes.js';
 import { sizesOf } from '../../lib/packed-entries.js';
 import { repeatedKey } from '../../lib/repeated-key.js';
-import { levelMax } from './commands.js';
+import { levelMax } from './levels.js';
 import type {
   Actor,
   Command,

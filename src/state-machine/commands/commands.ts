@@ -80,37 +80,6 @@ export const stagingPatienceMs = 10 * 60_000;
 export const restoreIdLengthMax = 64;
 
 /**
- * The highest level of the replicated state that this program reads. Each level allows commands and formats that
- * programs of the level below cannot read:
- *
- * - 1: commands of format 2, records with {@link RecordExtra}, snapshots and backups of format 2.
- * - 2: the history with its command, and transactions.
- * - 3: leases, and keys with a {@link Lifetime}.
- * - 4: tokens and rights.
- * - 5: the lock rules of ADR 24, the credential rules of ADR 23, the quota of ADR 25, and transactions that older
- *   programs cannot apply.
- */
-export const levelMax = 5;
-
-/** The level from which on the state has a history and takes transactions. */
-export const historyLevel = 2;
-
-/** The level from which on the state has leases. */
-export const leaseLevel = 3;
-
-/** The level from which on the state has tokens. */
-export const rightsLevel = 4;
-
-/** The level from which on a place tracks several attempts of its request, see ADR 24. */
-export const lockAttemptsLevel = 5;
-
-/** The level from which on a release ends only the lease of its own lock, and needs permission for its keys. */
-export const lockReleaseLevel = 5;
-
-/** The level from which on the state has a quota. */
-export const quotaLevel = 5;
-
-/**
  * Raises the level of the replicated state, which never falls, and its revision.
  *
  * A node proposes it only once every member can read that level. A rescue writes one too and raises the revision with
@@ -123,13 +92,13 @@ export interface LevelCommand {
   readonly revisionBump: number;
 }
 
-/** Needs {@link historyLevel}. */
+/** Needs `historyLevel`. */
 export interface TransactionCommand extends Transaction {
   readonly kind: 'transaction';
 }
 
 /**
- * What a leader says about the history: how much of it is kept, and what time of day it is. Needs {@link historyLevel}.
+ * What a leader says about the history: how much of it is kept, and what time of day it is. Needs `historyLevel`.
  *
  * The log has a time of its own, which all nodes agree on, but which says nothing to people.
  */
@@ -144,7 +113,7 @@ export interface HistoryCommand {
 }
 
 /**
- * One step in the life of leases, counted in the log's time. Needs {@link leaseLevel}.
+ * One step in the life of leases, counted in the log's time. Needs `leaseLevel`.
  *
  * - `grant`: a lease that ends `ttlMs` after this entry. If the id is taken, it gets the next one.
  * - `keepAlive`: the leases end their time after this entry.
@@ -161,7 +130,7 @@ export type LeaseCommand = { readonly kind: 'lease' } & (
 );
 
 /**
- * One step at a lock. Needs {@link leaseLevel}.
+ * One step at a lock. Needs `leaseLevel`.
  *
  * The holder of a lock is a key with the name of the lock, a slash and its lease. The create revision of that key is its fence: a
  * number that only grows. Whatever frees a lock gives it to the first request that still waits.
@@ -170,7 +139,7 @@ export type LeaseCommand = { readonly kind: 'lease' } & (
  *   place behind the others, or renews the one that it has.
  * - `renew`: these requests still wait.
  * - `leave`: the request does not wait any more, and gives back what it got meanwhile. Its lease can go on at its place for a
- *   while. From {@link lockAttemptsLevel} on, it ends one attempt and takes nothing from the others.
+ *   while. From `lockAttemptsLevel` on, it ends one attempt and takes nothing from the others.
  * - `release`: the holder with this fence gives the lock back.
  */
 export type LockCommand = { readonly kind: 'lock' } & (
@@ -184,7 +153,7 @@ export type LockCommand = { readonly kind: 'lock' } & (
       readonly waits: boolean;
       /** Chosen at random for each request: several may ask with one lease. */
       readonly asker: number;
-      /** Ends the request unless it has the lock: no other attempt gets it later. Not with `waits`. Needs {@link lockAttemptsLevel}. */
+      /** Ends the request unless it has the lock: no other attempt gets it later. Not with `waits`. Needs `lockAttemptsLevel`. */
       readonly isLast?: true;
     }
   | { readonly step: 'renew'; readonly places: readonly PlaceName[] }
@@ -198,7 +167,7 @@ export interface PlaceName {
   readonly lease: LeaseId;
 }
 
-/** The command counts only while this lock is held with this fence. Needs {@link leaseLevel}. */
+/** The command counts only while this lock is held with this fence. Needs `leaseLevel`. */
 export interface Fence {
   readonly lock: string;
   readonly fence: number;
@@ -214,7 +183,7 @@ export interface MemberCapacity {
 }
 
 /**
- * Maintains the quota, which is the lowest capacity of all members (ADR 25). Needs {@link quotaLevel}.
+ * Maintains the quota, which is the lowest capacity of all members (ADR 25). Needs `quotaLevel`.
  *
  * - `announce`: a member states its capacity.
  * - `forget`: this member has left the cluster.

@@ -39,9 +39,6 @@ export const rulesPerTokenMax = 100;
 /** Id and name of the token that allows everything and is given to the nodes as a file. */
 export const rootTokenId = 'root';
 
-/** The level from which commands name the root token by {@link rootActorId}, and changes of tokens honor an idempotency key. */
-export const credentialsLevel = 5;
-
 /**
  * Identifies one particular root token as the actor of a command. Its plain id survives a reset, so a lagging node could
  * otherwise write for the former one. No token id contains a dot.

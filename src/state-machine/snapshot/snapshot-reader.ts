@@ -1,7 +1,7 @@
 import { placePhases } from '../locks/wait-queue.js';
 import { assert } from '../../lib/assert.js';
 import { ByteReader, MalformedBytesError, NewerFormatError } from '../../lib/bytes.js';
-import { levelMax } from '../commands/commands.js';
+import { levelMax } from '../commands/levels.js';
 import type { LeaseId } from '../commands/lifetimes.js';
 import { readCapacity } from '../commands/quota-codec.js';
 import { readToken } from '../commands/rights-codec.js';

@@ -1,5 +1,5 @@
 import { ByteWriter } from '../../lib/bytes.js';
-import { lockAttemptsLevel, rightsLevel } from '../commands/commands.js';
+import { lockAttemptsLevel, rightsLevel } from '../commands/levels.js';
 import { changeAt } from '../keyspace/history/change-format.js';
 import type { Place } from '../keyspace/history/change-memory.js';
 import type { FrozenHistory } from '../keyspace/history/history.js';

@@ -3,7 +3,7 @@ import { IdempotencyTable } from '../idempotency/idempotency-table.js';
 import type { IdempotencyLimits } from '../idempotency/idempotency-table.js';
 import { MemberCapacities } from '../quota/member-capacities.js';
 import type { RestoreStaging, StagingPosition } from '../restore/restore-staging.js';
-import { historyLevel, leaseLevel, lockAttemptsLevel, rightsLevel } from '../commands/commands.js';
+import { historyLevel, leaseLevel, lockAttemptsLevel, rightsLevel } from '../commands/levels.js';
 import type { TransactionCondition } from '../commands/transactions.js';
 import { History } from '../keyspace/history/history.js';
 import type { FrozenHistory } from '../keyspace/history/history.js';

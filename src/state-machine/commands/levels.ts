@@ -1,0 +1,49 @@
+/*
+ * The feature levels of the replicated state (ADR 19). Each allows commands, formats or rules that programs of the level below do not
+ * have. A released level never changes.
+ */
+
+/**
+ * The highest level that this program reads.
+ *
+ * - 1: commands of format 2, records with a `RecordExtra`, snapshots and backups of format 2.
+ * - 2: the history with its command, and transactions.
+ * - 3: leases, and keys with a `Lifetime`.
+ * - 4: tokens and permissions.
+ * - 5: the lock rules of ADR 24, the credential rules of ADR 23, the quota of ADR 25, and transactions that older
+ *   programs cannot apply.
+ */
+export const levelMax = 5;
+
+/** The state has a history and takes transactions. */
+export const historyLevel = 2;
+
+/** The state has leases and locks. */
+export const leaseLevel = 3;
+
+/** The state has tokens. */
+export const rightsLevel = 4;
+
+/** The state has a quota. */
+export const quotaLevel = 5;
+
+/** Commands name the root token by `rootActorId`, and changes of tokens honor an idempotency key. */
+export const credentialsLevel = 5;
+
+/** Every member can apply any transaction within the limits. */
+export const anyBranchingLevel = 5;
+
+/** A waiter tracks several attempts of its request (ADR 24). */
+export const lockAttemptsLevel = 5;
+
+/** A release ends only the lease of its own lock, and needs permission for the keys of that lease. */
+export const lockReleaseLevel = 5;
+
+/** A lock that the grant of another one frees is passed on at once. Below, the next command does that. */
+export const chainedGrantsLevel = 5;
+
+/** The keys of a lease are deleted in byte order. Below, it is their insertion order. This orders events and lock grants. */
+export const sortedDeletionLevel = 5;
+
+/** One command handles a limited number of leases, waiters and grants. */
+export const batchLimitsLevel = 5;
