@@ -11,6 +11,7 @@ export const bulkLogs: readonly LogDefinition[] = [
   ...atLevels([5], 'puts of 270 keys with lifetimes', bulkLifetimes(270), 4),
   ...atLevels([5], 'puts of 270 keys with a small history', smallHistory(270), 4),
   ...atLevels([5], 'puts of 270 keys in a full store', bulkAtQuota(270), 4),
+  ...atLevels([5], 'a small put after a large one in a full store', smallPutAfterBulk, 4),
   ...atLevels([4, 5], 'grants after deferred changes', deferredGrants, 4),
   ...atLevels([5], 'the revocation of a lease with 2,001 keys', largeLease('revoke'), 4),
 ];
@@ -86,6 +87,12 @@ function bulkAtQuota(count: number): (log: Log) => void {
     log.send(make.announce(1000, 0));
     log.send(make.removePrefix('k/'), { key: 'purge' });
   };
+}
+
+/** The bytes that a large put replaces must not count for the next command. */
+function smallPutAfterBulk(log: Log): void {
+  const keys = numbered('k/', 257);
+  log.sendAll([put(keys), make.announce(1000), put(keys, make.json(2)), put('new')]);
 }
 
 /** The new holder key has the prefix that is deleted, so it survives only if the grant comes last. */
