@@ -137,3 +137,27 @@ it('the log of version 0.2.0 replays with its own results where level 5 has othe
     rmSync(copy, { recursive: true, force: true });
   }
 });
+
+it('the data of version 0.3.0 hold what level 5 adds: a capacity, and several attempts of a lock request', async () => {
+  const copy = mkdtempSync(join(tmpdir(), 'raftdb-golden-'));
+  cpSync(join(goldenFolder, '0.3.0/alone/alone'), copy, { recursive: true });
+  const stores = new LocalSqliteStores(copy, () => undefined);
+  try {
+    const store = new KeyValueStore();
+    // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- the port is met by structure
+    const { entries } = (await loadState(stores, store, 'alone')).durable;
+    const attempts = entries
+      .filter(({ kind }) => kind === 'command')
+      .map(({ data }) => decodeCommand(data))
+      .filter(({ idempotency }) => idempotency?.key === 'wait-tail');
+    expect([store.level, attempts.length]).toEqual([5, 2]);
+
+    const withCapacity = store.checksum();
+    const data = encodeCommand({ idempotency: null, command: { kind: 'quota', step: 'forget', id: 'alone' } });
+    store.apply({ index: Number.MAX_SAFE_INTEGER, timeMs: 0, data });
+    expect(store.checksum()).not.toBe(withCapacity);
+  } finally {
+    await stores.log.close();
+    rmSync(copy, { recursive: true, force: true });
+  }
+});

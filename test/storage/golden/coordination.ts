@@ -25,7 +25,7 @@ export class Coordination {
     private readonly texts: Texts,
   ) {}
 
-  /** Writes one of each under the name `part`. A waiter stays connected until the node is killed. */
+  /** Writes one of each under the name `part`. Two attempts of one waiter stay connected until the node is killed. */
   async writeAll(part: string): Promise<void> {
     const owner = await this.createToken(part);
     const key = `txn/${part}`;
@@ -54,6 +54,7 @@ export class Coordination {
     const holder = await this.acquire(part, owner);
     this.texts.set(`locks/${part}/${holder.lease}`, '"holder"');
     await this.addWaiter(part, owner);
+    await this.addWaiter(part, owner);
     for (const path of [`/key/${key}?revision=${revision}`, `/lock/locks/${part}`]) {
       this.requests.push(await ask(this.node, { method: 'GET', path, headers: owner }));
     }
@@ -66,7 +67,9 @@ export class Coordination {
 
     const { lease, fence } = await this.acquire('foreign', owner);
     await this.send('PUT', `/key/leased/foreign?lease=${lease}`, owner, 1);
-    await this.send('DELETE', `/lock/locks/foreign?fence=${fence}`, await this.createToken('other', 'locks/'));
+    const headers = await this.createToken('other', 'locks/');
+    const { status } = await this.node.json(`/lock/locks/foreign?fence=${fence}`, { method: 'DELETE', headers });
+    assert(status === 403, 'a release needs permission for the keys of its lease');
 
     const unsorted = (await this.send('POST', '/lease', owner, { ttl })) as Grant;
     for (const name of ['c', 'a', 'b']) {
@@ -74,7 +77,7 @@ export class Coordination {
     }
     await this.send('DELETE', `/lease/${unsorted.lease}`, owner);
 
-    for (const prefix of ['locks/twice/', 'leased/foreign']) {
+    for (const prefix of ['locks/twice/', 'locks/foreign/', 'leased/foreign']) {
       const page = (await this.send('GET', `/key?prefix=${prefix}`, owner)) as {
         items: { key: string; value: unknown }[];
       };
