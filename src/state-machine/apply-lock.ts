@@ -8,8 +8,8 @@ import { changeKinds } from './keyspace/history/change-format.js';
 import { toOrderedForm } from './keyspace/records/key-order.js';
 import type { LockHolder } from './keyspace/records/lock-holders.js';
 import { attemptsBefore, withoutAttempt } from './locks/attempts.js';
-import { placeKeptMs, placesMax } from './locks/wait-queue.js';
-import type { Place } from './locks/wait-queue.js';
+import { waiterKeptMs, waitersMax } from './locks/wait-queue.js';
+import type { Waiter } from './locks/wait-queue.js';
 import { isLeaseBorrowed, releaseRefusal } from './lock-release.js';
 import type { StoreState } from './state/store-state.js';
 import { leaseRefusal, lockRequestBytes } from './state/usage.js';
@@ -103,7 +103,7 @@ function grantCounted(state: StoreState, name: string): number {
 }
 
 /** The place of a request. Whoever had the lock and lost it has none: it comes behind the others if it asks again. */
-function placeOf(state: StoreState, name: PlaceName): Place | undefined {
+function placeOf(state: StoreState, name: PlaceName): Waiter | undefined {
   const place = state.places.find(name);
   if (place?.phase !== 'granted' || holderOf(state, name.name)?.lease === name.lease) {
     return place;
@@ -134,7 +134,7 @@ function acquire(state: StoreState, command: Step<'acquire'>): ResultOf<Step<'ac
   grantNext(state, name);
   if (holderOf(state, name) === null) {
     grant(state, { ...command, owner: state.tokenName });
-    if (state.hasLockAttempts && state.places.size < placesMax) {
+    if (state.hasLockAttempts && state.places.size < waitersMax) {
       // The place lets the node withdraw the grant if its client has disconnected.
       addPlace(state, command, 'granted');
     }
@@ -149,15 +149,15 @@ function acquire(state: StoreState, command: Step<'acquire'>): ResultOf<Step<'ac
 }
 
 /** Makes the command the latest attempt at the place of its request. */
-function joinPlace(state: StoreState, command: Step<'acquire'>, place: Place): void {
+function joinPlace(state: StoreState, command: Step<'acquire'>, place: Waiter): void {
   const { hasLockAttempts, lastTimeMs, places, requestKey } = state;
-  if (hasLockAttempts && place.phase === 'granted' && place.asker !== command.asker) {
+  if (hasLockAttempts && place.phase === 'granted' && place.attemptId !== command.asker) {
     // Either attempt may deliver the grant to the client. Without a place, neither can withdraw it.
     places.delete(place);
     return;
   }
   setPlace(state, command, {
-    number: place.number,
+    entryIndex: place.entryIndex,
     earlier: hasLockAttempts ? attemptsBefore(command.asker, place, lastTimeMs) : [],
     phase: place.phase === 'granted' ? 'granted' : 'waiting',
     requestKey: requestKey || place.requestKey,
@@ -167,7 +167,7 @@ function joinPlace(state: StoreState, command: Step<'acquire'>, place: Place): v
 function wait(state: StoreState, command: Step<'acquire'>): ResultOf<Step<'acquire'>> {
   const { places, hasLockAttempts } = state;
   if (places.find(command) === undefined) {
-    if ((hasLockAttempts ? places.queuedCount : places.size) >= placesMax) {
+    if ((hasLockAttempts ? places.queuedCount : places.size) >= waitersMax) {
       return { kind: 'lockTableFull' };
     }
     addPlace(state, command, 'waiting');
@@ -186,18 +186,18 @@ function stopWaiting(state: StoreState, command: Step<'acquire'>): ResultOf<Step
   return { kind: 'lockHeld', lease: command.lease, isWaiting: false };
 }
 
-function addPlace(state: StoreState, command: Step<'acquire'>, phase: Place['phase']): void {
-  setPlace(state, command, { number: state.entryIndex, earlier: [], phase, requestKey: state.requestKey });
+function addPlace(state: StoreState, command: Step<'acquire'>, phase: Waiter['phase']): void {
+  setPlace(state, command, { entryIndex: state.entryIndex, earlier: [], phase, requestKey: state.requestKey });
 }
 
 function setPlace(
   state: StoreState,
   command: Step<'acquire'>,
-  place: Pick<Place, 'number' | 'earlier' | 'phase' | 'requestKey'>,
+  place: Pick<Waiter, 'entryIndex' | 'earlier' | 'phase' | 'requestKey'>,
 ): void {
   const { name, lease, ttlMs, value, asker } = command;
   const { lastTimeMs: renewedMs, tokenName: owner } = state;
-  state.places.set({ name, lease, ttlMs, value: value.slice(), asker, renewedMs, owner, ...place });
+  state.places.set({ name, lease, ttlMs, value: value.slice(), attemptId: asker, renewedMs, owner, ...place });
 }
 
 /**
@@ -242,7 +242,7 @@ function renewPlace(state: StoreState, name: PlaceName): boolean {
   if (place.phase === 'waiting') {
     places.set({ ...place, renewedMs: lastTimeMs });
     // Whoever waits in several requests finds the place by the key.
-    idempotency.keepUntil(place.requestKey, lastTimeMs + placeKeptMs);
+    idempotency.keepUntil(place.requestKey, lastTimeMs + waiterKeptMs);
   }
   return true;
 }
@@ -302,7 +302,7 @@ function grantNext(state: StoreState, name: string): void {
  *
  * @returns Whether the request can have the lock: its lease has not ended.
  */
-function grant(state: StoreState, place: Pick<Place, 'name' | 'lease' | 'ttlMs' | 'value' | 'owner'>): boolean {
+function grant(state: StoreState, place: Pick<Waiter, 'name' | 'lease' | 'ttlMs' | 'value' | 'owner'>): boolean {
   const { name, lease, ttlMs, value, owner } = place;
   const { leases, keys, lastTimeMs, history } = state;
   const isAlive = leases.find(lease, lastTimeMs) !== undefined;

@@ -6,7 +6,7 @@ import type { Need, RightsCommand, Token } from './commands/rights.js';
 import type { ResultOf } from './commands/result-handlers.js';
 import type { CommandResult } from './commands/results.js';
 import { fromOrderedForm } from './keyspace/records/key-order.js';
-import type { Rights } from './auth/token-table.js';
+import type { TokenTable } from './auth/token-table.js';
 import { RuleIndex } from './auth/rule-index.js';
 import type { StoreState } from './state/store-state.js';
 
@@ -126,7 +126,7 @@ function expire(state: StoreState, nowMs: number): ResultOf<RightsCommand> {
   );
 }
 
-function changed(state: StoreState, rights: Rights): ResultOf<RightsCommand> {
+function changed(state: StoreState, rights: TokenTable): ResultOf<RightsCommand> {
   state.rights = rights;
   // Unlike `noted`, the result `written` is remembered for retries.
   const isRemembered = state.requestKey !== '' && state.level >= credentialsLevel;

@@ -17,7 +17,7 @@ export { rootActorId, rootTokenId, rulesPerTokenMax, tokensMax } from './command
 export type { Need, RightsCommand, RightsRefusal, Rule, Token } from './commands/rights.js';
 export { lockNeed, needsOf } from './commands/needs.js';
 export type { AccessRefusal } from './apply-rights.js';
-export type { Rights } from './auth/token-table.js';
+export type { TokenTable } from './auth/token-table.js';
 export { keysPerLeaseMax, ttlMsMax, ttlMsMin } from './commands/lifetimes.js';
 export type {
   Actor,
@@ -67,7 +67,7 @@ export type { FollowedChange } from './keyspace/past.js';
 export type { FolderResult } from './keyspace/folder-listing.js';
 export type { ListedLock } from './lock-listing.js';
 export type { Lease } from './leases/lease-table.js';
-export { placeKeptMs } from './locks/wait-queue.js';
+export { waiterKeptMs } from './locks/wait-queue.js';
 export { leaseText } from './apply-lock.js';
 export type { LockHolder } from './keyspace/records/lock-holders.js';
 export { KeyValueStore } from './key-value-store.js';

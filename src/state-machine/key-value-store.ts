@@ -30,12 +30,12 @@ import type { IdempotencyEntry, IdempotencyLimits, IdempotencyTable } from './id
 import type { Result, ResultOf } from './commands/result-handlers.js';
 import type { CommandResult, RangeRequest, RangeResult, StoredValue } from './commands/results.js';
 import type { Lease } from './leases/lease-table.js';
-import { placeKeptMs } from './locks/wait-queue.js';
-import type { Place } from './locks/wait-queue.js';
+import { waiterKeptMs } from './locks/wait-queue.js';
+import type { Waiter } from './locks/wait-queue.js';
 import { heldLocks } from './lock-listing.js';
 import type { ListedLock } from './lock-listing.js';
 import { isLeaseBorrowed, releaseRefusal } from './lock-release.js';
-import type { Rights } from './auth/token-table.js';
+import type { TokenTable } from './auth/token-table.js';
 import { fromOrderedForm } from './keyspace/records/key-order.js';
 import { SnapshotReader } from './snapshot/snapshot-reader.js';
 import { createSnapshotVerifier } from './snapshot/snapshot-verifier.js';
@@ -282,7 +282,7 @@ export class KeyValueStore {
    */
   get nextEndMs(): number | null {
     const { leases, keys, places, lastTimeMs } = this.state;
-    const placesMs = places.size === 0 ? Infinity : lastTimeMs + (places.hasMoreExpired ? 0 : placeKeptMs);
+    const placesMs = places.size === 0 ? Infinity : lastTimeMs + (places.hasMoreExpired ? 0 : waiterKeptMs);
     const ends = [leases.first?.endsMs ?? Infinity, keys.nextExpiryMs, placesMs];
     return Math.min(...ends) === Infinity ? null : Math.min(...ends);
   }
@@ -322,7 +322,7 @@ export class KeyValueStore {
   }
 
   /** All tokens, and whether requests need one. Another object after each change. */
-  get rights(): Rights {
+  get rights(): TokenTable {
     return this.state.rights;
   }
 
@@ -344,11 +344,11 @@ export class KeyValueStore {
   }
 
   /** The place of a request at a lock; undefined if it has none. */
-  lockPlace(name: PlaceName): Pick<Place, 'asker' | 'phase'> | undefined {
+  lockPlace(name: PlaceName): Pick<Waiter, 'attemptId' | 'phase'> | undefined {
     return this.state.places.find(name);
   }
 
-  /** See `LockPlaces.takeChanged`. */
+  /** See `WaitQueue.takeChanged`. */
   takeChangedPlaces(): readonly PlaceName[] | null {
     return this.state.places.takeChanged();
   }

@@ -269,7 +269,7 @@ describe('tokens', () => {
     const node = new Driver().guarded(token, { ...token, id: 'a', endsMs: 5 });
     const store = node.reloaded();
     expect([store.checksum(), store.rights.required]).toEqual([node.store.checksum(), true]);
-    expect([...store.rights.tokens()].map(({ id, endsMs }) => [id, endsMs])).toEqual([
+    expect([...store.rights.all()].map(({ id, endsMs }) => [id, endsMs])).toEqual([
       ['a', 5],
       ['root', null],
       ['t', null],

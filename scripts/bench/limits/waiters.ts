@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectionsAllowed, readLimits } from '../../../src/http/limits/open-files.js';
-import { placeKeptMs } from '../../../src/state-machine/index.js';
+import { waiterKeptMs } from '../../../src/state-machine/index.js';
 import { readNames, UsageError } from '../command.js';
 import type { Findings } from '../command.js';
 import { atLeast } from '../figures.js';
@@ -86,7 +86,7 @@ async function putBeside(cluster: RaftdbCluster, count: number, seconds: number)
     }
     await untilWaiting(url, 0, []);
     // Each waiter leaves by a write. Those that exceed the limit of pending writes are repeated until their places expire.
-    await sleep(count === 0 ? 0 : placeKeptMs + 1000);
+    await sleep(count === 0 ? 0 : waiterKeptMs + 1000);
   }
 }
 

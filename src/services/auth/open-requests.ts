@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import type { OnModuleDestroy } from '@nestjs/common';
 import { RaftService } from '../../consensus/raft.service.js';
 import { KeyValueStore } from '../../state-machine/index.js';
-import type { AccessRefusal, Need, Rights } from '../../state-machine/index.js';
+import type { AccessRefusal, Need, TokenTable } from '../../state-machine/index.js';
 import type { Caller } from '../call/call.js';
 import { Access, accessProblem } from './access.js';
 
@@ -22,7 +22,7 @@ export class OpenRequests implements OnModuleDestroy {
   private readonly unchecked = new Set<OpenRequest>();
   private readonly timer: NodeJS.Timeout;
   /** All checked requests stay permitted while the store has these rights, until `nextExpiryMs`. */
-  private rights: Rights;
+  private rights: TokenTable;
   private nextExpiryMs = Infinity;
 
   constructor(

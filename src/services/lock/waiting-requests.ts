@@ -1,4 +1,4 @@
-import { lockAttemptsLevel, lockReleaseLevel, placeKeptMs } from '../../state-machine/index.js';
+import { lockAttemptsLevel, lockReleaseLevel, waiterKeptMs } from '../../state-machine/index.js';
 import type { CommandResult, Idempotency, KeyValueStore, LeaseId, LockCommand } from '../../state-machine/index.js';
 import type { Client } from '../call/call.js';
 import { WaiterIndex } from './waiter-index.js';
@@ -146,7 +146,7 @@ export class WaitingRequests {
   renew(): void {
     this.stopGone();
     for (const [command, sinceMs] of this.leaving) {
-      if (this.options.nowMs() - sinceMs > placeKeptMs) {
+      if (this.options.nowMs() - sinceMs > waiterKeptMs) {
         // The place has gone by itself.
         this.leaving.delete(command);
       } else {
@@ -180,7 +180,7 @@ export class WaitingRequests {
     const isGranted = holder?.lease === lease;
     if (waiting.isGone()) {
       this.stop(waiting);
-    } else if (isGranted && place?.asker === asker && nowMs() - sinceMs <= ttlMs * unknownPart) {
+    } else if (isGranted && place?.attemptId === asker && nowMs() - sinceMs <= ttlMs * unknownPart) {
       this.end(waiting, { lease, fence: holder.fence, ttlMs, sinceMs });
     } else if (isGranted || !waiting.hasFailed) {
       this.askAgain(waiting);
@@ -200,7 +200,7 @@ export class WaitingRequests {
       }
       for (const waiting of renewed) {
         const place = store.lockPlace(waiting.command);
-        if (place?.phase === 'waiting' && place.asker === waiting.command.asker) {
+        if (place?.phase === 'waiting' && place.attemptId === waiting.command.asker) {
           waiting.lockedAfterMs = Math.max(waiting.lockedAfterMs, sinceMs);
         } else {
           this.askAgain(waiting);

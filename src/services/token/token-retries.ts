@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto';
-import type { Idempotency, Rights, Token } from '../../state-machine/index.js';
+import type { Idempotency, TokenTable, Token } from '../../state-machine/index.js';
 import { isSecretOf } from '../auth/credentials.js';
 import { Problem } from '../call/problem.js';
 
@@ -17,8 +17,8 @@ export class TokenRetries {
   }
 
   /** The unexpired tokens of this name that attempts have created. */
-  created(rights: Rights, name: string): Token[] {
-    return [...rights.tokens()].filter(
+  created(rights: TokenTable, name: string): Token[] {
+    return [...rights.all()].filter(
       (token) =>
         token.name === name &&
         (token.endsMs ?? Infinity) > Date.now() &&

@@ -52,7 +52,7 @@ export class TokenService {
   async list(call: Call, freshness: Freshness): Promise<TokenList> {
     await this.barrier.wait(call, freshness);
     this.requireAdmin(call);
-    return { tokens: [...this.store.rights.tokens()].map(shown) };
+    return { tokens: [...this.store.rights.all()].map(shown) };
   }
 
   /** The caller's own token. */

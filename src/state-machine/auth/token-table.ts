@@ -8,8 +8,8 @@ import type { Hash64 } from '../tables/state-checksum.js';
 const hashDomains = { token: 9, required: 10 } as const;
 
 /** All tokens, and whether requests need one. Never changes: each change has an object of its own. */
-export class Rights {
-  static readonly none = new Rights(new SortedTree<string, Token>(undefined, compareUnits), false);
+export class TokenTable {
+  static readonly none = new TokenTable(new SortedTree<string, Token>(undefined, compareUnits), false);
 
   private constructor(
     private readonly byId: SortedTree<string, Token>,
@@ -51,24 +51,24 @@ export class Rights {
   }
 
   /** All tokens, by id. */
-  tokens(): IterableIterator<Token> {
+  all(): IterableIterator<Token> {
     return this.byId.values();
   }
 
   /** The tokens that ended {@link endedTokenKeptMs} before a time of day. */
   longEnded(nowMs: number): readonly Token[] {
-    return [...this.tokens()].filter(({ endsMs }) => endsMs !== null && endsMs + endedTokenKeptMs <= nowMs);
+    return [...this.all()].filter(({ endsMs }) => endsMs !== null && endsMs + endedTokenKeptMs <= nowMs);
   }
 
   /** Adds a token, or replaces the one with its id. */
-  with(token: Token): Rights {
+  with(token: Token): TokenTable {
     const others = this.without(token.id);
     const sum = others.sum.clone();
     sum.add(hashToken(token));
-    return new Rights(others.byId.with(token.id, token), this.required, sum);
+    return new TokenTable(others.byId.with(token.id, token), this.required, sum);
   }
 
-  without(id: string): Rights {
+  without(id: string): TokenTable {
     const token = this.byId.get(id);
     if (token === undefined) {
       return this;
@@ -77,11 +77,11 @@ export class Rights {
     rest.delete(id);
     const sum = this.sum.clone();
     sum.subtract(hashToken(token));
-    return new Rights(rest, this.required, sum);
+    return new TokenTable(rest, this.required, sum);
   }
 
-  requiring(required: boolean): Rights {
-    return new Rights(this.byId, required, this.sum);
+  requiring(required: boolean): TokenTable {
+    return new TokenTable(this.byId, required, this.sum);
   }
 }
 

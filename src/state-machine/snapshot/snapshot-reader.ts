@@ -1,4 +1,4 @@
-import { placePhases } from '../locks/wait-queue.js';
+import { waiterPhases } from '../locks/wait-queue.js';
 import { assert } from '../../lib/assert.js';
 import { ByteReader, MalformedBytesError, NewerFormatError } from '../../lib/bytes.js';
 import { levelMax } from '../commands/levels.js';
@@ -250,13 +250,25 @@ export class SnapshotReader {
     const [name, lease, ttlMs] = [page.text(), page.u53(), page.u53()];
     // The page is a view that the next one overwrites.
     const value = page.block().slice();
-    const [renewedMs, number, asker] = [page.u53(), page.u53(), page.u53()];
-    const phase = placePhases[page.u8()];
+    const [renewedMs, entryIndex, attemptId] = [page.u53(), page.u53(), page.u53()];
+    const phase = waiterPhases[page.u8()];
     requireThat(phase !== undefined, 'a place has no known phase');
     const [requestKey, owner] = [page.text(), this.state.hasRights ? page.text() : ''];
     const length = this.state.hasLockAttempts ? page.u8() : 0;
-    const earlier = Array.from({ length }, () => ({ asker: page.u53(), renewedMs: page.u53() }));
-    this.state.places.set({ name, lease, ttlMs, value, renewedMs, number, asker, earlier, phase, requestKey, owner });
+    const earlier = Array.from({ length }, () => ({ attemptId: page.u53(), renewedMs: page.u53() }));
+    this.state.places.set({
+      name,
+      lease,
+      ttlMs,
+      value,
+      renewedMs,
+      entryIndex,
+      attemptId,
+      earlier,
+      phase,
+      requestKey,
+      owner,
+    });
   }
 
   private readRights(page: ByteReader): void {

@@ -6,8 +6,8 @@ import type { FrozenHistory } from '../keyspace/history/history.js';
 import type { Lease } from '../leases/lease-table.js';
 import { writeCapacity } from '../commands/quota-codec.js';
 import { writeToken } from '../commands/rights-codec.js';
-import { placePhases } from '../locks/wait-queue.js';
-import type { Place as LockPlace } from '../locks/wait-queue.js';
+import { waiterPhases } from '../locks/wait-queue.js';
+import type { Waiter } from '../locks/wait-queue.js';
 import type { IdempotencyEntry } from '../idempotency/idempotency-table.js';
 import type { RememberedResult } from '../commands/results.js';
 import {
@@ -18,7 +18,7 @@ import {
   snapshotPageBytes,
   snapshotPieceBytesMax,
 } from './snapshot-format.js';
-import type { Rights } from '../auth/token-table.js';
+import type { TokenTable } from '../auth/token-table.js';
 import type { FrozenState } from '../state/store-state.js';
 
 /**
@@ -63,14 +63,14 @@ function* parts(state: FrozenState): Generator<Uint8Array, void> {
   }
   if (state.leases !== null) {
     yield* pages(page, { kind: pageKinds.leases, items: state.leases.entries(), write: writeLease });
-    const write = (writer: ByteWriter, place: LockPlace): void => {
+    const write = (writer: ByteWriter, place: Waiter): void => {
       writePlace(writer, place, state.level);
     };
     yield* pages(page, { kind: pageKinds.places, items: state.places, write });
   }
   if (state.rights !== null) {
     yield* pages(page, { kind: pageKinds.rights, items: [state.rights], write: writeRights });
-    yield* pages(page, { kind: pageKinds.tokens, items: state.rights.tokens(), write: writeToken });
+    yield* pages(page, { kind: pageKinds.tokens, items: state.rights.all(), write: writeToken });
   }
   yield* pages(page, { kind: pageKinds.capacities, items: state.capacities.members, write: writeCapacity });
 }
@@ -146,19 +146,19 @@ function writeLease(writer: ByteWriter, { id, ttlMs, endsMs, owner, isForLock }:
     .u8(isForLock ? 1 : 0);
 }
 
-function writePlace(writer: ByteWriter, place: LockPlace, level: number): void {
+function writePlace(writer: ByteWriter, place: Waiter, level: number): void {
   writer.text(place.name).u53(place.lease).u53(place.ttlMs).block(place.value).u53(place.renewedMs);
-  writer.u53(place.number).u53(place.asker).u8(placePhases.indexOf(place.phase)).text(place.requestKey);
+  writer.u53(place.entryIndex).u53(place.attemptId).u8(waiterPhases.indexOf(place.phase)).text(place.requestKey);
   if (level >= rightsLevel) {
     writer.text(place.owner);
   }
   if (level >= lockAttemptsLevel) {
     writer.u8(place.earlier.length);
-    place.earlier.forEach(({ asker, renewedMs }) => writer.u53(asker).u53(renewedMs));
+    place.earlier.forEach(({ attemptId, renewedMs }) => writer.u53(attemptId).u53(renewedMs));
   }
 }
 
-function writeRights(writer: ByteWriter, { required, size }: Rights): void {
+function writeRights(writer: ByteWriter, { required, size }: TokenTable): void {
   writer.u8(required ? 1 : 0).u53(size);
 }
 

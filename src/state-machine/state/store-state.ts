@@ -8,10 +8,10 @@ import type { TransactionCondition } from '../commands/transactions.js';
 import { History } from '../keyspace/history/history.js';
 import type { FrozenHistory } from '../keyspace/history/history.js';
 import { LeaseTable } from '../leases/lease-table.js';
-import { LockPlaces } from '../locks/wait-queue.js';
-import type { Place } from '../locks/wait-queue.js';
+import { WaitQueue } from '../locks/wait-queue.js';
+import type { Waiter } from '../locks/wait-queue.js';
 import { Checksum, EntryHasher } from '../tables/state-checksum.js';
-import { Rights } from '../auth/token-table.js';
+import { TokenTable } from '../auth/token-table.js';
 import { VersionedMap } from '../keyspace/records/versioned-map.js';
 import type { FrozenKeys } from '../keyspace/records/versioned-map.js';
 
@@ -36,9 +36,9 @@ export interface FrozenState extends Pick<StoreState, 'level' | 'revision' | 'la
   readonly history: FrozenHistory | null;
   /** Null below {@link leaseLevel}. */
   readonly leases: LeaseTable | null;
-  readonly places: readonly Place[];
+  readonly places: readonly Waiter[];
   /** Null below {@link rightsLevel}. */
-  readonly rights: Rights | null;
+  readonly rights: TokenTable | null;
   readonly staging: { readonly position: StagingPosition; readonly keys: FrozenKeys } | null;
 }
 
@@ -56,9 +56,9 @@ export class StoreState {
   /** Empty below {@link leaseLevel}. */
   leases = new LeaseTable();
   /** Requests that wait for locks. */
-  readonly places = new LockPlaces();
-  /** {@link Rights.none} below {@link rightsLevel}. */
-  rights = Rights.none;
+  readonly places = new WaitQueue();
+  /** {@link TokenTable.none} below {@link rightsLevel}. */
+  rights = TokenTable.none;
   /** Empty below `quotaLevel`. */
   capacities = MemberCapacities.none;
   idempotency: IdempotencyTable;
@@ -104,7 +104,7 @@ export class StoreState {
   }
 
   /** Deletes a place. A request that never got its lock can ask anew with the same idempotency key. */
-  giveUpPlace(place: Place): void {
+  giveUpPlace(place: Waiter): void {
     this.places.delete(place);
     if (place.phase !== 'granted') {
       this.idempotency.forgetLease(place.requestKey, place.lease);

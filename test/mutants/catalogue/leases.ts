@@ -112,8 +112,8 @@ export const leaseMutants: readonly Mutant[] = [
     edits: [
       {
         file: places,
-        before: '  set(place: Place): void {\n',
-        after: '  set(place: Place): void {\n    this.delete(place);\n',
+        before: '  set(waiter: Waiter): void {\n',
+        after: '  set(waiter: Waiter): void {\n    this.delete(waiter);\n',
       },
     ],
     killers: bySimulator,
@@ -136,7 +136,7 @@ export const leaseMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'src/services/lock/waiting-requests.ts',
-        before: 'isGranted && place?.asker === asker && nowMs() - sinceMs <= ttlMs * unknownPart',
+        before: 'isGranted && place?.attemptId === asker && nowMs() - sinceMs <= ttlMs * unknownPart',
         after: 'isGranted && nowMs() >= sinceMs',
       },
     ],
