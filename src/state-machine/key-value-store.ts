@@ -41,6 +41,7 @@ import { SnapshotReader } from './snapshot/snapshot-reader.js';
 import { createSnapshotVerifier } from './snapshot/snapshot-verifier.js';
 import { snapshotPieces } from './snapshot/snapshot-writer.js';
 import { rememberedOf } from './apply/remembered-result.js';
+import { CurrentView } from './keyspace/current-view.js';
 import { Past } from './keyspace/past.js';
 import { StoreState } from './state/store-state.js';
 import type { MemberCapacities } from './quota/member-capacities.js';
@@ -201,7 +202,7 @@ export class KeyValueStore {
    * Takes time in proportion to the number of items.
    */
   range(request: RangeRequest): RangeResult {
-    return this.settled.keys.range(request);
+    return new CurrentView(this.settled.keys).list(request);
   }
 
   /** How many keys begin with `prefix`. Visits none of them. */

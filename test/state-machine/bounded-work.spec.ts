@@ -97,7 +97,7 @@ describe.each<[string, Command]>([
     ['get', (store) => store.get('k/599')?.version],
     ['count', (store) => store.count('k/')],
     ['range', (store) => store.range({ prefix: 'k/599', after: null, limit: 1 }).items[0]?.version],
-    ['past', (store) => store.past.count('k/', store.revision())],
+    ['past', (store) => store.past.at(store.revision()).count('k/')],
     ['lockHolder', (store) => store.lockHolder('k/z')?.lease],
     ['checksum', (store) => store.checksum()],
     ['backup', (store) => store.backup().keyCount],

@@ -28,7 +28,7 @@ test('64 MiB hold at least 150,000 changes of 256 bytes', () => {
   }
   expect(store.size().historyBytes).toBeLessThanOrEqual(64 * 1024 * 1024);
   expect(store.revision() - store.oldestRevision).toBeGreaterThan(150_000);
-  expect(store.past.get('app/service/0', store.oldestRevision)?.value.length).toBe(256);
+  expect(store.past.at(store.oldestRevision).get('app/service/0')?.value.length).toBe(256);
 });
 
 test('a revision that is larger than the history ends it, and the next ones are known again', () => {
@@ -38,9 +38,9 @@ test('a revision that is larger than the history ends it, and the next ones are 
   put(store, ...Array.from({ length: 1000 }, (_, place) => [`k${place}`, '1'] as const));
   expect([store.oldestRevision, store.size().historyBytes]).toEqual([2, 0]);
   apply(store, { kind: 'deletePrefix', prefix: 'k' });
-  expect([store.oldestRevision, store.past.count('', 3), store.past.changes('k1', all).changes]).toEqual([3, 1, []]);
+  expect([store.oldestRevision, store.past.at(3).count(''), store.past.changes('k1', all).changes]).toEqual([3, 1, []]);
   put(store, ['a', '2']);
-  expect(store.past.get('a', 3)?.modRevision).toBe(1);
+  expect(store.past.at(3).get('a')?.modRevision).toBe(1);
 });
 
 test('a smaller limit drops the oldest changes, and a larger one brings none back', () => {
@@ -67,7 +67,7 @@ test('a restore and a rescue begin a new history', () => {
   apply(store, { kind: 'level', level: historyLevel, revisionBump: 1000 });
   expect([store.revision(), store.oldestRevision]).toEqual([1013, 1013]);
   put(store, ['c', '1']);
-  expect(store.past.get('c', 1013)).toBeUndefined();
+  expect(store.past.at(1013).get('c')).toBeUndefined();
 });
 
 test('the leaders before and after an election say what time of day it was', () => {

@@ -72,17 +72,17 @@ function expectEqualPast(random: Random, { store, model }: Pair): void {
   const revision = known[random.between({ from: 0, until: known.length })] ?? NaN;
   const keys = model.past.get(revision) ?? new Map<string, never>();
   const key = randomKey(random, { keys: 100, idempotencyKeys: 0 });
-  expect(kept(store.past.get(key, revision))).toEqual(keys.get(key));
+  expect(kept(store.past.at(revision).get(key))).toEqual(keys.get(key));
   const prefix = randomPrefix(random);
   const items = model.sorted(prefix, keys);
-  const { items: found } = store.past.range({ prefix, after: null, limit: Infinity }, revision);
+  const { items: found } = store.past.at(revision).list({ prefix, after: null, limit: Infinity });
   expect(found.map((item) => kept(item))).toEqual(items);
   const [after, limit] = [items[random.between({ from: 0, until: items.length + 1 })]?.key ?? null, 3];
   const rest = items.slice(after === null ? 0 : items.findIndex((item) => item.key === after) + 1);
-  const page = store.past.range({ prefix, after, limit }, revision);
+  const page = store.past.at(revision).list({ prefix, after, limit });
   expect(page.items.map((item) => item.key)).toEqual(rest.slice(0, limit).map((item) => item.key));
   expect(page.next).toBe(rest.length > limit ? rest[limit - 1]?.key : null);
-  expect(store.past.count(prefix, revision)).toBe(items.length);
+  expect(store.past.at(revision).count(prefix)).toBe(items.length);
   expectEqualChanges(random, { store, model }, key);
 }
 

@@ -80,7 +80,7 @@ export class KeyService {
   async get<T>(call: Call, key: string, at: ReadAt, render: Render<StoredValue | undefined, T>): Promise<T> {
     await this.barrier.wait(call, at.freshness, levelOf(at));
     const view = this.view(call, { access: 'read', key }, at);
-    return render(at.revision === null ? this.store.get(key) : this.store.past.get(key, at.revision), view);
+    return render(at.revision === null ? this.store.get(key) : this.store.past.at(at.revision).get(key), view);
   }
 
   list<T>(
@@ -93,9 +93,9 @@ export class KeyService {
       const view = this.view(call, { access: 'read', prefix: range.prefix }, at);
       const page = { ...range, bytesMax: pageBytesMax };
       if (delimiter !== '') {
-        return render(this.store.past.folder({ ...page, delimiter }, view.revision), view);
+        return render(this.store.past.at(view.revision).folder({ ...page, delimiter }), view);
       }
-      return render(at.revision === null ? this.store.range(page) : this.store.past.range(page, at.revision), view);
+      return render(at.revision === null ? this.store.range(page) : this.store.past.at(at.revision).list(page), view);
     });
   }
 
@@ -103,7 +103,7 @@ export class KeyService {
     return this.barrier.scan(call, at.freshness, levelOf(at), () => {
       const { revision } = this.view(call, { access: 'read', prefix }, at);
       return {
-        count: at.revision === null ? this.store.count(prefix) : this.store.past.count(prefix, revision),
+        count: at.revision === null ? this.store.count(prefix) : this.store.past.at(revision).count(prefix),
         revision,
       };
     });

@@ -1,6 +1,6 @@
 import { textBytes } from '../../lib/bytes.js';
 import type { RangeItem, RangeRequest, RangeResult, StoredValue } from '../commands/results.js';
-import { endOfPrefix, fromOrderedForm, toOrderedForm } from './records/key-order.js';
+import { endOfPrefix, fromOrderedForm, successorOf, toOrderedForm } from './records/key-order.js';
 
 /** Most keys that one page skips because they did not exist at its revision. */
 const skippedPerPageMax = 10_000;
@@ -87,7 +87,7 @@ function* candidates({ sources, get }: ListedKeys, request: FolderRequest): Gene
     const key = fromOrderedForm(form);
     const [folder, stored] = [folderOf(key, request), get(key)];
     yield { key, folder, stored };
-    from = folder === null || stored === undefined ? successor(form) : endOfPrefix(toOrderedForm(folder));
+    from = folder === null || stored === undefined ? successorOf(form) : endOfPrefix(toOrderedForm(folder));
   }
 }
 
@@ -98,11 +98,7 @@ function firstForm(request: FolderRequest): string | null {
   if (afterForm < prefixForm) {
     return prefixForm;
   }
-  return folderOf(after, request) === after ? endOfPrefix(afterForm) : successor(afterForm);
-}
-
-function successor(form: string): string {
-  return `${form}\0`;
+  return folderOf(after, request) === after ? endOfPrefix(afterForm) : successorOf(afterForm);
 }
 
 function lowestFrom(cursors: readonly FormCursor[], from: string): string | null {

@@ -1,42 +1,11 @@
-import { encodeText } from '../../lib/bytes.js';
-import type {
-  DeletionReason,
-  KeyChange,
-  KeyChanges,
-  RangeItem,
-  RangeRequest,
-  RangeResult,
-  StoredValue,
-} from '../commands/results.js';
-import {
-  changeKinds,
-  deletionReasonOf,
-  hasPrefixAt,
-  isDeletion,
-  keyAt,
-  kindAt,
-  readChange,
-  revisionAt,
-} from './history/change-format.js';
+import type { DeletionReason, KeyChange, KeyChanges, StoredValue } from '../commands/results.js';
+import { deletionReasonOf, isDeletion, keyAt, kindAt, readChange, revisionAt } from './history/change-format.js';
 import type { Place } from './history/change-memory.js';
 import { storedOf } from './history/history.js';
 import type { History } from './history/history.js';
-import { fromOrderedForm, toOrderedForm } from './records/key-order.js';
-import { mergeOrdered } from './merge-ordered.js';
-import { pageOf } from './page.js';
-import { compareUnits, SortedTree } from '../tables/sorted-tree.js';
+import { PastView } from './past-view.js';
+import { toOrderedForm } from './records/key-order.js';
 import type { VersionedMap } from './records/versioned-map.js';
-import { listFolder } from './folder-listing.js';
-import type { FolderRequest, FolderResult, FormsFrom } from './folder-listing.js';
-
-/** Keys that one page looks at, whether they existed at its revision or not. This takes about 20 ms. */
-const keysPerPageMax = 50_000;
-
-/** A key that did not exist counts once for each this many characters. The bytes of a page limit the others. */
-const countedLength = 20;
-
-/** Most changes that a folder listing reads to find the keys that were deleted after its revision. */
-const recentChangesMax = 10_000;
 
 /** A change for those who follow all changes. Values are views, valid until the next change. */
 export class FollowedChange {
@@ -55,7 +24,7 @@ export class FollowedChange {
   get stored(): StoredValue | null {
     return isDeletion(kindAt(this.place.bytes, this.place.offset))
       ? null
-      : (this.past.get(this.key, this.revision) ?? null);
+      : (this.past.at(this.revision).get(this.key) ?? null);
   }
 
   /** Why the key was deleted; null if it was not. */
@@ -76,41 +45,17 @@ export class Past {
     private readonly history: History,
   ) {}
 
-  /** The value is a view, valid until the next change. */
-  get(key: string, revision: number): StoredValue | undefined {
-    const form = toOrderedForm(key);
-    const slot = this.keys.slotOf(form);
-    return slot === undefined
-      ? this.history.valueAt(revision, this.history.deletionOf(form))
-      : this.readSlot(slot, revision);
+  at(revision: number): PastView {
+    return new PastView(this.keys, this.history, revision);
   }
 
-  /**
-   * Like `VersionedMap.range`. A page has fewer items if many other keys are between them; `next` is then a key that may not
-   * have existed.
-   */
-  range(request: RangeRequest, revision: number): RangeResult {
-    return pageOf(this.items(request, revision), request);
-  }
-
-  /** The keys and folders directly under a prefix. The revision may be the current one at any feature level. */
-  folder(request: FolderRequest, revision: number): FolderResult {
-    const existing: FormsFrom = (first) => this.keys.slotsFrom(first);
-    const sources = [existing, this.deletedAfter(revision, request.prefix)];
-    return listFolder({ sources, get: (key) => this.get(key, revision) }, request);
-  }
-
-  /** Takes time in proportion to the changes after the revision. */
-  count(prefix: string, revision: number): number {
-    const prefixBytes = encodeText(prefix);
-    let count = this.keys.count(prefix);
-    for (const { bytes, view, offset } of this.history.changesAfter(revision)) {
-      const kind = kindAt(bytes, offset);
-      if (kind !== changeKinds.replaced && hasPrefixAt({ bytes, view }, offset, prefixBytes)) {
-        count += kind === changeKinds.created ? -1 : 1;
-      }
-    }
-    return count;
+  /** The time of the log at which an existing key changed in `revision`; null if the history does not have that change. */
+  timeOfChange(key: string, revision: number): number | null {
+    const { keys, history } = this;
+    const slot = keys.slotOf(toOrderedForm(key));
+    const newest = slot === undefined ? 0 : history.newestOf(slot);
+    const change = newest === 0 ? null : history.read(history.firstAfter(revision - 1, newest));
+    return change?.revision === revision ? change.timeMs : null;
   }
 
   /** The changes of a key, newest first. @param page - Only changes before this revision; null: all. */
@@ -138,26 +83,6 @@ export class Past {
     for (const place of this.history.changesAfter(revision, skipped)) {
       yield new FollowedChange(this, place);
     }
-  }
-
-  /**
-   * At least the keys with a prefix that were deleted after a revision. For a recent one, such as that of a listing's first page, it is
-   * exactly those, so that earlier deletions cost nothing.
-   */
-  private deletedAfter(revision: number, prefix: string): FormsFrom {
-    const prefixBytes = encodeText(prefix);
-    const deleted = new SortedTree<string, undefined>(undefined, compareUnits);
-    let count = 0;
-    for (const place of this.history.changesAfter(revision)) {
-      count += 1;
-      if (count > recentChangesMax) {
-        return (first) => this.history.deletionsFrom(first, toOrderedForm(prefix));
-      }
-      if (isDeletion(kindAt(place.bytes, place.offset)) && hasPrefixAt(place, place.offset, prefixBytes)) {
-        deleted.set(toOrderedForm(keyAt(place, place.offset)), undefined);
-      }
-    }
-    return (first) => deleted.entries(first);
   }
 
   private *changesOf(key: string, before: number | null): Generator<KeyChange, void> {
@@ -188,32 +113,5 @@ export class Past {
       // The change itself was dropped, but not what it wrote.
       yield { revision: stored.modRevision, stored, reason: null, timeMs: null, tokenName: '' };
     }
-  }
-
-  private *items(request: RangeRequest, revision: number): Generator<RangeItem | string, void> {
-    const prefix = toOrderedForm(request.prefix);
-    const after = toOrderedForm(request.after ?? '');
-    const first = this.keys.firstOf(request);
-    let keyCount = 0;
-    const deletions = this.history.deletionsFrom(first, prefix);
-    for (const [form, slot, deletion] of mergeOrdered(this.keys.slotsFrom(first), deletions)) {
-      if (!form.startsWith(prefix)) {
-        return;
-      }
-      const key = fromOrderedForm(form);
-      const stored = slot === undefined ? this.history.valueAt(revision, deletion ?? 0) : this.readSlot(slot, revision);
-      if (form !== after && stored !== undefined) {
-        yield { key, ...stored };
-      }
-      keyCount += stored === undefined ? Math.ceil(form.length / countedLength) : 1;
-      if (keyCount >= keysPerPageMax) {
-        yield key;
-      }
-    }
-  }
-
-  private readSlot(slot: number, revision: number): StoredValue | undefined {
-    const stored = this.keys.readSlot(slot);
-    return stored.modRevision <= revision ? stored : this.history.valueAt(revision, this.history.newestOf(slot));
   }
 }

@@ -1,20 +1,22 @@
 import { coveringPrefix, widestPrefixes } from '../../lib/sorted-strings.js';
 import { compareUnits } from '../tables/sorted-tree.js';
 import { recordCost } from './records/key-cost.js';
-import { endOfPrefix, fromOrderedForm, toOrderedForm } from './records/key-order.js';
+import { endOfPrefix, isBelowEnd, toOrderedForm } from './records/key-order.js';
 import type { RecordExtra } from './records/key-record.js';
 import { mergeOrdered } from './merge-ordered.js';
-import { pageOf } from './page.js';
+import { KeyView } from './key-view.js';
+import type { ScannedKey } from './key-view.js';
+import type { FormRange } from './records/key-order.js';
 import type { Slot } from './records/record-slab.js';
 import type { VersionedMap } from './records/versioned-map.js';
-import type { RangeItem, RangeRequest, RangeResult, StoredValue } from '../commands/results.js';
+import type { StoredValue } from '../commands/results.js';
 
 /**
  * The writes of a transaction before they take effect: reads see them, and they can still be dropped.
  *
  * No key is written twice, see `conflictOf`.
  */
-export class PendingWrites {
+export class PendingWrites extends KeyView {
   /** Keys that are written, with null those that are deleted. */
   private readonly keys = new Map<string, (StoredValue & { readonly extra: RecordExtra | null }) | null>();
   private readonly prefixes: string[] = [];
@@ -25,7 +27,9 @@ export class PendingWrites {
   constructor(
     private readonly stored: VersionedMap,
     private readonly revision: number,
-  ) {}
+  ) {
+    super();
+  }
 
   get(key: string): StoredValue | undefined {
     const pending = this.keys.get(key);
@@ -33,10 +37,6 @@ export class PendingWrites {
       return pending ?? undefined;
     }
     return coveringPrefix(this.prefixForms, toOrderedForm(key)) === undefined ? this.stored.get(key) : undefined;
-  }
-
-  list(request: RangeRequest): RangeResult {
-    return pageOf(this.itemsOf(request), request);
   }
 
   /** @param extra - What the key has besides its value. */
@@ -94,42 +94,34 @@ export class PendingWrites {
     return this.keys.size + this.prefixes.length > 0;
   }
 
-  private *itemsOf({ prefix, after }: RangeRequest): Generator<RangeItem, void> {
-    const first = this.stored.firstOf({ prefix, after });
+  /** Yields only keys that exist, so that no page ends early: the results of a transaction are replicated. */
+  *scan(range: FormRange): Generator<ScannedKey, void> {
     const pending = [...this.keys]
-      .map(([key, value]) => [toOrderedForm(key), value] as const)
-      .filter(([form]) => form >= first)
+      .map(([key, put]) => [toOrderedForm(key), put] as const)
+      .filter(([form]) => form >= range.from && isBelowEnd(form, range))
       .sort(([left], [right]) => compareUnits(left, right));
-    const [prefixForm, afterForm] = [toOrderedForm(prefix), toOrderedForm(after ?? '')];
-    for (const [form, slot, written] of mergeOrdered(this.remainingFrom(first), pending.values())) {
-      if (!form.startsWith(prefixForm)) {
-        return;
-      }
-      const key = fromOrderedForm(form);
-      if (written === null || form === afterForm) {
-        continue;
-      }
-      const stored = written ?? (slot === undefined ? undefined : this.stored.readSlot(slot));
-      if (stored !== undefined) {
-        yield { key, ...stored };
+    for (const [form, slot, put] of mergeOrdered(this.remainingIn(range), pending.values())) {
+      const stored = put === undefined && slot !== undefined ? this.stored.readSlot(slot) : put;
+      if (stored) {
+        yield [form, stored];
       }
     }
   }
 
-  /** The stored keys from `first` on. A deleted prefix is passed by one search, however many keys it has. */
-  private *remainingFrom(first: string): Generator<[form: string, slot: Slot], void> {
-    let entries = this.stored.slotsFrom(first);
+  /** The stored keys outside the deleted prefixes. One search passes such a prefix, however many keys it has. */
+  private *remainingIn(range: FormRange): Generator<[form: string, slot: Slot], void> {
+    let entries = this.stored.slotsIn(range);
     for (let next = entries.next(); next.done !== true; next = entries.next()) {
       const deleted = coveringPrefix(this.prefixForms, next.value[0]);
       if (deleted === undefined) {
         yield next.value;
         continue;
       }
-      const end = endOfPrefix(deleted);
-      if (end === null) {
+      const from = endOfPrefix(deleted);
+      if (from === null) {
         return;
       }
-      entries = this.stored.slotsFrom(end);
+      entries = this.stored.slotsIn({ from, until: range.until });
     }
   }
 }

@@ -211,13 +211,13 @@ export class Stream {
       return this.position.revision === until;
     }
     if (part.isKey) {
-      const stored = store.past.get(part.prefix, revision);
+      const stored = store.past.at(revision).get(part.prefix);
       this.writer.present(revision, stored === undefined ? [] : [{ key: part.prefix, ...stored }]);
       parts.shift();
       return false;
     }
     const page = { prefix: part.prefix, after, limit: keysPerPage, bytesMax: this.sizes.batch };
-    const { items, next } = store.past.range(page, revision);
+    const { items, next } = store.past.at(revision).list(page);
     this.writer.present(revision, items);
     present.after = next;
     if (next === null) {

@@ -32,6 +32,6 @@ test('has the newest deletion of each key as long as the history has it', () => 
   }
   expect(taken.map(([found]) => found)).toEqual(taken.map(([, wanted]) => wanted));
   const known = [...expected].filter(([form]) => form >= 'k1').sort(([a], [b]) => (a < b ? -1 : 1));
-  expect([...deletions.from('k1')]).toEqual(known);
+  expect([...deletions.within({ from: 'k1', until: null })]).toEqual(known);
   expect(known.length).toBeGreaterThan(100);
 });

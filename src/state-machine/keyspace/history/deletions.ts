@@ -1,4 +1,6 @@
 import { compareUnits, SortedTree } from '../../tables/sorted-tree.js';
+import { isBelowEnd } from '../records/key-order.js';
+import type { FormRange } from '../records/key-order.js';
 import type { ChangeAddress } from './change-memory.js';
 
 /**
@@ -39,10 +41,10 @@ export class Deletions {
     return address;
   }
 
-  /** All that are known from `first` to the end of `prefix`, in order. */
-  *from(first: string, prefix = ''): Generator<[form: string, address: ChangeAddress], void> {
-    for (const [form, address] of this.tree.entries(first)) {
-      if (!form.startsWith(prefix)) {
+  /** All that are known in a range, in order. */
+  *within(range: FormRange): Generator<[form: string, address: ChangeAddress], void> {
+    for (const [form, address] of this.tree.entries(range.from)) {
+      if (!isBelowEnd(form, range)) {
         return;
       }
       if (this.isKnown(address)) {

@@ -1,6 +1,7 @@
 import type { StoredValue } from '../../commands/results.js';
 import type { KeyTotals } from '../records/key-leaf.js';
 import { toOrderedForm } from '../records/key-order.js';
+import type { FormRange } from '../records/key-order.js';
 import type { Slot } from '../records/record-slab.js';
 import { EntryHasher } from '../../tables/state-checksum.js';
 import type { Hash64 } from '../../tables/state-checksum.js';
@@ -161,9 +162,9 @@ export class History implements ChangeObserver {
     return this.deletions.get(form);
   }
 
-  /** Keys that do not exist any more, by their form, from `first` to the end of `prefix`, each with its deletion. */
-  deletionsFrom(first: string, prefix: string): Iterator<[form: string, ChangeAddress]> {
-    return this.deletions.from(first, prefix);
+  /** Keys that do not exist any more, by their form, each with its deletion. */
+  deletionsIn(range: FormRange): Iterator<[form: string, ChangeAddress]> {
+    return this.deletions.within(range);
   }
 
   /** The change of the same key before this one. @returns 0 if it is not known. */

@@ -102,7 +102,9 @@ test.each([4, 16, 256])('with leaves of %i keys the index agrees with a map, and
 
     expect(frozen.flat()).toEqual(frozenSlots);
     expect(index.totals).toEqual(model.totals(''));
-    expect([...index.entries(prefix)]).toEqual(model.entries().filter(([form]) => form >= prefix));
+    expect([...index.entries({ from: prefix, until: null })]).toEqual(
+      model.entries().filter(([form]) => form >= prefix),
+    );
     expect([...model.slots.keys()].map((form) => index.find(form).slot)).toEqual([...model.slots.values()]);
     expect(
       [index.slotOf(prefix), ...forms.map((form) => index.slotOf(form))].filter((slot) => slot !== undefined),

@@ -2,7 +2,8 @@ import { assert, at } from '../../../lib/assert.js';
 import { floorIndex } from '../../../lib/sorted-strings.js';
 import { KeyLeaf, KeyTotals } from './key-leaf.js';
 import type { IndexedRecords, RecordSummary } from './key-leaf.js';
-import { endOfPrefix } from './key-order.js';
+import { endOfPrefix, isBelowEnd } from './key-order.js';
+import type { FormRange } from './key-order.js';
 import type { Slot } from './record-slab.js';
 import { compareUnits, SortedTree } from '../../tables/sorted-tree.js';
 
@@ -133,14 +134,18 @@ export class KeyIndex {
     return totals;
   }
 
-  /** Forms with their slots, from `first` on. Valid until a key is added or removed. */
-  *entries(first: string): Generator<[form: string, slot: Slot], void> {
-    let { leafNumber, position } = this.find(first);
+  /** Forms with their slots, in a range. Valid until a key is added or removed. */
+  *entries(range: FormRange): Generator<[form: string, slot: Slot], void> {
+    let { leafNumber, position } = this.find(range.from);
     for (; leafNumber < this.leaves.length; leafNumber += 1) {
       const { slots } = at(this.leaves, leafNumber);
       for (; position < slots.length; position += 1) {
         const slot = at(slots, position);
-        yield [this.records.form(slot), slot];
+        const form = this.records.form(slot);
+        if (!isBelowEnd(form, range)) {
+          return;
+        }
+        yield [form, slot];
       }
       position = 0;
     }

@@ -39,6 +39,21 @@ export function endOfPrefix(prefix: string): string | null {
   return null;
 }
 
+/** The forms from `from` to before `until`; null: to the last one. */
+export interface FormRange {
+  readonly from: string;
+  readonly until: string | null;
+}
+
+export function isBelowEnd(form: string, { until }: FormRange): boolean {
+  return until === null || form < until;
+}
+
+/** The lowest text above `form`. */
+export function successorOf(form: string): string {
+  return `${form}\0`;
+}
+
 /** @param text - No longer than a key, since its units become arguments. */
 function moveUnits(text: string, move: (unit: number) => number): string {
   const units = new Array<number>(text.length);

@@ -2,6 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { ByteReader, decodeText, encodeText } from '../../../lib/bytes.js';
 import { Random } from '../../../lib/random.js';
 import { readKeyRecord } from '../../../../test/state-machine/read-key-record.js';
+import { CurrentView } from '../current-view.js';
 import { VersionedMap } from './versioned-map.js';
 import type { FrozenKeys } from './versioned-map.js';
 import { kept } from '../../../../test/support/kept.js';
@@ -69,7 +70,7 @@ describe('order', () => {
       const found: string[] = [];
       let after: string | null = null;
       do {
-        const page: { items: readonly { key: string }[]; next: string | null } = map.range({
+        const page: { items: readonly { key: string }[]; next: string | null } = new CurrentView(map).list({
           prefix: '',
           after,
           limit,
@@ -86,7 +87,7 @@ describe('order', () => {
 describe('range', () => {
   const map = mapOf(oddKeys);
   const range = (prefix: string, after: string | null, limit = 100): [string[], string | null] => {
-    const { items, next } = map.range({ prefix, after, limit });
+    const { items, next } = new CurrentView(map).list({ prefix, after, limit });
     return [items.map(({ key }) => key), next];
   };
 
@@ -145,7 +146,7 @@ describe('range', () => {
       texts.put(key, encodeText('é'.repeat(49)), 1);
     });
     const page = (bytesMax: number, keysOnly?: boolean): unknown =>
-      texts.range({ prefix: '', after: null, limit: 9, bytesMax, keysOnly }).items.length;
+      new CurrentView(texts).list({ prefix: '', after: null, limit: 9, bytesMax, keysOnly }).items.length;
     expect([page(1), page(199), page(200), page(300)]).toEqual([1, 1, 2, 3]);
     expect([page(1, true), page(3, true), page(4, true), page(6, true)]).toEqual([1, 1, 2, 3]);
   });

@@ -4,15 +4,15 @@ import { keyCost } from './key-cost.js';
 import { KeyIndex } from './key-index.js';
 import type { KeyCursor } from './key-index.js';
 import type { KeyLeaf, KeyTotals, RecordSummary } from './key-leaf.js';
-import { fromOrderedForm, toOrderedForm } from './key-order.js';
+import { toOrderedForm } from './key-order.js';
+import type { FormRange } from './key-order.js';
 import { KeyLifetimes } from './key-lifetimes.js';
 import { LockHolders } from './lock-holders.js';
 import type { KeyRecord, RecordExtra, RecordReader } from './key-record.js';
-import { pageOf } from '../page.js';
 import { RecordCollector } from './record-collector.js';
 import { RecordMemory } from './record-memory.js';
 import type { RecordAddress } from './record-memory.js';
-import type { RangeItem, RangeRequest, RangeResult, StoredValue } from '../../commands/results.js';
+import type { StoredValue } from '../../commands/results.js';
 import { SlotTable } from './slot-table.js';
 import { recordBytes } from './record-slab.js';
 import type { HeldRecord, RecordHead, Slot } from './record-slab.js';
@@ -273,20 +273,9 @@ export class VersionedMap {
     return this.index.count(toOrderedForm(prefix));
   }
 
-  /** The values are views, valid until the next change. */
-  range(request: RangeRequest): RangeResult {
-    return pageOf(this.items(request), request);
-  }
-
-  /** Where a page begins: the first form that it may have, which can be that of `after` itself. */
-  firstOf({ prefix, after }: Pick<RangeRequest, 'prefix' | 'after'>): string {
-    const [prefixForm, afterForm] = [toOrderedForm(prefix), toOrderedForm(after ?? '')];
-    return afterForm > prefixForm ? afterForm : prefixForm;
-  }
-
-  /** The forms from `first` on, with their slots. */
-  slotsFrom(first: string): IterableIterator<[form: string, slot: Slot]> {
-    return this.index.entries(first);
+  /** The forms in a range, with their slots. Valid until a key is added or removed. */
+  slotsIn(range: FormRange): IterableIterator<[form: string, slot: Slot]> {
+    return this.index.entries(range);
   }
 
   slotOf(form: string): Slot | undefined {
@@ -296,19 +285,6 @@ export class VersionedMap {
   /** The value is a view, valid until the next change. */
   readSlot(slot: Slot): StoredValue {
     return this.memory.read(this.slots.get(slot));
-  }
-
-  private *items(request: RangeRequest): Generator<RangeItem, void> {
-    const prefix = toOrderedForm(request.prefix);
-    const after = toOrderedForm(request.after ?? '');
-    for (const [form, slot] of this.index.entries(this.firstOf(request))) {
-      if (!form.startsWith(prefix)) {
-        return;
-      }
-      if (form !== after) {
-        yield { key: fromOrderedForm(form), ...this.readSlot(slot) };
-      }
-    }
   }
 
   private formOf(slot: Slot): string {

@@ -1,0 +1,27 @@
+import type { StoredValue } from '../commands/results.js';
+import { KeyView } from './key-view.js';
+import type { ScannedKey } from './key-view.js';
+import type { FormRange } from './records/key-order.js';
+import type { VersionedMap } from './records/versioned-map.js';
+
+/** The keys as they are now. */
+export class CurrentView extends KeyView {
+  constructor(private readonly records: VersionedMap) {
+    super();
+  }
+
+  get(key: string): StoredValue | undefined {
+    return this.records.get(key);
+  }
+
+  *scan(range: FormRange): Generator<ScannedKey, void> {
+    for (const [form, slot] of this.records.slotsIn(range)) {
+      yield [form, this.records.readSlot(slot)];
+    }
+  }
+
+  /** The number of keys with a prefix. Visits none of them. */
+  count(prefix: string): number {
+    return this.records.count(prefix);
+  }
+}
