@@ -121,7 +121,7 @@ function revoke(state: StoreState, id: LeaseId): ResultOf<Step<'revoke'>> {
   if (state.leases.find(id, state.lastTimeMs) === undefined) {
     return { kind: 'leaseNotFound' };
   }
-  state.history.deletionKind = changeKinds.revoked;
+  state.change.deletionKind = changeKinds.revoked;
   const deleted = endLeaseInSteps(state, id);
   state.noteChange(deleted);
   return { kind: 'deleted', revision: state.revision, deleted };
@@ -132,7 +132,7 @@ function expire(state: StoreState): ResultOf<Step<'expire'>> {
   for (const place of places.expired(lastTimeMs, portionOf(state, 'places'))) {
     state.giveUpPlace(place);
   }
-  state.history.deletionKind = changeKinds.expired;
+  state.change.deletionKind = changeKinds.expired;
   const isOver = (endsMs: number | null | undefined): boolean => (endsMs ?? Infinity) <= lastTimeMs;
   let deleted = 0;
   let left = portionOf(state, 'leases');

@@ -304,7 +304,7 @@ function grantNext(state: StoreState, name: string): void {
  */
 function grant(state: StoreState, place: Pick<Waiter, 'name' | 'lease' | 'ttlMs' | 'value' | 'owner'>): boolean {
   const { name, lease, ttlMs, value, owner } = place;
-  const { leases, keys, lastTimeMs, history } = state;
+  const { leases, keys, lastTimeMs, change } = state;
   const isAlive = leases.find(lease, lastTimeMs) !== undefined;
   if (ttlMs === 0 && !isAlive) {
     return false;
@@ -313,7 +313,7 @@ function grant(state: StoreState, place: Pick<Waiter, 'name' | 'lease' | 'ttlMs'
   const form = toOrderedForm(key);
   const former = keys.holders.keyOf(name);
   const overdue = former === undefined ? null : (keys.extraOf(former)?.lease ?? null);
-  history.deletionKind = changeKinds.expired;
+  change.deletionKind = changeKinds.expired;
   if (overdue !== null) {
     state.noteChange(endLease(state, overdue, form));
   }
@@ -323,10 +323,10 @@ function grant(state: StoreState, place: Pick<Waiter, 'name' | 'lease' | 'ttlMs'
   }
   const extra = { isBytes: false, lease, expiresMs: null, isHolder: true };
   // A request that waited gets the lock by a command of somebody else.
-  history.setTokenName(owner);
+  change.tokenName = owner;
   // The fence is the create revision: that of a former key with this name would be an old one.
   keys.write({ key, value, extra }, state.changeRevision, true);
-  keys.holders.noteGranted(name, lastTimeMs);
+  keys.holders.noteGranted(key, lastTimeMs);
   state.noteChange(1);
   return true;
 }

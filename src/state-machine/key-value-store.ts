@@ -510,7 +510,8 @@ export class KeyValueStore {
   private beginChange(): void {
     const { history, revision, lastTimeMs, tokenName } = this.state;
     this.state.changeRevision = revision + 1;
-    history.begin({ revision: revision + 1, timeMs: lastTimeMs, tokenName });
+    this.state.change = { revision: revision + 1, timeMs: lastTimeMs, tokenName, deletionKind: 3 };
+    history.begin(this.state.change);
   }
 
   private raiseLevel({ level, revisionBump }: LevelCommand): ResultOf<LevelCommand> {

@@ -27,7 +27,10 @@ export function releaseRefusal(state: StoreState, holder: LockHolder, actor: Act
 export function isLeaseBorrowed(state: StoreState, holder: LockHolder): boolean {
   const { keys } = state;
   for (const form of dependentForms(state, holder)) {
-    if (keys.holders.has(form) && (keys.get(fromOrderedForm(form))?.createRevision ?? 0) < holder.fence) {
+    if (
+      keys.holders.isHolder(fromOrderedForm(form)) &&
+      (keys.get(fromOrderedForm(form))?.createRevision ?? 0) < holder.fence
+    ) {
       return true;
     }
   }

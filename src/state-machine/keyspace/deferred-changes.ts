@@ -1,3 +1,6 @@
+/** Keys that one step looks up, writes or deletes. */
+export const keysPerStep = 256;
+
 /**
  * Changes that the present command has decided on but not made yet, in order.
  *
@@ -33,6 +36,17 @@ export class DeferredChanges {
     while (!this.isEmpty) {
       this.step();
     }
+  }
+}
+
+/** Calls `each` with one batch of the keys in each step. */
+export function* inBatches<Key>(
+  keys: { readonly length: number; slice(from: number, until: number): readonly Key[] },
+  each: (batch: readonly Key[]) => void,
+): Generator<void, void> {
+  for (let from = 0; from < keys.length; from += keysPerStep) {
+    each(keys.slice(from, from + keysPerStep));
+    yield;
   }
 }
 

@@ -6,7 +6,7 @@ import type { RestoreStaging, StagingPosition } from '../restore/restore-staging
 import { historyLevel, leaseLevel, lockAttemptsLevel, rightsLevel } from '../commands/levels.js';
 import type { TransactionCondition } from '../commands/transactions.js';
 import { History } from '../keyspace/history/history.js';
-import type { FrozenHistory } from '../keyspace/history/history.js';
+import type { ChangeContext, FrozenHistory } from '../keyspace/history/history.js';
 import { LeaseTable } from '../leases/lease-table.js';
 import { WaitQueue } from '../locks/wait-queue.js';
 import type { Waiter } from '../locks/wait-queue.js';
@@ -73,6 +73,7 @@ export class StoreState {
   requestKey = '';
   /** Name of the token of the present command; empty if it has none. */
   tokenName = '';
+  change: ChangeContext = { revision: 0, timeMs: 0, tokenName: '', deletionKind: 3 };
   prepared: Prepared = {};
   readonly deferred = new DeferredChanges();
 

@@ -31,6 +31,12 @@ const deletionOverheadBytesMin = 32;
 const none: ChangeAddress = 0;
 const noLinks: Links = { previous: none, milestone: none, count: 0 };
 
+/** What the history records about the command that makes a change. The command can alter both fields between its changes. */
+export interface ChangeContext extends ChangeHead {
+  tokenName: string;
+  deletionKind: DeletionKind;
+}
+
 /** The history at one moment. */
 export interface FrozenHistory extends Pick<History, 'oldest' | 'bytesMax' | 'count'> {
   readonly clock: readonly ClockSegment[];
@@ -51,9 +57,7 @@ export class History implements ChangeObserver {
   bytesMax = historyBytesDefault;
   readonly clock = new DayClock();
   private readonly memory = new ChangeMemory();
-  /** Why the present command deletes keys. */
-  deletionKind: DeletionKind = changeKinds.deleted;
-  private head: ChangeHead = { revision: 0, timeMs: 0, tokenName: '' };
+  private head: ChangeContext = { revision: 0, timeMs: 0, tokenName: '', deletionKind: changeKinds.deleted };
   /** The newest change of each key, also after it was dropped. */
   private newest = new SlotLinks();
   private deletions = this.newDeletions();
@@ -75,15 +79,14 @@ export class History implements ChangeObserver {
     return this.clock.addTo(hasher.number(high >>> 0).number(low >>> 0)).finish();
   }
 
-  /** Says what the next changes have in common. */
-  begin(head: ChangeHead): void {
-    this.head = head;
-    this.deletionKind = changeKinds.deleted;
+  /** The `epochMs` of the latest clock; null if no leader has sent one. */
+  get epochMs(): number | null {
+    return this.clock.segments.at(-1)?.epochMs ?? null;
   }
 
-  /** Says who makes the next changes, if not the one that {@link begin} named. */
-  setTokenName(tokenName: string): void {
-    this.head = { ...this.head, tokenName };
+  /** The next changes belong to this command. */
+  begin(context: ChangeContext): void {
+    this.head = context;
   }
 
   noteCreated(slot: Slot, key: string, form: string): void {
@@ -99,7 +102,7 @@ export class History implements ChangeObserver {
   }
 
   noteDeleted(slot: Slot, record: FormerRecord, form: string): void {
-    const address = this.append(this.deletionKind, record, this.linksAfterNewest(slot));
+    const address = this.append(this.head.deletionKind, record, this.linksAfterNewest(slot));
     this.newest.set(slot, none, noLinks);
     if (address !== none) {
       this.deletions.set(form, address);
@@ -123,7 +126,8 @@ export class History implements ChangeObserver {
    */
   addRead(change: Change, slot: Slot | undefined, former: FormerRecord | string): void {
     const form = toOrderedForm(change.key);
-    this.head = change;
+    const { revision, timeMs, tokenName } = change;
+    this.head = { revision, timeMs, tokenName, deletionKind: changeKinds.deleted };
     if (slot === undefined) {
       const links = this.linksAfterDeletion(this.deletionOf(form));
       this.deletions.set(form, this.append(change.kind, former, links));

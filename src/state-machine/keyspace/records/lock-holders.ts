@@ -37,9 +37,8 @@ export class LockHolders {
     }
   }
 
-  /** Whether the key with this form holds a lock. */
-  has(form: string): boolean {
-    return this.byName.get(nameOf(form))?.form === form;
+  isHolder(key: string): boolean {
+    return this.has(toOrderedForm(key));
   }
 
   /** The key that holds a lock. */
@@ -48,8 +47,9 @@ export class LockHolders {
     return form === undefined ? undefined : fromOrderedForm(form);
   }
 
-  noteGranted(name: string, timeMs: number): void {
-    const holder = this.byName.get(toOrderedForm(name));
+  /** @param key - Of the new holder. */
+  noteGranted(key: string, timeMs: number): void {
+    const holder = this.byName.get(nameOf(toOrderedForm(key)));
     if (holder !== undefined) {
       holder.grantedMs = timeMs;
     }
@@ -88,6 +88,10 @@ export class LockHolders {
     const taken = this.freed;
     this.freed = [];
     return taken;
+  }
+
+  private has(form: string): boolean {
+    return this.byName.get(nameOf(form))?.form === form;
   }
 }
 

@@ -1,0 +1,248 @@
+import type { HistoryCommand } from '../commands/commands.js';
+import { historyLevel, sortedDeletionLevel } from '../commands/levels.js';
+import type { LeaseId, Lifetime } from '../commands/lifetimes.js';
+import type { StoredValue } from '../commands/results.js';
+import type { LogContext } from '../tables/log-context.js';
+import { Checksum } from '../tables/state-checksum.js';
+import type { Hash64 } from '../tables/state-checksum.js';
+import { CurrentView } from './current-view.js';
+import { DeferredChanges } from './deferred-changes.js';
+import { History } from './history/history.js';
+import { KeyDigest } from './key-digest.js';
+import type { KeyspaceParts } from './keyspace-parts.js';
+import { freezeKeyspace, KeyspaceLoader } from './keyspace-records.js';
+import type { FrozenKeyspace } from './keyspace-records.js';
+import { LeasedKeys } from './leased-keys.js';
+import { Mutation } from './mutation.js';
+import type { CommandOrigin } from './mutation.js';
+import { Past } from './past.js';
+import { PendingView } from './pending-view.js';
+import { fromOrderedForm, toOrderedForm } from './records/key-order.js';
+import type { LockHolders } from './records/lock-holders.js';
+import { VersionedMap } from './records/versioned-map.js';
+import type { FrozenKeys } from './records/versioned-map.js';
+import { StagedKeys } from './staged-keys.js';
+
+/** The size of the history, and what leaders have said about it. */
+export interface HistoryStatus {
+  readonly bytes: number;
+  readonly bytesMax: number;
+  /** Grows with each change by its size. It differs between nodes. */
+  readonly written: number;
+  /** The latest `epochMs` of a history command; null if there was none. */
+  readonly epochMs: number | null;
+}
+
+/**
+ * The keys, their history and the revision. Commands change them through a {@link Mutation}.
+ *
+ * Values are views, valid until the next change. While the keyspace {@link isBusy}, only sizes and expiry times may be read.
+ */
+export class Keyspace {
+  private readonly parts: KeyspaceParts;
+
+  /** @param keeps - With `digests` it can only load a snapshot, and keeps just the totals and the checksum of its keys. */
+  constructor(
+    private readonly context: LogContext,
+    private readonly keeps: 'keys' | 'digests' = 'keys',
+  ) {
+    this.parts = { revision: 0, records: this.newRecords(), history: new History(), deferred: new DeferredChanges() };
+  }
+
+  /** Grows by one with each command that changes keys, and by more with a restore or a recovery. */
+  get revision(): number {
+    return this.parts.revision;
+  }
+
+  /** The oldest revision that can be read. */
+  get oldestRevision(): number {
+    return this.hasHistory ? this.parts.history.oldest : this.revision;
+  }
+
+  get keyCount(): number {
+    return this.parts.records.keyCount;
+  }
+
+  /** What all keys count towards the quota. */
+  get usedBytes(): number {
+    return this.parts.records.usedBytes;
+  }
+
+  /** When the next time to live ends, in milliseconds of the log; Infinity if no key has one. */
+  get nextExpiryMs(): number {
+    return this.parts.records.nextExpiryMs;
+  }
+
+  get history(): HistoryStatus {
+    return this.parts.history;
+  }
+
+  /** Covers keys and history. The revision is hashed with the other counters of the state. */
+  get checksum(): Hash64 {
+    const sum = new Checksum();
+    sum.add(this.parts.records.checksum);
+    if (this.hasHistory) {
+      sum.add(this.parts.history.checksum);
+    }
+    return sum.value();
+  }
+
+  get(key: string): StoredValue | undefined {
+    return this.parts.records.get(key);
+  }
+
+  /** Null if there is no such key. */
+  modRevision(key: string): number | null {
+    return this.parts.records.modRevision(key);
+  }
+
+  /** The lease of a key, or the rest of its time to live. Null if it is permanent or does not exist. */
+  lifetimeOf(key: string): Lifetime | null {
+    const { lease = null, expiresMs = null } = this.parts.records.extraOf(key) ?? {};
+    if (lease !== null) {
+      return { lease };
+    }
+    return expiresMs === null ? null : { ttlMs: Math.max(0, expiresMs - this.context.timeMs) };
+  }
+
+  leaseOf(key: string): LeaseId | null {
+    return this.parts.records.extraOf(key)?.lease ?? null;
+  }
+
+  /** What a key counts towards the quota; 0 if it does not exist. */
+  costOf(key: string): number {
+    return this.parts.records.costOf(key);
+  }
+
+  /** What the keys with a prefix count towards the quota. */
+  prefixBytes(prefix: string): number {
+    return this.parts.records.prefixBytes(prefix);
+  }
+
+  /** Like the other views, it is valid until the next command. */
+  get current(): CurrentView {
+    return new CurrentView(this.parts.records);
+  }
+
+  /** Reads revisions from {@link oldestRevision} on. */
+  get past(): Past {
+    return new Past(this.parts.records, this.parts.history);
+  }
+
+  /** A view in which writes are collected before they take effect in `mutation`. */
+  pending(mutation: Mutation): PendingView {
+    return new PendingView(this.parts.records, mutation);
+  }
+
+  /** Which key holds which lock. */
+  get holders(): Omit<LockHolders, 'add' | 'delete' | 'noteGranted'> {
+    return this.parts.records.holders;
+  }
+
+  /** The keys of a lease, in byte order. */
+  leasedKeys(lease: LeaseId): LeasedKeys {
+    return new LeasedKeys(this.parts.records.lifetimes.withLease(lease));
+  }
+
+  /** The keys of a lease, in the order in which its end deletes them. */
+  leasedKeysToDelete(lease: LeaseId): LeasedKeys {
+    return this.context.level >= sortedDeletionLevel
+      ? this.leasedKeys(lease)
+      : new LeasedKeys([...this.parts.records.lifetimes.inInsertionOrder(lease)]);
+  }
+
+  /** The keys of a lease, without the cost of sorting. Their order differs between nodes, so no result may depend on it. */
+  *unorderedLeasedKeys(lease: LeaseId): Generator<string, void> {
+    for (const form of this.parts.records.lifetimes.inInsertionOrder(lease)) {
+      yield fromOrderedForm(form);
+    }
+  }
+
+  /** Takes constant time, except for {@link leaseKeyLookups}. */
+  leaseKeyCount(lease: LeaseId): number {
+    return this.parts.records.leaseKeyCount(lease);
+  }
+
+  /** How many keys {@link leaseKeyCount} would look up now, because a prefix was deleted recently. It differs between nodes. */
+  leaseKeyLookups(lease: LeaseId): number {
+    return this.parts.records.leaseKeyLookups(lease);
+  }
+
+  /** Whether a lease stays within `keysPerLeaseMax` if these distinct keys are attached to it. */
+  hasLeaseRoom(lease: LeaseId, keys: readonly string[]): boolean {
+    return this.parts.records.lifetimes.hasRoomFor(lease, keys.map(toOrderedForm));
+  }
+
+  /** Begins the changes of a command. Those of the previous one must be finished. */
+  begin(origin: CommandOrigin): Mutation {
+    return new Mutation(this.parts, origin);
+  }
+
+  /** Whether the latest command has deferred changes left. */
+  get isBusy(): boolean {
+    return !this.parts.deferred.isEmpty;
+  }
+
+  /** Makes a few deferred changes. */
+  step(): void {
+    this.parts.deferred.step();
+  }
+
+  /** Makes all deferred changes, which can stall the node. */
+  finish(): void {
+    this.parts.deferred.finish();
+  }
+
+  configureHistory({ bytesMax, sinceRevision, epochMs }: HistoryCommand): void {
+    const { history } = this.parts;
+    history.setBytesMax(bytesMax);
+    history.clock.set({ sinceRevision, epochMs });
+  }
+
+  /** Skips `count` revisions, and begins a new history there if the level has one. */
+  restartAfter(count: number): void {
+    this.parts.revision = Math.min(this.revision + count, Number.MAX_SAFE_INTEGER);
+    if (this.hasHistory) {
+      this.parts.history.restart(this.revision);
+      this.parts.records.observer = this.parts.history;
+    }
+  }
+
+  newStagedKeys(): StagedKeys {
+    return new StagedKeys(this.newRecords());
+  }
+
+  /** Replaces all keys, and begins a new history at `revision`. */
+  replaceKeys({ records }: StagedKeys, revision: number): void {
+    this.parts.records = records;
+    this.restartAfter(revision - this.revision);
+  }
+
+  /** Frees a little unused memory, and invalidates views. @returns Whether there may be more to do. */
+  reclaim(isMemoryTight: boolean): boolean {
+    return this.parts.records.reclaim(isMemoryTight);
+  }
+
+  /** For a backup. Copies no keys or values. */
+  freezeKeys(): FrozenKeys {
+    return this.parts.records.freeze();
+  }
+
+  /** For a snapshot. Copies no keys or values. */
+  freeze(): FrozenKeyspace {
+    return freezeKeyspace(this.freezeKeys(), this.hasHistory ? this.parts.history.freeze() : null);
+  }
+
+  /** Begins to fill this keyspace, which must be empty, from a snapshot. */
+  startLoading(totals: { readonly revision: number; readonly keyCount: number }): KeyspaceLoader {
+    return new KeyspaceLoader(this.parts, { ...totals, level: this.context.level });
+  }
+
+  private get hasHistory(): boolean {
+    return this.context.level >= historyLevel;
+  }
+
+  private newRecords(): VersionedMap {
+    return this.keeps === 'keys' ? new VersionedMap() : new KeyDigest();
+  }
+}

@@ -1,0 +1,171 @@
+import type { Entries } from '../../lib/packed-entries.js';
+import type { Actor } from '../commands/commands.js';
+import type { LeaseId, Lifetime } from '../commands/lifetimes.js';
+import type { DeletionReason } from '../commands/results.js';
+import type { TransactionCondition } from '../commands/transactions.js';
+import { inBatches, keysPerStep } from './deferred-changes.js';
+import { changeKinds } from './history/change-format.js';
+import type { ChangeContext } from './history/history.js';
+import type { KeyspaceParts } from './keyspace-parts.js';
+import type { LeasedKeys } from './leased-keys.js';
+import type { RecordExtra } from './records/key-record.js';
+
+/** {@link Mutation.deleteKeysInSteps} deletes up to this many keys at once. */
+export const directDeletionsMax = 2000;
+
+/** What was read in steps before a command is decided. It saves time and changes no result. */
+export interface Prefetched {
+  /** The cost of the keys that a put replaces. */
+  readonly replacedBytes?: number;
+  /** Whether the keys have the values that these conditions name. */
+  readonly compared?: ReadonlyMap<TransactionCondition, boolean>;
+}
+
+/** What a command brings along besides its contents. */
+export interface CommandOrigin {
+  /** Of its log entry. */
+  readonly index: number;
+  /** The time of the log, in milliseconds. */
+  readonly timeMs: number;
+  readonly actor: Actor | undefined;
+  /** The idempotency key, qualified by the name of the token; empty if there is none. */
+  readonly requestKey: string;
+  readonly prefetched: Prefetched;
+}
+
+/**
+ * The only way in which a command changes keys. Each command has its own, and all its changes share one revision.
+ *
+ * Deferred changes take effect after the command has returned its result, so the command must not read their keys.
+ */
+export class Mutation implements CommandOrigin {
+  readonly index: number;
+  readonly timeMs: number;
+  readonly actor: Actor | undefined;
+  readonly requestKey: string;
+  readonly prefetched: Prefetched;
+  /** Of the actor; empty if there is none. */
+  readonly tokenName: string;
+  /** Fixed when the command begins. It becomes the revision of the keyspace with the first change. */
+  readonly revision: number;
+  private readonly context: ChangeContext;
+
+  constructor(
+    private readonly parts: KeyspaceParts,
+    origin: CommandOrigin,
+  ) {
+    this.index = origin.index;
+    this.timeMs = origin.timeMs;
+    this.actor = origin.actor;
+    this.requestKey = origin.requestKey;
+    this.prefetched = origin.prefetched;
+    this.tokenName = origin.actor?.tokenName ?? '';
+    this.revision = parts.revision + 1;
+    const { revision, timeMs, tokenName } = this;
+    this.context = { revision, timeMs, tokenName, deletionKind: changeKinds.deleted };
+    parts.history.begin(this.context);
+  }
+
+  /** Names the author of all further changes of this command, deferred ones included. The history hashes it. */
+  setAuthor(tokenName: string): void {
+    this.context.tokenName = tokenName;
+  }
+
+  /** Like {@link setAuthor}, for the reason of all further deletions. */
+  setDeletionReason(reason: DeletionReason): void {
+    this.context.deletionKind = changeKinds[reason];
+  }
+
+  /** @param lifetime - Undefined makes the key permanent. */
+  put(key: string, value: Uint8Array, lifetime: Lifetime | undefined): void {
+    this.parts.records.write({ key, value, extra: this.extraOf(lifetime) }, this.revision);
+    this.noteChanged(1);
+  }
+
+  /** Defers the writes if they are more than one step takes. */
+  putAll(entries: Entries, lifetime: Lifetime | undefined): void {
+    if (entries.length <= keysPerStep) {
+      this.write(entries, lifetime);
+    } else {
+      this.parts.deferred.add(
+        inBatches(entries, (batch) => {
+          this.write(batch, lifetime);
+        }),
+      );
+    }
+    this.noteChanged(entries.length);
+  }
+
+  /** Writes the key that holds a lock. It always counts as created, because its create revision is the fencing token. */
+  putHolder(key: string, value: Uint8Array, lease: LeaseId): void {
+    const { records } = this.parts;
+    records.write(
+      { key, value, extra: { isBytes: false, lease, expiresMs: null, isHolder: true } },
+      this.revision,
+      true,
+    );
+    records.holders.noteGranted(key, this.timeMs);
+    this.noteChanged(1);
+  }
+
+  /** @returns The number of deleted keys, as do the other deletions. */
+  delete(key: string): number {
+    return this.noteChanged(Number(this.parts.records.delete(key)));
+  }
+
+  /** Always deferred. */
+  deletePrefix(prefix: string): number {
+    const { records, deferred } = this.parts;
+    deferred.add(records.prefixDeletion(prefix));
+    return this.noteChanged(records.count(prefix));
+  }
+
+  deleteKeys({ forms }: LeasedKeys): number {
+    return this.noteChanged(this.parts.records.deleteForms(forms));
+  }
+
+  /** Deferred if there are more than {@link directDeletionsMax} keys. */
+  deleteKeysInSteps(keys: LeasedKeys): number {
+    const { forms } = keys;
+    if (forms.length <= directDeletionsMax) {
+      return this.deleteKeys(keys);
+    }
+    const { records, deferred } = this.parts;
+    deferred.add(inBatches(forms, (batch) => records.deleteForms(batch)));
+    return this.noteChanged(forms.length);
+  }
+
+  /** Deletes keys whose time to live is over, the earliest first. */
+  deleteExpired(countMax: number): number {
+    return this.noteChanged(this.parts.records.deleteExpired(this.timeMs, countMax));
+  }
+
+  /** Runs `work` after the changes that were deferred so far; at once if there are none. */
+  afterwards(work: () => void): void {
+    this.parts.deferred.afterwards(work);
+  }
+
+  private write(entries: Entries, lifetime: Lifetime | undefined): void {
+    const extra = this.extraOf(lifetime);
+    for (const { key, value } of entries) {
+      this.parts.records.write({ key, value, extra }, this.revision);
+    }
+  }
+
+  private extraOf(lifetime: Lifetime | undefined): RecordExtra | null {
+    if (lifetime === undefined) {
+      return null;
+    }
+    return 'lease' in lifetime
+      ? { isBytes: false, lease: lifetime.lease, expiresMs: null }
+      : { isBytes: false, lease: null, expiresMs: this.timeMs + lifetime.ttlMs };
+  }
+
+  /** Assigns even a lower revision: below `chainedGrantsLevel` a pending grant undoes the bump of a level command in released logs. */
+  private noteChanged(count: number): number {
+    if (count > 0) {
+      this.parts.revision = this.revision;
+    }
+    return count;
+  }
+}

@@ -1,0 +1,15 @@
+import { MalformedBytesError } from '../../lib/bytes.js';
+import type { ByteWriter } from '../../lib/bytes.js';
+
+/** The records of one kind in a snapshot. Later commands do not change them, and they are iterated at most once. */
+export interface SnapshotRecords<Item = unknown> {
+  readonly items: Iterable<Item>;
+  write(page: ByteWriter, item: Item): void;
+}
+
+/** @throws MalformedBytesError unless the condition holds. */
+export function requireIntact(condition: boolean, problem: string): asserts condition {
+  if (!condition) {
+    throw new MalformedBytesError(`a snapshot is damaged: ${problem}`);
+  }
+}
