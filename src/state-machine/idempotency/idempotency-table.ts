@@ -1,9 +1,14 @@
+import type { ByteReader } from '../../lib/bytes.js';
 import type { LeaseId } from '../commands/lifetimes.js';
 import type { Idempotency } from '../commands/commands.js';
-import type { RememberedResult } from '../commands/results.js';
+import { requireIntact } from '../tables/snapshot-records.js';
+import type { SnapshotRecords } from '../tables/snapshot-records.js';
 import { compareUnits, SortedTree } from '../tables/sorted-tree.js';
-import { Checksum, EntryHasher } from '../tables/state-checksum.js';
+import { Checksum } from '../tables/state-checksum.js';
 import type { Hash64 } from '../tables/state-checksum.js';
+import { hashEntry } from './idempotency-entry.js';
+import type { IdempotencyEntry } from './idempotency-entry.js';
+import { readEntry, writeEntry } from './idempotency-records.js';
 
 /** What an entry counts towards {@link IdempotencyLimits.bytesMax} besides its texts. */
 export const idempotencyOverheadBytes = 128;
@@ -17,9 +22,6 @@ const expiriesPerCommandMax = 64;
 /** So much longer stays what is kept again and again: each time costs as much as a new entry. */
 const keptLongerMs = 60_000;
 
-/** Distinguishes the hash of an entry from those of the other parts of the state. */
-const hashDomain = 2;
-
 /** Limits of a table. They must be equal on all nodes of a cluster, or the states diverge. */
 export interface IdempotencyLimits {
   readonly entriesMax: number;
@@ -29,13 +31,6 @@ export interface IdempotencyLimits {
 
 /** The limits of every cluster. They decide what commands do, so they are not settings. */
 export const idempotencyLimits: IdempotencyLimits = { entriesMax: 1_000_000, bytesMax: 256 * 1024 * 1024 };
-
-/** The remembered result of one command. */
-export interface IdempotencyEntry extends Pick<Idempotency, 'key' | 'fingerprint'> {
-  /** Time of the log at which the entry expires, in milliseconds. */
-  readonly untilMs: number;
-  readonly result: RememberedResult;
-}
 
 /**
  * Results of commands by the idempotency key that the client chose: a retried write has one effect and one result.
@@ -174,6 +169,16 @@ export class IdempotencyTable {
     return this.byEnd.keys();
   }
 
+  /** All entries, ordered by expiry time, then by key. Takes constant time. */
+  freeze(): SnapshotRecords<IdempotencyEntry> & { readonly count: number } {
+    return { items: this.byEnd.clone().keys(), write: writeEntry, count: this.entryCount };
+  }
+
+  /** @param revisionMax - That of the snapshot. @throws MalformedBytesError. */
+  load(page: ByteReader, revisionMax: number): void {
+    requireIntact(this.append(readEntry(page, revisionMax)), 'idempotency entries are not in order');
+  }
+
   private forget(entry: IdempotencyEntry): void {
     this.byKey.delete(entry.key);
     this.byEnd.delete(entry);
@@ -198,25 +203,4 @@ function entryLength(entry: IdempotencyEntry): number {
 
 function compareEnds(left: IdempotencyEntry, right: IdempotencyEntry): number {
   return left.untilMs - right.untilMs || compareUnits(left.key, right.key);
-}
-
-/** The hash of one entry in the checksum of the state. */
-export function hashEntry({ key, fingerprint, untilMs, result }: IdempotencyEntry): Hash64 {
-  const hasher = new EntryHasher(hashDomain).text(key).text(fingerprint).number(untilMs);
-  hasher.text(result.kind).number(result.revision);
-  switch (result.kind) {
-    case 'written':
-      return hasher.finish();
-    case 'deleted':
-      return hasher.number(result.deleted).finish();
-    case 'conditionFailed':
-      return hasher.number(result.modRevision ?? 0).finish();
-    case 'leased':
-      return hasher.number(result.lease).number(result.ttlMs).finish();
-    case 'transaction': {
-      const { succeeded, results } = result;
-      hasher.number(succeeded ? 1 : 0);
-      return (results === null ? hasher : hasher.raw(results, 0, results.length)).finish();
-    }
-  }
 }

@@ -8,7 +8,7 @@ import { writeCapacity } from '../commands/quota-codec.js';
 import { writeToken } from '../commands/rights-codec.js';
 import { waiterPhases } from '../locks/wait-queue.js';
 import type { Waiter } from '../locks/wait-queue.js';
-import type { IdempotencyEntry } from '../idempotency/idempotency-table.js';
+import type { IdempotencyEntry } from '../idempotency/idempotency-entry.js';
 import type { RememberedResult } from '../commands/results.js';
 import {
   pageKinds,
