@@ -1,0 +1,129 @@
+import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
+import type { Actor, CommandEnvelope } from '../commands/commands.js';
+import { credentialsLevel, rightsLevel } from '../commands/levels.js';
+import type { LeaseId } from '../commands/lifetimes.js';
+import { joinNeeds, needsOf } from '../commands/needs.js';
+import type { Result, ResultOf } from '../commands/result-handlers.js';
+import { readToken, writeToken } from '../commands/rights-codec.js';
+import type { Need, RightsCommand } from '../commands/rights.js';
+import type { Keyspace, Mutation } from '../keyspace/index.js';
+import type { Leases } from '../leases/leases.js';
+import type { LogContext } from '../tables/log-context.js';
+import { requireIntact } from '../tables/snapshot-records.js';
+import type { SnapshotRecords } from '../tables/snapshot-records.js';
+import type { Hash64 } from '../tables/state-checksum.js';
+import { RuleIndex } from './rule-index.js';
+import { changeTokens } from './token-changes.js';
+import { TokenTable } from './token-table.js';
+
+/** Why an actor may not do something. `need` is the first permission that its token lacks. */
+export type AccessRefusal = Result<'unauthenticated' | 'forbidden'>;
+
+/** The tokens, and what each permits. */
+export class Auth {
+  /** @param table - Empty below {@link rightsLevel}. */
+  constructor(
+    private readonly context: LogContext,
+    private readonly features: { readonly keyspace: Keyspace; readonly leases: Leases },
+    private table = TokenTable.none,
+  ) {}
+
+  /** A new object after each change, so that services can compare its identity. */
+  get tokens(): TokenTable {
+    return this.table;
+  }
+
+  get checksum(): Hash64 {
+    return this.table.checksum;
+  }
+
+  /** Returns why a command is not permitted, or null. Until tokens are required, only changes of tokens need one. */
+  commandRefusal(envelope: CommandEnvelope): AccessRefusal | null {
+    const { command, actor } = envelope;
+    const permissions = this.table.required || command.kind === 'rights' ? needsOf(envelope) : null;
+    if (permissions === null) {
+      return null;
+    }
+    if (command.kind !== 'lease' || command.step !== 'revoke') {
+      return this.refusal(actor, permissions);
+    }
+    // Revoking deletes the keys of the lease, and tokens of one name can have different rules.
+    return this.refusal(actor, joinNeeds(permissions, writePermissions(this.features.keyspace.leasedKeys(command.id))));
+  }
+
+  /** Returns the first missing permission, or null. An actor without a token has none. */
+  refusal(actor: Actor | undefined, permissions: Iterable<Need>): AccessRefusal | null {
+    const token = actor && this.table.findActor(actor.tokenId);
+    if (token === undefined) {
+      return { kind: 'unauthenticated' };
+    }
+    const rules = RuleIndex.of(token.rules);
+    for (const need of permissions) {
+      if (!rules.allows(need) && !('lease' in need && this.isOwner(need.lease, token.name))) {
+        return { kind: 'forbidden', need };
+      }
+    }
+    return null;
+  }
+
+  mayUseLease(actor: Actor | undefined, lease: LeaseId): boolean {
+    return !this.table.required || this.refusal(actor, [{ lease }]) === null;
+  }
+
+  /** Changes of tokens have no revision. */
+  apply(mutation: Mutation, command: RightsCommand): ResultOf<RightsCommand> {
+    const { revision } = this.features.keyspace;
+    const changed = changeTokens(this.table, command, revision);
+    if (typeof changed === 'string') {
+      return { kind: 'rightsRefused', reason: changed };
+    }
+    if (changed === null) {
+      return { kind: 'noted' };
+    }
+    this.table = changed;
+    // Unlike `noted`, the result `written` is remembered for retries.
+    const isRemembered = mutation.requestKey !== '' && this.context.level >= credentialsLevel;
+    return isRemembered ? { kind: 'written', revision } : { kind: 'noted' };
+  }
+
+  /**
+   * One summary (required u8, number of tokens u53), and the tokens by id in the format of rights-codec.ts. Neither below
+   * {@link rightsLevel}.
+   */
+  freeze(): Record<'summary' | 'tokens', SnapshotRecords> {
+    const hasTokens = this.context.level >= rightsLevel;
+    return {
+      summary: { items: hasTokens ? [this.table] : [], write: writeSummary },
+      tokens: { items: hasTokens ? this.table.all() : [], write: writeToken },
+    };
+  }
+
+  /** @returns The number of tokens that follow. @throws MalformedBytesError. */
+  loadSummary(page: ByteReader): number {
+    requireIntact(this.context.level >= rightsLevel, 'rights are out of place');
+    this.table = this.table.requiring(page.flag());
+    return page.u53();
+  }
+
+  /** @throws MalformedBytesError. */
+  loadToken(page: ByteReader): void {
+    this.table = this.table.with(readToken(page));
+  }
+
+  /** A lease from before there were tokens has no owner, and everybody may use it. */
+  private isOwner(lease: LeaseId, tokenName: string): boolean {
+    const owner = this.features.leases.find(lease)?.owner ?? '';
+    return owner === '' || owner === tokenName;
+  }
+}
+
+/** The permissions to write or delete these keys. */
+export function* writePermissions(keys: Iterable<string>): Generator<Need, void> {
+  for (const key of keys) {
+    yield { access: 'write', key };
+  }
+}
+
+function writeSummary(page: ByteWriter, { required, size }: TokenTable): void {
+  page.u8(Number(required)).u53(size);
+}
