@@ -1,0 +1,54 @@
+import { assert } from '../../lib/assert.js';
+import type { Keyspace } from '../keyspace/index.js';
+import type { Lease } from '../leases/lease-table.js';
+import type { Leases } from '../leases/leases.js';
+import type { Holders } from './holders.js';
+
+/** Most expired locks that one page skips. The leader may need seconds to remove them all. */
+const expiredPerPageMax = 2000;
+
+export interface ListedLock {
+  readonly name: string;
+  readonly fence: number;
+  /** A view, valid until the next change. */
+  readonly value: Uint8Array;
+  readonly lease: Lease;
+  /** Time of the log; null if this node does not know it. */
+  readonly grantedMs: number | null;
+  readonly waiters: number;
+}
+
+interface Sources {
+  readonly keyspace: Keyspace;
+  readonly leases: Leases;
+  readonly holders: Holders;
+  readonly waitingCount: (name: string) => number;
+}
+
+/**
+ * The held locks whose name, followed by a slash, begins with `prefix`, in byte order from the one after `after` on.
+ *
+ * A name instead of a lock ends the page: more locks may follow after it.
+ */
+export function* listLocks(
+  { keyspace, leases, holders, waitingCount }: Sources,
+  range: Record<'prefix' | 'after', string>,
+): Generator<ListedLock | string, void> {
+  let expired = 0;
+  for (const name of keyspace.holders.names(range)) {
+    const holder = holders.find(name);
+    if (holder === null) {
+      expired += 1;
+      if (expired === expiredPerPageMax) {
+        yield name;
+        return;
+      }
+      continue;
+    }
+    const { key, fence } = holder;
+    const [lease, stored] = [leases.find(holder.lease), keyspace.get(key)];
+    assert(lease !== undefined && stored !== undefined, 'a holder has a lease and a key');
+    const grantedMs = keyspace.holders.grantedMs(name) ?? keyspace.past.timeOfChange(key, fence);
+    yield { name, fence, value: stored.value, lease, grantedMs, waiters: waitingCount(name) };
+  }
+}
