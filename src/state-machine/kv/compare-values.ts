@@ -1,7 +1,7 @@
 import { conditionsOf } from '../commands/transactions.js';
 import type { Transaction, TransactionCondition } from '../commands/transactions.js';
 import { JsonMatcher } from '../json/same-json.js';
-import type { VersionedMap } from '../keyspace/records/versioned-map.js';
+import type { Keyspace } from '../keyspace/index.js';
 
 type ValueCondition = Extract<TransactionCondition, { field: 'value' }>;
 
@@ -14,7 +14,7 @@ export function valueConditionsOf(transaction: Transaction): ValueCondition[] {
 }
 
 /** Takes one step for each key, since a stored value may move between steps. */
-export function* compareValues(keys: VersionedMap, transaction: Transaction): Generator<void, ComparedValues> {
+export function* compareValues(keys: Pick<Keyspace, 'get'>, transaction: Transaction): Generator<void, ComparedValues> {
   const byKey = new Map<string, Set<ValueCondition>>();
   for (const condition of valueConditionsOf(transaction)) {
     byKey.set(condition.key, (byKey.get(condition.key) ?? new Set<ValueCondition>()).add(condition));

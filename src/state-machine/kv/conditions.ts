@@ -1,0 +1,77 @@
+import type { Condition } from '../commands/commands.js';
+import type { NumberCondition, Operation, Transaction, TransactionCondition } from '../commands/transactions.js';
+import { sameJson } from '../json/same-json.js';
+import type { Keyspace, Prefetched } from '../keyspace/index.js';
+import type { Locks } from '../locks/locks.js';
+
+/** A transaction after its conditions: the branch that runs, and whether it is `then`. */
+export interface Decided {
+  readonly succeeded: boolean;
+  readonly operations: readonly (Exclude<Operation, { op: 'txn' }> | ({ readonly op: 'txn' } & Decided))[];
+}
+
+/** What the conditions of a transaction read. */
+interface Sources {
+  readonly keyspace: Keyspace;
+  readonly locks: Locks;
+  readonly compared: Prefetched['compared'];
+}
+
+/** Whether the condition of a put or a delete holds. @param modRevision - That of the key; null if it does not exist. */
+export function isMet(condition: Condition | null, modRevision: number | null): boolean {
+  switch (condition?.kind) {
+    case undefined:
+      return true;
+    case 'ifNoneMatch':
+      return modRevision === null;
+    case 'ifMatch':
+      return modRevision !== null && (condition.modRevision ?? modRevision) === modRevision;
+  }
+}
+
+/** Evaluates the conditions of a transaction, and those of the inner transactions that it reaches. */
+export function decide(sources: Sources, transaction: Transaction): Decided {
+  const succeeded = transaction.if.every((condition) => holds(sources, condition));
+  const branch = succeeded ? transaction.then : transaction.else;
+  return {
+    succeeded,
+    operations: branch.map((operation) =>
+      operation.op === 'txn' ? { op: 'txn', ...decide(sources, operation) } : operation,
+    ),
+  };
+}
+
+/** The operations that run, in order, with inner transactions resolved. */
+export function takenOperations({ operations }: Decided): Exclude<Operation, { op: 'txn' }>[] {
+  return operations.flatMap((operation) => (operation.op === 'txn' ? takenOperations(operation) : [operation]));
+}
+
+function holds({ keyspace, locks, compared }: Sources, condition: TransactionCondition): boolean {
+  if (condition.field === 'fence') {
+    return locks.isHeld({ lock: condition.key, fence: condition.number }) === (condition.is === '=');
+  }
+  if (condition.field === 'lease') {
+    return compares(keyspace.leaseOf(condition.key) ?? 0, condition);
+  }
+  const stored = keyspace.get(condition.key);
+  if (condition.field !== 'value') {
+    return compares(stored?.[condition.field] ?? 0, condition);
+  }
+  if (stored === undefined) {
+    return false;
+  }
+  return (compared?.get(condition) ?? sameJson(stored.value, condition.value)) === (condition.is === '=');
+}
+
+function compares(found: number, { is, number }: Pick<NumberCondition, 'is' | 'number'>): boolean {
+  switch (is) {
+    case '=':
+      return found === number;
+    case '!=':
+      return found !== number;
+    case '<':
+      return found < number;
+    case '>':
+      return found > number;
+  }
+}

@@ -1,0 +1,140 @@
+import { sizesOf } from '../../lib/packed-entries.js';
+import type { Entries } from '../../lib/packed-entries.js';
+import type { DeleteCommand, PutCommand, TransactionCommand } from '../commands/commands.js';
+import { keysPerLeaseMax } from '../commands/lifetimes.js';
+import type { LeaseId } from '../commands/lifetimes.js';
+import type { GrowthResultOf, Result, ResultOf } from '../commands/result-handlers.js';
+import type { Transaction } from '../commands/transactions.js';
+import { keyCost } from '../keyspace/index.js';
+import type { Keyspace, Mutation, Prefetched } from '../keyspace/index.js';
+import type { Leases } from '../leases/leases.js';
+import type { Locks } from '../locks/locks.js';
+import type { Quota } from '../quota/quota.js';
+import { decide, isMet, takenOperations } from './conditions.js';
+import type { Decided } from './conditions.js';
+import { runOperations } from './run-operations.js';
+
+interface Dependencies {
+  readonly keyspace: Keyspace;
+  readonly quota: Quota;
+  readonly leases: Leases;
+  readonly locks: Locks;
+}
+
+/** Puts, deletes and transactions. Each makes all its checks first, and changes nothing unless it succeeds. */
+export class Kv {
+  private readonly keyspace: Keyspace;
+  private readonly quota: Quota;
+  private readonly leases: Leases;
+  private readonly locks: Locks;
+
+  constructor(features: Dependencies) {
+    ({ keyspace: this.keyspace, quota: this.quota, leases: this.leases, locks: this.locks } = features);
+  }
+
+  /** A put is no transaction, which would cost three times as much. */
+  put(mutation: Mutation, command: PutCommand): GrowthResultOf<PutCommand> {
+    const { entries, lifetime } = command;
+    const replacedBytes = (): number => mutation.prefetched.replacedBytes ?? this.replacedBytes(entries);
+    const refusal =
+      this.conditionRefusal(command) ??
+      this.putLeaseRefusal(command) ??
+      this.quota.growthRefusal(writtenBytes(command), replacedBytes);
+    if (refusal !== null) {
+      return refusal;
+    }
+    mutation.putAll(entries, lifetime);
+    return { kind: 'written', revision: this.keyspace.revision };
+  }
+
+  delete(mutation: Mutation, command: DeleteCommand): ResultOf<DeleteCommand> {
+    return this.conditionRefusal(command) ?? this.deleted(mutation.delete(command.key));
+  }
+
+  deletePrefix(mutation: Mutation, prefix: string): Result<'deleted'> {
+    return this.deleted(mutation.deletePrefix(prefix));
+  }
+
+  transact(mutation: Mutation, transaction: TransactionCommand): GrowthResultOf<TransactionCommand> {
+    const decided = this.decide(transaction, mutation.prefetched);
+    const leaseRefusal = this.transactionLeaseRefusal(decided);
+    if (leaseRefusal !== null) {
+      return leaseRefusal;
+    }
+    const writes = this.keyspace.pending(mutation);
+    const results = runOperations(writes, decided);
+    if (results === null) {
+      return { kind: 'transactionTooLarge' };
+    }
+    const quotaRefusal = this.quota.growthRefusal(writes.addedBytes(), () => writes.freedBytes());
+    if (quotaRefusal !== null) {
+      return quotaRefusal;
+    }
+    writes.commit();
+    return { kind: 'transaction', revision: this.keyspace.revision, succeeded: decided.succeeded, results };
+  }
+
+  /** Returns the result of a put or a delete whose condition fails, or null. A put with a condition has one entry. */
+  conditionRefusal(command: PutCommand | DeleteCommand): Result<'conditionFailed'> | null {
+    if (command.condition === null) {
+      return null;
+    }
+    const modRevision = this.keyspace.modRevision(
+      command.kind === 'put' ? (command.entries.at(0)?.key ?? '') : command.key,
+    );
+    return isMet(command.condition, modRevision)
+      ? null
+      : { kind: 'conditionFailed', revision: this.keyspace.revision, modRevision };
+  }
+
+  /** The branches that a transaction would take now. */
+  decide(transaction: Transaction, { compared }: Prefetched): Decided {
+    return decide({ keyspace: this.keyspace, locks: this.locks, compared }, transaction);
+  }
+
+  /** The cost of the keys that these entries would replace. */
+  replacedBytes(entries: Entries): number {
+    let bytes = 0;
+    for (const { key } of entries) {
+      bytes += this.keyspace.costOf(key);
+    }
+    return bytes;
+  }
+
+  private putLeaseRefusal({ entries, lifetime }: PutCommand): Result<'leaseNotFound' | 'leaseFull'> | null {
+    if (lifetime === undefined || !('lease' in lifetime)) {
+      return null;
+    }
+    const keys = entries.slice(0, keysPerLeaseMax + 1).map(({ key }) => key);
+    return this.leases.attachRefusal(lifetime.lease, keys);
+  }
+
+  private transactionLeaseRefusal(decided: Decided): Result<'leaseNotFound' | 'leaseFull'> | null {
+    const keysByLease = new Map<LeaseId, string[]>();
+    for (const operation of takenOperations(decided)) {
+      if (operation.op === 'put' && operation.lifetime !== undefined && 'lease' in operation.lifetime) {
+        const { lease } = operation.lifetime;
+        keysByLease.set(lease, [...(keysByLease.get(lease) ?? []), operation.key]);
+      }
+    }
+    for (const [lease, keys] of keysByLease) {
+      const refusal = this.leases.attachRefusal(lease, keys);
+      if (refusal !== null) {
+        return refusal;
+      }
+    }
+    return null;
+  }
+
+  private deleted(count: number): Result<'deleted'> {
+    return { kind: 'deleted', revision: this.keyspace.revision, deleted: count };
+  }
+}
+
+/** The cost of the keys that a put writes. */
+export function writtenBytes({ entries, lifetime }: PutCommand): number {
+  const { keyBytes, valueBytes } = sizesOf(entries);
+  const hasExtra = lifetime !== undefined;
+  // The cost is linear in both lengths.
+  return keyCost(keyBytes, valueBytes, hasExtra) + (entries.length - 1) * keyCost(0, 0, hasExtra);
+}

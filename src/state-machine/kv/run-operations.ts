@@ -1,0 +1,103 @@
+import { ByteWriter } from '../../lib/bytes.js';
+import type { RangeItem } from '../commands/results.js';
+import { transactionReadBytesMax } from '../commands/transactions.js';
+import type { Operation } from '../commands/transactions.js';
+import { itemJson } from '../json/item-json.js';
+import type { PendingView } from '../keyspace/index.js';
+import type { Decided } from './conditions.js';
+
+/**
+ * Runs the operations of a transaction on its pending writes.
+ *
+ * @returns Their results as a JSON array; null if the reads return too much. The array is remembered and hashed, so neither its text
+ *   nor the way in which reads are counted may change within a feature level.
+ */
+export function runOperations(writes: PendingView, { operations }: Decided): Uint8Array | null {
+  const run = new Run(writes);
+  run.all(operations);
+  return run.isTooLarge ? null : run.results.take();
+}
+
+class Run {
+  readonly results = new ByteWriter();
+  /** The length of the items that were read, as JSON: values in bytes, the rest in UTF-16 units. */
+  private readLength = 0;
+
+  constructor(private readonly writes: PendingView) {}
+
+  /** Nothing more is read once this is true. */
+  get isTooLarge(): boolean {
+    return this.readLength > transactionReadBytesMax;
+  }
+
+  all(operations: Decided['operations']): void {
+    this.add('[');
+    for (const [position, operation] of operations.entries()) {
+      if (this.isTooLarge) {
+        return;
+      }
+      this.add(position === 0 ? '{' : ',{');
+      this.one(operation);
+      this.add('}');
+    }
+    this.add(']');
+  }
+
+  private one(operation: Decided['operations'][number]): void {
+    const { writes } = this;
+    switch (operation.op) {
+      case 'put':
+        writes.put(operation.key, operation.value, operation.lifetime);
+        this.add(`"revision":${writes.revision}`);
+        break;
+      case 'delete':
+        this.add(`"deleted":${writes.delete(operation.key)}`);
+        break;
+      case 'deletePrefix':
+        this.add(`"deleted":${writes.deletePrefix(operation.prefix)}`);
+        break;
+      case 'get': {
+        const { key } = operation;
+        const stored = writes.get(key);
+        this.add('"item":');
+        if (stored === undefined) {
+          this.add('null');
+        } else {
+          this.item({ key, ...stored }, false);
+        }
+        break;
+      }
+      case 'list':
+        this.list(operation);
+        break;
+      case 'txn':
+        this.add(`"succeeded":${operation.succeeded},"results":`);
+        this.all(operation.operations);
+    }
+  }
+
+  private list(operation: Extract<Operation, { op: 'list' }>): void {
+    const { items, next } = this.writes.list(operation);
+    this.add('"items":[');
+    for (const [position, item] of items.entries()) {
+      this.add(position === 0 ? '' : ',');
+      this.item(item, operation.keysOnly);
+    }
+    this.add(`],"next":${JSON.stringify(next)}`);
+  }
+
+  private item(item: RangeItem, keysOnly: boolean): void {
+    for (const part of this.isTooLarge ? [] : itemJson(item, keysOnly)) {
+      this.readLength += part.length;
+      this.add(part);
+    }
+  }
+
+  private add(part: string | Uint8Array): void {
+    if (typeof part === 'string') {
+      this.results.rawText(part);
+    } else {
+      this.results.raw(part);
+    }
+  }
+}
