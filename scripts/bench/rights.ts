@@ -47,9 +47,9 @@ function checkUs(store: KeyValueStore, rounds: number): number {
   const times = Array.from({ length: warmUpRounds + rounds }, () => {
     const sinceMs = performance.now();
     for (let check = 0; check < checksPerRound; check += 1) {
-      const token = store.rights.find('t0');
+      const token = store.peek().auth.tokens.find('t0');
       const isIn = token !== undefined && isSecretOf(token.digest, secret);
-      if (!isIn || store.refusalOf({ tokenId: token.id, tokenName: token.name }, needs) !== null) {
+      if (!isIn || store.peek().auth.refusal({ tokenId: token.id, tokenName: token.name }, needs) !== null) {
         throw new Error('the token is refused');
       }
     }

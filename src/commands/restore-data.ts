@@ -34,7 +34,7 @@ export async function restoreData(request: RestoreRequest, settings: Settings): 
     }
     const clusterId = await writeData(store, settings);
     logger.log(
-      `${store.keyCount} keys at revision ${store.revision()} are the data of ${settings.id}${leftOutText(leftOut)}`,
+      `${store.peek().keyspace.keyCount} keys at revision ${store.revision()} are the data of ${settings.id}${leftOutText(leftOut)}`,
     );
     logger.log(`the new cluster is ${clusterId}: start the node with the same flags, and let others join it`);
   });
@@ -95,7 +95,7 @@ async function readBackup(
 
 /** A backup above the quota is restored, so that keys can be deleted from it, as long as the node can load it at all. */
 function requireMemory(store: KeyValueStore, { memoryBytes, storeBytesMax }: Settings): void {
-  if (store.byteEstimate > Math.max(storeBytesMax, usableBytes(memoryBytes))) {
+  if (store.peek().memoryBytes > Math.max(storeBytesMax, usableBytes(memoryBytes))) {
     throw new StorageError(
       'UNUSABLE',
       `the backup does not fit into ${sizeText(memoryBytes)} of memory: give the node more; nothing was changed`,

@@ -56,7 +56,7 @@ export class InMemoryNode {
     const [raft, store, leases] = [app.get(RaftService), app.get(KeyValueStore), app.get(LeaseClock)];
     app.get(NodeLifecycle).node?.core.advanceLogTime(ms);
     // A node that is stopped meanwhile has no time of the log.
-    while ((store.nextEndMs ?? Infinity) <= (raft.leaderTime?.logMs ?? -Infinity)) {
+    while ((store.peek().nextExpiryMs ?? Infinity) <= (raft.leaderTime?.logMs ?? -Infinity)) {
       await leases.look();
       await nextTurn();
     }

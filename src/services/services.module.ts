@@ -58,12 +58,12 @@ const exported = [
 export class ServicesModule {
   constructor(metrics: Metrics, store: KeyValueStore, locks: LockService, watches: WatchService) {
     metrics.onScrape(() => {
-      metrics.keys.set(store.keyCount);
-      metrics.historyBytes.set(store.historyBytes);
+      metrics.keys.set(store.peek().keyspace.keyCount);
+      metrics.historyBytes.set(store.peek().keyspace.history.bytes);
       if (!store.isBusy) {
-        metrics.historyOldest.set(store.oldestRevision);
+        metrics.historyOldest.set(store.read().keyspace.oldestRevision);
       }
-      metrics.leases.set(store.leaseCount);
+      metrics.leases.set(store.peek().leases.size);
       metrics.lockWaits.set(locks.waitingCount);
       metrics.watches.set(watches.readerCount);
     });

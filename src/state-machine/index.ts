@@ -16,7 +16,7 @@ export {
 export { rootActorId, rootTokenId, rulesPerTokenMax, tokensMax } from './commands/rights.js';
 export type { Need, RightsCommand, RightsRefusal, Rule, Token } from './commands/rights.js';
 export { lockNeed, needsOf } from './commands/needs.js';
-export type { AccessRefusal } from './apply-rights.js';
+export type { AccessRefusal } from './auth/auth.js';
 export type { TokenTable } from './auth/token-table.js';
 export { keysPerLeaseMax, ttlMsMax, ttlMsMin } from './commands/lifetimes.js';
 export type {
@@ -63,13 +63,11 @@ export type {
 export { handleResult } from './commands/result-handlers.js';
 export type { Result, ResultHandlers, ResultKindOf, ResultOf } from './commands/result-handlers.js';
 export { decodeCommand, encodeCommand } from './commands/command-codec.js';
-export type { FollowedChange } from './keyspace/past.js';
-export type { FolderResult } from './keyspace/folder-listing.js';
-export type { ListedLock } from './lock-listing.js';
+export type { CurrentView, FolderResult, FollowedChange, LockHolder, PastView } from './keyspace/index.js';
+export type { ListedLock } from './locks/lock-listing.js';
 export type { Lease } from './leases/lease-table.js';
 export { waiterKeptMs } from './locks/wait-queue.js';
-export { leaseText } from './apply-lock.js';
-export type { LockHolder } from './keyspace/records/lock-holders.js';
+export { leaseText } from './locks/holders.js';
 export { KeyValueStore } from './key-value-store.js';
 export { fingerprintLengthMax, idempotencyKeyLengthMax, isIdempotencyKey } from './commands/visible-ascii.js';
 export { keyBytesMax, validateKey, validateLockName, validatePrefix } from './commands/keys.js';

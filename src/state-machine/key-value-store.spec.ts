@@ -41,10 +41,20 @@ describe('writes', () => {
     const entries = ['a', 'b', '__proto__'].map((key) => ({ key, value: encodeText(value) }));
     expect(driver.apply({ kind: 'put', entries, condition: null })).toEqual({ kind: 'written', revision: 1 });
     for (const { key } of entries) {
-      expect(kept(driver.store.get(key))).toEqual({ value, createRevision: 1, modRevision: 1, version: 1 });
+      expect(kept(driver.store.read().keyspace.get(key))).toEqual({
+        value,
+        createRevision: 1,
+        modRevision: 1,
+        version: 1,
+      });
     }
     expect(driver.apply(put('a', '2.50'))).toEqual({ kind: 'written', revision: 2 });
-    expect(kept(driver.store.get('a'))).toEqual({ value: '2.50', createRevision: 1, modRevision: 2, version: 2 });
+    expect(kept(driver.store.read().keyspace.get('a'))).toEqual({
+      value: '2.50',
+      createRevision: 1,
+      modRevision: 2,
+      version: 2,
+    });
   });
 
   test('a delete counts as a revision where something was deleted', () => {
@@ -61,8 +71,13 @@ describe('writes', () => {
     ['p/1', 'p/2', 'q'].forEach((key) => driver.apply(put(key)));
     expect(driver.apply({ kind: 'deletePrefix', prefix: 'p/' })).toEqual({ kind: 'deleted', revision: 4, deleted: 2 });
     expect(driver.apply({ kind: 'deletePrefix', prefix: 'p/' })).toEqual({ kind: 'deleted', revision: 4, deleted: 0 });
-    expect(driver.store.range({ prefix: '', after: null, limit: 9 }).items.map(({ key }) => key)).toEqual(['q']);
-    expect(driver.store.count('')).toBe(driver.store.keyCount);
+    expect(
+      driver.store
+        .read()
+        .keyspace.current.list({ prefix: '', after: null, limit: 9 })
+        .items.map(({ key }) => key),
+    ).toEqual(['q']);
+    expect(driver.store.read().keyspace.current.count('')).toBe(driver.store.peek().keyspace.keyCount);
   });
 });
 
@@ -100,7 +115,7 @@ describe('a retried write', () => {
     driver.apply(put('a', '2'));
     const before = driver.store.checksum();
     expect(driver.apply(put('a', '1'), 'k')).toEqual({ kind: 'written', revision: 1 });
-    expect(kept(driver.store.get('a'))?.value).toBe('2');
+    expect(kept(driver.store.read().keyspace.get('a'))?.value).toBe('2');
     expect(driver.store.checksum()).toBe(before);
   });
 
@@ -144,7 +159,7 @@ describe('a retried write', () => {
     expect(driver.apply(put('a'))).toEqual({ kind: 'written', revision: 4 });
     driver.timeMs = 1_000;
     expect(driver.apply(put('a'), 'k4')).toEqual({ kind: 'written', revision: 5 });
-    expect(driver.store.idempotencyEntryCount).toBe(1);
+    expect(driver.store.peek().idempotency.entryCount).toBe(1);
   });
 
   test('time of the log never goes back for the table', () => {
@@ -203,9 +218,9 @@ test('the checksum covers the time of the log', () => {
 
 test('the byte estimate follows keys, values and remembered results', () => {
   const driver = new Driver();
-  expect(driver.store.byteEstimate).toBe(0);
+  expect(driver.store.peek().memoryBytes).toBe(0);
   driver.apply(put('a', `"${'x'.repeat(1_000)}"`), 'k');
-  expect(driver.store.byteEstimate).toBeGreaterThan(1_000 + driver.store.idempotencyBytes);
+  expect(driver.store.peek().memoryBytes).toBeGreaterThan(1_000 + driver.store.peek().idempotency.bytes);
   driver.apply(remove('a'));
-  expect(driver.store.byteEstimate).toBe(driver.store.remembered.memoryBytes);
+  expect(driver.store.peek().memoryBytes).toBe(driver.store.peek().idempotency.memoryBytes);
 });

@@ -70,7 +70,7 @@ export const weakenedBuilds: Readonly<Record<string, WeakenedBuild>> = {
       {
         file: 'state-machine/key-value-store.js',
         from: 'const frozen = this.settled.freeze();',
-        to: 'const frozen = { ...this.settled.freeze(), idempotency: new StoreState(this.limits).idempotency };',
+        to: 'const frozen = { ...this.settled.freeze(), idempotency: { items: [], count: 0 } };',
       },
     ],
     provoke: {
@@ -82,7 +82,7 @@ export const weakenedBuilds: Readonly<Record<string, WeakenedBuild>> = {
   'first-condition': {
     patches: [
       {
-        file: 'state-machine/transactions/run-transaction.js',
+        file: 'state-machine/kv/conditions.js',
         from: 'transaction.if.every(',
         to: 'transaction.if.slice(0, 1).every(',
       },
@@ -93,8 +93,8 @@ export const weakenedBuilds: Readonly<Record<string, WeakenedBuild>> = {
   'ignored-fence': {
     patches: [
       {
-        file: 'state-machine/apply-lock.js',
-        from: 'return holderOf(state, lock)?.fence === fence;',
+        file: 'state-machine/locks/locks.js',
+        from: 'return this.holders.find(lock)?.fence === fence;',
         to: 'return fence > 0;',
       },
     ],
@@ -115,9 +115,9 @@ export const weakenedBuilds: Readonly<Record<string, WeakenedBuild>> = {
   'late-lease-end': {
     patches: [
       {
-        file: 'state-machine/apply-lease.js',
-        from: 'endsMs: lastTimeMs + lease.ttlMs',
-        to: 'endsMs: lastTimeMs + lease.ttlMs + 5000',
+        file: 'state-machine/leases/leases.js',
+        from: 'endsMs: timeMs + lease.ttlMs',
+        to: 'endsMs: timeMs + lease.ttlMs + 5000',
       },
     ],
     provoke: { kind: 'faults', options: { ...locks, faults: ['kill-worker'] } },

@@ -75,6 +75,6 @@ it.each([
 
     const store = replay((await withStores(storageOptions(settings), ({ log }) => log.open(self.id))).entries);
     expect([store.revision(), store.level]).toEqual([replay(commands).revision() + pendingGrants + bump, level]);
-    expect(store.lockHolder(`lock-${waiters}`)).toMatchObject({ lease: waiters + 1 });
+    expect(store.read().locks.holder(`lock-${waiters}`)).toMatchObject({ lease: waiters + 1 });
   },
 );

@@ -34,13 +34,13 @@ test('a lock that the grant of another one frees is passed on before a snapshot 
   const { store, replicas, apply } = freeLockByGrant(5);
   replicas.reload();
   apply(expire);
-  expect([store.lockHolder('a')?.lease, store.lockHolder('b')?.lease]).toEqual([2, 3]);
+  expect([store.read().locks.holder('a')?.lease, store.read().locks.holder('b')?.lease]).toEqual([2, 3]);
 });
 
 test('at level 4 it is passed on by the next command, as older members do', () => {
   const { store, replicas, apply } = freeLockByGrant(4);
   replicas.reload();
-  expect(store.lockHolder('b')).toBeNull();
+  expect(store.read().locks.holder('b')).toBeNull();
   apply(expire);
-  expect(store.lockHolder('b')?.lease).toBe(3);
+  expect(store.read().locks.holder('b')?.lease).toBe(3);
 });

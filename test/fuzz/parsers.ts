@@ -61,7 +61,7 @@ export function checkCommand(random: Random, command: Uint8Array, store: KeyValu
   const envelope = unlessRefused(MalformedBytesError, () => decodeCommand(data));
   if (envelope !== null) {
     deepStrictEqual(decodeCommand(encodeCommand(envelope)), envelope);
-    withLittleStack(() => store.apply({ index: 1, timeMs: store.timeMs, data }));
+    withLittleStack(() => store.apply({ index: 1, timeMs: store.peek().timeMs, data }));
   }
 }
 
@@ -98,7 +98,7 @@ export async function checkBackup(random: Random, source: KeyValueStore): Promis
       'malformed',
     );
   }
-  const { items } = loadSnapshot(store.snapshot()).range({ prefix: '', after: null, limit: 10 });
+  const { items } = loadSnapshot(store.snapshot()).read().keyspace.current.list({ prefix: '', after: null, limit: 10 });
   ok(
     items.every(({ value }) => isStorable(value)),
     'a restored value is not JSON',

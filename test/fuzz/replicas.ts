@@ -2,7 +2,7 @@ import { deepStrictEqual, notStrictEqual, ok, strictEqual } from 'node:assert';
 import { KeyValueStore } from '../../src/state-machine/index.js';
 import type { CommandResult } from '../../src/state-machine/index.js';
 import type { VersionedMap } from '../../src/state-machine/keyspace/records/versioned-map.js';
-import type { StoreState } from '../../src/state-machine/state/store-state.js';
+import { recordsOf } from '../state-machine/records-of.js';
 import { withLittleStack } from './little-stack.js';
 
 /** Repeats each command of a store on a replica with little stack and on one that loads snapshots. */
@@ -66,8 +66,8 @@ export class Replicas {
  * last grant freed. Copying just these keeps every comparison exact.
  */
 function copyUnsavedState(source: KeyValueStore, target: KeyValueStore): void {
-  const from = (Reflect.get(source, 'state') as StoreState).keys;
-  const to = (Reflect.get(target, 'state') as StoreState).keys;
+  const from = recordsOf(source);
+  const to = recordsOf(target);
   const leasesOf = ({ lifetimes }: VersionedMap): Set<number> =>
     new Set((Reflect.get(lifetimes, 'byLease') as Map<number, unknown>).keys());
   for (const lease of new Set([...leasesOf(from), ...leasesOf(to)])) {

@@ -155,7 +155,7 @@ describe('a restore', () => {
     const saved = await backup();
     await put('a', 1);
     expect(await restore(saved)).toMatchObject({ status: 200, body: { keys: 0 } });
-    expect(http.store.keyCount).toBe(0);
+    expect(http.store.peek().keyspace.keyCount).toBe(0);
   });
 
   it('takes one larger than the limit of other bodies', async () => {
@@ -174,7 +174,7 @@ describe('a restore', () => {
     const first = await restore(saved, headers);
     await put('a', 2);
     expect(await restore(saved, headers)).toEqual(first);
-    expect(kept(http.store.get('a'))?.value).toBe('2');
+    expect(kept(http.store.read().keyspace.get('a'))?.value).toBe('2');
     expect(await restore(await backup(), headers)).toMatchObject({ status: 422 });
     expect(await restore(saved, { 'idempotency-key': 'ü' })).toMatchObject({ status: 400 });
   });
@@ -204,7 +204,7 @@ describe('a restore that cannot go through', () => {
     } as const;
     large.apply({ index: 1, timeMs: 0, data: encodeCommand({ idempotency: null, command }) });
     expect(await restore(await piecesOf(large))).toMatchObject({ status: 413, body: { code: 'VALUE_TOO_LARGE' } });
-    expect(http.store.get('a')).toBeDefined();
+    expect(http.store.read().keyspace.get('a')).toBeDefined();
   });
 
   test.each<[string, Error, string]>([
@@ -264,7 +264,7 @@ describe('a backup that is no good is refused and changes nothing', () => {
     const { status, body } = await restore(payload);
     expect([status, body.code]).toEqual([400, 'INVALID_BACKUP']);
     expect(body.detail).toMatch(/nothing was changed/);
-    expect([kept(http.store.get('present'))?.value, http.store.revision()]).toEqual(['1', 201]);
+    expect([kept(http.store.read().keyspace.get('present'))?.value, http.store.revision()]).toEqual(['1', 201]);
     expect(http.store.checksum().length).toBe(before.length);
   }
 

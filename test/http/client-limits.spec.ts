@@ -91,7 +91,8 @@ describe('the rate limit', () => {
     expect(await send('POST', '/lock/a', app, ttl)).toBe('requests');
     expect(await send('POST', '/lease', app, ttl)).toBe('requests');
     expect(await send('GET', '/watch')).toBe('requests');
-    expect(node.http.store).toMatchObject({ keyCount: 0, leaseCount: 0, idempotencyEntryCount: 0 });
+    const { keyspace, leases, idempotency } = node.http.store.peek();
+    expect([keyspace.keyCount, leases.size, idempotency.entryCount]).toEqual([0, 0, 0]);
     expect(await drain(await tokenNamed('app'))).toBe(0);
     expect(await drain(await tokenNamed('other'))).toBe(3);
   });

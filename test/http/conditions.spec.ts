@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { startHttp } from '../support/http-harness.js';
 import type { HttpHarness } from '../support/http-harness.js';
 import { kept } from '../support/kept.js';
@@ -28,14 +28,17 @@ describe('conditional writes', () => {
     expect([first.statusCode, second.statusCode]).toEqual([200, 412]);
     expect(second.headers.etag).toBe(first.headers.etag);
     expect(second.json()).toMatchObject({ code: 'CONDITION_FAILED' });
-    expect(kept(http.store.get('cas'))?.value).toBe('2');
+    expect(kept(http.store.read().keyspace.get('cas'))?.value).toBe('2');
   });
 
   test('If-Match: * wants the key to exist, If-None-Match: * that it does not', async () => {
     expect((await send('PUT', '/key/exists', { 'if-match': '*' })).statusCode).toBe(412);
     expect((await send('PUT', '/key/exists', { 'if-none-match': '*' })).statusCode).toBe(200);
     const again = await send('PUT', '/key/exists', { 'if-none-match': '*' });
-    expect([again.statusCode, again.headers.etag]).toEqual([412, `"${http.store.get('exists')?.modRevision ?? 0}"`]);
+    expect([again.statusCode, again.headers.etag]).toEqual([
+      412,
+      `"${http.store.read().keyspace.get('exists')?.modRevision ?? 0}"`,
+    ]);
     expect((await send('PUT', '/key/exists', { 'if-match': '*' })).statusCode).toBe(200);
   });
 
@@ -89,12 +92,15 @@ describe('conditional writes', () => {
   test('another write that comes in between is looked at again', async () => {
     await send('PUT', '/key/raced', {});
     // What this node reads before it writes is old by the time that the write is applied.
-    const read = http.store.get.bind(http.store);
-    const present = http.store.get('raced');
-    http.store.get = () => (present === undefined ? undefined : { ...present, modRevision: present.modRevision - 1 });
+    const { keyspace } = http.store.read();
+    const present = keyspace.get('raced');
+    const get = jest
+      .spyOn(keyspace, 'get')
+      .mockReturnValue(present && { ...present, modRevision: present.modRevision - 1 });
     const written = await send('PUT', '/key/raced', { 'if-none-match': '"1"' }, '2');
-    http.store.get = read;
-    expect([written.statusCode, kept(http.store.get('raced'))?.value]).toEqual([200, '2']);
+    expect(get).toHaveBeenCalled();
+    get.mockRestore();
+    expect([written.statusCode, kept(http.store.read().keyspace.get('raced'))?.value]).toEqual([200, '2']);
   });
 
   test('a list of tags with an Idempotency-Key gets its first answer again', async () => {
@@ -159,7 +165,7 @@ describe('idempotent writes', () => {
     await send('DELETE', '/key/once', {});
     const retry = await send('PUT', '/key/once?timeout=1s&redirect=false', headers, '"v"');
     expect(retry.body).toBe(first.body);
-    expect(http.store.get('once')).toBeUndefined();
+    expect(http.store.read().keyspace.get('once')).toBeUndefined();
   });
 
   test('another spelling of the path is the same request', async () => {

@@ -74,7 +74,12 @@ function expectedOutcome(operation: string, role: Role, required: boolean): Outc
 async function expectRole(headers: Headers, roleOf: (method: string) => Role, required: boolean): Promise<void> {
   const { raft, store } = node.http;
   const { configuration } = raft;
-  const stateNow = (): unknown[] => [store.revision(), store.rights.checksum, store.leaseCount, raft.changes.length];
+  const stateNow = (): unknown[] => [
+    store.revision(),
+    store.peek().auth.tokens.checksum,
+    store.peek().leases.size,
+    raft.changes.length,
+  ];
   const found: Record<string, Outcome> = {};
   const expected: Record<string, Outcome> = {};
   const changedByRefused: string[] = [];

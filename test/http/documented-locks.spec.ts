@@ -55,7 +55,7 @@ test('the program for Node writes under its lock, and gives it back', async () =
   await promisify(execFile)(process.execPath, ['--input-type=module', '--eval', program]);
   figures.close();
   expect((await http.app.inject('/key/report')).json()).toEqual({ report: [1, 2] });
-  expect(http.store.lockHolder('locks/report')).toBeNull();
+  expect(http.store.read().locks.holder('locks/report')).toBeNull();
 });
 
 itWith('curl')('the script runs the job once a day', async () => {
@@ -79,5 +79,5 @@ itWith('curl')('the commands for locks and leases work as they are written', asy
   expect(stdout).not.toContain('"code"');
   expect((await http.app.inject('/key/report')).json()).toEqual({ report: 'done' });
   expect((await http.app.inject('/key/services/web/host-7?raw=true')).body).toBe('host-7:8080');
-  expect(http.store.lockHolder('locks/report')).toBeNull();
+  expect(http.store.read().locks.holder('locks/report')).toBeNull();
 });

@@ -49,7 +49,12 @@ itWithCurl('the transactions of docs/api.md run one after the other, each with t
     { succeeded: true, revision: 4, results: [{ revision: 4 }] },
   ]);
   const keys = ['accounts/alice', 'accounts/bob', 'config/pool', 'config/url'];
-  expect(keys.map((key) => kept(http.store.get(key))?.value)).toEqual(['70', '50', '10', '"db-02:5432"']);
+  expect(keys.map((key) => kept(http.store.read().keyspace.get(key))?.value)).toEqual([
+    '70',
+    '50',
+    '10',
+    '"db-02:5432"',
+  ]);
 });
 
 test('they are those of the explorer', () => {

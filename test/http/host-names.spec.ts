@@ -47,7 +47,7 @@ describe.each([
       headers: { host: 'attacker.example', ...browser },
     } as const;
     expect((await http.app.inject(write)).json()).toMatchObject({ code: 'MISDIRECTED' });
-    expect(http.store.keyCount).toBe(0);
+    expect(http.store.peek().keyspace.keyCount).toBe(0);
   });
 
   it('lets programs ask by any name if other machines reach it', async () => {

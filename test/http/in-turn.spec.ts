@@ -56,7 +56,7 @@ test('requests sent without waiting happen in their order', async () => {
   );
   expect(statuses(text)).toEqual([200, 200, 404, 200, 200]);
   expect(text.endsWith('{"a":2}\n')).toBe(true);
-  expect(kept(http.store.get('a'))?.value).toBe('2');
+  expect(kept(http.store.read().keyspace.get('a'))?.value).toBe('2');
 });
 
 test('writes that arrive together on many connections each keep their body, and their requests end', async () => {
@@ -69,7 +69,7 @@ test('writes that arrive together on many connections each keep their body, and 
     return textOf(socket);
   });
   expect((await Promise.all(responses)).flatMap(statuses)).toEqual(values.map(() => 200));
-  expect(values.map((_, place) => kept(http.store.get(String(place)))?.value)).toEqual(values);
+  expect(values.map((_, place) => kept(http.store.read().keyspace.get(String(place)))?.value)).toEqual(values);
   await Promise.all(ends);
 });
 
@@ -110,7 +110,10 @@ test('a request whose body is still on its way waits with the others', async () 
     `${put('/key/a', '1')}${put('/key/b', large)}${bodiless('DELETE', '/key/b')}${put('/key/c', '3', last)}`,
   );
   expect(statuses(text)).toEqual([200, 200, 200, 200]);
-  expect([http.store.get('b'), kept(http.store.get('c'))?.value]).toEqual([undefined, '3']);
+  expect([http.store.read().keyspace.get('b'), kept(http.store.read().keyspace.get('c'))?.value]).toEqual([
+    undefined,
+    '3',
+  ]);
 });
 
 test('a connection is not read while a request on it waits', async () => {

@@ -164,9 +164,9 @@ describe('keys', () => {
     expect(written.statusCode).toBe(200);
     const read = await get(path);
     expect(read.body).toBe(`{${JSON.stringify(key)}:${JSON.stringify(key)}}\n`);
-    expect(kept(http.store.get(key))?.value).toBe(JSON.stringify(key));
+    expect(kept(http.store.read().keyspace.get(key))?.value).toBe(JSON.stringify(key));
     expect((await http.app.inject({ method: 'DELETE', url: `/key/${path}` })).json()).toMatchObject({ deleted: 1 });
-    expect(http.store.get(key)).toBeUndefined();
+    expect(http.store.read().keyspace.get(key)).toBeUndefined();
   });
 
   test('__proto__ in a body is a plain key', async () => {

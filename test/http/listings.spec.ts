@@ -157,11 +157,11 @@ test('locks are listed in byte order with their holders', async () => {
   const body = { ttl: '30s', value: rawJson('1.0') };
   const acquire = (name: string): Promise<Lock> => owner.request('POST', `/lock/${name}`, { body });
   const { fence, lease } = await acquire('jobs');
-  const grantedMs = node.http.store.timeMs;
+  const grantedMs = node.http.store.peek().timeMs;
   await Promise.all(['jobs/😀', 'jobs/\uffff', 'jobs-other', 'jobs0'].map(acquire));
   await client.put('jobs/no-lock/00000000000001', 1);
   await passTime(node.http, 10_000);
-  const heldMs = node.http.store.timeMs - grantedMs;
+  const heldMs = node.http.store.peek().timeMs - grantedMs;
   const locks = await all(owner.locks('jobs/', { pageSize: 1 }));
   expect(locks.map(({ name }) => name)).toEqual(['jobs', 'jobs/\uffff', 'jobs/😀']);
   expect(locks[0]).toEqual({

@@ -217,7 +217,7 @@ test('a node that stops refuses the requests that wait, and takes their places b
   expect((await waiting).json()).toMatchObject({ status: 503, code: 'SHUTTING_DOWN' });
   const release = { kind: 'lock', step: 'release', name: 'a', fence } as const;
   stopped.store.apply({ index: 9, timeMs: 0, data: encodeCommand({ idempotency: null, command: release }) });
-  expect(stopped.store.lockHolder('a')).toBeNull();
+  expect(stopped.store.read().locks.holder('a')).toBeNull();
 });
 
 test('a lock that is granted after its client has disconnected is released', async () => {

@@ -216,5 +216,5 @@ test('what the explorer sends for the path parameter arrives as the key', async 
   // It replaces the parameter by its percent-encoded value.
   const url = `/key/${encodeURIComponent('app/db url')}`;
   await http.app.inject({ method: 'PUT', url, payload: '"v"', headers: { 'content-type': 'application/json' } });
-  expect(kept(http.store.get('app/db url'))?.value).toBe('"v"');
+  expect(kept(http.store.read().keyspace.get('app/db url'))?.value).toBe('"v"');
 });

@@ -196,7 +196,7 @@ describe('expectations', () => {
       '{"expected":1}',
     );
     expect(answer.text).toMatch(/^HTTP\/1\.1 100 Continue\r\n\r\nHTTP\/1\.1 200 OK/);
-    expect(kept(http.store.get('expected'))?.value).toBe('1');
+    expect(kept(http.store.read().keyspace.get('expected'))?.value).toBe('1');
   });
 
   test('any other expectation: 417', async () => {
@@ -215,9 +215,9 @@ describe('paths as they stand on the wire', () => {
   ])('%s is the key %s', async (target, key) => {
     const length = `Content-Length: 1\r\nConnection: close\r\n\r\n1`;
     expect((await exchange(port, `PUT ${target} HTTP/1.1\r\nHost: a\r\n${length}`)).status).toBe(200);
-    expect(kept(http.store.get(key))?.value).toBe('1');
+    expect(kept(http.store.read().keyspace.get(key))?.value).toBe('1');
     await exchange(port, `DELETE ${target} HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n`);
-    expect(http.store.get(key)).toBeUndefined();
+    expect(http.store.read().keyspace.get(key)).toBeUndefined();
   });
 
   test.each(['/key/%', '/key/%zz', '/key/%C0%AF', '/key/%ED%A0%80', '/key/%00'])(

@@ -48,7 +48,7 @@ test('a page of leases ends early only while a deleted prefix makes counting the
 });
 
 test('a page of locks ends after 2,000 whose time is over', async () => {
-  const { timeMs } = node.http.store;
+  const { timeMs } = node.http.store.peek();
   const acquire = (name: string, lease: number, ttlMs: number): void => {
     apply({ kind: 'lock', step: 'acquire', name, lease, ttlMs, value, waits: false, asker: 0 });
   };

@@ -158,7 +158,7 @@ describe('responses', () => {
       expect(await response.json()).toMatchObject({ status: 503, code: 'OVERLOADED' });
     }
     expect(joins.mock.results.filter((joined) => (joined.value as Buffer).length > MIB / 2).length).toBe(0);
-    expect(http.store.get('done')).toBeUndefined();
+    expect(http.store.read().keyspace.get('done')).toBeUndefined();
     free();
   });
 
@@ -242,7 +242,7 @@ describe('requests', () => {
     }
     await until(() => seen.waits >= 18);
     expect((await ask('/key/whole', 'PUT', large)).status).toBe(200);
-    expect([(await first).status, http.store.get('slow')]).toEqual([503, undefined]);
+    expect([(await first).status, http.store.read().keyspace.get('slow')]).toEqual([503, undefined]);
     expect(seen.peakBytes).toBeLessThan(3.1 * MIB);
   });
 

@@ -71,10 +71,10 @@ describe.each([4, 5])('POST /token with an Idempotency-Key at level %i', (level)
     node = await TokenNode.start({}, level);
     const first = await create();
     expect(await create()).toEqual(first);
-    expect(node.http.store.rights.size).toBe(2);
+    expect(node.http.store.peek().auth.tokens.size).toBe(2);
     expect(await statusWith(first.token)).toBe(200);
     // Nodes of level 4 remember nothing, and all states must be equal.
-    expect(node.http.store.idempotencyEntryCount).toBe(level === 4 ? 0 : 1);
+    expect(node.http.store.peek().idempotency.entryCount).toBe(level === 4 ? 0 : 1);
   });
 
   test('creates another one for another key or body', async () => {
@@ -82,7 +82,7 @@ describe.each([4, 5])('POST /token with an Idempotency-Key at level %i', (level)
     await create();
     await create(newToken, 'other');
     await create({ ...newToken, rules: reader });
-    expect(node.http.store.rights.size).toBe(4);
+    expect(node.http.store.peek().auth.tokens.size).toBe(4);
   });
 
   test('never brings a revoked secret back', async () => {
@@ -107,14 +107,14 @@ test('a retry at level 5 gets the token that was created at level 4', async () =
   const first = await create();
   raiseLevel(node.http.store);
   expect(await create()).toEqual(first);
-  expect(node.http.store.rights.size).toBe(2);
+  expect(node.http.store.peek().auth.tokens.size).toBe(2);
 });
 
 test('concurrent attempts create one token', async () => {
   node = await TokenNode.start();
   const [first, ...others] = await Promise.all([create(), create(), create()]);
   expect(others).toEqual([first, first]);
-  expect(node.http.store.rights.size).toBe(2);
+  expect(node.http.store.peek().auth.tokens.size).toBe(2);
 });
 
 test('a retry of each change gets the first response', async () => {
@@ -144,5 +144,5 @@ test('a late retry neither undoes a newer change nor reports success', async () 
   expect(await statusWith(token)).toBe(403);
   await node.end(token, 'revoked');
   expect((await send('POST', '/token', newToken)).json()).toMatchObject(refused);
-  expect(node.http.store.rights.size).toBe(1);
+  expect(node.http.store.peek().auth.tokens.size).toBe(1);
 });

@@ -37,7 +37,7 @@ async function write(entries: object): Promise<number> {
   return answer.json<{ revision: number }>().revision;
 }
 
-const valueOf = (key: string): string | undefined => kept(http.store.get(key))?.value;
+const valueOf = (key: string): string | undefined => kept(http.store.read().keyspace.get(key))?.value;
 const put = (key: string, value: unknown = 1): object => ({ op: 'put', key, value });
 const many = <Item>(count: number, make: (index: number) => Item): Item[] =>
   Array.from({ length: count }, (_, index) => make(index));
@@ -296,7 +296,7 @@ describe('with an Idempotency-Key', () => {
     const first = await send(counting, { 'idempotency-key': 'once' });
     const again = await send(counting, { 'idempotency-key': 'once' }, '?timeout=3s');
     expect([again.statusCode, again.body]).toEqual([200, first.body]);
-    expect(http.store.get('counted')?.version).toBe(1);
+    expect(http.store.read().keyspace.get('counted')?.version).toBe(1);
   });
 
   test('a repetition has no results if they were long', async () => {

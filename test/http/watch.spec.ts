@@ -257,7 +257,7 @@ describe('the holder of a lock', () => {
     const place = { name: 'jobs/a', lease, ttlMs: 5000, value, waits: true, asker: 0 };
     return apply({ kind: 'lock', step: 'acquire', ...place });
   };
-  const holderOf = () => http.store.lockHolder('jobs/a');
+  const holderOf = () => http.store.read().locks.holder('jobs/a');
 
   test('is told at once, and then with each change', async () => {
     const follower = await follow('?lock=jobs/a');

@@ -78,7 +78,7 @@ export class RecoveryPhase {
     if (leader === undefined || others.length > 0 || members.length < cluster.members.members.length) {
       return false;
     }
-    if (leader.stateMachine.store.nextEndMs !== null) {
+    if (leader.stateMachine.store.peek().nextExpiryMs !== null) {
       // Leases that are left end one after the other.
       return false;
     }

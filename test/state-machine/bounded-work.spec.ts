@@ -94,11 +94,14 @@ describe.each<[string, Command]>([
   });
 
   test.each<[string, (store: KeyValueStore) => unknown]>([
-    ['get', (store) => store.get('k/599')?.version],
-    ['count', (store) => store.count('k/')],
-    ['range', (store) => store.range({ prefix: 'k/599', after: null, limit: 1 }).items[0]?.version],
-    ['past', (store) => store.past.at(store.revision()).count('k/')],
-    ['lockHolder', (store) => store.lockHolder('k/z')?.lease],
+    ['get', (store) => store.read().keyspace.get('k/599')?.version],
+    ['count', (store) => store.read().keyspace.current.count('k/')],
+    [
+      'range',
+      (store) => store.read().keyspace.current.list({ prefix: 'k/599', after: null, limit: 1 }).items[0]?.version,
+    ],
+    ['past', (store) => store.read().keyspace.past.at(store.revision()).count('k/')],
+    ['lockHolder', (store) => store.read().locks.holder('k/z')?.lease],
     ['checksum', (store) => store.checksum()],
     ['backup', (store) => store.backup().keyCount],
     ['snapshot', (store) => Buffer.concat([...store.snapshot()]).length],
@@ -141,7 +144,10 @@ describe.each<[string, Command, number]>([
     replica.inSteps(command, () => replica.store.isBusy);
     replica.store.step();
     expect(replica.store.isBusy).toBe(true);
-    expect([replica.store.count('k/'), replica.store.lockHolder('lock')?.lease]).toEqual([0, 2]);
+    expect([
+      replica.store.read().keyspace.current.count('k/'),
+      replica.store.read().locks.holder('lock')?.lease,
+    ]).toEqual([0, 2]);
   });
 });
 
@@ -169,7 +175,11 @@ test('a deletion that exceeds the history copies nothing, and frees its records 
   const append = jest.spyOn(ChangeMemory.prototype, 'append');
   const remove = jest.spyOn(RecordMemory.prototype, 'remove');
   expect(replica.apply({ kind: 'deletePrefix', prefix: 'k/' })).toMatchObject({ deleted: 20_000 });
-  expect([append.mock.calls.length, replica.store.byteEstimate, replica.store.nextEndMs]).toEqual([0, 0, null]);
+  expect([append.mock.calls.length, replica.store.peek().memoryBytes, replica.store.peek().nextExpiryMs]).toEqual([
+    0,
+    0,
+    null,
+  ]);
   expect(remove.mock.calls.length).toBeLessThan(5000);
   numbers(10).forEach(() => replica.store.reclaim());
   expect(remove.mock.calls).toHaveLength(20_000);
@@ -228,7 +238,7 @@ test('keys that were deleted by prefix leave their lease before their records ar
     'leaseFull',
   ]);
   expect(replica.apply({ kind: 'lease', step: 'revoke', id: 1 })).toMatchObject({ deleted: 3 });
-  expect(replica.store.keyCount).toBe(3);
+  expect(replica.store.peek().keyspace.keyCount).toBe(3);
 });
 
 test('a transaction finds the room that a deleted prefix has left in full leases, one lease per step', () => {
@@ -264,10 +274,13 @@ test('a lease keeps only its long keys as strings, and follows a key that is del
   const deletion: Command = { kind: 'deletePrefix', prefix: 'k/' };
   [...leased, put('k/y', 50_000), deletion, ...leased].forEach((each) => replica.apply(each));
   const keys = ['k/a1', 'k/a2', `${long}1`, `${long}2`];
-  expect([replica.store.leaseKeyLookups(1), replica.store.lease(1)?.keys]).toEqual([8, keys]);
+  expect([replica.store.read().keyspace.leaseKeyLookups(1), [...replica.store.read().keyspace.leasedKeys(1)]]).toEqual([
+    8,
+    keys,
+  ]);
   numbers(20).forEach(() => replica.store.reclaim());
   const form = jest.spyOn(RecordMemory.prototype, 'form');
-  expect(replica.store.lease(1)?.keys).toEqual(keys);
+  expect([...replica.store.read().keyspace.leasedKeys(1)]).toEqual(keys);
   expect(form).toHaveBeenCalledTimes(2);
 });
 
@@ -284,7 +297,7 @@ test('a list passes over a prefix that its transaction has deleted by one search
   });
   const results = result.kind === 'transaction' ? result.results : null;
   expect(JSON.parse(decodeText(results ?? value))).toMatchObject([{ deleted: 1000 }, { items: [{ key: 'z1' }] }]);
-  expect(entries.mock.calls).toEqual([[''], ['k0']]);
+  expect(entries.mock.calls.map(([{ from }]) => from)).toEqual(['\0', 'k0']);
 });
 
 test.each([
@@ -331,7 +344,10 @@ test.each([
   const replica = new Replica(level);
   numbers(2100).forEach((id) => replica.apply({ kind: 'lease', step: 'grant', id, ttlMs: 1000 }));
   replica.timeMs = 1000;
-  expect([replica.apply(expire), replica.store.leaseCount]).toEqual([{ kind: 'expired', hasMore: left > 0 }, left]);
+  expect([replica.apply(expire), replica.store.peek().leases.size]).toEqual([
+    { kind: 'expired', hasMore: left > 0 },
+    left,
+  ]);
 });
 
 describe.each([
@@ -345,8 +361,8 @@ describe.each([
     ids.forEach((lease) => replica.apply(acquire('job', lease)));
     replica.timeMs = 13_000;
     expect(replica.apply(expire)).toEqual({ kind: 'expired', hasMore: left > 0 });
-    expect(ids.filter((lease) => replica.store.lockPlace({ name: 'job', lease }))).toHaveLength(left);
-    expect(replica.store.nextEndMs).toBe(left > 0 ? 13_000 : 60_000);
+    expect(ids.filter((lease) => replica.store.peek().locks.waiter({ name: 'job', lease }))).toHaveLength(left);
+    expect(replica.store.peek().nextExpiryMs).toBe(left > 0 ? 13_000 : 60_000);
   });
 
   test('freed locks to the renewal of their waiters, whom nobody overtakes', () => {
@@ -355,7 +371,7 @@ describe.each([
     ids.forEach((id) => replica.apply(acquire(`job/${id}`, id)));
     waiters.forEach(({ name, lease }) => replica.apply(acquire(name, lease)));
     const unserved = (): typeof waiters =>
-      waiters.filter(({ name, lease }) => replica.store.lockHolder(name)?.lease !== lease);
+      waiters.filter(({ name, lease }) => replica.store.read().locks.holder(name)?.lease !== lease);
     replica.apply({ kind: 'deletePrefix', prefix: 'job/' });
     expect(unserved()).toHaveLength(left);
     expect(replica.apply(acquire('job/999', 99_999)).kind).toBe('lockHeld');

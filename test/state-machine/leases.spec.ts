@@ -67,8 +67,12 @@ describe('a lease', () => {
     expect(node.store.revision()).toBe(revision);
     node.timeMs = 5000;
     node.expire();
-    expect([node.store.keyCount, node.store.revision(), node.store.nextEndMs]).toEqual([1, revision + 1, null]);
-    const changes = [...node.store.past.changesAfter(revision, 0)];
+    expect([node.store.peek().keyspace.keyCount, node.store.revision(), node.store.peek().nextExpiryMs]).toEqual([
+      1,
+      revision + 1,
+      null,
+    ]);
+    const changes = [...node.store.read().keyspace.past.changesAfter(revision, 0)];
     expect(changes.map(({ key, reason }) => [key, reason])).toEqual([
       ['a', 'expired'],
       ['b', 'expired'],
@@ -84,9 +88,9 @@ describe('a lease', () => {
     node.reload();
     written.slice(count).forEach((key) => node.put(key, { lease }));
     const sorted = ['a', 'b', '\uffff', '\u{10000}'];
-    expect(node.store.lease(lease)?.keys).toEqual(sorted);
+    expect([...node.store.read().keyspace.leasedKeys(lease)]).toEqual(sorted);
     node.apply({ kind: 'lease', step: 'revoke', id: lease });
-    expect([...node.store.past.changesAfter(written.length, 0)].map(({ key }) => key)).toEqual(sorted);
+    expect([...node.store.read().keyspace.past.changesAfter(written.length, 0)].map(({ key }) => key)).toEqual(sorted);
   });
 
   test('has ended when its time is over, before its keys are gone', () => {
@@ -100,7 +104,7 @@ describe('a lease', () => {
       ttlsMs: [null, null],
     });
     expect(node.apply({ kind: 'lease', step: 'revoke', id: lease })).toEqual({ kind: 'leaseNotFound' });
-    expect(node.store.get('a')).toBeDefined();
+    expect(node.store.read().keyspace.get('a')).toBeDefined();
   });
 
   test('counts from its last keepalive, which changes no revision', () => {
@@ -112,10 +116,10 @@ describe('a lease', () => {
     node.apply({ kind: 'lease', step: 'keepAlive', ids: [lease] });
     node.timeMs = 1899;
     node.expire();
-    expect([node.store.keyCount, node.store.revision()]).toEqual([1, revision]);
+    expect([node.store.peek().keyspace.keyCount, node.store.revision()]).toEqual([1, revision]);
     node.timeMs = 1900;
     node.expire();
-    expect(node.store.keyCount).toBe(0);
+    expect(node.store.peek().keyspace.keyCount).toBe(0);
   });
 
   test('can be revoked, which says why the keys went', () => {
@@ -127,7 +131,7 @@ describe('a lease', () => {
       revision: 2,
       deleted: 1,
     });
-    expect([...node.store.past.changesAfter(1, 0)][0]?.reason).toBe('revoked');
+    expect([...node.store.read().keyspace.past.changesAfter(1, 0)][0]?.reason).toBe('revoked');
   });
 
   test('is the same one for a repeated request, for as long as it lasts', () => {
@@ -172,10 +176,14 @@ describe('a key with a time to live', () => {
     node.put('b');
     node.timeMs = 1000;
     node.expire();
-    expect(['a', 'b', 'c'].map((key) => node.store.get(key) !== undefined)).toEqual([true, true, false]);
+    expect(['a', 'b', 'c'].map((key) => node.store.read().keyspace.get(key) !== undefined)).toEqual([
+      true,
+      true,
+      false,
+    ]);
     node.timeMs = 1500;
     node.expire();
-    expect(['a', 'b'].map((key) => node.store.get(key) !== undefined)).toEqual([false, true]);
+    expect(['a', 'b'].map((key) => node.store.read().keyspace.get(key) !== undefined)).toEqual([false, true]);
   });
 
   test('goes in several steps if there are many, none of which takes long', () => {
@@ -183,8 +191,8 @@ describe('a key with a time to live', () => {
     const entries = Array.from({ length: 3000 }, (_, n) => ({ key: `k${n}`, value: encodeText('1') }));
     node.apply({ kind: 'put', entries, condition: null, lifetime: { ttlMs: 1000 } });
     node.timeMs = 2000;
-    expect([node.expire(), node.store.keyCount]).toEqual([{ kind: 'expired', hasMore: true }, 1000]);
-    expect([node.expire(), node.store.keyCount]).toEqual([{ kind: 'expired', hasMore: false }, 0]);
+    expect([node.expire(), node.store.peek().keyspace.keyCount]).toEqual([{ kind: 'expired', hasMore: true }, 1000]);
+    expect([node.expire(), node.store.peek().keyspace.keyCount]).toEqual([{ kind: 'expired', hasMore: false }, 0]);
   });
 });
 
@@ -268,10 +276,10 @@ test.each(Array.from({ length: 12 }, (_, seed) => seed))(
       if (random.chance(0.05)) {
         node.reload();
       }
-      const { items } = node.store.range({ prefix: '', after: null, limit: 100 });
+      const { items } = node.store.read().keyspace.current.list({ prefix: '', after: null, limit: 100 });
       expect(items.map((item) => item.key).sort()).toEqual([...plain.keys.keys()].sort());
       const alive = [...plain.leases.keys()].filter((id) => plain.isAlive(id)).sort((left, right) => left - right);
-      expect([...node.store.leases(0)].map(({ id }) => id)).toEqual(alive);
+      expect([...node.store.peek().leases.list(0)].map(({ id }) => id)).toEqual(alive);
     }
   },
 );

@@ -5,12 +5,10 @@ import { Random } from '../../src/lib/random.js';
 import { decodeCommand, encodeCommand, KeyValueStore, levelMax } from '../../src/state-machine/index.js';
 import type { Command, CommandResult } from '../../src/state-machine/index.js';
 import type { KeyRecord, RecordExtra } from '../../src/state-machine/keyspace/records/key-record.js';
-import { StoreState } from '../../src/state-machine/state/store-state.js';
+import { VersionedMap } from '../../src/state-machine/keyspace/records/versioned-map.js';
 import { keyBlocks } from '../../src/state-machine/snapshot/backup-blocks.js';
-import { SnapshotReader } from '../../src/state-machine/snapshot/snapshot-reader.js';
-import { snapshotPieces } from '../../src/state-machine/snapshot/snapshot-writer.js';
+import { recordsOf } from './records-of.js';
 
-const limits = { entriesMax: 100, bytesMax: 100_000 };
 const retentionMs = 1000;
 
 /** A store that takes commands one after the other. */
@@ -126,27 +124,25 @@ describe('records with more than a JSON value', () => {
 
   test('come through snapshots as they were, and change the checksum of the state', () => {
     const random = new Random(11);
-    const state = new StoreState(limits);
-    state.level = 1;
-    state.revision = 5;
+    const driver = new Driver();
+    driver.apply({ kind: 'level', level: 1, revisionBump: 5 });
+    const keys = recordsOf(driver.store);
     const records = Array.from({ length: 1000 }, (_, number) => recordOf(number, random));
-    expect(records.map((record) => state.keys.append(record))).not.toContain(false);
-    const copy = new StoreState(limits);
-    let isAccepted = false;
-    const reader = new SnapshotReader(copy, () => {
-      isAccepted = true;
-    });
-    for (const piece of snapshotPieces(state.freeze())) {
-      reader.add(piece);
-    }
-    reader.finish();
-    expect(isAccepted).toBe(true);
-    expect([...copy.keys.freeze().records()]).toEqual([...state.keys.freeze().records()]);
-    expect(records.map(({ key }) => copy.keys.get(key)?.value)).toEqual(records.map(({ value }) => value));
+    expect(records.map((record) => keys.append(record))).not.toContain(false);
+    const copy = recordsOf(restored(snapshotOf(driver.store)));
+    expect([...copy.freeze().records()]).toEqual([...keys.freeze().records()]);
+    expect(records.map(({ key }) => copy.get(key)?.value)).toEqual(records.map(({ value }) => value));
 
     const sums = extras.map((extra) => {
-      const other = new StoreState(limits);
-      other.keys.append({ key: 'a', value: encodeText('1'), extra, createRevision: 1, modRevision: 1, version: 1 });
+      const other = new KeyValueStore();
+      recordsOf(other).append({
+        key: 'a',
+        value: encodeText('1'),
+        extra,
+        createRevision: 1,
+        modRevision: 1,
+        version: 1,
+      });
       return other.checksum();
     });
     expect(new Set(sums).size).toBe(extras.length);
@@ -154,28 +150,28 @@ describe('records with more than a JSON value', () => {
 
   test('stay whole while others are written over, and go when they are', () => {
     const random = new Random(12);
-    const state = new StoreState(limits);
+    const keys = new VersionedMap();
     const records = Array.from({ length: 2000 }, (_, number) => recordOf(number, random));
     for (const record of records) {
-      state.keys.append(record);
+      keys.append(record);
     }
     const big = encodeText(JSON.stringify('x'.repeat(2000)));
     for (let revision = 3; revision < 4000; revision += 1) {
-      state.keys.put(`k${String(random.between({ from: 0, until: 1000 })).padStart(4, '0')}`, big, revision);
+      keys.put(`k${String(random.between({ from: 0, until: 1000 })).padStart(4, '0')}`, big, revision);
     }
     const untouched = records.slice(1000);
-    const kepts = [...state.keys.freeze().records()].slice(-1000);
-    const fresh = new StoreState(limits);
-    untouched.forEach((record) => fresh.keys.append(record));
-    expect(kepts).toEqual([...fresh.keys.freeze().records()]);
-    Array.from(state.keys.prefixDeletion(''));
-    expect(state.keys.checksum).toEqual(new StoreState(limits).keys.checksum);
+    const kepts = [...keys.freeze().records()].slice(-1000);
+    const fresh = new VersionedMap();
+    untouched.forEach((record) => fresh.append(record));
+    expect(kepts).toEqual([...fresh.freeze().records()]);
+    Array.from(keys.prefixDeletion(''));
+    expect(keys.checksum).toEqual(new VersionedMap().checksum);
   });
 
   test('are damage to a restore at level 0, as they are to programs that know no other level', () => {
-    const source = new StoreState(limits);
-    source.keys.append({ ...recordOf(0, new Random(1)), extra: { isBytes: false, lease: 1, expiresMs: null } });
-    const [records = new Uint8Array(0)] = [...keyBlocks(source.keys.freeze())];
+    const source = new VersionedMap();
+    source.append({ ...recordOf(0, new Random(1)), extra: { isBytes: false, lease: 1, expiresMs: null } });
+    const [records = new Uint8Array(0)] = [...keyBlocks(source.freeze())];
     const restore = (driver: Driver): CommandResult => {
       driver.apply({ kind: 'restore', id: 'x', step: 'begin', backupRevision: 2, bump: 1 });
       return driver.apply({ kind: 'restore', id: 'x', step: 'chunk', chunk: 0, records });

@@ -50,11 +50,11 @@ class Locked {
   }
 
   get holder(): number | null {
-    return this.store.lockHolder('job')?.lease ?? null;
+    return this.store.read().locks.holder('job')?.lease ?? null;
   }
 
   get fence(): number {
-    return this.store.lockHolder('job')?.fence ?? 0;
+    return this.store.read().locks.holder('job')?.fence ?? 0;
   }
 
   reload(): void {
@@ -177,13 +177,13 @@ describe('a lock', () => {
     node.timeMs += 12_001;
     node.apply({ kind: 'lease', step: 'expire' });
     expect(node.renew(3)).toEqual({ kind: 'renewed', lost: [{ name: 'job', lease: 3 }] });
-    expect(node.store.nextEndMs).toBe(null);
+    expect(node.store.peek().nextExpiryMs).toBe(null);
   });
 
   test('is lost when something else writes or deletes the key of its holder', () => {
     const node = new Locked();
     node.acquire(1);
-    const key = node.store.lockHolder('job')?.key ?? '';
+    const key = node.store.read().locks.holder('job')?.key ?? '';
     expect(key).toBe('job/00000000000001');
     node.apply({ kind: 'put', entries: [{ key, value: encodeText('2') }], condition: null });
     expect([node.holder, node.put(1)]).toEqual([null, 'lockLost']);
@@ -197,7 +197,7 @@ describe('a lock', () => {
     expect(node.acquire(8, { ttlMs: 0 })).toEqual({ kind: 'leaseNotFound' });
     expect(node.acquire(9, { ttlMs: 0 })).toMatchObject({ kind: 'locked', ttlMs: 60_000 });
     node.apply({ kind: 'lock', step: 'release', name: 'job', fence: node.fence });
-    expect([node.holder, node.store.lease(9)?.id]).toEqual([null, 9]);
+    expect([node.holder, node.store.read().leases.find(9)?.id]).toEqual([null, 9]);
   });
 });
 
@@ -283,7 +283,7 @@ describe('attempts of one request', () => {
     const node = new Locked(lockAttemptsLevel);
     node.acquire(1, { asker: 10, waits: false });
     node.leave(1, 10);
-    expect([node.holder, node.store.leaseCount]).toEqual([null, 0]);
+    expect([node.holder, node.store.peek().leases.size]).toEqual([null, 0]);
   });
 
   test('fit into a snapshot however many there are', () => {

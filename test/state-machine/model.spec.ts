@@ -61,10 +61,10 @@ test('odd keys are keys like all others', () => {
     };
     store.apply({ index: index + 1, timeMs: 0, data: encodeCommand({ idempotency: null, command }) });
   });
-  expect(store.keyCount).toBe(oddKeys.length);
+  expect(store.peek().keyspace.keyCount).toBe(oddKeys.length);
   for (const key of oddKeys) {
-    expect(kept(store.get(key))?.value).toBe(JSON.stringify(key));
-    expect(store.range({ prefix: key, after: null, limit: 1 }).items[0]?.key).toBe(key);
+    expect(kept(store.read().keyspace.get(key))?.value).toBe(JSON.stringify(key));
+    expect(store.read().keyspace.current.list({ prefix: key, after: null, limit: 1 }).items[0]?.key).toBe(key);
   }
   expect({}).not.toHaveProperty('value');
 });
@@ -78,16 +78,16 @@ function expectEqualReads(random: Random, store: KeyValueStore, model: Model): v
   const position = after === null ? -1 : lastIndexUpTo(all, after);
   const page = all.slice(position + 1, position + 1 + limit);
   const hasMore = position + 1 + limit < all.length;
-  const { items, next } = store.range({ prefix, after, limit });
+  const { items, next } = store.read().keyspace.current.list({ prefix, after, limit });
   expect({ items: items.map((item) => kept(item)), next }).toEqual({
     items: page,
     next: hasMore ? page.at(-1)?.key : null,
   });
-  expect(store.count(prefix)).toBe(all.length);
-  expect(store.keyCount).toBe(model.keys.size);
+  expect(store.read().keyspace.current.count(prefix)).toBe(all.length);
+  expect(store.peek().keyspace.keyCount).toBe(model.keys.size);
   expect(store.revision()).toBe(model.revision);
   const key = randomKey(random, { keys: 400, idempotencyKeys: 0 });
-  expect(kept(store.get(key))).toEqual(model.keys.get(key));
+  expect(kept(store.read().keyspace.get(key))).toEqual(model.keys.get(key));
 }
 
 /** Position of the last item that does not come after `key` in byte order; -1 where all do. */

@@ -100,7 +100,7 @@ test.each([1, 2, 3, 4, 5, 6])('random commands under changing quotas agree with 
     const result = store.apply({ index: (index += 1), timeMs, data: encodeCommand(envelope) });
     expect(result).toEqual(model.apply(envelope, timeMs));
     store = random.chance(0.03) ? reloaded() : store;
-    expect(store.usedBytes(ample)).toBe(model.usedBytes);
+    expect(store.peek().quota.usedBytes(ample)).toBe(model.usedBytes);
     refusals += Number(result.kind === 'quotaExceeded');
   }
   expect(refusals).toBeGreaterThan(10);
@@ -124,7 +124,7 @@ describe('a full store', () => {
       'quotaExceeded',
     );
     expect(apply(acquire(5003)).kind).toBe('quotaExceeded');
-    expect(reloaded().usedBytes(quota)).toBe(store.usedBytes(quota));
+    expect(reloaded().peek().quota.usedBytes(quota)).toBe(store.peek().quota.usedBytes(quota));
 
     expect(apply({ kind: 'lease', step: 'keepAlive', ids: [1] })).toMatchObject({ ttlsMs: [5000] });
     expect(apply({ kind: 'lock', step: 'release', name: 'l', fence: 2 }).kind).toBe('deleted');
@@ -132,7 +132,7 @@ describe('a full store', () => {
 
     timeMs = 60_000;
     apply({ kind: 'lease', step: 'expire' });
-    expect(store.usedBytes(quota)).toBe(quota.storeBytes);
+    expect(store.peek().quota.usedBytes(quota)).toBe(quota.storeBytes);
   });
 
   test('with no room for responses executes a delete that makes room, and only once', () => {
@@ -145,7 +145,7 @@ describe('a full store', () => {
     expect(deleted).toMatchObject({ deleted: 1 });
     expect(apply(put('all', 1000), 'again').kind).toBe('written');
     expect(apply(remove('all'), 'last')).toEqual(deleted);
-    expect(store.keyCount).toBe(1);
+    expect(store.peek().keyspace.keyCount).toBe(1);
   });
 
   test('keeps the headroom for locks while responses exceed their reserve', () => {
@@ -168,20 +168,20 @@ describe('a full store', () => {
     apply({ kind: 'deletePrefix', prefix: '' });
     apply({ kind: 'restore', id: 'r', step: 'begin', backupRevision: 1, bump: 100 });
     expect(apply({ kind: 'restore', id: 'r', step: 'chunk', chunk: 0, records }).kind).toBe('staged');
-    expect(reloaded().byteEstimate).toBe(100_000);
+    expect(reloaded().peek().memoryBytes).toBe(100_000);
     expect(apply(put('new', 50_000)).kind).toBe('written');
     expect(apply({ kind: 'restore', id: 'r', step: 'commit', chunkCount: 1, keyCount: 1 }).kind).toBe('restoreRefused');
-    expect(store.byteEstimate).toBe(50_000);
+    expect(store.peek().memoryBytes).toBe(50_000);
   });
 });
 
 test('remembered responses borrow unused quota until they expire', () => {
   expect(repeatWhile('written', (n) => apply(put('k', 300), `p${n}`)).kind).toBe('idempotencyTableFull');
-  expect(store.usedBytes(quota)).toBeGreaterThan(99_000);
+  expect(store.peek().quota.usedBytes(quota)).toBeGreaterThan(99_000);
   expect(apply(put('more', 2000)).kind).toBe('quotaExceeded');
   timeMs = retentionMs;
   apply({ kind: 'quota', step: 'expire' });
-  expect(store.usedBytes(quota)).toBe(300);
+  expect(store.peek().quota.usedBytes(quota)).toBe(300);
 });
 
 test.each<[string, (key: string) => Command]>([
@@ -192,10 +192,10 @@ test.each<[string, (key: string) => Command]>([
   'small keys that were written with idempotency keys until the quota was full can be removed by %s',
   (_name, remove) => {
     expect(repeatWhile('written', (n) => apply(put(`k${n}`, 250), `p${n}`)).kind).toBe('quotaExceeded');
-    for (let n = store.keyCount; n > 0; n -= 1) {
+    for (let n = store.peek().keyspace.keyCount; n > 0; n -= 1) {
       apply(remove(`k${n}`), `d${n}`);
     }
-    expect(store.keyCount).toBe(0);
+    expect(store.peek().keyspace.keyCount).toBe(0);
   },
 );
 
@@ -222,7 +222,7 @@ test('deleted values are freed, but only after the last backup that reads them',
   apply(announce('a', 1e9));
   const keys = Array.from({ length: 20 }, (_, n) => `k${n}`);
   keys.forEach((key) => apply(put(key, 200_000)));
-  const views = keys.map((key) => store.get(key)?.value);
+  const views = keys.map((key) => store.read().keyspace.get(key)?.value);
   const keptAfterReclaim = (): number => {
     while (store.reclaim()) {
       // Each call frees a portion.

@@ -56,12 +56,15 @@ function sendAll(from = 0): number {
   return blocks.length;
 }
 
-function commit(chunkCount: number, keyCount = source.keyCount): CommandResult {
+function commit(chunkCount: number, keyCount = source.peek().keyspace.keyCount): CommandResult {
   return step({ step: 'commit', chunkCount, keyCount });
 }
 
 function contents(target: KeyValueStore): unknown[] {
-  return target.range({ prefix: '', after: null, limit: 1000 }).items.map((item) => kept(item));
+  return target
+    .read()
+    .keyspace.current.list({ prefix: '', after: null, limit: 1000 })
+    .items.map((item) => kept(item));
 }
 
 /** The same state by way of a snapshot. */
@@ -88,7 +91,7 @@ describe('a restore', () => {
       { key: 'b', value: '2', createRevision: 2, modRevision: 3 + bump, version: 1 },
     ]);
     put(store, 'd', '4');
-    expect(store.get('d')?.modRevision).toBe(4 + bump);
+    expect(store.read().keyspace.get('d')?.modRevision).toBe(4 + bump);
   });
 
   it('lets others write meanwhile, whose writes it replaces', () => {
@@ -96,7 +99,7 @@ describe('a restore', () => {
     const chunks = sendAll();
     put(store, 'late', '1');
     expect(commit(chunks)).toMatchObject({ kind: 'written' });
-    expect(store.get('late')).toBeUndefined();
+    expect(store.read().keyspace.get('late')).toBeUndefined();
   });
 
   it('takes a step twice from who got no answer', () => {
@@ -113,7 +116,7 @@ describe('a restore', () => {
     put(store, 'after', '1');
     begin('r2');
     expect(step({ step: 'commit', chunkCount: chunks, keyCount: 2 }, { id: 'r2', key: 'once' })).toEqual(first);
-    expect(store.get('after')).toBeDefined();
+    expect(store.read().keyspace.get('after')).toBeDefined();
     const checksum = store.checksum();
     step({ step: 'abort' }, { id: 'r2' });
     expect(store.checksum()).toBe(checksum);
@@ -125,7 +128,7 @@ describe('a restore', () => {
     begin();
     commit(sendAll());
     expect(apply(store, write, 0, 'id-1')).toEqual(first);
-    expect(store.get('k')).toBeUndefined();
+    expect(store.read().keyspace.get('k')).toBeUndefined();
   });
 });
 

@@ -156,15 +156,15 @@ describe('rules', () => {
     [{ lease: 99 }, true],
   ])('%j: %s', (need, isAllowed) => {
     const { store } = new Driver().guarded(token);
-    const refusal = store.refusalOf(actorOf(token), [{ access: 'read', key: 'rates' }, need]);
+    const refusal = store.peek().auth.refusal(actorOf(token), [{ access: 'read', key: 'rates' }, need]);
     expect(refusal).toEqual(isAllowed ? null : { kind: 'forbidden', need });
   });
 
   test('admin allows everything, and nobody else without a token anything', () => {
     const { store } = new Driver().guarded();
-    expect(store.refusalOf(root, [{ access: 'admin' }, { access: 'write', prefix: '' }])).toBeNull();
-    expect(store.refusalOf(undefined, [])).toEqual({ kind: 'unauthenticated' });
-    expect(store.refusalOf({ tokenId: 'gone', tokenName: 'root' }, [])).toEqual({ kind: 'unauthenticated' });
+    expect(store.peek().auth.refusal(root, [{ access: 'admin' }, { access: 'write', prefix: '' }])).toBeNull();
+    expect(store.peek().auth.refusal(undefined, [])).toEqual({ kind: 'unauthenticated' });
+    expect(store.peek().auth.refusal({ tokenId: 'gone', tokenName: 'root' }, [])).toEqual({ kind: 'unauthenticated' });
   });
 });
 
@@ -177,7 +177,7 @@ describe('commands', () => {
     expect(node.apply(put('a'))).toMatchObject({ kind: 'written' });
     expect(node.apply({ kind: 'rights', step: 'create', token: billing })).toEqual({ kind: 'unauthenticated' });
     expect(node.apply({ kind: 'rights', step: 'root', digest, replaces: false })).toEqual({ kind: 'noted' });
-    expect(node.store.rights.required).toBe(false);
+    expect(node.store.peek().auth.tokens.required).toBe(false);
     expect(node.apply(put('a'))).toMatchObject({ kind: 'written' });
     node.apply({ kind: 'rights', step: 'require', required: true }, { actor: root });
     expect(node.apply(put('a'))).toEqual({ kind: 'unauthenticated' });
@@ -253,11 +253,13 @@ describe('commands', () => {
     node.apply({ ...step, lease: 1, asker: 1 }, { actor: actorOf(billing) });
     node.apply({ ...step, lease: 2, asker: 2 }, { actor: { tokenId: 'b2', tokenName: 'other' } });
     expect(node.reloaded().checksum()).toBe(node.store.checksum());
-    const fence = node.store.lockHolder('billing/l')?.fence ?? 0;
+    const fence = node.store.read().locks.holder('billing/l')?.fence ?? 0;
     node.apply({ kind: 'lock', step: 'release', name: 'billing/l', fence }, { actor: actorOf(billing) });
-    const holder = node.store.lockHolder('billing/l');
-    expect(node.store.lease(holder?.lease ?? 0)).toMatchObject({ id: 2, owner: 'other' });
-    const { changes } = node.store.past.changes(holder?.key ?? '', { limit: 9, before: null, bytesMax: 1000 });
+    const holder = node.store.read().locks.holder('billing/l');
+    expect(node.store.read().leases.find(holder?.lease ?? 0)).toMatchObject({ id: 2, owner: 'other' });
+    const { changes } = node.store
+      .read()
+      .keyspace.past.changes(holder?.key ?? '', { limit: 9, before: null, bytesMax: 1000 });
     expect(changes.map(({ tokenName }) => tokenName)).toEqual(['other']);
   });
 });
@@ -268,8 +270,8 @@ describe('tokens', () => {
   test('are in snapshots, and not in what a restore replaces', () => {
     const node = new Driver().guarded(token, { ...token, id: 'a', endsMs: 5 });
     const store = node.reloaded();
-    expect([store.checksum(), store.rights.required]).toEqual([node.store.checksum(), true]);
-    expect([...store.rights.all()].map(({ id, endsMs }) => [id, endsMs])).toEqual([
+    expect([store.checksum(), store.peek().auth.tokens.required]).toEqual([node.store.checksum(), true]);
+    expect([...store.peek().auth.tokens.all()].map(({ id, endsMs }) => [id, endsMs])).toEqual([
       ['a', 5],
       ['root', null],
       ['t', null],
@@ -277,15 +279,15 @@ describe('tokens', () => {
     const restore = { kind: 'restore', id: 'r' } as const;
     node.apply({ ...restore, step: 'begin', backupRevision: 0, bump: 9 }, { actor: root });
     node.apply({ ...restore, step: 'commit', chunkCount: 0, keyCount: 0 }, { actor: root });
-    expect(node.store.rights.size).toBe(3);
+    expect(node.store.peek().auth.tokens.size).toBe(3);
   });
 
   test('go a day after their end', () => {
     const node = new Driver().guarded({ ...token, endsMs: 1000 });
     node.apply({ kind: 'rights', step: 'expire', nowMs: 999 + endedTokenKeptMs });
-    expect(node.store.rights.find('t')).toBeDefined();
+    expect(node.store.peek().auth.tokens.find('t')).toBeDefined();
     node.apply({ kind: 'rights', step: 'expire', nowMs: 1000 + endedTokenKeptMs });
-    expect(node.store.rights.find('t')).toBeUndefined();
+    expect(node.store.peek().auth.tokens.find('t')).toBeUndefined();
   });
 
   test.each<[string, Command]>([
@@ -303,8 +305,8 @@ describe('tokens', () => {
     const node = new Driver().guarded();
     const step = { kind: 'rights', step: 'root', digest: 'cd'.repeat(32) } as const;
     node.apply({ ...step, replaces: false });
-    expect(node.store.rights.find('root')?.digest).toBe(digest);
+    expect(node.store.peek().auth.tokens.find('root')?.digest).toBe(digest);
     node.apply({ ...step, replaces: true });
-    expect(node.store.rights.find('root')?.digest).toBe(step.digest);
+    expect(node.store.peek().auth.tokens.find('root')?.digest).toBe(step.digest);
   });
 });

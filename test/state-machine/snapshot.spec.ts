@@ -62,11 +62,14 @@ function restore(chunks: Iterable<Uint8Array>, store = new KeyValueStore(limits)
 
 function everything(store: KeyValueStore): unknown {
   return {
-    items: store.range({ prefix: '', after: null, limit: Infinity }).items.map((item) => kept(item)),
+    items: store
+      .read()
+      .keyspace.current.list({ prefix: '', after: null, limit: Infinity })
+      .items.map((item) => kept(item)),
     checksum: store.checksum(),
     revision: store.revision(),
-    idempotency: [store.idempotencyEntryCount, store.idempotencyBytes],
-    bytes: store.byteEstimate,
+    idempotency: [store.peek().idempotency.entryCount, store.peek().idempotency.bytes],
+    bytes: store.peek().memoryBytes,
   };
 }
 
@@ -106,7 +109,7 @@ describe('restore(snapshot(s)) equals s', () => {
     const restored = restore(smallStore().snapshot());
     const retry = { index: 99, timeMs: 200, data: encodeCommand(put('k', '1', 'id-1')) };
     expect(restored.apply(retry)).toEqual({ kind: 'written', revision: oddKeys.length + 1 });
-    expect(restored.get('k')).toBeUndefined();
+    expect(restored.read().keyspace.get('k')).toBeUndefined();
   });
 
   test('equal states have equal snapshots, whatever their histories were', () => {
@@ -194,7 +197,7 @@ describe('the state in force', () => {
       restoring.add(chunk);
     }
     store.apply({ index: 2, timeMs: 0, data: encodeCommand(put('old', '2')) });
-    expect(kept(store.get('old'))?.value).toBe('2');
+    expect(kept(store.read().keyspace.get('old'))?.value).toBe('2');
     restoring.verify();
     expect(store.revision()).toBe(2);
     restoring.finish();
@@ -222,7 +225,7 @@ describe('the state in force', () => {
     expect(() => {
       restoring.finish();
     }).toThrow(MalformedBytesError);
-    expect(kept(store.get('old'))?.value).toBe('1');
+    expect(kept(store.read().keyspace.get('old'))?.value).toBe('1');
   });
 
   test('a refused restore stays refused', () => {

@@ -120,7 +120,7 @@ it('the log of version 0.2.0 replays with its own results where level 5 has othe
     const store = new KeyValueStore();
     // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- the port is met by structure
     const { snapshot, entries } = (await loadState(stores, store, 'alone')).durable;
-    expect([store.level, store.leaseCount, store.rights.required]).toEqual([4, 2, true]);
+    expect([store.level, store.peek().leases.size, store.peek().auth.tokens.required]).toEqual([4, 2, true]);
 
     const replayed = entries
       .filter(({ kind, index }) => kind === 'command' && index > (snapshot?.lastIncludedIndex ?? 0))

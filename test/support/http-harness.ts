@@ -92,7 +92,7 @@ export function asking(http: () => HttpHarness): Asking {
 /** Lets the time of the log pass, as a leader does. */
 export async function passTime({ raft, store }: HttpHarness, ms: number): Promise<void> {
   const data = encodeCommand({ idempotency: null, command: { kind: 'lease', step: 'expire' } });
-  store.apply({ index: 0, timeMs: store.timeMs + ms, data });
+  store.apply({ index: 0, timeMs: store.peek().timeMs + ms, data });
   // The node notices with the next command.
   await raft.propose(data, { timeoutMs: 1000 });
 }

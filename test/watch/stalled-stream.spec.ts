@@ -11,7 +11,8 @@ test('a stream that stops within a revision keeps none of the history alive', as
   const watched = new WatchedStore(1_000_000);
   watched.put(...Array.from({ length: 200 }, (_, place) => [`k${place}`, '1'] as const));
   const { store } = watched;
-  const { past } = store;
+  const { keyspace } = store.read();
+  const { past } = keyspace;
   const changesAfter = past.changesAfter.bind(past);
   let changes: WeakRef<object> | undefined;
   past.changesAfter = (...from) => {
@@ -19,7 +20,7 @@ test('a stream that stops within a revision keeps none of the history alive', as
     changes = new WeakRef(created);
     return created;
   };
-  jest.spyOn(store, 'past', 'get').mockReturnValue(past);
+  jest.spyOn(keyspace, 'past', 'get').mockReturnValue(past);
   const subscription = { keys: [], prefixes: [''], hasPrevious: true, keysOnly: false, format: eventFormat('sse') };
   const stream = new Stream(subscription, '', new Position(0), { batch: 65_536, part: 65_536 });
   expect([stream.read(store, () => true), changes?.deref()]).toEqual([false, expect.anything()]);

@@ -15,7 +15,7 @@ export class Access {
 
   /** Whether there are tokens, but none is required yet: who would be refused is noted. */
   get isAnnounced(): boolean {
-    const { hasRoot, required } = this.store.rights;
+    const { hasRoot, required } = this.store.peek().auth.tokens;
     return hasRoot && !required;
   }
 
@@ -33,20 +33,20 @@ export class Access {
 
   /** Why the client may not do this now; null: he may. */
   refusal(caller: Caller, needs: Iterable<Need>): AccessRefusal | null {
-    const { rights } = this.store;
-    if (!rights.hasRoot) {
+    const { tokens } = this.store.peek().auth;
+    if (!tokens.hasRoot) {
       return null;
     }
     const refusal = this.strictRefusal(caller, needs);
-    if (refusal !== null && !rights.required) {
+    if (refusal !== null && !tokens.required) {
       this.visitors.note({ from: caller.address, request: caller.operation, token: caller.client?.tokenName ?? null });
     }
-    return rights.required ? refusal : null;
+    return tokens.required ? refusal : null;
   }
 
   /** As {@link refusal}, for what needs a token even while tokens are not required. */
   strictRefusal(caller: Pick<Caller, 'client'>, needs: Iterable<Need>): AccessRefusal | null {
-    return this.store.refusalOf(this.validClient(caller) ?? undefined, needs);
+    return this.store.peek().auth.refusal(this.validClient(caller) ?? undefined, needs);
   }
 
   /**
@@ -57,7 +57,7 @@ export class Access {
     if (client === null) {
       return null;
     }
-    const token = this.store.rights.find(client.tokenId);
+    const token = this.store.peek().auth.tokens.find(client.tokenId);
     return token?.digest === client.digest && (token.endsMs === null || token.endsMs > Date.now()) ? client : null;
   }
 }

@@ -54,19 +54,19 @@ export class Authenticator {
 
   /** Whether the cluster is known to have no tokens. */
   get isDisabled(): boolean {
-    return this.isInformed && !this.store.rights.hasRoot;
+    return this.isInformed && !this.store.peek().auth.tokens.hasRoot;
   }
 
   /** Whether every request needs a token. */
   get isRequired(): boolean {
-    return this.store.rights.required;
+    return this.store.peek().auth.tokens.required;
   }
 
   /** Compares the secret once. What the token allows, and whether it still counts, is decided each time. */
   identifier(credentials: Credentials): () => Client | null {
     let client: Client | null = null;
     return () => {
-      const token = client === null ? this.store.rights.find(credentials.id) : undefined;
+      const token = client === null ? this.store.peek().auth.tokens.find(credentials.id) : undefined;
       if (token !== undefined && provesToken(credentials, token.digest)) {
         const { id, name, digest } = token;
         const actorId = id === rootTokenId && this.store.level >= credentialsLevel ? rootActorId(digest) : id;
@@ -79,13 +79,13 @@ export class Authenticator {
   /** Also true for the root token while the cluster has not got it yet: whoever founds the cluster looks at it. @throws Problem UNAUTHENTICATED. */
   isNode({ id, secret }: Credentials): boolean {
     const { rootDigest } = this.secrets;
-    if (id === rootTokenId && rootDigest !== null && !this.store.rights.hasRoot) {
+    if (id === rootTokenId && rootDigest !== null && !this.store.peek().auth.tokens.hasRoot) {
       return isSecretOf(rootDigest, secret);
     }
     if (id !== joinId || this.secrets.isJoinSecret(secret)) {
       return id === joinId;
     }
-    if (this.secrets.isRootAwaited(this.store) || this.store.rights.required) {
+    if (this.secrets.isRootAwaited(this.store) || this.store.peek().auth.tokens.required) {
       throw new Problem(
         'UNAUTHENTICATED',
         'The nodes have different secrets. Start all with the same --root-token-file, or the same --join-token-file.',
@@ -98,7 +98,7 @@ export class Authenticator {
   async admit(caller: Caller, attempt: Attempt): Promise<true> {
     if (caller.client === null) {
       await this.inform();
-      if (!this.store.rights.hasRoot) {
+      if (!this.store.peek().auth.tokens.hasRoot) {
         return true;
       }
       if (attempt.credentials !== null) {

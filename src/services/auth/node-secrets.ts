@@ -22,8 +22,8 @@ export class NodeSecrets {
   }
 
   /** Whether the cluster is new and has not got the root token of this node yet. Until then it refuses everybody. */
-  isRootAwaited(store: Pick<KeyValueStore, 'rights' | 'revision'>): boolean {
-    return this.rootDigest !== null && !store.rights.hasRoot && store.revision() === 0;
+  isRootAwaited(store: Pick<KeyValueStore, 'peek' | 'revision'>): boolean {
+    return this.rootDigest !== null && !store.peek().auth.tokens.hasRoot && store.revision() === 0;
   }
 
   isJoinSecret(secret: string): boolean {

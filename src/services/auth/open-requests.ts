@@ -21,8 +21,8 @@ export class OpenRequests implements OnModuleDestroy {
   private readonly checked = new Set<OpenRequest>();
   private readonly unchecked = new Set<OpenRequest>();
   private readonly timer: NodeJS.Timeout;
-  /** All checked requests stay permitted while the store has these rights, until `nextExpiryMs`. */
-  private rights: TokenTable;
+  /** All checked requests stay permitted while the store has these tokens, until `nextExpiryMs`. */
+  private tokens: TokenTable;
   private nextExpiryMs = Infinity;
 
   constructor(
@@ -30,7 +30,7 @@ export class OpenRequests implements OnModuleDestroy {
     private readonly store: KeyValueStore,
     private readonly access: Access,
   ) {
-    this.rights = store.rights;
+    this.tokens = store.peek().auth.tokens;
     // Services that inject this class subscribe later, so a request ends before they hand it the new changes.
     raft.onApplied(() => {
       this.check();
@@ -65,12 +65,12 @@ export class OpenRequests implements OnModuleDestroy {
   }
 
   private check(): void {
-    const { rights } = this.store;
-    if (!rights.required || this.checked.size + this.unchecked.size === 0) {
+    const { tokens } = this.store.peek().auth;
+    if (!tokens.required || this.checked.size + this.unchecked.size === 0) {
       return;
     }
-    if (rights !== this.rights || Date.now() >= this.nextExpiryMs) {
-      this.rights = rights;
+    if (tokens !== this.tokens || Date.now() >= this.nextExpiryMs) {
+      this.tokens = tokens;
       this.nextExpiryMs = Infinity;
       this.checked.forEach((open) => this.unchecked.add(open));
       this.checked.clear();
@@ -87,7 +87,7 @@ export class OpenRequests implements OnModuleDestroy {
       open.end(refusal);
       return;
     }
-    const endsMs = this.rights.find(open.request.client?.tokenId ?? '')?.endsMs;
+    const endsMs = this.tokens.find(open.request.client?.tokenId ?? '')?.endsMs;
     this.nextExpiryMs = Math.min(this.nextExpiryMs, endsMs ?? Infinity);
     this.checked.add(open);
   }

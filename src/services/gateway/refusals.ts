@@ -67,8 +67,8 @@ export function upgradePending({
 }
 
 /** The refusal of a revision before the history. @param advice - What to do, a sentence. */
-export function revisionGone(store: Pick<KeyValueStore, 'revision' | 'oldestRevision'>, advice: string): Problem {
-  const [revision, oldest] = [store.revision(), store.oldestRevision];
+export function revisionGone(store: Pick<KeyValueStore, 'revision' | 'read'>, advice: string): Problem {
+  const [revision, oldest] = [store.revision(), store.read().keyspace.oldestRevision];
   const detail = `The history of the store begins at revision ${oldest}. ${advice}`;
   return new Problem('REVISION_GONE', detail, { members: { revision, oldest } });
 }

@@ -42,7 +42,7 @@ export class HistoryNotes extends Watch {
       return;
     }
     const bytesMax = this.bytesMax();
-    const noted = this.store.historyNotes;
+    const noted = this.store.peek().keyspace.history;
     const epochMs = Math.max(0, Math.round(Date.now() - time.logMs));
     const revision = this.store.revision();
     const isRight = noted.epochMs !== null && Math.abs(noted.epochMs - epochMs) <= toleranceMs;
@@ -63,7 +63,7 @@ export class HistoryNotes extends Watch {
   /** The setting of this node; its default yields to a member with less memory. */
   private bytesMax(): number {
     const { historyBytesMax, isHistorySizeGiven } = this.settings;
-    const { lowest } = this.store.capacities;
+    const { lowest } = this.store.peek().quota.capacities;
     return isHistorySizeGiven || lowest === null ? historyBytesMax : Math.min(historyBytesMax, lowest.historyBytes);
   }
 }

@@ -4,12 +4,14 @@ import { assert } from '../../lib/assert.js';
 import { historyLevel, KeyValueStore } from '../../state-machine/index.js';
 import type {
   Condition,
+  CurrentView,
   DeleteCommand,
   DeletePrefixCommand,
   FolderResult,
   KeyChanges,
   Lifetime,
   Need,
+  PastView,
   PutCommand,
   RangeRequest,
   RangeResult,
@@ -68,7 +70,7 @@ const handlers: Handlers<WriteCommand, WriteResult> = { written: pass, deleted: 
 /** Reads and writes keys. Every method can throw `Problem` or `ConsensusError`. */
 @Injectable()
 export class KeyService {
-  private readonly currentLifetime = (key: string): Lifetime | null => this.store.lifetimeLeft(key);
+  private readonly currentLifetime = (key: string): Lifetime | null => this.store.read().keyspace.lifetimeOf(key);
 
   constructor(
     private readonly store: KeyValueStore,
@@ -80,7 +82,7 @@ export class KeyService {
   async get<T>(call: Call, key: string, at: ReadAt, render: Render<StoredValue | undefined, T>): Promise<T> {
     await this.barrier.wait(call, at.freshness, levelOf(at));
     const view = this.view(call, { access: 'read', key }, at);
-    return render(at.revision === null ? this.store.get(key) : this.store.past.at(at.revision).get(key), view);
+    return render(this.keysAt(at).get(key), view);
   }
 
   list<T>(
@@ -93,19 +95,22 @@ export class KeyService {
       const view = this.view(call, { access: 'read', prefix: range.prefix }, at);
       const page = { ...range, bytesMax: pageBytesMax };
       if (delimiter !== '') {
-        return render(this.store.past.at(view.revision).folder({ ...page, delimiter }), view);
+        return render(
+          this.store
+            .read()
+            .keyspace.past.at(view.revision)
+            .folder({ ...page, delimiter }),
+          view,
+        );
       }
-      return render(at.revision === null ? this.store.range(page) : this.store.past.at(at.revision).list(page), view);
+      return render(this.keysAt(at).list(page), view);
     });
   }
 
   count(call: Call, prefix: string, at: ReadAt): Promise<Count> {
     return this.barrier.scan(call, at.freshness, levelOf(at), () => {
       const { revision } = this.view(call, { access: 'read', prefix }, at);
-      return {
-        count: at.revision === null ? this.store.count(prefix) : this.store.past.at(revision).count(prefix),
-        revision,
-      };
+      return { count: this.keysAt(at).count(prefix), revision };
     });
   }
 
@@ -118,7 +123,7 @@ export class KeyService {
   ): Promise<T> {
     return this.barrier.scan(call, freshness, historyLevel, () => {
       const view = this.view(call, { access: 'read', key }, { revision: null });
-      return render(this.store.past.changes(key, { before, limit, bytesMax: pageBytesMax }), view);
+      return render(this.store.read().keyspace.past.changes(key, { before, limit, bytesMax: pageBytesMax }), view);
     });
   }
 
@@ -150,10 +155,15 @@ export class KeyService {
     if (revision === null) {
       return { revision: this.store.revision(), lifetimeOf: this.currentLifetime };
     }
-    if (revision < this.store.oldestRevision) {
+    if (revision < this.store.read().keyspace.oldestRevision) {
       throw revisionGone(this.store, 'history-bytes-max sets how much is kept.');
     }
     return { revision, lifetimeOf: () => null };
+  }
+
+  private keysAt({ revision }: ReadAt): CurrentView | PastView {
+    const { keyspace } = this.store.read();
+    return revision === null ? keyspace.current : keyspace.past.at(revision);
   }
 
   private write(call: Call, command: PutCommand | DeleteCommand, options: KeyWriteOptions): Promise<WriteResult> {
@@ -176,7 +186,7 @@ export class KeyService {
     const key = command.kind === 'put' ? command.entries.at(0)?.key : command.key;
     assert(key !== undefined, 'a put has an entry');
     await this.barrier.wait(call, linearizable);
-    let modRevision = this.store.get(key)?.modRevision ?? null;
+    let modRevision = this.store.read().keyspace.get(key)?.modRevision ?? null;
     for (;;) {
       const result = await this.propose(
         call,

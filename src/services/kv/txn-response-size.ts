@@ -2,11 +2,11 @@ import { transactionReadBytesMax } from '../../state-machine/index.js';
 import type { KeyValueStore, Operation, Transaction } from '../../state-machine/index.js';
 
 /** About how many bytes the reads of a transaction return, judged by the values that this node has now. */
-export function expectedResponseBytes(transaction: Transaction, store: Pick<KeyValueStore, 'get' | 'isBusy'>): number {
+export function expectedResponseBytes(transaction: Transaction, store: Pick<KeyValueStore, 'read' | 'isBusy'>): number {
   let longestPut = 0;
   // Reading a busy store would stall the node.
   const storedBytes = (key: string): number =>
-    store.isBusy ? transactionReadBytesMax : (store.get(key)?.value.length ?? 0);
+    store.isBusy ? transactionReadBytesMax : (store.read().keyspace.get(key)?.value.length ?? 0);
   function bytesOf(operation: Operation): number {
     switch (operation.op) {
       case 'put':

@@ -66,33 +66,36 @@ export class LeaseService {
 
   async get(call: Call, id: LeaseId, freshness: Freshness): Promise<LeaseDetails> {
     const read = (): LeaseDetails => {
-      const found = this.store.lease(id);
-      const keys = (found?.keys ?? []).map((key) => ({ access: 'read', key }) as const);
-      this.access.require(call, [{ lease: id }, ...keys]);
+      const { leases, keyspace } = this.store.read();
+      const found = leases.find(id);
+      const keys = found === undefined ? [] : [...keyspace.leasedKeys(id)];
+      this.access.require(call, [{ lease: id }, ...keys.map((key) => ({ access: 'read', key }) as const)]);
       if (found === undefined) {
         throw leaseNotFound();
       }
-      return { ...this.shown(found), keys: found.keys };
+      return { ...this.shown(found), keys };
     };
     await this.barrier.wait(call, freshness, leaseLevel);
     // The client's health check reads a lease, and must not queue behind the lists of others.
-    return this.store.leaseKeyCount(id) <= FEW_KEYS ? read() : this.barrier.scan(call, freshness, leaseLevel, read);
+    const hasFewKeys = this.store.read().keyspace.leaseKeyCount(id) <= FEW_KEYS;
+    return hasFewKeys ? read() : this.barrier.scan(call, freshness, leaseLevel, read);
   }
 
   /** @param after - The last lease of the previous page; null: the first page. */
   list(call: Call, after: LeaseId | null, freshness: Freshness, limit = LEASES_PER_PAGE_MAX): Promise<LeasePage> {
     return this.barrier.scan(call, freshness, leaseLevel, () => {
       this.access.require(call, [{ access: 'admin' }]);
+      const { leases: table, keyspace } = this.store.read();
       const leases: ListedLease[] = [];
       let lookups = 0;
-      for (const lease of this.store.leases(after ?? 0)) {
+      for (const lease of table.list(after ?? 0)) {
         if (leases.length >= limit || lookups >= LOOKUPS_PER_PAGE_MAX) {
           return { leases, next: leases.at(-1)?.lease ?? null };
         }
-        lookups += this.store.leaseKeyLookups(lease.id);
+        lookups += keyspace.leaseKeyLookups(lease.id);
         leases.push({
           ...this.shown(lease),
-          keyCount: this.store.leaseKeyCount(lease.id),
+          keyCount: keyspace.leaseKeyCount(lease.id),
           token: lease.owner === '' ? null : lease.owner,
         });
       }
@@ -113,7 +116,7 @@ export class LeaseService {
 
   private forgetRemovedTokens(): void {
     for (const token of this.keepalives.keys()) {
-      if (token !== '' && this.store.rights.findActor(token) === undefined) {
+      if (token !== '' && this.store.peek().auth.tokens.findActor(token) === undefined) {
         this.keepalives.delete(token);
       }
     }
@@ -121,6 +124,6 @@ export class LeaseService {
 
   /** What is left is counted from the latest entry that this node has applied: a moment more than there is. */
   private shown({ id, ttlMs, endsMs }: StoredLease): LeaseStatus {
-    return { lease: leaseText(id), ttlMs, remainingMs: endsMs - this.store.timeMs };
+    return { lease: leaseText(id), ttlMs, remainingMs: endsMs - this.store.peek().timeMs };
   }
 }

@@ -17,7 +17,7 @@ const pauseMs = 250;
 export class TimeToNote {
   /** @param lookedMs - When the last look ended. */
   constructor(
-    private readonly store: Pick<KeyValueStore, 'nextEndMs' | 'timeMs'>,
+    private readonly store: Pick<KeyValueStore, 'peek'>,
     private lookedMs: number,
   ) {}
 
@@ -39,7 +39,7 @@ export class TimeToNote {
 
   /** @param logMs - The time of the log now; null if this node does not lead. */
   isDue(logMs: number | null): boolean {
-    const { nextEndMs, timeMs } = this.store;
-    return logMs !== null && nextEndMs !== null && (nextEndMs <= logMs || logMs - timeMs >= noteMs);
+    const { nextExpiryMs, timeMs } = this.store.peek();
+    return logMs !== null && nextExpiryMs !== null && (nextExpiryMs <= logMs || logMs - timeMs >= noteMs);
   }
 }

@@ -37,7 +37,7 @@ export class LockLimits {
     const standing = this.standingOf(call, request);
     const waits = request.waitMs > 0;
     const lacksSlot = waits && !allowance.hasFreeSlot('lock-waits', { mayUseReserve: standing !== 'new' });
-    if (lacksSlot && standing !== 'holder' && this.store.lockHolder(request.name) !== null) {
+    if (lacksSlot && standing !== 'holder' && this.store.read().locks.holder(request.name) !== null) {
       throw this.limits.refuse(call, 'lock-waits');
     }
     if (standing === 'new' && !takeRequest(allowance, request)) {
@@ -55,15 +55,15 @@ export class LockLimits {
 
   /** What earlier attempts of the request have achieved, at any node. */
   private standingOf({ client }: Call, { name, lease: given, idempotency }: LockRequest): 'new' | 'waiter' | 'holder' {
-    const remembered = idempotency && this.store.rememberedResult(idempotency.key, client?.tokenName ?? '');
+    const remembered = idempotency && this.store.peek().rememberedResult(idempotency.key, client?.tokenName ?? '');
     const lease = remembered?.kind === 'leased' ? remembered.lease : given;
     if (lease === null) {
       return 'new';
     }
-    if (this.store.lockHolder(name)?.lease === lease) {
+    if (this.store.read().locks.holder(name)?.lease === lease) {
       return 'holder';
     }
-    const phase = this.store.lockPlace({ name, lease })?.phase;
+    const phase = this.store.peek().locks.waiter({ name, lease })?.phase;
     return phase === 'waiting' || phase === 'left' ? 'waiter' : 'new';
   }
 }

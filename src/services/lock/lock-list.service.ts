@@ -31,7 +31,7 @@ export class LockListService {
       const locks: LockStatus<Uint8Array>[] = [];
       let next: string | null = null;
       let bytes = 0;
-      for (const lock of this.store.locks({ prefix, after: after ?? '' })) {
+      for (const lock of this.store.read().locks.list({ prefix, after: after ?? '' })) {
         if (typeof lock === 'string') {
           next = lock;
           break;
@@ -41,7 +41,7 @@ export class LockListService {
           break;
         }
         bytes += lock.name.length + lock.value.length;
-        locks.push(statusOf(lock, this.store.timeMs));
+        locks.push(statusOf(lock, this.store.peek().timeMs));
       }
       return render({ locks, next, revision: this.store.revision() });
     });

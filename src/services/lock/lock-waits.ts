@@ -35,10 +35,10 @@ export class LockWaits implements OnModuleDestroy {
       store,
       nowMs: () => performance.now(),
     });
-    let { rights } = store;
+    let { tokens } = store.peek().auth;
     raft.onApplied(() => {
-      if (store.rights !== rights) {
-        ({ rights } = store);
+      if (store.peek().auth.tokens !== tokens) {
+        ({ tokens } = store.peek().auth);
         this.requests.stopGone();
       }
       if (!store.isBusy) {

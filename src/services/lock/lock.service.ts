@@ -57,7 +57,7 @@ export class LockService {
   async holder(call: Call, name: string, freshness: Freshness): Promise<Holder<Uint8Array>> {
     await this.barrier.wait(call, freshness, leaseLevel);
     this.access.require(call, [lockNeed(name, 'read')]);
-    const holder = this.store.lockHolder(name);
+    const holder = this.store.read().locks.holder(name);
     if (holder === null) {
       throw new Problem('NOT_LOCKED', 'Nobody holds this lock.');
     }
@@ -131,14 +131,14 @@ export class LockService {
   }
 
   private hasLostAccess(call: Call, name: string): boolean {
-    return this.store.rights.required && this.access.refusal(call, [lockNeed(name, 'write')]) !== null;
+    return this.store.peek().auth.tokens.required && this.access.refusal(call, [lockNeed(name, 'write')]) !== null;
   }
 
   /** @throws Problem LOCKED, or the refusal that ended the wait. */
   private requireHeld(call: Call, name: string, outcome: WaitingOutcome): HeldSince {
     if (outcome === 'over') {
       this.access.require(call, [lockNeed(name, 'write')]);
-      const found = this.store.lockHolder(name);
+      const found = this.store.read().locks.holder(name);
       const holder = found === null ? 'null' : holderJson(name, found);
       throw new Problem('LOCKED', 'Another client holds the lock.', { jsonMembers: { holder } });
     }
@@ -156,11 +156,11 @@ export class LockService {
     }
     await this.barrier.catchUp(call.deadline);
     await this.barrier.settle();
-    const holder = this.store.lockHolder(fence.lock);
+    const holder = this.store.read().locks.holder(fence.lock);
     if (holder?.fence !== fence.fence || this.hasLostAccess(call, fence.lock)) {
       return release;
     }
-    const { refusal, isLeaseBorrowed } = this.store.checkRelease(holder, call.client ?? undefined);
+    const { refusal, isLeaseBorrowed } = this.store.read().locks.checkRelease(holder, call.client ?? undefined);
     if (refusal !== null) {
       this.audit.note(call, { action: 'lock release', on: { lock: fence.lock }, outcome: 'FORBIDDEN' });
       throw accessProblem(refusal);

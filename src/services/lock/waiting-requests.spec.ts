@@ -62,7 +62,7 @@ test('a request that learns late of its lock has the whole time of the lease fro
   node.requests.look();
   expect(outcomes).toEqual([{ lease: 2, fence: 2, ttlMs: 5000, sinceMs: 4500 }]);
   node.timeMs = 9499;
-  expect(node.store.lockHolder('job')?.lease).toBe(2);
+  expect(node.store.read().locks.holder('job')?.lease).toBe(2);
 });
 
 test('a request that had no lock a moment ago need not ask again', () => {
@@ -87,7 +87,7 @@ describe.each([lockAttemptsLevel - 1, lockAttemptsLevel])('at level %d', (level)
     node.requests.look();
     node.change(lateLeave);
     expect(outcomes).toMatchObject([{ fence: 2 }]);
-    expect(node.store.lockHolder('job')?.fence).toBe(2);
+    expect(node.store.read().locks.holder('job')?.fence).toBe(2);
   });
 
   test('a waiter keeps its turn when a late attempt leaves', () => {
@@ -97,7 +97,7 @@ describe.each([lockAttemptsLevel - 1, lockAttemptsLevel])('at level %d', (level)
     node.change(lateLeave);
     node.requests.look();
     node.change(release);
-    expect(node.store.lockHolder('job')?.lease).toBe(2);
+    expect(node.store.read().locks.holder('job')?.lease).toBe(2);
   });
 
   test('an attempt whose client disconnects while it confirms a grant leaves the grant to the other attempt', () => {
@@ -109,7 +109,7 @@ describe.each([lockAttemptsLevel - 1, lockAttemptsLevel])('at level %d', (level)
     const { index } = node;
     node.requests.add({ command: late, sinceMs: 0, isGone: () => node.index > index, onEnd: () => undefined });
     expect(outcomes).toMatchObject([{ fence: 2 }]);
-    expect([node.requests.size, node.store.lockHolder('job')?.fence]).toEqual([0, 2]);
+    expect([node.requests.size, node.store.read().locks.holder('job')?.fence]).toEqual([0, 2]);
   });
 });
 
@@ -122,13 +122,13 @@ test('a change costs only the waiters whose place it concerns', () => {
   }
   node.requests.look();
   node.requests.renew();
-  const lockPlace = jest.spyOn(node.store, 'lockPlace');
+  const lookUp = jest.spyOn(node.store.peek().locks, 'waiter');
   node.change({ kind: 'put', entries: [{ key: 'other', value: request.value }], condition: null });
   node.requests.look();
-  expect(lockPlace).not.toHaveBeenCalled();
+  expect(lookUp).not.toHaveBeenCalled();
   node.change(release);
   node.requests.look();
-  expect([lockPlace.mock.calls.length, outcomes.length]).toEqual([1, 1]);
+  expect([lookUp.mock.calls.length, outcomes.length]).toEqual([1, 1]);
 });
 
 test('a waiter notices a grant that arrives in a snapshot', () => {

@@ -61,7 +61,7 @@ const unknownPart = 1 / 10;
 export interface WaitingRequestsOptions {
   /** Replicates a step, for a client where it asks for a lock. `onEnd` gets null if it is not known to be applied: a later renewal repeats it, or the lease ends. */
   readonly propose: (command: LockCommand, onEnd: (result: CommandResult | null) => void, origin?: Origin) => void;
-  readonly store: Pick<KeyValueStore, 'isBusy' | 'level' | 'lease' | 'lockHolder' | 'lockPlace' | 'takeChangedPlaces'>;
+  readonly store: Pick<KeyValueStore, 'isBusy' | 'level' | 'read' | 'peek'>;
   readonly nowMs: () => number;
 }
 
@@ -136,7 +136,7 @@ export class WaitingRequests {
 
   /** Costs nothing for a request whose place still waits. */
   look(): void {
-    for (const waiting of this.waiting.takeDue(this.options.store.takeChangedPlaces())) {
+    for (const waiting of this.waiting.takeDue(this.options.store.peek().locks.takeChangedWaiters())) {
       if (this.waiting.has(waiting)) {
         this.check(waiting);
       }
@@ -171,12 +171,12 @@ export class WaitingRequests {
   private checkPlace(waiting: Waiting): void {
     const { store, nowMs } = this.options;
     const { lockedAfterMs: sinceMs, command } = waiting;
-    const place = store.lockPlace(command);
+    const place = store.peek().locks.waiter(command);
     if (place?.phase === 'waiting' || waiting.isAsking) {
       return;
     }
     const { name, lease, ttlMs, asker } = command;
-    const holder = store.lockHolder(name);
+    const holder = store.read().locks.holder(name);
     const isGranted = holder?.lease === lease;
     if (waiting.isGone()) {
       this.stop(waiting);
@@ -199,7 +199,7 @@ export class WaitingRequests {
         return;
       }
       for (const waiting of renewed) {
-        const place = store.lockPlace(waiting.command);
+        const place = store.peek().locks.waiter(waiting.command);
         if (place?.phase === 'waiting' && place.attemptId === waiting.command.asker) {
           waiting.lockedAfterMs = Math.max(waiting.lockedAfterMs, sinceMs);
         } else {
@@ -264,7 +264,7 @@ export class WaitingRequests {
       this.leave(command, () => {
         waiting.onEnd(outcome);
       });
-    } else if (command.waits && this.options.store.lockPlace(command)?.phase === 'waiting') {
+    } else if (command.waits && this.options.store.peek().locks.waiter(command)?.phase === 'waiting') {
       // An attempt that does not wait suspends the place too, and frees no lock.
       waiting.command = { ...command, waits: false };
       this.askAgain(waiting);
@@ -276,7 +276,7 @@ export class WaitingRequests {
   /** Below `lockReleaseLevel`, withdrawing a grant ends its lease even if another lock created that. */
   private wouldEndOtherLock({ lease, ttlMs }: AcquireCommand): boolean {
     const { store } = this.options;
-    return store.level < lockReleaseLevel && ttlMs === 0 && store.lease(lease)?.isForLock === true;
+    return store.level < lockReleaseLevel && ttlMs === 0 && store.read().leases.find(lease)?.isForLock === true;
   }
 
   private end(waiting: Waiting, outcome: WaitingOutcome): void {

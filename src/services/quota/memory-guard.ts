@@ -91,7 +91,7 @@ export class MemoryGuard implements OnApplicationShutdown {
   }
 
   private hasShrunk(isUrgent: boolean): boolean {
-    const heldBytes = this.store.byteEstimate + this.store.historyBytes + this.raft.logBytes;
+    const heldBytes = this.store.peek().memoryBytes + this.store.peek().keyspace.history.bytes + this.raft.logBytes;
     const isIdle = heldBytes === this.lastHeldBytes && this.reclaiming === undefined;
     this.lastHeldBytes = heldBytes;
     this.highestHeldBytes = Math.max(this.highestHeldBytes, heldBytes);

@@ -38,7 +38,7 @@ export class QuotaService extends Watch {
       const { usedBytes, limitBytes } = this.usage();
       metrics.storeUsedBytes.set(usedBytes);
       metrics.storeLimitBytes.set(limitBytes);
-      metrics.idempotencyBytes.set(store.remembered.memoryBytes);
+      metrics.idempotencyBytes.set(store.peek().idempotency.memoryBytes);
     });
   }
 
@@ -50,9 +50,13 @@ export class QuotaService extends Watch {
 
   /** Until the cluster has a quota, the limit is that of this node. */
   usage(): QuotaUsage {
-    const { lowest } = this.store.capacities;
+    const { lowest } = this.store.peek().quota.capacities;
     const quota = lowest ?? this.gateway.ownCapacity;
-    return { usedBytes: this.store.usedBytes(quota), limitBytes: quota.storeBytes, limitedBy: lowest?.id ?? null };
+    return {
+      usedBytes: this.store.peek().quota.usedBytes(quota),
+      limitBytes: quota.storeBytes,
+      limitedBy: lowest?.id ?? null,
+    };
   }
 
   /** Null while the store is not nearly full. */
@@ -85,7 +89,7 @@ export class QuotaService extends Watch {
 
   private nextCommand(): QuotaCommand | null {
     const { configuration, isInConfiguration } = this.raft;
-    const { members } = this.store.capacities;
+    const { members } = this.store.peek().quota.capacities;
     const { ownCapacity } = this.gateway;
     if (isInConfiguration && !members.some((member) => isDeepStrictEqual(member, ownCapacity))) {
       return { kind: 'quota', step: 'announce', capacity: ownCapacity };
@@ -98,7 +102,7 @@ export class QuotaService extends Watch {
     if (removed !== undefined) {
       return { kind: 'quota', step: 'forget', id: removed.id };
     }
-    const dueMs = (this.store.remembered.nextExpiryMs ?? Infinity) + expiryDelayMs;
+    const dueMs = (this.store.peek().idempotency.nextExpiryMs ?? Infinity) + expiryDelayMs;
     return time.logMs >= dueMs ? { kind: 'quota', step: 'expire' } : null;
   }
 

@@ -9,7 +9,7 @@ export class TokenMetrics {
   constructor(metrics: Metrics, store: KeyValueStore) {
     metrics.onScrape(() => {
       metrics.tokenExpiry.reset();
-      for (const [token, endsMs] of nextExpiries([...store.rights.all()], Date.now())) {
+      for (const [token, endsMs] of nextExpiries([...store.peek().auth.tokens.all()], Date.now())) {
         metrics.tokenExpiry.set({ token }, endsMs / 1000);
       }
     });

@@ -17,8 +17,8 @@ export class TokenRetries {
   }
 
   /** The unexpired tokens of this name that attempts have created. */
-  created(rights: TokenTable, name: string): Token[] {
-    return [...rights.all()].filter(
+  created(tokens: TokenTable, name: string): Token[] {
+    return [...tokens.all()].filter(
       (token) =>
         token.name === name &&
         (token.endsMs ?? Infinity) > Date.now() &&

@@ -39,17 +39,18 @@ export class TokenWatch extends Watch {
   }
 
   protected override async lookOnce(): Promise<void> {
-    const { rights, level } = this.store;
+    const { level } = this.store;
+    const { tokens } = this.store.peek().auth;
     const { rootDigest } = this.secrets;
     if (level < rightsLevel) {
       return;
     }
-    if (rootDigest !== null && (this.mustReset || !rights.hasRoot)) {
+    if (rootDigest !== null && (this.mustReset || !tokens.hasRoot)) {
       await this.giveRoot(rootDigest);
     }
     this.compareRoot();
     const nowMs = Date.now();
-    if (rights.longEnded(nowMs).length > 0 && this.raft.leaderTime !== null) {
+    if (tokens.longEnded(nowMs).length > 0 && this.raft.leaderTime !== null) {
       await this.propose({ kind: 'rights', step: 'expire', nowMs });
     }
   }
@@ -68,7 +69,7 @@ export class TokenWatch extends Watch {
   /** Says once that this node was started with another root token than the cluster has. */
   private compareRoot(): void {
     const { rootDigest } = this.secrets;
-    const digest = this.store.rights.find(rootTokenId)?.digest;
+    const digest = this.store.peek().auth.tokens.find(rootTokenId)?.digest;
     if (rootDigest !== null && digest !== undefined && !this.isCompared) {
       this.isCompared = true;
       if (digest !== rootDigest) {

@@ -52,12 +52,12 @@ export class TokenService {
   async list(call: Call, freshness: Freshness): Promise<TokenList> {
     await this.barrier.wait(call, freshness);
     this.requireAdmin(call);
-    return { tokens: [...this.store.rights.all()].map(shown) };
+    return { tokens: [...this.store.peek().auth.tokens.all()].map(shown) };
   }
 
   /** The caller's own token. */
   self({ client }: Caller): TokenInfo {
-    const token = client && this.store.rights.find(client.tokenId);
+    const token = client && this.store.peek().auth.tokens.find(client.tokenId);
     if (!token) {
       throw new Problem('UNAUTHENTICATED', 'The request has no token.');
     }
@@ -71,7 +71,7 @@ export class TokenService {
     retries: TokenRetries | null,
   ): Promise<Pick<TokenInfo, 'id' | 'rules'>> {
     await this.change(call, { kind: 'rights', step: 'change', id, rules }, retries);
-    const token = this.store.rights.find(id);
+    const token = this.store.peek().auth.tokens.find(id);
     if (retries !== null && !isDeepStrictEqual(token?.rules, rules)) {
       throw supersededProblem();
     }
@@ -85,7 +85,7 @@ export class TokenService {
   /** Sets whether every request needs a token. */
   async setRequired(call: Call, required: boolean, retries: TokenRetries | null): Promise<void> {
     await this.change(call, { kind: 'rights', step: 'require', required }, retries);
-    if (retries !== null && this.store.rights.required !== required) {
+    if (retries !== null && this.store.peek().auth.tokens.required !== required) {
       throw supersededProblem();
     }
   }
@@ -93,23 +93,23 @@ export class TokenService {
   /** The id in `ID` or `ID.SECRET`. Anything else may be a secret, which must reach neither the Raft log nor the audit log. */
   idOf(given: string): string {
     const [id = ''] = given.trim().split('.');
-    return idForm.test(id) || this.store.rights.find(id) !== undefined ? id : invalidId;
+    return idForm.test(id) || this.store.peek().auth.tokens.find(id) !== undefined ? id : invalidId;
   }
 
   /** @returns `token`, or the one that an earlier attempt has created. */
   private async createOnce(call: Call, token: Token, retries: TokenRetries): Promise<Token> {
     // An attempt below `credentialsLevel` left no remembered result. A node at that level has applied all such attempts.
-    if (this.store.level < credentialsLevel || retries.created(this.store.rights, token.name).length > 0) {
+    if (this.store.level < credentialsLevel || retries.created(this.store.peek().auth.tokens, token.name).length > 0) {
       await this.barrier.catchUp(call.deadline);
       this.requireAdmin(call);
-      const [earlier] = retries.created(this.store.rights, token.name);
+      const [earlier] = retries.created(this.store.peek().auth.tokens, token.name);
       if (earlier !== undefined) {
         return earlier;
       }
     }
     await this.change(call, { kind: 'rights', step: 'create', token }, retries);
-    const { rights } = this.store;
-    const [created, another] = rights.find(token.id) === undefined ? retries.created(rights, token.name) : [token];
+    const { tokens } = this.store.peek().auth;
+    const [created, another] = tokens.find(token.id) === undefined ? retries.created(tokens, token.name) : [token];
     if (created === undefined || another !== undefined) {
       throw supersededProblem();
     }
@@ -118,7 +118,9 @@ export class TokenService {
 
   /** Repeats the check of the guard after a wait, in which the token may have ended. */
   private requireAdmin(call: Call): void {
-    const refused = this.store.rights.hasRoot ? this.access.strictRefusal(call, [{ access: 'admin' }]) : null;
+    const refused = this.store.peek().auth.tokens.hasRoot
+      ? this.access.strictRefusal(call, [{ access: 'admin' }])
+      : null;
     if (refused !== null) {
       throw accessProblem(refused);
     }
@@ -127,7 +129,7 @@ export class TokenService {
   private async change(call: Call, command: RightsCommand, retries: TokenRetries | null): Promise<void> {
     // A cluster below this level has no root token either, but the remedy is another.
     await this.barrier.requireLevel(rightsLevel, call.deadline);
-    if (!this.store.rights.hasRoot) {
+    if (!this.store.peek().auth.tokens.hasRoot) {
       throw refusal('noRoot');
     }
     const idempotency = retries?.idempotency ?? null;

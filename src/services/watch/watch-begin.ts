@@ -44,7 +44,7 @@ export class WatchBegin {
     if (cursor === null) {
       return { revision, withPresent: isInitial };
     }
-    if (cursor <= revision && cursor >= this.store.oldestRevision) {
+    if (cursor <= revision && cursor >= this.store.read().keyspace.oldestRevision) {
       return { revision: cursor, withPresent: false };
     }
     if (isGoneAnEvent) {

@@ -25,7 +25,7 @@ export interface AdmittedWatch {
   readonly hub: WatchHub;
   readonly begin: Begin;
   /** For the events of a lock. */
-  readonly holders: Pick<KeyValueStore, 'lockHolder' | 'revision'>;
+  readonly holders: Pick<KeyValueStore, 'read' | 'revision'>;
   /** The error for a cursor that the history no longer reaches. */
   readonly whenGone: () => Problem;
   /** Calls `end` if the caller loses a permission. @returns What to call when the watch has ended. */

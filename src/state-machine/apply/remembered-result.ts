@@ -1,5 +1,5 @@
-import { rememberedRequest } from '../apply-lock.js';
 import type { Command } from '../commands/commands.js';
+import type { Result } from '../commands/result-handlers.js';
 import type { CommandResult, RememberedResult } from '../commands/results.js';
 import { rememberedResultsBytesMax } from '../commands/transactions.js';
 
@@ -39,12 +39,21 @@ const isKindRemembered: {
 /** What a retry of the command gets; null: it is executed anew. */
 export function rememberedOf(command: Command, result: CommandResult, revision: number): RememberedResult | null {
   if (result.kind === 'locked' || result.kind === 'lockHeld') {
-    return command.kind === 'lock' && command.step === 'acquire' ? rememberedRequest(command, result, revision) : null;
+    return command.kind === 'lock' && command.step === 'acquire' ? rememberedAcquire(command, result, revision) : null;
   }
   if (result.kind === 'transaction' && (result.results?.length ?? 0) > rememberedResultsBytesMax) {
     return { ...result, results: null };
   }
   return isRemembered(result) ? result : null;
+}
+
+/** A lock request is remembered by its lease, unless it was refused at once and may start again. */
+function rememberedAcquire(
+  { lease, ttlMs, isLast }: Extract<Command, { step: 'acquire' }>,
+  result: Result<'locked' | 'lockHeld'>,
+  revision: number,
+): Result<'leased'> | null {
+  return result.kind === 'locked' || result.isWaiting || isLast ? { kind: 'leased', revision, lease, ttlMs } : null;
 }
 
 function isRemembered(result: CommandResult): result is RememberedResult {

@@ -9,7 +9,7 @@ import type { Need, RightsCommand } from '../commands/rights.js';
 import type { Keyspace, Mutation } from '../keyspace/index.js';
 import type { Leases } from '../leases/leases.js';
 import type { LogContext } from '../tables/log-context.js';
-import { requireIntact } from '../tables/snapshot-records.js';
+import { repeatable, requireIntact } from '../tables/snapshot-records.js';
 import type { SnapshotRecords } from '../tables/snapshot-records.js';
 import type { Hash64 } from '../tables/state-checksum.js';
 import { RuleIndex } from './rule-index.js';
@@ -91,10 +91,11 @@ export class Auth {
    * {@link rightsLevel}.
    */
   freeze(): Record<'summary' | 'tokens', SnapshotRecords> {
+    const { table } = this;
     const hasTokens = this.context.level >= rightsLevel;
     return {
-      summary: { items: hasTokens ? [this.table] : [], write: writeSummary },
-      tokens: { items: hasTokens ? this.table.all() : [], write: writeToken },
+      summary: { items: hasTokens ? [table] : [], write: writeSummary },
+      tokens: { items: hasTokens ? repeatable(() => table.all()) : [], write: writeToken },
     };
   }
 

@@ -1,7 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { IdempotencyTable, idempotencyOverheadBytes } from './idempotency-table.js';
 import { isIdempotencyKey } from '../commands/visible-ascii.js';
-import type { IdempotencyEntry, IdempotencyLimits } from './idempotency-table.js';
+import type { IdempotencyEntry } from './idempotency-entry.js';
+import type { IdempotencyLimits } from './idempotency-table.js';
 
 const retentionMs = 1_000;
 const limits = (changed: Partial<IdempotencyLimits> = {}): IdempotencyLimits => ({
@@ -16,7 +17,7 @@ const entry = (key: string, timeMs: number): IdempotencyEntry => ({
   untilMs: timeMs + retentionMs,
   result: { kind: 'written', revision: 1 },
 });
-const keysOf = (table: IdempotencyTable): string[] => [...table.entries()].map(({ key }) => key);
+const keysOf = (table: IdempotencyTable): string[] => [...table.freeze().items].map(({ key }) => key);
 
 describe('time', () => {
   test('an entry stays until exactly the retention has passed', () => {
@@ -42,7 +43,7 @@ describe('time', () => {
       table.remember(entry(`k${String(999 - index)}`, index));
     }
     table.expire(retentionMs + 150);
-    const left = [...table.entries()].map(({ untilMs }) => untilMs - retentionMs);
+    const left = [...table.freeze().items].map(({ untilMs }) => untilMs - retentionMs);
     expect(left).toEqual(Array.from({ length: left.length }, (_, index) => 200 - left.length + index));
     expect(left.length).toBeLessThan(200);
     for (let call = 0; call < 10; call += 1) {
@@ -95,15 +96,14 @@ test('forgetting an entry restores the checksum', () => {
   expect(table.checksum).toEqual(empty);
 });
 
-test('a clone goes its own way', () => {
+test('frozen entries are unaffected by later changes', () => {
   const table = new IdempotencyTable(limits());
   table.remember(entry('a', 0));
-  const copy = table.clone();
+  const frozen = table.freeze();
+  table.expire(retentionMs);
   table.remember(entry('b', 0));
-  copy.expire(retentionMs);
-  expect(keysOf(table)).toEqual(['a', 'b']);
-  expect(keysOf(copy)).toEqual([]);
-  expect(copy.bytes).toBe(0);
+  expect(keysOf(table)).toEqual(['b']);
+  expect([frozen.count, ...Array.from(frozen.items, ({ key }) => key)]).toEqual([1, 'a']);
 });
 
 test('stored entries are taken in order of end and key, each key once', () => {

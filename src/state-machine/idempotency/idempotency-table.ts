@@ -1,7 +1,7 @@
 import type { ByteReader } from '../../lib/bytes.js';
 import type { LeaseId } from '../commands/lifetimes.js';
 import type { Idempotency } from '../commands/commands.js';
-import { requireIntact } from '../tables/snapshot-records.js';
+import { repeatable, requireIntact } from '../tables/snapshot-records.js';
 import type { SnapshotRecords } from '../tables/snapshot-records.js';
 import { compareUnits, SortedTree } from '../tables/sorted-tree.js';
 import { Checksum } from '../tables/state-checksum.js';
@@ -35,26 +35,17 @@ export const idempotencyLimits: IdempotencyLimits = { entriesMax: 1_000_000, byt
 /**
  * Results of commands by the idempotency key that the client chose: a retried write has one effect and one result.
  *
- * The table is bounded. An entry is removed only when it has expired, never to make room. Cloning takes constant time.
+ * The table is bounded. An entry is removed only when it has expired, never to make room.
  *
  * @see Ongaro 2014 §6.3
  */
 export class IdempotencyTable {
-  private byKey = new SortedTree<string, IdempotencyEntry>(undefined, compareUnits);
-  private byEnd = new SortedTree<IdempotencyEntry, undefined>(undefined, compareEnds);
-  private sum = new Checksum();
+  private readonly byKey = new SortedTree<string, IdempotencyEntry>(undefined, compareUnits);
+  private readonly byEnd = new SortedTree<IdempotencyEntry, undefined>(undefined, compareEnds);
+  private readonly sum = new Checksum();
   private textUnits = 0;
 
   constructor(private readonly limits: IdempotencyLimits) {}
-
-  clone(): IdempotencyTable {
-    const copy = new IdempotencyTable(this.limits);
-    copy.byKey = this.byKey.clone();
-    copy.byEnd = this.byEnd.clone();
-    copy.sum = this.sum.clone();
-    copy.textUnits = this.textUnits;
-    return copy;
-  }
 
   get entryCount(): number {
     return this.byKey.size;
@@ -164,14 +155,10 @@ export class IdempotencyTable {
     return true;
   }
 
-  /** All entries, ordered by expiry time, then by key. */
-  entries(): IterableIterator<IdempotencyEntry> {
-    return this.byEnd.keys();
-  }
-
   /** All entries, ordered by expiry time, then by key. Takes constant time. */
   freeze(): SnapshotRecords<IdempotencyEntry> & { readonly count: number } {
-    return { items: this.byEnd.clone().keys(), write: writeEntry, count: this.entryCount };
+    const byEnd = this.byEnd.clone();
+    return { items: repeatable(() => byEnd.keys()), write: writeEntry, count: this.entryCount };
   }
 
   /** @param revisionMax - That of the snapshot. @throws MalformedBytesError. */

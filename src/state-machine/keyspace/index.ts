@@ -1,10 +1,12 @@
 /** Everything that the rest of the state machine may import from the keyspace. */
+export type { CurrentView } from './current-view.js';
 export { inBatches, keysPerStep } from './deferred-changes.js';
 export type { FolderResult } from './folder-listing.js';
 export type { FrozenKeyspace, KeyspaceLoader } from './keyspace-records.js';
 export { Keyspace } from './keyspace.js';
 export { directDeletionsMax } from './mutation.js';
 export type { Mutation, Prefetched } from './mutation.js';
+export type { PastView } from './past-view.js';
 export type { FollowedChange } from './past.js';
 export type { PendingView } from './pending-view.js';
 export { keyCost, recordCost } from './records/key-cost.js';

@@ -1,6 +1,6 @@
 import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
 import { historyLevel } from '../commands/levels.js';
-import { requireIntact } from '../tables/snapshot-records.js';
+import { repeatable, requireIntact } from '../tables/snapshot-records.js';
 import type { SnapshotRecords } from '../tables/snapshot-records.js';
 import { changeAt, readChange } from './history/change-format.js';
 import type { Place } from './history/change-memory.js';
@@ -44,7 +44,7 @@ export function freezeKeyspace(keys: FrozenKeys, history: FrozenHistory | null):
 }
 
 export function keyRecords(keys: FrozenKeys): SnapshotRecords<Uint8Array> {
-  return { items: { [Symbol.iterator]: () => keys.records() }, write: (page, record) => page.raw(record) };
+  return { items: repeatable(() => keys.records()), write: (page, record) => page.raw(record) };
 }
 
 /** Fills an empty keyspace. Every method can throw `MalformedBytesError`. */

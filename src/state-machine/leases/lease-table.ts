@@ -1,4 +1,5 @@
 import type { LeaseId } from '../commands/lifetimes.js';
+import { repeatable } from '../tables/snapshot-records.js';
 import { SortedTree } from '../tables/sorted-tree.js';
 import { Checksum, EntryHasher } from '../tables/state-checksum.js';
 import type { Hash64 } from '../tables/state-checksum.js';
@@ -21,18 +22,16 @@ export interface Lease {
   readonly isForLock: boolean;
 }
 
-/** The leases, by id and by their end. Cloning takes constant time. */
+/** The leases, by id and by their end. */
 export class LeaseTable {
-  private byId = new SortedTree<LeaseId, Lease>(undefined, compareIds);
-  private byEnd = new SortedTree<Lease, undefined>(undefined, compareEnds);
-  private sum = new Checksum();
+  private readonly byId = new SortedTree<LeaseId, Lease>(undefined, compareIds);
+  private readonly byEnd = new SortedTree<Lease, undefined>(undefined, compareEnds);
+  private readonly sum = new Checksum();
 
-  clone(): LeaseTable {
-    const copy = new LeaseTable();
-    copy.byId = this.byId.clone();
-    copy.byEnd = this.byEnd.clone();
-    copy.sum = this.sum.clone();
-    return copy;
+  /** All leases by id, unaffected by later changes. Takes constant time. */
+  freeze(): Iterable<Lease> {
+    const byId = this.byId.clone();
+    return repeatable(() => byId.values());
   }
 
   get size(): number {
@@ -82,7 +81,7 @@ export class LeaseTable {
   }
 
   /** All leases with at least this id, by id. */
-  entries(first: LeaseId = 0): IterableIterator<Lease> {
+  entries(first: LeaseId): IterableIterator<Lease> {
     return this.byId.values(first);
   }
 }

@@ -160,7 +160,7 @@ export class Leases {
 
   /** The leases by id: id u53, ttlMs u53, end u53, owner text, isForLock u8. None below {@link leaseLevel}. */
   freeze(): SnapshotRecords<Lease> {
-    return { items: this.context.level >= leaseLevel ? this.table.clone().entries() : [], write: writeLease };
+    return { items: this.context.level >= leaseLevel ? this.table.freeze() : [], write: writeLease };
   }
 
   /** @throws MalformedBytesError. */

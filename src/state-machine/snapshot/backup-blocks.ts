@@ -1,10 +1,9 @@
 import { ByteWriter, MalformedBytesError, requireUtf8 } from '../../lib/bytes.js';
 import { valueBytesMax, valueDepthMax } from '../commands/commands.js';
 import { scanValue } from '../json/json-scanner.js';
-import { recordCost } from '../keyspace/records/key-cost.js';
-import { isForGood, RecordReader } from '../keyspace/records/key-record.js';
+import { isForGood, recordCost, RecordReader } from '../keyspace/index.js';
 import { keyBytesMax } from '../commands/keys.js';
-import type { FrozenKeys } from '../keyspace/records/versioned-map.js';
+import type { FrozenKeys } from '../keyspace/index.js';
 
 /** A block ends with the record that makes it this long, in bytes. */
 const blockBytes = 64 * 1024;

@@ -1,6 +1,8 @@
 import type { Mutant } from '../mutant.js';
 import { bySimulator } from '../mutant.js';
 
+const deduplication = 'src/state-machine/apply/deduplication.ts';
+
 /** Bugs in what clients are told, and in what is remembered of them. */
 export const clientMutants: readonly Mutant[] = [
   {
@@ -8,24 +10,24 @@ export const clientMutants: readonly Mutant[] = [
     bug: 'Remembered answers are no part of a snapshot.',
     edits: [
       {
-        file: 'src/state-machine/state/store-state.ts',
-        before: '      idempotency: this.idempotency.clone(),\n',
-        after: '      idempotency: new IdempotencyTable({ entriesMax: 0, bytesMax: 0 }),\n',
+        file: 'src/state-machine/idempotency/idempotency-table.ts',
+        before: 'items: repeatable(() => byEnd.keys()), write: writeEntry, count: this.entryCount',
+        after: 'items: [], write: writeEntry, count: 0',
       },
       {
-        file: 'src/state-machine/state/store-state.ts',
+        file: 'src/state-machine/state.ts',
         before: '      checksum: this.checksum(),\n',
-        after: '      checksum: this.checksum(new Checksum().value()),\n',
+        after: '      checksum: this.checksum(this.idempotency),\n',
       },
       {
-        file: 'src/state-machine/state/store-state.ts',
+        file: 'src/state-machine/state.ts',
         before: '  checksum(): string {\n',
-        after: '  checksum(remembered = this.idempotency.checksum): string {\n',
+        after: '  checksum(omitted?: unknown): string {\n',
       },
       {
-        file: 'src/state-machine/state/store-state.ts',
-        before: '    sum.add(this.idempotency.checksum);\n',
-        after: '    sum.add(remembered);\n',
+        file: 'src/state-machine/state.ts',
+        before: 'sum.add(part.checksum);',
+        after: 'sum.add(part === omitted ? new Checksum().value() : part.checksum);',
       },
     ],
     killers: bySimulator,
@@ -35,9 +37,14 @@ export const clientMutants: readonly Mutant[] = [
     bug: 'Remembered answers expire by the clock of the node.',
     edits: [
       {
-        file: 'src/state-machine/key-value-store.ts',
-        before: 'const { idempotency: table, lastTimeMs: timeMs } = this.state;',
-        after: 'const { idempotency: table } = this.state;\n    const timeMs = Date.now();',
+        file: deduplication,
+        before: 'state.idempotency.expire(mutation.timeMs);',
+        after: 'state.idempotency.expire(Date.now());',
+      },
+      {
+        file: deduplication,
+        before: 'Math.min(mutation.timeMs + idempotency.retentionMs',
+        after: 'Math.min(Date.now() + idempotency.retentionMs',
       },
     ],
     killers: bySimulator,

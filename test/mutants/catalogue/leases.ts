@@ -3,8 +3,6 @@ import { bySimulator } from '../mutant.js';
 
 const leaderLog = 'src/raft/replication/leader-log.ts';
 const transitions = 'src/raft/election/transitions.ts';
-const lock = 'src/state-machine/apply-lock.ts';
-const places = 'src/state-machine/locks/wait-queue.ts';
 
 /** Bugs in when leases end, in who gets a lock, and in whose writes count. */
 export const leaseMutants: readonly Mutant[] = [
@@ -13,9 +11,9 @@ export const leaseMutants: readonly Mutant[] = [
     bug: 'Leases end by the clock of the node, not by the time in the log.',
     edits: [
       {
-        file: 'src/state-machine/apply-lease.ts',
-        before: 'boolean => (endsMs ?? Infinity) <= lastTimeMs;',
-        after: 'boolean => (endsMs ?? Infinity) <= Date.now();',
+        file: 'src/state-machine/leases/leases.ts',
+        before: 'boolean => endsMs <= mutation.timeMs;',
+        after: 'boolean => endsMs <= Date.now();',
       },
     ],
     killers: bySimulator,
@@ -37,7 +35,7 @@ export const leaseMutants: readonly Mutant[] = [
     bug: 'A request that does not wait any more gets the lock.',
     edits: [
       {
-        file: lock,
+        file: 'src/state-machine/locks/waiters.ts',
         before: "earlier: [], phase: 'left', renewedMs",
         after: 'earlier: [], renewedMs',
       },
@@ -49,8 +47,8 @@ export const leaseMutants: readonly Mutant[] = [
     bug: 'A request wins whose lease ended while it waited.',
     edits: [
       {
-        file: lock,
-        before: '  if (ttlMs === 0 && !isAlive) {\n    return false;\n  }\n',
+        file: 'src/state-machine/locks/holders.ts',
+        before: '    if (ttlMs === 0 && !isAlive) {\n      return false;\n    }\n',
         after: '',
       },
     ],
@@ -85,9 +83,9 @@ export const leaseMutants: readonly Mutant[] = [
     bug: 'A former holder can write as long as nobody else has the lock.',
     edits: [
       {
-        file: lock,
-        before: 'return holderOf(state, lock)?.fence === fence;',
-        after: 'return (holderOf(state, lock)?.fence ?? fence) === fence;',
+        file: 'src/state-machine/locks/locks.ts',
+        before: 'return this.holders.find(lock)?.fence === fence;',
+        after: 'return (this.holders.find(lock)?.fence ?? fence) === fence;',
       },
     ],
     killers: bySimulator,
@@ -111,7 +109,7 @@ export const leaseMutants: readonly Mutant[] = [
     bug: 'A request that says that it still waits comes behind the others.',
     edits: [
       {
-        file: places,
+        file: 'src/state-machine/locks/wait-queue.ts',
         before: '  set(waiter: Waiter): void {\n',
         after: '  set(waiter: Waiter): void {\n    this.delete(waiter);\n',
       },
@@ -124,8 +122,8 @@ export const leaseMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'src/services/lease/time-to-note.ts',
-        before: '(nextEndMs <= logMs || logMs - timeMs >= noteMs)',
-        after: 'nextEndMs <= logMs',
+        before: '(nextExpiryMs <= logMs || logMs - timeMs >= noteMs)',
+        after: 'nextExpiryMs <= logMs',
       },
     ],
     killers: bySimulator,

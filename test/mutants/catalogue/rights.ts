@@ -10,10 +10,9 @@ export const rightsMutants: readonly Mutant[] = [
     bug: 'A remembered answer is given to everybody who knows its Idempotency-Key.',
     edits: [
       {
-        file: 'src/state-machine/key-value-store.ts',
-        before: 'if (refusal !== null) {\n      return refusal;\n    }\n    this.beginChange();',
-        after:
-          'if (refusal !== null && envelope.idempotency === null) {\n      return refusal;\n    }\n    this.beginChange();',
+        file: 'src/state-machine/apply/pipeline.ts',
+        before: 'if (refusal !== null) {',
+        after: 'if (refusal !== null && envelope.idempotency === null) {',
       },
     ],
     killers: [byTest(spec, 'find the answers of their own name, and those from before there were tokens')],
@@ -47,7 +46,7 @@ export const rightsMutants: readonly Mutant[] = [
     bug: 'Every token may renew every lease.',
     edits: [
       {
-        file: 'src/state-machine/apply-rights.ts',
+        file: 'src/state-machine/auth/auth.ts',
         before: "return owner === '' || owner === tokenName;",
         after: "return owner === '' || tokenName !== '';",
       },

@@ -24,7 +24,7 @@ export class AcknowledgedLocks {
       this.check(grant);
     }
     for (const name of this.names) {
-      this.fences.set(name, store.lockHolder(name)?.fence);
+      this.fences.set(name, store.read().locks.holder(name)?.fence);
     }
   }
 

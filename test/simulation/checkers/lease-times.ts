@@ -51,7 +51,7 @@ export class LeaseTimes {
     if (result.kind === 'locked') {
       this.renew(result.lease, nowMs);
     }
-    for (const { id, ttlMs, isForLock } of store.leases(0)) {
+    for (const { id, ttlMs, isForLock } of store.peek().leases.list(0)) {
       const known = this.leases.get(id);
       const isMadeAnew = isForLock && known !== undefined && isOver(known, nowMs) && this.holdsSinceNow(store, id);
       if (known === undefined || isMadeAnew) {
@@ -69,7 +69,7 @@ export class LeaseTimes {
 
   /** Whether a lock was given to this lease just now, which is made with it. */
   private holdsSinceNow(store: KeyValueStore, id: LeaseId): boolean {
-    const holders = store.revision() === this.revision ? [] : this.locks.map((name) => store.lockHolder(name));
+    const holders = store.revision() === this.revision ? [] : this.locks.map((name) => store.read().locks.holder(name));
     return holders.some((holder) => holder?.lease === id && holder.fence === store.revision());
   }
 
@@ -77,7 +77,7 @@ export class LeaseTimes {
     for (const [id, lease] of this.leases) {
       const words = (what: string): string =>
         `lease ${id} of ${lease.ttlMs} ms ${what} at ${entry.index}, ${nowMs - lease.sinceMs} ms after its last keepalive`;
-      if (store.lease(id) !== undefined) {
+      if (store.read().leases.find(id) !== undefined) {
         holds(!isOver(lease, nowMs), 'I35', () => words('lives'));
         continue;
       }
@@ -110,7 +110,7 @@ export class LeaseTimes {
     const isDeletion = command.kind.startsWith('delete') || command.kind === 'transaction';
     for (const [key, span] of this.keys) {
       const words = (what: string): string => `${key} of ${span.ttlMs} ms ${what} at ${entry.index}`;
-      if (store.get(key) !== undefined) {
+      if (store.read().keyspace.get(key) !== undefined) {
         holds(!isExpiry || !isOver(span, nowMs), 'I35', () => words('lives'));
         continue;
       }
@@ -118,7 +118,7 @@ export class LeaseTimes {
       holds(isDeletion || (isExpiry && isOver(span, nowMs)), 'I34', () => words('goes'));
     }
     for (const [key, lease] of this.bound) {
-      if (store.get(key) === undefined) {
+      if (store.read().keyspace.get(key) === undefined) {
         this.bound.delete(key);
         holds(isDeletion || !this.leases.has(lease), 'I34', () => `${key} goes before its lease at ${entry.index}`);
       } else {

@@ -31,7 +31,7 @@ export class LeaseWatch {
 
   /** Who holds which lock, in words. */
   holdersOf(store: KeyValueStore): string {
-    return this.names.map((name) => store.lockHolder(name)?.key ?? 'nobody').join(' ');
+    return this.names.map((name) => store.read().locks.holder(name)?.key ?? 'nobody').join(' ');
   }
 
   /**
@@ -72,7 +72,7 @@ export class LeaseWatch {
 
   private noteKeys(command: CommandEnvelope['command'], store: KeyValueStore): void {
     const written = command.kind === 'put' && command.lifetime !== undefined ? command.entries : [];
-    const holders = this.names.flatMap((name) => store.lockHolder(name) ?? []);
+    const holders = this.names.flatMap((name) => store.read().locks.holder(name) ?? []);
     for (const { key } of [...written, ...holders]) {
       this.keys.add(key);
     }
@@ -81,7 +81,7 @@ export class LeaseWatch {
 
 /** @returns Whether the key came or went by itself. */
 function takeChange(model: Model, store: KeyValueStore, key: string): boolean {
-  const stored = kept(store.get(key));
+  const stored = kept(store.read().keyspace.get(key));
   if (stored?.createRevision === model.keys.get(key)?.createRevision) {
     return false;
   }

@@ -37,7 +37,7 @@ class Lock {
     if (fence?.lock === this.name && result.kind !== 'lockLost') {
       this.noteEffect(fence.fence, executed);
     }
-    const holder = executed.store.lockHolder(this.name);
+    const holder = executed.store.read().locks.holder(this.name);
     if (this.holder !== null && holder?.fence !== this.holder.fence) {
       this.noteLoss(this.holder.lease, command);
     }
@@ -56,7 +56,7 @@ class Lock {
     const words = (): string => `a write with fence ${fence} of ${this.name} takes effect at ${entry.index}`;
     holds(fence >= this.lastEffect, 'I36', () => `${words()}, after one with ${this.lastEffect}`);
     holds(fence === this.holder?.fence, 'I36', () => `${words()}, held with ${this.holder?.fence ?? 'none'}`);
-    const isAlive = store.lease(this.holder.lease) !== undefined;
+    const isAlive = store.read().leases.find(this.holder.lease) !== undefined;
     holds(isAlive, 'I36', () => `${words()}, after the time of its lease`);
     this.lastEffect = fence;
   }
@@ -92,11 +92,11 @@ class Lock {
       return;
     }
     const known = this.requests.get(result.lease);
-    const isFresh = known !== undefined && known.renewedMs + freshMs >= store.timeMs;
+    const isFresh = known !== undefined && known.renewedMs + freshMs >= store.peek().timeMs;
     this.requests.set(result.lease, {
       firstIndex: known?.firstIndex ?? entry.index,
       waitsSince: (isFresh ? known.waitsSince : null) ?? entry.index,
-      renewedMs: store.timeMs,
+      renewedMs: store.peek().timeMs,
       hasLease: command.ttlMs === 0,
       attempts: attemptsWith(command, known, store),
     });
@@ -108,9 +108,9 @@ class Lock {
   private renew(lease: LeaseId, { entry, store }: Executed): void {
     const request = this.requests.get(lease);
     if (request !== undefined && request.waitsSince !== null) {
-      const isLate = request.renewedMs + freshMs < store.timeMs;
+      const isLate = request.renewedMs + freshMs < store.peek().timeMs;
       request.waitsSince = isLate ? entry.index : request.waitsSince;
-      request.renewedMs = store.timeMs;
+      request.renewedMs = store.peek().timeMs;
     }
   }
 
@@ -122,7 +122,8 @@ class Lock {
     if (name !== this.name || request?.attempts.delete(asker) !== true) {
       return;
     }
-    const [latest, latestUntilMs = 0] = [...request.attempts].findLast(([, untilMs]) => untilMs >= store.timeMs) ?? [];
+    const [latest, latestUntilMs = 0] =
+      [...request.attempts].findLast(([, untilMs]) => untilMs >= store.peek().timeMs) ?? [];
     if (latest === undefined) {
       request.waitsSince = null;
     } else {
@@ -137,8 +138,8 @@ class Lock {
     this.lastFence = holder.fence;
     const winner = this.requests.get(holder.lease);
     holds(winner !== undefined && winner.waitsSince !== null, 'I38', () => `${words()}, who does not ask for it`);
-    const isFresh = winner.renewedMs + freshMs >= store.timeMs;
-    holds(isFresh, 'I38', () => `${words()}, who asked ${store.timeMs - winner.renewedMs} ms ago`);
+    const isFresh = winner.renewedMs + freshMs >= store.peek().timeMs;
+    holds(isFresh, 'I38', () => `${words()}, who asked ${store.peek().timeMs - winner.renewedMs} ms ago`);
     for (const [lease, { waitsSince }] of this.waiting(store)) {
       const isBefore = lease !== holder.lease && waitsSince < winner.firstIndex;
       holds(
@@ -170,7 +171,8 @@ class Lock {
   /** The requests that wait for certain, with the index since which they do. */
   private waiting(store: KeyValueStore): [LeaseId, { readonly waitsSince: number }][] {
     return [...this.requests].flatMap(([lease, { waitsSince, renewedMs, hasLease }]) => {
-      const isWaiting = renewedMs + freshMs >= store.timeMs && (!hasLease || store.lease(lease) !== undefined);
+      const isWaiting =
+        renewedMs + freshMs >= store.peek().timeMs && (!hasLease || store.read().leases.find(lease) !== undefined);
       return isWaiting && waitsSince !== null ? [[lease, { waitsSince }]] : [];
     });
   }

@@ -39,7 +39,7 @@ export class ReadCheck {
   /** A client reads `key` on a node. @returns What it sees. */
   value(begun: BegunRead, process: SimProcess, key: string): Kept | undefined {
     const index = this.place(begun, process);
-    const shown = kept(process.stateMachine.store.get(key));
+    const shown = kept(process.stateMachine.store.read().keyspace.get(key));
     this.compare(process, key, { shown, index });
     if (begun.level === 'consistent') {
       const writeId = shown === undefined ? null : nameInValue(shown.value);
@@ -51,7 +51,9 @@ export class ReadCheck {
   /** A client reads all keys on a node. */
   list(begun: BegunRead, process: SimProcess): void {
     const index = this.place(begun, process);
-    const { items } = process.stateMachine.store.range({ prefix: '', after: null, limit: 10_000 });
+    const { items } = process.stateMachine.store
+      .read()
+      .keyspace.current.list({ prefix: '', after: null, limit: 10_000 });
     const shown = new Map(items.map(({ key, ...stored }) => [key, kept(stored)]));
     const { reference } = this.world.watch;
     for (const key of new Set([...shown.keys(), ...reference.keys])) {

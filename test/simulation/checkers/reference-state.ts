@@ -122,7 +122,7 @@ export class ReferenceState {
     if (kind !== 'lease' && kind !== 'lock') {
       this.noteEffect(envelope, { index: entry.index, timeMs: entry.timeMs, result }, before);
     }
-    holds(this.store.idempotencyEntryCount <= this.limits.entriesMax, 'I24', () => 'too much is remembered');
+    holds(this.store.peek().idempotency.entryCount <= this.limits.entriesMax, 'I24', () => 'too much is remembered');
   }
 
   /** Executes a command, and compares its result with that of the model where the model knows it. */
@@ -199,7 +199,11 @@ export class ReferenceState {
     for (const key of keys) {
       const steps = this.steps.get(key) ?? [];
       const stored = this.model.keys.get(key);
-      holds(isDeepStrictEqual(stored, kept(this.store.get(key))), 'I29', () => `${key} is not what the model says`);
+      holds(
+        isDeepStrictEqual(stored, kept(this.store.read().keyspace.get(key))),
+        'I29',
+        () => `${key} is not what the model says`,
+      );
       if (steps.at(-1)?.stored !== stored) {
         steps.push({ index, stored });
       }

@@ -45,7 +45,10 @@ export class CalmPhase {
     propose(first, { kind: 'lease', step: 'grant', id, ttlMs: time });
     const entries = [{ key: 'calm', value: encodeText('"calm"') }];
     propose(first, { kind: 'put', entries, condition: null, lifetime: { ttlMs: time } });
-    this.follow(time, ({ store }) => store.lease(id) !== undefined || store.get('calm') !== undefined);
+    this.follow(
+      time,
+      ({ store }) => store.read().leases.find(id) !== undefined || store.read().keyspace.get('calm') !== undefined,
+    );
   }
 
   /** Changes the leader now and then, and counts the time in which there is one. */

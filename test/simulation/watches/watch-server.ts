@@ -122,7 +122,7 @@ export class WatchServer {
     const { store } = this.process.stateMachine;
     return cursor === null
       ? { revision: store.revision(), withPresent: true }
-      : { revision: cursor >= store.oldestRevision ? cursor : nowhere, withPresent: false };
+      : { revision: cursor >= store.read().keyspace.oldestRevision ? cursor : nowhere, withPresent: false };
   }
 
   private read(confirmation: ReadConfirmation, refuse: () => void, then: () => void): void {

@@ -79,7 +79,7 @@ export class Watches {
     timeline.after(electionTimeoutMs(parameters), () => {
       const leader = this.cluster.leaders.find(({ phase }) => phase === 'running');
       const store = leader?.stateMachine.store;
-      if (this.isHealed || store?.historyNotes.bytesMax === bytesMax) {
+      if (this.isHealed || store?.peek().keyspace.history.bytesMax === bytesMax) {
         return;
       }
       if (leader !== undefined && leader.stateMachine.level >= historyLevel) {

@@ -71,9 +71,12 @@ export async function readBack(
       clusterId: clusterId ?? '',
       revision: store.revision(),
       checksum: store.checksum(),
-      idempotencyEntries: store.idempotencyEntryCount,
+      idempotencyEntries: store.peek().idempotency.entryCount,
       members: membersOf(durable),
-      keys: store.range({ prefix: '', after: null, limit: 10_000 }).items.map((item) => kept(item)),
+      keys: store
+        .read()
+        .keyspace.current.list({ prefix: '', after: null, limit: 10_000 })
+        .items.map((item) => kept(item)),
     },
   };
 }

@@ -87,7 +87,7 @@ class RequestGate {
     return (
       typeof key === 'string' &&
       isWrite(request.method) &&
-      this.store.rememberedResult(key, request.identify()?.tokenName ?? '') !== undefined
+      this.store.peek().rememberedResult(key, request.identify()?.tokenName ?? '') !== undefined
     );
   }
 }

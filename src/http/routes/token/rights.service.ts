@@ -26,7 +26,7 @@ export class RightsService {
   ) {}
 
   async show(request: ApiRequest): Promise<Answer> {
-    const { required, hasRoot } = this.store.rights;
+    const { required, hasRoot } = this.store.peek().auth.tokens;
     const { configuration } = this.raft.status();
     const nodes = configuration.members.map(async ({ id, httpAddr }) => ({
       id,

@@ -6,7 +6,7 @@ import { eventFormat } from './event-writer.js';
 import type { EventForm } from './event-writer.js';
 
 export interface HolderEventsOptions {
-  readonly store: Pick<KeyValueStore, 'lockHolder' | 'revision'>;
+  readonly store: Pick<KeyValueStore, 'read' | 'revision'>;
   readonly lock: string;
   readonly form: EventForm;
   /** Whether the client knows the present holder: it hears of the next one. */
@@ -36,7 +36,7 @@ export class HolderEvents implements Outlet {
       return this.inner.write(bytes, info);
     }
     const { store, lock, form } = this.options;
-    const holder = store.lockHolder(lock);
+    const holder = store.read().locks.holder(lock);
     const fence = holder?.fence ?? 0;
     if (fence === this.toldFence) {
       return true;

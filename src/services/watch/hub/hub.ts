@@ -82,7 +82,7 @@ export class WatchHub {
     stream.readers.add(reader);
     if (begin.withPresent) {
       stream.beginWithPresent();
-    } else if (begin.revision >= this.parts.store.oldestRevision) {
+    } else if (begin.revision >= this.parts.store.read().keyspace.oldestRevision) {
       stream.progress();
     }
     if (this.streams.size === 0) {
@@ -147,8 +147,8 @@ export class WatchHub {
   tick(): void {
     const { store, nowMs } = this.parts;
     const now = nowMs();
-    const mark = store.historyWritten;
-    const markMax = store.historyNotes.bytesMax * progressPart;
+    const mark = store.peek().keyspace.history.written;
+    const markMax = store.peek().keyspace.history.bytesMax * progressPart;
     for (const stream of this.upToDate.all()) {
       if (this.busy.has(stream)) {
         continue;
@@ -218,7 +218,7 @@ export class WatchHub {
       this.goBack(revision);
       return true;
     }
-    if (front.revision < store.oldestRevision) {
+    if (front.revision < store.read().keyspace.oldestRevision) {
       // Changes were lost that some streams may have wanted.
       for (const stream of this.upToDate.all()) {
         this.fallBehind(stream, front.revision);
@@ -233,7 +233,7 @@ export class WatchHub {
     }
     let count = 0;
     let steps = 0;
-    for (const change of store.past.changesAfter(front.revision, front.skipped)) {
+    for (const change of store.read().keyspace.past.changesAfter(front.revision, front.skipped)) {
       front.reach(change.revision);
       front.take(change.revision);
       steps += this.upToDate.wanting(change.key, (stream) => {
@@ -365,7 +365,7 @@ export class WatchHub {
   /** Writes a batch to readers until time is over. Those that cannot take more continue by themselves later. */
   private send(stream: Stream, batch: Batch, isOver: () => boolean): Next {
     const { store, nowMs } = this.parts;
-    const [now, mark] = [nowMs(), store.historyWritten];
+    const [now, mark] = [nowMs(), store.peek().keyspace.history.written];
     let hasRoom = true;
     for (let count = 1; batch.waiting.length > 0; count += 1) {
       const reader = batch.waiting.pop();

@@ -1,4 +1,4 @@
-import type { KeyValueStore } from '../../../state-machine/index.js';
+import type { FollowedChange, KeyValueStore } from '../../../state-machine/index.js';
 import type { EventEncoder } from './event-encoder.js';
 import type { Position } from './position.js';
 import type { EventsInfo, Reader } from './reader.js';
@@ -6,10 +6,7 @@ import { matches } from './subscription.js';
 import type { Subscription } from './subscription.js';
 
 /** What the hub reads of the store. */
-export type FollowedStore = Pick<
-  KeyValueStore,
-  'past' | 'revision' | 'oldestRevision' | 'historyWritten' | 'historyNotes' | 'isBusy'
->;
+export type FollowedStore = Pick<KeyValueStore, 'read' | 'peek' | 'revision' | 'isBusy'>;
 
 /** How events are joined and cut, in bytes. */
 export interface EventSizes {
@@ -38,7 +35,7 @@ interface PresentKeys {
  * are kept from one turn to the next while the store does not change.
  */
 interface Unread {
-  readonly changes: ReturnType<FollowedStore['past']['changesAfter']>;
+  readonly changes: Generator<FollowedChange, void>;
   readonly revision: number;
   readonly written: number;
 }
@@ -112,7 +109,7 @@ export class Stream {
    * @returns Whether it has read everything up to that.
    */
   read(store: FollowedStore, isOver: () => boolean, until = store.revision()): boolean {
-    if (this.position.revision < store.oldestRevision) {
+    if (this.position.revision < store.read().keyspace.oldestRevision) {
       this.loseTrack(store);
       return true;
     }
@@ -147,7 +144,7 @@ export class Stream {
     const revision = store.revision();
     this.present = null;
     this.writer.discard();
-    this.writer.event('gone', revision, `{"revision":${revision},"oldest":${store.oldestRevision}}`);
+    this.writer.event('gone', revision, `{"revision":${revision},"oldest":${store.read().keyspace.oldestRevision}}`);
     this.position.finish(revision);
     this.prepare('gone');
   }
@@ -192,11 +189,15 @@ export class Stream {
   }
 
   private unreadOf(store: FollowedStore): Unread {
-    const [revision, written] = [store.revision(), store.historyWritten];
+    const [revision, written] = [store.revision(), store.peek().keyspace.history.written];
     const kept = this.unread?.deref();
     return kept?.revision === revision && kept.written === written
       ? kept
-      : { changes: store.past.changesAfter(this.position.revision, this.position.skipped), revision, written };
+      : {
+          changes: store.read().keyspace.past.changesAfter(this.position.revision, this.position.skipped),
+          revision,
+          written,
+        };
   }
 
   private readPresent(
@@ -211,13 +212,13 @@ export class Stream {
       return this.position.revision === until;
     }
     if (part.isKey) {
-      const stored = store.past.at(revision).get(part.prefix);
+      const stored = store.read().keyspace.past.at(revision).get(part.prefix);
       this.writer.present(revision, stored === undefined ? [] : [{ key: part.prefix, ...stored }]);
       parts.shift();
       return false;
     }
     const page = { prefix: part.prefix, after, limit: keysPerPage, bytesMax: this.sizes.batch };
-    const { items, next } = store.past.at(revision).list(page);
+    const { items, next } = store.read().keyspace.past.at(revision).list(page);
     this.writer.present(revision, items);
     present.after = next;
     if (next === null) {

@@ -4,7 +4,8 @@ import { Random } from '../../../lib/random.js';
 import { textHash } from '../../../lib/text-hash.js';
 import { KeyIndex } from './key-index.js';
 import { KeyTotals } from './key-leaf.js';
-import type { IndexedRecords, RecordSummary } from './key-leaf.js';
+import type { IndexedRecords } from './key-leaf.js';
+import type { RecordSummary } from './record-slab.js';
 import { compareUnits } from '../../tables/sorted-tree.js';
 
 /** An index beside a plain map of the same keys. */

@@ -1,10 +1,10 @@
 import { assert, at } from '../../../lib/assert.js';
 import { floorIndex } from '../../../lib/sorted-strings.js';
 import { KeyLeaf, KeyTotals } from './key-leaf.js';
-import type { IndexedRecords, RecordSummary } from './key-leaf.js';
+import type { IndexedRecords } from './key-leaf.js';
 import { endOfPrefix, isBelowEnd } from './key-order.js';
 import type { FormRange } from './key-order.js';
-import type { Slot } from './record-slab.js';
+import type { RecordSummary, Slot } from './record-slab.js';
 import { compareUnits, SortedTree } from '../../tables/sorted-tree.js';
 
 /** Where a key is, or would be inserted. Valid until a key is added or removed. */

@@ -1,22 +1,10 @@
 import { at } from '../../../lib/assert.js';
 import { textHash } from '../../../lib/text-hash.js';
-import type { RecordExtra } from './key-record.js';
-import type { Slot } from './record-slab.js';
+import type { RecordSummary, Slot } from './record-slab.js';
 import { Checksum } from '../../tables/state-checksum.js';
-import type { Hash64 } from '../../tables/state-checksum.js';
 
 /** After this many other keys with its tag, a key is found by binary search: clients can choose keys that all have one tag. */
 const equalTagsMax = 4;
-
-/** What the index needs to know about the record of a key. */
-export interface RecordSummary {
-  /** Size in its slab. */
-  readonly bytes: number;
-  /** What it counts towards the quota. */
-  readonly cost: number;
-  readonly hash: Hash64;
-  readonly extra: RecordExtra | null;
-}
 
 /** The records of the keys, by slot. The index reads the keys from there, and keeps no copy that the garbage collector would visit. */
 export interface IndexedRecords {

@@ -1,7 +1,6 @@
 import { decodeTextAt, readU53, putAscii, textEncoder, writeU53 } from '../../../lib/bytes.js';
 import type { StoredValue } from '../../commands/results.js';
 import { keyCost } from './key-cost.js';
-import type { RecordSummary } from './key-leaf.js';
 import { toOrderedForm } from './key-order.js';
 import { extraBytesOf, hasExtra, keyHeadOf, keyLengthOf, readExtra, writeExtra } from './key-record.js';
 import type { KeyRecord, RecordExtra, RecordReader } from './key-record.js';
@@ -29,6 +28,16 @@ export interface RecordHead {
   readonly slot: Slot;
   /** Hash of the key in the checksum of the state. */
   readonly hash: Hash64;
+}
+
+/** What the index needs to know about the record of a key. */
+export interface RecordSummary {
+  /** Size in its slab. */
+  readonly bytes: number;
+  /** What it counts towards the quota. */
+  readonly cost: number;
+  readonly hash: Hash64;
+  readonly extra: RecordExtra | null;
 }
 
 /** A record that is about to be replaced or deleted. */

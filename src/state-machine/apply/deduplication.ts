@@ -1,0 +1,119 @@
+import type { Command, CommandEnvelope, Idempotency } from '../commands/commands.js';
+import type { Result } from '../commands/result-handlers.js';
+import type { CommandResult } from '../commands/results.js';
+import { rememberedResultsBytesMax } from '../commands/transactions.js';
+import type { IdempotencyEntry } from '../idempotency/idempotency-entry.js';
+import { entryMemoryBytes } from '../idempotency/idempotency-table.js';
+import { keyCost } from '../keyspace/index.js';
+import type { Mutation } from '../keyspace/index.js';
+import type { QuotaLimits } from '../quota/quota.js';
+import type { State } from '../state.js';
+import { growthOf } from './growth.js';
+import { rememberedOf } from './remembered-result.js';
+
+const overdraftPart = 1 / 2;
+
+/**
+ * The result of a command that must not be executed: it is a retry, or its own result could not be remembered. Otherwise null.
+ *
+ * @see Ongaro 2014 §6.3
+ */
+export function deduplicate(
+  state: State,
+  mutation: Mutation,
+  { command, idempotency }: CommandEnvelope,
+): CommandResult | null {
+  if (idempotency === null) {
+    return null;
+  }
+  state.idempotency.expire(mutation.timeMs);
+  const known = findEntry(state, mutation, idempotency);
+  if (known === undefined) {
+    return roomRefusal(state, mutation, { command, fingerprint: idempotency.fingerprint });
+  }
+  if (command.kind === 'restore') {
+    state.restore.abort(command.id);
+  }
+  if (known.fingerprint !== idempotency.fingerprint) {
+    return { kind: 'idempotencyKeyReused' };
+  }
+  if (known.result.kind !== 'leased') {
+    return known.result;
+  }
+  // A request for a lease or a lock continues with the lease of its first attempt, as that is now.
+  return command.kind === 'lock' && command.step === 'acquire'
+    ? state.locks.resumeAcquire(mutation, command, known.result.lease)
+    : state.leases.resumeGrant(known.result.lease);
+}
+
+/** Stores the result of an executed command for its retries. */
+export function remember(
+  state: State,
+  {
+    mutation,
+    envelope,
+    result,
+  }: { readonly mutation: Mutation; readonly envelope: CommandEnvelope; readonly result: CommandResult },
+): void {
+  const { command, idempotency } = envelope;
+  const remembered = idempotency && rememberedOf(command, result, state.keyspace.revision);
+  if (idempotency !== null && remembered !== null) {
+    const untilMs = Math.min(mutation.timeMs + idempotency.retentionMs, Number.MAX_SAFE_INTEGER);
+    const { fingerprint } = idempotency;
+    state.idempotency.remember({ key: mutation.requestKey, fingerprint, untilMs, result: remembered });
+  }
+}
+
+/** A client that got its token between two attempts also finds what it did without one. */
+function findEntry(
+  { idempotency: table }: State,
+  { requestKey, timeMs }: Mutation,
+  { key, fingerprint }: Idempotency,
+): IdempotencyEntry | undefined {
+  const known = table.find(requestKey, timeMs);
+  if (known !== undefined || key === requestKey) {
+    return known;
+  }
+  const anonymous = table.find(key, timeMs);
+  return anonymous?.fingerprint === fingerprint ? anonymous : undefined;
+}
+
+/**
+ * Returns why the result of a command cannot be remembered, or null. Results have their reserve and what the data leave of the quota.
+ * Commands that make room are admitted beyond that.
+ */
+function roomRefusal(
+  state: State,
+  mutation: Mutation,
+  { command, fingerprint }: { readonly command: Command; readonly fingerprint: string },
+): Result<'idempotencyTableFull' | 'quotaExceeded'> | null {
+  const { idempotency: table, quota } = state;
+  const { limits } = quota;
+  const entry = { key: mutation.requestKey, fingerprint };
+  const resultBytes = command.kind === 'transaction' ? rememberedResultsBytesMax : 0;
+  if (limits === null) {
+    return table.hasRoomFor(entry, resultBytes) ? null : { kind: 'idempotencyTableFull' };
+  }
+  const needed = entryMemoryBytes(entry, resultBytes);
+  const room = limits.idempotencyBytes + Math.max(0, limits.storeBytes - quota.dataBytes) - table.memoryBytes;
+  if (needed <= room && table.hasRoomFor(entry, resultBytes)) {
+    return null;
+  }
+  const growth = growthOf(state, command, mutation.prefetched);
+  if (growth + needed <= 0 || needed <= room + overdraft(command, growth, limits)) {
+    return null;
+  }
+  return growth > 0 && needed > room
+    ? { kind: 'quotaExceeded', usedBytes: quota.usedBytes(limits), limitBytes: limits.storeBytes }
+    : { kind: 'idempotencyTableFull' };
+}
+
+/** By how much a command may exceed the room for results. A small key takes less memory than the result of its delete. */
+function overdraft({ kind }: Command, growth: number, limits: QuotaLimits): number {
+  if (-growth >= keyCost(0, 0, false)) {
+    return (limits.idempotencyBytes + limits.storeBytes) * overdraftPart;
+  }
+  return growth < 0 || ['delete', 'deletePrefix', 'lease', 'lock'].includes(kind)
+    ? limits.idempotencyBytes * overdraftPart
+    : -Infinity;
+}

@@ -1,0 +1,106 @@
+import { textBytes } from '../../lib/bytes.js';
+import type { Command, CommandEnvelope } from '../commands/commands.js';
+import type { Result } from '../commands/result-handlers.js';
+import type { Operation, Transaction } from '../commands/transactions.js';
+import { rememberedKey } from '../commands/visible-ascii.js';
+import { keyCost } from '../keyspace/index.js';
+import type { Keyspace, Prefetched } from '../keyspace/index.js';
+import { takenOperations } from '../kv/conditions.js';
+import { writtenBytes } from '../kv/kv.js';
+import type { QuotaLimits } from '../quota/quota.js';
+import type { State } from '../state.js';
+
+/** Commands whose growth is not estimated. A new kind does not compile until it is listed here or has an estimate. */
+type UnestimatedKind = 'level' | 'history' | 'quota' | 'lease' | 'lock' | 'rights';
+
+/** By how much a command would grow the keys now; negative if it frees bytes. It decides results, so it is equal on all nodes. */
+export function growthOf({ keyspace, kv }: State, command: Command, prefetched: Prefetched): number {
+  switch (command.kind) {
+    case 'put':
+      return kv.conditionRefusal(command) === null
+        ? writtenBytes(command) - (prefetched.replacedBytes ?? kv.replacedBytes(command.entries))
+        : 0;
+    case 'delete':
+      return kv.conditionRefusal(command) === null ? -keyspace.costOf(command.key) : 0;
+    case 'deletePrefix':
+      return -keyspace.prefixBytes(command.prefix);
+    case 'transaction':
+      return branchGrowth(keyspace, takenOperations(kv.decide(command, prefetched)));
+    default:
+      command.kind satisfies UnestimatedKind | 'restore';
+      // These are remembered only if they succeed, which is once for each lease, lock, token or restore.
+      return 'step' in command && ['revoke', 'release', 'remove', 'commit'].includes(command.step) ? -Infinity : 0;
+  }
+}
+
+/**
+ * Returns why a node should not propose a command while the cluster has no quota, or null. This is an estimate from the state and the
+ * limits of one node: commands in flight are not counted, and leases and locks are not refused.
+ */
+export function localRefusal(
+  state: State,
+  envelope: CommandEnvelope,
+  limits: QuotaLimits,
+): Result<'quotaExceeded' | 'idempotencyTableFull'> | null {
+  const { command } = envelope;
+  const usedBytes = state.quota.usedBytes(limits) + (command.kind === 'restore' ? state.restore.stagedBytes : 0);
+  if (usedBytes <= limits.storeBytes || isDecided(state, envelope)) {
+    return null;
+  }
+  const growth = estimateGrowth(state, command);
+  if (growth > 0) {
+    return { kind: 'quotaExceeded', usedBytes, limitBytes: limits.storeBytes };
+  }
+  const addsResult = envelope.idempotency !== null && growth === 0 && ['put', 'transaction'].includes(command.kind);
+  return addsResult && state.idempotency.memoryBytes > limits.idempotencyBytes
+    ? { kind: 'idempotencyTableFull' }
+    : null;
+}
+
+/** Whether the command has another result whatever the quota says: it is a retry, or not permitted. */
+function isDecided(state: State, envelope: CommandEnvelope): boolean {
+  const { idempotency, actor } = envelope;
+  const isRetry = idempotency !== null && state.idempotency.has(rememberedKey(idempotency.key, actor?.tokenName ?? ''));
+  return isRetry || state.auth.commandRefusal(envelope) !== null;
+}
+
+/** Unlike {@link growthOf} it evaluates no conditions, which may be decided differently once the command is applied. */
+function estimateGrowth({ keyspace, kv }: State, command: Command): number {
+  switch (command.kind) {
+    case 'put':
+      return writtenBytes(command) - kv.replacedBytes(command.entries);
+    case 'transaction':
+      return largerBranchGrowth(keyspace, command);
+    case 'restore':
+      return command.step === 'chunk' ? command.records.length : 0;
+    default:
+      command.kind satisfies UnestimatedKind | 'delete' | 'deletePrefix';
+      return 0;
+  }
+}
+
+function largerBranchGrowth(keyspace: Keyspace, transaction: Transaction): number {
+  return Math.max(branchGrowth(keyspace, transaction.then), branchGrowth(keyspace, transaction.else));
+}
+
+function branchGrowth(keyspace: Keyspace, branch: readonly Operation[]): number {
+  return branch.reduce((bytes, operation) => bytes + operationGrowth(keyspace, operation), 0);
+}
+
+function operationGrowth(keyspace: Keyspace, operation: Operation): number {
+  switch (operation.op) {
+    case 'put': {
+      const { key, value, lifetime } = operation;
+      return keyCost(textBytes(key), value.length, lifetime !== undefined) - keyspace.costOf(key);
+    }
+    case 'delete':
+      return -keyspace.costOf(operation.key);
+    case 'deletePrefix':
+      return -keyspace.prefixBytes(operation.prefix);
+    case 'txn':
+      return largerBranchGrowth(keyspace, operation);
+    case 'get':
+    case 'list':
+      return 0;
+  }
+}

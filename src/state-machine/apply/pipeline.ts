@@ -1,0 +1,90 @@
+import type { Command, CommandEnvelope, LeaseCommand } from '../commands/commands.js';
+import type { CommandResult } from '../commands/results.js';
+import { rememberedKey } from '../commands/visible-ascii.js';
+import type { Mutation, Prefetched } from '../keyspace/index.js';
+import type { State } from '../state.js';
+import { deduplicate, remember } from './deduplication.js';
+
+/** A committed log entry. */
+export interface DecodedEntry {
+  /** Grows from entry to entry. */
+  readonly index: number;
+  /** The time of the log, in milliseconds. */
+  readonly timeMs: number;
+  /** Null if the bytes are not a command. */
+  readonly envelope: CommandEnvelope | null;
+}
+
+/** Applies an entry, except for the changes that it defers. Those of the previous entry must be finished. */
+export function applyEntry(
+  state: State,
+  { index, timeMs, envelope }: DecodedEntry,
+  prefetched: Prefetched,
+): CommandResult {
+  state.timeMs = Math.max(state.timeMs, timeMs);
+  state.restore.expire();
+  if (envelope === null) {
+    return { kind: 'malformed' };
+  }
+  const refusal = state.auth.commandRefusal(envelope);
+  if (refusal !== null) {
+    return refusal;
+  }
+  const { command, actor, idempotency, fence } = envelope;
+  const requestKey = idempotency === null ? '' : rememberedKey(idempotency.key, actor?.tokenName ?? '');
+  const mutation = state.keyspace.begin({ index, timeMs: state.timeMs, actor, requestKey, prefetched });
+  let result = deduplicate(state, mutation, envelope);
+  if (result === null) {
+    result =
+      fence === undefined || state.locks.isHeld(fence) ? execute(state, mutation, command) : { kind: 'lockLost' };
+    remember(state, { mutation, envelope, result });
+  }
+  mutation.afterwards(() => {
+    state.locks.grantFreed(mutation);
+  });
+  return result;
+}
+
+function execute(state: State, mutation: Mutation, command: Command): CommandResult {
+  switch (command.kind) {
+    case 'put':
+      return state.kv.put(mutation, command);
+    case 'delete':
+      return state.kv.delete(mutation, command);
+    case 'deletePrefix':
+      return state.kv.deletePrefix(mutation, command.prefix);
+    case 'transaction':
+      return state.kv.transact(mutation, command);
+    case 'lease':
+      return executeLease(state, mutation, command);
+    case 'lock':
+      return state.locks.apply(mutation, command);
+    case 'rights':
+      return state.auth.apply(mutation, command);
+    case 'quota':
+      return state.quota.apply(command);
+    case 'restore':
+      return state.restore.apply(command);
+    case 'level':
+      return state.raiseLevel(command);
+    case 'history':
+      state.keyspace.configureHistory(command);
+      return { kind: 'noted' };
+  }
+}
+
+/** Two steps also involve features that depend on leases. */
+function executeLease({ leases, auth, locks }: State, mutation: Mutation, command: LeaseCommand): CommandResult {
+  switch (command.step) {
+    case 'grant':
+      return leases.grant(mutation, command);
+    case 'keepAlive':
+      return leases.keepAlive(mutation, command.ids, (id) => auth.mayUseLease(mutation.actor, id));
+    case 'revoke':
+      return leases.revoke(mutation, command.id);
+    case 'expire': {
+      const hasMoreWaiters = locks.expireWaiters(mutation);
+      return { kind: 'expired', hasMore: leases.expire(mutation) || hasMoreWaiters };
+    }
+  }
+}

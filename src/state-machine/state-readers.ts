@@ -1,0 +1,32 @@
+import type { Auth } from './auth/auth.js';
+import type { IdempotencyTable } from './idempotency/idempotency-table.js';
+import type { Keyspace } from './keyspace/index.js';
+import type { Leases } from './leases/leases.js';
+import type { Locks } from './locks/locks.js';
+import type { Quota } from './quota/quota.js';
+import type { State } from './state.js';
+
+/*
+ * What services may read. A snapshot replaces the whole state, so they must ask the store again in each turn and keep no part of it.
+ */
+
+/** What can be read while the store is busy. Sizes, expiry times and waiters may lag behind the command in progress. */
+export interface LaggingState extends Readonly<
+  Pick<State, 'timeMs' | 'memoryBytes' | 'nextExpiryMs' | 'rememberedResult'>
+> {
+  readonly keyspace: Pick<Keyspace, 'revision' | 'keyCount' | 'history'>;
+  readonly idempotency: Pick<IdempotencyTable, 'entryCount' | 'bytes' | 'memoryBytes' | 'nextExpiryMs'>;
+  readonly quota: Pick<Quota, 'capacities' | 'usedBytes'>;
+  readonly leases: Pick<Leases, 'size' | 'find' | 'list'>;
+  readonly auth: Pick<Auth, 'tokens' | 'refusal'>;
+  readonly locks: Pick<Locks, 'waiter' | 'takeChangedWaiters'>;
+}
+
+/** The state with all changes of the latest command. Values are views, valid until the next change. */
+export interface SettledState extends LaggingState {
+  readonly keyspace: LaggingState['keyspace'] & Pick<Keyspace, KeyQuery | LeasedKeyQuery>;
+  readonly locks: LaggingState['locks'] & Pick<Locks, 'holder' | 'list' | 'checkRelease'>;
+}
+
+type KeyQuery = 'oldestRevision' | 'get' | 'lifetimeOf' | 'current' | 'past';
+type LeasedKeyQuery = 'leasedKeys' | 'leaseKeyCount' | 'leaseKeyLookups';
