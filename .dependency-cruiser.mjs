@@ -20,11 +20,16 @@ const imports = {
 
 /**
  * The rooms of a folder, each of which imports only itself and those before it. The loose files of a folder compose its rooms:
- * no room imports them.
+ * no room imports them, unless one is listed like a room.
  */
 const rooms = {
   raft: ['facts', 'replication', 'membership', 'election', 'roles'],
-  'state-machine': ['commands', 'json', 'tables', 'keyspace', 'idempotency'],
+  'state-machine': [
+    ...['commands', 'json', 'tables', 'keyspace'],
+    ...['idempotency', 'quota', 'leases', 'auth', 'locks', 'kv', 'restore'],
+    ...['state.ts', 'snapshot', 'apply'],
+  ],
+  'state-machine/keyspace': ['records', 'history'],
   consensus: ['callers', 'reports', 'contract', 'members', 'snapshots', 'comparison', 'loop', 'start'],
   storage: ['errors', 'entities', 'migrations', 'sql', 'sqlite', 'postgres'],
   transport: ['wire', 'links'],
@@ -37,6 +42,8 @@ const rooms = {
 
 const folders = Object.keys(imports);
 const either = (names) => names.join('|');
+
+const pathOf = (room) => (room.endsWith('.ts') ? `${room.replace('.', '\\.')}$` : `${room}/`);
 
 const reach = folders.map((folder) => ({
   name: `${folder}-imports`,
@@ -59,8 +66,8 @@ const withinRooms = Object.entries(rooms).flatMap(([folder, names]) =>
     name: `${folder}-${room}-imports`,
     severity: 'error',
     comment: `src/${folder}/${room} imports, of its own folder, ${names.slice(0, rank + 1).join(', ')}.`,
-    from: { path: `^src/${folder}/${room}/`, pathNot: '\\.spec\\.ts$' },
-    to: { path: `^src/${folder}/`, pathNot: `^src/${folder}/(${either(names.slice(0, rank + 1))})/` },
+    from: { path: `^src/${folder}/${pathOf(room)}`, pathNot: '\\.spec\\.ts$' },
+    to: { path: `^src/${folder}/`, pathNot: `^src/${folder}/(${either(names.slice(0, rank + 1).map(pathOf))})` },
   })),
 );
 
@@ -111,6 +118,13 @@ export default {
       comment: 'raft/ and state-machine/ are entered through index.ts.',
       from: { path: '^src/', pathNot: '^src/(raft|state-machine)/' },
       to: { path: '^src/(raft|state-machine)/', pathNot: '^src/(raft|state-machine)/index\\.ts$' },
+    },
+    {
+      name: 'keyspace-front-door',
+      severity: 'error',
+      comment: 'Only the keyspace knows slots and the encoding of keys. It is entered through its index.ts.',
+      from: { path: '^src/state-machine/', pathNot: '^src/state-machine/keyspace/|\\.spec\\.ts$' },
+      to: { path: '^src/state-machine/keyspace/', pathNot: '^src/state-machine/keyspace/index\\.ts$' },
     },
     {
       name: 'typeorm-in-storage',
