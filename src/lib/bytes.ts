@@ -103,7 +103,7 @@ export function textBytes(text: string): number {
 /** Writes a safe integer from 0 to 2^53 - 1 in 8 bytes. */
 export function writeU53(view: DataView, offset: number, value: number): void {
   view.setUint32(offset, Math.floor(value / TWO_TO_32));
-  view.setUint32(offset + 4, value % TWO_TO_32);
+  view.setUint32(offset + 4, value >>> 0);
 }
 
 /** Reads what {@link writeU53} wrote. @returns A number above 2^53 - 1 if the bytes are damaged. */
@@ -205,7 +205,7 @@ export class ByteWriter {
   u53(value: number): this {
     this.reserve(8);
     putU32(this.bytes, this.length, Math.floor(value / TWO_TO_32));
-    putU32(this.bytes, this.length + 4, value % TWO_TO_32);
+    putU32(this.bytes, this.length + 4, value >>> 0);
     this.length += 8;
     return this;
   }

@@ -188,7 +188,8 @@ export class KeyIndex {
   /** Also sets {@link latestLeafNumber}. */
   private leafOf(form: string): KeyLeaf {
     const { bounds, latestLeafNumber: latest } = this;
-    const [lower, upper] = [bounds[latest], bounds[latest + 1]];
+    const lower = bounds[latest];
+    const upper = bounds[latest + 1];
     if (lower === undefined || form < lower || (upper !== undefined && form >= upper)) {
       this.latestLeafNumber = floorIndex(bounds, form);
     }
