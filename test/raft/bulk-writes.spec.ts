@@ -52,6 +52,18 @@ describe('a leader', () => {
     expect(outcomes(node)).toEqual(['3 accepted']);
   });
 
+  it('rests after a wide entry for most of the time that it held others back', () => {
+    const node = leader();
+    node.propose('wide', 'bulk');
+    node.tick(4);
+    acknowledge(node);
+    node.tick(2);
+    node.propose('small');
+    expect(outcomes(node)).toEqual(['1 accepted', '3 accepted']);
+    node.tick(1);
+    expect(outcomes(node)).toEqual(['2 accepted']);
+  });
+
   it('holds no more than half of its log in memory', () => {
     const node = leader();
     node.propose('wide', ...Array.from({ length: 3 }, () => 'bulk'.padEnd(1000)));

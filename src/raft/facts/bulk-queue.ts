@@ -17,6 +17,8 @@ export class BulkQueue {
   heldBytes = 0;
   /** When the last one was appended. */
   appendedTick = 0;
+  /** If that one alone cost `bulkCostMax`: the latest tick at which it, or whatever followed, held others back. */
+  wideBusyTick: number | null = null;
   private readonly appended: { readonly index: LogIndex; readonly cost: number }[] = [];
   private appendedCost = 0;
 

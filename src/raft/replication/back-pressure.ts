@@ -9,17 +9,22 @@ const busyTimeoutsMax = 30;
 /** During a pause, bulk writes may cost this part of the log in each election timeout. */
 const tricklePart = 1 / 128;
 
+/** The rest after a wide entry, as a part of the time that it took, or of an election timeout. */
+const restPart = 3 / 4;
+
 /**
  * The highest cost of a bulk write that this leader may append now, without making small ones wait on any voter (ADR 29). During a
  * pause it grows with the time since the last one, so that a write of moderate size still passes.
  */
 export function bulkAllowance(state: RaftState): number {
   const { bulk, config } = state;
-  const isPaused =
-    logPart(state) > logLimits.bulk ||
+  const isBusy =
     bulk.costAfter(state.lastApplied) >= config.bulkCostMax ||
     state.configuration.voterIds.some((id) => isWaitedFor(state, state.progress.get(id)));
-  if (!isPaused) {
+  if (isBusy && bulk.wideBusyTick !== null) {
+    bulk.wideBusyTick = state.now;
+  }
+  if (!isBusy && !isResting(state) && logPart(state) <= logLimits.bulk) {
     return Infinity;
   }
   const timeouts = (state.now - bulk.appendedTick) / config.electionTimeoutTicks;
@@ -48,6 +53,17 @@ export function needsPause(state: RaftState): boolean {
   const isApplyingLate = state.now - state.applyMark.tick >= state.config.heartbeatIntervalTicks;
   const hasWideEntry = state.lastApplied < Math.min(state.wideEntryIndex, state.log.lastIndex);
   return isApplyingLate || hasWideEntry || logPart(state) > logLimits.bulk;
+}
+
+/**
+ * After a wide entry the nodes parse the next bodies, collect garbage and continue their snapshots. Beside the next entry, that work
+ * would double the time for which small writes wait.
+ */
+function isResting({ bulk: { wideBusyTick, appendedTick }, config, now }: RaftState): boolean {
+  return (
+    wideBusyTick !== null &&
+    now - wideBusyTick < Math.min(wideBusyTick - appendedTick, config.electionTimeoutTicks) * restPart
+  );
 }
 
 /** No pause helps a follower whose disk is full. */

@@ -87,6 +87,7 @@ export function appendHeld(state: RaftState): void {
     reportHeld(state, held, decided);
     if (decided.kind === 'accepted') {
       bulk.noteAppended(decided.index, held.cost, state.now);
+      bulk.wideBusyTick = held.cost >= state.config.bulkCostMax ? state.now : null;
       allowance = currentAllowance();
     }
   }
