@@ -319,6 +319,11 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
     return this.lifecycle.node?.core.state.log.bytes ?? 0;
   }
 
+  /** Whether an entry is being applied in steps. */
+  get isWithinEntry(): boolean {
+    return this.lifecycle.node?.loop.isWithinEntry ?? false;
+  }
+
   /** The members as far as this node knows. */
   get configuration(): Configuration {
     return this.lifecycle.node?.core.state.configuration ?? Configuration.empty;

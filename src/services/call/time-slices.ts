@@ -3,7 +3,7 @@ const sliceMs = 10;
 const queuedStepsPerTurn = 64;
 
 /** The pause after a slice that overran. It gives other requests the several turns that they need. */
-const rest = { part: 1 / 4, msMax: 50 } as const;
+const rest = { part: 1 / 2, msMax: 100 } as const;
 
 /**
  * Spreads costly synchronous steps over turns of the event loop, in order of arrival. Steps that are due together would otherwise add up

@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { Inject, Injectable } from '@nestjs/common';
 import { SETTINGS } from '../../config/config.module.js';
 import { budgetOf } from '../../config/table/memory-budget.js';
@@ -26,6 +27,10 @@ import { requiredLevel } from './required-level.js';
 
 /** No token has this id. */
 const endedActorId = 'ended';
+
+/** Preparing a larger command may have blocked the node. The small writes that arrived meanwhile get a moment to enter the log first. */
+const promptBytesMax = 512 * 1024;
+const overtakingMs = 2;
 
 /** What every write of a client can carry besides its command. */
 export type WriteOptions = Pick<CommandEnvelope, 'idempotency' | 'fence'>;
@@ -136,9 +141,13 @@ export class Gateway {
     const replicate = (): Promise<CommandResult> => {
       const envelope = envelopeFor(client, proposal);
       const refusal = this.store.localRefusal(envelope, this.ownCapacity);
-      return refusal === null
-        ? (this.raft.propose(encodeCommand(envelope), call.deadline, call.timeline) as Promise<CommandResult>)
-        : Promise.resolve(refusal);
+      if (refusal !== null) {
+        return Promise.resolve(refusal);
+      }
+      const data = encodeCommand(envelope);
+      const propose = (): Promise<CommandResult> =>
+        this.raft.propose(data, call.deadline, call.timeline) as Promise<CommandResult>;
+      return data.length > promptBytesMax ? pause(overtakingMs).then(propose) : propose();
     };
     const described = this.audit.isOn ? describeCommand(proposal.command) : null;
     return described === null ? replicate() : this.audit.during(call, { ...described, endOf }, replicate);

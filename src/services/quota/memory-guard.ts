@@ -66,7 +66,7 @@ export class MemoryGuard implements OnApplicationShutdown {
     if (this.reclaiming === undefined) {
       this.reclaim();
     }
-    if (!this.isCollecting && (this.hasShrunk(isHigh) || (isHigh && this.hasAllocated()))) {
+    if (!this.isCollecting && (this.hasShrunk(isHigh) || (isHigh && this.hasAllocated() && !this.mayPostpone()))) {
       void this.collect();
     }
   }
@@ -103,6 +103,11 @@ export class MemoryGuard implements OnApplicationShutdown {
     const { total_heap_size: heapBytes, external_memory: externalBytes } = getHeapStatistics();
     this.lowestAllocatedBytes = Math.min(this.lowestAllocatedBytes, heapBytes + externalBytes);
     return heapBytes + externalBytes - this.lowestAllocatedBytes >= this.settings.memoryBytes * garbagePart;
+  }
+
+  /** Small writes wait while a large entry is applied, and a collection would prolong that. */
+  private mayPostpone(): boolean {
+    return this.raft.isWithinEntry && !isMemoryPressure('severe', this.settings.memoryBytes);
   }
 
   private async collect(): Promise<void> {
