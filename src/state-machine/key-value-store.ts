@@ -167,7 +167,7 @@ export class KeyValueStore {
   }
 
   bulkCostOf(command: Uint8Array): number {
-    return bulkCostOf(command);
+    return bulkCostOf(command, (prefix) => (this.isBusy ? Infinity : this.state.keyspace.current.count(prefix)));
   }
 
   private get settled(): State {

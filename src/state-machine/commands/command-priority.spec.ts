@@ -7,6 +7,8 @@ import type { Command, CommandEnvelope } from './commands.js';
 const encode = (command: Command, more: Partial<CommandEnvelope> = {}) =>
   encodeCommand({ idempotency: null, command, ...more });
 
+const costOf = (bytes: Uint8Array) => bulkCostOf(bytes, (prefix) => (prefix === 'few/' ? 3 : 50_000));
+
 const entriesOf = (count: number) =>
   Array.from({ length: count }, (_, place) => ({ key: `ké${place}`, value: encodeText(String(place)) }));
 
@@ -23,10 +25,21 @@ test('a large put costs its bytes and its keys, whatever precedes them', () => {
   const put = { kind: 'put', entries: entriesOf(1000), condition: null } as const;
   const fenced = { fence: { lock: 'a', fence: 1 }, actor: { tokenId: 'id', tokenName: 'app' } };
   for (const bytes of [encode(put), encode({ ...put, lifetime: { ttlMs: 5000 } }, fenced)]) {
-    expect(bulkCostOf(bytes)).toBe(bytes.length + 400_000);
+    expect(costOf(bytes)).toBe(bytes.length + 400_000);
   }
-  expect(bulkCostOf(encode({ ...put, entries: entriesOf(100) }))).toBe(0);
-  expect(bulkCostOf(new Uint8Array(5000))).toBe(0);
+  expect(costOf(encode({ ...put, entries: entriesOf(100) }))).toBe(0);
+  expect(costOf(new Uint8Array(5000))).toBe(0);
+});
+
+test('a transaction costs the keys that it lists, if they are many', () => {
+  const listing = (prefix: string, ...limits: number[]) => {
+    const then = limits.map((limit) => ({ op: 'list', prefix, after: null, limit, keysOnly: false }) as const);
+    const bytes = encode({ kind: 'transaction', if: [], then, else: [] });
+    return Math.max(0, costOf(bytes) - bytes.length) / 400;
+  };
+  expect([listing('many/', 1000), listing('few/', 10_000)]).toEqual([0, 0]);
+  expect([listing('many/', 8000), listing('many/', 600, 600)]).toEqual([8000, 1200]);
+  expect(listing('many/', 10_000, 10_000, 10_000)).toBe(16_000);
 });
 
 test('a wide put is decoded to the same entries without keeping an object for each', () => {

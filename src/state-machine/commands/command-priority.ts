@@ -5,12 +5,20 @@ import type { Command } from './commands.js';
 import { leaseStepBytes, readLifetime } from './lease-codec.js';
 import { lockStepBytes } from './lock-codec.js';
 import { rightsStepBytes } from './rights-codec.js';
-import { mayPut } from './transactions.js';
+import { readTransaction } from './transaction-codec.js';
+import { mayPut, operationsOf } from './transactions.js';
+import type { Transaction } from './transactions.js';
 
 /*
  * What a node needs to know of an encoded command to admit it. Nodes ask when they are overloaded, so these functions read no more
  * than they have to. None decides a result.
  */
+
+/** A transaction that lists more keys is a bulk write: every node renders them. */
+const smallListKeysMax = 1000;
+
+/** About as many as the results of a transaction can hold. */
+const listedKeysMax = 16_000;
 
 /** Whether the bytes are a step that keeps a lease alive, ends one, releases a lock or revokes a token. */
 export function isUrgent(bytes: Uint8Array): boolean {
@@ -37,22 +45,42 @@ export function freesSpace(bytes: Uint8Array): boolean {
   return isUrgent(bytes) || (unlessMalformed(() => onlyRemoves(decodeCommand(bytes).command)) ?? false);
 }
 
-/** The `writeCost` of a large put, transaction or part of a restore; 0 for other commands. */
-export function bulkCostOf(bytes: Uint8Array): number {
-  const keys = bytes.length > smallWriteBytesMax ? unlessMalformed(() => countKeys(new ByteReader(bytes))) : null;
-  return keys === null ? 0 : writeCost({ bytes: bytes.length, keys });
+/**
+ * The `writeCost` of a large put, transaction or part of a restore, and of a transaction that lists many keys; 0 for other commands.
+ *
+ * @param countOf - About how many keys have a prefix.
+ */
+export function bulkCostOf(bytes: Uint8Array, countOf: (prefix: string) => number): number {
+  const isLarge = bytes.length > smallWriteBytesMax;
+  // Format 1 has no transactions.
+  const keys = isLarge || bytes[0] === formats.levelled ? unlessMalformed(() => countKeys(bytes, countOf)) : null;
+  return keys !== null && (isLarge || keys > smallListKeysMax) ? writeCost({ bytes: bytes.length, keys }) : 0;
 }
 
-/** @returns Null if the command writes no keys of a client. Only those of a put are counted. */
-function countKeys(reader: ByteReader): number | null {
+/** The keys that a put writes, or that a transaction lists. Null if the command writes no keys of a client. */
+function countKeys(bytes: Uint8Array, countOf: (prefix: string) => number): number | null {
+  const reader = new ByteReader(bytes);
   const { kind } = readHead(reader);
+  if (kind === kindBytes.transaction) {
+    return countListed(readTransaction(reader), countOf);
+  }
   if (kind === kindBytes.putFor) {
     readLifetime(reader);
   } else if (kind !== kindBytes.put) {
-    return kind === kindBytes.transaction || kind === kindBytes.restore ? 0 : null;
+    return kind === kindBytes.restore ? 0 : null;
   }
   readCondition(reader);
   return reader.u32();
+}
+
+function countListed(transaction: Transaction, countOf: (prefix: string) => number): number {
+  let count = 0;
+  for (const operation of operationsOf(transaction)) {
+    if (operation.op === 'list' && count < listedKeysMax) {
+      count += Math.min(operation.limit, countOf(operation.prefix));
+    }
+  }
+  return Math.min(count, listedKeysMax);
 }
 
 function revokes(kind: number, step: number): boolean {

@@ -21,26 +21,34 @@ export abstract class KeyView {
 
   /** A page of the keys with a prefix. It ends early after many skipped keys; `next` is then a key that does not exist. */
   list(request: RangeRequest): RangeResult {
-    const { limit, bytesMax = Infinity, keysOnly = false } = request;
     const items: RangeItem[] = [];
-    let bytes = 0;
-    let skipped = 0;
+    return { items, next: this.visitPage(request, (item) => items.push(item)) };
+  }
+
+  /** Like {@link list} without keeping the items, which would outlive the young generation of the heap. @returns `next`. */
+  visitPage(request: RangeRequest, visit: (item: RangeItem) => void): string | null {
+    const { limit, bytesMax = Infinity, keysOnly = false } = request;
+    let last: string | null = null;
+    let [count, bytes, skipped] = [0, 0, 0];
     for (const [form, stored] of this.scan(rangeOf(request))) {
       const key = fromOrderedForm(form);
       if (stored === undefined) {
         skipped += Math.ceil(form.length / countedLength);
         if (skipped >= skippedPerPageMax) {
-          return { items, next: key };
+          return key;
         }
         continue;
       }
-      bytes += textBytes(key) + (keysOnly ? 0 : stored.value.length);
-      if (items.length >= limit || (items.length > 0 && bytes > bytesMax)) {
-        return { items, next: items.at(-1)?.key ?? null };
+      const { value, createRevision, modRevision, version } = stored;
+      bytes += textBytes(key) + (keysOnly ? 0 : value.length);
+      if (count >= limit || (count > 0 && bytes > bytesMax)) {
+        return last;
       }
-      items.push({ key, ...stored });
+      visit({ key, value, createRevision, modRevision, version });
+      last = key;
+      count += 1;
     }
-    return { items, next: null };
+    return null;
   }
 }
 

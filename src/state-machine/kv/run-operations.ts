@@ -77,12 +77,13 @@ class Run {
   }
 
   private list(operation: Extract<Operation, { op: 'list' }>): void {
-    const { items, next } = this.writes.list(operation);
+    let separator = '';
     this.add('"items":[');
-    for (const [position, item] of items.entries()) {
-      this.add(position === 0 ? '' : ',');
+    const next = this.writes.visitPage(operation, (item) => {
+      this.add(separator);
       this.item(item, operation.keysOnly);
-    }
+      separator = ',';
+    });
     this.add(`],"next":${JSON.stringify(next)}`);
   }
 
