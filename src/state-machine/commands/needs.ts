@@ -80,7 +80,7 @@ function operationNeeds(operation: Operation): readonly Need[] {
   }
 }
 
-/** Whoever knows the id of a lease may ask for it; its owner is compared for each one that is renewed, see `renewLease`. */
+/** Whoever knows the id of a lease may ask for it; its owner is compared for each one that is renewed, see `Leases.keepAlive`. */
 function leaseNeeds(command: LeaseCommand): readonly Need[] | null {
   switch (command.step) {
     case 'grant':

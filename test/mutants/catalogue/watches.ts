@@ -28,12 +28,14 @@ export const watchMutants: readonly Mutant[] = [
       {
         file: stream,
         before: '  batch: Batch | null = null;\n',
-        after: "  batch: Batch | null = null;\n  private past: FollowedStore['past'] | null = null;\n",
+        after:
+          "  batch: Batch | null = null;\n  private past: ReturnType<FollowedStore['read']>['keyspace']['past'] | null = null;\n",
       },
       {
         file: stream,
-        before: 'changes: store.past.changesAfter(this.position.revision, this.position.skipped)',
-        after: 'changes: (this.past ??= store.past).changesAfter(this.position.revision, this.position.skipped)',
+        before: 'changes: store.read().keyspace.past.changesAfter(this.position.revision, this.position.skipped)',
+        after:
+          'changes: (this.past ??= store.read().keyspace.past).changesAfter(this.position.revision, this.position.skipped)',
       },
     ],
     killers: bySimulator,
@@ -44,8 +46,8 @@ export const watchMutants: readonly Mutant[] = [
     edits: [
       {
         file: stream,
-        before: 'if (this.position.revision < store.oldestRevision) {',
-        after: 'if (this.position.revision + 1 < store.oldestRevision) {',
+        before: 'if (this.position.revision < store.read().keyspace.oldestRevision) {',
+        after: 'if (this.position.revision + 1 < store.read().keyspace.oldestRevision) {',
       },
     ],
     killers: bySimulator,
