@@ -64,6 +64,18 @@ describe('a leader', () => {
     expect(outcomes(node)).toEqual(['2 accepted']);
   });
 
+  it('rests only once for each wide entry, however often a follower asks for a pause', () => {
+    const node = leader();
+    node.propose('wide', 'bulk');
+    node.tick(4);
+    acknowledge(node);
+    node.tick(2);
+    answerHeartbeat(node, 'b', true);
+    node.tick(1);
+    answerHeartbeat(node, 'b', false);
+    expect(outcomes(node)).toEqual(['1 accepted', '2 accepted']);
+  });
+
   it('holds no more than half of its log in memory', () => {
     const node = leader();
     node.propose('wide', ...Array.from({ length: 3 }, () => 'bulk'.padEnd(1000)));
@@ -154,9 +166,9 @@ describe('a leader', () => {
 });
 
 describe('a follower asks for a pause', () => {
-  function follower(text: string): TestNode {
+  function follower(text: string, logBytesMax = config.logBytesMax): TestNode {
     const node = new TestNode('b', {
-      config,
+      config: { ...config, logBytesMax },
       isManual: true,
       durable: durableState({ configuration: members('a b c') }),
     });
@@ -182,7 +194,7 @@ describe('a follower asks for a pause', () => {
   });
 
   it('at once for an entry that is all that the leader allows, until it is applied', () => {
-    const node = follower('wide');
+    const node = follower('wide'.padEnd(5000), 100_000);
     expect(asks(node)).toBe(true);
     node.settle();
     expect(asks(node)).toBe(false);

@@ -17,8 +17,10 @@ export class BulkQueue {
   heldBytes = 0;
   /** When the last one was appended. */
   appendedTick = 0;
-  /** If that one alone cost `bulkCostMax`: the latest tick at which it, or whatever followed, held others back. */
-  wideBusyTick: number | null = null;
+  /** The end of the rest after the latest wide entry. */
+  restUntilTick = 0;
+  /** A wide entry that the voters may still be applying: when it was appended, and when they were last seen busy. */
+  wide: { readonly sinceTick: number; busyTick: number } | null = null;
   private readonly appended: { readonly index: LogIndex; readonly cost: number }[] = [];
   private appendedCost = 0;
 
@@ -48,7 +50,10 @@ export class BulkQueue {
 
   /** Forgets everything. @returns The proposals that were held. */
   clear(): HeldProposal[] {
-    this.costAfter(Number.MAX_SAFE_INTEGER);
+    this.appended.length = 0;
+    this.appendedCost = 0;
+    this.wide = null;
+    this.restUntilTick = 0;
     const held = [...this.held];
     this.held.clear();
     this.heldBytes = 0;

@@ -1,3 +1,4 @@
+import { smallWriteBytesMax } from '../../lib/write-cost.js';
 import type { Progress } from '../facts/progress.js';
 import type { RaftState } from '../facts/raft-state.js';
 import type { Entry } from '../facts/types.js';
@@ -21,10 +22,8 @@ export function bulkAllowance(state: RaftState): number {
   const isBusy =
     bulk.costAfter(state.lastApplied) >= config.bulkCostMax ||
     state.configuration.voterIds.some((id) => isWaitedFor(state, state.progress.get(id)));
-  if (isBusy && bulk.wideBusyTick !== null) {
-    bulk.wideBusyTick = state.now;
-  }
-  if (!isBusy && !isResting(state) && logPart(state) <= logLimits.bulk) {
+  followWideEntry(state, isBusy);
+  if (!isBusy && state.now >= bulk.restUntilTick && logPart(state) <= logLimits.bulk) {
     return Infinity;
   }
   const timeouts = (state.now - bulk.appendedTick) / config.electionTimeoutTicks;
@@ -34,7 +33,8 @@ export function bulkAllowance(state: RaftState): number {
 
 /** Call it for each entry that a follower appends. */
 export function noteReceived(state: RaftState, { kind, data, index }: Entry): void {
-  if (kind === 'command' && state.config.bulkCostOf(data) >= state.config.bulkCostMax) {
+  const { bulkCostOf, bulkCostMax } = state.config;
+  if (kind === 'command' && data.length > smallWriteBytesMax && bulkCostOf(data) >= bulkCostMax) {
     state.wideEntryIndex = index;
   }
 }
@@ -56,14 +56,21 @@ export function needsPause(state: RaftState): boolean {
 }
 
 /**
- * After a wide entry the nodes parse the next bodies, collect garbage and continue their snapshots. Beside the next entry, that work
- * would double the time for which small writes wait.
+ * Begins one rest when the voters have applied a wide entry. They parse the next bodies, collect garbage and continue their snapshots
+ * then. Beside the next entry, that work would double the time for which small writes wait.
  */
-function isResting({ bulk: { wideBusyTick, appendedTick }, config, now }: RaftState): boolean {
-  return (
-    wideBusyTick !== null &&
-    now - wideBusyTick < Math.min(wideBusyTick - appendedTick, config.electionTimeoutTicks) * restPart
-  );
+function followWideEntry({ bulk, config, now }: RaftState, isBusy: boolean): void {
+  const { wide } = bulk;
+  if (wide === null) {
+    return;
+  }
+  if (isBusy) {
+    wide.busyTick = now;
+  } else {
+    bulk.restUntilTick =
+      wide.busyTick + Math.min(wide.busyTick - wide.sinceTick, config.electionTimeoutTicks) * restPart;
+    bulk.wide = null;
+  }
 }
 
 /** No pause helps a follower whose disk is full. */

@@ -87,7 +87,9 @@ export function appendHeld(state: RaftState): void {
     reportHeld(state, held, decided);
     if (decided.kind === 'accepted') {
       bulk.noteAppended(decided.index, held.cost, state.now);
-      bulk.wideBusyTick = held.cost >= state.config.bulkCostMax ? state.now : null;
+      if (held.cost >= state.config.bulkCostMax) {
+        bulk.wide = { sinceTick: state.now, busyTick: state.now };
+      }
       allowance = currentAllowance();
     }
   }
