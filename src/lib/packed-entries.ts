@@ -32,6 +32,9 @@ export interface EntrySizes {
 /** The offsets of the key and of the value, and the hash of the key. */
 const numbersPerEntry = 5;
 
+/** Bounds the memory that is reserved in vain if large values follow many small ones. */
+const growthMax = 32;
+
 /** Takes constant time for packed entries. */
 export function sizesOf(entries: Entries): Readonly<EntrySizes> {
   if (entries instanceof PackedEntries) {
@@ -113,7 +116,7 @@ export class PackedEntries implements Entries {
 
   /** Many entries get room for all that the remaining bytes seem to hold, since each copy is garbage outside the heap. */
   private grow(readBytes: number): void {
-    const factor = this.length < unpackedEntriesMax ? 2 : this.bytes.length / readBytes + 1 / 8;
+    const factor = this.length < unpackedEntriesMax ? 2 : Math.min(this.bytes.length / readBytes + 1 / 8, growthMax);
     const grown = new Int32Array(Math.ceil(this.length * factor) * numbersPerEntry);
     grown.set(this.numbers);
     this.numbers = grown;
