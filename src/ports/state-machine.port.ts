@@ -89,7 +89,7 @@ export abstract class StateMachine {
   /** `purge`: the command can free much space at once. `revocation`: it withdraws a client's access. Both have room in a full log. */
   abstract remedyOf(command: Uint8Array): 'purge' | 'revocation' | null;
 
-  /** The `writeCost` of a command that may wait for smaller ones; otherwise 0. */
+  /** The `writeCost` of a command that may wait for smaller ones; otherwise 0. It may differ between nodes. */
   abstract bulkCostOf(command: Uint8Array): number;
 
   /** A digest of the whole state, idempotency table included. Takes constant time. */

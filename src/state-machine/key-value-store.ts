@@ -166,8 +166,9 @@ export class KeyValueStore {
     return remedyOf(command);
   }
 
+  /** An estimate, which may lag like {@link peek}. */
   bulkCostOf(command: Uint8Array): number {
-    return bulkCostOf(command, (prefix) => (this.isBusy ? Infinity : this.state.keyspace.current.count(prefix)));
+    return bulkCostOf(command, (prefix, after) => this.state.keyspace.current.count(prefix, after));
   }
 
   private get settled(): State {

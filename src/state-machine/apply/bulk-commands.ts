@@ -2,7 +2,7 @@ import type { Command, CommandEnvelope, LeaseCommand, LockCommand, PutCommand } 
 import { keysPerLeaseMax } from '../commands/lifetimes.js';
 import type { LeaseId } from '../commands/lifetimes.js';
 import type { CommandResult } from '../commands/results.js';
-import { operationsOf } from '../commands/transactions.js';
+import { leasedPutsOf, operationsOf } from '../commands/transactions.js';
 import type { Transaction } from '../commands/transactions.js';
 import { inBatches, keysPerStep } from '../keyspace/index.js';
 import type { Keyspace, Prefetched } from '../keyspace/index.js';
@@ -82,9 +82,5 @@ function* recountFullLeases(keyspace: Keyspace, transaction: Transaction): Gener
 
 /** The lease of each put that has one, in any branch. */
 function leasesOf(transaction: Transaction): LeaseId[] {
-  return operationsOf(transaction).flatMap((operation) =>
-    operation.op === 'put' && operation.lifetime !== undefined && 'lease' in operation.lifetime
-      ? [operation.lifetime.lease]
-      : [],
-  );
+  return leasedPutsOf(operationsOf(transaction)).map(({ lease }) => lease);
 }

@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { encodeText } from '../../lib/bytes.js';
+import { KeyValueStore } from '../key-value-store.js';
 import { decodeCommand, encodeCommand } from './command-codec.js';
 import { bulkCostOf, freesSpace, isUrgent, remedyOf } from './command-priority.js';
 import type { Command, CommandEnvelope } from './commands.js';
@@ -40,6 +41,21 @@ test('a transaction costs the keys that it lists, if they are many', () => {
   expect([listing('many/', 1000), listing('few/', 10_000)]).toEqual([0, 0]);
   expect([listing('many/', 8000), listing('many/', 600, 600)]).toEqual([8000, 1200]);
   expect(listing('many/', 10_000, 10_000, 10_000)).toBe(16_000);
+});
+
+test('a transaction costs only the keys after its page start, in one branch', () => {
+  const store = new KeyValueStore();
+  store.apply({ index: 1, timeMs: 0, data: encode({ kind: 'put', entries: entriesOf(1100), condition: null }) });
+  const isBulk = (after: string | null, limit: number) => {
+    const then = [{ op: 'list', prefix: 'k', after, limit, keysOnly: false }] as const;
+    return store.bulkCostOf(encode({ kind: 'transaction', if: [], then, else: then })) > 0;
+  };
+  expect([isBulk(null, 9000), isBulk('ké9', 9000), isBulk('z', 9000), isBulk(null, 1000)]).toEqual([
+    true,
+    false,
+    false,
+    false,
+  ]);
 });
 
 test('a wide put is decoded to the same entries without keeping an object for each', () => {

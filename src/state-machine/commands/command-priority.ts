@@ -6,7 +6,7 @@ import { leaseStepBytes, readLifetime } from './lease-codec.js';
 import { lockStepBytes } from './lock-codec.js';
 import { rightsStepBytes } from './rights-codec.js';
 import { readTransaction } from './transaction-codec.js';
-import { mayPut, operationsOf } from './transactions.js';
+import { mayPut } from './transactions.js';
 import type { Transaction } from './transactions.js';
 
 /*
@@ -19,6 +19,9 @@ const smallListKeysMax = 1000;
 
 /** About as many as the results of a transaction can hold. */
 const listedKeysMax = 16_000;
+
+/** About how many keys with a prefix follow `after`. */
+type KeyCounter = (prefix: string, after: string | null) => number;
 
 /** Whether the bytes are a step that keeps a lease alive, ends one, releases a lock or revokes a token. */
 export function isUrgent(bytes: Uint8Array): boolean {
@@ -47,10 +50,8 @@ export function freesSpace(bytes: Uint8Array): boolean {
 
 /**
  * The `writeCost` of a large put, transaction or part of a restore, and of a transaction that lists many keys; 0 for other commands.
- *
- * @param countOf - About how many keys have a prefix.
  */
-export function bulkCostOf(bytes: Uint8Array, countOf: (prefix: string) => number): number {
+export function bulkCostOf(bytes: Uint8Array, countOf: KeyCounter): number {
   const isLarge = bytes.length > smallWriteBytesMax;
   // Format 1 has no transactions.
   const keys = isLarge || bytes[0] === formats.levelled ? unlessMalformed(() => countKeys(bytes, countOf)) : null;
@@ -58,7 +59,7 @@ export function bulkCostOf(bytes: Uint8Array, countOf: (prefix: string) => numbe
 }
 
 /** The keys that a put writes, or that a transaction lists. Null if the command writes no keys of a client. */
-function countKeys(bytes: Uint8Array, countOf: (prefix: string) => number): number | null {
+function countKeys(bytes: Uint8Array, countOf: KeyCounter): number | null {
   const reader = new ByteReader(bytes);
   const { kind } = readHead(reader);
   if (kind === kindBytes.transaction) {
@@ -73,14 +74,21 @@ function countKeys(bytes: Uint8Array, countOf: (prefix: string) => number): numb
   return reader.u32();
 }
 
-function countListed(transaction: Transaction, countOf: (prefix: string) => number): number {
-  let count = 0;
-  for (const operation of operationsOf(transaction)) {
-    if (operation.op === 'list' && count < listedKeysMax) {
-      count += Math.min(operation.limit, countOf(operation.prefix));
+/** By the branch that lists more. Counting a large prefix takes time, so it stops at {@link listedKeysMax}. */
+function countListed({ then, else: otherwise }: Transaction, countOf: KeyCounter): number {
+  let most = 0;
+  for (const branch of [then, otherwise]) {
+    let count = 0;
+    for (const operation of branch) {
+      if (operation.op === 'txn' && count < listedKeysMax) {
+        count += countListed(operation, countOf);
+      } else if (operation.op === 'list' && count < listedKeysMax) {
+        count += Math.min(operation.limit, countOf(operation.prefix, operation.after));
+      }
     }
+    most = Math.max(most, count);
   }
-  return Math.min(count, listedKeysMax);
+  return Math.min(most, listedKeysMax);
 }
 
 function revokes(kind: number, step: number): boolean {

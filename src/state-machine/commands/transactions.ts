@@ -1,4 +1,4 @@
-import type { Lifetime } from './lifetimes.js';
+import type { LeaseId, Lifetime } from './lifetimes.js';
 
 /** Most operations of a transaction, those of inner ones included. */
 export const transactionOperationsMax = 128;
@@ -97,6 +97,15 @@ export function needsLeases(transaction: Transaction): boolean {
   return (
     conditionsOf(transaction).some(({ field }) => field === 'lease' || field === 'fence') ||
     operationsOf(transaction).some((operation) => operation.op === 'put' && operation.lifetime !== undefined)
+  );
+}
+
+/** The lease of each put among these operations that has one, with its key. */
+export function leasedPutsOf(operations: readonly Operation[]): { readonly lease: LeaseId; readonly key: string }[] {
+  return operations.flatMap((operation) =>
+    operation.op === 'put' && operation.lifetime !== undefined && 'lease' in operation.lifetime
+      ? [{ lease: operation.lifetime.lease, key: operation.key }]
+      : [],
   );
 }
 

@@ -1,5 +1,5 @@
 import type { StoredValue } from '../commands/results.js';
-import { KeyView } from './key-view.js';
+import { KeyView, rangeOf } from './key-view.js';
 import type { ScannedKey } from './key-view.js';
 import type { FormRange } from './records/key-order.js';
 import type { VersionedMap } from './records/versioned-map.js';
@@ -20,8 +20,8 @@ export class CurrentView extends KeyView {
     }
   }
 
-  /** The number of keys with a prefix. Visits none of them. */
-  count(prefix: string): number {
-    return this.records.count(prefix);
+  /** The number of keys with a prefix that follow `after`. Visits none of them. */
+  count(prefix: string, after: string | null = null): number {
+    return this.records.countIn(rangeOf({ prefix, after }));
   }
 }

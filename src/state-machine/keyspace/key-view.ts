@@ -3,8 +3,8 @@ import type { RangeItem, RangeRequest, RangeResult, StoredValue } from '../comma
 import { endOfPrefix, fromOrderedForm, successorOf, toOrderedForm } from './records/key-order.js';
 import type { FormRange } from './records/key-order.js';
 
-/** Most keys that one page skips because they do not exist in its view. This takes about 20 ms. */
-const skippedPerPageMax = 50_000;
+/** Most keys that a page visits once it has skipped one that does not exist in its view. This takes about 20 ms. */
+const visitedPerPageMax = 50_000;
 
 /** A skipped key counts once for each this many characters. */
 const countedLength = 20;
@@ -19,7 +19,7 @@ export abstract class KeyView {
   /** Yields every key of the range in order. It may also yield keys that do not exist, so that callers can bound their work. */
   abstract scan(range: FormRange): Iterable<ScannedKey>;
 
-  /** A page of the keys with a prefix. It ends early after many skipped keys; `next` is then a key that does not exist. */
+  /** A page of the keys with a prefix. It ends early after many skipped keys; `next` may then be a key that does not exist. */
   list(request: RangeRequest): RangeResult {
     const items: RangeItem[] = [];
     return { items, next: this.visitPage(request, (item) => items.push(item)) };
@@ -34,19 +34,19 @@ export abstract class KeyView {
       const key = fromOrderedForm(form);
       if (stored === undefined) {
         skipped += Math.ceil(form.length / countedLength);
-        if (skipped >= skippedPerPageMax) {
-          return key;
+      } else {
+        const { value, createRevision, modRevision, version } = stored;
+        bytes += textBytes(key) + (keysOnly ? 0 : value.length);
+        if (count >= limit || (count > 0 && bytes > bytesMax)) {
+          return last;
         }
-        continue;
+        visit({ key, value, createRevision, modRevision, version });
+        last = key;
+        count += 1;
       }
-      const { value, createRevision, modRevision, version } = stored;
-      bytes += textBytes(key) + (keysOnly ? 0 : value.length);
-      if (count >= limit || (count > 0 && bytes > bytesMax)) {
-        return last;
+      if (skipped > 0 && skipped + count >= visitedPerPageMax) {
+        return key;
       }
-      visit({ key, value, createRevision, modRevision, version });
-      last = key;
-      count += 1;
     }
     return null;
   }

@@ -1,6 +1,6 @@
 import { fromOrderedForm, toOrderedForm } from './records/key-order.js';
 
-/** The keys of a lease at one moment, in the order of their deletion. */
+/** The keys of a lease at one moment. `Mutation` deletes them in this order. */
 export class LeasedKeys implements Iterable<string> {
   /** @param forms - See key-order.ts. Only `Mutation` reads them. */
   constructor(readonly forms: readonly string[]) {}

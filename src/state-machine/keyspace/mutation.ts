@@ -161,7 +161,10 @@ export class Mutation implements CommandOrigin {
       : { isBytes: false, lease: null, expiresMs: this.timeMs + lifetime.ttlMs };
   }
 
-  /** Assigns even a lower revision: below `chainedGrantsLevel` a pending grant undoes the bump of a level command in released logs. */
+  /**
+   * It must assign, not take the maximum. Below `chainedGrantsLevel`, a grant that is pending when a level command bumps the revision
+   * sets it back, and stored logs must replay unchanged.
+   */
   private noteChanged(count: number): number {
     if (count > 0) {
       this.parts.revision = this.revision;

@@ -6,7 +6,7 @@ import type { Keyspace } from '../keyspace/index.js';
 type ValueCondition = Extract<TransactionCondition, { field: 'value' }>;
 
 /** For conditions on existing keys, whether the key has the value that the condition names. */
-export type ComparedValues = ReadonlyMap<TransactionCondition, boolean>;
+type ComparedValues = ReadonlyMap<TransactionCondition, boolean>;
 
 /** Those of inner transactions included. */
 export function valueConditionsOf(transaction: Transaction): ValueCondition[] {

@@ -18,10 +18,8 @@ interface Sources {
 }
 
 /** Whether the condition of a put or a delete holds. @param modRevision - That of the key; null if it does not exist. */
-export function isMet(condition: Condition | null, modRevision: number | null): boolean {
-  switch (condition?.kind) {
-    case undefined:
-      return true;
+export function isMet(condition: Condition, modRevision: number | null): boolean {
+  switch (condition.kind) {
     case 'ifNoneMatch':
       return modRevision === null;
     case 'ifMatch':

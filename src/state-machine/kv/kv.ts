@@ -4,6 +4,7 @@ import type { DeleteCommand, PutCommand, TransactionCommand } from '../commands/
 import { keysPerLeaseMax } from '../commands/lifetimes.js';
 import type { LeaseId } from '../commands/lifetimes.js';
 import type { GrowthResultOf, Result, ResultOf } from '../commands/result-handlers.js';
+import { leasedPutsOf } from '../commands/transactions.js';
 import type { Transaction } from '../commands/transactions.js';
 import { keyCost } from '../keyspace/index.js';
 import type { Keyspace, Mutation, Prefetched } from '../keyspace/index.js';
@@ -111,11 +112,8 @@ export class Kv {
 
   private transactionLeaseRefusal(decided: Decided): Result<'leaseNotFound' | 'leaseFull'> | null {
     const keysByLease = new Map<LeaseId, string[]>();
-    for (const operation of takenOperations(decided)) {
-      if (operation.op === 'put' && operation.lifetime !== undefined && 'lease' in operation.lifetime) {
-        const { lease } = operation.lifetime;
-        keysByLease.set(lease, [...(keysByLease.get(lease) ?? []), operation.key]);
-      }
+    for (const { lease, key } of leasedPutsOf(takenOperations(decided))) {
+      keysByLease.set(lease, [...(keysByLease.get(lease) ?? []), key]);
     }
     for (const [lease, keys] of keysByLease) {
       const refusal = this.leases.attachRefusal(lease, keys);

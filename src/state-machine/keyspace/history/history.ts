@@ -31,7 +31,7 @@ const deletionOverheadBytesMin = 32;
 const none: ChangeAddress = 0;
 const noLinks: Links = { previous: none, milestone: none, count: 0 };
 
-/** What the history records about the command that makes a change. The command can alter both fields between its changes. */
+/** What the history records about the command that makes a change. The command can alter its author and its reason between its changes. */
 export interface ChangeContext extends ChangeHead {
   tokenName: string;
   deletionKind: DeletionKind;

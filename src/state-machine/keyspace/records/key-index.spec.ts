@@ -3,6 +3,7 @@ import { at } from '../../../lib/assert.js';
 import { Random } from '../../../lib/random.js';
 import { textHash } from '../../../lib/text-hash.js';
 import { KeyIndex } from './key-index.js';
+import { prefixRange } from './key-order.js';
 import { KeyTotals } from './key-leaf.js';
 import type { IndexedRecords } from './key-leaf.js';
 import type { RecordSummary } from './record-slab.js';
@@ -97,7 +98,7 @@ test.each([4, 16, 256])('with leaves of %i keys the index agrees with a map, and
     }
     const prefix = randomForm().slice(0, round % 20 === 0 ? 0 : 1 + (round % 4));
     const forms = model.entries(prefix).map(([form]) => form);
-    expect([index.count(prefix), index.totalsOf(prefix)]).toEqual([forms.length, model.totals(prefix)]);
+    expect([index.count(prefixRange(prefix)), index.totalsOf(prefix)]).toEqual([forms.length, model.totals(prefix)]);
     expect(index.removePrefix(prefix).flatMap((leaf) => leaf.slots.map((slot) => model.forms[slot]))).toEqual(forms);
     forms.forEach((form) => model.slots.delete(form));
 
@@ -128,7 +129,7 @@ test('appended keys fill their leaves, and a prefix of them is counted and remov
   }
   expect(model.index.freeze()).toHaveLength(Math.ceil(30_000 / 256));
   model.recordsRead = 0;
-  expect([model.index.count('2'), model.recordsRead]).toEqual([10_000, 0]);
+  expect([model.index.count(prefixRange('2')), model.recordsRead]).toEqual([10_000, 0]);
   model.index.removePrefix('2');
   expect(model.index.totals.count).toBe(20_000);
   expect(model.recordsRead).toBeLessThanOrEqual(2 * 256);

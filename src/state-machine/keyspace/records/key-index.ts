@@ -2,7 +2,7 @@ import { assert, at } from '../../../lib/assert.js';
 import { floorIndex } from '../../../lib/sorted-strings.js';
 import { KeyLeaf, KeyTotals } from './key-leaf.js';
 import type { IndexedRecords } from './key-leaf.js';
-import { endOfPrefix, isBelowEnd } from './key-order.js';
+import { isBelowEnd, prefixRange } from './key-order.js';
 import type { FormRange } from './key-order.js';
 import type { RecordSummary, Slot } from './record-slab.js';
 import { compareUnits, SortedTree } from '../../tables/sorted-tree.js';
@@ -107,7 +107,7 @@ export class KeyIndex {
   /** @returns The removed keys, in order. */
   removePrefix(prefix: string): KeyLeaf[] {
     const { leafNumber } = this.find(prefix);
-    const spans = this.spansOf(prefix);
+    const spans = this.spansOf(prefixRange(prefix));
     const last = spans.length - 1;
     const removed = spans.map((span, number) => (number === 0 || number === last ? this.extract(span) : span.leaf));
     for (const { totals } of removed) {
@@ -122,13 +122,14 @@ export class KeyIndex {
     return removed.filter(({ length }) => length > 0);
   }
 
-  count(prefix: string): number {
-    return this.spansOf(prefix).reduce((count, { from, until }) => count + until - from, 0);
+  count(range: FormRange): number {
+    const spans = isBelowEnd(range.from, range) ? this.spansOf(range) : [];
+    return spans.reduce((count, { from, until }) => count + until - from, 0);
   }
 
   totalsOf(prefix: string): KeyTotals {
     const totals = new KeyTotals();
-    for (const span of this.spansOf(prefix)) {
+    for (const span of this.spansOf(prefixRange(prefix))) {
       totals.addTotals(span.until - span.from === span.leaf.length ? span.leaf.totals : this.measure(span), 1);
     }
     return totals;
@@ -220,9 +221,8 @@ export class KeyIndex {
   }
 
   /** At least one. The first and the last may be empty. */
-  private spansOf(prefix: string): Span[] {
-    const above = endOfPrefix(prefix);
-    const [start, end] = [this.find(prefix), above === null ? this.end(prefix) : this.find(above)];
+  private spansOf({ from, until }: FormRange): Span[] {
+    const [start, end] = [this.find(from), until === null ? this.end(from) : this.find(until)];
     return this.leaves.slice(start.leafNumber, end.leafNumber + 1).map((leaf) => ({
       leaf,
       from: leaf === start.leaf ? start.position : 0,

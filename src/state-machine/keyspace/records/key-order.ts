@@ -45,6 +45,11 @@ export interface FormRange {
   readonly until: string | null;
 }
 
+/** All forms that begin with the form `prefix`. */
+export function prefixRange(prefix: string): FormRange {
+  return { from: prefix, until: endOfPrefix(prefix) };
+}
+
 export function isBelowEnd(form: string, { until }: FormRange): boolean {
   return until === null || form < until;
 }

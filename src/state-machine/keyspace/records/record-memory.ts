@@ -1,7 +1,7 @@
 import { assert, at } from '../../../lib/assert.js';
 import type { KeyRecord, RecordExtra, RecordReader } from './key-record.js';
 import { readRecordBytes, recordBytes } from './record-slab.js';
-import type { HeldRecord, RecordHead, RecordSlab, Slot } from './record-slab.js';
+import type { HeldRecord, RecordHead, RecordSlab, RecordSummary, Slot } from './record-slab.js';
 import { addressOf, aligned, nextSlabBytes, offsetOf, slabBytesMax, slabNumberOf } from './slab-addresses.js';
 import type { SlabAddress } from './slab-addresses.js';
 import { SlabPool } from './slab-pool.js';
@@ -153,6 +153,10 @@ export class RecordMemory {
   /** What the record counts towards the quota. */
   cost(address: RecordAddress): number {
     return this.slabOf(address).costAt(offsetOf(address));
+  }
+
+  summary(address: RecordAddress): RecordSummary {
+    return this.slabOf(address).summaryAt(offsetOf(address));
   }
 
   /** Its bytes are a view, valid until the next change. */

@@ -128,6 +128,12 @@ export class RecordSlab {
     return keyCost(keyLengthOf(keyHead), this.valueLength(offset, keyHead), hasExtra(keyHead));
   }
 
+  summaryAt(offset: number): RecordSummary {
+    const bytes = aligned(this.lengthAt(offset));
+    return { bytes, cost: this.costAt(offset), hash: this.hashAt(offset), extra: this.extraAt(offset) };
+  }
+
+  /** Reads each field once, since it runs for each key of a write. */
   heldAt(offset: number): HeldRecord {
     const { view } = this;
     const keyHead = this.keyHead(offset);

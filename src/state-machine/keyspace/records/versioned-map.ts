@@ -4,7 +4,7 @@ import { keyCost } from './key-cost.js';
 import { KeyIndex } from './key-index.js';
 import type { KeyCursor } from './key-index.js';
 import type { KeyLeaf, KeyTotals } from './key-leaf.js';
-import { toOrderedForm } from './key-order.js';
+import { prefixRange, toOrderedForm } from './key-order.js';
 import type { FormRange } from './key-order.js';
 import { KeyLifetimes } from './key-lifetimes.js';
 import { LockHolders } from './lock-holders.js';
@@ -55,7 +55,7 @@ export interface ChangeObserver {
  */
 export class VersionedMap {
   private readonly index = new KeyIndex({
-    summary: (slot) => this.memory.held(this.slots.get(slot)),
+    summary: (slot) => this.memory.summary(this.slots.get(slot)),
     form: (slot) => this.formOf(slot),
     compare: (slot, form) => this.memory.compareForm(this.slots.get(slot), form),
   });
@@ -197,7 +197,7 @@ export class VersionedMap {
     const slot = this.slots.add();
     this.noteExtra(form, slot, record.extra);
     this.slots.set(slot, this.memory.addRead(record, { slot, hash }));
-    this.index.insert(cursor, slot, this.memory.held(this.slots.get(slot)));
+    this.index.insert(cursor, slot, this.memory.summary(this.slots.get(slot)));
     return true;
   }
 
@@ -270,7 +270,11 @@ export class VersionedMap {
   }
 
   count(prefix: string): number {
-    return this.index.count(toOrderedForm(prefix));
+    return this.countIn(prefixRange(toOrderedForm(prefix)));
+  }
+
+  countIn(range: FormRange): number {
+    return this.index.count(range);
   }
 
   /** The forms in a range, with their slots. Valid until a key is added or removed. */
