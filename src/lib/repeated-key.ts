@@ -17,7 +17,7 @@ const spareBits = 3;
 /**
  * The first key that an earlier item has too.
  *
- * A set of 200,000 strings takes ten times as long as counting their hashes, so only keys with similar hashes are put into one.
+ * A set of 200,000 strings takes several times as long as counting their hashes, so only keys with similar hashes are put into one.
  */
 export function repeatedKey(items: KeyedList): string | undefined {
   if (items.length < 2) {

@@ -95,13 +95,8 @@ export class KeyService {
       const view = this.view(call, { access: 'read', prefix: range.prefix }, at);
       const page = { ...range, bytesMax: pageBytesMax };
       if (delimiter !== '') {
-        return render(
-          this.store
-            .read()
-            .keyspace.past.at(view.revision)
-            .folder({ ...page, delimiter }),
-          view,
-        );
+        const { past } = this.store.read().keyspace;
+        return render(past.at(view.revision).folder({ ...page, delimiter }), view);
       }
       return render(this.keysAt(at).list(page), view);
     });

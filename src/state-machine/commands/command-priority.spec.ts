@@ -71,3 +71,12 @@ test('a wide put is decoded to the same entries without keeping an object for ea
     'twice',
   );
 });
+
+test.each([0, 47, 100])('a wide put with a value that is not UTF-8 after %i bytes is malformed', (length) => {
+  const wide = (last: number[]) => {
+    const entry = { key: 'last', value: Uint8Array.from([...encodeText('1'.repeat(length)), ...last]) };
+    return () => decodeCommand(encode({ kind: 'put', entries: [...entriesOf(1000), entry], condition: null }));
+  };
+  expect(wide([0xc3, 0xa9])).not.toThrow();
+  expect(wide([0xc3])).toThrow('not UTF-8');
+});
