@@ -20,6 +20,8 @@ let page: Page;
 let nodes: string[] = [];
 /** What the page has asked for, newest last. */
 const asked: string[] = [];
+/** Makes each value unique, so that a page that has missed changes never looks current. */
+let changeCount = 0;
 
 /** The page of docs/watch.md, with the nodes of the test. */
 function documentedPage(): string {
@@ -65,13 +67,14 @@ async function changesAfter(node: NodeProcess, since: number): Promise<string[]>
 async function change(count: number): Promise<void> {
   for (let number = 0; number < count; number += 1) {
     const key = at(keys, number % keys.length);
+    changeCount += 1;
     for (let attempt = 0, isDone = false; !isDone; attempt += 1) {
       const running = cluster.nodes.filter(({ pid }) => pid !== null);
       const node = at(running, attempt % running.length);
       isDone =
         number % 7 === 6
           ? (await node.json(`/key/${key}`, { method: 'DELETE' }).catch(() => null))?.status === 200
-          : (await tryPut(node, key, `value ${number}`)) === 'acknowledged';
+          : (await tryPut(node, key, `value ${changeCount}`)) === 'acknowledged';
     }
   }
 }
