@@ -23,6 +23,7 @@ import { systemRuntime } from './runtime.js';
 import type { Runtime } from './runtime.js';
 import { defaultTransport } from './transport/default-transport.js';
 import type { TlsOptions, Transport } from './transport/transport.js';
+import { jsonOf } from './values/checked-json.js';
 import { CachedKeys } from './watching/cached-keys.js';
 import type { CacheOptions } from './watching/cached-keys.js';
 import { openHolderWatch, openWatch } from './watching/open-watch.js';
@@ -183,7 +184,7 @@ export class RaftdbClient extends Reader {
   }
 
   /**
-   * Sends a request that has no method of its own here, such as `GET /cluster`.
+   * Sends a request that has no method of its own here, such as `GET /cluster`. Bytes values in the response stay base64.
    *
    * @param body - In JSON.
    */
@@ -193,7 +194,7 @@ export class RaftdbClient extends Reader {
     { body, ...options }: RetryOptions & { readonly body?: unknown } = {},
   ): Promise<Body> {
     checkOptions('request', options, [...callNames, 'idempotencyKey']);
-    const text = body === undefined ? undefined : this.requester.format.stringify(body);
+    const text = body === undefined ? undefined : jsonOf(body, this.requester.format, 'body');
     return this.requester.json<Body>(rawCall(this.requester, { method, path, body: text }, options));
   }
 

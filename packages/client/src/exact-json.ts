@@ -12,6 +12,10 @@ export function rawJson(text: string): RawJson | null {
   return text === 'null' ? null : { [source]: text };
 }
 
+export function isRawJson(value: object): value is RawJson {
+  return source in value;
+}
+
 /** For the option `json`: stored values in responses stay {@link RawJson}, and are written as they are. */
 export const exactJson = { parse, stringify } satisfies JsonFormat;
 
@@ -44,8 +48,8 @@ function textOf(given: unknown, name: string, ancestors: Set<object>): string | 
   if (typeof value !== 'object' || value === null || isBoxed(value)) {
     return JSON.stringify(value);
   }
-  if (source in value) {
-    return (value as RawJson)[source];
+  if (isRawJson(value)) {
+    return value[source];
   }
   if (ancestors.has(value)) {
     throw new TypeError('A value must be JSON-serializable: this one contains itself.');

@@ -5,21 +5,3 @@ export interface JsonFormat {
   /** As `JSON.stringify`: undefined for what JSON cannot hold. */
   stringify(value: unknown): string | undefined;
 }
-
-/** @throws TypeError for what JSON cannot hold: a function, a cycle, NaN, a Map. */
-export function jsonOf(value: unknown, format: JsonFormat): string {
-  const text = format.stringify(value);
-  const isLost = text === undefined || (text === 'null' && value !== null) || (text === '{}' && !isPlain(value));
-  if (isLost) {
-    const what = typeof value === 'object' && value !== null ? value.constructor.name : typeof value;
-    throw new TypeError(
-      `A value must be JSON-serializable: this one (${what}) would be stored as ${text ?? 'nothing'}.`,
-    );
-  }
-  return text;
-}
-
-function isPlain(value: unknown): boolean {
-  const prototype: unknown = Object.getPrototypeOf(value);
-  return prototype === null || Object.getPrototypeOf(prototype) === null;
-}

@@ -40,8 +40,10 @@ export function encode(text: string): string {
   }
 }
 
+export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
+
 /** A query without what is undefined, with its question mark; empty if nothing is left. */
-export function queryOf(parameters: Readonly<Record<string, string | number | boolean | undefined>>): string {
+export function queryOf(parameters: Query): string {
   let query = '';
   for (const name in parameters) {
     const value = parameters[name];

@@ -13,9 +13,13 @@ import { hasCode, RaftdbError } from './errors.js';
 import { exactJson } from './exact-json.js';
 import { entriesOf, groupedPage } from './folders.js';
 import type { Folder } from './folders.js';
+import type { JsonFormat } from './json-format.js';
 import { isDots, pathOf, queryOf, survivesInPath } from './keys.js';
+import type { Query } from './keys.js';
 import { lockPath } from './locking/lock-request.js';
-import type { CallOptions } from './requests/call.js';
+import type { Call, CallOptions } from './requests/call.js';
+import { isBytes } from './values/bytes.js';
+import { ambiguous, parsePlainValue } from './values/plain-value.js';
 import { Writer } from './writer.js';
 
 /** How fresh a read is. */
@@ -52,33 +56,41 @@ const listNames = [...readNames, 'after', 'pageSize', 'keysOnly'] as const;
 
 /** Adds the reads of keys and locks to the writes. */
 export class Reader extends Writer {
-  /** The value of a key; undefined if there is none. */
+  /** The value of a key; undefined if there is none. Bytes are a `Uint8Array`. */
   async get<Value = unknown>(key: string, options: ReadOptions = {}): Promise<Value | undefined> {
     checkOptions('get', options, readNames);
+    const { format } = this.requester;
     // `exactJson` finds values by the member name `value`, which the plain form lacks.
-    if (!survivesInPath(key) || this.requester.format === exactJson) {
-      return (await this.getItem<Value>(key, options))?.value;
+    if (survivesInPath(key) && format !== exactJson) {
+      const call = readCall(pathOf(key) + readQuery(options, {}), options);
+      const value = await unlessMissing(
+        this.requester.parsed<Value | typeof ambiguous>(call, (text, response) =>
+          parsePlainValue(text, response, format),
+        ),
+      );
+      if (value !== ambiguous) {
+        return value;
+      }
     }
-    const found = await this.readIfThere<Record<string, Value>>(pathOf(key) + readQuery(options, {}), options);
-    return found === undefined ? undefined : Object.values(found)[0];
+    return (await this.getItem<Value>(key, options))?.value;
   }
 
   /** A key with its value and revisions; undefined if there is none. */
   async getItem<Value = unknown>(key: string, options: ReadOptions = {}): Promise<Item<Value> | undefined> {
     checkOptions('getItem', options, readNames);
-    const read = (path: string, named?: string): Promise<Item<Value> | undefined> =>
-      this.readIfThere<Item<Value>>(path + readQuery(options, { key: named, meta: true }), options);
-    if (survivesInPath(key)) {
-      return read(pathOf(key));
+    return this.readItem<Value>(key, options, this.requester.format);
+  }
+
+  /** A value as the contents of a file: bytes as they are, a string in UTF-8, and other JSON as it is stored. Undefined if there is none. */
+  async getRaw(key: string, options: ReadOptions = {}): Promise<Uint8Array | undefined> {
+    checkOptions('getRaw', options, readNames);
+    // Unlike the body of `?raw=true`, an item cannot be confused with the page of a proxy.
+    const item = await this.readItem(key, options, exactJson);
+    if (item === undefined || isBytes(item.value)) {
+      return item?.value as Uint8Array | undefined;
     }
-    return withFallback(read('/key/', key), async () => {
-      if (!isDots(key)) {
-        return read(pathOf(key));
-      }
-      // Of all keys with this beginning it is the first.
-      const { value: first } = await this.list<Value>(key, { ...options, pageSize: 1 }).next();
-      return first?.key === key ? first : undefined;
-    });
+    const json = exactJson.stringify(item.value);
+    return new TextEncoder().encode(json.startsWith('"') ? (JSON.parse(json) as string) : json);
   }
 
   /** All keys that begin with a prefix, in byte order and of one revision, whatever is written meanwhile. */
@@ -204,24 +216,43 @@ export class Reader extends Writer {
     }
   }
 
-  private async readIfThere<Body>(path: string, options: CallOptions): Promise<Body | undefined> {
-    try {
-      return await this.read<Body>(path, options);
-    } catch (error) {
-      if (hasCode(error, 'KEY_NOT_FOUND')) {
-        return undefined;
-      }
-      throw error;
+  private readItem<Value>(key: string, options: ReadOptions, format: JsonFormat): Promise<Item<Value> | undefined> {
+    const read = <Body = Item<Value>>(path: string, query: Query): Promise<Body | undefined> =>
+      unlessMissing(this.requester.withValues<Body>(readCall(path + readQuery(options, query), options), format));
+    if (survivesInPath(key)) {
+      return read(pathOf(key), { meta: true });
     }
+    return withFallback(read('/key/', { key, meta: true }), async () => {
+      if (!isDots(key)) {
+        return read(pathOf(key), { meta: true });
+      }
+      // Of all keys with this beginning it is the first.
+      const first = (await read<Page<Value>>('/key', { prefix: key, limit: 1 }))?.items[0];
+      return first?.key === key ? first : undefined;
+    });
   }
 
-  protected read<Body>(path: string, { signal, timeoutMs, minRevision }: ReadOptions): Promise<Body> {
-    const lane = minRevision === undefined ? 'calls' : 'waitingReads';
-    return this.requester.json<Body>({ method: 'GET', path, signal, timeoutMs, lane });
+  protected read<Body>(path: string, options: ReadOptions): Promise<Body> {
+    return this.requester.withValues<Body>(readCall(path, options));
   }
 }
 
-function readQuery({ level, minRevision, revision }: ReadOptions, others: Parameters<typeof queryOf>[0]): string {
+function readCall(path: string, { signal, timeoutMs, minRevision }: ReadOptions): Call {
+  return { method: 'GET', path, signal, timeoutMs, lane: minRevision === undefined ? 'calls' : 'waitingReads' };
+}
+
+async function unlessMissing<Body>(request: Promise<Body>): Promise<Body | undefined> {
+  try {
+    return await request;
+  } catch (error) {
+    if (hasCode(error, 'KEY_NOT_FOUND')) {
+      return undefined;
+    }
+    throw error;
+  }
+}
+
+function readQuery({ level, minRevision, revision }: ReadOptions, others: Query): string {
   return queryOf({ ...others, level, 'min-revision': minRevision, revision });
 }
 

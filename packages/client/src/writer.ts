@@ -1,12 +1,15 @@
 import type { Deleted, Written } from '../../../src/api/answers.js';
 import { callNames, callOptionsOf, checkOptions, requireText } from './check-options.js';
 import { hasCode, RaftdbError } from './errors.js';
-import { jsonOf } from './json-format.js';
-import type { JsonFormat } from './json-format.js';
 import { isDots, pathOf, queryOf, survivesInPath } from './keys.js';
+import type { Query } from './keys.js';
 import type { Call, CallOptions } from './requests/call.js';
 import type { Requester } from './requests/requester.js';
 import type { Operation, Transaction, TransactionAnswer } from './transactions.js';
+import { decodeUtf8, isBytes } from './values/bytes.js';
+import { jsonOf } from './values/checked-json.js';
+import { explainOlderNode, predatesBytes } from './values/older-nodes.js';
+import { transactionJson } from './values/transaction-json.js';
 
 /** How long a written key stays. Neither: for good. */
 export interface Lifetime {
@@ -34,6 +37,17 @@ export interface Fence {
   readonly fence: number;
 }
 
+/** The body of a `PUT`. */
+interface Content {
+  readonly body: string | Uint8Array;
+  /** The body is the contents of a file instead of JSON. */
+  readonly raw?: true;
+  readonly type?: string;
+}
+
+/** The limit of the nodes. */
+const transactionOperationsMax = 128;
+
 const lifetimeNames = ['ttl', 'lease'] as const;
 const conditionNames = ['ifMissing', 'ifRevision'] as const;
 const putNames = [...lifetimeNames, ...conditionNames, ...callNames];
@@ -46,25 +60,57 @@ export class Writer {
     private readonly under: Fence | null = null,
   ) {}
 
-  /** Writes one key. @throws RaftdbError `CONDITION_FAILED`. */
+  /** Writes one key. A `Uint8Array` is stored as bytes, anything else as JSON. @throws RaftdbError `CONDITION_FAILED`. */
   async put(key: string, value: unknown, options: PutOptions = {}): Promise<Written> {
     checkOptions('put', options, putNames);
     const { ttl, lease } = options;
+    // The copy keeps the caller from changing what a retry sends.
+    const content: Content = isBytes(value)
+      ? { body: new Uint8Array(value), raw: true, type: 'application/octet-stream' }
+      : { body: this.jsonOf(value) };
     const answer = survivesInPath(key)
       ? null
       : await this.byTransaction(options, { op: 'put', key, value, ttl, lease });
     if (answer !== null) {
       return { revision: answer.revision };
     }
-    return this.write<Written>(options, {
-      method: 'PUT',
-      path: pathOf(key) + this.queryOf({ ttl, lease }),
-      body: this.jsonOf(value),
-      headers: conditionHeaders(options),
+    const written = this.putAtPath(key, content, options);
+    return content.raw === true ? written.catch(explainOlderNode) : written;
+  }
+
+  /**
+   * Writes the contents of a file, which `getRaw` returns unchanged. Valid UTF-8 is stored as a string, unless its JSON escapes would
+   * exceed the size limit. Anything else is stored as bytes.
+   */
+  async putRaw(key: string, contents: Uint8Array, options: PutOptions = {}): Promise<Written> {
+    checkOptions('putRaw', options, putNames);
+    if (!isBytes(contents)) {
+      throw new TypeError('putRaw takes a Uint8Array or a Buffer. To store a string, use put.');
+    }
+    const bytes = new Uint8Array(contents);
+    if (survivesInPath(key)) {
+      try {
+        return await this.putAtPath(key, { body: bytes, raw: true }, options);
+      } catch (error) {
+        if (!predatesBytes(error)) {
+          throw error;
+        }
+      }
+    }
+    const text = decodeUtf8(bytes);
+    return this.put(key, text ?? bytes, options).catch((error: unknown) => {
+      if (text === null || !hasCode(error, 'VALUE_TOO_LARGE', 'BODY_TOO_LARGE')) {
+        throw error;
+      }
+      return this.put(key, bytes, options);
     });
   }
 
-  /** Writes several keys in one atomic step: those of an object, or pairs of key and value, such as a Map. */
+  /**
+   * Writes several keys in one atomic step: those of an object, or pairs of key and value, such as a Map.
+   *
+   * @throws RangeError for more than 128 keys if any value is a `Uint8Array`.
+   */
   async putMany(
     values: Readonly<Record<string, unknown>> | Iterable<readonly [key: string, value: unknown]>,
     options: CallOptions & Lifetime = {},
@@ -76,10 +122,22 @@ export class Writer {
     // Not by an object: it would order some keys anew and lose __proto__.
     const members = entries.map(([key, value]) => {
       requireText('A key', key);
-      return `${JSON.stringify(key)}:${this.jsonOf(value)}`;
+      const name = JSON.stringify(key);
+      return isBytes(value) ? null : `${name}:${this.jsonOf(value, `values[${name}]`)}`;
     });
-    const body = `{${members.join(',')}}`;
-    return this.write<Written>(options, { method: 'POST', path: `/key${this.queryOf({ ttl, lease })}`, body });
+    if (!members.includes(null)) {
+      const body = `{${members.join(',')}}`;
+      return this.write<Written>(options, { method: 'POST', path: `/key${this.queryOf({ ttl, lease })}`, body });
+    }
+    // `POST /key` takes only JSON.
+    if (entries.length > transactionOperationsMax) {
+      throw new RangeError(
+        `putMany takes at most ${transactionOperationsMax} keys if a value is bytes, not ${entries.length}. Split them into several calls.`,
+      );
+    }
+    const then = entries.map(([key, value]): Operation => ({ op: 'put', key, value, ttl, lease }));
+    const { revision } = await this.txn({ then }, callOptionsOf(options));
+    return { revision };
   }
 
   /** Deletes one key. @returns `deleted: 0` if there was none. @throws RaftdbError `CONDITION_FAILED`. */
@@ -104,17 +162,26 @@ export class Writer {
   /** Reads and writes many keys in one atomic step, under conditions. */
   async txn(transaction: Transaction, options: CallOptions = {}): Promise<TransactionAnswer> {
     checkOptions('txn', options, callNames);
-    requireValues(transaction, this.requester.format);
-    return this.write<TransactionAnswer>(options, {
-      method: 'POST',
-      path: `/txn${this.queryOf({})}`,
-      body: this.jsonOf(transaction),
-    });
+    const body = transactionJson(transaction, this.requester.format);
+    return this.write<TransactionAnswer>(options, { method: 'POST', path: `/txn${this.queryOf({})}`, body }).catch(
+      explainOlderNode,
+    );
   }
 
   /** Every write passes through here. */
   protected sendWrite<Body>(call: Call): Promise<Body> {
-    return this.requester.json<Body>(call);
+    return this.requester.withValues<Body>(call);
+  }
+
+  private putAtPath(key: string, { body, raw, type }: Content, options: PutOptions): Promise<Written> {
+    const { ttl, lease } = options;
+    const conditions = conditionHeaders(options);
+    return this.write<Written>(options, {
+      method: 'PUT',
+      path: pathOf(key) + this.queryOf({ raw, ttl, lease }),
+      body,
+      headers: type === undefined ? conditions : { ...conditions, 'content-type': type },
+    });
   }
 
   /**
@@ -127,8 +194,11 @@ export class Writer {
     write: Extract<Operation, { readonly key: string }>,
   ): Promise<TransactionAnswer | null> {
     const transaction = { if: conditionsOf(write.key, options), then: [write] };
+    const hasBytes = write.op === 'put' && isBytes(write.value);
     const answer = await this.txn(transaction, callOptionsOf(options)).catch((error: unknown) => {
-      if (isDots(write.key) || !hasCode(error, 'UPGRADE_PENDING', 'NOT_FOUND')) {
+      // A cluster that refuses bytes in a transaction refuses them at a path too.
+      const isTooOld = hasCode(error, 'NOT_FOUND') || (hasCode(error, 'UPGRADE_PENDING') && !hasBytes);
+      if (isDots(write.key) || !isTooOld) {
         throw error;
       }
       return null;
@@ -150,28 +220,14 @@ export class Writer {
     return this.sendWrite<Body>({ method, path, body, headers, signal, timeoutMs, idempotencyKey, after });
   }
 
-  private jsonOf(value: unknown): string {
-    return jsonOf(value, this.requester.format);
+  private jsonOf(value: unknown, place?: string): string {
+    return jsonOf(value, this.requester.format, place);
   }
 
-  private queryOf(parameters: Parameters<typeof queryOf>[0]): string {
+  private queryOf(parameters: Query): string {
     return queryOf(
       this.under === null ? parameters : { ...parameters, lock: this.under.lock, fence: this.under.fence },
     );
-  }
-}
-
-/** @throws TypeError for a value in a transaction that {@link jsonOf} refuses: as a part of it, it would be changed without a word. */
-function requireValues(
-  { if: conditions = [], then = [], else: otherwise = [] }: Transaction,
-  format: JsonFormat,
-): void {
-  for (const part of [conditions, then, otherwise].flat()) {
-    if ('value' in part) {
-      jsonOf(part.value, format);
-    } else if ('op' in part && part.op === 'txn') {
-      requireValues(part, format);
-    }
   }
 }
 

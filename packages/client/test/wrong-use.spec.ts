@@ -44,6 +44,8 @@ describe('a wrong argument is refused before anything is sent', () => {
     ['put', ['a', new Map([[1, 2]])], /\(Map\) would be stored as {}/],
     ['put', ['a', Promise.resolve(1)], /\(Promise\)/],
     ['put', ['a', undefined], /would be stored as nothing/],
+    ['put', ['a', { toJSON: () => null }], /would be stored as null/],
+    ['putRaw', ['a', 'text'], /putRaw takes a Uint8Array/],
     ['deletePrefix', [null], /A prefix must be a string, not null/],
     ['putMany', [[[7, 1]]], /A key must be a string, not number/],
     ['putMany', [{ a: 1, b: undefined }], /would be stored as nothing/],

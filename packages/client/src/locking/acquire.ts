@@ -1,12 +1,12 @@
 import { hasCode } from '../errors.js';
 import type { RaftdbError } from '../errors.js';
-import { jsonOf } from '../json-format.js';
 import type { BackgroundLoop } from '../lifetime/background-loop.js';
 import type { Scope } from '../lifetime/scope.js';
 import { Pool } from '../requests/pool.js';
 import type { Requester } from '../requests/requester.js';
 import { isFromNode, isInterruption, limitOf } from '../requests/verdict.js';
 import type { Runtime } from '../runtime.js';
+import { jsonOf } from '../values/checked-json.js';
 import { LockRequest } from './lock-request.js';
 import type { Grant } from './lock-request.js';
 
@@ -45,7 +45,8 @@ export const waitersPerLockMax = 128;
 export async function acquire(requester: Requester, candidate: Candidate): Promise<Grant> {
   const { name, scope, ttl = '30s', value = null, waitMs = Infinity } = candidate;
   scope.throwIfEnded();
-  const request = new LockRequest(requester, name, jsonOf({ ttl, value }, requester.format));
+  const body = `{"ttl":${JSON.stringify(ttl)},"value":${jsonOf(value, requester.format)}}`;
+  const request = new LockRequest(requester, name, body);
   const endMs = scope.runtime.nowMs() + waitMs;
   const initialOutage = candidate.isKnown === true ? null : new InitialOutage(scope.runtime);
   const wait = async (): Promise<Grant> => {

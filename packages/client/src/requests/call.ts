@@ -17,7 +17,7 @@ export interface Call extends CallOptions {
   /** Path and query. */
   readonly path: string;
   /** A function gives the bytes of each attempt. `timeoutMs` then limits only the time in which the node is silent. */
-  readonly body?: string | (() => AsyncIterable<Uint8Array>) | undefined;
+  readonly body?: string | Uint8Array | (() => AsyncIterable<Uint8Array>) | undefined;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /** Identifies a write: repeated attempts take effect once. */
   readonly idempotencyKey?: string | undefined;

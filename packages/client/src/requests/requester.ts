@@ -2,6 +2,7 @@ import type { RaftdbError } from '../errors.js';
 import type { JsonFormat } from '../json-format.js';
 import type { Lifecycle } from '../lifetime/lifecycle.js';
 import type { Scope } from '../lifetime/scope.js';
+import { parseWithBytes } from '../values/wire-form.js';
 import { clusterIdHeader } from './call.js';
 import type { Call } from './call.js';
 import { Deadline } from './deadline.js';
@@ -33,7 +34,8 @@ export interface Timed<Body> {
   readonly clusterId: string | null;
 }
 
-const asText: Parser = { parse: (text) => text };
+const asText: Parser = (text) => text;
+const asJson: Parser = (text): unknown => JSON.parse(text);
 
 /**
  * Performs calls: queues each for a connection, and sends it until it has a result or its deadline has passed.
@@ -84,16 +86,25 @@ export class Requester {
 
   /** A response in the client's JSON format. */
   json<Body>(call: Call): Promise<Body> {
-    return this.perform(call, this.format).then(bodyOf) as Promise<Body>;
+    return this.parsed(call, (text) => this.format.parse(text));
+  }
+
+  /** A response that may hold stored values. Bytes among them become `Uint8Array`s. */
+  withValues<Body>(call: Call, format: JsonFormat = this.format): Promise<Body> {
+    return this.parsed(call, (text) => parseWithBytes(text, format));
   }
 
   text(call: Call): Promise<string> {
-    return this.perform(call, asText).then(bodyOf) as Promise<string>;
+    return this.parsed(call, asText);
+  }
+
+  parsed<Body>(call: Call, parser: Parser): Promise<Body> {
+    return this.perform(call, parser).then(bodyOf) as Promise<Body>;
   }
 
   /** A response for the client's own use. The program's JSON format does not apply, so it cannot cost a lock. */
   async timed<Body>(call: Call): Promise<Timed<Body>> {
-    const { attempt, response, body } = await this.perform(call, JSON);
+    const { attempt, response, body } = await this.perform(call, asJson);
     const { sentMs, number } = attempt;
     return { body: body as Body, sentMs, isRepeated: number > 1, clusterId: response.header(clusterIdHeader) };
   }

@@ -18,7 +18,7 @@ export interface SenderOptions {
 }
 
 /** Reads the body of a successful response. Null: the caller reads it later, without a limit on its duration. */
-export type Parser = Pick<JsonFormat, 'parse'> | null;
+export type Parser = ((text: string, response: HttpAnswer) => unknown) | null;
 
 export interface Attempt {
   readonly call: Call;
@@ -108,7 +108,7 @@ export class Sender {
       base: endpoint,
       path,
       headers: this.headersOf(call, deadline),
-      body: typeof body === 'string' ? body : null,
+      body: typeof body === 'function' ? null : wholeBodyOf(body),
       signal,
       patienceMs,
       wholeMs: parser === null ? null : wholeMs,
@@ -144,13 +144,26 @@ export class Sender {
   }
 }
 
+/** Bytes travel as an iterable, which every transport takes. */
+function wholeBodyOf(body: string | Uint8Array | undefined): HttpRequest['body'] {
+  if (typeof body !== 'object') {
+    return body ?? null;
+  }
+  return {
+    whole: body,
+    async *[Symbol.asyncIterator](): AsyncGenerator<Uint8Array, void> {
+      yield await Promise.resolve(body);
+    },
+  };
+}
+
 function resultOf(attempt: Attempt, response: HttpAnswer, text: string, json: JsonFormat): Success | Failure {
   const { status } = response;
   if (status >= 300) {
     return { kind: 'status', status, retryAfter: response.header('retry-after'), text, json };
   }
   try {
-    return { attempt, response, body: attempt.parser?.parse(text) };
+    return { attempt, response, body: attempt.parser?.(text, response) };
   } catch (thrown) {
     return { kind: 'body', text, thrown };
   }

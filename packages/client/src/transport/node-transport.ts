@@ -50,8 +50,9 @@ export class NodeTransport implements Transport {
         patience.stop();
         unsubscribe();
       });
-      if (typeof body === 'string' || body === null) {
-        request.end(body ?? undefined);
+      const whole = wholeOf(body);
+      if (body === null || whole !== undefined) {
+        request.end(whole);
       } else {
         // An error has ended the request, which says so.
         pipeline(Readable.from(body), request).catch(() => undefined);
@@ -131,10 +132,15 @@ interface Place {
 /** An object, although Node takes a list faster: OpenTelemetry's HTTP instrumentation copies headers by their keys. */
 function allHeaders(host: string, headers: HttpRequest['headers'], body: HttpRequest['body']): Record<string, string> {
   const all: Record<string, string> = { host, ...headers };
-  if (typeof body === 'string') {
-    all['content-length'] = String(Buffer.byteLength(body));
+  const whole = wholeOf(body);
+  if (whole !== undefined) {
+    all['content-length'] = String(Buffer.byteLength(whole));
   }
   return all;
+}
+
+function wholeOf(body: HttpRequest['body']): string | Uint8Array | undefined {
+  return typeof body === 'string' ? body : body?.whole;
 }
 
 /** Calls `listener` before the first byte can leave. With TLS, that is after the node's certificate was verified. */

@@ -10,8 +10,8 @@ export interface HttpRequest {
   /** Path and query as they are sent: a key in it is encoded already. */
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
-  /** A text, or bytes as they are ready. */
-  readonly body: string | AsyncIterable<Uint8Array> | null;
+  /** A string, or bytes as they are ready. `whole` has all of them, if they are known in advance. */
+  readonly body: string | (AsyncIterable<Uint8Array> & { readonly whole?: Uint8Array }) | null;
   /** Ends the request: it rejects, and its answer ends with an error. */
   readonly signal: AbortSignal | null;
   /** The request fails if nothing of its answer arrives for so long, in milliseconds. */

@@ -5,6 +5,7 @@ import { clusterIdHeader } from '../requests/call.js';
 import type { Requester } from '../requests/requester.js';
 import type { ResponseStream } from '../requests/response-stream.js';
 import { isInterruption, isWrongSite } from '../requests/verdict.js';
+import { parseWithBytes } from '../values/wire-form.js';
 
 /** A node sends something every 15 seconds. One that is silent for longer is gone, or the way to it. */
 const silenceMsMax = 40_000;
@@ -62,7 +63,7 @@ export class WatchConnection<Value> {
 
   private parse(text: string): WatchLine<Value> {
     try {
-      return this.requester.format.parse(text) as WatchLine<Value>;
+      return parseWithBytes(text, this.requester.format) as WatchLine<Value>;
     } catch (thrown) {
       throw this.stream.errorOf({ kind: 'body', text, thrown });
     }

@@ -1,0 +1,21 @@
+import { hasCode, RaftdbError } from '../errors.js';
+
+/** Nodes before 0.4.0 have no code of their own for these refusals. Their messages list what they accept. */
+const unknownRaw = /^This route (?!.*\braw\b)/;
+const unknownEncoding = /\.encoding: (?:Unknown field|There is no such member)(?=.*\bvalue\b)(?!.*\bencoding\b)/;
+
+/** Whether a node refused a write because it knows neither `?raw` nor bytes values. No attempt of that write has happened. */
+export function predatesBytes(error: unknown): error is RaftdbError {
+  return hasCode(error, 'INVALID_PARAMETER') && (unknownRaw.test(error.message) || unknownEncoding.test(error.message));
+}
+
+/** Rethrows the error of a write, as `UPGRADE_PENDING` if the node is too old for its bytes. */
+export function explainOlderNode(cause: unknown): never {
+  if (!predatesBytes(cause)) {
+    throw cause;
+  }
+  throw new RaftdbError(
+    'Bytes values need raftdb 0.4.0 or later; nothing was changed. Upgrade all nodes, or store the bytes as a base64 string.',
+    { code: 'UPGRADE_PENDING', status: cause.status, requestId: cause.requestId, cause },
+  );
+}
