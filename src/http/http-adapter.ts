@@ -156,6 +156,7 @@ export class HttpAdapter extends FastifyAdapter {
         break;
       case 'value':
         route.bodyLimit = Math.min(valueBytesMax + SPACE_AROUND_VALUE_BYTES_MAX, bodyBytesMax);
+        route.config = { ...route.config, valueBytesMax: Math.min(valueBytesMax, bodyBytesMax) };
         break;
       case undefined:
     }

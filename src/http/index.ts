@@ -5,7 +5,7 @@ export { Answer, joinBody, jsonAnswer, JSON_CONTENT_TYPE, ResumableAnswer } from
 export type { BodyText, BodyWriter, HeaderList } from './answers/answer.js';
 export type { Socket } from './answers/flow/kernel-sockets.js';
 export { Outflow } from './answers/flow/outflow.js';
-export { joinIfRoom, reserveRoom, withRoom } from './answers/flow/room.js';
+export { copyIfRoom, joinIfRoom, reserveRoom, withRoom } from './answers/flow/room.js';
 export { problemAnswer } from './answers/problem-answer.js';
 export { HttpProblem } from './answers/problem.js';
 export type { HttpAdapter } from './http-adapter.js';

@@ -1,9 +1,10 @@
 /** Everything that the shell may import from the state machine. */
 export { backupBlockBytesMax, restorableOf } from './snapshot/backup-blocks.js';
 export type { BackupContents } from './snapshot/backup-blocks.js';
-export { valueBytesMax, valueDepthMax } from './commands/commands.js';
+export { valueBytesMax, valueDepthMax } from './commands/values.js';
 export {
   anyBranchingLevel,
+  bytesLevel,
   credentialsLevel,
   historyLevel,
   leaseLevel,
@@ -39,8 +40,10 @@ export type {
   RestoreCommand,
   TransactionCommand,
 } from './commands/commands.js';
+export type { Value } from './commands/values.js';
 export type { LeaseId, Lifetime } from './commands/lifetimes.js';
 export {
+  hasBytes,
   needsLeases,
   transactionConditionsMax,
   transactionDepthMax,
@@ -75,6 +78,7 @@ export type { KeyCheck } from './commands/keys.js';
 export { idempotencyLimits } from './idempotency/idempotency-table.js';
 export type { IdempotencyLimits } from './idempotency/idempotency-table.js';
 export { itemJson, revisionsJson } from './json/item-json.js';
+export { encodingMember, jsonLength, valueJson } from './json/value-json.js';
 export { scanOutline } from './json/json-outline.js';
 export type { JsonOutlineOptions, JsonPart, JsonPath } from './json/json-outline.js';
 export { decodeString, scanMembers, scanValue } from './json/json-scanner.js';

@@ -2,6 +2,7 @@ import type { Random } from '../../src/lib/random.js';
 import { keyBytesMax, valueDepthMax } from '../../src/state-machine/index.js';
 import { pick, spread } from '../simulation/draw.js';
 import { oddKeys } from '../state-machine/commands.js';
+import { randomFile } from '../support/files.js';
 
 const scalars = ['1', '-0.0e+999', 'null', 'true', '""', '"é€😀"', '"\\ud83d\\ude00\\u0000"', '{ "€€" :\n["ü", 2.50]}'];
 
@@ -96,6 +97,31 @@ export class Inputs {
     ]);
     const [before, after] = [open.repeat(depth) + head, tail + close.repeat(depth)];
     return before + repeated(unit, this.size(bytesMax) - before.length - after.length) + after;
+  }
+
+  /** The body of a raw write: short, or near the limit by its length or by its escapes. */
+  file(bytesMax: number = this.limits.valueBytesMax): Buffer {
+    if (this.random.chance(0.7)) {
+      return this.oneOf([Buffer.alloc(0), Buffer.of(0xff), randomFile(this.random, 64)]);
+    }
+    const [fill, escapedLength] = this.oneOf([
+      ['x', 1],
+      ['"', 2],
+      ['\0', 6],
+      [0xff, 1],
+    ]);
+    return Buffer.alloc(Math.floor(this.size(bytesMax) / this.oneOf([1, escapedLength])), fill);
+  }
+
+  /** Adds a value to the members of a transaction's part: JSON, or bytes in base64. */
+  withAnyValue(bytesMax: number): (members: object) => string {
+    if (this.random.chance(0.75)) {
+      const value = this.value(bytesMax);
+      return (members) => withValue(members, value);
+    }
+    const value =
+      this.rarely(['=', 'A', '€', 1]) ?? this.file(Math.max(2, bytesMax)).toString(this.oneOf(['base64', 'base64url']));
+    return (members) => JSON.stringify({ ...members, value, encoding: 'base64' });
   }
 
   /** One of the items in a twentieth of the calls. */

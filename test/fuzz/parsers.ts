@@ -15,7 +15,7 @@ import {
   valueDepthMax,
 } from '../../src/state-machine/index.js';
 import type { Command } from '../../src/state-machine/index.js';
-import { sameJson } from '../../src/state-machine/json/same-json.js';
+import { JsonMatcher } from '../../src/state-machine/json/same-json.js';
 import { transactionOf } from '../../src/http/routes/kv/txn-body.js';
 import { alteredBackup, backupFile } from './backups.js';
 import { withValue } from './inputs.js';
@@ -32,7 +32,7 @@ export function checkJson(inputs: Inputs): void {
   const value = unlessRefused(Problem, () => valueOf(body, valueBytesMax));
   strictEqual(value !== null, isStorable(body), `the scanner misjudges ${body.toString('hex', 0, 100)}`);
   // Apply compares values that the command codec has not scanned.
-  if (sameJson(original, body) && value !== null) {
+  if (new JsonMatcher(original).matches(body) && value !== null) {
     deepStrictEqual(parse(value), parse(original));
   }
   const members = unlessRefused(Problem, () => membersOf(body, valueBytesMax));

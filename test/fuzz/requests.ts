@@ -66,7 +66,7 @@ const withoutInput = [
 
 /** Each operation of the API, with its weight. */
 const operations: readonly (readonly [weight: number, operation: string, draw: Draw])[] = [
-  [30, 'PUT /key/{path}', (inputs) => ({ ...oneKey(inputs), query: writeQuery(inputs), body: inputs.value() })],
+  [30, 'PUT /key/{path}', putKey],
   [15, 'POST /key', (inputs) => ({ query: writeQuery(inputs), body: manyKeys(inputs) })],
   [8, 'DELETE /key/{path}', (inputs) => ({ ...oneKey(inputs), query: fence(inputs) })],
   [4, 'DELETE /key', (inputs) => ({ query: { prefix: inputs.prefix(), ...fence(inputs) } })],
@@ -126,6 +126,15 @@ export async function drawRequest(inputs: Inputs, store: KeyValueStore): Promise
     },
     payload: body !== '' && random.chance(0.1) ? mutate(random, Buffer.from(body)) : Buffer.from(body),
   };
+}
+
+function putKey(inputs: Inputs): Parts {
+  const { name, headers } = oneKey(inputs);
+  if (inputs.random.chance(0.6)) {
+    return { name, headers, query: writeQuery(inputs), body: inputs.value() };
+  }
+  const type = inputs.maybe(0.3, { 'content-type': 'application/octet-stream' });
+  return { name, headers: { ...headers, ...type }, query: { ...writeQuery(inputs), raw: true }, body: inputs.file() };
 }
 
 function oneKey(inputs: Inputs): Parts {

@@ -8,7 +8,14 @@ import { NodeLifecycle } from '../../src/consensus/node-lifecycle.js';
 import { decodeText } from '../../src/lib/bytes.js';
 import { Random } from '../../src/lib/random.js';
 import { ReadBarrier } from '../../src/services/gateway/read-barrier.js';
-import { decodeCommand, encodeCommand, levelMax, rightsLevel, ttlMsMax } from '../../src/state-machine/index.js';
+import {
+  decodeCommand,
+  encodeCommand,
+  levelMax,
+  quotaLevel,
+  rightsLevel,
+  ttlMsMax,
+} from '../../src/state-machine/index.js';
 import type { Command } from '../../src/state-machine/index.js';
 import type { HttpHarness } from '../support/http-harness.js';
 import { patienceMs } from '../support/node-process.js';
@@ -72,7 +79,11 @@ export class Session {
       Object.assign(app.get(ReadBarrier), { scans: { mayRunNow: (): boolean => true } });
     }
     await this.node.app.listen(0, '127.0.0.1');
-    await this.propose({ kind: 'level', level: this.inputs.oneOf([rightsLevel, levelMax, levelMax]), revisionBump: 0 });
+    await this.propose({
+      kind: 'level',
+      level: this.inputs.oneOf([rightsLevel, quotaLevel, levelMax, levelMax]),
+      revisionBump: 0,
+    });
     await this.propose({ kind: 'rights', step: 'root', digest: digestOf(rootSecret), replaces: false });
     await this.propose({ kind: 'lease', step: 'grant', id: Number.MAX_SAFE_INTEGER, ttlMs: ttlMsMax });
   }
@@ -177,8 +188,8 @@ export class Session {
   }
 }
 
-function contentOf({ statusCode, body }: Response): string {
-  return `${statusCode} ${body.replace(/"requestId": ?"[^"]*"/, '')}`;
+function contentOf({ statusCode, rawPayload }: Response): string {
+  return `${statusCode} ${rawPayload.toString('latin1').replace(/"requestId": ?"[^"]*"/, '')}`;
 }
 
 /** A lock from a snapshot has a null `heldMs` once its grant has left the history. Any other age must match. */

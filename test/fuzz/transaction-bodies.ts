@@ -5,7 +5,6 @@ import {
   transactionDepthMax,
   transactionOperationsMax,
 } from '../../src/state-machine/index.js';
-import { withValue } from './inputs.js';
 import type { Inputs } from './inputs.js';
 
 const kinds = ['put', 'delete', 'deletePrefix', 'get', 'list'] as const;
@@ -78,8 +77,8 @@ class TransactionWriter {
     };
     switch (op) {
       case 'put': {
-        const [lifetime, value] = [inputs.lifetime(), inputs.value(valueBytesMax)];
-        return () => withValue({ op, key: target(), ...lifetime }, value);
+        const [lifetime, withValue] = [inputs.lifetime(), inputs.withAnyValue(valueBytesMax)];
+        return () => withValue({ op, key: target(), ...lifetime });
       }
       case 'delete':
         return () => JSON.stringify({ op, key: target() });
@@ -101,7 +100,7 @@ class TransactionWriter {
     const { inputs } = this;
     const subject = { key: inputs.key(), is: inputs.oneOf(['=', '!=']) };
     if (inputs.random.chance(0.4)) {
-      return withValue(subject, inputs.value(valueBytesMax));
+      return inputs.withAnyValue(valueBytesMax)(subject);
     }
     const field = inputs.oneOf(['modRevision', 'createRevision', 'version']);
     return JSON.stringify(

@@ -1,9 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
 import { encodeText } from '../../src/lib/bytes.js';
-import { encodeCommand, KeyValueStore, needsOf, rightsLevel } from '../../src/state-machine/index.js';
-import type { Actor, Command, CommandEnvelope, CommandResult, Need, Rule } from '../../src/state-machine/index.js';
+import { needsOf, rightsLevel } from '../../src/state-machine/index.js';
+import type { Actor, Command, Need, Rule } from '../../src/state-machine/index.js';
 import { endedTokenKeptMs } from '../../src/state-machine/commands/rights.js';
 import type { Token } from '../../src/state-machine/commands/rights.js';
+import { Driver as StoreDriver } from './driver.js';
 
 const digest = 'ab'.repeat(32);
 const root: Actor = { tokenId: 'root', tokenName: 'root' };
@@ -13,20 +14,9 @@ const tokenOf = (id: string, rules: readonly Rule[], name = id): Token => ({ id,
 const actorOf = ({ id, name }: Token): Actor => ({ tokenId: id, tokenName: name });
 const put = (key: string): Command => ({ kind: 'put', entries: [{ key, value }], condition: null });
 
-/** A store at the level of rights that takes commands one after the other. */
-class Driver {
-  store = new KeyValueStore();
-  timeMs = 0;
-  private index = 0;
-
+class Driver extends StoreDriver {
   constructor() {
-    this.apply({ kind: 'level', level: rightsLevel, revisionBump: 0 });
-  }
-
-  apply(command: Command, head: Partial<CommandEnvelope> = {}): CommandResult {
-    this.index += 1;
-    const data = encodeCommand({ idempotency: null, ...head, command });
-    return this.store.apply({ index: this.index, timeMs: this.timeMs, data });
+    super(rightsLevel);
   }
 
   /** Asks for tokens from now on, and adds these. */
@@ -37,16 +27,6 @@ class Driver {
       expect(this.apply({ kind: 'rights', step: 'create', token }, { actor: root })).toEqual({ kind: 'noted' });
     }
     return this;
-  }
-
-  reloaded(): KeyValueStore {
-    const store = new KeyValueStore();
-    const reader = store.startRestore();
-    for (const piece of this.store.snapshot()) {
-      reader.add(piece);
-    }
-    reader.finish();
-    return store;
   }
 }
 

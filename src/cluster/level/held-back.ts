@@ -1,5 +1,5 @@
 import type { RaftStatus } from '../../consensus/reports/raft-status.js';
-import { levelMax, rightsLevel } from '../../state-machine/index.js';
+import { bytesLevel, levelMax, rightsLevel } from '../../state-machine/index.js';
 
 /** What a node knows of the programs of the members. */
 export interface ProgramLook {
@@ -25,7 +25,10 @@ export function versionOfLevel(level: number): string {
   if (level === 0) {
     return '0.1.0';
   }
-  return level <= rightsLevel ? '0.2.0' : '0.3.0';
+  if (level <= rightsLevel) {
+    return '0.2.0';
+  }
+  return level < bytesLevel ? '0.3.0' : '0.4.0';
 }
 
 /** A member that is not connected counts as level 0. Learners count too, since they apply the same commands. */

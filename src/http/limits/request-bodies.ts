@@ -73,9 +73,12 @@ export function guardBodies(
 
 /** The problem of a body above the limit of its route. */
 export function tooLargeProblem({ routeOptions: { bodyLimit, config } }: FastifyRequest): Problem {
-  return config.body === 'value'
-    ? new Problem('VALUE_TOO_LARGE', `A value, including surrounding whitespace, must be at most ${bodyLimit} bytes.`)
-    : new Problem('BODY_TOO_LARGE', `The body must be at most ${bodyLimit} bytes. Split the write.`);
+  return config.valueBytesMax === undefined
+    ? new Problem('BODY_TOO_LARGE', `The body must be at most ${bodyLimit} bytes. Split the write.`)
+    : new Problem(
+        'VALUE_TOO_LARGE',
+        `A value must be at most ${config.valueBytesMax} bytes. Split it over several keys.`,
+      );
 }
 
 function hasArrived({ complete, destroyed, readableLength }: IncomingMessage, bytes: number): boolean {

@@ -70,10 +70,23 @@ export class ApiRequest extends HttpCaller implements Call {
     return this.request.headers;
   }
 
-  /** Empty if the request has none, or if it is a stream. */
+  /** The body as a text: without a byte order mark. */
   get body(): Uint8Array {
+    return withoutByteOrderMark(this.exactBody);
+  }
+
+  /** Empty if the request has no body, or if it is a stream. */
+  get exactBody(): Uint8Array {
     const { body } = this.request;
-    return body instanceof Uint8Array ? withoutByteOrderMark(body) : noBody;
+    return body instanceof Uint8Array ? body : noBody;
+  }
+
+  /** `Content-Type` in lower case and without parameters; empty if there is none. {@link headers} lacks it, see `hideContentType`. */
+  get mediaType(): string {
+    const { rawHeaders } = this.request.raw;
+    const name = rawHeaders.findIndex((text, index) => index % 2 === 0 && text.toLowerCase() === 'content-type');
+    const [type = ''] = name === -1 ? [] : (rawHeaders[name + 1] ?? '').split(';');
+    return type.trim().toLowerCase();
   }
 
   get socket(): IncomingMessage['socket'] {

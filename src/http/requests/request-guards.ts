@@ -5,6 +5,7 @@ import type { RequestHead } from './foreign-pages.js';
 const SAFE_METHODS = ['GET', 'HEAD', 'OPTIONS'];
 const CHARSET = /;\s*charset\s*=\s*"?([^";\s]*)/gi;
 const UTF_8 = /^utf-?8$/i;
+const RAW = /[?&]raw(?:=(?:true)?)?(?:[&#]|$)/i;
 
 /**
  * Checks the headers of every request before its body is read.
@@ -35,14 +36,14 @@ export function isWrite(method: string): boolean {
   return !SAFE_METHODS.includes(method);
 }
 
-/** Refuses compressed bodies and charsets other than UTF-8. */
-function requirePlainUtf8({ headers }: RequestHead): void {
+/** Refuses compressed bodies, and charsets other than UTF-8 unless the body is stored as it is. */
+function requirePlainUtf8({ url, headers }: RequestHead): void {
   const encoding = headers['content-encoding']?.trim().toLowerCase() ?? 'identity';
   if (encoding !== 'identity' && encoding !== '') {
     throw new Problem('UNSUPPORTED_MEDIA_TYPE', 'Send the body as it is, without a Content-Encoding.');
   }
   const type = headers['content-type'];
-  if (type?.includes('=') !== true) {
+  if (type?.includes('=') !== true || RAW.test(url)) {
     return;
   }
   for (const [, charset = ''] of type.matchAll(CHARSET)) {

@@ -16,7 +16,7 @@ export type RouteLimit = 'rate' | 'watch' | 'reserve' | 'service' | 'none';
 /** Properties of a route besides its method and path. */
 export interface RouteTraits {
   /**
-   * `value`: one JSON value, with the limit of values. `stream`: a stream of any length, which the route checks. Default: bytes, with the
+   * `value`: one value, with the limit of values. `stream`: a stream of any length, which the route checks. Default: bytes, with the
    * general limits on length and time.
    */
   readonly body?: 'value' | 'stream';
@@ -33,8 +33,10 @@ export interface RouteTraits {
 }
 
 declare module 'fastify' {
-  // eslint-disable-next-line @typescript-eslint/no-empty-object-type -- it adds the traits to what Fastify knows of a route
-  interface FastifyContextConfig extends RouteTraits {}
+  interface FastifyContextConfig extends RouteTraits {
+    /** The limit of a body that is one value. The adapter sets it. */
+    readonly valueBytesMax?: number;
+  }
 }
 
 /** Sets the properties of a route. The framework provides them with each request. */

@@ -1,5 +1,7 @@
 import {
   anyBranchingLevel,
+  bytesLevel,
+  hasBytes,
   historyLevel,
   leaseLevel,
   lockAttemptsLevel,
@@ -7,7 +9,7 @@ import {
   quotaLevel,
   rightsLevel,
 } from '../../state-machine/index.js';
-import type { Command, CommandEnvelope, Transaction } from '../../state-machine/index.js';
+import type { Command, CommandEnvelope, PutCommand, Transaction } from '../../state-machine/index.js';
 import { overloadsLegacyCheck } from './legacy-check-cost.js';
 
 /** The feature level from which every member can apply a command. */
@@ -18,7 +20,7 @@ export function requiredLevel({ command, fence }: Pick<CommandEnvelope, 'command
 function commandLevel(command: Command): number {
   switch (command.kind) {
     case 'put':
-      return command.lifetime === undefined ? 0 : leaseLevel;
+      return putLevel(command);
     case 'transaction':
       return transactionLevel(command);
     case 'lock':
@@ -40,7 +42,17 @@ const fixedLevels = {
   quota: quotaLevel,
 };
 
+function putLevel({ isBytes, lifetime }: PutCommand): number {
+  if (isBytes === true) {
+    return bytesLevel;
+  }
+  return lifetime === undefined ? 0 : leaseLevel;
+}
+
 function transactionLevel(transaction: Transaction): number {
+  if (hasBytes(transaction)) {
+    return bytesLevel;
+  }
   if (overloadsLegacyCheck(transaction)) {
     return anyBranchingLevel;
   }

@@ -125,12 +125,12 @@ export class KeyService {
   /** Writes all entries in one step. */
   put(
     call: Call,
-    { entries, lifetime }: Pick<PutCommand, 'entries' | 'lifetime'>,
+    { entries, lifetime, isBytes }: Omit<PutCommand, 'kind' | 'condition'>,
     options: KeyWriteOptions,
   ): Promise<WriteResult> {
     return this.write(
       call,
-      { kind: 'put', entries, condition: options.precondition?.asCondition ?? null, lifetime },
+      { kind: 'put', entries, condition: options.precondition?.asCondition ?? null, lifetime, isBytes },
       options,
     );
   }

@@ -1,17 +1,22 @@
-import { transactionReadBytesMax } from '../../state-machine/index.js';
+import { jsonLength, transactionReadBytesMax } from '../../state-machine/index.js';
 import type { KeyValueStore, Operation, Transaction } from '../../state-machine/index.js';
 
 /** About how many bytes the reads of a transaction return, judged by the values that this node has now. */
 export function expectedResponseBytes(transaction: Transaction, store: Pick<KeyValueStore, 'read' | 'isBusy'>): number {
   let longestPut = 0;
-  // Reading a busy store would stall the node.
-  const storedBytes = (key: string): number =>
-    store.isBusy ? transactionReadBytesMax : (store.read().keyspace.get(key)?.value.length ?? 0);
+  function storedBytes(key: string): number {
+    // Reading a busy store would stall the node.
+    if (store.isBusy) {
+      return transactionReadBytesMax;
+    }
+    const stored = store.read().keyspace.get(key);
+    return stored === undefined ? 0 : jsonLength(stored);
+  }
   function bytesOf(operation: Operation): number {
     switch (operation.op) {
       case 'put':
         // A later operation may read it.
-        longestPut = Math.max(longestPut, operation.value.length);
+        longestPut = Math.max(longestPut, jsonLength(operation));
         return 0;
       case 'get':
         return operation.key.length + Math.max(longestPut, storedBytes(operation.key));

@@ -1,9 +1,8 @@
-import { textBytes } from '../../lib/bytes.js';
 import type { Command, CommandEnvelope } from '../commands/commands.js';
 import type { Result } from '../commands/result-handlers.js';
 import type { Operation, Transaction } from '../commands/transactions.js';
 import { rememberedKey } from '../commands/visible-ascii.js';
-import { keyCost } from '../keyspace/index.js';
+import { writtenCost } from '../keyspace/index.js';
 import type { Keyspace, Prefetched } from '../keyspace/index.js';
 import { takenOperations } from '../kv/conditions.js';
 import { writtenBytes } from '../kv/kv.js';
@@ -89,10 +88,8 @@ function branchGrowth(keyspace: Keyspace, branch: readonly Operation[]): number 
 
 function operationGrowth(keyspace: Keyspace, operation: Operation): number {
   switch (operation.op) {
-    case 'put': {
-      const { key, value, lifetime } = operation;
-      return keyCost(textBytes(key), value.length, lifetime !== undefined) - keyspace.costOf(key);
-    }
+    case 'put':
+      return writtenCost(operation) - keyspace.costOf(operation.key);
     case 'delete':
       return -keyspace.costOf(operation.key);
     case 'deletePrefix':

@@ -13,13 +13,20 @@ import type {
   PutCommand,
 } from './commands.js';
 import { isFingerprint, isIdempotencyKey, isVisibleAscii, tokenTextLengthMax } from './visible-ascii.js';
-import { readLeaseCommand, readLifetime, writeLeaseCommand, writeLifetime } from './lease-codec.js';
+import {
+  readLeaseCommand,
+  readLifetime,
+  readOptionalLifetime,
+  writeLeaseCommand,
+  writeLifetime,
+  writeOptionalLifetime,
+} from './lease-codec.js';
 import { readLockCommand, readLockName, writeLockCommand } from './lock-codec.js';
 import { readQuotaCommand, writeQuotaCommand } from './quota-codec.js';
 import { readRestoreCommand, writeRestoreCommand } from './restore-codec.js';
 import { readRightsCommand, writeRightsCommand } from './rights-codec.js';
 import { readTransaction, writeTransaction } from './transaction-codec.js';
-import { readEntries, readKey, readPrefix } from './value-codec.js';
+import { readBytesValue, readEntries, readKey, readPrefix } from './value-codec.js';
 
 /** Versions of the format below. A command is written as `plain` if possible. A reader refuses any other version. */
 export const formats = { plain: 1, levelled: 2 } as const;
@@ -47,9 +54,9 @@ export const kindBytes = {
   fenced: 11,
   rights: 12,
   quota: 13,
+  putBytes: 14,
 } as const;
-/** The kinds of format 1. All others need format 2. */
-const plainKinds: readonly Command['kind'][] = ['put', 'delete', 'deletePrefix', 'restore'];
+/** The kinds up to this one exist in format 1. All others need format 2. */
 const lastPlainKindByte = kindBytes.restore;
 const conditionBytes = { none: 0, ifMatchAny: 1, ifMatchRevision: 2, ifNoneMatch: 3 } as const;
 
@@ -66,6 +73,7 @@ const conditionBytes = { none: 0, ifMatchAny: 1, ifMatchRevision: 2, ifNoneMatch
  * - history, only in version 2: bytesMax u53, sinceRevision u53, epochMs u53;
  * - lease, only in version 2: see lease-codec.ts;
  * - putFor, only in version 2: a lifetime, then like put;
+ * - putBytes, only in version 2: u8 0, or 1 and a lifetime, then like put with one entry;
  * - lock, only in version 2: see lock-codec.ts;
  * - rights, only in version 2: see rights-codec.ts;
  * - quota, only in version 2: see quota-codec.ts;
@@ -81,9 +89,8 @@ const conditionBytes = { none: 0, ifMatchAny: 1, ifMatchRevision: 2, ifNoneMatch
 export function encodeCommand(envelope: CommandEnvelope): Uint8Array {
   const writer = new ByteWriter(capacityFor(envelope), commandMemory);
   const { actor, command, idempotency, fence } = envelope;
-  const lifetime = command.kind === 'put' ? command.lifetime : undefined;
-  const isPlain = actor === undefined && fence === undefined && lifetime === undefined;
-  if (isPlain && plainKinds.includes(command.kind)) {
+  const kind = kindByteOf(command);
+  if (actor === undefined && fence === undefined && kind <= lastPlainKindByte) {
     writer.u8(formats.plain);
   } else {
     writer.u8(formats.levelled);
@@ -93,13 +100,18 @@ export function encodeCommand(envelope: CommandEnvelope): Uint8Array {
   if (fence !== undefined) {
     writer.u8(kindBytes.fenced).text(fence.lock).u53(fence.fence);
   }
-  if (lifetime === undefined) {
-    writer.u8(kindBytes[command.kind]);
-  } else {
-    writeLifetime(writer.u8(kindBytes.putFor), lifetime);
-  }
-  writeCommand(writer, command);
+  writeCommand(writer.u8(kind), command);
   return writer.take();
+}
+
+function kindByteOf(command: Command): number {
+  if (command.kind !== 'put') {
+    return kindBytes[command.kind];
+  }
+  if (command.isBytes === true) {
+    return kindBytes.putBytes;
+  }
+  return command.lifetime === undefined ? kindBytes.put : kindBytes.putFor;
 }
 
 function writeCommand(writer: ByteWriter, command: Command): void {
@@ -173,12 +185,13 @@ export function readHead(
   return { idempotency, actor, fence, version, kind: fence === undefined ? kind : reader.u8() };
 }
 
-/** Initial capacity in bytes: exact for a put without a condition, lifetime or fence, enough for most other commands. */
+/** Initial capacity in bytes: exact for a JSON put without a condition, lifetime or fence, enough for most other commands. */
 function capacityFor({ command, idempotency, actor, fence }: CommandEnvelope): number {
   if (command.kind !== 'put') {
     return command.kind === 'restore' && command.step === 'chunk' ? 512 + command.records.length : 512;
   }
-  let bytes = command.condition === null && command.lifetime === undefined && fence === undefined ? putHeadBytes : 512;
+  const isPlain = kindByteOf(command) === kindBytes.put && command.condition === null && fence === undefined;
+  let bytes = isPlain ? putHeadBytes : 512;
   if (idempotency !== null) {
     bytes += lengthPrefixesBytes + idempotency.key.length + idempotency.fingerprint.length + retentionBytes;
   }
@@ -189,7 +202,12 @@ function capacityFor({ command, idempotency, actor, fence }: CommandEnvelope): n
   return bytes + command.entries.length * lengthPrefixesBytes + keyBytes + valueBytes;
 }
 
-function writePut(writer: ByteWriter, { condition, entries }: PutCommand): void {
+function writePut(writer: ByteWriter, { condition, entries, lifetime, isBytes }: PutCommand): void {
+  if (isBytes === true) {
+    writeOptionalLifetime(writer, lifetime);
+  } else if (lifetime !== undefined) {
+    writeLifetime(writer, lifetime);
+  }
   writeCondition(writer, condition);
   writer.u32(entries.length);
   for (const { key, value } of entries) {
@@ -254,12 +272,13 @@ function readFence(reader: ByteReader): Fence {
   return { lock: readLockName(reader), fence: reader.u53() };
 }
 
-const readers: Readonly<Record<Command['kind'] | 'putFor', (reader: ByteReader) => Command>> = {
+const readers: Readonly<Record<Exclude<keyof typeof kindBytes, 'fenced'>, (reader: ByteReader) => Command>> = {
   put: readPut,
   putFor: (reader) => {
     const lifetime = readLifetime(reader);
     return { ...readPut(reader), lifetime };
   },
+  putBytes: readBytesPut,
   delete: (reader) => ({ kind: 'delete', condition: readCondition(reader), key: readKey(reader) }),
   deletePrefix: (reader) => ({ kind: 'deletePrefix', prefix: readPrefix(reader) }),
   restore: readRestoreCommand,
@@ -309,6 +328,16 @@ function readPut(reader: ByteReader): PutCommand {
     throw new MalformedBytesError('a put has a key twice');
   }
   return { kind: 'put', entries, condition };
+}
+
+function readBytesPut(reader: ByteReader): PutCommand {
+  const lifetime = readOptionalLifetime(reader);
+  const condition = readCondition(reader);
+  if (reader.u32() !== 1) {
+    throw new MalformedBytesError('a put of bytes must have one entry');
+  }
+  const entries = [{ key: readKey(reader), value: readBytesValue(reader) }];
+  return { kind: 'put', entries, condition, lifetime, isBytes: true };
 }
 
 export function readCondition(reader: ByteReader): Condition | null {

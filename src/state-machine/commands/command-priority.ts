@@ -65,6 +65,9 @@ function countKeys(bytes: Uint8Array, countOf: KeyCounter): number | null {
   if (kind === kindBytes.transaction) {
     return countListed(readTransaction(reader), countOf);
   }
+  if (kind === kindBytes.putBytes) {
+    return 1;
+  }
   if (kind === kindBytes.putFor) {
     readLifetime(reader);
   } else if (kind !== kindBytes.put) {

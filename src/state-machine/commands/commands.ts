@@ -3,12 +3,6 @@ import type { LeaseId, Lifetime } from './lifetimes.js';
 import type { RightsCommand } from './rights.js';
 import type { Transaction } from './transactions.js';
 
-/** Longest value that the state accepts, in bytes of UTF-8. The limit for clients is a setting, at most this. */
-export const valueBytesMax = 16 * 1024 * 1024;
-
-/** Maximum nesting depth of the arrays and objects in a value. */
-export const valueDepthMax = 128;
-
 /**
  * Condition of a write, checked when the write is applied.
  *
@@ -39,6 +33,8 @@ export interface PutCommand {
   readonly condition: Condition | null;
   /** Missing if the keys stay for good. */
   readonly lifetime?: Lifetime;
+  /** There is one entry, and its value is bytes instead of JSON. Needs `bytesLevel`. */
+  readonly isBytes?: boolean;
 }
 
 export interface DeleteCommand {

@@ -90,3 +90,15 @@ export function checkedTtl(ttlMs: number): number {
   }
   return ttlMs;
 }
+
+/** u8 0, or 1 and a lifetime. */
+export function writeOptionalLifetime(writer: ByteWriter, lifetime: Lifetime | undefined): void {
+  writer.u8(Number(lifetime !== undefined));
+  if (lifetime !== undefined) {
+    writeLifetime(writer, lifetime);
+  }
+}
+
+export function readOptionalLifetime(reader: ByteReader): Lifetime | undefined {
+  return reader.flag() ? readLifetime(reader) : undefined;
+}

@@ -12,8 +12,9 @@
  * - 4: tokens and permissions.
  * - 5: the lock rules of ADR 24, the credential rules of ADR 23, the quota of ADR 25, and transactions that older
  *   programs cannot apply.
+ * - 6: bytes values (ADR 30), and corrections to remembered releases, leases without an owner and the author of an expiry.
  */
-export const levelMax = 5;
+export const levelMax = 6;
 
 /** The state has a history and takes transactions. */
 export const historyLevel = 2;
@@ -47,3 +48,6 @@ export const sortedDeletionLevel = 5;
 
 /** One command handles a limited number of leases, waiters and grants. */
 export const batchLimitsLevel = 5;
+
+/** A value can be bytes instead of JSON. */
+export const bytesLevel = 6;

@@ -1,6 +1,7 @@
 import type { PlaceName } from './commands.js';
 import type { LeaseId } from './lifetimes.js';
 import type { Need, RightsRefusal } from './rights.js';
+import type { Value } from './values.js';
 
 /**
  * The result of a command, equal on every node.
@@ -87,10 +88,8 @@ export type RememberedResult = Extract<
   { kind: 'written' | 'deleted' | 'conditionFailed' | 'transaction' | 'leased' }
 >;
 
-/** The value of a key with its revisions. */
-export interface StoredValue {
-  /** The JSON text in UTF-8, as given. A view, valid until the store changes: the caller copies it if it keeps it. */
-  readonly value: Uint8Array;
+/** The value of a key with its revisions. The value is a view, valid until the store changes: the caller copies it if it keeps it. */
+export interface StoredValue extends Value {
   readonly createRevision: number;
   readonly modRevision: number;
   /** Number of writes since the key was created, from 1. */
@@ -131,7 +130,7 @@ export interface RangeRequest {
   readonly after: string | null;
   /** Maximum number of items. */
   readonly limit: number;
-  /** Maximum size of the page's keys and values, in bytes of UTF-8. The first item is returned even if it is larger. */
+  /** Maximum size of the page's keys and values, in bytes of JSON. The first item is returned even if it is larger. */
   readonly bytesMax?: number;
   /** The caller does not need the values, so they do not count towards `bytesMax`. */
   readonly keysOnly?: boolean;

@@ -1,27 +1,29 @@
 import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
 import { MalformedBytesError, NewerFormatError } from '../../lib/bytes.js';
-import { readLifetime, writeLifetime } from './lease-codec.js';
+import { readLifetime, readOptionalLifetime, writeLifetime, writeOptionalLifetime } from './lease-codec.js';
 import { conflictOf } from './transaction-conflicts.js';
 import { transactionConditionsMax, transactionDepthMax, transactionOperationsMax } from './transactions.js';
 import type { Operation, Transaction, TransactionCondition } from './transactions.js';
-import { readKey, readPrefix, readValue } from './value-codec.js';
+import { readBytesValue, readKey, readPrefix, readValue } from './value-codec.js';
 
-const fields = ['value', 'createRevision', 'modRevision', 'version', 'lease', 'fence'] as const;
+const fields = ['value', 'createRevision', 'modRevision', 'version', 'lease', 'fence', 'bytes'] as const;
 const comparisons = ['=', '!=', '<', '>'] as const;
-const operationBytes = { put: 1, delete: 2, deletePrefix: 3, get: 4, list: 5, txn: 6, putFor: 7 } as const;
+const operationBytes = { put: 1, delete: 2, deletePrefix: 3, get: 4, list: 5, txn: 6, putFor: 7, putBytes: 8 } as const;
 
 /**
  * Encodes a transaction: its conditions, the operations of `then` and those of `else`, each list after its length u32.
  *
  * - A condition is its field u8 and its comparison u8, both counted from 0 in the lists above, key text, then value text
- *   or number u53.
- * - An operation is its kind u8, then key and value text (put), a lifetime, key and value text (putFor), key text (delete, get), prefix text (deletePrefix), a
+ *   or number u53. The field `bytes` stands for a bytes value.
+ * - An operation is its kind u8, then key and value text (put), a lifetime before these (putFor), u8 0, or 1 and a lifetime,
+ *   before these (putBytes), key text (delete, get), prefix text (deletePrefix), a
  *   transaction (txn), or prefix text, u8 0 or 1 and key text, limit u32 and keysOnly u8 (list).
  */
 export function writeTransaction(writer: ByteWriter, transaction: Transaction): void {
   writer.u32(transaction.if.length);
   for (const condition of transaction.if) {
-    writer.u8(fields.indexOf(condition.field)).u8(comparisons.indexOf(condition.is)).text(condition.key);
+    const field = condition.field === 'value' && condition.isBytes === true ? 'bytes' : condition.field;
+    writer.u8(fields.indexOf(field)).u8(comparisons.indexOf(condition.is)).text(condition.key);
     if (condition.field === 'value') {
       writer.block(condition.value);
     } else {
@@ -50,11 +52,7 @@ export function readTransaction(reader: ByteReader): Transaction {
 }
 
 function writeOperation(writer: ByteWriter, operation: Operation): void {
-  if (operation.op === 'put' && operation.lifetime !== undefined) {
-    writeLifetime(writer.u8(operationBytes.putFor), operation.lifetime);
-  } else {
-    writer.u8(operationBytes[operation.op]);
-  }
+  writeKind(writer, operation);
   switch (operation.op) {
     case 'put':
       writer.text(operation.key).block(operation.value);
@@ -75,6 +73,17 @@ function writeOperation(writer: ByteWriter, operation: Operation): void {
       break;
     case 'txn':
       writeTransaction(writer, operation);
+  }
+}
+
+/** That of a put includes its lifetime. */
+function writeKind(writer: ByteWriter, operation: Operation): void {
+  if (operation.op === 'put' && operation.isBytes === true) {
+    writeOptionalLifetime(writer.u8(operationBytes.putBytes), operation.lifetime);
+  } else if (operation.op === 'put' && operation.lifetime !== undefined) {
+    writeLifetime(writer.u8(operationBytes.putFor), operation.lifetime);
+  } else {
+    writer.u8(operationBytes[operation.op]);
   }
 }
 
@@ -108,6 +117,9 @@ class TransactionReader {
       return { key, field, is, number: this.reader.u53() };
     }
     requireThat(is === '=' || is === '!=', 'a transaction compares the size of what has none');
+    if (field === 'bytes') {
+      return { key, field: 'value', is, value: readBytesValue(this.reader), isBytes: true };
+    }
     if (field !== 'value') {
       return { key, field, is, number: this.reader.u53() };
     }
@@ -125,6 +137,10 @@ class TransactionReader {
       case operationBytes.putFor: {
         const lifetime = readLifetime(reader);
         return { op: 'put', lifetime, key: readKey(reader), value: readValue(reader) };
+      }
+      case operationBytes.putBytes: {
+        const lifetime = readOptionalLifetime(reader);
+        return { op: 'put', lifetime, key: readKey(reader), value: readBytesValue(reader), isBytes: true };
       }
       case operationBytes.delete:
         return { op: 'delete', key: readKey(reader) };

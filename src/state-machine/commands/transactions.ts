@@ -1,4 +1,5 @@
 import type { LeaseId, Lifetime } from './lifetimes.js';
+import type { Value } from './values.js';
 
 /** Most operations of a transaction, those of inner ones included. */
 export const transactionOperationsMax = 128;
@@ -18,14 +19,15 @@ export const rememberedResultsBytesMax = 1024;
 /** The numbers of a key that a condition can ask for. They are 0 if there is no such key. */
 export type KeyNumber = 'createRevision' | 'modRevision' | 'version';
 
-/**
- * A condition on one key. One on its value compares JSON texts, see `sameJson`. Without the key none of them holds, `!=`
- * included.
- */
-export type TransactionCondition =
-  | NumberCondition
-  | { readonly key: string; readonly field: 'value'; readonly is: '=' | '!='; readonly value: Uint8Array }
-  | LeaseCondition;
+/** A condition on one key. */
+export type TransactionCondition = NumberCondition | ValueCondition | LeaseCondition;
+
+/** Bytes equal only the same bytes; for JSON texts see `JsonMatcher`. Without the key it does not hold, even with `!=`. */
+export interface ValueCondition extends Value {
+  readonly key: string;
+  readonly field: 'value';
+  readonly is: '=' | '!=';
+}
 
 export interface NumberCondition {
   readonly key: string;
@@ -47,14 +49,15 @@ export interface LeaseCondition {
   readonly number: number;
 }
 
+/** The write of one key. */
+export interface KeyWrite extends Value {
+  readonly key: string;
+  /** Missing if the key is permanent. Needs `leaseLevel`. */
+  readonly lifetime?: Lifetime;
+}
+
 export type Operation =
-  | {
-      readonly op: 'put';
-      readonly key: string;
-      readonly value: Uint8Array;
-      /** Missing if the key stays for good. Needs `leaseLevel`. */
-      readonly lifetime?: Lifetime;
-    }
+  | ({ readonly op: 'put' } & KeyWrite)
   | { readonly op: 'delete' | 'get'; readonly key: string }
   | { readonly op: 'deletePrefix'; readonly prefix: string }
   | {
@@ -97,6 +100,13 @@ export function needsLeases(transaction: Transaction): boolean {
   return (
     conditionsOf(transaction).some(({ field }) => field === 'lease' || field === 'fence') ||
     operationsOf(transaction).some((operation) => operation.op === 'put' && operation.lifetime !== undefined)
+  );
+}
+
+/** Whether a transaction writes or compares a bytes value. */
+export function hasBytes(transaction: Transaction): boolean {
+  return [...conditionsOf(transaction), ...operationsOf(transaction)].some(
+    (part) => 'value' in part && part.isBytes === true,
   );
 }
 

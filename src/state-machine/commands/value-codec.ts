@@ -1,7 +1,7 @@
 import { ByteReader, decodeTextAt, MalformedBytesError, requireUtf8, requireUtf8At } from '../../lib/bytes.js';
 import { PackedEntries, unpackedEntriesMax } from '../../lib/packed-entries.js';
 import type { Entries, KeyValue } from '../../lib/packed-entries.js';
-import { valueBytesMax } from './commands.js';
+import { valueBytesMax } from './values.js';
 import { validateKey, validatePrefix } from './keys.js';
 import type { KeyCheck } from './keys.js';
 
@@ -29,6 +29,13 @@ export function readValue(reader: ByteReader): Uint8Array {
   const value = reader.raw(length);
   requireUtf8(value);
   return value;
+}
+
+/** Reads a bytes value as a view of the input. @throws MalformedBytesError if it is longer than {@link valueBytesMax}. */
+export function readBytesValue(reader: ByteReader): Uint8Array {
+  const length = reader.u32();
+  requireValueLength(length, true);
+  return reader.raw(length);
 }
 
 /** Reads keys, each with its value, which must be all that is left. @throws MalformedBytesError. */

@@ -1,17 +1,19 @@
 import type { RangeItem, StoredValue } from '../commands/results.js';
+import { encodingMember, valueJson } from './value-json.js';
+import type { JsonText } from './value-json.js';
 
 /**
- * A key with its value and revisions as JSON, in parts. The value is the text that was given.
+ * A key with its value and revisions as JSON, in parts.
  *
  * @param further - Members at the end, each after a comma.
  */
-export function itemJson(item: RangeItem, keysOnly: boolean, further = ''): readonly (string | Uint8Array)[] {
+export function itemJson(item: RangeItem, keysOnly: boolean, further = ''): readonly JsonText[] {
   const name = `{"key":${JSON.stringify(item.key)}`;
   const revisions = `,${revisionsJson(item)}${further}}`;
-  return keysOnly ? [name + revisions] : [`${name},"value":`, item.value, revisions];
+  return keysOnly ? [name + revisions] : [`${name},"value":`, valueJson(item), encodingMember(item) + revisions];
 }
 
 /** Members of a JSON object. */
-export function revisionsJson({ createRevision, modRevision, version }: Omit<StoredValue, 'value'>): string {
+export function revisionsJson({ createRevision, modRevision, version }: StoredValue): string {
   return `"createRevision":${createRevision},"modRevision":${modRevision},"version":${version}`;
 }

@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { encodeText } from '../../lib/bytes.js';
-import { sameJson } from './same-json.js';
+import { JsonMatcher } from './same-json.js';
 
-const same = (left: string, right: string): boolean => sameJson(encodeText(left), encodeText(right));
+const same = (left: string, right: string): boolean => new JsonMatcher(encodeText(left)).matches(encodeText(right));
 
 describe('two JSON texts are the same', () => {
   test.each([

@@ -8,16 +8,12 @@ const quote = 0x22;
 const escapeBytesMax = 6;
 
 /**
- * Whether two JSON texts have the same tokens: white space between tokens and the way in which strings are escaped do not
+ * Compares one JSON text with many, by their tokens: white space between tokens and the way in which strings are escaped do not
  * count. Numbers are compared as texts, so no digit is lost, and 1.0 is not 1.
  *
- * Never throws on invalid JSON: it runs in apply, and the command codec does not scan values.
+ * Never throws on invalid JSON: it runs in apply, and the command codec does not scan values. Each comparison costs in proportion to
+ * the other text.
  */
-export function sameJson(left: Uint8Array, right: Uint8Array): boolean {
-  return new JsonMatcher(left).matches(right);
-}
-
-/** Compares one text with many, as {@link sameJson} does. Each comparison costs in proportion to the other text. */
 export class JsonMatcher {
   private readonly cursor: JsonCursor;
   /** Where each step of a comparison begins. All take the same steps, so white space is scanned only once. */

@@ -1,5 +1,6 @@
 import { textBytes } from '../../lib/bytes.js';
 import type { RangeItem, RangeRequest, RangeResult, StoredValue } from '../commands/results.js';
+import { jsonLength } from '../json/value-json.js';
 import { endOfPrefix, fromOrderedForm, successorOf, toOrderedForm } from './records/key-order.js';
 
 /** Most keys that one page skips because they did not exist at its revision. */
@@ -114,10 +115,10 @@ function lowestFrom(cursors: readonly FormCursor[], from: string): string | null
 
 function entryBytes(
   { key, folder }: Omit<Candidate, 'stored'>,
-  { value }: StoredValue,
+  stored: StoredValue,
   { keysOnly }: FolderRequest,
 ): number {
-  return textBytes(folder ?? key) + (folder !== null || keysOnly === true ? 0 : value.length);
+  return textBytes(folder ?? key) + (folder !== null || keysOnly === true ? 0 : jsonLength(stored));
 }
 
 function folderOf(key: string, { prefix, delimiter }: FolderRequest): string | null {

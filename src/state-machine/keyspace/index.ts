@@ -9,7 +9,7 @@ export type { Mutation, Prefetched } from './mutation.js';
 export type { PastView } from './past-view.js';
 export type { FollowedChange } from './past.js';
 export type { PendingView } from './pending-view.js';
-export { keyCost, recordCost } from './records/key-cost.js';
+export { keyCost, recordCost, writesExtra, writtenCost } from './records/key-cost.js';
 export { isForGood, RecordReader } from './records/key-record.js';
 export type { LockHolder } from './records/lock-holders.js';
 export type { FrozenKeys } from './records/versioned-map.js';

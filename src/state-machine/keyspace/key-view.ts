@@ -1,5 +1,6 @@
 import { textBytes } from '../../lib/bytes.js';
 import type { RangeItem, RangeRequest, RangeResult, StoredValue } from '../commands/results.js';
+import { jsonLength } from '../json/value-json.js';
 import { endOfPrefix, fromOrderedForm, successorOf, toOrderedForm } from './records/key-order.js';
 import type { FormRange } from './records/key-order.js';
 
@@ -35,12 +36,12 @@ export abstract class KeyView {
       if (stored === undefined) {
         skipped += Math.ceil(form.length / countedLength);
       } else {
-        const { value, createRevision, modRevision, version } = stored;
-        bytes += textBytes(key) + (keysOnly ? 0 : value.length);
+        const { value, isBytes, createRevision, modRevision, version } = stored;
+        bytes += textBytes(key) + (keysOnly ? 0 : jsonLength(stored));
         if (count >= limit || (count > 0 && bytes > bytesMax)) {
           return last;
         }
-        visit({ key, value, createRevision, modRevision, version });
+        visit({ key, value, isBytes, createRevision, modRevision, version });
         last = key;
         count += 1;
       }

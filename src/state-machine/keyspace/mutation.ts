@@ -1,13 +1,14 @@
 import type { Entries } from '../../lib/packed-entries.js';
-import type { Actor } from '../commands/commands.js';
-import type { LeaseId, Lifetime } from '../commands/lifetimes.js';
+import type { Actor, PutCommand } from '../commands/commands.js';
+import type { LeaseId } from '../commands/lifetimes.js';
 import type { DeletionReason } from '../commands/results.js';
-import type { TransactionCondition } from '../commands/transactions.js';
+import type { KeyWrite, TransactionCondition } from '../commands/transactions.js';
 import { inBatches, keysPerStep } from './deferred-changes.js';
 import { changeKinds } from './history/change-format.js';
 import type { ChangeContext } from './history/history.js';
 import type { KeyspaceParts } from './keyspace-parts.js';
 import type { LeasedKeys } from './leased-keys.js';
+import { writesExtra } from './records/key-cost.js';
 import type { RecordExtra } from './records/key-record.js';
 
 /** {@link Mutation.deleteKeysInSteps} deletes up to this many keys at once. */
@@ -76,20 +77,21 @@ export class Mutation implements CommandOrigin {
     this.context.deletionKind = changeKinds[reason];
   }
 
-  /** @param lifetime - Undefined makes the key permanent. */
-  put(key: string, value: Uint8Array, lifetime: Lifetime | undefined): void {
-    this.parts.records.write({ key, value, extra: this.extraOf(lifetime) }, this.revision);
+  put(write: KeyWrite): void {
+    this.parts.records.write({ key: write.key, value: write.value, extra: this.extraOf(write) }, this.revision);
     this.noteChanged(1);
   }
 
   /** Defers the writes if they are more than one step takes. */
-  putAll(entries: Entries, lifetime: Lifetime | undefined): void {
+  putAll(put: PutCommand): void {
+    const { entries } = put;
+    const extra = this.extraOf(put);
     if (entries.length <= keysPerStep) {
-      this.write(entries, lifetime);
+      this.write(entries, extra);
     } else {
       this.parts.deferred.add(
         inBatches(entries, (batch) => {
-          this.write(batch, lifetime);
+          this.write(batch, extra);
         }),
       );
     }
@@ -145,20 +147,22 @@ export class Mutation implements CommandOrigin {
     this.parts.deferred.afterwards(work);
   }
 
-  private write(entries: Entries, lifetime: Lifetime | undefined): void {
-    const extra = this.extraOf(lifetime);
+  private write(entries: Entries, extra: RecordExtra | null): void {
     for (const { key, value } of entries) {
       this.parts.records.write({ key, value, extra }, this.revision);
     }
   }
 
-  private extraOf(lifetime: Lifetime | undefined): RecordExtra | null {
-    if (lifetime === undefined) {
+  private extraOf(write: Pick<KeyWrite, 'lifetime' | 'isBytes'>): RecordExtra | null {
+    if (!writesExtra(write)) {
       return null;
     }
-    return 'lease' in lifetime
-      ? { isBytes: false, lease: lifetime.lease, expiresMs: null }
-      : { isBytes: false, lease: null, expiresMs: this.timeMs + lifetime.ttlMs };
+    const { lifetime, isBytes = false } = write;
+    return {
+      isBytes,
+      lease: lifetime !== undefined && 'lease' in lifetime ? lifetime.lease : null,
+      expiresMs: lifetime !== undefined && 'ttlMs' in lifetime ? this.timeMs + lifetime.ttlMs : null,
+    };
   }
 
   /**

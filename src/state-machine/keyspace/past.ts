@@ -1,4 +1,5 @@
 import type { DeletionReason, KeyChange, KeyChanges, StoredValue } from '../commands/results.js';
+import { jsonLength } from '../json/value-json.js';
 import { deletionReasonOf, isDeletion, keyAt, kindAt, readChange, revisionAt } from './history/change-format.js';
 import type { Place } from './history/change-memory.js';
 import { storedOf } from './history/history.js';
@@ -66,7 +67,7 @@ export class Past {
     const changes: KeyChange[] = [];
     let bytes = 0;
     for (const change of this.changesOf(key, page.before)) {
-      bytes += change.stored?.value.length ?? 0;
+      bytes += change.stored === null ? 0 : jsonLength(change.stored);
       if (changes.length >= page.limit || (changes.length > 0 && bytes > page.bytesMax)) {
         return { changes, next: changes.at(-1)?.revision ?? null };
       }

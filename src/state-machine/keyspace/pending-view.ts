@@ -1,19 +1,18 @@
-import { textBytes } from '../../lib/bytes.js';
 import { coveringPrefix, widestPrefixes } from '../../lib/sorted-strings.js';
-import type { Lifetime } from '../commands/lifetimes.js';
 import type { StoredValue } from '../commands/results.js';
+import type { KeyWrite } from '../commands/transactions.js';
 import { compareUnits } from '../tables/sorted-tree.js';
 import { KeyView } from './key-view.js';
 import type { ScannedKey } from './key-view.js';
 import { mergeOrdered } from './merge-ordered.js';
 import type { Mutation } from './mutation.js';
-import { keyCost } from './records/key-cost.js';
+import { writtenCost } from './records/key-cost.js';
 import { endOfPrefix, isBelowEnd, toOrderedForm } from './records/key-order.js';
 import type { FormRange } from './records/key-order.js';
 import type { Slot } from './records/record-slab.js';
 import type { VersionedMap } from './records/versioned-map.js';
 
-type PendingPut = StoredValue & { readonly lifetime: Lifetime | undefined };
+type PendingPut = StoredValue & KeyWrite;
 
 /**
  * The writes of a transaction before they take effect: reads see them, and they can still be dropped.
@@ -61,9 +60,17 @@ export class PendingView extends KeyView {
     }
   }
 
-  put(key: string, value: Uint8Array, lifetime: Lifetime | undefined): void {
+  put({ key, value, isBytes, lifetime }: KeyWrite): void {
     const { createRevision = this.revision, version = 0 } = this.stored.get(key) ?? {};
-    this.keys.set(key, { value, createRevision, modRevision: this.revision, version: version + 1, lifetime });
+    this.keys.set(key, {
+      key,
+      value,
+      isBytes,
+      lifetime,
+      createRevision,
+      modRevision: this.revision,
+      version: version + 1,
+    });
   }
 
   /** @returns The number of deleted keys: 0 or 1. */
@@ -87,11 +94,7 @@ export class PendingView extends KeyView {
 
   /** What the written keys count towards the quota. */
   addedBytes(): number {
-    return [...this.keys].reduce(
-      (sum, [key, put]) =>
-        sum + (put === null ? 0 : keyCost(textBytes(key), put.value.length, put.lifetime !== undefined)),
-      0,
-    );
+    return [...this.keys.values()].reduce((sum, put) => sum + (put === null ? 0 : writtenCost(put)), 0);
   }
 
   /** What the replaced and deleted keys count towards the quota. */
@@ -108,7 +111,7 @@ export class PendingView extends KeyView {
       if (put === null) {
         mutation.delete(key);
       } else {
-        mutation.put(key, put.value, put.lifetime);
+        mutation.put(put);
       }
     }
     for (const prefix of this.prefixes) {

@@ -1,9 +1,9 @@
+import { equalBytes } from '../../lib/bytes.js';
 import { conditionsOf } from '../commands/transactions.js';
-import type { Transaction, TransactionCondition } from '../commands/transactions.js';
+import type { Transaction, TransactionCondition, ValueCondition } from '../commands/transactions.js';
+import type { Value } from '../commands/values.js';
 import { JsonMatcher } from '../json/same-json.js';
 import type { Keyspace } from '../keyspace/index.js';
-
-type ValueCondition = Extract<TransactionCondition, { field: 'value' }>;
 
 /** For conditions on existing keys, whether the key has the value that the condition names. */
 type ComparedValues = ReadonlyMap<TransactionCondition, boolean>;
@@ -23,10 +23,19 @@ export function* compareValues(keys: Pick<Keyspace, 'get'>, transaction: Transac
   for (const [key, conditions] of byKey) {
     const stored = keys.get(key);
     if (stored !== undefined) {
-      const matcher = new JsonMatcher(stored.value);
-      conditions.forEach((condition) => compared.set(condition, matcher.matches(condition.value)));
+      const matches = matcherOf(stored);
+      conditions.forEach((condition) => compared.set(condition, matches(condition)));
       yield;
     }
   }
   return compared;
+}
+
+/** Compares a stored value with others, until the store changes. Bytes never equal JSON. */
+export function matcherOf({ value, isBytes }: Value): (other: Value) => boolean {
+  if (isBytes === true) {
+    return (other) => other.isBytes === true && equalBytes(value, other.value);
+  }
+  const json = new JsonMatcher(value);
+  return (other) => other.isBytes !== true && json.matches(other.value);
 }

@@ -1,8 +1,8 @@
 import type { Condition } from '../commands/commands.js';
 import type { NumberCondition, Operation, Transaction, TransactionCondition } from '../commands/transactions.js';
-import { sameJson } from '../json/same-json.js';
 import type { Keyspace, Prefetched } from '../keyspace/index.js';
 import type { Locks } from '../locks/locks.js';
+import { matcherOf } from './compare-values.js';
 
 /** A transaction after its conditions: the branch that runs, and whether it is `then`. */
 export interface Decided {
@@ -58,7 +58,7 @@ function holds({ keyspace, locks, compared }: Sources, condition: TransactionCon
   if (stored === undefined) {
     return false;
   }
-  return (compared?.get(condition) ?? sameJson(stored.value, condition.value)) === (condition.is === '=');
+  return (compared?.get(condition) ?? matcherOf(stored)(condition)) === (condition.is === '=');
 }
 
 function compares(found: number, { is, number }: Pick<NumberCondition, 'is' | 'number'>): boolean {

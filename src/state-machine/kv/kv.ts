@@ -6,7 +6,7 @@ import type { LeaseId } from '../commands/lifetimes.js';
 import type { GrowthResultOf, Result, ResultOf } from '../commands/result-handlers.js';
 import { leasedPutsOf } from '../commands/transactions.js';
 import type { Transaction } from '../commands/transactions.js';
-import { keyCost } from '../keyspace/index.js';
+import { keyCost, writesExtra } from '../keyspace/index.js';
 import type { Keyspace, Mutation, Prefetched } from '../keyspace/index.js';
 import type { Leases } from '../leases/leases.js';
 import type { Locks } from '../locks/locks.js';
@@ -35,8 +35,7 @@ export class Kv {
 
   /** A put is no transaction, which would cost three times as much. */
   put(mutation: Mutation, command: PutCommand): GrowthResultOf<PutCommand> {
-    const { entries, lifetime } = command;
-    const replacedBytes = (): number => mutation.prefetched.replacedBytes ?? this.replacedBytes(entries);
+    const replacedBytes = (): number => mutation.prefetched.replacedBytes ?? this.replacedBytes(command.entries);
     const refusal =
       this.conditionRefusal(command) ??
       this.putLeaseRefusal(command) ??
@@ -44,7 +43,7 @@ export class Kv {
     if (refusal !== null) {
       return refusal;
     }
-    mutation.putAll(entries, lifetime);
+    mutation.putAll(command);
     return { kind: 'written', revision: this.keyspace.revision };
   }
 
@@ -130,9 +129,10 @@ export class Kv {
 }
 
 /** The cost of the keys that a put writes. */
-export function writtenBytes({ entries, lifetime }: PutCommand): number {
+export function writtenBytes(put: PutCommand): number {
+  const { entries } = put;
   const { keyBytes, valueBytes } = sizesOf(entries);
-  const hasExtra = lifetime !== undefined;
+  const hasExtra = writesExtra(put);
   // The cost is linear in both lengths.
   return keyCost(keyBytes, valueBytes, hasExtra) + (entries.length - 1) * keyCost(0, 0, hasExtra);
 }

@@ -47,7 +47,7 @@ class Run {
     const { writes } = this;
     switch (operation.op) {
       case 'put':
-        writes.put(operation.key, operation.value, operation.lifetime);
+        writes.put(operation);
         this.add(`"revision":${writes.revision}`);
         break;
       case 'delete':

@@ -1,5 +1,6 @@
 import { ByteWriter, MalformedBytesError, requireUtf8 } from '../../lib/bytes.js';
-import { valueBytesMax, valueDepthMax } from '../commands/commands.js';
+import { bytesLevel } from '../commands/levels.js';
+import { valueBytesMax, valueDepthMax } from '../commands/values.js';
 import { scanValue } from '../json/json-scanner.js';
 import { isForGood, recordCost, RecordReader } from '../keyspace/index.js';
 import { keyBytesMax } from '../commands/keys.js';
@@ -49,8 +50,8 @@ export interface RestorableBlock {
 }
 
 /**
- * Reads a block and verifies each key: its format, its revisions, and that its value is a JSON text. That holds for
- * values marked as bytes too: no request writes them, and responses embed every value as JSON.
+ * Reads a block and verifies each key: its format, its revisions, and that its value is a JSON text unless it is marked as
+ * bytes. Responses embed such a text unchecked.
  *
  * @param store - Revision and level of the store that the block was written from.
  * @throws MalformedBytesError if the block holds anything else.
@@ -64,7 +65,11 @@ export function restorableOf(
   let [keyCount, leftOut, usedBytes] = [0, 0, 0];
   while (!reader.isAtEnd) {
     reader.next();
-    requireJson(reader.value);
+    if (reader.extra?.isBytes !== true) {
+      requireJson(reader.value);
+    } else if (store.level < bytesLevel) {
+      throw new MalformedBytesError(`a value is not valid JSON, which level ${store.level} requires`);
+    }
     if (reader.extra?.isHolder === true && reader.extra.lease === null) {
       // It would outlive the next grant, and could replace the real holder when a snapshot is loaded.
       throw new MalformedBytesError('a lock holder has no lease');

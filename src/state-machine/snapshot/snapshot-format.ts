@@ -1,4 +1,4 @@
-import { valueBytesMax } from '../commands/commands.js';
+import { valueBytesMax } from '../commands/values.js';
 import { keyBytesMax } from '../commands/keys.js';
 
 /*

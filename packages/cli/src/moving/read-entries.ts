@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { valueDepthMax } from '../../../../src/state-machine/commands/commands.js';
+import { valueDepthMax } from '../../../../src/state-machine/commands/values.js';
 import { validateKey } from '../../../../src/state-machine/commands/keys.js';
 import { scanValue } from '../../../../src/state-machine/json/json-scanner.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';

@@ -26,6 +26,11 @@ export function joinIfRoom(socket: Socket, parts: readonly BodyText[]): BodyText
   return reserveRoom(socket, length) ? joinBody(parts) : new Postponed(length);
 }
 
+/** Like {@link joinIfRoom} for bytes that need not be text. */
+export function copyIfRoom(socket: Socket, bytes: Uint8Array): Uint8Array | Postponed {
+  return reserveRoom(socket, bytes.length) ? Buffer.from(bytes) : new Postponed(bytes.length);
+}
+
 /**
  * Runs a write once there is room for its response, which cannot be refused afterwards.
  *

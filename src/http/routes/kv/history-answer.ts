@@ -1,4 +1,4 @@
-import { revisionsJson } from '../../../state-machine/index.js';
+import { encodingMember, revisionsJson, valueJson } from '../../../state-machine/index.js';
 import type { KeyChange, KeyChanges } from '../../../state-machine/index.js';
 import { Answer, joinIfRoom } from '../../index.js';
 import type { BodyText, HeaderList, Socket } from '../../index.js';
@@ -26,5 +26,9 @@ function changeParts({ revision, stored, reason, timeMs, tokenName }: KeyChange)
   if (stored === null) {
     return [`{"revision":${revision},"type":"delete","reason":"${reason ?? 'deleted'}",${who}`];
   }
-  return [`{"revision":${revision},"type":"put","value":`, stored.value, `,${revisionsJson(stored)},${who}`];
+  return [
+    `{"revision":${revision},"type":"put","value":`,
+    valueJson(stored),
+    `${encodingMember(stored)},${revisionsJson(stored)},${who}`,
+  ];
 }

@@ -1,17 +1,17 @@
 import type { Count, Deleted } from '../../../api/answers.js';
-import { decodeText } from '../../../lib/bytes.js';
 import type { WriteResult } from '../../../services/kv/key.service.js';
-import { itemJson, leaseText } from '../../../state-machine/index.js';
+import { itemJson, leaseText, valueJson } from '../../../state-machine/index.js';
 import type { FolderResult, Lifetime, RangeResult, StoredValue } from '../../../state-machine/index.js';
 import { Answer, joinIfRoom, jsonAnswer } from '../../index.js';
 import type { BodyText, HeaderList, Socket } from '../../index.js';
-import { contentHeaders, textHeaders } from '../shared/content-headers.js';
+import { contentHeaders } from '../shared/content-headers.js';
 import type { KeyForm } from '../shared/read-options.js';
 import { entityTag } from './conditions.js';
 import type { Preconditions } from './conditions.js';
+import { rawContent } from './raw-values.js';
 
-const quote = 0x22;
-const backslash = 0x5c;
+/** `{"KEY": VALUE}` has no place for a member that names the encoding. */
+const base64Headers: HeaderList = [...contentHeaders, 'raftdb-encoding', 'base64'];
 
 /** A cache must revalidate the entity tag before each use. Answers without one are not stored at all. */
 const asksFirst: HeaderList = ['cache-control', 'no-cache'];
@@ -37,17 +37,10 @@ export function conditionalAnswer(
   return conditions?.knows(modRevision) === true ? notModifiedAnswer(read.stored, read.headers) : keyAnswer(read);
 }
 
-/** 200 with one key. Its value is the text that was written. */
+/** 200 with one key. */
 function keyAnswer(read: ReadKey & { readonly headers: HeaderList }): Answer {
-  const { stored, form } = read;
-  const etag = entityTag(stored.modRevision);
-  const isText = form === 'raw' && stored.value[0] === quote;
-  const body = joinIfRoom(read.socket, isText ? [stringContent(stored.value)] : keyParts(read));
-  return new Answer(
-    200,
-    [...(isText ? textHeaders : contentHeaders), ...read.headers, 'etag', etag, ...asksFirst],
-    body,
-  );
+  const { headers, body } = keyContent(read);
+  return new Answer(200, [...headers, ...read.headers, 'etag', entityTag(read.stored.modRevision), ...asksFirst], body);
 }
 
 /** 304: the client has this version. */
@@ -104,14 +97,20 @@ function writtenAnswer(revision: number, isOneKey: boolean): Answer {
   return new Answer(200, headers, `{"revision":${revision}}\n`);
 }
 
-function keyParts({ key, stored, lifetime, form }: ReadKey): BodyText[] {
+function keyContent({ key, stored, lifetime, form, socket }: ReadKey): Pick<Answer, 'headers' | 'body'> {
   switch (form) {
     case 'plain':
-      return [`{${JSON.stringify(key)}:`, stored.value, '}\n'];
+      return {
+        headers: stored.isBytes === true ? base64Headers : contentHeaders,
+        body: joinIfRoom(socket, [`{${JSON.stringify(key)}:`, valueJson(stored), '}\n']),
+      };
     case 'meta':
-      return [...itemJson({ key, ...stored }, false, leftJson(lifetime)), '\n'];
+      return {
+        headers: contentHeaders,
+        body: joinIfRoom(socket, [...itemJson({ key, ...stored }, false, leftJson(lifetime)), '\n']),
+      };
     case 'raw':
-      return [stored.value];
+      return rawContent(stored, socket);
   }
 }
 
@@ -121,9 +120,4 @@ function leftJson(lifetime: Lifetime | null): string {
     return '';
   }
   return 'lease' in lifetime ? `,"lease":"${leaseText(lifetime.lease)}"` : `,"remainingMs":${lifetime.ttlMs}`;
-}
-
-/** The text inside a JSON string. */
-function stringContent(quoted: Uint8Array): BodyText {
-  return quoted.includes(backslash) ? (JSON.parse(decodeText(quoted)) as string) : quoted.subarray(1, -1);
 }

@@ -20,7 +20,16 @@ import {
 import type { ProblemCode } from '../../index.js';
 import { deletedSchema, writtenSchema } from '../shared/common.dto.js';
 import { LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX } from '../shared/read-options.js';
-import { listSchema, rawStringSchema, readExamples, readSchema, valueSchema, writeKeysSchema } from './key.dto.js';
+import {
+  listSchema,
+  rawBytesSchema,
+  rawStringSchema,
+  readExamples,
+  readSchema,
+  valueSchema,
+  writeKeysSchema,
+} from './key.dto.js';
+import { BINARY_TYPE } from './raw-values.js';
 
 const readProblems: readonly ProblemCode[] = [...waitingProblems, 'INVALID_LEVEL', 'TIMEOUT'];
 const pastProblems: readonly ProblemCode[] = ['REVISION_GONE', 'UPGRADE_PENDING'];
@@ -50,6 +59,10 @@ const readHeaders = {
   }),
 };
 const keyHeaders = { ...readHeaders, ...etag };
+const valueHeaders = {
+  ...keyHeaders,
+  ...headersOf({ 'Raftdb-Encoding': '`base64` if the value is bytes, and the response has the default form.' }),
+};
 const tagged = { ...requestIdHeader, ...etag };
 
 /** `POST /key`. */
@@ -119,11 +132,8 @@ export function ApiReadKey(): MethodDecorator {
     ApiResponse({
       status: 200,
       description: 'The key.',
-      headers: keyHeaders,
-      content: {
-        'application/json': { schema: schemaRef(readSchema), examples: readExamples },
-        'text/plain': { schema: schemaRef(rawStringSchema) },
-      },
+      headers: valueHeaders,
+      content: { 'application/json': { schema: schemaRef(readSchema), examples: readExamples }, ...rawContent() },
     }),
     ApiReadOneKey(),
   );
@@ -133,7 +143,7 @@ export function ApiReadKey(): MethodDecorator {
 export function ApiHeadKey(): MethodDecorator {
   return applyDecorators(
     ApiOperation({ summary: 'Read the headers of a key' }),
-    ApiResponse({ status: 200, description: 'The key exists.', headers: keyHeaders }),
+    ApiResponse({ status: 200, description: 'The key exists.', headers: valueHeaders }),
     ApiReadOneKey(),
   );
 }
@@ -141,8 +151,15 @@ export function ApiHeadKey(): MethodDecorator {
 /** `PUT /key/{path}`. */
 export function ApiPutKey(): MethodDecorator {
   return applyDecorators(
-    ApiOperation({ summary: 'Write a key', description: 'The body is the JSON value itself.' }),
-    ApiBody({ required: true, schema: schemaRef(valueSchema) }),
+    ApiOperation({
+      summary: 'Write a key',
+      description: 'The body is the value itself: JSON under any content type, or with `raw` any text or file.',
+      requestBody: {
+        required: true,
+        content: { 'application/json': { schema: schemaRef(valueSchema) }, ...rawContent() },
+      },
+    }),
+    ApiOption('raw', `Stores the body as it is: UTF-8 as a string, and anything else or \`${BINARY_TYPE}\` as bytes.`),
     ApiJsonResponse('Written.', writtenSchema, tagged),
     ApiLifetime(),
     ApiWriteOneKey([...valueProblems, 'LEASE_NOT_FOUND']),
@@ -158,6 +175,10 @@ export function ApiDeleteKey(): MethodDecorator {
   );
 }
 
+function rawContent(): Record<string, { readonly schema: ReturnType<typeof schemaRef> }> {
+  return { 'text/plain': { schema: schemaRef(rawStringSchema) }, [BINARY_TYPE]: { schema: schemaRef(rawBytesSchema) } };
+}
+
 function ApiReadOneKey(): MethodDecorator {
   return applyDecorators(
     ApiPath(),
@@ -165,7 +186,10 @@ function ApiReadOneKey(): MethodDecorator {
       type: 'string',
     }),
     ApiOption('meta', 'Returns the key, value and revisions. Cannot be combined with `raw`.'),
-    ApiOption('raw', 'Returns only the value: a string as `text/plain`, anything else as JSON.'),
+    ApiOption(
+      'raw',
+      `Returns only the value: a string as \`text/plain\`, bytes as \`${BINARY_TYPE}\`, anything else as JSON.`,
+    ),
     ApiRevision('Returns the value that the key had then.'),
     ApiOption(
       'history',

@@ -6,11 +6,13 @@ import type { Freshness } from '../../../services/gateway/read-barrier.js';
 import { BulkWrites } from '../../../services/gateway/bulk-writes.js';
 import { KeyService } from '../../../services/kv/key.service.js';
 import type { KeyWriteOptions, ReadAt, WriteResult } from '../../../services/kv/key.service.js';
+import type { Value } from '../../../state-machine/index.js';
 import { ApiRequestId, HttpProblem, LeaderRouting, ParsedRequest, Problem, Traits } from '../../index.js';
 import type { Answer, ApiRequest, QueryParameters } from '../../index.js';
 import { ClusterIdentity } from '../shared/cluster-identity.js';
 import { fenceOf } from '../shared/fence.js';
 import { idempotencyOf } from '../shared/idempotency.js';
+import type { RawBody } from '../shared/idempotency.js';
 import { membersOf, valueOf } from '../shared/key-body.js';
 import { lifetimeOf } from '../shared/lifetime.js';
 import {
@@ -35,6 +37,7 @@ import {
   ApiReadKey,
   ApiWriteKeys,
 } from './key.api-docs.js';
+import { rawBodyOf, rawValueOf } from './raw-values.js';
 import { ReadHeaders } from './read-headers.js';
 
 /** Keys over HTTP. */
@@ -129,11 +132,14 @@ export class KeyController {
   @Put('*')
   @Traits({ access: 'token', body: 'value', isWrite: true })
   putKey(@ParsedRequest() request: ApiRequest): Promise<Answer> {
-    const target = oneKey(request);
+    const { key, preconditions } = oneKey(request);
+    const raw = request.query.flag('raw') ? rawBodyOf(request) : undefined;
     return this.bulk.inTurn(request, 'value', () => {
-      const entries = [{ key: target.key, value: valueOf(request.body, this.settings.valueBytesMax) }];
-      const put = { entries, lifetime: lifetimeOf(request) };
-      return this.write(request, target, (options) => this.keys.put(request, put, options));
+      const { valueBytesMax } = this.settings;
+      const { value, isBytes }: Value =
+        raw === undefined ? { value: valueOf(request.body, valueBytesMax) } : rawValueOf(raw, valueBytesMax);
+      const put = { entries: [{ key, value }], lifetime: lifetimeOf(request), isBytes };
+      return this.write(request, { key, preconditions, raw }, (options) => this.keys.put(request, put, options));
     });
   }
 
@@ -164,12 +170,13 @@ export class KeyController {
   /** Parses the options that all writes share, and renders the result. */
   private write(
     request: ApiRequest,
-    { key, preconditions }: WriteTarget,
+    { key, preconditions, raw }: WriteTarget,
     apply: (options: KeyWriteOptions) => Promise<WriteResult>,
   ): Promise<Answer> {
     const idempotency = idempotencyOf(request, {
       resource: key === null ? '/key' : `/key/${key}`,
       condition: preconditions?.asCondition ?? preconditions,
+      raw,
       retentionMs: this.settings.idempotencyRetentionMs,
     });
     this.cluster.checkFence(request);
@@ -184,6 +191,7 @@ interface WriteTarget {
   /** Null: several keys. */
   readonly key: string | null;
   readonly preconditions: Preconditions | null;
+  readonly raw?: RawBody;
 }
 
 const severalKeys: WriteTarget = { key: null, preconditions: null };

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { deleteReason, jsonValue, keyRevisions, revision } from '../shared/common.dto.js';
+import { deleteReason, encoding, jsonValue, keyRevisions, revision } from '../shared/common.dto.js';
 
 export const nextKey = z
   .string()
@@ -20,6 +20,7 @@ export const itemSchema = z
   .object({
     key: z.string(),
     value: jsonValue.optional().meta({ description: 'Any JSON value. Omitted with `keysOnly`.' }),
+    encoding,
     ...keyRevisions,
     lease: z.string().optional().meta({ description: 'The lease that the key is attached to, if any.' }),
     remainingMs: z.int().min(0).optional().meta({ description: 'Remaining time to live, if the key has a `ttl`.' }),
@@ -48,7 +49,9 @@ const change = {
 
 const historyEntrySchema = z
   .discriminatedUnion('type', [
-    z.object({ type: z.literal('put'), ...change, value: jsonValue, ...keyRevisions }).meta({ id: 'HistoryPut' }),
+    z
+      .object({ type: z.literal('put'), ...change, value: jsonValue, encoding, ...keyRevisions })
+      .meta({ id: 'HistoryPut' }),
     z.object({ type: z.literal('delete'), ...change, reason: deleteReason }).meta({ id: 'HistoryDelete' }),
   ])
   .meta({ id: 'HistoryEntry' });
@@ -90,6 +93,10 @@ export const readSchema = z
 export const rawStringSchema = z
   .string()
   .meta({ id: 'RawString', description: 'With `raw`: a string value without its quotes.', examples: ['bar'] });
+
+export const rawBytesSchema = z
+  .string()
+  .meta({ id: 'RawBytes', description: 'With `raw`: a bytes value.', format: 'binary' });
 
 const deletion = { revision: 43, type: 'delete', reason: 'expired', time: '2026-05-04T12:30:00.000Z', token: null };
 

@@ -10,8 +10,16 @@ import {
   transactionOperationsMax,
   valueDepthMax,
 } from '../../../state-machine/index.js';
-import type { LeaseId, Lifetime, Operation, Transaction, TransactionCondition } from '../../../state-machine/index.js';
+import type {
+  LeaseId,
+  Lifetime,
+  Operation,
+  Transaction,
+  TransactionCondition,
+  Value,
+} from '../../../state-machine/index.js';
 import {
+  base64Of,
   checkedAt,
   elementsOf,
   Fields,
@@ -35,7 +43,7 @@ const subjects = ['exists', 'value', 'modRevision', 'createRevision', 'version',
 
 /** Members of each kind of operation besides `op`. */
 const operationMembers = {
-  put: ['key', 'value', 'ttl', 'lease'],
+  put: ['key', 'value', 'encoding', 'ttl', 'lease'],
   delete: ['key'],
   deletePrefix: ['prefix'],
   get: ['key'],
@@ -53,11 +61,12 @@ const outline = {
 
 const kindOf = oneOf(Object.keys(operationMembers) as Operation['op'][]);
 const comparisonOf = oneOf(['=', '!=', '<', '>']);
+const encodingOf = oneOf(['base64']);
 const revisionOf = wholeNumber({ min: 0, max: Number.MAX_SAFE_INTEGER });
 const limitOf = wholeNumber({ min: 1, max: LIST_LIMIT_MAX });
 
 /**
- * The transaction in a body. Values are views of it: exactly the texts that were given.
+ * The transaction in a body. JSON values are views of it: exactly the texts that were given.
  *
  * @param valueBytesMax - Limit of each value in bytes.
  * @throws Problem INVALID_JSON, INVALID_PARAMETER, INVALID_KEY, VALUE_TOO_LARGE with the place of what is wrong;
@@ -115,7 +124,7 @@ class TransactionReader {
     if (fields.has('lock')) {
       return lockConditionOf(fields);
     }
-    fields.requireOnly(['key', ...subjects, 'is']);
+    fields.requireOnly(['key', ...subjects, 'is', ...(fields.has('value') ? ['encoding'] : [])]);
     const key = fields.required('key', keyOf);
     const [field, ...others] = subjects.filter((name) => fields.has(name));
     if (field === undefined || others.length > 0) {
@@ -133,7 +142,7 @@ class TransactionReader {
       throw problemAt(`${part.place}.is`, 'Only revisions and versions support "<" and ">". Use "=" or "!=".');
     }
     if (field === 'value') {
-      return { key, field, is, value: fields.required(field, (value) => this.value(value)) };
+      return { key, field, is, ...this.value(fields) };
     }
     if (field === 'lease') {
       return { key, field, is, number: fields.required(field, leaseOf) };
@@ -157,7 +166,7 @@ class TransactionReader {
         return {
           op,
           key: fields.required('key', keyOf),
-          value: fields.required('value', (value) => this.value(value)),
+          ...this.value(fields),
           ...lifetimeIn(fields),
         };
       case 'delete':
@@ -178,12 +187,15 @@ class TransactionReader {
     }
   }
 
-  private value(part: Part): Uint8Array {
-    const value = valueOf(part);
-    checkedAt(part.place, () => {
-      requireSize(value, this.valueBytesMax);
+  private value(fields: Fields): Value {
+    const isBytes = fields.optional('encoding', encodingOf, null) !== null;
+    return fields.required('value', (part) => {
+      const value = isBytes ? base64Of(part) : valueOf(part);
+      checkedAt(part.place, () => {
+        requireSize(value, this.valueBytesMax);
+      });
+      return { value, isBytes };
     });
-    return value;
   }
 }
 

@@ -4,7 +4,7 @@ import {
   transactionDepthMax,
   transactionOperationsMax,
 } from '../../../state-machine/index.js';
-import { jsonValue, revision } from '../shared/common.dto.js';
+import { encoding, jsonValue, revision } from '../shared/common.dto.js';
 import { LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX } from '../shared/read-options.js';
 import { itemSchema, nextKey } from './key.dto.js';
 
@@ -16,8 +16,10 @@ const conditionSchema = z
     key,
     exists: z.boolean().optional().meta({ description: 'Whether the key exists.' }),
     value: jsonValue.optional().meta({
-      description: 'Compared as JSON text, ignoring whitespace and escaping. `1.0` does not equal `1`.',
+      description:
+        'Compared as JSON text, ignoring whitespace and escaping. `1.0` does not equal `1`. Bytes equal only bytes.',
     }),
+    encoding,
     modRevision: number.meta({ description: 'Revision of the last write to the key; 0 if it does not exist.' }),
     createRevision: number.meta({ description: 'Revision at which the key was created; 0 if it does not exist.' }),
     version: number.meta({ description: 'Number of writes since the key was created; 0 if it does not exist.' }),
@@ -53,6 +55,7 @@ const operationSchema = z
         op: z.literal('put'),
         key,
         value: jsonValue,
+        encoding,
         ttl: z.string().optional().meta({ description: 'Time to live, such as `30s`.' }),
         lease: z.string().optional().meta({ description: 'Attaches the key to this lease.' }),
       })

@@ -5,6 +5,10 @@ export const revision = z
   .min(0)
   .meta({ description: 'Store revision. Each write that changes something increases it.' });
 export const jsonValue = z.unknown().meta({ description: 'Any JSON value. Its text is stored unchanged.' });
+export const encoding = z
+  .enum(['base64'])
+  .meta({ id: 'Encoding', description: 'The value is bytes, given as a string in base64. Absent for a JSON value.' })
+  .optional();
 export const deleteReason = z.enum(['deleted', 'expired', 'revoked']).meta({ id: 'DeleteReason' });
 
 export const keyRevisions = {

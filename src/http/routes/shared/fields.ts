@@ -111,6 +111,18 @@ export function textOf(part: Part): string {
   return decodeString(value);
 }
 
+/** Decodes a string in base64 of either alphabet, with or without padding and line breaks. @throws Problem INVALID_PARAMETER. */
+export function base64Of(part: Part): Uint8Array {
+  const digits = textOf(part)
+    .replace(/\s/g, '')
+    .replace(/={1,2}$/, '');
+  // Node would skip what it cannot decode.
+  if (/[^\w+/-]/.test(digits) || digits.length % 4 === 1) {
+    throw problemAt(part.place, 'This is not base64. Encode the bytes, or leave out "encoding" to send a string.');
+  }
+  return Buffer.from(digits, 'base64');
+}
+
 /** @throws Problem INVALID_PARAMETER. */
 export function flagOf(part: Part): boolean {
   const text = scalarOf(part);

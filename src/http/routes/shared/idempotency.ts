@@ -14,17 +14,30 @@ const durationHeaders = {
 /** The parts of a request that identify it. Fingerprints are replicated, so every version must hash the same bytes. */
 type Fingerprinted = Pick<ApiRequest, 'method' | 'query' | 'headers' | 'body'>;
 
+/** A body that is stored as it is. */
+export interface RawBody {
+  /** A byte order mark is part of them. */
+  readonly bytes: Uint8Array;
+  /** Whether the client declared them as binary. */
+  readonly isBinary: boolean;
+}
+
+interface Write {
+  /** What is written, decoded: the same for every spelling of its path. */
+  readonly resource: string;
+  readonly condition?: object | null;
+  /** Stands for the body of the request. */
+  readonly raw?: RawBody;
+  /** How long the response is remembered, unless the client asks for less. */
+  readonly retentionMs: number;
+}
+
 /**
  * Identifies retries of this write; null if the client sent no Idempotency-Key.
  *
- * @param write - `resource` names what is written, decoded: the same for every spelling of its path. `condition`: under what, where the
- *   client named something. `retentionMs`: how long the answer is remembered, unless the client asks for less.
  * @throws Problem INVALID_PARAMETER; OUTCOME_UNKNOWN for a retry whose earlier attempt may be forgotten.
  */
-export function idempotencyOf(
-  request: Fingerprinted,
-  write: { readonly resource: string; readonly condition?: object | null; readonly retentionMs: number },
-): Idempotency | null {
+export function idempotencyOf(request: Fingerprinted, write: Write): Idempotency | null {
   const key = request.headers['idempotency-key'];
   if (key === undefined) {
     return null;
@@ -41,7 +54,7 @@ export function idempotencyOf(
   }
   // A program that sends a key with every write would otherwise fill the memory for results in minutes.
   const retentionMs = Math.min(write.retentionMs, durationIn(request, 'Idempotency-Retention') ?? Infinity);
-  return { key, fingerprint: fingerprint(request, write.resource, write.condition ?? null), retentionMs };
+  return { key, fingerprint: fingerprint(request, write), retentionMs };
 }
 
 /** @throws Problem INVALID_PARAMETER. */
@@ -55,7 +68,11 @@ function durationIn({ headers }: Fingerprinted, name: keyof typeof durationHeade
 }
 
 /** The same on every node and for every host name. JSON has no bare newline, so the body cannot imitate the first line. */
-function fingerprint(request: Fingerprinted, resource: string, condition: object | null): string {
+function fingerprint(request: Fingerprinted, { resource, condition = null, raw }: Write): string {
   const head = JSON.stringify([request.method, resource, request.query.canonical(), condition]);
-  return createHash('sha256').update(`${head}\n`).update(request.body).digest('base64url');
+  const line = raw?.isBinary === true ? `${head} binary\n` : `${head}\n`;
+  return createHash('sha256')
+    .update(line)
+    .update(raw?.bytes ?? request.body)
+    .digest('base64url');
 }

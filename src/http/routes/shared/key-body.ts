@@ -30,7 +30,7 @@ export function membersOf(body: Uint8Array, valueBytesMax: number): Entries {
         if (check.kind === 'invalid') {
           throw ofKey(key, 'INVALID_KEY', check.reason);
         }
-        if (isTooLarge(value, valueBytesMax)) {
+        if (!fitsLimit(value.length, valueBytesMax)) {
           throw ofKey(key, 'VALUE_TOO_LARGE', tooLargeText(valueBytesMax));
         }
       }
@@ -60,7 +60,8 @@ export function membersOf(body: Uint8Array, valueBytesMax: number): Entries {
 export function valueOf(body: Uint8Array, valueBytesMax: number): Uint8Array {
   const scanned = scanValue(body, { depthMax: valueDepthMax });
   if (scanned.kind !== 'value') {
-    throw new Problem('INVALID_JSON', faultText(body, scanned));
+    const remedy = 'To store a text or a file as it is, add ?raw=true.';
+    throw new Problem('INVALID_JSON', `${faultText(body, scanned)} ${remedy}`);
   }
   requireSize(scanned.value, valueBytesMax);
   return scanned.value;
@@ -68,7 +69,7 @@ export function valueOf(body: Uint8Array, valueBytesMax: number): Uint8Array {
 
 /** @throws Problem VALUE_TOO_LARGE. */
 export function requireSize(value: Uint8Array, valueBytesMax: number): void {
-  if (isTooLarge(value, valueBytesMax)) {
+  if (!fitsLimit(value.length, valueBytesMax)) {
     throw new Problem('VALUE_TOO_LARGE', tooLargeText(valueBytesMax));
   }
 }
@@ -79,8 +80,9 @@ export function ofKey(key: string, code: ProblemCode, detail: string): Problem {
   return new Problem(code, `Key '${shown}${key.length > SHOWN_KEY_MAX ? '...' : ''}': ${detail}`);
 }
 
-function isTooLarge(value: Uint8Array, valueBytesMax: number): boolean {
-  return value.length > Math.min(valueBytesMax, storableBytesMax);
+/** Whether a value of this many bytes can be stored. */
+export function fitsLimit(length: number, valueBytesMax: number): boolean {
+  return length <= Math.min(valueBytesMax, storableBytesMax);
 }
 
 function tooLargeText(valueBytesMax: number): string {

@@ -5,8 +5,8 @@ import type {
   EventEncoder,
   EventFormat,
 } from '../../../services/watch/hub/event-encoder.js';
-import { revisionsJson } from '../../../state-machine/index.js';
-import type { RangeItem } from '../../../state-machine/index.js';
+import { encodingMember, revisionsJson, valueJson } from '../../../state-machine/index.js';
+import type { RangeItem, Value } from '../../../state-machine/index.js';
 
 /** How events are written: server-sent events, or one JSON object a line. */
 export type EventForm = 'sse' | 'lines';
@@ -15,7 +15,7 @@ export function eventFormat(form: EventForm): EventFormat {
   return { name: form, createEncoder: (contents, partBytesMax) => new EventWriter(form, contents, partBytesMax) };
 }
 
-const nothing = encodeText('null');
+const nothing: Value = { value: encodeText('null') };
 
 /**
  * Size of the events of a revision that does not fit into one, as a part of the largest event: each reader that does not read keeps one
@@ -157,20 +157,25 @@ class EventWriter implements EventEncoder {
     } else {
       text = `${separator}{"type":"put","key":${name},`;
       if (!this.subscription.keysOnly) {
-        this.text(`${text}"value":`).json(stored.value);
-        text = ',';
+        this.text(`${text}"value":`).value(stored);
+        text = `${encodingMember(stored)},`;
       }
       text += revisionsJson(stored);
     }
     if (this.subscription.hasPrevious && former !== undefined) {
-      this.text(`${text},"previous":`).json(former?.value ?? nothing);
-      text = '';
+      this.text(`${text},"previous":`).value(former ?? nothing);
+      text = encodingMember(former ?? nothing, 'previous');
     }
     this.text(`${text}}`);
   }
 
-  private json(json: Uint8Array): void {
-    this.changes.raw(onOneLine(json));
+  private value(value: Value): void {
+    const json = valueJson(value);
+    if (typeof json === 'string') {
+      this.text(json);
+    } else {
+      this.changes.raw(onOneLine(json));
+    }
   }
 
   private text(text: string): this {

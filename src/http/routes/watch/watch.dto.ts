@@ -1,17 +1,25 @@
 import { z } from 'zod';
-import { deleteReason, holderSchema, jsonValue, keyRevisions, revision } from '../shared/common.dto.js';
+import { deleteReason, encoding, holderSchema, jsonValue, keyRevisions, revision } from '../shared/common.dto.js';
 
-const previous = jsonValue
-  .optional()
-  .meta({ description: 'With `previous`: the previous value, or null for a new key.' });
+const previous = {
+  previous: jsonValue.optional().meta({ description: 'With `previous`: the previous value, or null for a new key.' }),
+  previousEncoding: encoding,
+};
 
 const changeSchema = z
   .discriminatedUnion('type', [
     z
-      .object({ type: z.literal('put'), key: z.string(), value: jsonValue.optional(), ...keyRevisions, previous })
+      .object({
+        type: z.literal('put'),
+        key: z.string(),
+        value: jsonValue.optional(),
+        encoding,
+        ...keyRevisions,
+        ...previous,
+      })
       .meta({ id: 'PutChange' }),
     z
-      .object({ type: z.literal('delete'), key: z.string(), reason: deleteReason, previous })
+      .object({ type: z.literal('delete'), key: z.string(), reason: deleteReason, ...previous })
       .meta({ id: 'DeleteChange' }),
   ])
   .meta({ id: 'Change' });

@@ -276,8 +276,8 @@ export function storedOf({ former }: Change): StoredValue | null {
   if (former === null) {
     return null;
   }
-  const { value, createRevision, modRevision, version } = former;
-  return { value, createRevision, modRevision, version };
+  const { value, extra, createRevision, modRevision, version } = former;
+  return { value, isBytes: extra?.isBytes === true || undefined, createRevision, modRevision, version };
 }
 
 /** The hash of one change in the checksum of the history. */

@@ -157,6 +157,11 @@ export function hasExtra(keyHead: number): boolean {
   return keyHead > keyLengthMask;
 }
 
+/** Whether the value is bytes instead of JSON, from the u32 before the key. */
+export function isBytesValue(keyHead: number): boolean {
+  return keyHead >= valueIsBytes;
+}
+
 /** Number of bytes after the version, from the u32 before the key. */
 export function extraBytesOf(keyHead: number): number {
   return !hasExtra(keyHead) ? 0 : (flagOf(keyHead, hasLease) + flagOf(keyHead, hasExpiry)) * numberBytes;

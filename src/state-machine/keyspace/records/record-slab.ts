@@ -2,7 +2,7 @@ import { decodeTextAt, readU53, putAscii, textEncoder, writeU53 } from '../../..
 import type { StoredValue } from '../../commands/results.js';
 import { keyCost } from './key-cost.js';
 import { toOrderedForm } from './key-order.js';
-import { extraBytesOf, hasExtra, keyHeadOf, keyLengthOf, readExtra, writeExtra } from './key-record.js';
+import { extraBytesOf, hasExtra, isBytesValue, keyHeadOf, keyLengthOf, readExtra, writeExtra } from './key-record.js';
 import type { KeyRecord, RecordExtra, RecordReader } from './key-record.js';
 import { aligned, allocateSlab } from './slab-addresses.js';
 import { compareUnits } from '../../tables/sorted-tree.js';
@@ -160,6 +160,7 @@ export class RecordSlab {
     const numbersStart = valueStart + valueBytes;
     return {
       value: new Uint8Array(this.buffer, valueStart, valueBytes),
+      isBytes: isBytesValue(keyHead) || undefined,
       createRevision: readU53(view, numbersStart),
       modRevision: readU53(view, numbersStart + numberBytes),
       version: readU53(view, numbersStart + 2 * numberBytes),
