@@ -72,7 +72,7 @@ export function accessProblem(refusal: AccessRefusal): Problem {
   }
   const { need } = refusal;
   if ('lease' in need) {
-    const detail = `The lease ${leaseText(need.lease)} belongs to a token with a different name. Nothing was changed.`;
+    const detail = `The lease ${leaseText(need.lease)} belongs to a token with a different name, or has no owner and a key that this token may not write. Nothing was changed.`;
     return new Problem('FORBIDDEN', detail);
   }
   const detail = `The token does not allow this; nothing was changed. Required rule: ${JSON.stringify(need)}`;

@@ -1,4 +1,5 @@
 import type { Command, CommandEnvelope, Idempotency } from '../commands/commands.js';
+import { boundedReleasesLevel } from '../commands/levels.js';
 import type { Result } from '../commands/result-handlers.js';
 import type { CommandResult } from '../commands/results.js';
 import { rememberedResultsBytesMax } from '../commands/transactions.js';
@@ -8,7 +9,7 @@ import { keyCost } from '../keyspace/index.js';
 import type { Mutation } from '../keyspace/index.js';
 import type { QuotaLimits } from '../quota/quota.js';
 import type { State } from '../state.js';
-import { growthOf } from './growth.js';
+import { growthOf, isRelease } from './growth.js';
 import { rememberedOf } from './remembered-result.js';
 
 const overdraftPart = 1 / 2;
@@ -57,11 +58,23 @@ export function remember(
 ): void {
   const { command, idempotency } = envelope;
   const remembered = idempotency && rememberedOf(command, result, state.keyspace.revision);
-  if (idempotency !== null && remembered !== null) {
-    const untilMs = Math.min(mutation.timeMs + idempotency.retentionMs, Number.MAX_SAFE_INTEGER);
-    const { fingerprint } = idempotency;
-    state.idempotency.remember({ key: mutation.requestKey, fingerprint, untilMs, result: remembered });
+  if (idempotency === null || remembered === null) {
+    return;
   }
+  const untilMs = Math.min(mutation.timeMs + idempotency.retentionMs, Number.MAX_SAFE_INTEGER);
+  const entry = { key: mutation.requestKey, fingerprint: idempotency.fingerprint, untilMs, result: remembered };
+  if (!isRelease(command) || hasRoomForRelease(state, entry)) {
+    state.idempotency.remember(entry);
+  }
+}
+
+/** A release is executed even without room for its result. Its retry then gets the refusal for a lock, lease or token that is gone. */
+function hasRoomForRelease(state: State, entry: IdempotencyEntry): boolean {
+  const { limits } = state.quota;
+  if (limits === null || state.level < boundedReleasesLevel) {
+    return true;
+  }
+  return entryMemoryBytes(entry, 0) <= roomForResults(state, limits) + limits.idempotencyBytes * overdraftPart;
 }
 
 /** A client that got its token between two attempts also finds what it did without one. */
@@ -79,8 +92,7 @@ function findEntry(
 }
 
 /**
- * Returns why the result of a command cannot be remembered, or null. Results have their reserve and what the data leave of the quota.
- * Commands that make room are admitted beyond that.
+ * Returns why the result of a command cannot be remembered, or null. Commands that make room may exceed the room for results.
  */
 function roomRefusal(
   state: State,
@@ -95,7 +107,7 @@ function roomRefusal(
     return table.hasRoomFor(entry, resultBytes) ? null : { kind: 'idempotencyTableFull' };
   }
   const needed = entryMemoryBytes(entry, resultBytes);
-  const room = limits.idempotencyBytes + Math.max(0, limits.storeBytes - quota.dataBytes) - table.memoryBytes;
+  const room = roomForResults(state, limits);
   if (needed <= room && table.hasRoomFor(entry, resultBytes)) {
     return null;
   }
@@ -106,6 +118,11 @@ function roomRefusal(
   return growth > 0 && needed > room
     ? { kind: 'quotaExceeded', usedBytes: quota.usedBytes(limits), limitBytes: limits.storeBytes }
     : { kind: 'idempotencyTableFull' };
+}
+
+/** What is left of the reserve for results, and of what the data leave of the quota. Negative after an overdraft. */
+function roomForResults({ idempotency, quota }: State, limits: QuotaLimits): number {
+  return limits.idempotencyBytes + Math.max(0, limits.storeBytes - quota.dataBytes) - idempotency.memoryBytes;
 }
 
 /** By how much a command may exceed the room for results. A small key takes less memory than the result of its delete. */

@@ -28,8 +28,13 @@ export function growthOf({ keyspace, kv }: State, command: Command, prefetched: 
     default:
       command.kind satisfies UnestimatedKind | 'restore';
       // These are remembered only if they succeed, which is once for each lease, lock, token or restore.
-      return 'step' in command && ['revoke', 'release', 'remove', 'commit'].includes(command.step) ? -Infinity : 0;
+      return isRelease(command) || (command.kind === 'restore' && command.step === 'commit') ? -Infinity : 0;
   }
+}
+
+/** Whether a command ends a lock, a lease or a token. It is never refused for lack of room, and a repetition finds nothing to end. */
+export function isRelease(command: Command): boolean {
+  return 'step' in command && ['revoke', 'release', 'remove'].includes(command.step);
 }
 
 /**

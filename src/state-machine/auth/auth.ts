@@ -1,11 +1,11 @@
 import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
 import type { Actor, CommandEnvelope } from '../commands/commands.js';
-import { credentialsLevel, rightsLevel } from '../commands/levels.js';
+import { credentialsLevel, ownerlessLeaseLevel, rightsLevel } from '../commands/levels.js';
 import type { LeaseId } from '../commands/lifetimes.js';
 import { joinNeeds, needsOf } from '../commands/needs.js';
 import type { Result, ResultOf } from '../commands/result-handlers.js';
 import { readToken, writeToken } from '../commands/rights-codec.js';
-import type { Need, RightsCommand } from '../commands/rights.js';
+import type { Need, RightsCommand, Token } from '../commands/rights.js';
 import type { Keyspace, Mutation } from '../keyspace/index.js';
 import type { Leases } from '../leases/leases.js';
 import type { LogContext } from '../tables/log-context.js';
@@ -48,7 +48,7 @@ export class Auth {
       return this.refusal(actor, permissions);
     }
     // Revoking deletes the keys of the lease, and tokens of one name can have different rules.
-    return this.refusal(actor, joinNeeds(permissions, writePermissions(this.features.keyspace.leasedKeys(command.id))));
+    return this.refusal(actor, joinNeeds(permissions, writePermissions(this.revokedKeys(command.id))));
   }
 
   /** Returns the first missing permission, or null. An actor without a token has none. */
@@ -58,10 +58,16 @@ export class Auth {
       return { kind: 'unauthenticated' };
     }
     const rules = RuleIndex.of(token.rules);
+    // A transaction can name one lease many times, and checking it can take a look at each of its keys.
+    let checked: Set<LeaseId> | undefined;
     for (const need of permissions) {
-      if (!rules.allows(need) && !('lease' in need && this.isOwner(need.lease, token.name))) {
+      if (rules.allows(need) || ('lease' in need && checked?.has(need.lease) === true)) {
+        continue;
+      }
+      if (!('lease' in need) || !this.isOpenTo(token, need.lease)) {
         return { kind: 'forbidden', need };
       }
+      (checked ??= new Set()).add(need.lease);
     }
     return null;
   }
@@ -111,10 +117,30 @@ export class Auth {
     this.table = this.table.with(readToken(page));
   }
 
-  /** A lease from before there were tokens has no owner, and everybody may use it. */
-  private isOwner(lease: LeaseId, tokenName: string): boolean {
-    const owner = this.features.leases.find(lease)?.owner ?? '';
-    return owner === '' || owner === tokenName;
+  /** Whether a token may use a lease. One that has ended is open to all, so that they are told so. */
+  private isOpenTo(token: Token, id: LeaseId): boolean {
+    const owner = this.features.leases.find(id)?.owner;
+    if (owner === '' && this.context.level >= ownerlessLeaseLevel) {
+      return this.mayWriteKeysOf(token, id);
+    }
+    return owner === undefined || owner === '' || owner === token.name;
+  }
+
+  /** A lease that was granted without a token has no owner until its next renewal. Until then its keys say who may use it. */
+  private mayWriteKeysOf({ rules }: Token, id: LeaseId): boolean {
+    const index = RuleIndex.of(rules);
+    for (const need of writePermissions(this.features.keyspace.unorderedLeasedKeys(id))) {
+      if (!index.allows(need)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** An expired lease keeps its keys for a moment. Revoking it deletes none, and no refusal may name them to a stranger. */
+  private revokedKeys(id: LeaseId): Iterable<string> {
+    const { keyspace, leases } = this.features;
+    return leases.find(id) === undefined && this.context.level >= ownerlessLeaseLevel ? [] : keyspace.leasedKeys(id);
   }
 }
 

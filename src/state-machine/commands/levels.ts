@@ -51,3 +51,12 @@ export const batchLimitsLevel = 5;
 
 /** A value can be bytes instead of JSON. */
 export const bytesLevel = 6;
+
+/** The result of a release or a revocation is remembered only within a bound. Below, it always is. */
+export const boundedReleasesLevel = 6;
+
+/** A lease without an owner needs permission to write its keys. Below, every token may use it. */
+export const ownerlessLeaseLevel = 6;
+
+/** The history names no author for an expiry. Below, it names whoever got a lock or sent the command. */
+export const anonymousExpiryLevel = 6;

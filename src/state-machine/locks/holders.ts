@@ -1,7 +1,7 @@
 import { writePermissions } from '../auth/auth.js';
 import type { AccessRefusal, Auth } from '../auth/auth.js';
 import type { Actor } from '../commands/commands.js';
-import { lockReleaseLevel } from '../commands/levels.js';
+import { anonymousExpiryLevel, lockReleaseLevel } from '../commands/levels.js';
 import type { LeaseId } from '../commands/lifetimes.js';
 import type { Result } from '../commands/result-handlers.js';
 import type { Keyspace, LockHolder, Mutation } from '../keyspace/index.js';
@@ -57,6 +57,9 @@ export class Holders {
     const formerKey = keyspace.holders.keyOf(name);
     const expiredLease = formerKey === undefined ? null : keyspace.leaseOf(formerKey);
     mutation.setDeletionReason('expired');
+    if (this.context.level >= anonymousExpiryLevel) {
+      mutation.setAuthor('');
+    }
     if (expiredLease !== null) {
       leases.endNow(mutation, expiredLease, key);
     }

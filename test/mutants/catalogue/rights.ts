@@ -47,8 +47,8 @@ export const rightsMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'src/state-machine/auth/auth.ts',
-        before: "return owner === '' || owner === tokenName;",
-        after: "return owner === '' || tokenName !== '';",
+        before: 'owner === token.name;',
+        after: "token.name !== '';",
       },
     ],
     killers: [byTest(spec, 'use the leases of their own name, and those from before there were tokens')],
