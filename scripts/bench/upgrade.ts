@@ -1,10 +1,11 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { levelMax } from '../../src/state-machine/index.js';
+import { bytesLevel, levelMax } from '../../src/state-machine/index.js';
 import { mainFile, projectFolder } from '../cluster/build.js';
 import { RetryingWriters } from '../cluster/retrying-writers.js';
 import { askEverything } from './ask-everything.js';
+import { checkBytesReadable, checkBytesRefused } from './bytes-upgrade.js';
 import { command, readNames, UsageError } from './command.js';
 import { verifyWrites } from './kills.js';
 import { builtClient, LockLoad } from './lock-load.js';
@@ -75,8 +76,15 @@ export const upgrade = command(defaults, async ({ from, order, kill, writes }) =
         }
       }
     }
+    if (level < bytesLevel) {
+      await checkBytesRefused(urls);
+    }
     if (level < levelMax) {
       await step(`level raised from ${level} to ${levelMax}`, () => raiseLevel(cluster, other));
+    }
+    if (level < bytesLevel && locks !== null) {
+      await checkBytesReadable(urls, await builtClient(from));
+      console.log('bytes were refused before their level; the old client lists and watches them now');
     }
     if (locks === null) {
       locks = new LockLoad(urls, { new: current });

@@ -1,7 +1,7 @@
 import { execFile, spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -81,9 +81,15 @@ itWithCurl('README.md: three machines form a cluster by the same lines, and serv
   }
   expect(answers).toEqual([{ revision: 2 }, { foo: 'bar' }]);
 
-  const [locking = ''] = commandsOf('README.md', 'With curl');
+  const [storing = '', locking = ''] = commandsOf('README.md', 'With curl');
   const { stdout } = await run('sh', ['-c', locking], machine('host-01'));
   expect(stdout).toBe('{"revision":3}\n{"revision":5}\n{"revision":6}\n');
+
+  const license = readFileSync('LICENSE', 'utf8');
+  writeFileSync(join(machine('host-01').cwd, 'LICENSE'), license);
+  expect((await run('sh', ['-c', storing], machine('host-01'))).stdout).toBe(`{"revision":7}\n${license}`);
+  const [yaml = ''] = commandsOf('docs/api.md', 'Text and files');
+  expect((await run('sh', ['-c', yaml], machine('host-01'))).stdout).toBe('{"revision":8}\npool: 10\n');
 });
 
 itWithCurl('README.md: the programs write, watch and lock', async () => {
