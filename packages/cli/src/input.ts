@@ -1,5 +1,4 @@
-import { readFile } from 'node:fs/promises';
-import { buffer } from 'node:stream/consumers';
+import { createReadStream, fstatSync } from 'node:fs';
 import { InvalidArgumentError, Option } from 'commander';
 import { messageOf } from '../../client/src/message-of.js';
 import { rawJson } from '../../client/src/exact-json.js';
@@ -11,15 +10,34 @@ export function nameOf(file: string): string {
 }
 
 export function standardInput(): AsyncIterable<Uint8Array> {
+  // Node presents a directory as an empty stream.
+  if (fstatSync(0).isDirectory()) {
+    throw new CommandFailure('Standard input is a directory. Redirect a file.', exitCodes.wrongUse);
+  }
   if (process.stdin.isTTY) {
     process.stderr.write('Reading from standard input. Press Ctrl-D on an empty line to finish.\n');
   }
   return process.stdin;
 }
 
-/** Reads a file, or standard input for `-`. */
-export async function readText(file: string): Promise<string> {
-  return decodeText(file === '-' ? await buffer(standardInput()) : await readFile(file), nameOf(file));
+/** Reads a file, or standard input for `-`. It stops at the limit, because the input may be endless. */
+export async function readInput(
+  file: string,
+  { mebibytesMax, remedy }: { readonly mebibytesMax: number; readonly remedy: string },
+): Promise<Buffer> {
+  const chunks: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const chunk of file === '-' ? standardInput() : (createReadStream(file) as AsyncIterable<Buffer>)) {
+    chunks.push(chunk);
+    bytes += chunk.length;
+    if (bytes > mebibytesMax * 2 ** 20) {
+      throw new CommandFailure(
+        `${nameOf(file)} is larger than ${mebibytesMax} MiB, which no cluster accepts. ${remedy}`,
+        exitCodes.refused,
+      );
+    }
+  }
+  return Buffer.concat(chunks);
 }
 
 export function decodeText(bytes: Uint8Array, name: string): string {

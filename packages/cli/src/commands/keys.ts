@@ -1,13 +1,17 @@
+import { writeFile } from 'node:fs/promises';
 import { Option } from 'commander';
 import type { Command } from 'commander';
-import type { Folder, Item, PutOptions } from '../../../client/src/index.js';
+import type { Folder, Item } from '../../../client/src/index.js';
 import { withClient } from '../command.js';
+import type { Context } from '../command.js';
 import { exactJson } from '../../../client/src/exact-json.js';
 import { CommandFailure, exitCodes, partialFailure } from '../exit-codes.js';
-import { checkedJson, levelOption, readText, wholeNumber } from '../input.js';
+import { levelOption, wholeNumber } from '../input.js';
 import { label } from '../output/escape.js';
 import { printList, writeAll } from '../output/listing.js';
-import { shortened, textOf } from '../output/output.js';
+import { counted, shortened, write } from '../output/output.js';
+import { textOf } from '../output/values.js';
+import { addPutCommand } from './put.js';
 
 interface ReadFlags {
   readonly level?: 'stale' | 'default' | 'consistent';
@@ -17,6 +21,7 @@ interface ReadFlags {
 interface GetFlags extends ReadFlags {
   readonly prefix?: boolean;
   readonly raw?: boolean;
+  readonly file?: string;
   readonly keysOnly?: boolean;
 }
 
@@ -25,16 +30,6 @@ interface ListFlags extends ReadFlags {
   readonly delimiter?: string;
   /** Set for `get --prefix`, which never shortens a value. */
   readonly isWhole?: boolean;
-}
-
-interface WriteFlags {
-  /** Set for `kv put`. */
-  readonly atFile?: boolean;
-  readonly json?: boolean;
-  readonly ttl?: string;
-  readonly lease?: string;
-  readonly ifMissing?: boolean;
-  readonly ifRevision?: number;
 }
 
 interface DeleteFlags {
@@ -48,20 +43,11 @@ export function addKeyCommands(program: Command): void {
       .description('print the value of a key, or of all keys with a prefix')
       .option('--prefix', 'treat the key as a prefix')
       .option('--keys-only', 'list the keys with this prefix, like ls')
-      .addOption(new Option('--raw', 'print the JSON text exactly as stored').conflicts(['prefix', 'keysOnly'])),
+      .addOption(new Option('--raw', 'print the JSON text exactly as stored').conflicts(['prefix', 'keysOnly']))
+      .addOption(new Option('--file <file>', 'save the value byte for byte; - is standard output').conflicts(['prefix', 'keysOnly', 'raw'])),
   ).action(withClient<GetFlags>(get));
 
-  program
-    .command('put <key> [value]')
-    .alias('set')
-    .description('set a key to a string; reads standard input if the value is - or omitted')
-    .option('--json', 'store the value as JSON, not as a string')
-    .option('--ttl <time>', 'time to live, such as 30s')
-    .option('--lease <id>', 'attach the key to this lease')
-    .option('--if-missing', 'only if the key does not exist')
-    .option('--if-revision <n>', 'only if the key still has this revision', wholeNumber)
-    .addOption(new Option('--at-file', 'read a value of the form @FILE from that file').hideHelp())
-    .action(withClient<WriteFlags>(put));
+  addPutCommand(program);
 
   program
     .command('del <key...>')
@@ -99,33 +85,38 @@ function addReading(command: Command): Command {
 
 const get: Parameters<typeof withClient<GetFlags>>[0] = async (context, key = '') => {
   const { client, output, options } = context;
-  const { level, revision, prefix = false, keysOnly = false } = options;
+  const { level, revision, file, prefix = false, keysOnly = false } = options;
   if (prefix || keysOnly) {
     await list({ ...context, options: { ...options, long: !keysOnly, isWhole: true } }, key);
     return;
   }
-  const item = await client.getItem(key, { level, revision });
-  if (item === undefined) {
+  // A terminal gets no raw bytes, so there `--file -` prints what `get` does.
+  if (file !== undefined && !(file === '-' && process.stdout.isTTY)) {
+    const contents = found(key, await client.getRaw(key, { level, revision }));
+    await (file === '-' ? write(contents) : writeFile(file, contents, { mode: 0o600 }));
+    return;
+  }
+  const item = found(key, await client.getItem(key, { level, revision }));
+  await (output.isJson ? output.result(item, () => '') : printValue(item.value, context));
+};
+
+function found<Result>(key: string, result: Result | undefined): Result {
+  if (result === undefined) {
     throw new CommandFailure(`There is no key ${JSON.stringify(key)}.`, exitCodes.notFound);
   }
-  await output.result(item, () => (options.raw === true ? exactJson.stringify(item.value) : textOf(item.value)));
-};
+  return result;
+}
 
-const put: Parameters<typeof withClient<WriteFlags>>[0] = async ({ client, output, options }, key = '', given) => {
-  const { json = false, ttl, lease, ifMissing, ifRevision } = options;
-  const text = await valueText(given ?? '-', options);
-  const value = json ? checkedJson(text, 'The value') : text;
-  const conditions: PutOptions = { ttl, lease, ifMissing, ifRevision };
-  const written = await client.put(key, value, conditions);
-  await output.result(written, () => `revision ${written.revision}`);
-};
-
-async function valueText(given: string, { atFile }: WriteFlags): Promise<string> {
-  if (given === '-') {
-    // The line end that editors and `echo` add belongs to the input, not to the value.
-    return (await readText('-')).replace(/\r?\n$/, '');
+async function printValue(value: unknown, { options, output }: Context<GetFlags>): Promise<void> {
+  if (!(value instanceof Uint8Array)) {
+    const text = options.raw === true ? exactJson.stringify(value) : textOf(value);
+    await write(text === '' || text.endsWith('\n') ? text : `${text}\n`);
+  } else if (process.stdout.isTTY) {
+    await write(`${textOf(value)}\n`);
+    output.note(`The value is binary (${counted(value.length, 'byte')}). Save it with --file FILE.`);
+  } else {
+    await write(value);
   }
-  return atFile === true && given.startsWith('@') ? readText(given.slice(1)) : given;
 }
 
 /** Each operand is a write of its own. */

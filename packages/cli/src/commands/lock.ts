@@ -8,7 +8,7 @@ import { durationMs } from '../../../client/src/duration.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { Supervisor } from '../job/supervisor.js';
 import { inLine, label } from '../output/escape.js';
-import { textOf } from '../output/output.js';
+import { textOf } from '../output/values.js';
 
 interface LockFlags {
   readonly ttl: string;

@@ -5,7 +5,8 @@ import { queryOf } from '../../../client/src/keys.js';
 import { withClient } from '../command.js';
 import { levelOption } from '../input.js';
 import { printList } from '../output/listing.js';
-import { seconds, shortened, textOf } from '../output/output.js';
+import { seconds, shortened } from '../output/output.js';
+import { textOf } from '../output/values.js';
 
 type LocksFlags = Pick<ReadOptions, 'level'>;
 

@@ -1,9 +1,8 @@
 import type { Command } from 'commander';
 import { withClient } from '../command.js';
-import { compactJson } from '../../../client/src/exact-json.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
-import { checkedJson, readText, wholeNumber } from '../input.js';
-import { textOf } from '../output/output.js';
+import { checkedJson, decodeText, nameOf, readInput, wholeNumber } from '../input.js';
+import { jsonLine, textOf } from '../output/values.js';
 import { inLine, label } from '../output/escape.js';
 import type { Transaction, WatchEvent } from '../../../client/src/index.js';
 
@@ -13,6 +12,9 @@ interface WatchFlags {
   readonly initial?: boolean;
   readonly lock?: boolean;
 }
+
+/** The highest `body-bytes-max` that a node accepts. */
+const transactionLimit = { mebibytesMax: 256, remedy: 'Split the transaction.' };
 
 export function addWatchCommands(program: Command): void {
   program
@@ -29,7 +31,7 @@ export function addWatchCommands(program: Command): void {
     .description('run a JSON transaction from a file or standard input: {"if": [...], "then": [...], "else": [...]}')
     .action(
       withClient(async ({ client, output }, file = '-') => {
-        const text = await readText(file);
+        const text = decodeText(await readInput(file, transactionLimit), nameOf(file));
         const transaction = checkedJson(text, 'The transaction');
         if (!text.trimStart().startsWith('{')) {
           throw new CommandFailure(
@@ -38,7 +40,7 @@ export function addWatchCommands(program: Command): void {
           );
         }
         const answer = await client.txn(transaction as Transaction);
-        const lines = (answer.results ?? []).map((result) => compactJson(result));
+        const lines = (answer.results ?? []).map(jsonLine);
         await output.result(answer, () =>
           [answer.succeeded ? 'all conditions held' : 'a condition failed', ...lines].join('\n'),
         );

@@ -1,7 +1,7 @@
-import { compactJson } from '../../../client/src/exact-json.js';
 import { write } from './output.js';
 import type { Output } from './output.js';
 import { tableOf } from './table.js';
+import { jsonLine } from './values.js';
 
 export interface Columns<Item> {
   readonly head: readonly string[];
@@ -39,7 +39,7 @@ export async function* jsonArray(items: AsyncIterable<unknown>): AsyncGenerator<
   let separator = '';
   yield '[';
   for await (const item of items) {
-    yield separator + compactJson(item);
+    yield separator + jsonLine(item);
     separator = ',';
   }
   yield ']';

@@ -1,6 +1,6 @@
 import { styleText } from 'node:util';
-import { compactJson } from '../../../client/src/exact-json.js';
 import { inLine, printable } from './escape.js';
+import { jsonLine } from './values.js';
 
 /** A table on a terminal shows this much of a value. */
 const shownCharactersMax = 80;
@@ -13,7 +13,7 @@ export class Output {
 
   /** A result that people and programs see in their own form. */
   async result(value: unknown, forPeople: () => string | Promise<string>): Promise<void> {
-    const text = this.isJson ? compactJson(value) : await forPeople();
+    const text = this.isJson ? jsonLine(value) : await forPeople();
     if (text !== '') {
       await write(`${text}\n`);
     }
@@ -51,12 +51,6 @@ export async function write(text: string | Uint8Array): Promise<void> {
       }
     });
   });
-}
-
-/** A stored value as people read it: a text as it is, anything else in JSON. */
-export function textOf(value: unknown): string {
-  const json = compactJson(value);
-  return json.startsWith('"') ? (JSON.parse(json) as string) : json;
 }
 
 /** `1 key`, `2 keys`. */

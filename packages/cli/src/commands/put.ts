@@ -1,0 +1,88 @@
+import { isUtf8 } from 'node:buffer';
+import { fstatSync } from 'node:fs';
+import { Option } from 'commander';
+import type { Command } from 'commander';
+import type { PutOptions } from '../../../client/src/index.js';
+import { withClient } from '../command.js';
+import type { Context } from '../command.js';
+import { CommandFailure, exitCodes, tooLargeRemedy } from '../exit-codes.js';
+import { checkedJson, decodeText, readInput, wholeNumber } from '../input.js';
+
+interface PutFlags {
+  readonly file?: string;
+  /** Set for `kv put`. */
+  readonly atFile?: boolean;
+  readonly json?: boolean;
+  readonly ttl?: string;
+  readonly lease?: string;
+  readonly ifMissing?: boolean;
+  readonly ifRevision?: number;
+}
+
+/** The highest `value-bytes-max` that a node accepts. Below it, the node applies its own limit. */
+const valueLimit = { mebibytesMax: 16, remedy: tooLargeRemedy };
+
+export function addPutCommand(program: Command): void {
+  program
+    .command('put <key> [value]')
+    .alias('set')
+    .description('set a key to a string or a file; reads standard input if the value is - or omitted')
+    .option('--file <file>', 'store this file byte for byte; - is standard input')
+    .option('--json', 'store the value as JSON, not as a string')
+    .option('--ttl <time>', 'time to live, such as 30s')
+    .option('--lease <id>', 'attach the key to this lease')
+    .option('--if-missing', 'only if the key does not exist')
+    .option('--if-revision <n>', 'only if the key still has this revision', wholeNumber)
+    .addOption(new Option('--at-file', 'read a value of the form @FILE from that file').hideHelp())
+    .addHelpText('after', '\nStandard input is stored byte for byte, but a single piped line loses its line ending.')
+    .action(withClient<PutFlags>(put));
+}
+
+async function put(context: Context<PutFlags>, key = '', argument?: string): Promise<void> {
+  const { client, output, options } = context;
+  const { json = false, ttl, lease, ifMissing, ifRevision } = options;
+  const conditions: PutOptions = { ttl, lease, ifMissing, ifRevision };
+  const given = await givenValue(context, argument);
+  const value = json ? jsonIn(given) : given;
+  const written = await (value instanceof Uint8Array
+    ? client.putRaw(key, value, conditions)
+    : client.put(key, value, conditions));
+  await output.result(written, () => `revision ${written.revision}`);
+}
+
+/** @returns The argument itself, or the contents of the input that it names. */
+async function givenValue({ options, output }: Context<PutFlags>, argument?: string): Promise<string | Buffer> {
+  if (options.file !== undefined) {
+    if (argument !== undefined) {
+      throw new CommandFailure('Pass either a value or --file, not both.', exitCodes.wrongUse);
+    }
+    return readInput(options.file, valueLimit);
+  }
+  if (argument === undefined || argument === '-') {
+    const input = await readInput('-', valueLimit);
+    return isRedirectedFile() ? input : withoutLineEnding(input);
+  }
+  if (options.atFile === true && argument.startsWith('@')) {
+    return readInput(argument.slice(1), valueLimit);
+  }
+  if (argument.includes('\ufffd')) {
+    output.note('Warning: the value contains U+FFFD, which replaces invalid UTF-8. Pass binary data with --file.');
+  }
+  return argument;
+}
+
+/** Some shells pass `<<< blue` in a deleted temporary file, and others in a pipe. Both must store the same. */
+function isRedirectedFile(): boolean {
+  const stats = fstatSync(0);
+  return stats.isFile() && stats.nlink > 0;
+}
+
+/** `echo` adds a line ending to a single line, and PowerShell also a byte order mark. Any other input stays as it is. */
+function withoutLineEnding(input: Buffer): Buffer {
+  const line = isUtf8(input) ? /^\ufeff?([^\n]*?)(?:\r?\n)?$/.exec(input.toString())?.[1] : undefined;
+  return line === undefined ? input : Buffer.from(line);
+}
+
+function jsonIn(given: string | Buffer): unknown {
+  return checkedJson(typeof given === 'string' ? given : decodeText(given, 'The value'), 'The value');
+}
