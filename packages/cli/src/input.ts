@@ -1,8 +1,8 @@
 import { createReadStream, fstatSync } from 'node:fs';
 import { InvalidArgumentError, Option } from 'commander';
-import { messageOf } from '../../client/src/message-of.js';
 import { rawJson } from '../../client/src/exact-json.js';
 import { CommandFailure, exitCodes } from './exit-codes.js';
+import { placeOfJsonError } from './redaction.js';
 
 /** How the input of a command is called in its errors. */
 export function nameOf(file: string): string {
@@ -71,7 +71,7 @@ export function checkedJson(text: string, name: string): unknown {
   try {
     JSON.parse(text);
   } catch (error) {
-    throw new CommandFailure(`${name} is not JSON: ${messageOf(error)}`, exitCodes.wrongUse);
+    throw new CommandFailure(`${name} is not JSON${placeOfJsonError(error, text)}. Use double quotes, and no comments or trailing commas.`, exitCodes.wrongUse);
   }
   return rawJson(text.trim());
 }

@@ -12,6 +12,8 @@ import { addStatusCommands } from './commands/status.js';
 import { addTokenCommands } from './commands/token.js';
 import { addWatchCommands } from './commands/watch.js';
 import { addCompletion } from './completion.js';
+import { CommandFailure, exitCodes } from './exit-codes.js';
+import { redactUsageError } from './redaction.js';
 
 const notes = `
 Flags can also be set with environment variables, such as RAFTDB_ENDPOINTS and RAFTDB_TOKEN, or with a profile in
@@ -23,6 +25,7 @@ Exit codes: 1 failure, 2 invalid usage, 3 not found, 4 refused, 5 unavailable, 6
 export function makeProgram(version: string): Command {
   const program = new Command('raftctl')
     .description('The command-line client for raftdb.')
+    .on('option:version', refuseGroupedVersion)
     .version(version, '-V, --version')
     .option('--endpoints <addresses>', 'comma-separated node addresses (default: localhost:8091)')
     .option('--token <token>', 'ID.SECRET; visible in the process list, so prefer --token-file')
@@ -59,9 +62,21 @@ export function makeProgram(version: string): Command {
   return program;
 }
 
+/** Commander reads a value such as `-Vx7` as `-V -x7`, and would exit with 0 without storing it. */
+function refuseGroupedVersion(): void {
+  if (process.argv.some((argument) => /^-V./s.test(argument))) {
+    throw new CommandFailure('Unknown option. Put -- before a value that begins with a dash.', exitCodes.wrongUse);
+  }
+}
+
 /** A wrong word or flag is answered by the help of the command that it was given to. */
 function explainErrors(command: Command, path = command.name()): void {
   command.showHelpAfterError(`Run \`${path} --help\` for usage.`);
+  command.configureOutput({
+    outputError: (message, write) => {
+      write(redactUsageError(message, command));
+    },
+  });
   command.commands.forEach((each) => {
     explainErrors(each, `${path} ${each.name()}`);
   });

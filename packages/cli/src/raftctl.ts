@@ -1,9 +1,11 @@
 #!/usr/bin/env node
 import { readFileSync } from 'node:fs';
 import { CommanderError } from 'commander';
+import { variables } from './connection.js';
 import { exitCodes, failureOf } from './exit-codes.js';
 import { printable } from './output/escape.js';
 import { makeProgram } from './program.js';
+import { redactContents } from './redaction.js';
 import { inOurWords } from './spellings.js';
 
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
@@ -24,7 +26,8 @@ try {
     process.exitCode = error.exitCode === 0 ? exitCodes.done : exitCodes.wrongUse;
   } else {
     const { message, exitCode } = failureOf(error);
-    process.stderr.write(`raftctl: ${printable(message)}\n`);
+    const given = [...process.argv, ...Object.values(variables).map((name) => process.env[name] ?? '')];
+    process.stderr.write(`raftctl: ${printable(redactContents(message, given))}\n`);
     process.exitCode = exitCode;
   }
 }

@@ -4,13 +4,15 @@ import { join } from 'node:path';
 import { messageOf } from '../../client/src/message-of.js';
 import { CommandFailure, exitCodes } from './exit-codes.js';
 import { decodeText, isObject } from './input.js';
+import { placeOfJsonError, withoutPath } from './redaction.js';
 
 /** No shell expands `~/` in a profile. */
 export function readFlagFile(flag: string, file: string): Buffer {
   try {
     return readFileSync(/^~[/\\]/.test(file) ? join(homedir(), file.slice(2)) : file);
   } catch (error) {
-    throw invalid(`The file for ${flag} cannot be read: ${messageOf(error)}`);
+    const mayBeSecret = flag === '--token-file' || flag === '--key';
+    throw invalid(`The file for ${flag} cannot be read: ${mayBeSecret ? withoutPath(error) : messageOf(error)}`);
   }
 }
 
@@ -64,11 +66,8 @@ function parseProfiles(file: string): Readonly<Record<string, unknown>> {
   try {
     profiles = JSON.parse(text);
   } catch (error) {
-    // The parser's message can quote a token.
-    const position = /position (\d+)/.exec(messageOf(error))?.[1];
-    const line = position === undefined ? '' : ` on line ${text.slice(0, Number(position)).split('\n').length}`;
     throw invalid(
-      `${file} is not JSON${line}. Use UTF-8, double quotes, \\\\ for a backslash, and no comments or trailing commas.`,
+      `${file} is not JSON${placeOfJsonError(error, text)}. Use UTF-8, double quotes, \\\\ for a backslash, and no comments or trailing commas.`,
     );
   }
   if (!isObject(profiles)) {

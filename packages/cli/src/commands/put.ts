@@ -7,6 +7,7 @@ import { withClient } from '../command.js';
 import type { Context } from '../command.js';
 import { CommandFailure, exitCodes, tooLargeRemedy } from '../exit-codes.js';
 import { checkedJson, decodeText, readInput, wholeNumber } from '../input.js';
+import { withoutPath } from '../redaction.js';
 
 interface PutFlags {
   readonly file?: string;
@@ -63,7 +64,7 @@ async function givenValue({ options, output }: Context<PutFlags>, argument?: str
     return isRedirectedFile() ? input : withoutLineEnding(input);
   }
   if (options.atFile === true && argument.startsWith('@')) {
-    return readInput(argument.slice(1), valueLimit);
+    return readInput(argument.slice(1), valueLimit).catch(explainAtFile);
   }
   if (argument.includes('\ufffd')) {
     output.note('Warning: the value contains U+FFFD, which replaces invalid UTF-8. Pass binary data with --file.');
@@ -81,6 +82,14 @@ function isRedirectedFile(): boolean {
 function withoutLineEnding(input: Buffer): Buffer {
   const line = isUtf8(input) ? /^\ufeff?([^\n]*?)(?:\r?\n)?$/.exec(input.toString())?.[1] : undefined;
   return line === undefined ? input : Buffer.from(line);
+}
+
+/** The argument may be a password that begins with @. */
+function explainAtFile(error: unknown): never {
+  const remedy = 'To store a value that begins with @, use `raftctl put` without `kv`.';
+  throw error instanceof CommandFailure
+    ? error
+    : new CommandFailure(`The file after @ cannot be read: ${withoutPath(error)}. ${remedy}`);
 }
 
 function jsonIn(given: string | Buffer): unknown {
