@@ -50,7 +50,11 @@ export function decodeText(bytes: Uint8Array, name: string): string {
  *
  * @returns A function to call with each chunk, and once without one at the end.
  */
-export function textDecoder([first, second]: Uint8Array, name: string): (chunk?: Uint8Array) => string {
+export function textDecoder(
+  [first, second]: Uint8Array,
+  name: string,
+  remedy = 'Save it as UTF-8.',
+): (chunk?: Uint8Array) => string {
   const encoding =
     first === 0xff && second === 0xfe ? 'utf-16le' : first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
   const decoder = new TextDecoder(encoding, { fatal: true });
@@ -58,10 +62,7 @@ export function textDecoder([first, second]: Uint8Array, name: string): (chunk?:
     try {
       return decoder.decode(chunk, { stream: chunk !== undefined });
     } catch {
-      throw new CommandFailure(
-        `${name} is not valid ${encoding.toUpperCase()} text. Save it as UTF-8.`,
-        exitCodes.wrongUse,
-      );
+      throw new CommandFailure(`${name} is not valid ${encoding.toUpperCase()} text. ${remedy}`, exitCodes.wrongUse);
     }
   };
 }
@@ -71,7 +72,10 @@ export function checkedJson(text: string, name: string): unknown {
   try {
     JSON.parse(text);
   } catch (error) {
-    throw new CommandFailure(`${name} is not JSON${placeOfJsonError(error, text)}. Use double quotes, and no comments or trailing commas.`, exitCodes.wrongUse);
+    throw new CommandFailure(
+      `${name} is not JSON${placeOfJsonError(error, text)}. Use double quotes, and no comments or trailing commas.`,
+      exitCodes.wrongUse,
+    );
   }
   return rawJson(text.trim());
 }

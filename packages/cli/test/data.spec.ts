@@ -234,6 +234,15 @@ withTerminal('on a terminal', () => {
     }
   });
 
+  it.each(['get b', 'get b --raw', 'get b --file -', 'ls -l', 'history b'])(
+    '%s shows bytes in base64',
+    async (command) => {
+      await client.put('b', Buffer.from('\u001b[1m\u00ff', 'latin1'));
+      const out = await onTerminal(command);
+      expect([out.includes('base64:G1sxbf8='), out.includes('\u001b')]).toEqual([true, false]);
+    },
+  );
+
   it('export counts the keys while it writes to a file', async () => {
     await client.putMany({ a: 1, b: 2 });
     expect(await onTerminal('export > keys.json')).toContain('export: 2 keys');
@@ -245,7 +254,7 @@ withTerminal('on a terminal', () => {
 withTerminal('control characters', () => {
   const text = 'a\u001b[1m\u009b1m';
 
-  it.each(['ls', 'get b', 'get b -o json', 'export', 'lock --no-wait held', 'locks'])(
+  it.each(['ls', 'get b', 'get b --file -', 'get b -o json', 'export', 'lock --no-wait held', 'locks'])(
     'are escaped on a terminal by %s',
     async (command) => {
       await client.putMany({ [text]: 1, b: text });

@@ -185,8 +185,8 @@ it('moves data in and out, and says what it leaves out', async () => {
   };
   writeFileSync(join(folder, 'etcd.json'), JSON.stringify(etcd));
   const run = await raftctl(['import', 'etcd.json']);
-  expect(run).toMatchObject({ code: 0, out: 'Imported 1 key from etcd, 2 skipped\n' });
-  expect(run.errors).toMatch(/"from\/leased": it belongs to a lease\n.*"from\/bytes": it is not UTF-8/);
+  expect(run).toMatchObject({ code: 0, out: 'Imported 2 keys from etcd, 1 skipped\n' });
+  expect(run.errors).toMatch(/^Skipped "from\/leased": it belongs to a lease\n$/);
   const consul = [
     { key: 'from/consul', flags: 0, value: base64('{"a":1}') },
     { key: 'from/folder/', flags: 0, value: '' },
@@ -195,11 +195,13 @@ it('moves data in and out, and says what it leaves out', async () => {
 
   await raftctl(['put', 'from/short', '1', '--ttl', '1h']);
   const exported = await raftctl(['export', 'from/']);
-  expect(exported.out).toBe('{\n  "from/consul": {"a":1},\n  "from/etcd": "5"\n}\n');
+  expect(exported.out).toBe(
+    '{\n  "from/bytes\\u0000base64": "//4=",\n  "from/consul": {"a":1},\n  "from/etcd": "5"\n}\n',
+  );
   expect(exported.errors).toMatch(/^Skipped 1 key /);
   await raftctl(['del', '--prefix', 'from/']);
   expect(await raftctl(['import', '-'], exported.out)).toMatchObject({
-    out: 'Imported 2 keys from raftdb, 0 skipped\n',
+    out: 'Imported 3 keys from raftdb, 0 skipped\n',
   });
   expect((await raftctl(['export', 'from/'])).out).toBe(exported.out);
 });

@@ -1,8 +1,11 @@
+import { gzipSync } from 'node:zlib';
 import { expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { compactJson, exactJson } from '../../client/src/exact-json.js';
-import { detectSource, readEntries } from '../src/moving/read-entries.js';
-import type { Entry, ReadOptions, Skipped } from '../src/moving/read-entries.js';
+import { detectSource } from '../src/moving/detect-source.js';
+import type { Entry, Skipped } from '../src/moving/entry.js';
+import { readEntries } from '../src/moving/read-entries.js';
+import type { ReadOptions } from '../src/moving/read-entries.js';
 import { exportOf, jsonText, keysWithJson } from './support/json-texts.js';
 
 const header = { cluster_id: 7707243834458844590n.toString(), revision: 1 };
@@ -125,4 +128,68 @@ it.each([
 
 it.each(['Pz8/Pj4+', 'Pz8_Pj4-'])('reads either base64 alphabet: %s', async (value) => {
   expect(await read(JSON.stringify([{ key: 'a', flags: 0, value }]))).toEqual([{ key: 'a', json: '"???>>>"' }]);
+});
+
+it('reads binary values of every format as bytes, and texts exactly', async () => {
+  const text = '\ufeff a\r\n\0\n\n';
+  const expected = [
+    { key: 'a', bytes: Buffer.of(0xff, 0xfe) },
+    { key: 'b', json: JSON.stringify(text) },
+  ];
+  const pairs = [
+    { key: 'a', value: '//4=' },
+    { key: 'b', value: base64(text) },
+  ];
+  const kvs = pairs.map(({ key, value }) => ({ key: base64(key), mod_revision: 2, value }));
+  const fromHttp = pairs.map(({ key, value }) => ({ LockIndex: 0, Key: key, Flags: 0, Value: value, ModifyIndex: 9 }));
+  for (const dump of [{ 'a\0base64': '//4=', b: text }, { header, kvs }, { kvs }, pairs, fromHttp]) {
+    expect(await read(JSON.stringify(dump))).toEqual(expected);
+  }
+});
+
+it('reads the null of Consul as an empty value, and skips a lock', async () => {
+  const dump = [
+    { key: 'a', value: null },
+    { Key: 'b', Flags: 0, Value: null, Session: 'adf4238a' },
+  ];
+  expect(await read(JSON.stringify(dump))).toEqual([
+    { key: 'a', json: '""' },
+    { key: 'b', why: 'it is locked by a session' },
+  ]);
+});
+
+const item = { key: 'a', value: 'YQ==', createRevision: 1, modRevision: 1, version: 1 };
+
+it.each<[string, object, string]>([
+  ['a raftdb page', { items: [item], next: null, revision: 1 }, 'a page of a raftdb listing'],
+  ['an empty raftdb page', { items: [], prefixes: ['a/'], next: null, revision: 1 }, 'a page of a raftdb listing'],
+  ['a raftdb history', { changes: [{ revision: 1 }], next: null, revision: 1 }, 'the history'],
+  ['get -o json', item, 'one raftdb key'],
+  ['ls -o json', [item], "is not Consul's"],
+  ['a transaction', { then: [{ op: 'get', key: 'a' }] }, 'raftctl txn'],
+  ['etcd v2', { action: 'get', node: { dir: true, nodes: [] } }, 'etcd v2'],
+  ['an etcd transaction', { header, succeeded: true, responses: [] }, 'etcd transaction'],
+  ['etcd members', { header, members: [{ peerURLs: [] }] }, 'etcd member list'],
+  ['etcdctl -w protobuf', Buffer.of(0x0a, 0x1a, 0x08, 0xb2), '-w json'],
+  ['an etcd watch', { Header: header, Events: [], Created: false }, 'etcd watch'],
+  ['the kvs of etcd alone', [{ key: 'YQ==', mod_revision: 2, value: 'YQ==' }], "is not Consul's"],
+  ['etcdctl --keys-only', { header, kvs: [{ key: 'YQ==' }, { key: 'Yg==' }], count: 2 }, '--keys-only'],
+  ['one Consul entry', { Key: 'a', Value: 'YQ==', ModifyIndex: 9 }, 'one Consul entry'],
+  ['a Consul transaction', { Results: [{ KV: { Key: 'a' } }], Errors: null }, 'Consul transaction'],
+  ['plain words that are valid base64', [{ key: 'a', value: 'blue' }], 'looks like plain text'],
+  ['exported bytes that are damaged', { 'a\0base64': '//4!' }, 'base64'],
+  ['a raftdb backup', Buffer.from('RAFTDBB\u0002'), 'raftctl restore'],
+  ['an etcd snapshot', Buffer.from('00000000000000000400000000000000edda0ced02000000', 'hex'), 'etcd snapshot'],
+  ['a Consul snapshot', gzipSync('meta.json'), 'consul kv export'],
+  ['etcdctl without -w json', Buffer.from('app/color\nblue\n'), '-w json'],
+])('refuses %s with the remedy', async (_name, dump, message) => {
+  await expect(read(Buffer.isBuffer(dump) ? dump : JSON.stringify(dump), {}, 64)).rejects.toThrow(message);
+});
+
+it.each([
+  { items: [{ id: 1 }], next: 2, revision: 3 },
+  { action: 'deploy', node: { name: 'a' } },
+  { items: [], next: null, revision: 1, zone: 'a' },
+])('takes %j for an export, although it resembles another dump', async (content) => {
+  expect(await read(JSON.stringify(content))).toHaveLength(Object.keys(content).length);
 });

@@ -44,7 +44,13 @@ export function addKeyCommands(program: Command): void {
       .option('--prefix', 'treat the key as a prefix')
       .option('--keys-only', 'list the keys with this prefix, like ls')
       .addOption(new Option('--raw', 'print the JSON text exactly as stored').conflicts(['prefix', 'keysOnly']))
-      .addOption(new Option('--file <file>', 'save the value byte for byte; - is standard output').conflicts(['prefix', 'keysOnly', 'raw'])),
+      .addOption(
+        new Option('--file <file>', 'save the value byte for byte; - is standard output').conflicts([
+          'prefix',
+          'keysOnly',
+          'raw',
+        ]),
+      ),
   ).action(withClient<GetFlags>(get));
 
   addPutCommand(program);

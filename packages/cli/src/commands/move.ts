@@ -8,7 +8,7 @@ export function addMoveCommands(program: Command): void {
     .command('import <file>')
     .description('import the output of raftctl export, etcdctl get -w json or consul kv export; - is standard input')
     .option('--json', 'store etcd and Consul values that are valid JSON as JSON, not as strings')
-    .option('--partial', 'accept an etcd export that was cut short by --limit')
+    .option('--partial', 'accept an etcd export that was cut short by --limit, or has only empty values')
     .option('--dry-run', 'validate the file without writing')
     .action(
       withClient<ImportFlags>(async (context, file = '') => {

@@ -2,6 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { fstatSync } from 'node:fs';
 import { Option } from 'commander';
 import type { Command } from 'commander';
+import { valueBytesMax } from '../../../../src/state-machine/commands/values.js';
 import type { PutOptions } from '../../../client/src/index.js';
 import { withClient } from '../command.js';
 import type { Context } from '../command.js';
@@ -21,7 +22,7 @@ interface PutFlags {
 }
 
 /** The highest `value-bytes-max` that a node accepts. Below it, the node applies its own limit. */
-const valueLimit = { mebibytesMax: 16, remedy: tooLargeRemedy };
+const valueLimit = { mebibytesMax: valueBytesMax / 2 ** 20, remedy: tooLargeRemedy };
 
 export function addPutCommand(program: Command): void {
   program
@@ -84,7 +85,7 @@ function withoutLineEnding(input: Buffer): Buffer {
   return line === undefined ? input : Buffer.from(line);
 }
 
-/** The argument may be a password that begins with @. */
+/** The argument may be a password that begins with `@`. */
 function explainAtFile(error: unknown): never {
   const remedy = 'To store a value that begins with @, use `raftctl put` without `kv`.';
   throw error instanceof CommandFailure

@@ -1,59 +1,97 @@
+import { transactionOperationsMax } from '../../../../src/state-machine/commands/transactions.js';
 import { hasCode } from '../../../client/src/index.js';
 import type { RaftdbClient } from '../../../client/src/index.js';
 import { rawJson } from '../../../client/src/exact-json.js';
-import type { Entry, Skipped } from './read-entries.js';
+import type { Source } from './detect-source.js';
+import { foreignText } from './entry.js';
+import type { Entry, Skipped } from './entry.js';
 
 const batchKeysMax = 500;
 const batchCharactersMax = 500_000;
 
+const needsUpgrade =
+  'bytes need feature level 6. Upgrade all nodes, run `raftctl level raise`, and import the file again';
+
 /** Writes entries in order, many to a request. Of two entries with the same key, the later one wins. */
 export class BatchWriter {
   written = 0;
-  /** The entries that the cluster refused for their size. */
+  /** The entries that the cluster refused for their size, or because it cannot store bytes yet. */
   readonly refused: Skipped[] = [];
-  private readonly batch = new Map<string, unknown>();
+  private readonly batch = new Map<string, Entry>();
   private characters = 0;
+  private hasBytes = false;
 
   constructor(
     private readonly client: RaftdbClient,
+    private readonly source: Source,
     private readonly signal: AbortSignal,
   ) {}
 
-  async add({ key, json }: Entry): Promise<void> {
-    const length = key.length + json.length;
-    if (this.batch.size === batchKeysMax || this.characters + length > batchCharactersMax) {
+  async add(entry: Entry): Promise<void> {
+    const isBytes = 'bytes' in entry;
+    const length = entry.key.length + (isBytes ? Math.ceil(entry.bytes.length / 3) * 4 : entry.json.length);
+    // A batch with bytes is written by a transaction.
+    const keysMax = isBytes || this.hasBytes ? transactionOperationsMax : batchKeysMax;
+    if (this.batch.size >= keysMax || this.characters + length > batchCharactersMax) {
       await this.flush();
     }
-    this.batch.set(key, rawJson(json));
+    this.batch.set(entry.key, entry);
     this.characters += length;
+    this.hasBytes ||= isBytes;
   }
 
   async flush(): Promise<void> {
-    await this.write([...this.batch]);
+    await this.write([...this.batch.values()]);
     this.batch.clear();
     this.characters = 0;
+    this.hasBytes = false;
   }
 
   /** Size limits are settings of the cluster, so a refused batch is halved until the cause is found. */
-  private async write(entries: readonly (readonly [string, unknown])[]): Promise<void> {
+  private async write(entries: readonly Entry[]): Promise<void> {
     const [first] = entries;
     if (first === undefined) {
       return;
     }
     try {
-      await this.client.putMany(entries, { signal: this.signal });
+      const values = entries.map((entry) => [entry.key, valueOf(entry)] as const);
+      await this.client.putMany(values, { signal: this.signal });
       this.written += entries.length;
     } catch (error) {
-      if (!hasCode(error, 'VALUE_TOO_LARGE', 'BODY_TOO_LARGE')) {
+      const binary = entries.filter((entry) => 'bytes' in entry);
+      if (hasCode(error, 'UPGRADE_PENDING') && binary.length > 0) {
+        this.refused.push(...binary.map(({ key }) => ({ key, why: needsUpgrade })));
+        await this.write(entries.filter((entry) => 'json' in entry));
+      } else if (!hasCode(error, 'VALUE_TOO_LARGE', 'BODY_TOO_LARGE')) {
         throw error;
+      } else if (entries.length === 1) {
+        await this.writeAlone(first);
+      } else {
+        const middle = Math.ceil(entries.length / 2);
+        await this.write(entries.slice(0, middle));
+        await this.write(entries.slice(middle));
       }
-      if (entries.length === 1) {
-        this.refused.push({ key: first[0], why: error.message });
-        return;
-      }
-      const middle = Math.ceil(entries.length / 2);
-      await this.write(entries.slice(0, middle));
-      await this.write(entries.slice(middle));
     }
   }
+
+  /** As the body of its own request, a value needs no room for its key, for base64 or for escapes. */
+  private async writeAlone(entry: Entry): Promise<void> {
+    const { client, signal } = this;
+    const text = foreignText(entry, this.source);
+    try {
+      await (text === null
+        ? client.put(entry.key, valueOf(entry), { signal })
+        : client.putRaw(entry.key, text, { signal }));
+      this.written += 1;
+    } catch (error) {
+      if (!hasCode(error, 'VALUE_TOO_LARGE', 'BODY_TOO_LARGE', 'UPGRADE_PENDING')) {
+        throw error;
+      }
+      this.refused.push({ key: entry.key, why: error.code === 'UPGRADE_PENDING' ? needsUpgrade : error.message });
+    }
+  }
+}
+
+function valueOf(entry: Entry): unknown {
+  return 'json' in entry ? rawJson(entry.json) : entry.bytes;
 }

@@ -1,6 +1,5 @@
 import type { Item, Page } from '../../../../src/api/answers.js';
 import type { RaftdbClient } from '../../../client/src/index.js';
-import { queryOf } from '../../../client/src/keys.js';
 
 const scanPageKeys = 5000;
 
@@ -17,11 +16,6 @@ interface ScannedPage {
 
 export function lifetimeOf({ lease, remainingMs }: Item): Lifetime {
   return lease === undefined && remainingMs === undefined ? 'permanent' : 'expiring';
-}
-
-/** A page of the current state. Only such pages show leases and TTLs: those read at a revision do not. */
-export function currentPage(client: RaftdbClient, query: Parameters<typeof queryOf>[0]): Promise<Page> {
-  return client.request<Page>('GET', `/key${queryOf({ ...query, level: 'consistent' })}`);
 }
 
 /** Tells which keys of a listing have a lease or a TTL. Scan first, and start the listing afterwards. */
@@ -84,8 +78,9 @@ export class ExpiringKeys {
     return lifetime === 'permanent' || current.modRevision === modRevision ? lifetime : 'unknown';
   }
 
+  /** Only pages of the current state show leases and TTLs: those read at a revision do not. */
   private keysAfter(after: string | undefined): Promise<Page> {
-    return currentPage(this.client, { prefix: this.prefix, after, keysOnly: true, limit: scanPageKeys });
+    return this.client.page(this.prefix, { after, keysOnly: true, pageSize: scanPageKeys, level: 'consistent' });
   }
 }
 

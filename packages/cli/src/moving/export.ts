@@ -1,10 +1,12 @@
 import type { Item, RaftdbClient } from '../../../client/src/index.js';
 import type { Context } from '../command.js';
 import { exactJson } from '../../../client/src/exact-json.js';
+import { toBase64 } from '../../../client/src/values/bytes.js';
 import { writeAll } from '../output/listing.js';
 import { counted } from '../output/output.js';
 import { showProgress } from '../output/progress.js';
-import { currentPage, ExpiringKeys, lifetimeOf } from './expiring-keys.js';
+import { bytesSuffix } from './entry.js';
+import { ExpiringKeys, lifetimeOf } from './expiring-keys.js';
 import type { Lifetime } from './expiring-keys.js';
 
 /** `raftctl export`. It skips keys with a lease or a TTL, because an import would make them permanent. */
@@ -24,7 +26,7 @@ export async function exportKeys({ client, output }: Context<unknown>, prefix = 
         );
         await output.notesDrained();
       } else {
-        yield `${before}\n  ${JSON.stringify(key)}: ${exactJson.stringify(value)}`;
+        yield `${before}\n  ${memberOf(key, value)}`;
         before = ',';
       }
     }
@@ -36,12 +38,18 @@ export async function exportKeys({ client, output }: Context<unknown>, prefix = 
   }
 }
 
+function memberOf(key: string, value: unknown): string {
+  return value instanceof Uint8Array
+    ? `${JSON.stringify(key + bytesSuffix)}: "${toBase64(value)}"`
+    : `${JSON.stringify(key)}: ${exactJson.stringify(value)}`;
+}
+
 /** All items of one revision. */
 export async function* classifiedItems(
   client: RaftdbClient,
   prefix: string,
 ): AsyncGenerator<readonly [item: Item, lifetime: Lifetime], void> {
-  const first = await currentPage(client, { prefix });
+  const first = await client.page(prefix, { level: 'consistent' });
   if (first.next === null) {
     yield* first.items.map((item) => [item, lifetimeOf(item)] as const);
     return;

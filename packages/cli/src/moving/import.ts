@@ -6,9 +6,13 @@ import { counted, write } from '../output/output.js';
 import type { Output } from '../output/output.js';
 import { showProgress } from '../output/progress.js';
 import { BatchWriter } from './batch-writer.js';
+import { detectSource } from './detect-source.js';
+import type { Source } from './detect-source.js';
+import { foreignText } from './entry.js';
+import type { Entry, Skipped } from './entry.js';
 import { openImportFile } from './import-file.js';
-import { detectSource, readEntries } from './read-entries.js';
-import type { Entry, ReadOptions, Skipped, Source } from './read-entries.js';
+import { readEntries } from './read-entries.js';
+import type { ReadOptions } from './read-entries.js';
 
 export interface ImportFlags extends Omit<ReadOptions, 'source'> {
   readonly dryRun?: boolean;
@@ -34,7 +38,7 @@ export async function importKeys(context: Context<ImportFlags>, path: string): P
     const source = await detectSource(file);
     const entries = (): Entries => {
       const all = readEntries(file, { ...options, source });
-      return isDryRun ? withDefaultLimit(all) : all;
+      return isDryRun ? withDefaultLimit(all, source) : all;
     };
     const counts = { storable: 0, skipped: 0 };
     for await (const entry of entries()) {
@@ -42,7 +46,7 @@ export async function importKeys(context: Context<ImportFlags>, path: string): P
     }
     const { written, refused } = isDryRun
       ? { written: counts.storable, refused: [] }
-      : await writeEntries(context, entries(), counts.storable);
+      : await writeEntries(context, entries(), { source, total: counts.storable });
     const skipped = skippedIn([counts.skipped > 0 ? entries() : [], refused], output);
     await report(context, { source, keys: written, skipped });
   } finally {
@@ -50,23 +54,27 @@ export async function importKeys(context: Context<ImportFlags>, path: string): P
   }
 }
 
-async function* withDefaultLimit(entries: Entries): Entries {
+async function* withDefaultLimit(entries: Entries, source: Source): Entries {
   const why = `it is larger than ${defaultValueBytesMax} bytes, the default of value-bytes-max`;
   for await (const entry of entries) {
-    yield 'json' in entry && Buffer.byteLength(entry.json) > defaultValueBytesMax ? { key: entry.key, why } : entry;
+    yield 'why' in entry || smallestSize(entry, source) <= defaultValueBytesMax ? entry : { key: entry.key, why };
   }
+}
+
+function smallestSize(entry: Entry, source: Source): number {
+  return Buffer.byteLength(foreignText(entry, source) ?? ('json' in entry ? entry.json : entry.bytes));
 }
 
 async function writeEntries(
   { client, output, interruption }: Context<ImportFlags>,
   entries: Entries,
-  total: number,
+  { source, total }: { readonly source: Source; readonly total: number },
 ): Promise<BatchWriter> {
-  const writer = new BatchWriter(client, interruption());
+  const writer = new BatchWriter(client, source, interruption());
   const progress = await showProgress('import', 'keys', total);
   try {
     for await (const entry of entries) {
-      if ('json' in entry) {
+      if (!('why' in entry)) {
         await writer.add(entry);
         progress.add(1);
       }

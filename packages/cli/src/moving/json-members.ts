@@ -12,6 +12,9 @@ export interface JsonMember {
   readonly text: string;
 }
 
+export const expectedFormats =
+  'Expected the output of `raftctl export`, `etcdctl get --prefix "" -w json` or `consul kv export`.';
+
 /** The largest value that a node can be configured to accept fits, also in base64. */
 const memberMebibytesMax = 32;
 
@@ -24,7 +27,7 @@ export async function* jsonMembers(file: ImportFile, expanded?: string): AsyncGe
   const splitter = new MemberSplitter(file.name, expanded);
   let decode: ReturnType<typeof textDecoder> | undefined;
   for await (const chunk of file.chunks()) {
-    decode ??= textDecoder(chunk, file.name);
+    decode ??= textDecoder(chunk, file.name, `${expectedFormats} Save a file of your own as UTF-8.`);
     yield* splitter.add(Buffer.from(decode(chunk)));
   }
   decode?.();
@@ -76,7 +79,9 @@ class MemberSplitter {
       const reason = messageOf(error).replace(/ (at (chunk )?position|in state) .*/s, '');
       const remedy = bytes.includes(0)
         ? 'Save it as UTF-8.'
-        : 'Expected one document without comments or trailing commas.';
+        : this.start === 0
+          ? expectedFormats
+          : 'Expected one document without comments or trailing commas.';
       throw this.failure(`is not JSON near line ${this.lineAt(this.tokenOffset)}: ${reason}. ${remedy}`);
     }
     return this.members.splice(0);
@@ -84,7 +89,7 @@ class MemberSplitter {
 
   end(): void {
     if (this.start === 0) {
-      throw this.failure('is empty, or is not a JSON object or array.');
+      throw this.failure(`is empty, or is not a JSON object or array. ${expectedFormats}`);
     }
     if (this.depth > 0) {
       throw this.failure(`is not JSON: it is truncated near line ${this.lineAt(this.tokenOffset)}. Export it again.`);

@@ -4,131 +4,136 @@ import { validateKey } from '../../../../src/state-machine/commands/keys.js';
 import { scanValue } from '../../../../src/state-machine/json/json-scanner.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { isObject } from '../input.js';
+import { etcdMembers } from './detect-source.js';
+import type { Source } from './detect-source.js';
+import { bytesSuffix } from './entry.js';
+import type { Entry, Skipped } from './entry.js';
 import type { ImportFile } from './import-file.js';
-import { jsonMembers } from './json-members.js';
+import { expectedFormats, jsonMembers } from './json-members.js';
 import type { JsonMember } from './json-members.js';
-
-export type Source = 'raftdb' | 'etcd' | 'consul';
-
-export interface Entry {
-  readonly key: string;
-  readonly json: string;
-}
-
-/** A key that raftdb cannot store. */
-export interface Skipped {
-  readonly key: string;
-  readonly why: string;
-}
 
 export interface ReadOptions {
   readonly source: Source;
   /** Values of etcd and Consul that are valid JSON are stored as JSON, not as strings. */
   readonly json?: boolean;
-  /** Accepts one page of an etcd listing. */
+  /** Accepts an etcd listing that lacks pages or values. */
   readonly partial?: boolean;
 }
 
-const etcdMembers: readonly unknown[] = ['header', 'kvs', 'more', 'count'];
-
-/** Tells the files of `raftctl export`, `etcdctl get -w json` and `consul kv export` apart, usually by their first members. */
-export async function detectSource(file: ImportFile): Promise<Source> {
-  let hasHeader = false;
-  for await (const { name, text } of jsonMembers(file, 'kvs')) {
-    if (!etcdMembers.includes(name)) {
-      return name === null ? 'consul' : 'raftdb';
-    }
-    if (name === 'header') {
-      const header: unknown = JSON.parse(text);
-      hasHeader = isObject(header) && 'cluster_id' in header;
-    } else if (hasHeader && name === 'kvs') {
-      break;
-    }
-  }
-  // The export of an empty etcd has no `kvs`.
-  return hasHeader ? 'etcd' : 'raftdb';
-}
+/** What `consul kv export` writes, in lower case. Consul's HTTP API adds more, but always has `Flags`. */
+const consulMembers = ['key', 'value', 'flags', 'namespace', 'partition'];
 
 /** @throws CommandFailure where the file is malformed. */
 export async function* readEntries(file: ImportFile, options: ReadOptions): AsyncGenerator<Entry | Skipped, void> {
-  const { source } = options;
-  for await (const member of jsonMembers(file, source === 'etcd' ? 'kvs' : undefined)) {
-    if (source === 'raftdb') {
-      yield storable(member.name ?? '', member.text);
-    } else if (source === 'consul' || (member.name === 'kvs' && member.text !== 'null')) {
-      yield converted(recordOf(member.text, source), options);
-    } else {
-      checkEtcdMember(member, options);
+  if (options.source === 'etcd') {
+    yield* etcdEntries(file, options);
+    return;
+  }
+  for await (const member of jsonMembers(file)) {
+    yield options.source === 'raftdb' ? raftdbEntry(member) : consulEntry(member, options);
+  }
+}
+
+function raftdbEntry({ name, text }: JsonMember): Entry | Skipped {
+  if (name?.endsWith(bytesSuffix) !== true) {
+    return storable({ key: name ?? '', json: text });
+  }
+  const key = name.slice(0, -bytesSuffix.length);
+  return storable({ key, bytes: fromBase64(JSON.parse(text), { key, field: 'value' }) });
+}
+
+async function* etcdEntries(file: ImportFile, options: ReadOptions): AsyncGenerator<Entry | Skipped, void> {
+  const counts = { keys: 0, values: 0 };
+  for await (const { name, text } of jsonMembers(file, 'kvs')) {
+    if (!etcdMembers.includes(name)) {
+      throw unknownFormat(`An etcd export has no member ${JSON.stringify(name)}`);
+    }
+    if (name === 'more' && text === 'true' && options.partial !== true) {
+      throw invalid(
+        'The etcd export is incomplete ("more": true). Export again without --limit, or add --partial to import this page.',
+      );
+    }
+    if (name === 'kvs' && text !== 'null') {
+      const record = recordOf(text);
+      counts.keys += 1;
+      counts.values += 'value' in record ? 1 : 0;
+      yield etcdEntry(record, options);
     }
   }
+  // etcd omits an empty value, so a single key without one proves nothing.
+  if (counts.keys > 1 && counts.values === 0 && options.partial !== true) {
+    throw invalid(
+      'The etcd export has no values. Export again without --keys-only, or add --partial to import empty values.',
+    );
+  }
 }
 
-/** Applies the limits that are the same on every cluster. */
-function storable(key: string, json: string): Entry | Skipped {
-  const check = validateKey(key);
-  if (check.kind === 'invalid') {
-    return { key, why: check.reason };
+function etcdEntry({ key: encoded, value, lease }: ForeignRecord, options: ReadOptions): Entry | Skipped {
+  const key = fromBase64(encoded, { key: encoded, field: 'key' });
+  const bytes = fromBase64(value ?? '', { key: encoded, field: 'value' });
+  if (!isUtf8(key)) {
+    return { key: encoded, why: 'its key, shown in base64, is not UTF-8 text' };
   }
-  const { kind } = scanValue(Buffer.from(json), { depthMax: valueDepthMax });
-  if (kind === 'value') {
-    return { key, json };
-  }
-  // The syntax is already checked. Nodes are stricter than JSON in these two respects.
-  return {
-    key,
-    why: kind === 'tooDeep' ? `it is nested deeper than ${valueDepthMax} levels` : 'it contains an unpaired surrogate',
-  };
+  return Number(lease ?? 0) === 0
+    ? converted(key.toString(), bytes, options)
+    : { key: key.toString(), why: 'it belongs to a lease' };
 }
 
-interface ForeignRecord {
-  readonly key: string;
-  readonly value?: unknown;
-  readonly lease?: unknown;
-}
-
-function recordOf(text: string, source: Source): ForeignRecord {
-  const record: unknown = JSON.parse(text);
-  if (
-    !isObject(record) ||
-    typeof record.key !== 'string' ||
-    (source === 'consul' && !('flags' in record && 'value' in record))
-  ) {
-    throw unknownFormat(`Every entry needs ${source === 'consul' ? '"key", "flags" and "value"' : 'a "key"'}`);
+function consulEntry({ text }: JsonMember, options: ReadOptions): Entry | Skipped {
+  const record = recordOf(text);
+  const { key, value, session } = record;
+  const hasFlags = 'flags' in record;
+  // Other tools also print arrays of keys and values, such as `raftctl ls -o json`.
+  if (!('value' in record) || !(hasFlags || Object.keys(record).every((name) => consulMembers.includes(name)))) {
+    throw unknownFormat(`The entry ${JSON.stringify(key)} is not Consul's, which has only "key", "value" and "flags"`);
   }
-  return { key: record.key, value: record.value, lease: record.lease };
-}
-
-function converted(record: ForeignRecord, { source, json }: ReadOptions): Entry | Skipped {
-  const key = source === 'etcd' ? fromBase64(record, 'key') : record.key;
-  const value = fromBase64(record, 'value');
-  if (key === null || value === null) {
-    return { key: key ?? record.key, why: 'it is not UTF-8 text' };
+  const bytes = fromBase64(value ?? '', { key, field: 'value' });
+  // A file without flags is written by hand, and words such as `blue` or `8080` are valid base64.
+  if (!hasFlags && !isUtf8(bytes) && /^[^=]{1,64}$/.test(value as string)) {
+    throw invalid(
+      `The value of the entry ${JSON.stringify(key)} looks like plain text. Encode it in base64, or add "flags": 0 if it is encoded binary data.`,
+    );
   }
-  if (Number(record.lease ?? 0) !== 0) {
-    return { key, why: 'it belongs to a lease' };
+  if (typeof session === 'string' && session !== '') {
+    return { key, why: 'it is locked by a session' };
   }
   // Consul's web interface creates such keys for folders.
-  if (source === 'consul' && value === '' && key.endsWith('/')) {
-    return { key, why: 'it is a folder without a value' };
-  }
-  return storable(key, json === true ? jsonOrString(value) : JSON.stringify(value));
+  return bytes.length === 0 && key.endsWith('/')
+    ? { key, why: 'it is a folder without a value' }
+    : converted(key, bytes, options);
 }
 
-/** A missing field is empty. @returns Null for binary data. */
-function fromBase64(record: ForeignRecord, field: 'key' | 'value'): string | null {
-  const encoded = record[field] ?? '';
+type ForeignRecord = Readonly<Record<string, unknown>> & { readonly key: string };
+
+/** Member names are in lower case: Consul reads them in any case, and its HTTP API capitalizes them. */
+function recordOf(text: string): ForeignRecord {
+  const parsed: unknown = JSON.parse(text);
+  const members = Object.entries(isObject(parsed) ? parsed : {});
+  const record = Object.fromEntries(members.map(([name, member]) => [name.toLowerCase(), member]));
+  if (typeof record.key !== 'string') {
+    throw unknownFormat('Every entry needs a "key"');
+  }
+  return record as ForeignRecord;
+}
+
+function fromBase64(encoded: unknown, { key, field }: { readonly key: string; readonly field: string }): Buffer {
   const bytes = Buffer.from(typeof encoded === 'string' ? encoded : '', 'base64');
   // Node skips what is not base64. `base64` wraps its lines, and some encoders omit the padding.
   const bare = (text: string): string => text.replace(/[\r\n]/g, '').replace(/={1,2}$/, '');
   // Plain words such as `my-value` fit the URL-safe alphabet, so it counts only if the result is text.
   const alphabets: readonly BufferEncoding[] = isUtf8(bytes) ? ['base64', 'base64url'] : ['base64'];
   if (typeof encoded !== 'string' || !alphabets.some((alphabet) => bare(encoded) === bare(bytes.toString(alphabet)))) {
-    throw new CommandFailure(
-      `The ${field} of the entry ${JSON.stringify(record.key)} must be a base64 string.`,
-      exitCodes.wrongUse,
-    );
+    throw invalid(`The ${field} of the entry ${JSON.stringify(key)} must be a base64 string.`);
   }
-  return isUtf8(bytes) ? bytes.toString() : null;
+  return bytes;
+}
+
+function converted(key: string, bytes: Buffer, { json }: ReadOptions): Entry | Skipped {
+  if (!isUtf8(bytes)) {
+    return storable({ key, bytes });
+  }
+  const text = bytes.toString();
+  return storable({ key, json: json === true ? jsonOrString(text) : JSON.stringify(text) });
 }
 
 function jsonOrString(text: string): string {
@@ -140,21 +145,28 @@ function jsonOrString(text: string): string {
   }
 }
 
-function checkEtcdMember({ name, text }: JsonMember, { partial }: ReadOptions): void {
-  if (!etcdMembers.includes(name)) {
-    throw unknownFormat(`An etcd export has no member ${JSON.stringify(name)}`);
+/** Applies the limits that are the same on every cluster. */
+function storable(entry: Entry): Entry | Skipped {
+  const { key } = entry;
+  const check = validateKey(key);
+  if (check.kind === 'invalid') {
+    return { key, why: check.reason };
   }
-  if (name === 'more' && text === 'true' && partial !== true) {
-    throw new CommandFailure(
-      'The etcd export is incomplete ("more": true). Export again without --limit, or add --partial to import this page.',
-      exitCodes.wrongUse,
-    );
+  const kind = 'json' in entry ? scanValue(Buffer.from(entry.json), { depthMax: valueDepthMax }).kind : 'value';
+  if (kind === 'value') {
+    return entry;
   }
+  // The syntax is already checked. Nodes are stricter than JSON in these two respects.
+  return {
+    key,
+    why: kind === 'tooDeep' ? `it is nested deeper than ${valueDepthMax} levels` : 'it contains an unpaired surrogate',
+  };
 }
 
 function unknownFormat(problem: string): CommandFailure {
-  return new CommandFailure(
-    `${problem}. Expected the output of \`raftctl export\`, \`etcdctl get --prefix "" -w json\` or \`consul kv export\`.`,
-    exitCodes.wrongUse,
-  );
+  return invalid(`${problem}. ${expectedFormats}`);
+}
+
+function invalid(message: string): CommandFailure {
+  return new CommandFailure(message, exitCodes.wrongUse);
 }
