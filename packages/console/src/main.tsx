@@ -6,5 +6,6 @@ import './styles/layout.css';
 import './styles/controls.css';
 import './styles/cluster.css';
 import './styles/keys.css';
+import './styles/code.css';
 
 render(<App />, document.body);

@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from '@jest/globals';
 import axe from 'axe-core';
@@ -26,6 +27,43 @@ export class ConsolePage {
 
   get value(): Locator {
     return this.page.getByRole('textbox', { name: 'Value' });
+  }
+
+  get mode(): Locator {
+    return this.page.getByLabel('Save as');
+  }
+
+  /** Waits for CodeMirror, and returns the lines that it shows. */
+  async code(): Promise<string> {
+    const lines = this.value.locator('.cm-line');
+    await lines.first().waitFor();
+    return (await lines.allTextContents()).join('\n');
+  }
+
+  /** Presses keys in the value field. */
+  async press(...keys: string[]): Promise<void> {
+    await this.value.focus();
+    for (const key of keys) {
+      await this.page.keyboard.press(key);
+    }
+  }
+
+  /** Opens the upload dialog with a file, without saving it. */
+  async upload(buffer: Buffer): Promise<void> {
+    await this.button('Upload').click();
+    await this.chooseFile(buffer);
+  }
+
+  async chooseFile(buffer: Buffer): Promise<void> {
+    await this.dialog.locator('input[type=file]').setInputFiles({ name: 'file', mimeType: 'text/plain', buffer });
+  }
+
+  /** Clicks the last download button of that name. */
+  async download(name = /^Download$/): Promise<{ readonly name: string; readonly bytes: Buffer }> {
+    const started = this.page.waitForEvent('download');
+    await this.page.getByRole('button', { name }).last().click();
+    const download = await started;
+    return { name: download.suggestedFilename(), bytes: await readFile(await download.path()) };
   }
 
   async signIn(token: string): Promise<void> {
@@ -94,6 +132,17 @@ export class ConsolePage {
       state,
       false,
     ]);
+  }
+
+  /** As {@link audit}, and again in dark mode, on a phone and on a desktop. */
+  async auditEverywhere(state: string): Promise<void> {
+    await this.audit(state);
+    await this.page.emulateMedia({ colorScheme: 'dark' });
+    await this.page.setViewportSize({ width: 360, height: 740 });
+    await this.audit(`phone-${state}`);
+    await this.page.setViewportSize({ width: 1280, height: 800 });
+    await this.look(`dark-${state}`);
+    await this.page.emulateMedia({ colorScheme: 'light' });
   }
 
   /** As {@link look}, and axe must find no serious violation. */

@@ -12,7 +12,7 @@ describeWithBrowser('the editor of the web console', () => {
     const text = '{"id": 12345678901234567890,\r\n "2": 1.0, "1": "\\u00e9", "pool": 10}';
     await cluster.exactClient.put('app/config', rawJson(text), { lease });
     const tab = await cluster.open('keys?key=app/config');
-    await tab.save((await tab.value.inputValue()).replace('10}', '25}'));
+    await tab.save((await tab.code()).replace('10}', '25}'));
     await tab.sees('Saved as revision');
     expect(await cluster.textOf('app/config')).toBe(text.replace('10}', '25}'));
     await tab.audit('editor');
@@ -98,9 +98,8 @@ describeWithBrowser('the editor of the web console', () => {
       await cluster.client.put('big', value);
     }
     const tab = await cluster.open('keys?key=big');
-    for (const key of ['Control+End', 'ArrowLeft', 'Backspace', 'w', 'Control+s']) {
-      await tab.value.press(key);
-    }
+    await tab.code();
+    await tab.press('Control+End', 'ArrowLeft', 'Backspace', 'w', 'Control+s');
     await tab.sees('Saved as revision');
     expect((await cluster.client.get('big')) === `${value.slice(1)}w`).toBe(true);
     await tab.look('large-value');

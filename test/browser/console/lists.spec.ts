@@ -25,6 +25,18 @@ describeWithBrowser('the lists of the web console', () => {
     await tab.audit('live-changes');
   });
 
+  it('shows the spaces at the ends of names', async () => {
+    await cluster.client.putMany({ 'pad /mode': 1, 'pad /mode ': 2, 'pad / a b': 3 });
+    const tab = await cluster.open('keys?key=pad%20/mode%20');
+    await tab.entry('modeU+0020').waitFor();
+    const names = await tab.page.getByRole('treeitem', { level: 2 }).allTextContents();
+    expect(names).toEqual(['U+0020a b', 'mode', 'modeU+0020']);
+    expect(await tab.page.getByRole('heading', { level: 2 }).textContent()).toBe('padU+0020/modeU+0020');
+    await tab.audit('spaces');
+    await tab.button('New key').click();
+    await tab.dialog.getByText('padU+0020/').waitFor();
+  });
+
   it('pages through a large folder, and deletes it but not the names that begin alike', async () => {
     await cluster.client.putMany([...numbered('bulk/', 10_000), 'bulk', 'bulky/1'].map((key) => [key, 0] as const));
     const tab = await cluster.open('keys?prefix=bulk/');

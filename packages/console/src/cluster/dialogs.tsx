@@ -2,6 +2,7 @@ import type { VNode } from 'preact';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { Cluster } from 'raftdb-client';
 import { formatBytes } from '../lib/format.js';
+import { saveFile } from '../lib/save-file.js';
 import { useSession } from '../session/session.js';
 import { Dialog } from '../ui/dialog.js';
 import type { Closable } from '../ui/dialog.js';
@@ -61,13 +62,4 @@ export function BackupDialog({ cluster, onClose }: ClusterDialogProps): VNode {
       {receivedBytes > 0 && <p class="muted">{formatBytes(receivedBytes)} received</p>}
     </Dialog>
   );
-}
-
-function saveFile(content: Blob, name: string): void {
-  const href = URL.createObjectURL(content);
-  Object.assign(document.createElement('a'), { href, download: name }).click();
-  // No event says when the browser has opened the blob.
-  setTimeout(() => {
-    URL.revokeObjectURL(href);
-  }, 60_000);
 }

@@ -2,6 +2,7 @@ import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { formatBytes, formatCount, formatDuration } from '../lib/format.js';
 import { hrefOf } from '../lib/route.js';
+import { fileOf, typeOf } from '../lib/value.js';
 import { LeaseButton } from '../locks/lease-dialog.js';
 import { useSession } from '../session/session.js';
 import { usePoll } from '../session/use-poll.js';
@@ -12,8 +13,10 @@ import { Loaded, Notice } from '../ui/notice.js';
 import { UserText } from '../ui/user-text.js';
 import { drafts } from './editor/drafts.js';
 import { Editor } from './editor/editor.js';
+import { DownloadButton } from './files/download-button.js';
+import { UploadDialog } from './files/upload-dialog.js';
 import { History } from './history/history.js';
-import { followKey } from './stored-key.js';
+import { followKey, isEditable } from './stored-key.js';
 import type { KeyProps, StoredKey } from './stored-key.js';
 
 export function KeyPanel({ name, showsHistory }: { readonly name: string; readonly showsHistory: boolean }): VNode {
@@ -22,7 +25,7 @@ export function KeyPanel({ name, showsHistory }: { readonly name: string; readon
   const load = async (signal: AbortSignal, known: StoredKey | null | undefined): Promise<StoredKey | null> => {
     const stored = await followKey(client, name, { known: permissions.canList(name) ? known : null, signal });
     // A large value that keeps changing is costly to send and to lay out.
-    setIntervalMs((stored?.text.length ?? 0) > 64 * 1024 ? 10_000 : 1000);
+    setIntervalMs((stored?.value.length ?? 0) > 64 * 1024 ? 10_000 : 1000);
     return stored;
   };
   const poll = usePoll(load, [], intervalMs);
@@ -48,11 +51,7 @@ export function KeyPanel({ name, showsHistory }: { readonly name: string; readon
                   History
                 </a>
               </nav>
-              {stored && permissions.canWrite(name) && (
-                <DialogButton class="link danger" dialog={(close) => <DeleteKeyDialog {...key} onClose={close} />}>
-                  Delete key
-                </DialogButton>
-              )}
+              <KeyActions {...key} />
             </div>
             {showsHistory ? <History {...key} /> : <Editor {...key} />}
           </>
@@ -62,14 +61,35 @@ export function KeyPanel({ name, showsHistory }: { readonly name: string; readon
   );
 }
 
+function KeyActions(key: KeyProps): VNode {
+  const { name, stored } = key;
+  const { permissions } = useSession();
+  return (
+    <div class="row actions">
+      {stored && <DownloadButton name={name} value={stored.value} />}
+      {isEditable(permissions, name, stored) && (
+        <DialogButton class="link" dialog={(close) => <UploadDialog {...key} onClose={close} />}>
+          Upload
+        </DialogButton>
+      )}
+      {stored && permissions.canWrite(name) && (
+        <DialogButton class="link danger" dialog={(close) => <DeleteKeyDialog {...key} onClose={close} />}>
+          Delete key
+        </DialogButton>
+      )}
+    </div>
+  );
+}
+
 function KeyFacts({ stored }: { readonly stored: StoredKey }): VNode {
-  const { text, lease, remainingMs } = stored;
-  const bytes = useMemo(() => new TextEncoder().encode(text).length, [text]);
+  const { value, lease, remainingMs } = stored;
+  const bytes = useMemo(() => fileOf(value).length, [value]);
   const expiry = remainingMs === undefined ? 'Never' : `In ${formatDuration(remainingMs)}`;
   const facts = {
     Revision: formatCount(stored.modRevision),
     'Created at revision': formatCount(stored.createRevision),
     Version: formatCount(stored.version),
+    Type: typeOf(value),
     Size: formatBytes(bytes),
     Expires:
       lease === undefined ? (

@@ -3,7 +3,7 @@ import { RaftdbError, rawJson } from 'raftdb-client';
 import type { Item, RaftdbClient } from 'raftdb-client';
 import { saveKey } from './stored-key.js';
 
-const base = { key: 'k', text: '1', createRevision: 1, modRevision: 7, version: 1 };
+const base = { key: 'k', value: '1', createRevision: 1, modRevision: 7, version: 1 };
 
 /** Each read returns the next of these states. */
 function reading(...states: Partial<Item>[]): RaftdbClient['getItem'] {
@@ -11,6 +11,7 @@ function reading(...states: Partial<Item>[]): RaftdbClient['getItem'] {
 }
 
 const locks = jest.fn<RaftdbClient['locks']>() as RaftdbClient['locks'];
+const putRaw = jest.fn<RaftdbClient['putRaw']>();
 
 it.each([
   [{ remainingMs: 30_200 }, undefined, { ttl: '30s' }],
@@ -19,9 +20,9 @@ it.each([
   [{ lease: 'ab' }, {}, {}],
 ])('saves a key that now has %j and the choice %j with %j', async (now, lifetime, sent) => {
   const put = jest.fn<RaftdbClient['put']>().mockResolvedValue({ revision: 8 });
-  await saveKey({ getItem: reading(now), locks, put }, 'k', {
+  await saveKey({ getItem: reading(now), locks, put, putRaw }, 'k', {
     base: { ...base, remainingMs: 99_000 },
-    text: '2',
+    value: '2',
     lifetime,
   });
   expect(put.mock.lastCall?.[2]).toEqual({ ifRevision: 7, ...sent });
@@ -29,7 +30,10 @@ it.each([
 
 it('reports a write that came between its own read and write', async () => {
   const put = (): Promise<never> => Promise.reject(new RaftdbError('', { code: 'CONDITION_FAILED', status: 412 }));
-  const result = await saveKey({ getItem: reading({}, { modRevision: 9 }), locks, put }, 'k', { base, text: '2' });
+  const result = await saveKey({ getItem: reading({}, { modRevision: 9 }), locks, put, putRaw }, 'k', {
+    base,
+    value: '2',
+  });
   expect(result).toMatchObject({ kind: 'conflict', current: { modRevision: 9 } });
 });
 
@@ -38,7 +42,7 @@ it('does not overwrite what may be the key of a lock holder', async () => {
   const forbidden = (): never => {
     throw new RaftdbError('', { code: 'FORBIDDEN', status: 403 });
   };
-  const client = { getItem: reading({ key: 'jobs/ab', lease: 'ab' }), locks: forbidden, put };
-  await expect(saveKey(client, 'jobs/ab', { base, text: '2' })).rejects.toThrow('holds a lock');
+  const client = { getItem: reading({ key: 'jobs/ab', lease: 'ab' }), locks: forbidden, put, putRaw };
+  await expect(saveKey(client, 'jobs/ab', { base, value: '2' })).rejects.toThrow('holds a lock');
   expect(put).not.toHaveBeenCalled();
 });

@@ -1,11 +1,12 @@
 import { hasCode, rawJson } from 'raftdb-client';
 import type { Item, Lifetime, RaftdbClient, ReadOptions } from 'raftdb-client';
-import { jsonTextOf, requireJson } from '../lib/json-text.js';
+import { requireJson } from '../lib/json-text.js';
+import { fileOf, isSameValue, valueFrom } from '../lib/value.js';
+import type { Value } from '../lib/value.js';
 import type { Permissions } from '../session/permissions.js';
 
-/** A key with its value as JSON text. */
 export interface StoredKey extends Omit<Item, 'value'> {
-  readonly text: string;
+  readonly value: Value;
   /** The lock that this key holds. Any write to the key would break it. */
   readonly lock?: string | undefined;
 }
@@ -26,10 +27,12 @@ export function isEditable(permissions: Permissions, name: string, stored: Store
   return permissions.canWrite(name) && stored?.lock === undefined;
 }
 
-export interface Edit {
+export interface Write {
   /** What the user saw; null: that the key did not exist. */
   readonly base: StoredKey | null;
-  readonly text: string;
+  readonly value: Value;
+  /** Is sent in place of `value`, so that a text which exceeds the limit only by its escapes is stored as bytes. */
+  readonly file?: Uint8Array | undefined;
   /** Without it, the key keeps its lease or its remaining time. */
   readonly lifetime?: Lifetime | undefined;
 }
@@ -48,24 +51,24 @@ export async function followKey(
   if (known) {
     const [first] = (await client.page(name, { ...options, pageSize: 1, keysOnly: true })).items;
     if (first?.key === name && first.modRevision === known.modRevision) {
-      return { ...known, ...first };
+      return { ...known, ...first, value: known.value };
     }
   }
   return readKey(client, name, options);
 }
 
 /**
- * Writes an edit unless the key has changed since its base.
+ * Writes a value unless the key has changed since its base.
  *
- * @throws Error if the text is not JSON or the key holds a lock; RaftdbError.
+ * @throws InvalidJsonError; Error if the key holds a lock; RaftdbError.
  */
 export async function saveKey(
-  client: KeyReader & Pick<RaftdbClient, 'put'>,
+  client: KeyReader & Pick<RaftdbClient, 'put' | 'putRaw'>,
   name: string,
-  edit: Edit,
+  { base, value, file, lifetime }: Write,
 ): Promise<SaveResult> {
-  requireJson(edit.text);
-  const ifRevision = edit.base?.modRevision ?? 0;
+  const sent = sendable(value);
+  const ifRevision = base?.modRevision ?? 0;
   // The remaining time is read now, or the key would live longer by the time that the edit took.
   const current = await readKey(client, name, { level: 'consistent' });
   if ((current?.modRevision ?? 0) !== ifRevision) {
@@ -74,11 +77,9 @@ export async function saveKey(
   if (current?.lock !== undefined) {
     throw new Error('This key holds a lock, which a write would break. Nothing was changed.');
   }
+  const options = { ifRevision, ...(lifetime ?? lifetimeOf(current)) };
   try {
-    const { revision } = await client.put(name, rawJson(edit.text.trim()), {
-      ifRevision,
-      ...(edit.lifetime ?? lifetimeOf(current)),
-    });
+    const { revision } = await (file ? client.putRaw(name, file, options) : client.put(name, sent, options));
     return { kind: 'saved', revision };
   } catch (error) {
     if (!hasCode(error, 'CONDITION_FAILED')) {
@@ -89,10 +90,19 @@ export async function saveKey(
 }
 
 /** Explains a conflict that can be the user's own write, whose response was lost. Null for any other. */
-export function alreadySaved(current: StoredKey | null, text: string): string | null {
-  return current?.text === text.trim()
-    ? 'It already has your value, perhaps from an earlier attempt to save it.'
-    : null;
+export function alreadySaved(current: StoredKey | null, { value, file }: Pick<Write, 'value' | 'file'>): string | null {
+  const written = typeof value === 'string' ? value.trim() : value;
+  const isSaved = current && (file ? isSameValue(fileOf(current.value), file) : isSameValue(current.value, written));
+  return isSaved ? 'It already has your value, perhaps from an earlier attempt to save it.' : null;
+}
+
+/** @throws InvalidJsonError. */
+function sendable(value: Value): unknown {
+  if (typeof value !== 'string') {
+    return value;
+  }
+  requireJson(value);
+  return rawJson(value.trim());
 }
 
 async function readKey(client: KeyReader, name: string, options: ReadOptions): Promise<StoredKey | null> {
@@ -100,8 +110,7 @@ async function readKey(client: KeyReader, name: string, options: ReadOptions): P
   if (item === undefined) {
     return null;
   }
-  const { value, ...metadata } = item;
-  return { ...metadata, text: jsonTextOf(value), lock: await lockHeldBy(client, item, options) };
+  return { ...item, value: valueFrom(item.value), lock: await lockHeldBy(client, item, options) };
 }
 
 /** A holder's key is named `NAME/LEASE` and never rewritten. Other keys can be named like that too. */

@@ -7,6 +7,7 @@ export interface ErrorText {
 }
 
 const titles: Partial<Record<ErrorCode, string>> = {
+  BODY_TOO_LARGE: 'The request is too large',
   CONDITION_FAILED: 'The key has changed',
   FORBIDDEN: 'Permission denied',
   LEASE_NOT_FOUND: 'The lease has expired or was revoked',
@@ -16,7 +17,6 @@ const titles: Partial<Record<ErrorCode, string>> = {
   STORAGE_FULL: 'The store is full',
   TOO_MANY_REQUESTS: 'Too many requests',
   UPGRADE_PENDING: 'Not available until the upgrade is complete',
-  VALUE_TOO_LARGE: 'The value is too large',
 };
 
 export function asError(thrown: unknown): Error {
@@ -49,6 +49,11 @@ export function describeError(error: Error): ErrorText {
       return {
         title: 'The token was not accepted',
         detail: 'It is wrong, has expired or was revoked. Nothing was changed.',
+      };
+    case 'VALUE_TOO_LARGE':
+      return {
+        title: 'The value is too large',
+        detail: `${error.message} Nothing was changed. The limit is the nodes' --value-bytes-max. Typed text counts with its JSON escapes, an uploaded file without.`,
       };
     default:
       return { title: titles[error.code] ?? 'The request failed', detail: error.message };

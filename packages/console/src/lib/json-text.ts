@@ -1,23 +1,42 @@
-import { format } from 'jsonc-parser';
-import { exactJson } from 'raftdb-client';
-import { asError } from './errors.js';
+import { format, printParseErrorCode, visit } from 'jsonc-parser';
+import type { JSONVisitor } from 'jsonc-parser';
+import { placeOf } from './lines.js';
 
 /** Deep nesting can multiply the length of a value by hundreds. */
 const indentedLengthMax = 8 * 1024 * 1024;
 
-/** The stored text of a value from a response. Values are never parsed: that would round numbers and reorder keys. */
-export function jsonTextOf(value: unknown): string {
-  return exactJson.stringify(value);
-}
+export class InvalidJsonError extends Error {}
 
-/** @throws Error with the place of the fault. */
-export function requireJson(text: string): void {
+export function isJson(text: string): boolean {
   try {
     JSON.parse(text);
-  } catch (cause) {
-    const hint = /^\s*["[{]/.test(text) ? '' : ' A string needs double quotes.';
-    throw new Error(`The value is not valid JSON: ${asError(cause).message}.${hint}`, { cause });
+    return true;
+  } catch {
+    return false;
   }
+}
+
+/** @throws InvalidJsonError with the place of the fault. */
+export function requireJson(text: string): void {
+  if (!isJson(text)) {
+    const hint = /^\s*["[{]/.test(text) ? '' : ' A string needs double quotes.';
+    throw new InvalidJsonError(`The value is not valid JSON${faultOf(text)}.${hint}`);
+  }
+}
+
+/** Such as `: comma expected at line 2, column 3`. The errors of `JSON.parse` often name no place. */
+function faultOf(text: string): string {
+  let fault = '';
+  const onError: JSONVisitor['onError'] = (code, offset) => {
+    const words = printParseErrorCode(code).replace(/\B[A-Z]/g, ' $&');
+    fault ||= `: ${words.toLowerCase()} at ${placeOf(text, offset)}`;
+  };
+  try {
+    visit(text, { onError }, { disallowComments: true });
+  } catch {
+    // Deep nesting overflows the parser's stack.
+  }
+  return fault;
 }
 
 /** Changes only the whitespace between tokens. Returns the text as it is if the result would be huge. */
@@ -33,9 +52,4 @@ export function indented(text: string): string {
     }
   }
   return result + text.slice(from);
-}
-
-/** A text area turns CRLF into LF. This gives an edited text the line endings of the original. */
-export function withLineEndings({ edited, original }: { readonly edited: string; readonly original: string }): string {
-  return original.includes('\r\n') ? edited.replace(/\r?\n/g, '\r\n') : edited;
 }

@@ -13,6 +13,11 @@ it.each([
   expect(visibleText(text)).toBe(shown);
 });
 
+it('shows the spaces at the ends of a name and of its parts, but not those of other text', () => {
+  expect(visibleText(' a b /  c ', 'name')).toBe('[U+0020]a b[U+0020]/[U+0020][U+0020]c[U+0020]');
+  expect(visibleText(' a / b ')).toBe(' a / b ');
+});
+
 it('carries any key through a URL', () => {
   const property = fc.property(fc.string({ unit: 'binary' }), (key) => {
     expect(parseRoute(new URL(hrefOf('keys', { key }), 'http://localhost/ui/').hash).query.get('key')).toBe(key);

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import { exactJson } from 'raftdb-client';
 import type { LockPage, LockStatus } from 'raftdb-client';
-import { jsonTextOf } from '../lib/json-text.js';
 import { formatCount, formatDuration, unknown } from '../lib/format.js';
 import { hrefOf, queryOf } from '../lib/route.js';
 import { visibleText } from '../lib/visible-text.js';
@@ -27,7 +27,7 @@ export function LocksView(): VNode {
           <Select
             label="Within"
             value={prefix ?? ''}
-            options={prefixes.map((each) => [each, visibleText(each)])}
+            options={prefixes.map((each) => [each, visibleText(each, 'name')])}
             onValue={setChosen}
           />
         )}
@@ -99,7 +99,7 @@ function LockTable({ locks }: { readonly locks: readonly LockStatus[] }): VNode 
         ),
         Holder: ({ value }) => (
           <span class="clipped">
-            <UserText text={jsonTextOf(value).replace(/\s*\n\s*/g, ' ')} />
+            <UserText kind="text" text={exactJson.stringify(value).replace(/\s*\n\s*/g, ' ')} />
           </span>
         ),
         Token: ({ token }) => token ?? unknown,

@@ -2,6 +2,7 @@ import type { ComponentChildren, VNode } from 'preact';
 import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { ErrorNotice } from './notice.js';
 import { useAction } from './use-action.js';
+import type { Action } from './use-action.js';
 
 export interface Closable {
   readonly onClose: () => void;
@@ -18,6 +19,8 @@ interface DialogProps extends Closable {
     /** The dialog can be closed while this runs. Otherwise it stays, so that no outcome goes unseen. */
     readonly isCancellable?: boolean;
     readonly run: () => Promise<void>;
+    /** Offers a way out below an error. */
+    readonly remedy?: (action: Action) => VNode;
   };
   readonly children: ComponentChildren;
 }
@@ -26,7 +29,8 @@ interface DialogProps extends Closable {
 export function Dialog({ title, isWide = false, submit, onClose, children }: DialogProps): VNode {
   const element = useRef<HTMLDialogElement>(null);
   const titleId = useId();
-  const { isBusy, error, run } = useAction();
+  const action = useAction();
+  const { isBusy, error, run } = action;
   const mustStay = isBusy && submit?.isCancellable !== true;
   useLayoutEffect(() => {
     const dialog = element.current;
@@ -34,6 +38,10 @@ export function Dialog({ title, isWide = false, submit, onClose, children }: Dia
     return () => dialog?.close();
   }, []);
   const onCancel = (event: Event): void => {
+    // A file input also fires `cancel`, when its chooser is dismissed.
+    if (event.target !== event.currentTarget) {
+      return;
+    }
     if (mustStay && event.cancelable) {
       event.preventDefault();
     } else {
@@ -49,7 +57,7 @@ export function Dialog({ title, isWide = false, submit, onClose, children }: Dia
       <form class="stack" onSubmit={onSubmit}>
         <h2 id={titleId}>{title}</h2>
         {children}
-        <ErrorNotice error={error} />
+        <ErrorNotice error={error}>{submit?.remedy?.(action)}</ErrorNotice>
         <div class="row end">
           <button type="button" disabled={mustStay} onClick={onClose}>
             {submit ? 'Cancel' : 'Close'}

@@ -1,11 +1,11 @@
 import type { VNode } from 'preact';
 import { visibleParts } from '../lib/visible-text.js';
 
-/** A name or value from the store. It cannot hide characters or reorder the text around it. */
-export function UserText({ text }: { readonly text: string }): VNode {
+/** A name or value from the store. It cannot hide characters or reorder the text around it. Only names mark their outer spaces. */
+export function UserText({ text, kind = 'name' }: { readonly text: string; readonly kind?: 'name' | 'text' }): VNode {
   return (
     <bdi class="user-text" dir="ltr">
-      {visibleParts(text).map((part) => (part.isEscape ? <span class="escape">{part.text}</span> : part.text))}
+      {visibleParts(text, kind).map((part) => (part.isEscape ? <span class="escape">{part.text}</span> : part.text))}
     </bdi>
   );
 }

@@ -1,22 +1,24 @@
 import type { VNode } from 'preact';
+import { useMemo } from 'preact/hooks';
 import { formatCount } from '../../lib/format.js';
 import { Dialog } from '../../ui/dialog.js';
 import type { Closable } from '../../ui/dialog.js';
 import { DiffView } from '../history/diff-view.js';
 import { alreadySaved } from '../stored-key.js';
-import type { Edit, StoredKey } from '../stored-key.js';
+import type { StoredKey, Write } from '../stored-key.js';
+import { writeOf } from './drafts.js';
 import type { Draft } from './drafts.js';
 
 interface ConflictProps extends Closable {
   readonly draft: Draft;
   readonly current: StoredKey | null;
-  readonly onSave: (edit: Edit) => Promise<void>;
+  readonly onSave: (write: Write) => Promise<void>;
 }
 
 /** Overwriting is conditional too, on the revision that this dialog shows. */
 export function ConflictDialog({ draft, current, onSave, onClose }: ConflictProps): VNode {
-  const { edit } = draft;
-  const run = (): Promise<void> => onSave({ ...edit, base: current });
+  const write = useMemo(() => writeOf(draft.edit), [draft.edit]);
+  const run = (): Promise<void> => onSave({ ...write, base: current });
   const discard = (): void => {
     draft.discard();
     onClose();
@@ -28,13 +30,13 @@ export function ConflictDialog({ draft, current, onSave, onClose }: ConflictProp
       submit={{ label: current ? 'Overwrite' : 'Create again', isDestructive: true, run }}
       onClose={onClose}
     >
-      <p>{explanation(edit, current)}</p>
+      <p>{explanation(write, current)}</p>
       <DiffView
         before={{
           title: current ? `Stored now, revision ${formatCount(current.modRevision)}` : 'Deleted',
-          text: current?.text ?? '',
+          value: current?.value,
         }}
-        after={{ title: 'Your edit', text: edit.text }}
+        after={{ title: 'Your edit', value: write.value }}
       />
       <p>
         Cancel to continue editing, or{' '}
@@ -47,9 +49,9 @@ export function ConflictDialog({ draft, current, onSave, onClose }: ConflictProp
   );
 }
 
-function explanation({ text, lifetime }: Edit, current: StoredKey | null): string {
+function explanation(write: Write, current: StoredKey | null): string {
   if (current === null) {
-    return `It was deleted or has expired.${lifetime?.ttl === undefined ? ' If you create it again, it will not expire.' : ''}`;
+    return `It was deleted or has expired.${write.lifetime?.ttl === undefined ? ' If you create it again, it will not expire.' : ''}`;
   }
-  return alreadySaved(current, text) ?? 'Another client wrote it. That value stays unless you overwrite it.';
+  return alreadySaved(current, write) ?? 'Another client wrote it. That value stays unless you overwrite it.';
 }

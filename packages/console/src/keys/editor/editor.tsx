@@ -1,7 +1,8 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { formatCount } from '../../lib/format.js';
-import { indented, requireJson } from '../../lib/json-text.js';
+import { indented, isJson, requireJson } from '../../lib/json-text.js';
+import { typeOf } from '../../lib/value.js';
 import { useSession } from '../../session/session.js';
 import { Select, TextInput } from '../../ui/fields.js';
 import { ErrorNotice, Notice } from '../../ui/notice.js';
@@ -9,11 +10,13 @@ import { useAction } from '../../ui/use-action.js';
 import type { Action } from '../../ui/use-action.js';
 import { UserText } from '../../ui/user-text.js';
 import { isEditable, saveKey } from '../stored-key.js';
-import type { Edit, KeyProps, SaveResult, StoredKey } from '../stored-key.js';
+import type { KeyProps, SaveResult, StoredKey, Write } from '../stored-key.js';
+import { BytesPreview } from './bytes-preview.js';
 import { ConflictDialog } from './conflict-dialog.js';
-import { useDraft } from './drafts.js';
-import type { Draft } from './drafts.js';
-import { ValueField } from './value-field.js';
+import { inMode } from './content.js';
+import { useDraft, writeOf } from './drafts.js';
+import type { Draft, Edit } from './drafts.js';
+import { SaveAsText, ValueField } from './value-field.js';
 
 export function Editor({ name, stored, onWritten }: KeyProps): VNode {
   const { client, permissions } = useSession();
@@ -21,8 +24,8 @@ export function Editor({ name, stored, onWritten }: KeyProps): VNode {
   const action = useAction();
   const [result, setResult] = useState<SaveResult | null>(null);
   const canWrite = isEditable(permissions, name, stored);
-  const save = async (edit: Edit): Promise<void> => {
-    const outcome = await saveKey(client, name, edit);
+  const save = async (write: Write): Promise<void> => {
+    const outcome = await saveKey(client, name, write);
     await onWritten();
     if (outcome.kind === 'saved') {
       draft.discard();
@@ -32,24 +35,24 @@ export function Editor({ name, stored, onWritten }: KeyProps): VNode {
   const submit = (event: Event): void => {
     event.preventDefault();
     if (draft.isDirty) {
-      action.run(() => save(draft.edit));
+      action.run(() => save(writeOf(draft.edit)));
+    }
+  };
+  const saveAsText = (): void => {
+    const { content } = draft.edit;
+    if (!(content instanceof Uint8Array)) {
+      draft.setMode('text');
+      action.run(() => save(writeOf({ ...draft.edit, content: inMode(content, 'text') })));
     }
   };
   return (
     <>
       <form class="stack editor" onSubmit={submit} onFocusOut={draft.release}>
-        <ValueField
-          text={draft.edit.text}
-          readOnly={!canWrite || action.isBusy}
-          onText={(text) => {
-            draft.change({ text });
-          }}
-          onFocus={() => {
-            draft.change({});
-          }}
-        />
+        <DraftValue draft={draft} canWrite={canWrite} isBusy={action.isBusy} />
         {canWrite ? <Controls draft={draft} action={action} /> : <WhyReadOnly lock={stored?.lock} />}
-        <ErrorNotice error={action.error} />
+        <ErrorNotice error={action.error}>
+          <SaveAsText error={action.error} onClick={saveAsText} />
+        </ErrorNotice>
         {!action.isBusy && <EditState draft={draft} stored={stored} result={result} />}
       </form>
       {result?.kind === 'conflict' && (
@@ -64,6 +67,48 @@ export function Editor({ name, stored, onWritten }: KeyProps): VNode {
       )}
     </>
   );
+}
+
+interface DraftValueProps {
+  readonly draft: Draft;
+  readonly canWrite: boolean;
+  readonly isBusy: boolean;
+}
+
+function DraftValue({ draft, canWrite, isBusy }: DraftValueProps): VNode {
+  const { content } = draft.edit;
+  if (content instanceof Uint8Array) {
+    return <BytesPreview bytes={content} />;
+  }
+  const typeChange = draft.isDirty ? typeChangeOf(draft.edit) : null;
+  return (
+    <>
+      <ValueField
+        content={content}
+        readOnly={!canWrite || isBusy}
+        onContent={(changed) => {
+          draft.change({ content: changed });
+        }}
+        onMode={canWrite ? draft.setMode : undefined}
+        onFocus={draft.hold}
+      />
+      {typeChange !== null && (
+        <Notice tone="warning" title={`Saving changes the type ${typeChange}`}>
+          Programs that read this key may expect the present type.
+        </Notice>
+      )}
+    </>
+  );
+}
+
+/** Such as `from string to JSON`; null if the type stays, or the text is not valid JSON yet. */
+function typeChangeOf({ base, content }: Edit): string | null {
+  if (base === null || content instanceof Uint8Array) {
+    return null;
+  }
+  const isString = content.mode !== 'json';
+  const [from, to] = [typeOf(base.value), isString ? 'string' : typeOf(content.text)];
+  return from !== to && (isString || isJson(content.text)) ? `from ${from} to ${to}` : null;
 }
 
 function WhyReadOnly({ lock }: { readonly lock: string | undefined }): VNode {
@@ -84,12 +129,13 @@ const expiries = [
 const lifetimes = { keep: undefined, ttl: { ttl: '' }, never: {} } as const;
 
 function Controls({ draft, action }: { readonly draft: Draft; readonly action: Action }): VNode {
-  const { text, lifetime } = draft.edit;
+  const { content, lifetime } = draft.edit;
+  const json = content instanceof Uint8Array || content.mode !== 'json' ? null : content.text;
   const ttl = lifetime?.ttl;
   const chosen = ttl === undefined ? 'never' : 'ttl';
-  const format = (): void => {
+  const format = (text: string): void => {
     requireJson(text);
-    draft.change({ text: indented(text) });
+    draft.change({ content: { mode: 'json', text: indented(text) } });
   };
   return (
     <div class="row bottom">
@@ -113,14 +159,18 @@ function Controls({ draft, action }: { readonly draft: Draft; readonly action: A
         />
       )}
       <div class="row end grow">
-        <button
-          type="button"
-          onClick={() => {
-            action.run(format);
-          }}
-        >
-          Format
-        </button>
+        {json !== null && (
+          <button
+            type="button"
+            onClick={() => {
+              action.run(() => {
+                format(json);
+              });
+            }}
+          >
+            Format
+          </button>
+        )}
         <button
           type="button"
           aria-disabled={!draft.isDirty}

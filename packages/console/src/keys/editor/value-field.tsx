@@ -1,44 +1,112 @@
-import type { VNode } from 'preact';
-import { useMemo } from 'preact/hooks';
-import { withLineEndings } from '../../lib/json-text.js';
+import type { ComponentChildren, VNode } from 'preact';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { InvalidJsonError } from '../../lib/json-text.js';
+import { Select } from '../../ui/fields.js';
 import { Notice } from '../../ui/notice.js';
+import { CodeField } from './code/code-field.js';
+import type { Content, Mode } from './content.js';
+import { hiddenTraits, normalized, restored } from './line-endings.js';
+import type { Versions } from './line-endings.js';
 
 interface ValueFieldProps {
-  readonly text: string;
-  readonly onText: (text: string) => void;
+  readonly content: Content;
+  readonly onContent: (content: Content) => void;
+  /** Without it, the mode is not offered. */
+  readonly onMode: ((mode: Mode) => void) | undefined;
   readonly readOnly?: boolean;
   readonly onFocus?: () => void;
 }
 
-/** JSON text. Ctrl+Enter or Ctrl+S submits its form. */
-export function ValueField({ text, onText, ...area }: ValueFieldProps): VNode {
-  const shown = useMemo(() => text.replace(/\r\n?/g, '\n'), [text]);
+const modes = [
+  ['json', 'JSON value'],
+  ['text', 'String (plain text)'],
+  ['yaml', 'String (YAML)'],
+] as const;
+
+/** Edits a text and keeps its BOM and line endings. Ctrl+Enter or Ctrl+S submits its form. */
+export function ValueField({ content, onContent, onMode, readOnly = false, onFocus }: ValueFieldProps): VNode {
+  const { mode, text } = content;
+  const versions = useRef<Versions>(null);
+  if (versions.current?.previous !== text) {
+    versions.current = { original: text, previous: text, edited: normalized(text) };
+  }
+  const { original, edited: shown } = versions.current;
+  const onText = (edited: string): void => {
+    const exact = restored({ original, previous: text, edited });
+    versions.current = { original, previous: exact, edited };
+    onContent({ mode, text: exact });
+  };
+  const traits = useMemo(() => (mode === 'json' ? '' : hiddenTraits(text).join(' · ')), [mode, text]);
   const hasBidiControls = useMemo(() => /\p{Bidi_Control}/u.test(text), [text]);
   return (
     <>
-      <textarea
-        {...area}
-        aria-label="Value"
-        placeholder={'Any JSON value, such as "text" or {"pool": 10}'}
-        autocomplete="off"
-        autocapitalize="off"
-        spellcheck={false}
-        value={shown}
-        onInput={(event) => {
-          onText(withLineEndings({ edited: event.currentTarget.value, original: text }));
-        }}
-        onKeyDown={(event) => {
-          if ((event.ctrlKey || event.metaKey) && (event.key === 'Enter' || event.key === 's')) {
-            event.preventDefault();
-            event.currentTarget.form?.requestSubmit();
-          }
-        }}
-      />
+      <div class="value-field">
+        <div class="row bottom">
+          {onMode && <Select label="Save as" value={mode} options={modes} onValue={onMode} />}
+          <span class="traits muted grow">{traits}</span>
+        </div>
+        <div onFocusIn={onFocus} onKeyDownCapture={submitOnShortcut}>
+          <CodeField text={shown} mode={mode} readOnly={readOnly} onText={onText} />
+        </div>
+      </div>
+      {mode === 'yaml' && <YamlWarning text={shown} />}
       {hasBidiControls && (
         <Notice tone="warning" title="The value contains bidirectional control characters">
           It may read differently from how it is stored. The history shows them.
         </Notice>
       )}
     </>
+  );
+}
+
+/** The way out of an {@link InvalidJsonError}; nothing for other errors. */
+export function SaveAsText({
+  error,
+  onClick,
+}: {
+  readonly error: unknown;
+  readonly onClick: () => void;
+}): ComponentChildren {
+  return (
+    error instanceof InvalidJsonError && (
+      <button type="button" class="link" onClick={onClick}>
+        Save as text
+      </button>
+    )
+  );
+}
+
+function submitOnShortcut(event: KeyboardEvent): void {
+  if ((event.ctrlKey || event.metaKey) && (event.key === 'Enter' || event.key === 's')) {
+    event.preventDefault();
+    (event.target as Element).closest('form')?.requestSubmit();
+  }
+}
+
+const typingPauseMs = 400;
+
+function YamlWarning({ text }: { readonly text: string }): ComponentChildren {
+  const [problem, setProblem] = useState<string>();
+  useEffect(() => {
+    const timer = setTimeout(() => {
+      // The check is only advice, so the field works without it.
+      import('./code/yaml-problem.js')
+        .then(({ yamlProblem }) => {
+          setProblem(yamlProblem(text));
+        })
+        .catch(() => {
+          setProblem(undefined);
+        });
+    }, typingPauseMs);
+    return () => {
+      clearTimeout(timer);
+    };
+  }, [text]);
+  return (
+    problem !== undefined && (
+      <Notice tone="warning" title="The text is not valid YAML">
+        {problem} It can be saved all the same, since it is stored as a string.
+      </Notice>
+    )
   );
 }

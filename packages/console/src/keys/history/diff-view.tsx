@@ -1,21 +1,23 @@
 import type { VNode } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import { plural } from '../../lib/format.js';
+import { isSameValue, typeOf } from '../../lib/value.js';
+import type { Value } from '../../lib/value.js';
 import { UserText } from '../../ui/user-text.js';
-import { diffRows } from './diff.js';
-import type { DiffRow, Line } from './diff.js';
+import { comparedBytesMax, diffRows } from './diff.js';
+import type { Cell, DiffRow } from './diff.js';
 
 export interface Side {
   readonly title: string;
-  /** Empty: there is no value. */
-  readonly text: string;
+  readonly value: Value | undefined;
 }
 
 const rowsPerStep = 300;
 
 export function DiffView({ before, after }: { readonly before: Side; readonly after: Side }): VNode {
   const [shown, setShown] = useState(rowsPerStep);
-  const rows = useMemo(() => diffRows({ before: before.text, after: after.text }), [before.text, after.text]);
+  const rows = useMemo(() => diffRows({ before: before.value, after: after.value }), [before.value, after.value]);
+  const remark = useMemo(() => remarkOn(rows, [before.value, after.value]), [rows]);
   const body = useMemo(
     () => (
       <tbody>
@@ -31,15 +33,13 @@ export function DiffView({ before, after }: { readonly before: Side; readonly af
       <table>
         <thead>
           <tr>
-            <th scope="col">{before.title}</th>
-            <th scope="col">{after.title}</th>
+            <Heading {...before} />
+            <Heading {...after} />
           </tr>
         </thead>
         {body}
       </table>
-      {rows.length > 0 && !rows.some(({ kind }) => kind === 'changed') && (
-        <p class="skipped">{before.text === after.text ? 'The values are identical.' : 'Only whitespace differs.'}</p>
-      )}
+      {remark !== null && <p class="skipped">{remark}</p>}
       {rows.length > shown && (
         <p class="skipped">
           <button
@@ -57,6 +57,29 @@ export function DiffView({ before, after }: { readonly before: Side; readonly af
   );
 }
 
+/** Says what the rows do not show. */
+function remarkOn(rows: readonly DiffRow[], values: readonly (Value | undefined)[]): string | null {
+  const [before, after] = values;
+  if (before !== undefined && after !== undefined && !rows.some(({ kind }) => kind === 'changed')) {
+    if (typeOf(before) !== typeOf(after)) {
+      return 'Only the type differs.';
+    }
+    const spelling = typeOf(before) === 'string' ? 'Only JSON escapes differ.' : 'Only whitespace differs.';
+    return isSameValue(before, after) ? 'The values are identical.' : spelling;
+  }
+  const isCut = values.some((value) => typeof value === 'object' && value.length > comparedBytesMax);
+  return isCut ? `At most ${comparedBytesMax} bytes are shown, from the first difference on.` : null;
+}
+
+function Heading({ title, value }: Side): VNode {
+  return (
+    <th scope="col">
+      {title}
+      {value !== undefined && ` · ${typeof value === 'string' ? typeOf(value) : plural(value.length, 'byte')}`}
+    </th>
+  );
+}
+
 function Row({ row }: { readonly row: DiffRow }): VNode {
   if (row.kind === 'skipped') {
     return (
@@ -70,26 +93,27 @@ function Row({ row }: { readonly row: DiffRow }): VNode {
   const isChanged = row.kind === 'changed';
   return (
     <tr>
-      <Cell line={row.before} change={isChanged ? 'removed' : ''} />
-      <Cell line={row.after} change={isChanged ? 'added' : ''} />
+      <Line cell={row.before} change={isChanged ? 'removed' : ''} />
+      <Line cell={row.after} change={isChanged ? 'added' : ''} />
     </tr>
   );
 }
 
-function Cell({ line, change }: { readonly line: Line | null; readonly change: 'removed' | 'added' | '' }): VNode {
-  if (line === null) {
+function Line({ cell, change }: { readonly cell: Cell | null; readonly change: 'removed' | 'added' | '' }): VNode {
+  if (cell === null) {
     return <td class="absent" />;
   }
-  const [head, changed, tail] = line;
+  const [head, changed, tail, ending] = cell;
   return (
     <td class={change}>
-      <UserText text={head} />
+      <UserText kind="text" text={head} />
       {changed !== '' && (
         <mark>
-          <UserText text={changed} />
+          <UserText kind="text" text={changed} />
         </mark>
       )}
-      <UserText text={tail} />
+      <UserText kind="text" text={tail} />
+      {ending !== undefined && <span class="ending">{ending}</span>}
     </td>
   );
 }

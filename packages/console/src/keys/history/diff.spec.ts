@@ -1,6 +1,7 @@
 import { expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { indented } from '../../lib/json-text.js';
+import type { Value } from '../../lib/value.js';
 import { diffRows } from './diff.js';
 
 it('finds a change within a single line, and folds the rest', () => {
@@ -20,4 +21,30 @@ it('loses no line of either side', () => {
     }
   });
   fc.assert(property, { seed: 1 });
+});
+
+function changes(before: Value, after: Value): unknown[] {
+  return diffRows({ before, after }).flatMap((row) => (row.kind === 'changed' ? [[row.before, row.after]] : []));
+}
+
+it('names a line ending only where it differs', () => {
+  expect(changes(JSON.stringify('a\r\nb\r\nc\n'), JSON.stringify('a\r\nb\nc'))).toEqual([
+    [
+      ['b', '', '', 'CRLF'],
+      ['b', '', '', 'LF'],
+    ],
+    [
+      ['c', '', '', 'LF'],
+      ['c', '', '', 'no newline'],
+    ],
+  ]);
+});
+
+it('finds a changed byte far into a value', () => {
+  const bytes = new Uint8Array(1024 * 1024);
+  expect(JSON.stringify(changes(bytes, bytes.with(0x80001, 0x41)))).toContain('"080000  00 ","41 00');
+});
+
+it('compares a string of a million lines as one line', () => {
+  expect(changes(JSON.stringify('\n'.repeat(2 ** 20)), JSON.stringify('\r'.repeat(2 ** 20)))).toHaveLength(1);
 });

@@ -1,80 +1,109 @@
-import { diffArrays } from 'diff';
+import { hexLines } from '../../lib/hex.js';
 import { indented } from '../../lib/json-text.js';
+import { commonEnds, endingNames, pairLines, splitLines } from '../../lib/lines.js';
+import type { Line, LinePair } from '../../lib/lines.js';
+import { firstDifference, stringIn } from '../../lib/value.js';
+import type { Value } from '../../lib/value.js';
 
-/** A line, split around the part that differs from the line beside it. */
-export type Line = readonly [head: string, changed: string, tail: string];
+/** A line, split around the part that differs from the line beside it. Its ending is named if that differs too. */
+export type Cell = readonly [head: string, changed: string, tail: string, ending?: string];
 
 export type DiffRow =
-  | { readonly kind: 'same' | 'changed'; readonly before: Line | null; readonly after: Line | null }
+  | { readonly kind: 'same' | 'changed'; readonly before: Cell | null; readonly after: Cell | null }
   | { readonly kind: 'skipped'; readonly lines: number };
 
+/** Undefined: there is no value. */
+interface Values {
+  readonly before: Value | undefined;
+  readonly after: Value | undefined;
+}
+
+export const comparedBytesMax = 256;
+
+/** More lines would block the page. Such a string is compared as one line of JSON. */
+const textLinesMax = 200_000;
+
+const bytesPerLine = 8;
 const contextLines = 3;
 const contextLengthMax = 200;
 const changedLengthMax = 2000;
 
-/** Beyond this the search for a minimal diff would block the page, and lines are paired by position instead. */
-const searchLimits = { maxEditLength: 1000, timeout: 500 };
-
-/** Compares two JSON texts side by side. Both are indented first, since programs mostly store a single line. */
-export function diffRows(texts: { readonly before: string; readonly after: string }): DiffRow[] {
-  const [before, after] = [linesOf(texts.before), linesOf(texts.after)];
-  const parts = diffArrays(before, after, searchLimits);
-  if (parts === undefined) {
-    return paired(before, after);
-  }
-  return parts.flatMap(({ added, removed, value }, index) => {
-    const [previous, next] = [parts[index - 1], parts[index + 1]];
-    if (removed) {
-      return paired(value, next?.added ? next.value : []);
-    }
-    if (added) {
-      return previous?.removed ? [] : paired([], value);
-    }
-    return unchanged(value);
+/**
+ * Compares two values side by side: strings by their own lines if one has several, other JSON after indenting it, since
+ * programs mostly store a single line, and bytes in hex from their first difference on.
+ */
+export function diffRows({ before, after }: Values): DiffRow[] {
+  const texts = [stringIn(before), stringIn(after)];
+  const lineCount = Math.max(...texts.map((text = '') => text.split(/\r\n|\r|\n/, textLinesMax + 1).length));
+  const isText = lineCount > 1 && lineCount <= textLinesMax;
+  const difference = typeof before === 'object' && typeof after === 'object' ? firstDifference(before, after) : 0;
+  const from = Math.max(0, Math.floor(difference / bytesPerLine) - 1) * bytesPerLine;
+  const [one = [], other = []] = [before, after].map((value, side) => {
+    const text = texts[side];
+    return isText && text !== undefined ? linesOfText(text) : linesOf(value, from);
   });
+  return folded(pairLines(one, other).pairs);
 }
 
-function linesOf(text: string): string[] {
-  return text === '' ? [] : indented(text.trim()).split(/\r?\n/);
+function linesOfText(text: string): Line[] {
+  return splitLines(text).filter((line) => line.text !== '' || line.ending !== '');
 }
 
-function unchanged(lines: readonly string[]): DiffRow[] {
-  const skipped = lines.length - 2 * contextLines;
-  if (skipped <= contextLines) {
-    return paired(lines, lines);
+function linesOf(value: Value | undefined, from: number): Line[] {
+  if (value === undefined) {
+    return [];
   }
-  return [
-    ...unchanged(lines.slice(0, contextLines)),
-    { kind: 'skipped', lines: skipped },
-    ...unchanged(lines.slice(-contextLines)),
-  ];
+  const lines =
+    typeof value === 'string'
+      ? indented(value.trim()).split(/\r?\n/)
+      : hexLines(value, { from, count: comparedBytesMax, width: bytesPerLine });
+  return lines.map((text) => ({ text, ending: '\n' }));
 }
 
-function paired(before: readonly string[], after: readonly string[]): DiffRow[] {
-  return Array.from({ length: Math.max(before.length, after.length) }, (_, index) => ({
-    kind: before[index] === after[index] ? 'same' : 'changed',
-    before: split(before[index], after[index]),
-    after: split(after[index], before[index]),
-  }));
+function folded(pairs: readonly LinePair[]): DiffRow[] {
+  const rows: DiffRow[] = [];
+  let from = 0;
+  while (from < pairs.length) {
+    let until = from;
+    while (isSame(pairs[until])) {
+      until += 1;
+    }
+    const skipped = until - from - 2 * contextLines;
+    if (skipped > contextLines) {
+      rows.push(...pairs.slice(from, from + contextLines).map(rowOf), { kind: 'skipped', lines: skipped });
+      from = until - contextLines;
+    }
+    rows.push(...pairs.slice(from, until + 1).map(rowOf));
+    from = until + 1;
+  }
+  return rows;
 }
 
-/** Long lines are cut around the difference, which stays visible even in a string of 1 MiB. */
-function split(line: string | undefined, other: string | undefined): Line | null {
+function isSame([before, after]: LinePair = [undefined, undefined]): boolean {
+  return before !== undefined && before.text === after?.text && before.ending === after.ending;
+}
+
+function rowOf(pair: LinePair): DiffRow {
+  const [before, after] = pair;
+  return { kind: isSame(pair) ? 'same' : 'changed', before: cellOf(before, after), after: cellOf(after, before) };
+}
+
+function cellOf(line: Line | undefined, other: Line | undefined): Cell | null {
   if (line === undefined) {
     return null;
   }
-  if (other === undefined || other === line) {
+  const parts = split(line.text, other?.text ?? line.text);
+  return line.ending === (other?.ending ?? '\n') ? parts : [...parts, endingNames[line.ending]];
+}
+
+/** Long lines are cut around the difference, which stays visible even in a string of 1 MiB. */
+function split(line: string, other: string): readonly [string, string, string] {
+  if (other === line) {
     return [shortened(line, changedLengthMax), '', ''];
   }
-  const shorter = Math.min(line.length, other.length);
-  let head = 0;
-  while (head < shorter && line.codePointAt(head) === other.codePointAt(head)) {
-    head += 1;
-  }
-  let tail = 0;
-  while (head + tail < shorter && line.at(-1 - tail) === other.at(-1 - tail)) {
-    tail += 1;
-  }
+  const { head, tail } = commonEnds(line.length, other.length, (at) =>
+    at < 0 ? line.at(at) === other.at(at) : line.codePointAt(at) === other.codePointAt(at),
+  );
   const until = characterEnd(line, line.length - tail);
   return [
     shortened(line.slice(0, head), contextLengthMax),

@@ -3,12 +3,13 @@ import { useState } from 'preact/hooks';
 import { formatCount, formatTime } from '../../lib/format.js';
 import { useSession } from '../../session/session.js';
 import { usePoll } from '../../session/use-poll.js';
-import { Dialog, DialogButton } from '../../ui/dialog.js';
-import type { Closable } from '../../ui/dialog.js';
+import { DialogButton } from '../../ui/dialog.js';
 import { Icon } from '../../ui/icon.js';
 import { Empty, Loaded } from '../../ui/notice.js';
 import { Pager, usePages } from '../../ui/table.js';
-import { alreadySaved, isEditable, saveKey } from '../stored-key.js';
+import { DownloadButton } from '../files/download-button.js';
+import { ReplaceDialog } from '../replace-dialog.js';
+import { isEditable } from '../stored-key.js';
 import type { KeyProps } from '../stored-key.js';
 import { DiffView } from './diff-view.js';
 import type { Side } from './diff-view.js';
@@ -82,11 +83,10 @@ function Change({
   isFirst,
   ...props
 }: VersionProps & { readonly previous: Version | undefined; readonly isFirst: boolean }): VNode {
-  const { name, stored, version } = props;
-  const { permissions } = useSession();
+  const { stored, version } = props;
   const [isOpen, setOpen] = useState(isFirst);
   const isCurrent = version.revision === stored?.modRevision;
-  const origin = { title: version.version === 1 ? 'Did not exist' : 'Compacted', text: '' };
+  const origin = { title: version.version === 1 ? 'Did not exist' : 'Compacted', value: undefined };
   return (
     <li>
       <div class="row">
@@ -102,11 +102,7 @@ function Change({
         </button>
         <Authorship version={version} />
         {isCurrent && <span class="badge good">current</span>}
-        {!isCurrent && version.type === 'put' && isEditable(permissions, name, stored) && (
-          <DialogButton class="link" dialog={(close) => <RollbackDialog {...props} onClose={close} />}>
-            Roll back<span class="visually-hidden"> to revision {version.revision}</span>
-          </DialogButton>
-        )}
+        <Actions {...props} isCurrent={isCurrent} />
       </div>
       {isOpen && <DiffView before={previous ? sideOf(previous) : origin} after={sideOf(version)} />}
     </li>
@@ -140,37 +136,37 @@ function Authorship({
   );
 }
 
-function sideOf({ type, revision, text }: Version): Side {
-  return { title: type === 'put' ? `Revision ${formatCount(revision)}` : 'Deleted', text };
+function sideOf({ type, revision, value }: Version): Side {
+  return { title: type === 'put' ? `Revision ${formatCount(revision)}` : 'Deleted', value };
 }
 
-function RollbackDialog({ name, stored, version, onWritten, onClose }: VersionProps & Closable): VNode {
-  const { client } = useSession();
-  const [base, setBase] = useState(stored);
-  const run = async (): Promise<void> => {
-    const result = await saveKey(client, name, { base, text: version.text });
-    if (result.kind === 'conflict') {
-      setBase(result.current);
-      const advice = alreadySaved(result.current, version.text) ?? 'Check the updated comparison.';
-      throw new Error(`The key has changed in the meantime. ${advice}`);
-    }
-    onClose();
-    await onWritten();
-  };
-  return (
-    <Dialog
-      title={`Roll back to revision ${formatCount(version.revision)}`}
-      isWide
-      submit={{ label: 'Roll back', run }}
-      onClose={onClose}
+function Actions({ version, isCurrent, ...key }: VersionProps & { readonly isCurrent: boolean }): VNode | null {
+  const { permissions } = useSession();
+  const { revision, value } = version;
+  if (value === undefined) {
+    return null;
+  }
+  const rollBack = (close: () => void): VNode => (
+    <ReplaceDialog
+      {...key}
+      title={`Roll back to revision ${formatCount(revision)}`}
+      label="Roll back"
+      replacement={{ ...sideOf(version), value }}
+      onClose={close}
     >
-      <p>
-        This writes the earlier value as a new revision.{' '}
-        {base
-          ? 'The key keeps its current lease or remaining time to live.'
-          : 'The key is created again, and will not expire.'}
-      </p>
-      <DiffView before={{ title: base ? 'Stored now' : 'Deleted', text: base?.text ?? '' }} after={sideOf(version)} />
-    </Dialog>
+      <p>This writes the earlier value as a new revision.</p>
+    </ReplaceDialog>
+  );
+  return (
+    <>
+      {!isCurrent && isEditable(permissions, key.name, key.stored) && (
+        <DialogButton class="link" dialog={rollBack}>
+          Roll back<span class="visually-hidden"> to revision {revision}</span>
+        </DialogButton>
+      )}
+      <DownloadButton name={key.name} value={value}>
+        <span class="visually-hidden"> revision {revision}</span>
+      </DownloadButton>
+    </>
   );
 }

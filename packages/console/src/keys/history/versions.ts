@@ -1,10 +1,11 @@
 import { hasCode } from 'raftdb-client';
 import type { PastChange, RaftdbClient } from 'raftdb-client';
-import { jsonTextOf } from '../../lib/json-text.js';
+import { valueFrom } from '../../lib/value.js';
+import type { Value } from '../../lib/value.js';
 
-/** A change of a key. The text of a deletion is empty. */
+/** A change of a key. A deletion has no value. */
 export interface Version extends Omit<PastChange, 'value'> {
-  readonly text: string;
+  readonly value: Value | undefined;
 }
 
 export interface Versions {
@@ -29,7 +30,7 @@ export async function readVersions(
       pageSize: versionsPerPage + 1,
       level: 'stale',
     })) {
-      found.push({ ...change, text: change.type === 'put' ? jsonTextOf(value) : '' });
+      found.push({ ...change, value: change.type === 'put' ? valueFrom(value) : undefined });
       if (found.length > versionsPerPage) {
         break;
       }

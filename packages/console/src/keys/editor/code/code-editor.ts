@@ -1,0 +1,96 @@
+import { defaultKeymap, history, historyKeymap } from '@codemirror/commands';
+import { json } from '@codemirror/lang-json';
+import { yaml } from '@codemirror/lang-yaml';
+import { bracketMatching, syntaxHighlighting } from '@codemirror/language';
+import { searchKeymap } from '@codemirror/search';
+import { Compartment, EditorState } from '@codemirror/state';
+import type { Extension } from '@codemirror/state';
+import { EditorView, highlightSpecialChars, keymap, lineNumbers, placeholder } from '@codemirror/view';
+import { classHighlighter } from '@lezer/highlight';
+import { StyleModule } from 'style-mod';
+import { codePointName } from '../../../lib/visible-text.js';
+import type { Content } from '../content.js';
+
+export interface CodeProps extends Content {
+  readonly placeholder: string;
+  readonly readOnly: boolean;
+  /** Called for the user's edits only. Lines end with LF. */
+  readonly onText: (text: string) => void;
+}
+
+// CodeMirror would add a <style> element, which the content security policy forbids. The layer lets the console's rules win.
+const sheet = new CSSStyleSheet();
+document.adoptedStyleSheets.push(sheet);
+StyleModule.mount = (_root, modules): void => {
+  const rules = [modules].flat().map((module) => module.getRules());
+  sheet.replaceSync(`@layer codemirror { ${rules.join('\n')} }`);
+};
+
+const languages = { json: json(), yaml: yaml(), text: [] };
+
+/** Tab is not bound, so it moves the focus. */
+const basics = [
+  lineNumbers(),
+  history(),
+  bracketMatching(),
+  syntaxHighlighting(classHighlighter),
+  highlightSpecialChars({
+    addSpecialChars: /[\p{Bidi_Control}\u00A0\uFFFF]/u,
+    render: (code) =>
+      Object.assign(document.createElement('span'), { className: 'escape', textContent: codePointName(code) }),
+  }),
+  keymap.of([...defaultKeymap, ...historyKeymap, ...searchKeymap]),
+  EditorView.lineWrapping,
+  EditorView.contentAttributes.of({ 'aria-label': 'Value', tabindex: '0' }),
+];
+
+/** CodeMirror as a controlled field. Import this module on demand: it is larger than the rest of the console. */
+export class CodeEditor {
+  private readonly settings = new Compartment();
+  private readonly view: EditorView;
+
+  constructor(
+    parent: Element,
+    private props: CodeProps,
+  ) {
+    this.view = new EditorView({ parent, state: this.newState(0) });
+  }
+
+  update(props: CodeProps): void {
+    const { text, mode, readOnly } = this.props;
+    this.props = props;
+    if (props.text !== text) {
+      // A new state has no undo history, from which a discarded edit could return.
+      this.view.setState(this.newState(Math.min(this.view.state.selection.main.head, props.text.length)));
+    } else if (props.mode !== mode || props.readOnly !== readOnly) {
+      this.view.dispatch({ effects: this.settings.reconfigure(settingsOf(props)) });
+    }
+  }
+
+  focus(selection: { readonly anchor: number; readonly head: number }): void {
+    this.view.dispatch({ selection, scrollIntoView: true });
+    this.view.focus();
+  }
+
+  destroy(): void {
+    this.view.destroy();
+  }
+
+  private newState(cursor: number): EditorState {
+    const listener = EditorView.updateListener.of(({ docChanged, state }) => {
+      if (docChanged) {
+        this.props = { ...this.props, text: state.doc.toString() };
+        this.props.onText(this.props.text);
+      }
+    });
+    return EditorState.create({
+      doc: this.props.text,
+      selection: { anchor: cursor },
+      extensions: [basics, this.settings.of(settingsOf(this.props)), listener],
+    });
+  }
+}
+
+function settingsOf(props: CodeProps): Extension {
+  return [languages[props.mode], placeholder(props.placeholder), EditorState.readOnly.of(props.readOnly)];
+}

@@ -1,0 +1,103 @@
+import type { VNode } from 'preact';
+import { useRef, useState } from 'preact/hooks';
+import { asError } from '../../lib/errors.js';
+import { formatBytes } from '../../lib/format.js';
+import { isJson } from '../../lib/json-text.js';
+import { textOfFile } from '../../lib/value.js';
+import { Select } from '../../ui/fields.js';
+import { ErrorNotice } from '../../ui/notice.js';
+import type { Write } from '../stored-key.js';
+
+export type Upload = Pick<Write, 'value' | 'file'>;
+
+interface FileFieldProps {
+  readonly label: string;
+  /** Whether a file that is valid JSON becomes a JSON value by default. */
+  readonly prefersJson?: boolean;
+  /** Null: no file is chosen. */
+  readonly onUpload: (upload: Upload | null, fileName: string) => void;
+}
+
+interface Choice {
+  readonly name: string;
+  readonly bytes: Uint8Array;
+  /** Undefined unless the file is UTF-8. */
+  readonly text: string | undefined;
+  readonly canBeJson: boolean;
+  readonly type: 'exact' | 'json';
+}
+
+/** No node stores a larger value, so the page need not load such a file into memory. */
+const fileBytesMax = 16 * 1024 * 1024;
+
+const types = [
+  ['exact', 'String (byte for byte)'],
+  ['json', 'JSON value'],
+] as const;
+
+export function FileField({ label, prefersJson = false, onUpload }: FileFieldProps): VNode {
+  const input = useRef<HTMLInputElement>(null);
+  const [choice, setChoice] = useState<Choice | null>(null);
+  const [error, setError] = useState<Error>();
+  const choose = (chosen: Choice | null): void => {
+    setChoice(chosen);
+    onUpload(chosen && uploadOf(chosen), chosen?.name ?? '');
+  };
+  const load = async (): Promise<void> => {
+    const file = input.current?.files?.[0];
+    choose(null);
+    setError(undefined);
+    const read = file && (await readFile(file, prefersJson));
+    if (read && file === input.current?.files?.[0]) {
+      choose(read);
+    }
+  };
+  const onChange = (): void => {
+    load().catch((thrown: unknown) => {
+      setError(asError(thrown));
+    });
+  };
+  // Otherwise, choosing a file again after editing it would fire no event.
+  const clear = (event: { readonly currentTarget: HTMLInputElement }): void => {
+    event.currentTarget.value = '';
+    onChange();
+  };
+  return (
+    <>
+      <div class="row bottom">
+        <label class="field grow">
+          <span>{label}</span>
+          <input ref={input} type="file" onClick={clear} onChange={onChange} />
+        </label>
+        {choice?.canBeJson && (
+          <Select
+            label="Save as"
+            value={choice.type}
+            options={types}
+            onValue={(type) => {
+              choose({ ...choice, type });
+            }}
+          />
+        )}
+      </div>
+      <ErrorNotice error={error} />
+    </>
+  );
+}
+
+async function readFile(file: File, prefersJson: boolean): Promise<Choice> {
+  if (file.size > fileBytesMax) {
+    throw new Error(`The file is too large for a value: ${formatBytes(file.size)}. Split it over several keys.`);
+  }
+  const bytes = new Uint8Array(await file.arrayBuffer());
+  const text = textOfFile(bytes);
+  const canBeJson = text !== undefined && isJson(text);
+  return { name: file.name, bytes, text, canBeJson, type: canBeJson && prefersJson ? 'json' : 'exact' };
+}
+
+function uploadOf({ bytes, text, type }: Choice): Upload {
+  if (text === undefined) {
+    return { value: bytes, file: bytes };
+  }
+  return type === 'json' ? { value: text } : { value: JSON.stringify(text), file: bytes };
+}

@@ -1,0 +1,49 @@
+import type { ComponentChildren, VNode } from 'preact';
+import { useState } from 'preact/hooks';
+import { useSession } from '../session/session.js';
+import { Dialog } from '../ui/dialog.js';
+import type { Closable } from '../ui/dialog.js';
+import { DiffView } from './history/diff-view.js';
+import { alreadySaved, saveKey } from './stored-key.js';
+import type { KeyProps, Write } from './stored-key.js';
+
+interface ReplaceProps extends KeyProps, Closable {
+  readonly title: string;
+  readonly label: string;
+  /** Null: none is chosen yet. */
+  readonly replacement: (Pick<Write, 'value' | 'file'> & { readonly title: string }) | null;
+  readonly children: ComponentChildren;
+}
+
+/** Compares a value with the stored one, and overwrites only the revision that it shows. */
+export function ReplaceDialog({ title, label, replacement, children, ...key }: ReplaceProps): VNode {
+  const { name, stored, onWritten, onClose } = key;
+  const { client } = useSession();
+  const [base, setBase] = useState(stored);
+  const run = async (): Promise<void> => {
+    if (replacement === null) {
+      return;
+    }
+    const result = await saveKey(client, name, { base, value: replacement.value, file: replacement.file });
+    if (result.kind === 'conflict') {
+      setBase(result.current);
+      const advice = alreadySaved(result.current, replacement) ?? 'Check the updated comparison.';
+      throw new Error(`The key has changed in the meantime. ${advice}`);
+    }
+    onClose();
+    await onWritten();
+  };
+  return (
+    <Dialog title={title} isWide submit={{ label, isDisabled: replacement === null, run }} onClose={onClose}>
+      {children}
+      <p>
+        {base
+          ? 'The key keeps its current lease or remaining time to live.'
+          : 'The key is created, and will not expire.'}
+      </p>
+      {replacement && (
+        <DiffView before={{ title: base ? 'Stored now' : 'Does not exist', value: base?.value }} after={replacement} />
+      )}
+    </Dialog>
+  );
+}
