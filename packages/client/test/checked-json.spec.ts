@@ -105,7 +105,7 @@ describe.each([
 it('accepts the types that a custom format handles, and no others', () => {
   const format = replacing((part, name) => {
     if (part instanceof Set && name !== 'ignored') {
-      return [...part];
+      return [...(part as Set<unknown>)];
     }
     return typeof part === 'bigint' ? String(part) : part;
   });

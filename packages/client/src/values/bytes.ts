@@ -3,7 +3,7 @@ const charCodesPerCall = 8192;
 
 /** Whether a value is a `Uint8Array` or a `Buffer`, also of another realm, where `instanceof` fails. */
 export function isBytes(value: unknown): value is Uint8Array {
-  return ArrayBuffer.isView(value) && (value as Uint8Array)[Symbol.toStringTag] === 'Uint8Array';
+  return ArrayBuffer.isView(value) && Reflect.get(value, Symbol.toStringTag) === 'Uint8Array';
 }
 
 /** Works without `Buffer`, which browsers lack. */
