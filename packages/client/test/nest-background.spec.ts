@@ -121,6 +121,25 @@ it.each([
   expect(await storedConfig({ ...cutOff, prefix: 'f/', whenUnreachable: 'copy', copyFile })()).toEqual({ a: two });
 });
 
+it.each([
+  ['JSON', JSON],
+  ['exactJson', exactJson],
+])('keeps bytes as a leaf of live, stored and saved configuration with %s', async (_name, json) => {
+  const copyFile = join(folder, 'flags.json');
+  const client = new RaftdbClient({ ...server.options(), json });
+  await store.putMany({ 'f/tls/key': Uint8Array.of(255), 'f/alike': { value: '/w==', encoding: 'base64' } });
+  const flags = await flagsOf(client, { copyFile });
+  expect(flags.values.tls).toEqual({ key: Uint8Array.of(255) });
+  const changed = new Promise((resolve) => flags.onChange(resolve));
+  await store.put('f/tls/key', Uint8Array.of(254));
+  const expected = { tls: { key: Uint8Array.of(254) }, alike: await client.get('f/alike') };
+  expect(await changed).toEqual(expected);
+  await client.close();
+  const cutOff = { ...optionsWithOutage(server, () => true), json };
+  expect(await storedConfig({ ...cutOff, prefix: 'f/', whenUnreachable: 'copy', copyFile })()).toEqual(expected);
+  expect(await storedConfig({ ...server.options(), json, prefix: 'f/' })()).toEqual(expected);
+});
+
 it('takes the correction of a value that its json option rejected', async () => {
   const parse = (text: string): unknown => JSON.parse(text.includes('constructor') ? '' : text);
   const client = new RaftdbClient({ ...server.options(), json: { ...exactJson, parse } });

@@ -2,6 +2,8 @@ import { randomUUID } from 'node:crypto';
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { JsonFormat } from '../json-format.js';
+import { isBytes } from '../values/bytes.js';
+import { parseWithBytes, withBase64 } from '../values/wire-form.js';
 import { treeBelow } from './config-tree.js';
 
 export type Entries = readonly (readonly [key: string, value: unknown])[];
@@ -9,7 +11,7 @@ export type Entries = readonly (readonly [key: string, value: unknown])[];
 /**
  * The file with the last known values of a prefix.
  *
- * It holds their tree. A format such as `exactJson` cannot restore its values from that, and gets the items of a listing instead.
+ * It holds their tree. Bytes, and values in a format such as `exactJson`, cannot be restored from that: it then holds the items of a listing.
  */
 export class ConfigCopy {
   constructor(
@@ -19,11 +21,11 @@ export class ConfigCopy {
   ) {}
 
   async read(): Promise<unknown> {
-    const saved = this.format.parse(await readFile(this.file, 'utf8'));
-    if (!Array.isArray(saved)) {
-      return saved;
+    const text = await readFile(this.file, 'utf8');
+    if (!text.trimStart().startsWith('[')) {
+      return this.format.parse(text);
     }
-    const items = saved as readonly { readonly key: string; readonly value: unknown }[];
+    const items = parseWithBytes(text, this.format) as readonly { readonly key: string; readonly value: unknown }[];
     return treeBelow(
       this.prefix,
       items.map(({ key, value }) => [key, value]),
@@ -45,10 +47,13 @@ export class ConfigCopy {
 
   private textOf(entries: Entries): string {
     const { format } = this;
-    const tree = treeBelow(this.prefix, entries);
-    const text = format.stringify(tree) ?? '';
-    return format === JSON || isDeepStrictEqual(format.parse(text), tree)
-      ? text
-      : (format.stringify(entries.map(([key, value]) => ({ key, value }))) ?? '');
+    if (!entries.some(([, value]) => isBytes(value))) {
+      const tree = treeBelow(this.prefix, entries);
+      const text = format.stringify(tree) ?? '';
+      if (format === JSON || isDeepStrictEqual(format.parse(text), tree)) {
+        return text;
+      }
+    }
+    return format.stringify(entries.map(([key, value]) => withBase64({ key, value }))) ?? '';
   }
 }
