@@ -1,33 +1,26 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { Deferred } from '../../../src/lib/deferred.js';
-import { exactJson, FetchTransport, RaftdbClient } from '../src/index.js';
-import type { ClientOptions, HttpAnswer, HttpRequest } from '../src/index.js';
+import { exactJson, FetchTransport } from '../src/index.js';
+import type { ClientOptions, HttpAnswer, HttpRequest, RaftdbClient } from '../src/index.js';
 import type { TestServer } from '../src/testing/test-server.js';
+import { closeClients, connect } from './clients.js';
 import { optionsThrough, optionsWithFullStore, startTestServer } from './in-memory-server.js';
 import { untilAborted } from './waiting.js';
 import { shiftWallClock } from './wall-clock.js';
 
 let server: TestServer;
 let store: RaftdbClient;
-let clients: RaftdbClient[];
 
 beforeEach(async () => {
   server = await startTestServer();
-  clients = [];
   store = connect(server.options());
 });
 
 afterEach(async () => {
   jest.restoreAllMocks();
-  await Promise.all(clients.map((client) => client.close()));
+  await closeClients();
   await server.stop();
 });
-
-function connect(options: ClientOptions): RaftdbClient {
-  const client = new RaftdbClient(options);
-  clients.push(client);
-  return client;
-}
 
 type Backend = (request: HttpRequest) => Promise<HttpAnswer>;
 
@@ -247,7 +240,7 @@ describe('after a rebuild behind the same address', () => {
   });
 
   afterEach(async () => {
-    await Promise.all(clients.map((client) => client.close()));
+    await closeClients();
     await rebuilt.stop();
   });
 

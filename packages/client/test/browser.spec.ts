@@ -63,6 +63,23 @@ describeWithBrowser('the client in a browser', () => {
     });
   });
 
+  it('writes bytes and files, and reads them from another site', async () => {
+    const own = await pageWithClient(`${cluster.node('node01').url}/livez`);
+    await own.evaluate(async () => {
+      await store.put('bytes/put', Uint8Array.of(9, 1, 255).subarray(1));
+      await store.putMany({ 'bytes/many': Uint8Array.of(0) });
+      await store.putRaw('bytes/file', new TextEncoder().encode('\ufeffa'));
+    });
+    const other = await pageWithClient(site.origin);
+    const found = await other.evaluate(async () => {
+      const values = [await store.get('bytes/put'), await store.get('bytes/many'), await store.getRaw('bytes/file')];
+      return [...values, await store.get('bytes/file')].map((value) =>
+        value instanceof Uint8Array ? [...value] : value,
+      );
+    });
+    expect(found).toEqual([[1, 255], [0], [0xef, 0xbb, 0xbf, 0x61], '\ufeffa']);
+  });
+
   it('reads and follows changes in a page of a site that the nodes know, and cannot write there', async () => {
     const page = await pageWithClient(site.origin);
     const changes = page.evaluate(async () => {

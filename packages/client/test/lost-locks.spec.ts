@@ -1,9 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { Deferred } from '../../../src/lib/deferred.js';
-import { RaftdbClient, RaftdbError } from '../src/index.js';
-import type { ClientOptions, HeldLock } from '../src/index.js';
+import { RaftdbError } from '../src/index.js';
+import type { HeldLock, RaftdbClient } from '../src/index.js';
 import type { TestServer } from '../src/testing/test-server.js';
+import { closeClients, connect } from './clients.js';
 import { optionsThrough, optionsWithOutage, startTestServer } from './in-memory-server.js';
 import { untilAborted } from './waiting.js';
 import { shiftWallClock } from './wall-clock.js';
@@ -14,25 +15,17 @@ const lost = { code: 'LOCK_LOST' };
 
 let server: TestServer;
 let store: RaftdbClient;
-let clients: RaftdbClient[];
 
 beforeEach(async () => {
   server = await startTestServer();
-  store = new RaftdbClient(server.options());
-  clients = [store];
+  store = connect(server.options());
 });
 
 afterEach(async () => {
   jest.restoreAllMocks();
-  await Promise.all(clients.map((client) => client.close()));
+  await closeClients();
   await server.stop();
 });
-
-function connect(options: ClientOptions): RaftdbClient {
-  const client = new RaftdbClient(options);
-  clients.push(client);
-  return client;
-}
 
 function clientThrough(between: Parameters<typeof optionsThrough>[1]): RaftdbClient {
   return connect(optionsThrough(server, between));
