@@ -57,6 +57,9 @@ async function candidates(program: Command, before: readonly string[], current: 
     const options = [...command.options, ...program.options].flatMap(({ long }) => long ?? []);
     return [...new Set(options)];
   }
+  if (command.options.some(({ long, required }) => required && long === before.at(-1))) {
+    return [];
+  }
   const takesKey = ['key', 'prefix'].includes(command.registeredArguments[0]?.name() ?? '') && given === 0;
   return takesKey ? keysFrom(program.opts(), current) : visibleNames(command);
 }

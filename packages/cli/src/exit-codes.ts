@@ -38,8 +38,6 @@ export function partialFailure(summary: string, cause: unknown): CommandFailure 
   return new CommandFailure(`${summary}: ${failureOf(cause).message}`, exitCodes.unclear);
 }
 
-export const tooLargeRemedy = 'Compress or split the value, or raise --value-bytes-max on every node.';
-
 /** What to type after an error that the node explains without knowing this program. */
 const remedies: Readonly<Partial<Record<string, string>>> = {
   UNREACHABLE: 'Start the nodes, or set their addresses with --endpoints or RAFTDB_ENDPOINTS.',
@@ -49,7 +47,7 @@ const remedies: Readonly<Partial<Record<string, string>>> = {
   NO_LEADER: '`raftctl status` shows the cause.',
   OUTCOME_UNKNOWN: '`raftctl status` shows the cause. Read the key before you write it again.',
   STORAGE_FULL: 'Delete keys with `raftctl del`, or enlarge the volumes.',
-  VALUE_TOO_LARGE: tooLargeRemedy,
+  VALUE_TOO_LARGE: 'To allow larger values, raise --value-bytes-max on every node.',
 };
 
 /** @returns The message for people, and the exit code. */

@@ -22,14 +22,14 @@ export function redactUsageError(message: string, command: Command): string {
 }
 
 /**
- * Hides contents, such as a PEM or JSON, that were passed in place of a file name or another setting.
+ * Hides contents, such as a PEM or JSON, that were passed in place of a file name or another setting, and the password in an address.
  *
  * @param given - The arguments and the values of the variables.
  */
 export function redactContents(message: string, given: readonly string[]): string {
   return given
     .map((text) => text.replace(/^--[a-z-]+=/, '').trim())
-    .filter((text) => /\n|^[{[].*"/.test(text))
+    .flatMap((text) => (/\n|^[{[].*"/.test(text) ? [text] : (text.match(/[^/,:@]*:[^/,@]+@/g) ?? [])))
     .reduce((redacted, text) => redacted.replaceAll(text, hidden), message);
 }
 

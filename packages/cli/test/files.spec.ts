@@ -99,12 +99,12 @@ it('get --file creates a private file, and leaves it alone if the key is missing
 });
 
 it.each([
-  `head -c ${limit + 1} /dev/zero | raftctl put over`,
-  `head -c ${15 * limit} /dev/zero | raftctl put over`,
-  'raftctl put over --file /dev/zero',
-  'raftctl put over </dev/zero',
-])('%s is refused with the remedy', async (script) => {
-  expect(await shell(script)).toMatchObject({ code: 4, errors: expect.stringContaining('--value-bytes-max') });
+  [`head -c ${limit + 1} /dev/zero | raftctl put over`, /1048576 bytes.*--value-bytes-max/s],
+  [`head -c ${15 * limit} /dev/zero | raftctl put over`, /1048576 bytes.*--value-bytes-max/s],
+  ['raftctl put over --file /dev/zero', /larger than 16 MiB.*Split/],
+  ['raftctl put over </dev/zero', /larger than 16 MiB.*Split/],
+])('%s is refused with the remedy', async (script, message) => {
+  expect(await shell(script)).toMatchObject({ code: 4, errors: expect.stringMatching(message) });
 });
 
 it.each(['raftctl put over <.', 'raftctl put over blue --file -'])('%s is invalid usage', async (script) => {

@@ -314,6 +314,7 @@ it('completes commands, flags and keys', async () => {
   expect(await after('lock', 'a', '--', '')).toEqual(['']);
   await raftctl(['put', 'completed/$(a) b', '1']);
   expect(await after('get', 'completed/')).toEqual(['completed/$(a) b']);
+  expect(await after('put', '--file', '')).toEqual(['']);
   const own = `raftctl() { '${process.execPath}' '${program}' "$@"; }`;
   const typed = `COMP_WORDS=(raftctl get completed/) COMP_CWORD=2`;
   const bash = `${own}\neval "$(raftctl completion bash)"\n${typed}\n_raftctl; echo "\${COMPREPLY[@]}"`;

@@ -6,7 +6,7 @@ import { valueBytesMax } from '../../../../src/state-machine/commands/values.js'
 import type { PutOptions } from '../../../client/src/index.js';
 import { withClient } from '../command.js';
 import type { Context } from '../command.js';
-import { CommandFailure, exitCodes, tooLargeRemedy } from '../exit-codes.js';
+import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { checkedJson, decodeText, readInput, wholeNumber } from '../input.js';
 import { withoutPath } from '../redaction.js';
 
@@ -22,7 +22,7 @@ interface PutFlags {
 }
 
 /** The highest `value-bytes-max` that a node accepts. Below it, the node applies its own limit. */
-const valueLimit = { mebibytesMax: valueBytesMax / 2 ** 20, remedy: tooLargeRemedy };
+const valueLimit = { mebibytesMax: valueBytesMax / 2 ** 20, remedy: 'Split it over several keys.' };
 
 export function addPutCommand(program: Command): void {
   program

@@ -24,5 +24,9 @@ function inWireForm(result: unknown): unknown {
   if (!isObject(result) || isRawJson(result)) {
     return result;
   }
-  return Object.fromEntries(Object.entries(withBase64(result)).map(([name, member]) => [name, inWireForm(member)]));
+  // Member by member, so that the encoding follows its value.
+  const members = Object.entries(result).flatMap(([name, member]) =>
+    Object.entries(member instanceof Uint8Array ? withBase64({ [name]: member }) : { [name]: inWireForm(member) }),
+  );
+  return Object.fromEntries(members);
 }
