@@ -1,4 +1,5 @@
 import { expect, it } from '@jest/globals';
+import { rawJson } from '../../../packages/client/src/index.js';
 import { describeWithBrowser } from '../../support/browser.js';
 import { ConsoleCluster, insecureHost, mebibyte, rootToken } from './console-cluster.js';
 import { withPrefixProxy } from './prefix-proxy.js';
@@ -45,6 +46,16 @@ describeWithBrowser('texts in the web console', () => {
     await tab.press('n', 'e', 'w', 'Control+Enter');
     await tab.sees('Saved as revision');
     expect(await cluster.client.getItem(key)).toMatchObject({ value: saved, remainingMs: expect.any(Number) });
+  });
+
+  it('keeps the escapes of a text when only its expiry changes', async () => {
+    const json = '"\\u00e9\\u000a\\/"';
+    await cluster.exactClient.put('escaped', rawJson(json));
+    const tab = await cluster.open('keys?key=escaped');
+    await tab.page.getByLabel('Expiry').selectOption('never');
+    await tab.button('Save').click();
+    await tab.sees('Saved as revision');
+    expect(await cluster.textOf('escaped')).toBe(json);
   });
 
   it('compares texts by lines and names changed endings, in the history and in a conflict', async () => {
@@ -166,7 +177,8 @@ describeWithBrowser('texts in the web console', () => {
     await cluster.client.put('undone', 'base\n');
     const tab = await cluster.open('keys?key=undone');
     await tab.code();
-    await tab.press('Control+End', 'x');
+    // Moving the cursor ends the undo step.
+    await tab.press('Control+End', 'x', 'Control+Home');
     await tab.button('Discard').click();
     await tab.press('Control+z');
     expect(await tab.code()).toBe('base\n');
