@@ -22,9 +22,10 @@ describeWithBrowser('texts in the web console', () => {
     await tab.auditEverywhere('pem');
     // The numbers stay beside their lines when these wrap.
     await tab.page.setViewportSize({ width: 360, height: 740 });
-    await tab.page.waitForFunction(
-      'document.querySelector(".cm-gutterElement:nth-child(3)").offsetHeight > 2 * document.querySelector(".cm-line").offsetHeight',
-    );
+    await tab.page.evaluate(`new Promise((resolve) => {
+      const [number, line] = ['.cm-gutterElement:nth-child(3)', '.cm-line'].map((each) => document.querySelector(each));
+      new ResizeObserver(() => number.offsetHeight > 2 * line.offsetHeight && resolve()).observe(number);
+    })`);
     await tab.look('wrapped');
   });
 
