@@ -76,7 +76,7 @@ export function checkSnapshot(random: Random, snapshot: Buffer): void {
   }
 }
 
-/** A damaged backup is refused, or it gives a store with JSON values that can be written, saved and loaded. */
+/** A damaged backup is refused, or it gives a store with JSON or bytes values that can be written, saved and loaded. */
 export async function checkBackup(random: Random, source: KeyValueStore): Promise<void> {
   const file = random.chance(0.2)
     ? mutate(random, await backupFile(source.backup()))
@@ -100,8 +100,8 @@ export async function checkBackup(random: Random, source: KeyValueStore): Promis
   }
   const { items } = loadSnapshot(store.snapshot()).read().keyspace.current.list({ prefix: '', after: null, limit: 10 });
   ok(
-    items.every(({ value }) => isStorable(value)),
-    'a restored value is not JSON',
+    items.every(({ value, isBytes }) => isBytes === true || isStorable(value)),
+    'a restored value is neither JSON nor bytes',
   );
 }
 

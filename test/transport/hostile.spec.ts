@@ -157,7 +157,10 @@ describe('greetings', () => {
 
   it('of a program that speaks newer versions too are accepted', async () => {
     const a = await start();
-    const newer = Buffer.concat([encodeHello(hello({ versions: { min: 1, max: 9 } })), Buffer.from('more to come')]);
+    const newer = Buffer.concat([
+      encodeHello(hello({ versions: { min: 1, max: ownVersions.max + 1 } })),
+      Buffer.from('more to come'),
+    ]);
     const socket = await dial(a);
     socket.write(Buffer.concat([frame(newer), frame(heartbeat())]));
 

@@ -140,7 +140,8 @@ class TransactionReader {
       }
       case operationBytes.putBytes: {
         const lifetime = readOptionalLifetime(reader);
-        return { op: 'put', lifetime, key: readKey(reader), value: readBytesValue(reader), isBytes: true };
+        const put = { op: 'put', key: readKey(reader), value: readBytesValue(reader), isBytes: true } as const;
+        return lifetime === undefined ? put : { ...put, lifetime };
       }
       case operationBytes.delete:
         return { op: 'delete', key: readKey(reader) };

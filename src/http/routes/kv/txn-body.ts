@@ -194,7 +194,7 @@ class TransactionReader {
       checkedAt(part.place, () => {
         requireSize(value, this.valueBytesMax);
       });
-      return { value, isBytes };
+      return isBytes ? { value, isBytes } : { value };
     });
   }
 }

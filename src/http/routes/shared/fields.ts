@@ -120,7 +120,7 @@ export function base64Of(part: Part): Uint8Array {
   if (/[^\w+/-]/.test(digits) || digits.length % 4 === 1) {
     throw problemAt(part.place, 'This is not base64. Encode the bytes, or leave out "encoding" to send a string.');
   }
-  return Buffer.from(digits, 'base64');
+  return new Uint8Array(Buffer.from(digits, 'base64'));
 }
 
 /** @throws Problem INVALID_PARAMETER. */
