@@ -1,8 +1,6 @@
 import { Logger } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { FastifyInstance, FastifyReply } from 'fastify';
-import { SETTINGS } from '../config/config.module.js';
-import type { Settings } from '../config/table/settings.js';
 import { RaftService } from '../consensus/raft.service.js';
 import { assert } from '../lib/assert.js';
 import { QuietLog } from '../lib/quiet-log.js';
@@ -11,53 +9,26 @@ import { isBodyText } from './answers/answer.js';
 import { whenRoom } from './answers/flow/room.js';
 import { ProblemFilter } from './answers/problem.filter.js';
 import type { AnswerSender } from './answers/send-answer.js';
-import { hideContentType, HttpAdapter } from './http-adapter.js';
-import { ConnectionLimit } from './limits/connection-limit.js';
-import { connectionsAllowed, readLimits } from './limits/open-files.js';
-import { guardBodies } from './limits/request-bodies.js';
-import { refuseWritesWhileFull } from './limits/write-refusals.js';
-import { guardRequest } from './requests/request-guards.js';
-import { limitClients } from './routes/shared/limit-clients.js';
+import { HttpAdapter } from './http-adapter.js';
+import { addRequestChecks } from './request-checks.js';
 
 /** Label for paths without a route. The path itself would create a series for each typing error. */
 const NO_ROUTE = 'none';
 
-/**
- * Adds the checks of every request, in this order: connection, headers, client, waiting writes, body. Nest's guards, interceptors and
- * filters follow. Call it once, after the application was created with `createHttpAdapter` and before it has routes.
- */
+/** Adds checks, metrics and error handling. Call it once, after the application was created with `createHttpAdapter` and before it has routes. */
 export function configureHttp(app: NestFastifyApplication): void {
   const adapter = app.getHttpAdapter();
   assert(adapter instanceof HttpAdapter, 'the application is created with createHttpAdapter');
   const { sender } = adapter;
-  const settings = app.get<Settings>(SETTINGS, { strict: false });
   const metrics = app.get(Metrics, { strict: false });
   const instance = adapter.getInstance();
-  const limits = { connectionsMax: settings.httpConnectionsMax, allowed: connectionsAllowed(readLimits()) };
-  guardRequests(instance, new ConnectionLimit(instance.server, limits, metrics));
-  limitClients(app, sender);
+  addRequestChecks(app, adapter);
   const raft = app.get(RaftService, { strict: false });
   // A load balancer picks a node for each connection, so a client that kept its own would be refused for good.
   sender.closeWhile((status) => status === 503 && raft.status().exclusion !== null);
-  refuseWritesWhileFull(instance, sender, raft);
-  guardBodies(instance, sender, { budget: adapter.budgets.request, timeoutMs: settings.httpRequestTimeoutMs });
   observeBudgets(adapter, metrics);
   observeAnswers(instance, sender, metrics);
   app.useGlobalFilters(new ProblemFilter(sender));
-}
-
-function guardRequests(instance: FastifyInstance, limit: ConnectionLimit): void {
-  instance.addHook('onRequest', (request, reply, done) => {
-    if (limit.isBeyond(request.raw.socket)) {
-      reply.header('connection', 'close');
-      if (request.routeOptions.config.isForProbes !== true) {
-        throw limit.refuse();
-      }
-    }
-    guardRequest(request);
-    hideContentType(request.raw);
-    done();
-  });
 }
 
 function observeBudgets({ budgets }: HttpAdapter, metrics: Metrics): void {

@@ -15,7 +15,7 @@ import { inBatches } from './limits/in-batches.js';
 import { inTurn } from './limits/in-turn.js';
 import type { RequestHandler } from './limits/in-turn.js';
 import { tooLargeProblem } from './limits/request-bodies.js';
-import { certificateProblem, takeTls } from './limits/secure-port.js';
+import { takeTls } from './limits/secure-port.js';
 import { UnreadResponses } from './limits/unread-responses.js';
 import { UnusedConnections } from './limits/unused-connections.js';
 import { requestId } from './requests/api-request.js';
@@ -45,6 +45,8 @@ export class HttpAdapter extends FastifyAdapter {
   readonly sender: AnswerSender;
   /** Bytes in flight, by direction. */
   readonly budgets: Budgets;
+  /** Null unless pages of other origins may read. */
+  readonly sites: ReadingSites | null;
   private readonly wrongMethods: WrongMethods;
 
   constructor(
@@ -76,21 +78,11 @@ export class HttpAdapter extends FastifyAdapter {
     });
     this.sender = sender;
     this.budgets = budgets;
+    this.sites = sites;
     const instance = this.getInstance();
     instance.decorateRequest('identify', () => null);
     instance.decorateRequest('isMember', false);
     instance.decorateRequest('defaultTimeoutMs', limits.requestTimeoutMs);
-    sites?.addHook(instance, sender);
-    if (limits.tlsClientCa !== null) {
-      instance.addHook('onRequest', (request, reply, done) => {
-        const problem = certificateProblem(request);
-        if (problem === null) {
-          done();
-        } else {
-          refuse(reply, problem);
-        }
-      });
-    }
     // Both headers are checked later, once the route is known.
     for (const event of ['checkContinue', 'checkExpectation']) {
       instance.server.on(event, (request: IncomingMessage, response: ServerResponse) => {
@@ -152,7 +144,6 @@ export class HttpAdapter extends FastifyAdapter {
     switch (route.config?.body) {
       case 'stream':
         route.bodyLimit = Number.MAX_SAFE_INTEGER;
-        route.onRequest = takeAsStream;
         break;
       case 'value':
         route.bodyLimit = Math.min(valueBytesMax + SPACE_AROUND_VALUE_BYTES_MAX, bodyBytesMax);
@@ -178,7 +169,7 @@ export function hideContentType({ headers }: IncomingMessage): void {
 }
 
 /** Passes the body to the handler as a stream. */
-function takeAsStream(request: FastifyRequest, _reply: FastifyReply, done: () => void): void {
+export function takeAsStream(request: FastifyRequest, _reply: FastifyReply, done: () => void): void {
   request.raw.headers['content-type'] = STREAM_TYPE;
   done();
 }

@@ -17,6 +17,7 @@ export { readJsonBody } from './requests/json-body.js';
 export { LeaderRouting } from './requests/leader-routing.js';
 export type { QueryParameters } from './requests/query-parameters.js';
 export { isWrite } from './requests/request-guards.js';
+export type { RequestCheck } from './requests/request-guards.js';
 export { clientLimitOf, Traits } from './requests/route-traits.js';
 export type { RouteLimit } from './requests/route-traits.js';
 export { TrustedProxies } from './requests/trusted-proxies.js';

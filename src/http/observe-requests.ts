@@ -110,7 +110,7 @@ class RequestObserver {
   }
 
   noteAnswer(reply: FastifyReply, { status, headers, body }: Answer): void {
-    // The router and the adapter's own hooks refuse before `onRequest` of this file.
+    // The router refuses before `onRequest` of this file.
     const record = reply.request.record === undefined ? this.begin(reply) : reply.request.record;
     if (record === null) {
       return;
@@ -133,7 +133,7 @@ class RequestObserver {
     }
   }
 
-  /** The hook that sets `ip` behind a proxy does not run for requests that the router or the adapter refuses. */
+  /** The hook that sets `ip` behind a proxy does not run for requests that the router or an earlier check refuses. */
   private addressOf(request: FastifyRequest, peer: string | null): string | null {
     const forwardedFor = request.headers['x-forwarded-for'];
     if (this.proxies === null || peer === null || typeof forwardedFor !== 'string') {

@@ -1,8 +1,9 @@
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { FastifyRequest } from 'fastify';
 import { Problem } from '../../services/call/problem.js';
 import { consensusDetails, problemAnswer } from '../answers/problem-answer.js';
 import type { AnswerSender } from '../answers/send-answer.js';
 import { parseWaitMs } from '../requests/query-parameters.js';
+import type { RequestCheck } from '../requests/request-guards.js';
 
 /** Decides whether writes are accepted, and counts the refused ones. */
 export interface WriteGate {
@@ -28,32 +29,27 @@ const SECOND_MS = 1000;
  * A refusal costs half as much as a write, so clients that ignore `Retry-After` could still take most of the node's time. Delaying their
  * refusals makes them back off.
  */
-export function refuseWritesWhileFull(instance: FastifyInstance, sender: AnswerSender, gate: WriteGate): void {
+export function refuseWritesWhileFull(sender: AnswerSender, gate: WriteGate): RequestCheck {
   const pace = new RefusalPace();
-  instance.addHook('onRoute', (route) => {
-    if (route.config?.isWrite !== true) {
+  return (request, reply, done) => {
+    if (!gate.isFull) {
+      done();
       return;
     }
-    route.onRequest = (request, reply, done) => {
-      if (!gate.isFull) {
+    setImmediate(() => {
+      if (!request.raw.complete) {
+        // A client that is still sending would not read the answer: the write is checked again after its body.
         done();
         return;
       }
-      setImmediate(() => {
-        if (!request.raw.complete) {
-          // A client that is still sending would not read the answer: the write is checked again after its body.
-          done();
-          return;
-        }
-        gate.noteRefusal();
-        // Drops the body.
-        request.raw.resume();
-        pace.schedule(request, () => {
-          sender.send(reply, problemAnswer(overload, request.id));
-        });
+      gate.noteRefusal();
+      // Drops the body.
+      request.raw.resume();
+      pace.schedule(request, () => {
+        sender.send(reply, problemAnswer(overload, request.id));
       });
-    };
-  });
+    });
+  };
 }
 
 class RefusalPace {

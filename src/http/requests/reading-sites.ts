@@ -1,9 +1,10 @@
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import { EVERY_SITE } from '../../config/values/origins.js';
 import { Answer } from '../answers/answer.js';
 import type { HeaderList } from '../answers/answer.js';
 import type { AnswerSender } from '../answers/send-answer.js';
 import { isWrite, refuseCrossSiteWrite } from './request-guards.js';
+import type { RequestCheck } from './request-guards.js';
 
 const READS = ['GET', 'HEAD'];
 
@@ -33,9 +34,9 @@ export class ReadingSites {
     this.isEverySite = origins.includes(EVERY_SITE);
   }
 
-  /** Call it before other hooks are added: pages also read the errors of those. */
-  addHook(instance: FastifyInstance, sender: AnswerSender): void {
-    instance.addHook('onRequest', (request, reply, done) => {
+  /** It must be the first check, so that pages can read the errors of the others. */
+  check(sender: AnswerSender): RequestCheck {
+    return (request, reply, done) => {
       this.refuseWrite(request);
       this.allowReading(request, reply);
       if (this.isPreflightOfRead(request)) {
@@ -43,7 +44,7 @@ export class ReadingSites {
       } else {
         done();
       }
-    });
+    };
   }
 
   /** Sets the headers by which the browser shows the answer to the page. */

@@ -1,3 +1,4 @@
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import { Problem } from '../../services/call/problem.js';
 import { isFromForeignPage } from './foreign-pages.js';
 import type { RequestHead } from './foreign-pages.js';
@@ -6,6 +7,9 @@ const SAFE_METHODS = ['GET', 'HEAD', 'OPTIONS'];
 const CHARSET = /;\s*charset\s*=\s*"?([^";\s]*)/gi;
 const UTF_8 = /^utf-?8$/i;
 const RAW = /[?&]raw(?:=(?:true)?)?(?:[&#]|$)/i;
+
+/** Runs before the body of a request is read. It calls `done`, throws a `Problem`, or sends a response itself. */
+export type RequestCheck = (request: FastifyRequest, reply: FastifyReply, done: () => void) => void;
 
 /**
  * Checks the headers of every request before its body is read.

@@ -1,27 +1,37 @@
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { SETTINGS } from '../../../config/config.module.js';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { Settings } from '../../../config/table/settings.js';
 import { Authenticator } from '../../../services/auth/authenticator.js';
 import { ClientLimits } from '../../../services/limits/client-limits.js';
 import { KeyValueStore } from '../../../state-machine/index.js';
 import { clientLimitOf, HttpCaller, isWrite, problemAnswer, TrustedProxies } from '../../index.js';
-import type { HttpAdapter, Problem, RouteLimit } from '../../index.js';
+import type { HttpAdapter, Problem, RequestCheck, RouteLimit } from '../../index.js';
 import { credentialsOf } from './request-credentials.js';
 
-/** Adds the hooks for trusted proxies and per-client limits, each only if configured. A Nest guard would run after the body is read. */
-export function limitClients(app: NestFastifyApplication, sender: HttpAdapter['sender']): void {
-  const instance = app.getHttpAdapter().getInstance();
-  const { trustedProxies } = app.get<Settings>(SETTINGS);
-  if (trustedProxies.length > 0) {
-    resolveAddresses(instance, new TrustedProxies(trustedProxies));
+/** Takes the client's address from `X-Forwarded-For`. Null if no proxy is trusted. */
+export function resolveAddresses({ trustedProxies }: Settings): RequestCheck | null {
+  if (trustedProxies.length === 0) {
+    return null;
   }
+  const proxies = new TrustedProxies(trustedProxies);
+  return (request, _reply, done) => {
+    const forwardedFor = request.headers['x-forwarded-for'];
+    if (typeof forwardedFor === 'string') {
+      const value = proxies.clientAddress(request.raw.socket.remoteAddress ?? '', forwardedFor);
+      Object.defineProperty(request, 'ip', { value });
+    }
+    done();
+  };
+}
+
+/** Applies the per-client limits; null if there are none. A Nest guard would run after the body is read. */
+export function limitClients(app: NestFastifyApplication, sender: HttpAdapter['sender']): RequestCheck | null {
   const limits = app.get(ClientLimits);
   if (!limits.isOn) {
-    return;
+    return null;
   }
   const gate = new RequestGate(limits, app.get(Authenticator), app.get(KeyValueStore));
-  instance.addHook('onRequest', (request, reply, done) => {
+  return (request, reply, done) => {
     const problem = gate.admit(request, reply);
     if (problem === null) {
       done();
@@ -31,18 +41,7 @@ export function limitClients(app: NestFastifyApplication, sender: HttpAdapter['s
     setImmediate(() => {
       sender.send(reply, problemAnswer(problem, request.id));
     });
-  });
-}
-
-function resolveAddresses(instance: FastifyInstance, proxies: TrustedProxies): void {
-  instance.addHook('onRequest', (request, _reply, done) => {
-    const forwardedFor = request.headers['x-forwarded-for'];
-    if (typeof forwardedFor === 'string') {
-      const value = proxies.clientAddress(request.raw.socket.remoteAddress ?? '', forwardedFor);
-      Object.defineProperty(request, 'ip', { value });
-    }
-    done();
-  });
+  };
 }
 
 class RequestGate {

@@ -1,0 +1,81 @@
+import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import { SETTINGS } from '../config/config.module.js';
+import type { Settings } from '../config/table/settings.js';
+import { RaftService } from '../consensus/raft.service.js';
+import { Metrics } from '../metrics/metrics.js';
+import { problemAnswer } from './answers/problem-answer.js';
+import type { AnswerSender } from './answers/send-answer.js';
+import { hideContentType, takeAsStream } from './http-adapter.js';
+import type { HttpAdapter } from './http-adapter.js';
+import { ConnectionLimit } from './limits/connection-limit.js';
+import { connectionsAllowed, readLimits } from './limits/open-files.js';
+import { guardBodies } from './limits/request-bodies.js';
+import { certificateProblem } from './limits/secure-port.js';
+import { refuseWritesWhileFull } from './limits/write-refusals.js';
+import { guardRequest } from './requests/request-guards.js';
+import type { RequestCheck } from './requests/request-guards.js';
+import { limitClients, resolveAddresses } from './routes/shared/limit-clients.js';
+
+/**
+ * Adds everything that a request must pass between the router and Nest, in its order. A check that is not configured costs nothing.
+ *
+ * Nest then runs `TokenGuard`, which checks the host name and the token, and the controller. These checks see one request. What
+ * depends on the number of its operations is counted again by `BatchService`.
+ */
+export function addRequestChecks(app: NestFastifyApplication, adapter: HttpAdapter): void {
+  const { sender, sites, budgets } = adapter;
+  const instance = adapter.getInstance();
+  const settings = app.get<Settings>(SETTINGS, { strict: false });
+  const limits = { connectionsMax: settings.httpConnectionsMax, allowed: connectionsAllowed(readLimits()) };
+  const connections = new ConnectionLimit(instance.server, limits, app.get(Metrics, { strict: false }));
+
+  const ofEveryRequest = [
+    sites?.check(sender) ?? null,
+    settings.tlsClientCa === null ? null : requireCertificate(sender),
+    limitConnections(connections),
+    checkHeaders,
+    resolveAddresses(settings),
+    limitClients(app, sender),
+  ];
+  for (const check of ofEveryRequest.filter((each) => each !== null)) {
+    instance.addHook('onRequest', check);
+  }
+
+  const refuseWhileFull = refuseWritesWhileFull(sender, app.get(RaftService, { strict: false }));
+  instance.addHook('onRoute', (route) => {
+    const { isWrite = false, body } = route.config ?? {};
+    const ofRoute = [isWrite ? refuseWhileFull : null, body === 'stream' ? takeAsStream : null];
+    route.onRequest = [route.onRequest ?? [], ofRoute].flat().filter((check) => check !== null);
+  });
+
+  guardBodies(instance, sender, { budget: budgets.request, timeoutMs: settings.httpRequestTimeoutMs });
+}
+
+function requireCertificate(sender: AnswerSender): RequestCheck {
+  return (request, reply, done) => {
+    const problem = certificateProblem(request);
+    if (problem === null) {
+      done();
+    } else {
+      sender.send(reply, problemAnswer(problem, request.id));
+    }
+  };
+}
+
+function limitConnections(limit: ConnectionLimit): RequestCheck {
+  return (request, reply, done) => {
+    if (limit.isBeyond(request.raw.socket)) {
+      reply.header('connection', 'close');
+      if (request.routeOptions.config.isForProbes !== true) {
+        throw limit.refuse();
+      }
+    }
+    done();
+  };
+}
+
+const checkHeaders: RequestCheck = (request, _reply, done) => {
+  guardRequest(request);
+  hideContentType(request.raw);
+  done();
+};
