@@ -4,6 +4,7 @@ export type { BackupContents } from './snapshot/backup-blocks.js';
 export { valueBytesMax, valueDepthMax } from './commands/values.js';
 export {
   anyBranchingLevel,
+  batchLevel,
   bytesLevel,
   credentialsLevel,
   historyLevel,
@@ -22,6 +23,8 @@ export type { TokenTable } from './auth/token-table.js';
 export { keysPerLeaseMax, ttlMsMax, ttlMsMin } from './commands/lifetimes.js';
 export type {
   Actor,
+  BatchCommand,
+  BatchWrite,
   Command,
   CommandEnvelope,
   Condition,
@@ -50,6 +53,8 @@ export {
   transactionOperationsMax,
   transactionReadBytesMax,
 } from './commands/transactions.js';
+export { readBatchResults } from './commands/batch-results.js';
+export type { BatchResult } from './commands/batch-results.js';
 export { conflictOf } from './commands/transaction-conflicts.js';
 export type { Operation, Transaction, TransactionCondition } from './commands/transactions.js';
 export type {

@@ -86,7 +86,7 @@ export class Model {
 
   /** Executes the command, and undoes it if the store has grown and is above the quota. */
   private executeWithinQuota(command: CommandEnvelope['command']): CommandResult {
-    assert(isModelled(command), 'the model knows no restores, leases, locks and tokens');
+    assert(isModelled(command), 'the model knows no batches, restores, leases, locks and tokens');
     if (command.kind === 'quota') {
       if (command.step === 'announce') {
         this.quotas.set(command.capacity.id, command.capacity.storeBytes);
@@ -217,10 +217,10 @@ export class Model {
   }
 }
 
-type Modelled = Exclude<CommandEnvelope['command'], { kind: 'restore' | 'lease' | 'lock' | 'rights' }>;
+type Modelled = Exclude<CommandEnvelope['command'], { kind: 'batch' | 'restore' | 'lease' | 'lock' | 'rights' }>;
 
 function isModelled(command: CommandEnvelope['command']): command is Modelled {
-  return !['restore', 'lease', 'lock', 'rights'].includes(command.kind);
+  return !['batch', 'restore', 'lease', 'lock', 'rights'].includes(command.kind);
 }
 
 /** A transaction whose conditions were decided. */

@@ -1,3 +1,4 @@
+import { batchResultBytesMax } from '../commands/batch-results.js';
 import type { Command, CommandEnvelope, Idempotency } from '../commands/commands.js';
 import { boundedReleasesLevel } from '../commands/levels.js';
 import type { Result } from '../commands/result-handlers.js';
@@ -102,7 +103,7 @@ function roomRefusal(
   const { idempotency: table, quota } = state;
   const { limits } = quota;
   const entry = { key: mutation.requestKey, fingerprint };
-  const resultBytes = command.kind === 'transaction' ? rememberedResultsBytesMax : 0;
+  const resultBytes = resultBytesMax(command);
   if (limits === null) {
     return table.hasRoomFor(entry, resultBytes) ? null : { kind: 'idempotencyTableFull' };
   }
@@ -118,6 +119,14 @@ function roomRefusal(
   return growth > 0 && needed > room
     ? { kind: 'quotaExceeded', usedBytes: quota.usedBytes(limits), limitBytes: limits.storeBytes }
     : { kind: 'idempotencyTableFull' };
+}
+
+/** Most bytes that the remembered result takes besides its numbers. */
+function resultBytesMax(command: Command): number {
+  if (command.kind === 'batch') {
+    return command.writes.length * batchResultBytesMax;
+  }
+  return command.kind === 'transaction' ? rememberedResultsBytesMax : 0;
 }
 
 /** What is left of the reserve for results, and of what the data leave of the quota. Negative after an overdraft. */

@@ -13,7 +13,8 @@ import type { State } from '../state.js';
 type UnestimatedKind = 'level' | 'history' | 'quota' | 'lease' | 'lock' | 'rights';
 
 /** By how much a command would grow the keys now; negative if it frees bytes. It decides results, so it is equal on all nodes. */
-export function growthOf({ keyspace, kv }: State, command: Command, prefetched: Prefetched): number {
+export function growthOf(state: State, command: Command, prefetched: Prefetched): number {
+  const { keyspace, kv } = state;
   switch (command.kind) {
     case 'put':
       return kv.conditionRefusal(command) === null
@@ -23,6 +24,8 @@ export function growthOf({ keyspace, kv }: State, command: Command, prefetched: 
       return kv.conditionRefusal(command) === null ? -keyspace.costOf(command.key) : 0;
     case 'deletePrefix':
       return -keyspace.prefixBytes(command.prefix);
+    case 'batch':
+      return command.writes.reduce((bytes, write) => bytes + growthOf(state, write.command, prefetched), 0);
     case 'transaction':
       return branchGrowth(keyspace, takenOperations(kv.decide(command, prefetched)));
     default:
@@ -55,7 +58,8 @@ export function localRefusal(
   if (growth > 0) {
     return { kind: 'quotaExceeded', usedBytes, limitBytes: limits.storeBytes };
   }
-  const addsResult = envelope.idempotency !== null && growth === 0 && ['put', 'transaction'].includes(command.kind);
+  const addsResult =
+    envelope.idempotency !== null && growth === 0 && ['put', 'batch', 'transaction'].includes(command.kind);
   return addsResult && state.idempotency.memoryBytes > limits.idempotencyBytes
     ? { kind: 'idempotencyTableFull' }
     : null;
@@ -69,10 +73,13 @@ function isDecided(state: State, envelope: CommandEnvelope): boolean {
 }
 
 /** Unlike {@link growthOf} it evaluates no conditions, which may be decided differently once the command is applied. */
-function estimateGrowth({ keyspace, kv }: State, command: Command): number {
+function estimateGrowth(state: State, command: Command): number {
+  const { keyspace, kv } = state;
   switch (command.kind) {
     case 'put':
       return writtenBytes(command) - kv.replacedBytes(command.entries);
+    case 'batch':
+      return command.writes.reduce((bytes, write) => bytes + estimateGrowth(state, write.command), 0);
     case 'transaction':
       return largerBranchGrowth(keyspace, command);
     case 'restore':

@@ -3,6 +3,7 @@ import type { CommandResult } from '../commands/results.js';
 import { rememberedKey } from '../commands/visible-ascii.js';
 import type { Mutation, Prefetched } from '../keyspace/index.js';
 import type { State } from '../state.js';
+import { applyBatch } from './batch.js';
 import { deduplicate, remember } from './deduplication.js';
 
 /** A committed log entry. */
@@ -55,6 +56,8 @@ function execute(state: State, mutation: Mutation, command: Command): CommandRes
       return state.kv.deletePrefix(mutation, command.prefix);
     case 'transaction':
       return state.kv.transact(mutation, command);
+    case 'batch':
+      return applyBatch(state, mutation, command);
     case 'lease':
       return executeLease(state, mutation, command);
     case 'lock':

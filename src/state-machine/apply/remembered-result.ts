@@ -11,6 +11,7 @@ const isKindRemembered: {
   deleted: true,
   conditionFailed: true,
   transaction: true,
+  batch: true,
   leased: true,
   locked: false,
   lockHeld: false,

@@ -40,6 +40,10 @@ export class Auth {
   /** Returns why a command is not permitted, or null. Until tokens are required, only changes of tokens need one. */
   commandRefusal(envelope: CommandEnvelope): AccessRefusal | null {
     const { command, actor } = envelope;
+    if (command.kind === 'batch') {
+      // Each write is checked when it is its turn, and fails alone.
+      return this.table.required ? this.refusal(actor, []) : null;
+    }
     const permissions = this.table.required || command.kind === 'rights' ? needsOf(envelope) : null;
     if (permissions === null) {
       return null;
@@ -53,23 +57,33 @@ export class Auth {
 
   /** Returns the first missing permission, or null. An actor without a token has none. */
   refusal(actor: Actor | undefined, permissions: Iterable<Need>): AccessRefusal | null {
-    const token = actor && this.table.findActor(actor.tokenId);
-    if (token === undefined) {
+    const allows = this.permissionsOf(actor);
+    if (allows === null) {
       return { kind: 'unauthenticated' };
     }
-    const rules = RuleIndex.of(token.rules);
-    // A transaction can name one lease many times, and checking it can take a look at each of its keys.
-    let checked: Set<LeaseId> | undefined;
     for (const need of permissions) {
-      if (rules.allows(need) || ('lease' in need && checked?.has(need.lease) === true)) {
-        continue;
-      }
-      if (!('lease' in need) || !this.isOpenTo(token, need.lease)) {
+      if (!allows(need)) {
         return { kind: 'forbidden', need };
       }
-      (checked ??= new Set()).add(need.lease);
     }
     return null;
+  }
+
+  /** Tells what an actor may do, for the duration of one command. Null if it has no token. */
+  permissionsOf(actor: Actor | undefined): ((need: Need) => boolean) | null {
+    const token = actor && this.table.findActor(actor.tokenId);
+    if (token === undefined) {
+      return null;
+    }
+    const rules = RuleIndex.of(token.rules);
+    // A command can name one lease many times, and checking it can take a look at each of its keys.
+    let checked: Map<LeaseId, boolean> | undefined;
+    const isOpen = (lease: LeaseId): boolean => {
+      const isAllowed = checked?.get(lease) ?? this.isOpenTo(token, lease);
+      (checked ??= new Map()).set(lease, isAllowed);
+      return isAllowed;
+    };
+    return (need) => rules.allows(need) || ('lease' in need && isOpen(need.lease));
   }
 
   mayUseLease(actor: Actor | undefined, lease: LeaseId): boolean {

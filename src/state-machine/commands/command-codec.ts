@@ -4,6 +4,8 @@ import { repeatedKey } from '../../lib/repeated-key.js';
 import { levelMax } from './levels.js';
 import type {
   Actor,
+  BatchCommand,
+  BatchWrite,
   Command,
   CommandEnvelope,
   Condition,
@@ -55,6 +57,7 @@ export const kindBytes = {
   rights: 12,
   quota: 13,
   putBytes: 14,
+  batch: 15,
 } as const;
 /** The kinds up to this one exist in format 1. All others need format 2. */
 const lastPlainKindByte = kindBytes.restore;
@@ -74,6 +77,7 @@ const conditionBytes = { none: 0, ifMatchAny: 1, ifMatchRevision: 2, ifNoneMatch
  * - lease, only in version 2: see lease-codec.ts;
  * - putFor, only in version 2: a lifetime, then like put;
  * - putBytes, only in version 2: u8 0, or 1 and a lifetime, then like put with one entry;
+ * - batch, only in version 2: count u32, for each write its position u8, then a put or a delete from its kind on, which may be fenced;
  * - lock, only in version 2: see lock-codec.ts;
  * - rights, only in version 2: see rights-codec.ts;
  * - quota, only in version 2: see quota-codec.ts;
@@ -89,19 +93,22 @@ const conditionBytes = { none: 0, ifMatchAny: 1, ifMatchRevision: 2, ifNoneMatch
 export function encodeCommand(envelope: CommandEnvelope): Uint8Array {
   const writer = new ByteWriter(capacityFor(envelope), commandMemory);
   const { actor, command, idempotency, fence } = envelope;
-  const kind = kindByteOf(command);
-  if (actor === undefined && fence === undefined && kind <= lastPlainKindByte) {
+  if (actor === undefined && fence === undefined && kindByteOf(command) <= lastPlainKindByte) {
     writer.u8(formats.plain);
   } else {
     writer.u8(formats.levelled);
     writeActor(writer, actor);
   }
   writeIdempotency(writer, idempotency);
+  writeFenced(writer, envelope);
+  return writer.take();
+}
+
+function writeFenced(writer: ByteWriter, { command, fence }: Pick<CommandEnvelope, 'command' | 'fence'>): void {
   if (fence !== undefined) {
     writer.u8(kindBytes.fenced).text(fence.lock).u53(fence.fence);
   }
-  writeCommand(writer.u8(kind), command);
-  return writer.take();
+  writeCommand(writer.u8(kindByteOf(command)), command);
 }
 
 function kindByteOf(command: Command): number {
@@ -125,6 +132,9 @@ function writeCommand(writer: ByteWriter, command: Command): void {
       return;
     case 'deletePrefix':
       writer.text(command.prefix);
+      return;
+    case 'batch':
+      writeBatch(writer, command);
       return;
     case 'restore':
       writeRestoreCommand(writer, command);
@@ -180,13 +190,24 @@ export function readHead(
   }
   const actor = version === formats.plain ? undefined : readActor(reader);
   const idempotency = readIdempotency(reader);
+  const { kind, fence } = readKind(reader, version);
+  return { idempotency, actor, fence, version, kind };
+}
+
+function readKind(reader: ByteReader, version: number): { readonly kind: number; readonly fence: Fence | undefined } {
   const kind = reader.u8();
   const fence = version === formats.levelled && kind === kindBytes.fenced ? readFence(reader) : undefined;
-  return { idempotency, actor, fence, version, kind: fence === undefined ? kind : reader.u8() };
+  return { fence, kind: fence === undefined ? kind : reader.u8() };
 }
 
 /** Initial capacity in bytes: exact for a JSON put without a condition, lifetime or fence, enough for most other commands. */
 function capacityFor({ command, idempotency, actor, fence }: CommandEnvelope): number {
+  if (command.kind === 'batch') {
+    return command.writes.reduce(
+      (bytes, { command: write }) => bytes + (write.kind === 'put' ? entriesBytes(write) : 0) + 32,
+      512,
+    );
+  }
   if (command.kind !== 'put') {
     return command.kind === 'restore' && command.step === 'chunk' ? 512 + command.records.length : 512;
   }
@@ -198,8 +219,19 @@ function capacityFor({ command, idempotency, actor, fence }: CommandEnvelope): n
   if (actor !== undefined) {
     bytes += 1 + lengthPrefixesBytes + actor.tokenId.length + actor.tokenName.length;
   }
-  const { keyBytes, valueBytes } = sizesOf(command.entries);
-  return bytes + command.entries.length * lengthPrefixesBytes + keyBytes + valueBytes;
+  return bytes + entriesBytes(command);
+}
+
+function entriesBytes({ entries }: PutCommand): number {
+  const { keyBytes, valueBytes } = sizesOf(entries);
+  return entries.length * lengthPrefixesBytes + keyBytes + valueBytes;
+}
+
+function writeBatch(writer: ByteWriter, { writes }: BatchCommand): void {
+  writer.u32(writes.length);
+  for (const write of writes) {
+    writeFenced(writer.u8(write.position), write);
+  }
 }
 
 function writePut(writer: ByteWriter, { condition, entries, lifetime, isBytes }: PutCommand): void {
@@ -279,6 +311,7 @@ const readers: Readonly<Record<Exclude<keyof typeof kindBytes, 'fenced'>, (reade
     return { ...readPut(reader), lifetime };
   },
   putBytes: readBytesPut,
+  batch: readBatch,
   delete: (reader) => ({ kind: 'delete', condition: readCondition(reader), key: readKey(reader) }),
   deletePrefix: (reader) => ({ kind: 'deletePrefix', prefix: readPrefix(reader) }),
   restore: readRestoreCommand,
@@ -328,6 +361,25 @@ function readPut(reader: ByteReader): PutCommand {
     throw new MalformedBytesError('a put has a key twice');
   }
   return { kind: 'put', entries, condition };
+}
+
+const batchedKinds: readonly number[] = [kindBytes.put, kindBytes.putFor, kindBytes.putBytes, kindBytes.delete];
+
+/** Rising positions bound the number of writes. */
+function readBatch(reader: ByteReader): BatchCommand {
+  const count = reader.u32();
+  const writes: BatchWrite[] = [];
+  do {
+    const position = reader.u8();
+    const { kind, fence } = readKind(reader, formats.levelled);
+    const command = batchedKinds.includes(kind) ? readCommand(reader, kind, formats.levelled) : null;
+    const isOneKey = command?.kind === 'delete' || (command?.kind === 'put' && command.entries.length === 1);
+    if (!isOneKey || count === 0 || position <= (writes.at(-1)?.position ?? -1)) {
+      throw new MalformedBytesError('a batch must have writes of one key each, in order');
+    }
+    writes.push({ position, command, fence });
+  } while (writes.length < count);
+  return { kind: 'batch', writes };
 }
 
 function readBytesPut(reader: ByteReader): PutCommand {

@@ -49,7 +49,7 @@ export function freesSpace(bytes: Uint8Array): boolean {
 }
 
 /**
- * The `writeCost` of a large put, transaction or part of a restore, and of a transaction that lists many keys; 0 for other commands.
+ * The `writeCost` of a large put, batch, transaction or part of a restore, and of a transaction that lists many keys; 0 for other commands.
  */
 export function bulkCostOf(bytes: Uint8Array, countOf: KeyCounter): number {
   const isLarge = bytes.length > smallWriteBytesMax;
@@ -58,12 +58,15 @@ export function bulkCostOf(bytes: Uint8Array, countOf: KeyCounter): number {
   return keys !== null && (isLarge || keys > smallListKeysMax) ? writeCost({ bytes: bytes.length, keys }) : 0;
 }
 
-/** The keys that a put writes, or that a transaction lists. Null if the command writes no keys of a client. */
+/** The keys that a put or a batch writes, or that a transaction lists. Null if the command writes no keys of a client. */
 function countKeys(bytes: Uint8Array, countOf: KeyCounter): number | null {
   const reader = new ByteReader(bytes);
   const { kind } = readHead(reader);
   if (kind === kindBytes.transaction) {
     return countListed(readTransaction(reader), countOf);
+  }
+  if (kind === kindBytes.batch) {
+    return reader.u32();
   }
   if (kind === kindBytes.putBytes) {
     return 1;
@@ -116,6 +119,8 @@ function onlyRemoves(command: Command): boolean {
       return command.step === 'abort';
     case 'transaction':
       return !mayPut(command);
+    case 'batch':
+      return command.writes.every((write) => write.command.kind === 'delete');
     case 'put':
     case 'level':
     case 'lease':

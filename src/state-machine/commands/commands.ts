@@ -48,6 +48,21 @@ export interface DeletePrefixCommand {
   readonly prefix: string;
 }
 
+/** One write of a batch. A put has one entry. */
+export interface BatchWrite {
+  /** Of the operation in its request, from 0. Attempts of one request can leave out different operations. */
+  readonly position: number;
+  readonly command: PutCommand | DeleteCommand;
+  readonly fence?: Fence;
+}
+
+/** Independent writes in one log entry (ADR 31). Each has the effect, the revision and the result of a command of its own. Needs `batchLevel`. */
+export interface BatchCommand {
+  readonly kind: 'batch';
+  /** At least one, in the order of their positions. */
+  readonly writes: readonly BatchWrite[];
+}
+
 /**
  * One step of a restore, which replaces all keys by those of a backup. Clients read and write the active keys
  * meanwhile.
@@ -196,6 +211,7 @@ export type Command =
   | PutCommand
   | DeleteCommand
   | DeletePrefixCommand
+  | BatchCommand
   | RestoreCommand
   | LevelCommand
   | TransactionCommand

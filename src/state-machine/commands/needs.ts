@@ -39,6 +39,8 @@ function needsOfCommand(command: Command): Iterable<Need> | null {
       return [{ access: 'write', prefix: command.prefix }];
     case 'transaction':
       return transactionNeeds(command);
+    case 'batch':
+      return command.writes.flatMap((write) => [...(needsOf(write) ?? [])]);
     case 'lease':
       return leaseNeeds(command);
     case 'lock':

@@ -10,6 +10,7 @@ interface ResultKinds {
   delete: 'deleted' | 'conditionFailed' | 'lockLost';
   deletePrefix: 'deleted' | 'lockLost';
   transaction: 'transaction' | 'transactionTooLarge' | 'lockLost' | 'leaseNotFound' | 'leaseFull';
+  batch: 'batch';
   level: 'levelRaised';
   history: 'noted';
   'quota announce': 'noted';

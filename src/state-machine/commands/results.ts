@@ -16,6 +16,7 @@ import type { Value } from './values.js';
  * - `restoreRefused`: a step of a restore was refused, and `reason` says why. The active keys are unchanged.
  * - `transaction`: the operations of one branch ran, and `revision` is that of the store after them. `results` is the JSON
  *   array of their results, null in a repetition if it was too long to be remembered.
+ * - `batch`: each write of a batch was applied or refused. `results` has the format of batch-results.ts.
  * - `transactionTooLarge`: the reads of a transaction return too much. Nothing changed.
  * - `leased`: there is such a lease, and this is its whole time.
  * - `keptAlive`: the time of each lease, null for those that have ended.
@@ -49,6 +50,7 @@ export type CommandResult =
       readonly succeeded: boolean;
       readonly results: Uint8Array | null;
     }
+  | { readonly kind: 'batch'; readonly revision: number; readonly results: Uint8Array }
   | { readonly kind: 'transactionTooLarge' }
   | { readonly kind: 'leased'; readonly revision: number; readonly lease: LeaseId; readonly ttlMs: number }
   | { readonly kind: 'keptAlive'; readonly ttlsMs: readonly (number | null)[] }
@@ -85,7 +87,7 @@ export type RestoreRefusal = 'unknown' | 'outOfOrder' | 'damaged' | 'outrun';
 /** Results that a retry with the same idempotency key gets again. Other results are not remembered. */
 export type RememberedResult = Extract<
   CommandResult,
-  { kind: 'written' | 'deleted' | 'conditionFailed' | 'transaction' | 'leased' }
+  { kind: 'written' | 'deleted' | 'conditionFailed' | 'transaction' | 'batch' | 'leased' }
 >;
 
 /** The value of a key with its revisions. The value is a view, valid until the store changes: the caller copies it if it keeps it. */

@@ -26,6 +26,8 @@ export function hashEntry({ key, fingerprint, untilMs, result }: IdempotencyEntr
       return hasher.number(result.modRevision ?? 0).finish();
     case 'leased':
       return hasher.number(result.lease).number(result.ttlMs).finish();
+    case 'batch':
+      return hasher.raw(result.results, 0, result.results.length).finish();
     case 'transaction': {
       const { succeeded, results } = result;
       hasher.number(succeeded ? 1 : 0);

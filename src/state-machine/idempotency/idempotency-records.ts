@@ -12,9 +12,10 @@ import type { IdempotencyEntry } from './idempotency-entry.js';
  *   conditionFailed   u8 0, or 1 and modRevision u53
  *   transaction       succeeded u8, then u8 0, or 1 and the results text
  *   leased            the lease u53, ttlMs u53
+ *   batch             the length of the results u32, and their bytes
  */
 
-const kindBytes = { written: 1, deleted: 2, conditionFailed: 3, transaction: 4, leased: 5 } as const;
+const kindBytes = { written: 1, deleted: 2, conditionFailed: 3, transaction: 4, leased: 5, batch: 6 } as const;
 
 export function writeEntry(page: ByteWriter, { key, fingerprint, untilMs, result }: IdempotencyEntry): void {
   page.text(key).text(fingerprint).u53(untilMs).u8(kindBytes[result.kind]).u53(result.revision);
@@ -33,6 +34,9 @@ export function writeEntry(page: ByteWriter, { key, fingerprint, untilMs, result
       break;
     case 'leased':
       page.u53(result.lease).u53(result.ttlMs);
+      break;
+    case 'batch':
+      page.block(result.results);
       break;
     case 'transaction':
       page.u8(result.succeeded ? 1 : 0);
@@ -68,6 +72,8 @@ function readResult(page: ByteReader, revisionMax: number): RememberedResult {
     }
     case kindBytes.leased:
       return { kind: 'leased', revision, lease: page.u53(), ttlMs: page.u53() };
+    case kindBytes.batch:
+      return { kind: 'batch', revision, results: page.block().slice() };
     case kindBytes.transaction: {
       const [succeeded, hasResults] = [page.flag(), page.flag()];
       // The page is a view that the next one overwrites.

@@ -185,7 +185,7 @@ function textLength(idempotency: Pick<Idempotency, 'key' | 'fingerprint'>): numb
 
 function entryLength(entry: IdempotencyEntry): number {
   const { result } = entry;
-  return textLength(entry) + (result.kind === 'transaction' ? (result.results?.length ?? 0) : 0);
+  return textLength(entry) + ('results' in result ? (result.results?.length ?? 0) : 0);
 }
 
 function compareEnds(left: IdempotencyEntry, right: IdempotencyEntry): number {

@@ -180,6 +180,8 @@ export class ReferenceState {
         return command.then.flatMap((operation) =>
           operation.op === 'deletePrefix' ? this.keysWith(operation.prefix) : 'key' in operation ? [operation.key] : [],
         );
+      case 'batch':
+        return command.writes.flatMap((write) => this.affectedKeys({ ...write, idempotency: null }));
       case 'restore':
       case 'level':
       case 'history':

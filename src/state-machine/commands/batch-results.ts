@@ -1,0 +1,81 @@
+import { ByteReader, MalformedBytesError } from '../../lib/bytes.js';
+import type { ByteWriter } from '../../lib/bytes.js';
+import type { PutCommand } from './commands.js';
+import type { GrowthResultOf, Result } from './result-handlers.js';
+
+/*
+ * The results of a batch as they are remembered. For each write: its position u8, the kind of its result u8, then by kind
+ *
+ *   written           revision u53
+ *   deleted           revision u53, the number of deleted keys u8
+ *   conditionFailed   revision u53, modRevision u53 or 0
+ *   quotaExceeded     usedBytes u53, limitBytes u53
+ *   forbidden         permission u8
+ */
+
+/** The result of one write. `permission` is the index of the missing one in `needsOf` the write. */
+export type BatchResult =
+  GrowthResultOf<PutCommand> | Result<'deleted'> | { readonly kind: 'forbidden'; readonly permission: number };
+
+/** Most bytes of one result. */
+export const batchResultBytesMax = 18;
+
+/** By their bytes. Later versions only append. */
+const kinds = [
+  'written',
+  'deleted',
+  'conditionFailed',
+  'quotaExceeded',
+  'forbidden',
+  'lockLost',
+  'leaseNotFound',
+  'leaseFull',
+] as const;
+
+export function writeBatchResult(writer: ByteWriter, position: number, result: BatchResult): void {
+  writer.u8(position).u8(kinds.indexOf(result.kind));
+  if ('revision' in result) {
+    writer.u53(result.revision);
+  }
+  if (result.kind === 'deleted') {
+    writer.u8(result.deleted);
+  } else if (result.kind === 'conditionFailed') {
+    writer.u53(result.modRevision ?? 0);
+  } else if (result.kind === 'quotaExceeded') {
+    writer.u53(result.usedBytes).u53(result.limitBytes);
+  } else if (result.kind === 'forbidden') {
+    writer.u8(result.permission);
+  }
+}
+
+/** @returns The results by the positions of their writes. @throws MalformedBytesError. */
+export function readBatchResults(bytes: Uint8Array): Map<number, BatchResult> {
+  const reader = new ByteReader(bytes);
+  const results = new Map<number, BatchResult>();
+  while (reader.remaining > 0) {
+    results.set(reader.u8(), readResult(reader));
+  }
+  return results;
+}
+
+function readResult(reader: ByteReader): BatchResult {
+  const kind = kinds[reader.u8()];
+  switch (kind) {
+    case 'written':
+      return { kind, revision: reader.u53() };
+    case 'deleted':
+      return { kind, revision: reader.u53(), deleted: reader.u8() };
+    case 'conditionFailed':
+      return { kind, revision: reader.u53(), modRevision: reader.u53() || null };
+    case 'quotaExceeded':
+      return { kind, usedBytes: reader.u53(), limitBytes: reader.u53() };
+    case 'forbidden':
+      return { kind, permission: reader.u8() };
+    case 'lockLost':
+    case 'leaseNotFound':
+    case 'leaseFull':
+      return { kind };
+    default:
+      throw new MalformedBytesError('a result of a batch has an unknown type');
+  }
+}

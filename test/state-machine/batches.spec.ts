@@ -1,0 +1,127 @@
+import { expect, test } from '@jest/globals';
+import { MalformedBytesError } from '../../src/lib/bytes.js';
+import { Random } from '../../src/lib/random.js';
+import { batchLevel, decodeCommand, encodeCommand, needsOf, readBatchResults } from '../../src/state-machine/index.js';
+import type { BatchWrite, Command, CommandResult } from '../../src/state-machine/index.js';
+import { pick, spread } from '../simulation/draw.js';
+import * as make from './digests/builders.js';
+import { Driver } from './driver.js';
+
+const asApp = { actor: make.actor('app') };
+const keys = [
+  'app/a',
+  'app/b',
+  'app/c',
+  'other/a',
+  ...make.range(3).map((lock) => make.holderKey(`app/lock${lock}`, 10 + lock)),
+];
+
+/** A small store with tokens, leases, and locks whose holders the writes can delete. */
+function prepared(): Driver {
+  const node = new Driver(batchLevel);
+  node.apply(make.setRoot());
+  const rules = [{ access: 'write', prefix: 'app/' } as const];
+  for (const command of [make.createToken(asApp.actor, rules), make.requireTokens(true), make.grant(2)]) {
+    node.apply(command, { actor: make.root });
+  }
+  node.apply(make.grant(1), asApp);
+  for (const lock of make.range(3)) {
+    node.apply(make.acquire(`app/lock${lock}`, 10 + lock), asApp);
+    node.apply(make.acquire(`app/lock${lock}`, 20 + lock), asApp);
+  }
+  node.apply(make.announce(13_000, 100_000));
+  return node;
+}
+
+function randomWrite(random: Random, position: number): BatchWrite {
+  const key = pick(random, keys);
+  const condition = pick(random, [
+    null,
+    null,
+    null,
+    { kind: 'ifNoneMatch' },
+    { kind: 'ifMatch', modRevision: null },
+  ] as const);
+  const fence = random.chance(0.2) ? { lock: pick(random, ['app/lock0', 'other/lock']), fence: 1 } : undefined;
+  if (random.chance(0.3)) {
+    return { position, command: { kind: 'delete', key, condition }, fence };
+  }
+  const lifetime = pick(random, [null, null, { ttlMs: 5000 }, { lease: 1 }, { lease: 2 }, { lease: 3 }]) ?? undefined;
+  const entries = [{ key, value: make.padded(spread(random, { from: 2, to: 4000 })) }];
+  return {
+    position,
+    command: { kind: 'put', entries, condition, lifetime, isBytes: random.chance(0.2) || undefined },
+    fence,
+  };
+}
+
+function resultsOf(result: CommandResult) {
+  return result.kind === 'batch' ? readBatchResults(result.results) : null;
+}
+
+test('each write of a batch has the result and the effect of a command of its own', () => {
+  const kinds = new Set<string>();
+  for (const seed of make.range(20)) {
+    const [random, batched, single] = [new Random(seed + 1), prepared(), prepared()];
+    const writes = make.range(60).map((index) => randomWrite(random, 2 * index));
+    const results = resultsOf(batched.apply({ kind: 'batch', writes }, asApp));
+    for (const write of writes) {
+      const found = results?.get(write.position);
+      const result =
+        found?.kind === 'forbidden' ? { kind: found.kind, need: [...(needsOf(write) ?? [])][found.permission] } : found;
+      expect(result).toEqual(single.apply(write.command, { ...asApp, fence: write.fence }));
+      kinds.add(result?.kind ?? '');
+    }
+    expect(batched.store.checksum()).toBe(single.store.checksum());
+  }
+  expect([...kinds].sort()).toEqual([
+    'conditionFailed',
+    'deleted',
+    'forbidden',
+    'leaseNotFound',
+    'lockLost',
+    'quotaExceeded',
+    'written',
+  ]);
+});
+
+test('a retry gets every result again, also from a snapshot, whichever writes it has', () => {
+  const [random, node] = [new Random(1), prepared()];
+  const writes = make.range(256).map((position) => randomWrite(random, position));
+  const head = { ...asApp, idempotency: { key: 'k', fingerprint: 'f', retentionMs: 1000 } };
+  const first = resultsOf(node.apply({ kind: 'batch', writes }, head));
+  const checksum = node.store.checksum();
+  node.store = node.reloaded();
+  expect(first?.size).toBe(256);
+  expect(resultsOf(node.apply({ kind: 'batch', writes: writes.slice(100) }, head))).toEqual(first);
+  expect(node.store.checksum()).toBe(checksum);
+});
+
+test('a batch without a token is refused as a whole', () => {
+  const node = prepared();
+  const revision = node.store.revision();
+  const writes = [{ position: 0, command: make.put('app/a') }] as BatchWrite[];
+  expect([node.apply({ kind: 'batch', writes }), node.store.revision()]).toEqual([
+    { kind: 'unauthenticated' },
+    revision,
+  ]);
+});
+
+test.each<[string, [number, Command][]]>([
+  ['no write', []],
+  ['a put of two keys', [[0, make.put(['a', 'b'])]]],
+  ['a prefix deletion', [[0, make.removePrefix('a')]]],
+  ['another batch', [[0, { kind: 'batch', writes: [] }]]],
+  [
+    'a position twice',
+    [
+      [1, make.remove('a')],
+      [1, make.remove('b')],
+    ],
+  ],
+])('a batch with %s is malformed', (_, parts) => {
+  const writes = parts.map(([position, command]) => ({ position, command })) as BatchWrite[];
+  expect(() => decodeCommand(encodeCommand({ idempotency: null, command: { kind: 'batch', writes } }))).toThrow(
+    MalformedBytesError,
+  );
+});
