@@ -39,6 +39,8 @@ export type ReadLevel = 'stale' | 'default' | 'consistent';
 export interface RequestOptions {
   /** Milliseconds from now after which the caller no longer waits. */
   readonly timeoutMs: number;
+  /** How many writes or reads of clients the metrics count for it. Default: 1. */
+  readonly operations?: number;
 }
 
 /** What clients wait for: changes of keys, or a lock. */
@@ -92,7 +94,7 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
    */
   propose(command: Uint8Array, options: RequestOptions, observer?: ProposalObserver): Promise<unknown> {
     return this.replicate({ kind: 'command', data: command, observer }, options, (caller) =>
-      this.meter.proposal(caller),
+      this.meter.proposal(caller, options.operations),
     );
   }
 
@@ -110,8 +112,8 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
   }
 
   /** Counts a write that a caller refused because of {@link isFull}. */
-  noteRefusal(): void {
-    this.meter.noteOverload();
+  noteRefusal(operations = 1): void {
+    this.meter.noteOverload(operations);
   }
 
   /**
@@ -126,7 +128,7 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
     }
     const confirmation = level === 'consistent' ? 'quorum' : 'contact';
     return this.ask((node, caller: Caller<void>, deadlineMs) => {
-      node.loop.reads.add(confirmation, this.meter.read(caller, confirmation), deadlineMs);
+      node.loop.reads.add(confirmation, this.meter.read(caller, confirmation, options.operations), deadlineMs);
     }, options);
   }
 

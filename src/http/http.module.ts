@@ -14,6 +14,7 @@ import { ConsoleFiles } from './routes/console/console-files.js';
 import { ConsoleController } from './routes/console/console.controller.js';
 import { HealthController } from './routes/health/health.controller.js';
 import { Readiness } from './routes/health/readiness.js';
+import { BatchController } from './routes/kv/batch.controller.js';
 import { KeyController } from './routes/kv/key.controller.js';
 import { ReadHeaders } from './routes/kv/read-headers.js';
 import { ClusterIdentity } from './routes/shared/cluster-identity.js';
@@ -35,6 +36,7 @@ import { WatchController } from './routes/watch/watch.controller.js';
     ConsoleController,
     KeyController,
     TxnController,
+    BatchController,
     LeaseController,
     LockController,
     LockListController,

@@ -1,12 +1,13 @@
 /** What the routes import from the rest of http/. */
 export { Problem } from '../services/call/problem.js';
 export type { ProblemCode } from '../api/problems.js';
-export { Answer, joinBody, jsonAnswer, JSON_CONTENT_TYPE, ResumableAnswer } from './answers/answer.js';
+export { Answer, joinBody, jsonAnswer, JSON_CONTENT_TYPE, lengthOf, ResumableAnswer } from './answers/answer.js';
 export type { BodyText, BodyWriter, HeaderList } from './answers/answer.js';
 export type { Socket } from './answers/flow/kernel-sockets.js';
 export { Outflow } from './answers/flow/outflow.js';
 export { copyIfRoom, joinIfRoom, reserveRoom, withRoom } from './answers/flow/room.js';
 export { problemAnswer } from './answers/problem-answer.js';
+export { expectedProblem } from './answers/problem.filter.js';
 export { HttpProblem } from './answers/problem.js';
 export type { HttpAdapter } from './http-adapter.js';
 export * from './openapi/api-docs.js';

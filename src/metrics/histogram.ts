@@ -113,7 +113,7 @@ function branchAt(branch: Branch, label: Label, series: HistogramSeries | null):
 }
 
 /** The observations of one combination of labels. */
-class HistogramSeries {
+export class HistogramSeries {
   /** Observations of each bucket alone. The last bucket is for values above all bounds. */
   readonly counts: number[];
   private total = 0;
@@ -127,13 +127,13 @@ class HistogramSeries {
     return this.total;
   }
 
-  observe(value: number): void {
+  observe(value: number, times = 1): void {
     const { bounds, counts } = this;
     let place = 0;
     for (let bound = bounds[place]; bound !== undefined && value > bound; bound = bounds[place]) {
       place += 1;
     }
-    counts[place] = (counts[place] ?? 0) + 1;
-    this.total += value;
+    counts[place] = (counts[place] ?? 0) + times;
+    this.total += value * times;
   }
 }

@@ -12,6 +12,7 @@ import { Gateway } from './gateway/gateway.js';
 import { ReadBarrier } from './gateway/read-barrier.js';
 import { HistoryNotes } from './kv/history-notes.js';
 import { KeyService } from './kv/key.service.js';
+import { BatchService } from './kv/batch.service.js';
 import { TxnService } from './kv/txn.service.js';
 import { LeaseClock } from './lease/lease-clock.js';
 import { LeaseService } from './lease/lease.service.js';
@@ -49,6 +50,7 @@ const exported = [
   TokenService,
   TokenWatch,
   TxnService,
+  BatchService,
   Visitors,
   WatchService,
 ];

@@ -7,6 +7,7 @@ import { alteredBackup, backupFile } from './backups.js';
 import { withValue } from './inputs.js';
 import type { Inputs } from './inputs.js';
 import { mutate } from './mutate.js';
+import { batchBody } from './batch-bodies.js';
 import { transactionBody } from './transaction-bodies.js';
 
 export interface FuzzRequest {
@@ -74,6 +75,11 @@ const operations: readonly (readonly [weight: number, operation: string, draw: D
   [4, 'HEAD /key/{path}', readKey],
   [12, 'GET /key', listKeys],
   [40, 'POST /txn', (inputs) => ({ query: { timeout: 1, ...fence(inputs) }, body: transactionBody(inputs) })],
+  [
+    20,
+    'POST /batch',
+    (inputs) => ({ query: { ...readQuery(inputs), ...inputs.maybe(0.1, { skip: 0 }) }, body: batchBody(inputs) }),
+  ],
   [8, 'POST /lease', (inputs) => ({ body: JSON.stringify({ ttl: inputs.ttl() }) })],
   [2, 'GET /lease', (inputs) => ({ query: inputs.maybe(0.5, { after: inputs.lease() }) })],
   [5, 'GET /lease/{id}', (inputs) => ({ name: inputs.lease() })],

@@ -27,6 +27,7 @@ const forReaders = [
   'GET /lock/{path}',
   'GET /watch',
   'POST /txn',
+  'POST /batch',
 ];
 
 /** An operation that is not listed is for admins. */

@@ -109,6 +109,10 @@ test('transactions', async () => {
   await ok('POST /txn', { then: [put, { op: 'deletePrefix', prefix: 'c' }, { op: 'txn', then: reads }] });
   await expectStatus(404, 'POST /txn', { body: { then: [{ ...put, lease: '1f' }] } });
   await expectStatus(400, 'POST /txn', { body: {} });
+  await ok('POST /batch', {
+    operations: [put, { op: 'delete', key: 'c' }, { op: 'get', key: put.key }, { op: 'get', key: 'c' }],
+  });
+  await expectStatus(400, 'POST /batch', { body: {} });
 });
 
 test('leases and locks', async () => {

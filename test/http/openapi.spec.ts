@@ -101,6 +101,7 @@ test('every route is in the document, and nothing else', () => {
     'POST /session',
     'POST /token',
     'POST /txn',
+    'POST /batch',
     'PUT /cluster/size',
     'PUT /key/{path}',
     'PUT /rights',
@@ -157,7 +158,7 @@ describe('every operation', () => {
 
   test('keeps the tag after which generated clients name its class', () => {
     const roots: Readonly<Record<string, readonly string[]>> = {
-      keys: ['key', 'txn', 'watch'],
+      keys: ['key', 'txn', 'batch', 'watch'],
       locks: ['lock'],
       leases: ['lease'],
       cluster: ['cluster', 'join', 'status', 'backup', 'restore'],

@@ -139,7 +139,7 @@ export const furtherSettings = {
     },
     proposalsPendingMax: {
       ...integer({ unit: 'requests', min: 1, max: 1_000_000, default: 384 }),
-      help: 'Maximum number of pending writes on this node. Further writes get 503 OVERLOADED.',
+      help: 'Maximum number of pending writes on this node. Further writes get 503 OVERLOADED. Batches have room for as many again.',
     },
     proposalsPendingBytesMax: {
       ...integer({ unit: 'bytes', min: 64 * KIB, max: GIB, default: 16 * MIB, withMemory: 'shrinks' }),

@@ -1,5 +1,5 @@
 import type { Metrics } from '../../metrics/metrics.js';
-import type { Histogram } from '../../metrics/histogram.js';
+import type { HistogramSeries } from '../../metrics/histogram.js';
 import type { ConsensusError } from './consensus.errors.js';
 import type { Caller } from './pending-proposals.js';
 import type { ReadConfirmation } from '../../raft/index.js';
@@ -9,27 +9,27 @@ const uncertainCodes = ['OUTCOME_UNKNOWN', 'TIMEOUT'];
 
 const levels: Readonly<Record<ReadConfirmation, string>> = { quorum: 'consistent', contact: 'default' };
 
-/** Measures how long callers of this node wait, and counts refused requests. */
+/** Measures how long callers of this node wait, and counts refused requests. A caller counts once for each of its `operations`. */
 export class RequestMeter {
   constructor(private readonly metrics: Metrics) {}
 
-  proposal<T>(caller: Caller<T>): Caller<T> {
-    return this.timed(caller, this.metrics.proposals);
+  proposal<T>(caller: Caller<T>, operations = 1): Caller<T> {
+    return this.timed(caller, operations, (outcome) => this.metrics.proposals.series(outcome));
   }
 
-  read<T>(caller: Caller<T>, confirmation: ReadConfirmation): Caller<T> {
-    return this.timed(caller, this.metrics.reads, levels[confirmation]);
+  read<T>(caller: Caller<T>, confirmation: ReadConfirmation, operations = 1): Caller<T> {
+    return this.timed(caller, operations, (outcome) => this.metrics.reads.series(levels[confirmation], outcome));
   }
 
   /** A write was refused before it became a proposal. */
-  noteOverload(): void {
-    this.metrics.requestsRefused.inc({ reason: 'overloaded' });
+  noteOverload(operations: number): void {
+    this.metrics.requestsRefused.inc({ reason: 'overloaded' }, operations);
   }
 
-  private timed<T>(caller: Caller<T>, histogram: Histogram, ...labels: readonly string[]): Caller<T> {
+  private timed<T>(caller: Caller<T>, operations: number, seriesOf: (outcome: string) => HistogramSeries): Caller<T> {
     const sinceMs = performance.now();
     const observe = (outcome: string): void => {
-      histogram.series(...labels, outcome).observe((performance.now() - sinceMs) / 1000);
+      seriesOf(outcome).observe((performance.now() - sinceMs) / 1000, operations);
     };
     return {
       resolve: (value) => {
@@ -38,15 +38,15 @@ export class RequestMeter {
       },
       reject: (error) => {
         observe(error.code.toLowerCase());
-        this.countRefusal(error);
+        this.countRefusal(error, operations);
         caller.reject(error);
       },
     };
   }
 
-  private countRefusal({ code }: ConsensusError): void {
+  private countRefusal({ code }: ConsensusError, operations: number): void {
     if (!uncertainCodes.includes(code)) {
-      this.metrics.requestsRefused.inc({ reason: code.toLowerCase() });
+      this.metrics.requestsRefused.inc({ reason: code.toLowerCase() }, operations);
     }
   }
 }

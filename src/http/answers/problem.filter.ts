@@ -61,17 +61,18 @@ function frameworkAnswer(exception: HttpException, request: FastifyRequest): Ans
 }
 
 function answerTo(exception: unknown, request: FastifyRequest): Answer {
-  return problemAnswer(exception instanceof Problem ? exception : problemOf(exception), request.id);
+  const detail =
+    "An internal error occurred; a write may or may not be applied. Search the node's log for the requestId.";
+  return problemAnswer(expectedProblem(exception) ?? new Problem('INTERNAL', detail), request.id);
 }
 
-function problemOf(exception: unknown): Problem {
-  const code = exception instanceof ConsensusError ? (exception.code as ProblemCode) : 'INTERNAL';
+/** What a client is told about an error; null if it is a bug. */
+export function expectedProblem(exception: unknown): Problem | null {
+  if (!(exception instanceof ConsensusError)) {
+    return exception instanceof Problem ? exception : null;
+  }
+  const code = exception.code as ProblemCode;
   const details: Readonly<Partial<Record<ProblemCode, string>>> = consensusDetails;
   const detail = details[code];
-  return detail === undefined
-    ? new Problem(
-        'INTERNAL',
-        "An internal error occurred; a write may or may not be applied. Search the node's log for the requestId.",
-      )
-    : new Problem(code, detail);
+  return detail === undefined ? null : new Problem(code, detail);
 }

@@ -38,7 +38,7 @@ const kinds: Readonly<Record<ProblemCode, Omit<ProblemKind, 'status'>>> = {
   CONDITION_FAILED: { title: 'Precondition failed' },
   LOCK_LOST: { title: 'Lock lost' },
   VALUE_TOO_LARGE: { title: 'Value too large' },
-  RESULT_TOO_LARGE: { title: 'Transaction result too large' },
+  RESULT_TOO_LARGE: { title: 'Result too large' },
   BODY_TOO_LARGE: { title: 'Request body too large' },
   UNSUPPORTED_MEDIA_TYPE: { title: 'Unsupported body encoding' },
   EXPECTATION_FAILED: { title: 'Expectation failed' },

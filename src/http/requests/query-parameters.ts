@@ -9,7 +9,7 @@ export const TIMEOUT_MS_MAX = 600_000;
 const ESCAPED = /[%+]/;
 
 /** Parameters that say how to handle a request and not what it is. */
-const HANDLING = ['redirect', 'timeout', 'wait', 'pretty'];
+const HANDLING = ['redirect', 'timeout', 'wait', 'pretty', 'skip'];
 
 /** Parameters of every route. `pretty`: see readable-answer.ts. */
 const EVERYWHERE = ['pretty'];

@@ -1,16 +1,16 @@
 import { leaseText } from '../../state-machine/index.js';
-import type { Command, CommandResult, Operation, Transaction } from '../../state-machine/index.js';
+import type { BatchResult, Command, CommandResult, Operation, Transaction } from '../../state-machine/index.js';
 import type { AuditEntry } from './audit-log.js';
 
 /** Most keys that one line names. */
 const keysMax = 100;
 
 /** How a command ended. */
-export function endOf(result: CommandResult): Pick<AuditEntry, 'outcome' | 'revision'> {
+export function endOf(result: CommandResult | BatchResult): Pick<AuditEntry, 'outcome' | 'revision'> {
   return { outcome: outcomeOf(result), ...('revision' in result ? { revision: result.revision } : {}) };
 }
 
-/** What a command does, without values; null: it is a part of a change that has a line of its own. */
+/** What a command does, without values; null: it is a part of a change that has a line of its own, or its parts have. */
 export function describeCommand(command: Command): Pick<AuditEntry, 'action' | 'on'> | null {
   switch (command.kind) {
     case 'put':
@@ -32,6 +32,7 @@ export function describeCommand(command: Command): Pick<AuditEntry, 'action' | '
       return describeLease(command);
     case 'rights':
       return describeRights(command);
+    case 'batch':
     case 'restore':
     case 'level':
     case 'history':
@@ -95,7 +96,7 @@ function writesOf({ then, else: otherwise }: Transaction): string[] {
 }
 
 /** Names of results that change nothing, as clients see them. */
-function outcomeOf(result: CommandResult): string {
+function outcomeOf(result: CommandResult | BatchResult): string {
   switch (result.kind) {
     case 'written':
     case 'deleted':

@@ -146,7 +146,7 @@ export class Gateway {
       }
       const data = encodeCommand(envelope);
       const propose = (): Promise<CommandResult> =>
-        this.raft.propose(data, call.deadline, call.timeline) as Promise<CommandResult>;
+        this.raft.propose(data, optionsOf(call, proposal.command), call.timeline) as Promise<CommandResult>;
       return data.length > promptBytesMax ? pause(overtakingMs).then(propose) : propose();
     };
     const described = this.audit.isOn ? describeCommand(proposal.command) : null;
@@ -161,6 +161,10 @@ interface ClientWork<R> {
   readonly attempt: (client: Client | null) => Promise<R>;
   /** Whether a result can be due to a missing token. */
   readonly isRefused: (result: R) => boolean;
+}
+
+function optionsOf({ deadline }: Call, command: Command): RequestOptions {
+  return command.kind === 'batch' ? { timeoutMs: deadline.timeoutMs, operations: command.writes.length } : deadline;
 }
 
 function isUnauthenticated({ kind }: CommandResult): boolean {

@@ -14,6 +14,8 @@ export interface Freshness {
   readonly consistency: ReadLevel;
   /** 0: any revision. */
   readonly minRevision: number;
+  /** How many reads share the wait, for the metrics. Default: 1. */
+  readonly operations?: number;
 }
 
 /** Includes every write that was acknowledged before the read began. */
@@ -36,12 +38,16 @@ export class ReadBarrier {
   ) {}
 
   /** Resolves in the turn in which the store may be read. @throws Problem UPGRADE_PENDING below `featureLevel`. */
-  async wait({ deadline, timeline }: Call, { consistency, minRevision }: Freshness, featureLevel = 0): Promise<void> {
+  async wait({ deadline, timeline }: Call, freshness: Freshness, featureLevel = 0): Promise<void> {
+    const { consistency, minRevision, operations } = freshness;
     timeline?.enter('read');
     if (this.raft.level < featureLevel) {
       await this.requireLevel(featureLevel, deadline);
     }
-    await this.raft.read(consistency, deadline);
+    await this.raft.read(
+      consistency,
+      operations === undefined ? deadline : { timeoutMs: deadline.timeoutMs, operations },
+    );
     if (minRevision > 0 && this.raft.status().revision < minRevision) {
       await this.raft.waitForRevision(minRevision, deadline);
     }

@@ -1,5 +1,6 @@
 import {
   anyBranchingLevel,
+  batchLevel,
   bytesLevel,
   hasBytes,
   historyLevel,
@@ -36,6 +37,7 @@ const fixedLevels = {
   deletePrefix: 0,
   restore: 0,
   level: 0,
+  batch: batchLevel,
   history: historyLevel,
   lease: leaseLevel,
   rights: rightsLevel,

@@ -20,6 +20,7 @@ import type {
 } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';
 import type { Call, Caller } from '../call/call.js';
+import { Problem } from '../call/problem.js';
 import { Gateway } from '../gateway/gateway.js';
 import type { Handlers, WriteOptions } from '../gateway/gateway.js';
 import { linearizable, ReadBarrier } from '../gateway/read-barrier.js';
@@ -45,6 +46,16 @@ export interface StoreView {
   /** Null if the key is permanent, or the read was at a given revision. */
   readonly lifetimeOf: (key: string) => Lifetime | null;
 }
+
+/** One of several reads that share a barrier. */
+export interface KeyRead {
+  readonly key: string;
+  /** Null: the current one. */
+  readonly revision: number | null;
+}
+
+/** What one of them found, or why it was refused. */
+export type ReadOutcome = { readonly stored: StoredValue | undefined; readonly view: StoreView } | Problem;
 
 /** A condition on the revision of one key. A revision of null means that the key does not exist. */
 export interface Precondition {
@@ -83,6 +94,19 @@ export class KeyService {
     await this.barrier.wait(call, at.freshness, levelOf(at));
     const view = this.view(call, { access: 'read', key }, at);
     return render(this.keysAt(at).get(key), view);
+  }
+
+  /** Reads keys independently after one barrier. `render` must copy the values that it keeps. */
+  getEach<T>(
+    call: Call,
+    reads: readonly KeyRead[],
+    freshness: Freshness,
+    render: (outcomes: ReadOutcome[]) => T,
+  ): Promise<T> {
+    return this.barrier.scan(call, { ...freshness, operations: reads.length }, 0, () => {
+      this.access.require(call, []);
+      return render(reads.map((read) => this.getOne(call, read)));
+    });
   }
 
   list<T>(
@@ -144,6 +168,24 @@ export class KeyService {
     return this.propose(call, { kind: 'deletePrefix', prefix }, options);
   }
 
+  private getOne(caller: Caller, read: KeyRead): ReadOutcome {
+    if ((read.revision ?? 0) > this.store.revision()) {
+      return new Problem(
+        'INVALID_PARAMETER',
+        'This node has not reached that revision. Pass min-revision to wait for it.',
+      );
+    }
+    try {
+      const view = this.view(caller, { access: 'read', key: read.key }, read);
+      return { stored: this.keysAt(read).get(read.key), view };
+    } catch (error) {
+      if (error instanceof Problem) {
+        return error;
+      }
+      throw error;
+    }
+  }
+
   /** Call it in the turn in which the store is read. @throws Problem UNAUTHENTICATED, FORBIDDEN, REVISION_GONE. */
   private view(caller: Caller, need: Need, { revision }: Pick<ReadAt, 'revision'>): StoreView {
     this.access.require(caller, [need]);
@@ -156,7 +198,7 @@ export class KeyService {
     return { revision, lifetimeOf: () => null };
   }
 
-  private keysAt({ revision }: ReadAt): CurrentView | PastView {
+  private keysAt({ revision }: Pick<ReadAt, 'revision'>): CurrentView | PastView {
     const { keyspace } = this.store.read();
     return revision === null ? keyspace.current : keyspace.past.at(revision);
   }

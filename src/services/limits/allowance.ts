@@ -24,8 +24,8 @@ export class Allowance {
   }
 
   /** @returns False if the rate is used up. A refusal consumes nothing. */
-  takeRequest(): boolean {
-    return this.bucket.tryRemoveTokens(1);
+  takeRequest(count = 1): boolean {
+    return this.bucket.tryRemoveTokens(count);
   }
 
   takeReservedRequest(): boolean {

@@ -22,12 +22,12 @@ export class ClientCounters {
     this.alwaysLabeled = new Set([...overriddenNames, noToken, otherTokens]);
   }
 
-  countRequest(tokenName: string | null): void {
-    this.metrics.clientRequests.inc({ token: this.labelOf(tokenName ?? noToken) });
+  countRequest(tokenName: string | null, count: number): void {
+    this.metrics.clientRequests.inc({ token: this.labelOf(tokenName ?? noToken) }, count);
   }
 
-  countRefusal(tokenName: string | null, limit: LimitName): void {
-    this.metrics.clientRefusals.inc({ token: this.labelOf(tokenName ?? noToken), limit });
+  countRefusal(tokenName: string | null, limit: LimitName, count: number): void {
+    this.metrics.clientRefusals.inc({ token: this.labelOf(tokenName ?? noToken), limit }, count);
   }
 
   private labelOf(token: string): string {

@@ -51,8 +51,21 @@ export class ClientLimits {
     this.counters = new ClientCounters(metrics, names);
   }
 
-  countRequest(caller: Caller): void {
-    this.counters.countRequest(this.tokenNameOf(caller));
+  countRequest(caller: Caller, count = 1): void {
+    this.counters.countRequest(this.tokenNameOf(caller), count);
+  }
+
+  /** Charges the operations of a request that has been admitted as one. @throws Problem TOO_MANY_REQUESTS. */
+  chargeOperations(caller: Caller, count: number): void {
+    if (!this.isOn || count <= 1) {
+      return;
+    }
+    this.countRequest(caller, count - 1);
+    const allowance = this.allowanceOf(caller);
+    const { requests } = allowance.limits;
+    if ((requests > 0 && count > requests) || !allowance.takeRequest(count - 1)) {
+      throw this.refuse(caller, 'requests', count);
+    }
   }
 
   allowanceOf(caller: Caller): Allowance {
@@ -62,14 +75,15 @@ export class ClientLimits {
   }
 
   /** Counts a refusal. @returns Its error. */
-  refuse(caller: Caller, limit: LimitName): Problem {
+  refuse(caller: Caller, limit: LimitName, operations = 1): Problem {
     const name = this.tokenNameOf(caller);
-    this.counters.countRefusal(name, limit);
+    this.counters.countRefusal(name, limit, operations);
     const { what, setting } = descriptions[limit];
     const max = this.allowanceOf(caller).limits[limit];
+    const remedy = operations > max ? 'Send fewer operations in a batch' : 'Retry after the time in Retry-After';
     return new Problem(
       'TOO_MANY_REQUESTS',
-      `This ${name === null ? 'address' : 'token'} has reached its limit on ${what} at this node (${max}); this attempt changed nothing. Retry after the time in Retry-After, or raise ${setting} or client-overrides.`,
+      `This ${name === null ? 'address' : 'token'} has reached its limit on ${what} at this node (${max}); this attempt changed nothing. ${remedy}, or raise ${setting} or client-overrides.`,
       { members: { limit } },
     );
   }

@@ -90,24 +90,31 @@ export class Preconditions implements Precondition {
 
   /** The problem if they do not hold. @param modRevision - Of the key; null if it does not exist. */
   failure(modRevision: number | null): Problem {
+    const problem = conditionFailure(modRevision, this.noneMatch?.isAny === true);
     if (modRevision === null) {
-      return new Problem(
-        'CONDITION_FAILED',
-        'The key does not exist; nothing was changed. Read it again before retrying.',
-      );
+      return problem;
     }
     const tag = entityTag(modRevision);
-    return new HttpProblem('CONDITION_FAILED', this.reason(modRevision, tag), ['etag', tag]);
+    const detail =
+      this.match?.weak.includes(modRevision) === true
+        ? `If-Match never matches a weak tag, and W/${tag} is one: a proxy that compresses responses puts W/ before it. Nothing was changed; send ${tag}.`
+        : problem.detail;
+    return new HttpProblem('CONDITION_FAILED', detail, ['etag', tag]);
   }
+}
 
-  private reason(modRevision: number, tag: string): string {
-    if (this.match?.weak.includes(modRevision) === true) {
-      return `If-Match never matches a weak tag, and W/${tag} is one: a proxy that compresses responses puts W/ before it. Nothing was changed; send ${tag}.`;
-    }
-    return this.noneMatch?.isAny === true
-      ? `The key exists, with revision ${modRevision}; nothing was changed.`
-      : `The key has revision ${modRevision}; nothing was changed. Read it again before retrying.`;
+/** @param modRevision - Of the key; null if it does not exist. */
+export function conditionFailure(modRevision: number | null, mustBeMissing: boolean): Problem {
+  if (modRevision === null) {
+    return new Problem(
+      'CONDITION_FAILED',
+      'The key does not exist; nothing was changed. Read it again before retrying.',
+    );
   }
+  const detail = mustBeMissing
+    ? `The key exists, with revision ${modRevision}; nothing was changed.`
+    : `The key has revision ${modRevision}; nothing was changed. Read it again before retrying.`;
+  return new Problem('CONDITION_FAILED', detail);
 }
 
 /**

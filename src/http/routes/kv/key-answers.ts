@@ -37,6 +37,13 @@ export function conditionalAnswer(
   return conditions?.knows(modRevision) === true ? notModifiedAnswer(read.stored, read.headers) : keyAnswer(read);
 }
 
+/** @param revision - That of the read; null: the current one. */
+export function keyNotFoundText(revision: number | null): string {
+  return revision === null
+    ? 'Nothing is stored under this key.'
+    : `Nothing was stored under this key at revision ${revision}.`;
+}
+
 /** 200 with one key. */
 function keyAnswer(read: ReadKey & { readonly headers: HeaderList }): Answer {
   const { headers, body } = keyContent(read);
@@ -115,7 +122,7 @@ function keyContent({ key, stored, lifetime, form, socket }: ReadKey): Pick<Answ
 }
 
 /** Further members of a JSON object. */
-function leftJson(lifetime: Lifetime | null): string {
+export function leftJson(lifetime: Lifetime | null): string {
   if (lifetime === null) {
     return '';
   }

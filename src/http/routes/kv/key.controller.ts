@@ -27,7 +27,7 @@ import {
 import type { HistoryOptions } from '../shared/read-options.js';
 import { Preconditions, refuseCondition } from './conditions.js';
 import { historyAnswer } from './history-answer.js';
-import { conditionalAnswer, countAnswer, rangeAnswer, resultAnswer } from './key-answers.js';
+import { conditionalAnswer, countAnswer, keyNotFoundText, rangeAnswer, resultAnswer } from './key-answers.js';
 import {
   ApiDeleteKey,
   ApiDeletePrefix,
@@ -118,9 +118,7 @@ export class KeyController {
       this.keys.get(request, key, at, (stored, view) => {
         const headers = this.readHeaders.of(at.freshness, view.revision);
         if (stored === undefined) {
-          const when =
-            at.revision === null ? 'is stored under this key' : `was stored under this key at revision ${at.revision}`;
-          throw new HttpProblem('KEY_NOT_FOUND', `Nothing ${when}.`, headers);
+          throw new HttpProblem('KEY_NOT_FOUND', keyNotFoundText(at.revision), headers);
         }
         const lifetime = form === 'meta' ? view.lifetimeOf(key) : null;
         return conditionalAnswer(conditions, { key, stored, lifetime, form, headers, socket: request.socket });

@@ -6,6 +6,14 @@ export const nextKey = z
   .nullable()
   .meta({ description: 'Pass it as `after` for the next page. Null on the last page.' });
 
+/** The key in an operation of a transaction or a batch. */
+export const operationKey = z.string().min(1).meta({ description: 'The key, not percent-encoded.' });
+
+export const lifetimeFields = {
+  ttl: z.string().optional().meta({ description: 'Time to live, such as `30s`.' }),
+  lease: z.string().optional().meta({ description: 'Attaches the key to this lease.' }),
+};
+
 /** Body of `PUT /key/{path}`. */
 export const valueSchema = jsonValue.meta({ id: 'JsonValue', examples: [{ greeting: 'hello' }] });
 

@@ -1,8 +1,6 @@
 import { Problem } from '../../index.js';
-import { checkedLockName } from '../shared/fence.js';
-import { parseLease, parseTtl } from '../shared/lifetime.js';
-import { ofKey, requireSize } from '../shared/key-body.js';
-import { checkedKey, checkedPrefix, LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX } from '../shared/read-options.js';
+import { ofKey } from '../shared/key-body.js';
+import { checkedPrefix, LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX } from '../shared/read-options.js';
 import {
   conflictOf,
   transactionConditionsMax,
@@ -10,16 +8,8 @@ import {
   transactionOperationsMax,
   valueDepthMax,
 } from '../../../state-machine/index.js';
-import type {
-  LeaseId,
-  Lifetime,
-  Operation,
-  Transaction,
-  TransactionCondition,
-  Value,
-} from '../../../state-machine/index.js';
+import type { LeaseId, Operation, Transaction, TransactionCondition } from '../../../state-machine/index.js';
 import {
-  base64Of,
   checkedAt,
   elementsOf,
   Fields,
@@ -29,11 +19,10 @@ import {
   problemAt,
   rootOf,
   textOf,
-  textOrEmpty,
-  valueOf,
   wholeNumber,
 } from '../shared/fields.js';
 import type { Part } from '../shared/fields.js';
+import { keyOf, leaseIdOf, lifetimeIn, lockNameOf, revisionOf, valueIn } from './operation-fields.js';
 
 /** Members of a transaction. */
 const branches = ['if', 'then', 'else'];
@@ -61,8 +50,6 @@ const outline = {
 
 const kindOf = oneOf(Object.keys(operationMembers) as Operation['op'][]);
 const comparisonOf = oneOf(['=', '!=', '<', '>']);
-const encodingOf = oneOf(['base64']);
-const revisionOf = wholeNumber({ min: 0, max: Number.MAX_SAFE_INTEGER });
 const limitOf = wholeNumber({ min: 1, max: LIST_LIMIT_MAX });
 
 /**
@@ -142,7 +129,7 @@ class TransactionReader {
       throw problemAt(`${part.place}.is`, 'Only revisions and versions support "<" and ">". Use "=" or "!=".');
     }
     if (field === 'value') {
-      return { key, field, is, ...this.value(fields) };
+      return { key, field, is, ...valueIn(fields, this.valueBytesMax) };
     }
     if (field === 'lease') {
       return { key, field, is, number: fields.required(field, leaseOf) };
@@ -162,13 +149,11 @@ class TransactionReader {
     const op = fields.required('op', kindOf);
     fields.requireOnly(['op', ...operationMembers[op]]);
     switch (op) {
-      case 'put':
-        return {
-          op,
-          key: fields.required('key', keyOf),
-          ...this.value(fields),
-          ...lifetimeIn(fields),
-        };
+      case 'put': {
+        const put = { op, key: fields.required('key', keyOf), ...valueIn(fields, this.valueBytesMax) };
+        const lifetime = lifetimeIn(fields);
+        return lifetime === undefined ? put : { ...put, lifetime };
+      }
       case 'delete':
       case 'get':
         return { op, key: fields.required('key', keyOf) };
@@ -186,49 +171,18 @@ class TransactionReader {
         return { op, ...this.read(fields, depth + 1) };
     }
   }
-
-  private value(fields: Fields): Value {
-    const isBytes = fields.optional('encoding', encodingOf, null) !== null;
-    return fields.required('value', (part) => {
-      const value = isBytes ? base64Of(part) : valueOf(part);
-      checkedAt(part.place, () => {
-        requireSize(value, this.valueBytesMax);
-      });
-      return isBytes ? { value, isBytes } : { value };
-    });
-  }
 }
 
 /** The lock is held with this fence. */
 function lockConditionOf(fields: Fields): TransactionCondition {
   fields.requireOnly(['lock', 'fence']);
-  const key = fields.required('lock', (part) => checkedAt(part.place, () => checkedLockName(textOf(part))));
+  const key = fields.required('lock', lockNameOf);
   return { key, field: 'fence', is: '=', number: fields.required('fence', revisionOf) };
-}
-
-function lifetimeIn(fields: Fields): { readonly lifetime?: Lifetime } {
-  if (fields.has('ttl') && fields.has('lease')) {
-    throw problemAt(fields.place, 'Specify either ttl or lease, not both.');
-  }
-  if (fields.has('ttl')) {
-    const ttlMs = fields.required('ttl', (part) => checkedAt(part.place, () => parseTtl(textOrEmpty(part))));
-    return { lifetime: { ttlMs } };
-  }
-  return fields.has('lease') ? { lifetime: { lease: fields.required('lease', leaseIdOf) } } : {};
-}
-
-function leaseIdOf(part: Part): LeaseId {
-  return checkedAt(part.place, () => parseLease(textOf(part)));
 }
 
 /** Null: a key without a lease. */
 function leaseOf(part: Part): LeaseId {
   return isNull(part) ? 0 : leaseIdOf(part);
-}
-
-function keyOf(part: Part): string {
-  const key = textOf(part);
-  return checkedAt(part.place, () => checkedKey(key));
 }
 
 function prefixOf(part: Part): string {

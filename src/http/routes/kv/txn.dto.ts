@@ -6,9 +6,8 @@ import {
 } from '../../../state-machine/index.js';
 import { encoding, jsonValue, revision } from '../shared/common.dto.js';
 import { LIST_LIMIT_DEFAULT, LIST_LIMIT_MAX } from '../shared/read-options.js';
-import { itemSchema, nextKey } from './key.dto.js';
+import { itemSchema, lifetimeFields, nextKey, operationKey as key } from './key.dto.js';
 
-const key = z.string().min(1).meta({ description: 'The key, not percent-encoded.' });
 const number = z.int().min(0).max(Number.MAX_SAFE_INTEGER).optional();
 
 const conditionSchema = z
@@ -56,8 +55,7 @@ const operationSchema = z
         key,
         value: jsonValue,
         encoding,
-        ttl: z.string().optional().meta({ description: 'Time to live, such as `30s`.' }),
-        lease: z.string().optional().meta({ description: 'Attaches the key to this lease.' }),
+        ...lifetimeFields,
       })
       .meta({ id: 'PutOperation' }),
     z.strictObject({ op: z.literal('delete'), key }).meta({ id: 'DeleteOperation' }),

@@ -1,0 +1,107 @@
+import { batchOperationsMax } from '../../../api/batches.js';
+import type { KeyRead } from '../../../services/kv/key.service.js';
+import { valueDepthMax } from '../../../state-machine/index.js';
+import type { BatchWrite, Condition, Fence } from '../../../state-machine/index.js';
+import { Problem } from '../../index.js';
+import type { QueryParameters } from '../../index.js';
+import { elementsOf, Fields, oneOf, problemAt, rootOf, textOrEmpty } from '../shared/fields.js';
+import type { Part } from '../shared/fields.js';
+import { keyOf, lifetimeIn, lockNameOf, revisionOf, valueIn } from './operation-fields.js';
+
+const operationMembers = {
+  get: ['op', 'key', 'revision'],
+  put: ['op', 'key', 'value', 'encoding', 'ttl', 'lease', 'ifRevision', 'lock', 'fence'],
+  delete: ['op', 'key', 'ifRevision', 'lock', 'fence'],
+} as const;
+
+const kindOf = oneOf(['get', 'put', 'delete']);
+
+/** One element more than there may be is enough to refuse a batch. */
+const outline = {
+  depthMax: valueDepthMax,
+  lists: ['operations'],
+  listDepthMax: 1,
+  elementsMax: batchOperationsMax + 1,
+};
+
+/** The operations of a request by their kind. Those that it skips are in none of the lists. */
+export interface Batch {
+  readonly count: number;
+  readonly reads: (KeyRead & { readonly position: number })[];
+  readonly writes: BatchWrite[];
+  readonly invalid: { readonly position: number; readonly problem: Problem }[];
+}
+
+/** Values are views of the body. @throws Problem INVALID_JSON, INVALID_PARAMETER unless the fault is within one operation. */
+export function batchOf(
+  request: { readonly body: Uint8Array; readonly query: QueryParameters },
+  valueBytesMax: number,
+): Batch {
+  const fields = Fields.of(rootOf(request.body, outline));
+  fields.requireOnly(['operations']);
+  const parts = fields.required('operations', elementsOf);
+  if (parts.length > batchOperationsMax) {
+    throw problemAt('operations', `A batch can have at most ${batchOperationsMax} operations. Split it.`);
+  }
+  const skipped = skippedPositions(request.query.text('skip'), parts.length);
+  const batch: Batch = { count: parts.length, reads: [], writes: [], invalid: [] };
+  for (const [position, part] of parts.entries()) {
+    try {
+      if (!skipped.has(position)) {
+        addOperation(batch, Fields.of(part), { position, valueBytesMax });
+      }
+    } catch (error) {
+      if (!(error instanceof Problem)) {
+        throw error;
+      }
+      batch.invalid.push({ position, problem: error });
+    }
+  }
+  return batch;
+}
+
+function skippedPositions(text: string | null, count: number): ReadonlySet<number> {
+  const positions = text?.split(',').map((digits) => (/^\d{1,3}$/.test(digits) ? Number(digits) : count)) ?? [];
+  if (positions.some((position) => position >= count)) {
+    throw new Problem('INVALID_PARAMETER', 'skip lists positions in operations, counted from 0, such as skip=0,5.');
+  }
+  return new Set(positions);
+}
+
+function addOperation(
+  batch: Batch,
+  fields: Fields,
+  { position, valueBytesMax }: Record<'position' | 'valueBytesMax', number>,
+): void {
+  const op = fields.required('op', kindOf);
+  fields.requireOnly(operationMembers[op]);
+  const key = fields.required('key', keyOf);
+  if (op === 'get') {
+    batch.reads.push({ position, key, revision: fields.optional('revision', revisionOf, null) });
+    return;
+  }
+  const condition = fields.optional('ifRevision', conditionOf, null);
+  const fence = fenceIn(fields);
+  if (op === 'delete') {
+    batch.writes.push({ position, command: { kind: op, key, condition }, fence });
+    return;
+  }
+  const { value, isBytes } = valueIn(fields, valueBytesMax);
+  const lifetime = lifetimeIn(fields);
+  batch.writes.push({
+    position,
+    command: { kind: op, entries: [{ key, value }], condition, lifetime, isBytes },
+    fence,
+  });
+}
+
+function conditionOf(part: Part): Condition {
+  const modRevision = textOrEmpty(part) === '*' ? null : revisionOf(part);
+  return modRevision === 0 ? { kind: 'ifNoneMatch' } : { kind: 'ifMatch', modRevision };
+}
+
+function fenceIn(fields: Fields): Fence | undefined {
+  return fields.has('lock') || fields.has('fence')
+    ? { lock: fields.required('lock', lockNameOf), fence: fields.required('fence', revisionOf) }
+    : undefined;
+}

@@ -1,0 +1,111 @@
+import { Controller, Inject, Post } from '@nestjs/common';
+import { ApiTags } from '@nestjs/swagger';
+import { SETTINGS } from '../../../config/config.module.js';
+import type { Settings } from '../../../config/table/settings.js';
+import { BulkWrites } from '../../../services/gateway/bulk-writes.js';
+import type { Freshness } from '../../../services/gateway/read-barrier.js';
+import { BatchService } from '../../../services/kv/batch.service.js';
+import { KeyService } from '../../../services/kv/key.service.js';
+import {
+  ApiRequestId,
+  expectedProblem,
+  LeaderRouting,
+  ParsedRequest,
+  reserveRoom,
+  Traits,
+  withRoom,
+} from '../../index.js';
+import type { Answer, ApiRequest } from '../../index.js';
+import { ClusterIdentity } from '../shared/cluster-identity.js';
+import { idempotencyOf } from '../shared/idempotency.js';
+import { freshnessOf } from '../shared/read-options.js';
+import { batchOf } from './batch-body.js';
+import type { Batch } from './batch-body.js';
+import { BatchResults } from './batch-results.js';
+import { ApiRunBatch } from './batch.api-docs.js';
+import { refuseCondition } from './conditions.js';
+
+/** A smaller body is parsed without a turn among the bulk writes, for which a batch of reads should not wait. */
+const promptBodyBytesMax = 64 * 1024;
+
+/** Independent reads and writes in one request (ADR 31). */
+@ApiTags('keys')
+@ApiRequestId()
+@Controller('batch')
+export class BatchController {
+  constructor(
+    private readonly batches: BatchService,
+    private readonly keys: KeyService,
+    private readonly bulk: BulkWrites,
+    private readonly routing: LeaderRouting,
+    private readonly cluster: ClusterIdentity,
+    @Inject(SETTINGS) private readonly settings: Settings,
+  ) {}
+
+  @ApiRunBatch()
+  @Post()
+  @Traits({ access: 'token' })
+  runBatch(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+    refuseCondition(request, 'give each write its own ifRevision');
+    const run = (): Promise<Answer> => {
+      const batch = batchOf(request, this.settings.valueBytesMax);
+      const freshness = freshnessOf(request.query);
+      const respond = (): Promise<Answer> => this.run(request, batch, freshness);
+      return batch.writes.length === 0
+        ? this.routing.serveRead(request, freshness, respond)
+        : this.routing.serve(request, respond);
+    };
+    return request.body.length <= promptBodyBytesMax ? run() : this.bulk.inTurn(request, 'members', run);
+  }
+
+  private async run(request: ApiRequest, batch: Batch, freshness: Freshness): Promise<Answer> {
+    const { reads, writes } = batch;
+    const idempotency = idempotencyOf(request, {
+      resource: '/batch',
+      retentionMs: this.settings.idempotencyRetentionMs,
+    });
+    this.cluster.checkFence(request);
+    await this.batches.admit(request, batch.count, idempotency);
+    const results = new BatchResults(batch);
+    if (writes.length > 0) {
+      results.addWrites(await this.batches.write(request, writes, idempotency));
+    }
+    if (reads.length === 0) {
+      return results.answer();
+    }
+    try {
+      return await this.read(request, { reads, freshness, results });
+    } catch (error) {
+      const problem = expectedProblem(error);
+      // An error of the request would say that its writes were not applied.
+      if (writes.length === 0 || problem === null) {
+        throw error;
+      }
+      results.addReads(reads.map(() => problem));
+      return results.answer();
+    }
+  }
+
+  /** Copies no value while there is no room for the response, and reads again once there is. */
+  private async read(request: ApiRequest, { reads, freshness, results }: Reading): Promise<Answer> {
+    const answer = await this.keys.getEach(request, reads, freshness, (outcomes) => {
+      results.addReads(outcomes);
+      return reserveRoom(request.socket, results.length) ? results.answer() : null;
+    });
+    return (
+      answer ??
+      withRoom(request, results.length, () =>
+        this.keys.getEach(request, reads, freshness, (outcomes) => {
+          results.addReads(outcomes);
+          return results.answer();
+        }),
+      )
+    );
+  }
+}
+
+interface Reading {
+  readonly reads: Batch['reads'];
+  readonly freshness: Freshness;
+  readonly results: BatchResults;
+}

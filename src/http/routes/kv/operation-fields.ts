@@ -1,0 +1,49 @@
+import type { LeaseId, Lifetime, Value } from '../../../state-machine/index.js';
+import { checkedLockName } from '../shared/fence.js';
+import { base64Of, checkedAt, oneOf, problemAt, textOf, textOrEmpty, valueOf, wholeNumber } from '../shared/fields.js';
+import type { Fields, Part } from '../shared/fields.js';
+import { requireSize } from '../shared/key-body.js';
+import { parseLease, parseTtl } from '../shared/lifetime.js';
+import { checkedKey } from '../shared/read-options.js';
+
+/* The fields that the operations of transactions and batches share. Each function throws a Problem that names the place. */
+
+const encodingOf = oneOf(['base64']);
+
+export const revisionOf = wholeNumber({ min: 0, max: Number.MAX_SAFE_INTEGER });
+
+export function keyOf(part: Part): string {
+  const key = textOf(part);
+  return checkedAt(part.place, () => checkedKey(key));
+}
+
+export function lockNameOf(part: Part): string {
+  return checkedAt(part.place, () => checkedLockName(textOf(part)));
+}
+
+export function leaseIdOf(part: Part): LeaseId {
+  return checkedAt(part.place, () => parseLease(textOf(part)));
+}
+
+/** Reads `value` and `encoding`. A JSON value is a view of the body. */
+export function valueIn(fields: Fields, valueBytesMax: number): Value {
+  const isBytes = fields.optional('encoding', encodingOf, null) !== null;
+  return fields.required('value', (part) => {
+    const value = isBytes ? base64Of(part) : valueOf(part);
+    checkedAt(part.place, () => {
+      requireSize(value, valueBytesMax);
+    });
+    return isBytes ? { value, isBytes } : { value };
+  });
+}
+
+/** Reads `ttl` or `lease`; undefined if there is neither. */
+export function lifetimeIn(fields: Fields): Lifetime | undefined {
+  if (fields.has('ttl') && fields.has('lease')) {
+    throw problemAt(fields.place, 'Specify either ttl or lease, not both.');
+  }
+  if (fields.has('ttl')) {
+    return { ttlMs: fields.required('ttl', (part) => checkedAt(part.place, () => parseTtl(textOrEmpty(part)))) };
+  }
+  return fields.has('lease') ? { lease: fields.required('lease', leaseIdOf) } : undefined;
+}

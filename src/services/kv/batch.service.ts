@@ -1,0 +1,123 @@
+import { Inject, Injectable } from '@nestjs/common';
+import { SETTINGS } from '../../config/config.module.js';
+import type { Settings } from '../../config/table/settings.js';
+import { RaftService } from '../../consensus/raft.service.js';
+import { assert } from '../../lib/assert.js';
+import { bulkWaitMsMax } from '../../lib/write-cost.js';
+import { batchLevel, KeyValueStore, needsOf, readBatchResults } from '../../state-machine/index.js';
+import type { BatchCommand, BatchResult, BatchWrite, Idempotency } from '../../state-machine/index.js';
+import { describeCommand, endOf } from '../auth/audit-entry.js';
+import { AuditLog } from '../auth/audit-log.js';
+import type { Call } from '../call/call.js';
+import { Problem } from '../call/problem.js';
+import { Gateway } from '../gateway/gateway.js';
+import type { Handlers } from '../gateway/gateway.js';
+import { ReadBarrier } from '../gateway/read-barrier.js';
+import { refusalProblem, upgradePending } from '../gateway/refusals.js';
+import { WriteTurns } from '../gateway/write-turns.js';
+import { ClientLimits } from '../limits/client-limits.js';
+import type { WriteResult } from './key.service.js';
+
+/** Null: the attempt that took effect left this write out. */
+export type WriteOutcome = WriteResult | Problem | null;
+
+const handlers: Handlers<BatchCommand, ReadonlyMap<number, BatchResult>> = {
+  batch: ({ results }) => readBatchResults(results),
+};
+
+const busy = new Problem(
+  'OVERLOADED',
+  'Too many writes of batches are pending; nothing was changed. Retry after the time in Retry-After.',
+);
+
+/** Admits batches and replicates their writes (ADR 31). `KeyService.getEach` serves their reads. */
+@Injectable()
+export class BatchService {
+  /** Batches have room of their own, so that a few of them do not crowd out the writes and locks of other clients. */
+  private readonly turns: WriteTurns;
+
+  constructor(
+    private readonly raft: RaftService,
+    private readonly store: KeyValueStore,
+    private readonly gateway: Gateway,
+    private readonly barrier: ReadBarrier,
+    private readonly limits: ClientLimits,
+    private readonly audit: AuditLog,
+    @Inject(SETTINGS) { proposalsPendingMax }: Settings,
+  ) {
+    this.turns = new WriteTurns({
+      costMax: proposalsPendingMax,
+      countMax: Infinity,
+      waitersMax: proposalsPendingMax,
+      // A large batch also waits at both queues of bulk writes, and all three must end within the margin of a retry.
+      waitMsMax: bulkWaitMsMax / 2,
+      refuse: (writes) => {
+        raft.noteRefusal(writes);
+        return busy;
+      },
+    });
+  }
+
+  /**
+   * Checks the feature level without waiting for it, since clients have an alternative, and charges the operations to their client. The
+   * retry of a batch that took effect needs its results, and is not charged again.
+   *
+   * @throws Problem UPGRADE_PENDING, TOO_MANY_REQUESTS; ConsensusError.
+   */
+  async admit(call: Call, operationCount: number, idempotency: Idempotency | null): Promise<void> {
+    if (this.raft.level < batchLevel) {
+      await this.barrier.catchUp(call.deadline);
+    }
+    if (this.raft.level < batchLevel) {
+      throw upgradePending({ current: this.raft.level, required: batchLevel });
+    }
+    const tokenName = call.client?.tokenName ?? '';
+    if (idempotency === null || this.store.peek().rememberedResult(idempotency.key, tokenName) === undefined) {
+      this.limits.chargeOperations(call, operationCount);
+    }
+  }
+
+  /** @returns One outcome for each write. @throws Problem, ConsensusError if the batch fails as a whole. */
+  async write(call: Call, writes: readonly BatchWrite[], idempotency: Idempotency | null): Promise<WriteOutcome[]> {
+    const proposal = { command: { kind: 'batch', writes }, idempotency } as const;
+    const applied = this.turns.take(call, writes.length, () => this.gateway.propose(call, proposal, handlers));
+    if (this.audit.isOn) {
+      await Promise.all(writes.map((write) => this.auditWrite(call, write, applied)));
+    }
+    const results = await applied;
+    return writes.map((write) => outcomeOf(write, results.get(write.position)));
+  }
+
+  private auditWrite(
+    call: Call,
+    write: BatchWrite,
+    applied: Promise<ReadonlyMap<number, BatchResult>>,
+  ): Promise<unknown> {
+    const described = describeCommand(write.command);
+    assert(described !== null, 'puts and deletes are audited');
+    const endOfWrite = (results: ReadonlyMap<number, BatchResult>): ReturnType<typeof endOf> => {
+      const result = results.get(write.position);
+      return result === undefined ? { outcome: 'SKIPPED' } : endOf(result);
+    };
+    return this.audit.during(call, { ...described, endOf: endOfWrite }, () => applied);
+  }
+}
+
+function outcomeOf(write: BatchWrite, result: BatchResult | undefined): WriteOutcome {
+  if (result === undefined) {
+    return null;
+  }
+  switch (result.kind) {
+    case 'written':
+    case 'deleted':
+    case 'conditionFailed':
+      return result;
+    case 'forbidden': {
+      const need = [...(needsOf(write) ?? [])][result.permission];
+      assert(need !== undefined, 'a result belongs to the same request');
+      return refusalProblem({ kind: 'forbidden', need });
+    }
+    default:
+      return refusalProblem(result);
+  }
+}
