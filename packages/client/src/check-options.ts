@@ -58,6 +58,7 @@ const checks = {
   value: anything,
   waitMs: [(value) => isNumber(value) && value >= 0, 'a number, in milliseconds'],
   waitWhenLimited: yesOrNo,
+  batching: yesOrNo,
 } as const satisfies Readonly<Record<string, Check>>;
 
 /** Options by which the Nest module, the test server and the simulator take part. No message offers them. */

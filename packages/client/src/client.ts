@@ -43,6 +43,8 @@ export interface ClientOptions {
   readonly attemptMs?: number | undefined;
   /** Backing off at a per-client limit does not count towards the default timeout, as batch jobs want it. Default: false. */
   readonly waitWhenLimited?: boolean | undefined;
+  /** Whether concurrent gets, puts and deletes may share requests. Default: true. */
+  readonly batching?: boolean | undefined;
   /** Called after each attempt, for logs and metrics. */
   readonly onAttempt?: ((report: AttemptReport) => void) | undefined;
   /** Reads and writes values in place of `JSON`, such as numbers of more digits than JavaScript keeps. */
@@ -60,6 +62,7 @@ const clientNames = [
   'timeoutMs',
   'attemptMs',
   'waitWhenLimited',
+  'batching',
   'onAttempt',
   'json',
   'transport',
@@ -85,6 +88,7 @@ export class RaftdbClient extends Reader {
       timeoutMs = 15_000,
       attemptMs = 6000,
       waitWhenLimited = false,
+      batching = true,
       onAttempt,
       json = JSON,
       transport = defaultTransport(tls),
@@ -101,6 +105,7 @@ export class RaftdbClient extends Reader {
         timeoutMs,
         attemptMs,
         waitWhenLimited,
+        batching,
         onAttempt,
         json,
       }),

@@ -17,7 +17,8 @@ import type { JsonFormat } from './json-format.js';
 import { isDots, pathOf, queryOf, survivesInPath } from './keys.js';
 import type { Query } from './keys.js';
 import { lockPath } from './locking/lock-request.js';
-import type { Call, CallOptions } from './requests/call.js';
+import { getOperation } from './operations.js';
+import type { Call, CallOptions, Operation } from './requests/call.js';
 import { isBytes } from './values/bytes.js';
 import { ambiguous, parsePlainValue } from './values/plain-value.js';
 import { Writer } from './writer.js';
@@ -62,7 +63,7 @@ export class Reader extends Writer {
     const { format } = this.requester;
     // `exactJson` finds values by the member name `value`, which the plain form lacks.
     if (survivesInPath(key) && format !== exactJson) {
-      const call = readCall(pathOf(key) + readQuery(options, {}), options);
+      const call = readCall(pathOf(key) + readQuery(options, {}), options, getOperation(key, options, 'value'));
       const value = await unlessMissing(
         this.requester.parsed<Value | typeof ambiguous>(call, (text, response) =>
           parsePlainValue(text, response, format),
@@ -217,10 +218,17 @@ export class Reader extends Writer {
   }
 
   private readItem<Value>(key: string, options: ReadOptions, format: JsonFormat): Promise<Item<Value> | undefined> {
-    const read = <Body = Item<Value>>(path: string, query: Query): Promise<Body | undefined> =>
-      unlessMissing(this.requester.withValues<Body>(readCall(path + readQuery(options, query), options), format));
+    const read = <Body = Item<Value>>(path: string, query: Query, operation?: Operation): Promise<Body | undefined> =>
+      unlessMissing(
+        this.requester.withValues<Body>(readCall(path + readQuery(options, query), options, operation), format),
+      );
     if (survivesInPath(key)) {
-      return read(pathOf(key), { meta: true });
+      // A batch is parsed in the client's format.
+      return read(
+        pathOf(key),
+        { meta: true },
+        format === this.requester.format ? getOperation(key, options, 'item') : undefined,
+      );
     }
     return withFallback(read('/key/', { key, meta: true }), async () => {
       if (!isDots(key)) {
@@ -237,8 +245,15 @@ export class Reader extends Writer {
   }
 }
 
-function readCall(path: string, { signal, timeoutMs, minRevision }: ReadOptions): Call {
-  return { method: 'GET', path, signal, timeoutMs, lane: minRevision === undefined ? 'calls' : 'waitingReads' };
+function readCall(path: string, { signal, timeoutMs, minRevision }: ReadOptions, operation?: Operation): Call {
+  return {
+    method: 'GET',
+    path,
+    signal,
+    timeoutMs,
+    operation,
+    lane: minRevision === undefined ? 'calls' : 'waitingReads',
+  };
 }
 
 async function unlessMissing<Body>(request: Promise<Body>): Promise<Body | undefined> {

@@ -11,6 +11,8 @@ export interface Runtime {
   setTimer(callback: () => void, ms: number): Cancel;
   /** Calls `callback` once {@link nowMs} has reached `atMs`, promptly also after a suspension. */
   setAlarm(callback: () => void, atMs: number): Cancel;
+  /** Calls `callback` when the events that are due now have been handled, without the delay of a timer. */
+  afterTurn(callback: () => void): void;
   /** From 0 up to 1, as `Math.random()`. */
   random(): number;
   /** Visible ASCII characters that no other client generates. */
@@ -35,6 +37,7 @@ export const systemRuntime: Runtime = {
   dateMs: () => Date.now(),
   setTimer,
   setAlarm,
+  afterTurn,
   random: () => Math.random(),
   uniqueId: () => Array.from(crypto.getRandomValues(new Uint32Array(3)), (part) => part.toString(36)).join('.'),
 };
@@ -62,6 +65,15 @@ function setTimer(callback: () => void, ms: number): Cancel {
   return () => {
     clearTimeout(timer);
   };
+}
+
+/** Browsers have no `setImmediate`. There a turn ends with the code that is running. */
+function afterTurn(callback: () => void): void {
+  if (typeof setImmediate === 'function') {
+    setImmediate(callback);
+  } else {
+    void Promise.resolve().then(callback);
+  }
 }
 
 function setAlarm(callback: () => void, atMs: number): Cancel {

@@ -3,6 +3,7 @@ import { callNames, callOptionsOf, checkOptions, requireText } from './check-opt
 import { hasCode, RaftdbError } from './errors.js';
 import { isDots, pathOf, queryOf, survivesInPath } from './keys.js';
 import type { Query } from './keys.js';
+import { deleteOperation, putOperation } from './operations.js';
 import type { Call, CallOptions } from './requests/call.js';
 import type { Requester } from './requests/requester.js';
 import type { Operation, Transaction, TransactionAnswer } from './transactions.js';
@@ -43,6 +44,7 @@ interface Content {
   /** The body is the contents of a file instead of JSON. */
   readonly raw?: true;
   readonly type?: string;
+  readonly operation?: Call['operation'];
 }
 
 /** The limit of the nodes. */
@@ -74,7 +76,8 @@ export class Writer {
     if (answer !== null) {
       return { revision: answer.revision };
     }
-    const written = this.putAtPath(key, content, options);
+    const operation = putOperation({ key, options, under: this.under }, content.body, this.requester.format);
+    const written = this.putAtPath(key, { ...content, operation }, options);
     return content.raw === true ? written.catch(explainOlderNode) : written;
   }
 
@@ -149,7 +152,8 @@ export class Writer {
       return { revision, deleted: (results?.[0] as { deleted?: number } | undefined)?.deleted ?? 0 };
     }
     const headers = conditionHeaders(options);
-    return this.write<Deleted>(options, { method: 'DELETE', path: pathOf(key) + this.queryOf({}), headers });
+    const operation = deleteOperation({ key, options, under: this.under });
+    return this.write<Deleted>(options, { method: 'DELETE', path: pathOf(key) + this.queryOf({}), headers, operation });
   }
 
   /** Deletes all keys that begin with a prefix, in one atomic step. */
@@ -173,13 +177,14 @@ export class Writer {
     return this.requester.withValues<Body>(call);
   }
 
-  private putAtPath(key: string, { body, raw, type }: Content, options: PutOptions): Promise<Written> {
+  private putAtPath(key: string, { body, raw, type, operation }: Content, options: PutOptions): Promise<Written> {
     const { ttl, lease } = options;
     const conditions = conditionHeaders(options);
     return this.write<Written>(options, {
       method: 'PUT',
       path: pathOf(key) + this.queryOf({ raw, ttl, lease }),
       body,
+      operation,
       headers: type === undefined ? conditions : { ...conditions, 'content-type': type },
     });
   }
@@ -212,12 +217,12 @@ export class Writer {
 
   private write<Body>(
     { signal, timeoutMs }: CallOptions,
-    { method, path, body, headers }: Pick<Call, 'method' | 'path' | 'body' | 'headers'>,
+    { method, path, body, headers, operation }: Pick<Call, 'method' | 'path' | 'body' | 'headers' | 'operation'>,
   ): Promise<Body> {
     const { startingWatches } = this.requester;
     const after = startingWatches.size === 0 ? undefined : Promise.all(startingWatches);
     const idempotencyKey = this.requester.newIdempotencyKey();
-    return this.sendWrite<Body>({ method, path, body, headers, signal, timeoutMs, idempotencyKey, after });
+    return this.sendWrite<Body>({ method, path, body, headers, signal, timeoutMs, idempotencyKey, after, operation });
   }
 
   private jsonOf(value: unknown, place?: string): string {

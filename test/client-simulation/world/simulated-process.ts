@@ -62,6 +62,10 @@ export class SimulatedProcess implements Runtime {
     return this.start(callback, atMs - this.nowMs() + 1e-6, 'alarm');
   }
 
+  afterTurn(callback: () => void): void {
+    this.start(callback, 0, 'program');
+  }
+
   random(): number {
     return this.dice.fraction();
   }

@@ -1,3 +1,4 @@
+import type { BatchResult } from '../../../../src/api/batches.js';
 import type { RaftdbError } from '../errors.js';
 import type { Lane } from './pool.js';
 
@@ -35,6 +36,28 @@ export interface Call extends CallOptions {
   readonly after?: Promise<unknown> | undefined;
   /** Called for each failed attempt, also one that the signal aborted. */
   readonly onFailure?: (error: RaftdbError) => void;
+  /** Lets the call travel in a batch instead. */
+  readonly operation?: Operation | undefined;
+  /** When `timeoutMs` began, by `Runtime.nowMs()`. Default: now. */
+  readonly startedMs?: number;
+  /** It changes nothing, whatever its method is. */
+  readonly isRead?: boolean;
+  /** The caller has an alternative: any refusal ends the call, unless an attempt may have taken effect. */
+  readonly isOptional?: boolean;
+  /** `onAttempt` does not hear of it. */
+  readonly isUnreported?: boolean;
+  /** Completes the call immediately before each attempt. */
+  readonly prepare?: (call: Call) => Call;
+}
+
+/** A get, put or delete as a part of `POST /batch`. */
+export interface Operation {
+  /** The read level; null for a write. */
+  readonly level: string | null;
+  /** Null if a batch cannot express this call. */
+  toJson(): string | null;
+  /** What the call resolves with. */
+  bodyOf(result: BatchResult): unknown;
 }
 
 /** What happened to one attempt of a request, for logs and metrics. */

@@ -34,8 +34,9 @@ export class Deadline {
   constructor(
     private readonly runtime: Runtime,
     private readonly limits: Limits,
+    startedMs = runtime.nowMs(),
   ) {
-    this.queuedUntilMs = runtime.nowMs();
+    this.queuedUntilMs = startedMs;
     this.startByMs = this.queuedUntilMs + limits.timeoutMs;
     this.finishByMs = this.startByMs + limits.waitMs;
   }

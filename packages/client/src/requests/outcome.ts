@@ -36,7 +36,7 @@ export function unlessUncertain(error: RaftdbError, verdicts: readonly Verdict[]
 }
 
 /** What a call rejects with after its signal has aborted: the reason, unless that would claim that nothing was changed. */
-export function abortOutcomeOf(reason: unknown, verdicts: readonly Verdict[]): unknown {
+export function abortOutcomeOf(reason: unknown, verdicts: readonly Pick<Verdict, 'happened'>[]): unknown {
   if (!(reason instanceof RaftdbError) || reason.mayHaveHappened || !mayHaveHappened(verdicts)) {
     return reason;
   }
@@ -45,6 +45,6 @@ export function abortOutcomeOf(reason: unknown, verdicts: readonly Verdict[]): u
   return new RaftdbError(`${message} The write was in progress and may have happened.`, facts);
 }
 
-function mayHaveHappened(verdicts: readonly Verdict[]): boolean {
+function mayHaveHappened(verdicts: readonly Pick<Verdict, 'happened'>[]): boolean {
   return verdicts.some(({ happened }) => happened !== 'no');
 }

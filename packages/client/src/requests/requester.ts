@@ -1,8 +1,9 @@
-import type { RaftdbError } from '../errors.js';
+import { RaftdbError } from '../errors.js';
 import type { JsonFormat } from '../json-format.js';
 import type { Lifecycle } from '../lifetime/lifecycle.js';
 import type { Scope } from '../lifetime/scope.js';
 import { parseWithBytes } from '../values/wire-form.js';
+import { Combiner } from './batching/combiner.js';
 import { clusterIdHeader } from './call.js';
 import type { Call } from './call.js';
 import { Deadline } from './deadline.js';
@@ -22,6 +23,7 @@ export interface RequesterOptions extends SenderOptions {
   readonly timeoutMs: number;
   readonly attemptMs: number;
   readonly waitWhenLimited: boolean;
+  readonly batching: boolean;
 }
 
 /** A response about a lock or lease. */
@@ -46,6 +48,7 @@ export class Requester {
   private readonly scope: Scope;
   private readonly pools = new Map<Lane, Pool>();
   private readonly sender: Sender;
+  private readonly combiner: Combiner | null;
   private readonly keyPrefix: string;
   private keyCount = 0;
   /** Watches that have no starting revision yet. A write that overtook one of them would be missing from its events. */
@@ -59,6 +62,15 @@ export class Requester {
   ) {
     this.scope = lifecycle.requests;
     this.sender = new Sender(this.scope, options);
+    this.combiner = options.batching
+      ? new Combiner({
+          scope: this.scope,
+          format: options.json,
+          timeoutMs: options.timeoutMs,
+          perform: (call, parser) => this.perform(call, parser),
+          newIdempotencyKey: () => this.newIdempotencyKey(),
+        })
+      : null;
     this.keyPrefix = lifecycle.runtime.uniqueId();
     this.scope.own(() => {
       options.transport.close();
@@ -99,7 +111,11 @@ export class Requester {
   }
 
   parsed<Body>(call: Call, parser: Parser): Promise<Body> {
-    return this.perform(call, parser).then(bodyOf) as Promise<Body>;
+    const { operation } = call;
+    if (operation === undefined || call.after !== undefined || this.combiner === null) {
+      return this.perform(call, parser).then(bodyOf) as Promise<Body>;
+    }
+    return this.combiner.run(call, operation, parser) as Promise<Body>;
   }
 
   /** A response for the client's own use. The program's JSON format does not apply, so it cannot cost a lock. */
@@ -131,13 +147,8 @@ export class Requester {
     const waitsWhenLimited = this.options.waitWhenLimited && call.timeoutMs === undefined;
     // The program cannot raise the timeout of these.
     const waitsWhenQueued = call.lane === 'locks' || call.lane === 'releases';
-    const deadline = new Deadline(this.scope.runtime, {
-      timeoutMs,
-      attemptMs,
-      waitMs,
-      waitsWhenLimited,
-      waitsWhenQueued,
-    });
+    const limits = { timeoutMs, attemptMs, waitMs, waitsWhenLimited, waitsWhenQueued };
+    const deadline = new Deadline(this.scope.runtime, limits, call.startedMs);
     const pool = this.poolOf(call);
     const send = (): Promise<Success> => this.sendUntilDecided(call, parser, deadline);
     return after === undefined
@@ -160,9 +171,12 @@ export class Requester {
     const retries = new Retries(call, { runtime, endpoints, deadline });
     const { verdicts } = retries;
     this.throwIfEnded(call, verdicts);
+    if (call.startedMs !== undefined && !deadline.allows(0)) {
+      throw new RaftdbError('The call timed out before it was sent.', { code: 'UNREACHABLE', status: null });
+    }
     for (let number = 1; ; number += 1) {
       const attempt = {
-        call: retries.call,
+        call: call.prepare?.(retries.call) ?? retries.call,
         endpoint: retries.endpoint,
         parser,
         deadline,

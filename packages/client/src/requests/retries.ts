@@ -46,6 +46,13 @@ export class Retries {
     if (failed.next === 'stop' || this.call.signal?.aborted === true) {
       return null;
     }
+    if (this.yieldsTo(error)) {
+      // A proxy that refuses one route still serves the others.
+      if (!isWrongSite(error)) {
+        this.move(attempt, error);
+      }
+      return null;
+    }
     this.move(attempt, error);
     const pauseMs = retryPauseMs(failed, { attempt: attempt.number, endpoints: endpoints.count }, runtime);
     this.charge(runtime.nowMs() - attempt.sentMs, pauseMs, failed);
@@ -56,6 +63,11 @@ export class Retries {
       this.askToForward();
     }
     return pauseMs;
+  }
+
+  private yieldsTo({ status }: RaftdbError): boolean {
+    const isRefusal = status !== null && status !== 307;
+    return this.call.isOptional === true && isRefusal && this.verdicts.every(({ happened }) => happened === 'no');
   }
 
   /**

@@ -81,7 +81,7 @@ export class Sender {
   ): Failed {
     const { call, endpoint, sentMs } = attempt;
     const effectiveFromMs = upload?.completedMs ?? sentMs;
-    const canTakeEffect = call.method !== 'GET' && effectiveFromMs !== Infinity;
+    const canTakeEffect = call.method !== 'GET' && call.isRead !== true && effectiveFromMs !== Infinity;
     const verdict = verdictOf(failure, { origin: endpoint.origin, canTakeEffect });
     call.onFailure?.(verdict.error);
     this.report(attempt, response?.status ?? null, verdict.error.code);
@@ -135,7 +135,7 @@ export class Sender {
   private report({ call, endpoint, number, sentMs }: Attempt, status: number | null, code: string | null): void {
     const { onAttempt } = this.options;
     // An attempt that the program ended itself says nothing about the node.
-    if (onAttempt === undefined || call.signal?.aborted === true) {
+    if (onAttempt === undefined || call.isUnreported === true || call.signal?.aborted === true) {
       return;
     }
     const ms = this.scope.runtime.nowMs() - sentMs;

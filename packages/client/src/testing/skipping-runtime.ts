@@ -32,6 +32,10 @@ export class SkippingRuntime implements Runtime {
     };
   }
 
+  afterTurn(callback: () => void): void {
+    systemRuntime.afterTurn(callback);
+  }
+
   random(): number {
     return systemRuntime.random();
   }

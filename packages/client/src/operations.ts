@@ -1,0 +1,80 @@
+import type { BatchResult } from '../../../src/api/batches.js';
+import type { JsonFormat } from './json-format.js';
+import type { ReadOptions } from './reader.js';
+import type { Operation } from './requests/call.js';
+import { toBase64 } from './values/bytes.js';
+import type { Fence, PutOptions } from './writer.js';
+
+/* Gets, puts and deletes as operations of a batch. Their JSON is made only if they join one. */
+
+/** A longer value is sent alone, so nothing is spent on encoding it. */
+const valueLengthMax = 4096;
+
+/** Where a write applies. */
+export interface WriteTarget {
+  readonly key: string;
+  readonly options: PutOptions;
+  readonly under: Fence | null;
+}
+
+/** Undefined for a read that may wait for a revision, which would hold up the others. */
+export function getOperation(key: string, options: ReadOptions, form: 'value' | 'item'): Operation | undefined {
+  if (options.revision !== undefined || options.minRevision !== undefined) {
+    return undefined;
+  }
+  return {
+    level: options.level ?? 'default',
+    toJson: () => `{"op":"get","key":${JSON.stringify(key)}}`,
+    bodyOf: form === 'item' ? itemOf : valueOf,
+  };
+}
+
+/** @param value - JSON in the client's format, or bytes. */
+export function putOperation(target: WriteTarget, value: string | Uint8Array, format: JsonFormat): Operation {
+  const toJson = (): string | null => {
+    if (value.length > valueLengthMax || (typeof value === 'string' && format !== JSON && !isJson(value))) {
+      return null;
+    }
+    return writeJson(
+      'put',
+      target,
+      typeof value === 'string' ? `,"value":${value}` : `,"value":"${toBase64(value)}","encoding":"base64"`,
+    );
+  };
+  return { level: null, toJson, bodyOf: ({ revision }) => ({ revision }) };
+}
+
+export function deleteOperation(target: WriteTarget): Operation {
+  return {
+    level: null,
+    toJson: () => writeJson('delete', target, ''),
+    bodyOf: ({ revision, deleted }) => ({ revision, deleted }),
+  };
+}
+
+function writeJson(op: string, { key, options, under }: WriteTarget, value: string): string | null {
+  const { ttl, lease, ifMissing, ifRevision = ifMissing === true ? 0 : undefined } = options;
+  const isRevision = ifRevision === '*' || (Number.isSafeInteger(ifRevision) && Number(ifRevision) >= 0);
+  if (ifRevision !== undefined && (!isRevision || (ifMissing === true && ifRevision !== 0))) {
+    return null;
+  }
+  return `${JSON.stringify({ op, key, ttl, lease, ifRevision, ...under }).slice(0, -1)}${value}}`;
+}
+
+/** A text that is not one value could add members or operations of its own. */
+function isJson(text: string): boolean {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function itemOf({ item }: BatchResult): unknown {
+  return item;
+}
+
+function valueOf({ item }: BatchResult): unknown {
+  return item?.value;
+}

@@ -1,0 +1,200 @@
+import { batchOperationsMax } from '../../../../../src/api/batches.js';
+import { hasCode, RaftdbError } from '../../errors.js';
+import { queryOf } from '../../keys.js';
+import { Scope } from '../../lifetime/scope.js';
+import { parseWithBytes } from '../../values/wire-form.js';
+import { clusterIdHeader } from '../call.js';
+import type { Call } from '../call.js';
+import type { Success } from '../sender.js';
+import { isWrongSite } from '../verdict.js';
+import { BatchedCall } from './batched-call.js';
+import type { CallParts } from './batched-call.js';
+import type { BatchSupport } from './batch-support.js';
+import { resultsIn } from './channel.js';
+import type { Channel } from './channel.js';
+
+/** Nodes make larger bodies wait among the bulk writes. */
+const bodyLengthMax = 60_000;
+
+/** The calls of a batch share the deadline of the first, so a later one loses at most this much of its timeout. */
+const joiningMsMax = 20;
+
+/** The part of their timeout for which calls wait to learn whether the cluster takes batches. */
+const probePart = 1 / 4;
+
+interface BatchOptions {
+  readonly channel: Channel;
+  readonly support: BatchSupport;
+  /** All calls have its timeout and its cluster id, and a signal if it has one. */
+  readonly first: Call;
+  /** The read level; null for writes. */
+  readonly level: string | null;
+  /** Called before the calls get their results. */
+  readonly onEnd: () => void;
+}
+
+/**
+ * Calls that travel in one request. Once that may have taken effect, only its retries can tell what happened. After any other refusal the
+ * calls are sent alone, and so get exactly their own errors and back-off.
+ */
+export class Batch {
+  private readonly startedMs: number;
+  /** Ends when no call wants a result any more; null if they have no signals. */
+  private readonly scope: Scope | null;
+  private calls: BatchedCall[] = [];
+  private length = 0;
+  private abortedCount = 0;
+  private isStarted = false;
+  private isOpen = true;
+  /** Set by the first attempt. All attempts of a write must have the same. */
+  private body: string | null = null;
+  private isInFlight = false;
+  private hasUncertainAttempt = false;
+
+  constructor(private readonly options: BatchOptions) {
+    const { runtime } = options.channel.scope;
+    this.startedMs = runtime.nowMs();
+    this.scope = options.first.signal === undefined ? null : new Scope(runtime, [], this.checkSignals.bind(this));
+  }
+
+  hasRoomFor(json: string): boolean {
+    return (
+      this.isOpen &&
+      this.calls.length < batchOperationsMax &&
+      this.length + json.length < bodyLengthMax &&
+      this.options.channel.scope.runtime.nowMs() - this.startedMs <= joiningMsMax
+    );
+  }
+
+  add(parts: CallParts): Promise<unknown> {
+    const call = new BatchedCall(parts);
+    this.calls.push(call);
+    this.length += parts.json.length + 1;
+    call.followSignal(() => this.noteAborted());
+    return call.result;
+  }
+
+  /** Only the first call has an effect. Calls can join until the batch has a connection. */
+  start(): void {
+    if (!this.isStarted) {
+      this.isStarted = true;
+      void this.run();
+    }
+  }
+
+  private async run(): Promise<void> {
+    const { channel, support, first, onEnd } = this.options;
+    if (!support.isConfirmed && this.calls.length > 1) {
+      await support.untilKnown((first.timeoutMs ?? channel.timeoutMs) * probePart);
+    }
+    if (!support.isConfirmed || this.calls.length === 1) {
+      this.isOpen = false;
+      await Promise.allSettled(this.calls.map((call) => this.sendAlone(call)));
+      onEnd();
+      return;
+    }
+    const outcome = await channel.perform(this.request(), this.parse.bind(this)).catch((error: unknown) => ({ error }));
+    this.isOpen = false;
+    onEnd();
+    if ('error' in outcome) {
+      this.fail(outcome.error);
+    } else {
+      this.deliver(outcome);
+    }
+  }
+
+  private request(): Call {
+    const { channel, first, level } = this.options;
+    const clusterId = first.headers?.[clusterIdHeader];
+    return {
+      method: 'POST',
+      path: `/batch${queryOf({ level: level ?? undefined })}`,
+      headers: clusterId === undefined ? undefined : { [clusterIdHeader]: clusterId },
+      ...(level === null ? { idempotencyKey: channel.newIdempotencyKey() } : { isRead: true }),
+      timeoutMs: first.timeoutMs,
+      startedMs: this.startedMs,
+      signal: this.scope?.signal,
+      lane: 'batches',
+      isOptional: true,
+      prepare: (call) => this.prepare(call),
+      onFailure: ({ mayHaveHappened }) => {
+        this.isInFlight = false;
+        this.hasUncertainAttempt ||= mayHaveHappened;
+      },
+    };
+  }
+
+  /** No attempt carries out a call that was aborted before it. */
+  private prepare(call: Call): Call {
+    if (this.body === null) {
+      this.isOpen = false;
+      this.calls = this.calls.filter(({ isAborted }) => !isAborted);
+      this.abortedCount = 0;
+      this.body = `{"operations":[${this.calls.map(({ json }) => json).join(',')}]}`;
+    }
+    this.isInFlight = true;
+    const skipped =
+      this.abortedCount === 0 ? [] : this.calls.flatMap(({ isAborted }, position) => (isAborted ? position : []));
+    const skip = skipped.length === 0 ? '' : `${call.path.includes('?') ? '&' : '?'}skip=${skipped.join(',')}`;
+    return { ...call, path: call.path + skip, body: this.body };
+  }
+
+  /** The signal of a lock aborts by the clock when it is read. The requester asks this scope before each attempt. */
+  private checkSignals(): void {
+    for (const call of this.calls) {
+      call.checkSignal();
+    }
+  }
+
+  /** @returns Whether the aborted call may have taken effect. */
+  private noteAborted(): boolean {
+    const mayHaveHappened = this.options.level === null && (this.isInFlight || this.hasUncertainAttempt);
+    this.abortedCount += 1;
+    if (this.abortedCount === this.calls.length) {
+      this.isOpen = false;
+      this.scope?.end();
+    }
+    return mayHaveHappened;
+  }
+
+  private parse(text: string): unknown {
+    const { channel, level } = this.options;
+    const results = resultsIn(level === null ? JSON.parse(text) : parseWithBytes(text, channel.format));
+    if (results?.length !== this.calls.length) {
+      throw new Error('it has no result for each operation');
+    }
+    return results;
+  }
+
+  private deliver({ body, response, attempt }: Success): void {
+    const origin = { origin: attempt.endpoint.origin, requestId: response.header('x-request-id') };
+    for (const [position, call] of this.calls.entries()) {
+      if (!call.settle((body as readonly unknown[])[position], origin)) {
+        void this.sendAlone(call);
+      }
+    }
+  }
+
+  private fail(error: unknown): void {
+    const { channel, support, first } = this.options;
+    if (isWrongSite(error) || hasCode(error, 'NOT_FOUND', 'UPGRADE_PENDING')) {
+      support.noteRefusal();
+    }
+    const isRefused =
+      error instanceof RaftdbError &&
+      !error.mayHaveHappened &&
+      (error.status !== null || hasCode(error, 'PARSE_FAILED', 'UNEXPECTED_ANSWER'));
+    const hasTime = channel.scope.runtime.nowMs() - this.startedMs < (first.timeoutMs ?? channel.timeoutMs);
+    for (const call of this.calls) {
+      if (isRefused && hasTime) {
+        void this.sendAlone(call);
+      } else {
+        call.reject(error);
+      }
+    }
+  }
+
+  private sendAlone(call: BatchedCall): Promise<void> {
+    return call.sendAlone(this.options.channel, this.startedMs);
+  }
+}

@@ -1,0 +1,90 @@
+import type { BatchResult } from '../../../../../src/api/batches.js';
+import { onAbort } from '../../lifetime/signals.js';
+import type { Cancel } from '../../runtime.js';
+import type { Call, Operation } from '../call.js';
+import { abortOutcomeOf } from '../outcome.js';
+import type { Parser } from '../sender.js';
+import { verdictOf } from '../verdict.js';
+import type { Channel } from './channel.js';
+
+export interface CallParts {
+  readonly call: Call;
+  readonly operation: Operation;
+  /** For the response, if the call is sent alone. */
+  readonly parser: Parser;
+  readonly json: string;
+}
+
+/** One call of a batch, until it has its result. */
+export class BatchedCall {
+  readonly result: Promise<unknown>;
+  isAborted = false;
+  private resolve!: (body: unknown) => void;
+  private fail!: (reason: unknown) => void;
+  private unsubscribe: Cancel | null = null;
+
+  constructor(private readonly parts: CallParts) {
+    this.result = new Promise((resolve, reject) => {
+      this.resolve = resolve;
+      this.fail = reject;
+    });
+  }
+
+  get json(): string {
+    return this.parts.json;
+  }
+
+  /** Rejects the call as soon as its signal aborts. @param onAborted - Tells whether it may have taken effect. */
+  followSignal(onAborted: () => boolean): void {
+    const { signal } = this.parts.call;
+    if (signal !== undefined) {
+      this.unsubscribe = onAbort(signal, () => {
+        this.isAborted = true;
+        this.fail(abortOutcomeOf(signal.reason, [{ happened: onAborted() ? 'unknown' : 'no' }]));
+      });
+    }
+  }
+
+  /** Lets a signal that depends on the clock abort now. */
+  checkSignal(): boolean {
+    return this.parts.call.signal?.aborted === true;
+  }
+
+  /** @returns False if the call did not take effect and a request of its own may succeed, such as a read that did not fit. */
+  settle(
+    given: unknown,
+    { origin, requestId }: { readonly origin: string; readonly requestId: string | null },
+  ): boolean {
+    const { operation } = this.parts;
+    const result = given as BatchResult | null;
+    this.unsubscribe?.();
+    if (result?.status === 200 || result?.code === 'KEY_NOT_FOUND') {
+      this.resolve(operation.bodyOf(result));
+      return true;
+    }
+    if (result === null || operation.level !== null) {
+      return false;
+    }
+    // The program knows nothing of the batch.
+    const text = JSON.stringify({ ...result, requestId, detail: result.detail?.replace(/^operations\S+: /, '') });
+    const failure = { kind: 'status', status: result.status, retryAfter: null, text, json: JSON } as const;
+    this.fail(verdictOf(failure, { origin, canTakeEffect: true }).error);
+    return true;
+  }
+
+  reject(error: unknown): void {
+    this.unsubscribe?.();
+    this.fail(error);
+  }
+
+  /** Never rejects. @param startedMs - When its timeout began. */
+  async sendAlone(channel: Channel, startedMs: number): Promise<void> {
+    const { call, parser } = this.parts;
+    this.unsubscribe?.();
+    if (!this.isAborted) {
+      await channel.perform({ ...call, startedMs }, parser).then(({ body }) => {
+        this.resolve(body);
+      }, this.fail);
+    }
+  }
+}

@@ -1,0 +1,22 @@
+import type { JsonFormat } from '../../json-format.js';
+import type { Scope } from '../../lifetime/scope.js';
+import type { Call } from '../call.js';
+import type { Parser, Success } from '../sender.js';
+
+/** What batching needs of the requester. */
+export interface Channel {
+  /** Ends when the client is closed. */
+  readonly scope: Scope;
+  readonly format: JsonFormat;
+  /** The default of a call. */
+  readonly timeoutMs: number;
+  /** Sends a call as a request of its own, with retries. */
+  perform(call: Call, parser: Parser): Promise<Success>;
+  newIdempotencyKey(): string;
+}
+
+/** The results of a batch; undefined if the JSON is something else. */
+export function resultsIn(body: unknown): readonly unknown[] | undefined {
+  const { results } = (body ?? {}) as { readonly results?: unknown };
+  return Array.isArray(results) ? results : undefined;
+}
