@@ -62,7 +62,8 @@ it.each(files)('the file %s goes in and comes out byte for byte', async (name, c
     raftctl put a --file ${name}; raftctl get a --file copy; cmp ${name} copy
     raftctl put b <${name}; raftctl get b --file - | cmp - ${name}
     raftctl kv put c @${name}`);
-  expect(run).toMatchObject(succeeded);
+  const isOneLine = ['newline', 'one-line', 'utf-16', 'json'].includes(name);
+  expect(run).toMatchObject({ code: 0, errors: isOneLine ? expect.stringMatching(/^Note: .* pipe it\.\n$/) : '' });
   expect(base64Of(await client.getRaw('c')) === base64Of(contents)).toBe(true);
 });
 
@@ -71,6 +72,7 @@ it.each([
   ['raftctl put piped <<<blue', 'blue'],
   ['echo blue >gone; { rm gone; raftctl put piped; } <gone', 'blue'],
   ["printf 'blue\\r\\n' | raftctl put piped -", 'blue'],
+  ["printf '\\377\\376b\\0\\r\\0\\n\\0' | raftctl put piped", 'b'],
   ["printf 'a\\nb\\n' | raftctl put piped", 'a\nb\n'],
   ["printf '\\377\\n' | raftctl put piped", Uint8Array.of(0xff, 0x0a)],
   ['echo blue | raftctl put piped --file -', 'blue\n'],

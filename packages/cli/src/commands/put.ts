@@ -1,4 +1,3 @@
-import { isUtf8 } from 'node:buffer';
 import { fstatSync } from 'node:fs';
 import { Option } from 'commander';
 import type { Command } from 'commander';
@@ -62,7 +61,16 @@ async function givenValue({ options, output }: Context<PutFlags>, argument?: str
   }
   if (argument === undefined || argument === '-') {
     const input = await readInput('-', valueLimit);
-    return isRedirectedFile() ? input : withoutLineEnding(input);
+    const line = singleLineOf(input);
+    if (line === null || !isRedirectedFile()) {
+      return line ?? input;
+    }
+    if (options.json !== true && !line.equals(input)) {
+      output.note(
+        'Note: the file is stored with its line ending and byte order mark, if any. To store only its line, pipe it.',
+      );
+    }
+    return input;
   }
   if (options.atFile === true && argument.startsWith('@')) {
     return readInput(argument.slice(1), valueLimit).catch(explainAtFile);
@@ -79,10 +87,14 @@ function isRedirectedFile(): boolean {
   return stats.isFile() && stats.nlink > 0;
 }
 
-/** `echo` adds a line ending to a single line, and PowerShell also a byte order mark. Any other input stays as it is. */
-function withoutLineEnding(input: Buffer): Buffer {
-  const line = isUtf8(input) ? /^\ufeff?([^\n]*?)(?:\r?\n)?$/.exec(input.toString())?.[1] : undefined;
-  return line === undefined ? input : Buffer.from(line);
+/** The line in UTF-8, without what `echo` adds: a line ending, and in PowerShell a byte order mark or UTF-16. Null for any other input. */
+function singleLineOf(input: Buffer): Buffer | null {
+  try {
+    const line = /^([^\n]*?)(?:\r?\n)?$/.exec(decodeText(input, 'The input'))?.[1];
+    return line === undefined ? null : Buffer.from(line);
+  } catch {
+    return null;
+  }
 }
 
 /** The argument may be a password that begins with `@`. */
