@@ -89,7 +89,7 @@ describeWithBrowser('files in the web console', () => {
     const text = '{"2": 12345678901234567890, "1": 1.0}';
     await cluster.exactClient.put('config', rawJson(text));
     const tab = await cluster.open('keys?key=config');
-    await tab.upload((await tab.download()).bytes);
+    await tab.upload(Buffer.concat([Buffer.from('\ufeff'), (await tab.download()).bytes]));
     await tab.sees('The values are identical');
     await cluster.client.put('config', { theirs: true });
     await tab.button('Save file').click();

@@ -91,7 +91,7 @@ async function readFile(file: File, prefersJson: boolean): Promise<Choice> {
   }
   const bytes = new Uint8Array(await file.arrayBuffer());
   const text = textOfFile(bytes);
-  const canBeJson = text !== undefined && isJson(text);
+  const canBeJson = text !== undefined && isJson(withoutByteOrderMark(text));
   return { name: file.name, bytes, text, canBeJson, type: canBeJson && prefersJson ? 'json' : 'exact' };
 }
 
@@ -99,5 +99,9 @@ function uploadOf({ bytes, text, type }: Choice): Upload {
   if (text === undefined) {
     return { value: bytes, file: bytes };
   }
-  return type === 'json' ? { value: text } : { value: JSON.stringify(text), file: bytes };
+  return type === 'json' ? { value: withoutByteOrderMark(text) } : { value: JSON.stringify(text), file: bytes };
+}
+
+function withoutByteOrderMark(text: string): string {
+  return text.replace(/^\ufeff/, '');
 }

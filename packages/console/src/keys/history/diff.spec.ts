@@ -40,6 +40,12 @@ it('names a line ending only where it differs', () => {
   ]);
 });
 
+it('names no line ending beside bytes', () => {
+  expect(JSON.stringify(diffRows({ before: JSON.stringify('a\r\nb\r\nc'), after: new Uint8Array(9) }))).not.toMatch(
+    /LF|newline/,
+  );
+});
+
 it('finds a changed byte far into a value', () => {
   const bytes = new Uint8Array(1024 * 1024);
   expect(JSON.stringify(changes(bytes, bytes.with(0x80001, 0x41)))).toContain('"080000  00 ","41 00');

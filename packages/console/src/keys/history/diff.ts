@@ -36,11 +36,14 @@ export function diffRows({ before, after }: Values): DiffRow[] {
   const texts = [stringIn(before), stringIn(after)];
   const lineCount = Math.max(...texts.map((text = '') => text.split(/\r\n|\r|\n/, textLinesMax + 1).length));
   const isText = lineCount > 1 && lineCount <= textLinesMax;
+  // Only strings have line endings to compare.
+  const hasEndings = [before, after].every((value, side) => value === undefined || texts[side] !== undefined);
   const difference = typeof before === 'object' && typeof after === 'object' ? firstDifference(before, after) : 0;
   const from = Math.max(0, Math.floor(difference / bytesPerLine) - 1) * bytesPerLine;
   const [one = [], other = []] = [before, after].map((value, side) => {
     const text = texts[side];
-    return isText && text !== undefined ? linesOfText(text) : linesOf(value, from);
+    const lines = isText && text !== undefined ? linesOfText(text) : linesOf(value, from);
+    return hasEndings ? lines : lines.map((line): Line => ({ ...line, ending: '\n' }));
   });
   return folded(pairLines(one, other).pairs);
 }
