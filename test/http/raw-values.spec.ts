@@ -74,6 +74,7 @@ describe('a raw write', () => {
       code: 'INVALID_JSON',
       detail: expect.stringContaining('raw=true'),
     });
+    expect((await send('{"a":1,}')).json<{ detail: string }>().detail).toContain('Only if it is not meant as JSON');
     await send('[1]');
     expect((await ask('GET', '/key/json')).body).toEqual({ json: [1] });
   });

@@ -60,11 +60,17 @@ export function membersOf(body: Uint8Array, valueBytesMax: number): Entries {
 export function valueOf(body: Uint8Array, valueBytesMax: number): Uint8Array {
   const scanned = scanValue(body, { depthMax: valueDepthMax });
   if (scanned.kind !== 'value') {
-    const remedy = 'To store a text or a file as it is, add ?raw=true.';
-    throw new Problem('INVALID_JSON', `${faultText(body, scanned)} ${remedy}`);
+    throw new Problem('INVALID_JSON', `${faultText(body, scanned)} ${rawRemedy(body)}`);
   }
   requireSize(scanned.value, valueBytesMax);
   return scanned.value;
+}
+
+/** YAML and INI files can begin like JSON, but mostly such a body is JSON with a mistake, which `raw` would hide. */
+function rawRemedy([first = 0]: Uint8Array): string {
+  return '{["'.includes(String.fromCharCode(first))
+    ? 'Only if it is not meant as JSON, ?raw=true stores it as a string.'
+    : 'To store a text or a file as it is, add ?raw=true.';
 }
 
 /** @throws Problem VALUE_TOO_LARGE. */
