@@ -29,9 +29,9 @@ Flags are shown with their defaults.
 
              requests of every kind, beside etcd and a bare HTTP server; --quick gives a first impression
              --only put,get,values,many,txn,mixed,open --blocks 5 --seconds 2 --storage sqlite
-  compare    this build beside the builds in --from FOLDER,FOLDER and etcd (JSON, and gRPC by h2load), as ratios; needs wrk
-             --only write1,write64,write256,read64,put64,idempotent64 --rounds 5 --seconds 2 --warm-up 6
-             --node PROGRAM runs the nodes with another Node.js; --no-etcd; --bare adds servers without Raft; --chart FILE.svg draws the rates
+  compare    this build beside the builds in --from FOLDER,FOLDER and etcd (by h2load and npm etcd3), as ratios; needs wrk
+             --only write64,write256,read64,gets256,puts1,puts64,puts256 --rounds 6 --seconds 10 --warm-up 6
+             --node PROGRAM runs nodes and clients with another Node.js; --no-etcd; --bare adds servers without Raft; --chart FILE.svg draws the rates
   growth     rates and memory by number of keys, size of values and number of nodes
              --only keys,values,nodes --keys-max 1000000 --blocks 3 --seconds 2
   memory     memory of empty, filled and busy nodes, beside etcd

@@ -16,13 +16,13 @@ const WARM_UP_BLOCKS = 3;
 type Send = (key: string) => Promise<unknown>;
 
 /**
- * The rates of the client package beside those of a bare client with as many connections, in alternating blocks. The client sends an
+ * The rates of the client package's single requests beside those of a bare client with as many connections, in alternating blocks. The client sends an
  * `Idempotency-Key` with each PUT, which costs the nodes something: so the bare one does it too, and once without.
  */
 export const client = command({ blocks: 7, seconds: 2, burst: 100_000 }, ({ blocks, seconds, burst }) =>
   withRaftdb({}, async (cluster) => {
     const [url = ''] = await cluster.urls();
-    const store = new RaftdbClient(url);
+    const store = new RaftdbClient({ endpoints: url, batching: false });
     const bare = new BareClient(url);
     const works: Record<string, Readonly<Record<string, Send>>> = {
       PUT: {

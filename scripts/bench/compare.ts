@@ -2,17 +2,19 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { basename, resolve } from 'node:path';
-import { mainFile } from '../cluster/build.js';
+import { projectFolder } from '../cluster/build.js';
+import { builtClientUrl } from './built-client.js';
 import { command, readNames, UsageError } from './command.js';
 import { chartOf } from './compare/chart.js';
+import { ClientProgram } from './compare/client-program.js';
 import { comparedWorkloads } from './compare/compared-workloads.js';
+import type { ComparedWorkload } from './compare/compared-workloads.js';
 import { hasH2load, runGrpcBlock } from './compare/etcd-grpc.js';
 import { comparisonTables } from './compare/ratios.js';
 import type { Comparison } from './compare/ratios.js';
 import { fill, roundsInTurns, runBlock } from './load/block.js';
 import type { Block } from './load/block.js';
 import { KEYS } from './load/workloads.js';
-import type { Workload } from './load/workloads.js';
 import { hasWrk } from './load/wrk.js';
 import { startBare } from './systems/bare.js';
 import { startEtcd } from './systems/etcd.js';
@@ -24,8 +26,8 @@ const names = Object.keys(comparedWorkloads) as (keyof typeof comparedWorkloads)
 const defaults = {
   from: '',
   only: names.join(','),
-  rounds: 5,
-  seconds: 2,
+  rounds: 6,
+  seconds: 10,
   'warm-up': 6,
   node: process.execPath,
   'no-etcd': false,
@@ -33,16 +35,17 @@ const defaults = {
   chart: '',
 };
 
-/** A system, and the protocol by which it is measured. */
+/** A system, and how it is measured. Without `program` a load generator makes all requests, and without `run` only the program does. */
 interface Contender {
   readonly name: string;
   readonly system: System;
-  readonly run: typeof runBlock;
+  readonly run?: typeof runBlock;
+  readonly program?: ClientProgram;
 }
 
 /** This build beside other builds and etcd, three nodes each, in alternating blocks. */
 export const compare = command(defaults, async (flags) => {
-  const workloads = readNames(flags.only, names).map((name) => comparedWorkloads[name]);
+  const workloads = readNames(flags.only, names).map((name): ComparedWorkload => comparedWorkloads[name]);
   const builds = buildsIn(flags.from);
   if (flags.rounds === 0 || flags.seconds === 0) {
     throw new UsageError('--rounds and --seconds are at least 1');
@@ -55,11 +58,20 @@ export const compare = command(defaults, async (flags) => {
   console.log(caption);
   const contenders: Contender[] = [];
   try {
-    for (const [name, program] of builds) {
-      const system = await RaftdbCluster.start({ program, launchers: Array.from({ length: 3 }, () => [flags.node]) });
-      contenders.push({ name, system, run: runBlock });
+    for (const [name, folder] of builds) {
+      const client = workloads.some(({ isByClient }) => isByClient) ? builtClientUrl(folder) : null;
+      const system = await RaftdbCluster.start({
+        program: programIn(folder),
+        launchers: Array.from({ length: 3 }, () => [flags.node]),
+      });
+      contenders.push({
+        name,
+        system,
+        run: runBlock,
+        program: client === null ? undefined : new ClientProgram(client, flags.node),
+      });
     }
-    contenders.push(...(flags['no-etcd'] ? [] : await etcdContenders()));
+    contenders.push(...(flags['no-etcd'] ? [] : await etcdContenders(flags.node)));
     for (const name of flags.bare ? (['NestJS', 'node:http'] as const) : []) {
       contenders.push({ name: `bare ${name}`, system: await startBare(name, flags.node), run: runBlock });
     }
@@ -69,60 +81,77 @@ export const compare = command(defaults, async (flags) => {
     }
     return { tables: comparisonTables(comparison) };
   } finally {
+    contenders.forEach(({ program }) => program?.stop());
     await Promise.all(systemsOf(contenders).map((system) => system.stop()));
   }
 });
 
-/** Programs by name, that of this checkout first. @param from - Folders, separated by commas. */
+/** Checkouts by name, that of this checkout first. @param from - Folders, separated by commas. */
 function buildsIn(from: string): Map<string, string> {
-  const builds = new Map([['raftdb', mainFile]]);
+  const builds = new Map([['raftdb', projectFolder]]);
   for (const folder of from.split(',').filter((each) => each !== '')) {
-    const program = resolve(folder, 'dist', 'main.js');
+    const program = programIn(folder);
     if (!existsSync(program)) {
       throw new UsageError(`there is no ${program}: run npm ci and npm run build in ${folder}`);
     }
     const name = `raftdb ${basename(resolve(folder))}`;
-    builds.set(builds.has(name) ? `raftdb ${folder}` : name, program);
+    builds.set(builds.has(name) ? `raftdb ${folder}` : name, folder);
   }
   return builds;
 }
 
-async function etcdContenders(): Promise<Contender[]> {
+function programIn(folder: string): string {
+  return resolve(folder, 'dist', 'main.js');
+}
+
+async function etcdContenders(node: string): Promise<Contender[]> {
   const system = await startEtcd();
   if (system === null) {
     console.log('etcd is left out: it is not on the PATH.');
     return [];
   }
-  const gateway = { name: system.name, system, run: runBlock };
+  const name = system.name.replace(' (JSON)', '');
+  const byEtcd3 = { name: `${name}, npm etcd3`, system, program: new ClientProgram('etcd3', node) };
   if (!hasH2load()) {
-    console.log("etcd's gRPC is left out: h2load (nghttp2-client) is not on the PATH.");
-    return [gateway];
+    console.log("etcd's native gRPC is left out: h2load (nghttp2-client) is not on the PATH.");
+    return [byEtcd3];
   }
-  return [{ name: system.name.replace('JSON', 'gRPC'), system, run: runGrpcBlock }, gateway];
+  return [{ name: `${name}, native gRPC`, system, run: runGrpcBlock }, byEtcd3];
 }
 
 async function measure(
   contenders: readonly Contender[],
-  workloads: readonly Workload[],
+  workloads: readonly ComparedWorkload[],
   { rounds, seconds, 'warm-up': warmUpSeconds }: typeof defaults,
 ): Promise<Comparison> {
   for (const system of systemsOf(contenders)) {
     await fill(system, { from: 0, until: KEYS, valueBytes: 256 });
   }
   const comparison: Record<string, Record<string, Block[]>> = {};
-  const warmGroups = new Set<string>();
+  const warmPaths = new Set<string>();
   for (const workload of workloads) {
     console.log(`${workload.name} ...`);
-    const warmingSeconds = warmGroups.has(workload.group) ? Math.min(1, warmUpSeconds) : warmUpSeconds;
-    warmGroups.add(workload.group);
-    for (const { system, run } of warmingSeconds > 0 ? contenders : []) {
+    const runners = contenders.flatMap((contender) => runnerOf(contender, workload) ?? []);
+    const path = `${workload.group} ${workload.isByClient}`;
+    const warmingSeconds = warmPaths.has(path) ? Math.min(1, warmUpSeconds) : warmUpSeconds;
+    warmPaths.add(path);
+    for (const { system, run } of warmingSeconds > 0 ? runners : []) {
       // Few clients make many batches, so that the code for a batch is compiled as well as that for a request.
       await run(system, { ...workload, clients: 16 }, warmingSeconds);
     }
-    const blocks = await roundsInTurns(contenders, rounds, ({ system, run }) => run(system, workload, seconds));
-    comparison[workload.name] = Object.fromEntries(contenders.map(({ name }, place) => [name, blocks[place] ?? []]));
+    const blocks = await roundsInTurns(runners, rounds, ({ system, run }) => run(system, workload, seconds));
+    comparison[workload.name] = Object.fromEntries(runners.map(({ name }, place) => [name, blocks[place] ?? []]));
   }
   return comparison;
+}
+
+/** Null if the contender has no part in this workload. */
+function runnerOf(
+  { name, system, run, program }: Contender,
+  { isByClient }: ComparedWorkload,
+): Required<Omit<Contender, 'program'>> | null {
+  const chosen = isByClient === true && program !== undefined ? program.run.bind(program) : run;
+  return chosen === undefined ? null : { name, system, run: chosen };
 }
 
 function systemsOf(contenders: readonly Contender[]): System[] {

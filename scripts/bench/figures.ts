@@ -13,6 +13,10 @@ export function median(values: readonly number[]): number {
   return low === undefined || high === undefined ? NaN : (low + high) / 2;
 }
 
+export function mean(values: readonly number[]): number {
+  return values.reduce((sum, value) => sum + value, 0) / values.length;
+}
+
 /** Each figure's median over some runs. */
 export function medians<Figure extends string>(
   runs: readonly Readonly<Record<Figure, number>>[],

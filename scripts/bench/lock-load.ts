@@ -1,25 +1,12 @@
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { pathToFileURL } from 'node:url';
 import type { RaftdbClient } from '../../packages/client/src/index.js';
 import { eventually } from '../cluster/eventually.js';
-import { UsageError } from './command.js';
 
 /** Outlasts an election, and is renewed many times during an upgrade. */
 const TTL = '15s';
 const WORK_MS = 20;
 const PATIENCE_MS = 60_000;
-
-/** The client class of a built checkout. @throws UsageError when its packages are not built. */
-export async function builtClient(checkout: string): Promise<typeof RaftdbClient> {
-  const file = resolve(checkout, 'packages', 'client', 'dist', 'index.mjs');
-  if (!existsSync(file)) {
-    throw new UsageError(`there is no ${file}: run npm run build:packages in ${checkout}`);
-  }
-  return ((await import(pathToFileURL(file).href)) as { RaftdbClient: typeof RaftdbClient }).RaftdbClient;
-}
 
 interface Holder {
   readonly name: string;

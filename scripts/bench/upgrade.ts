@@ -5,10 +5,11 @@ import { bytesLevel, levelMax } from '../../src/state-machine/index.js';
 import { mainFile, projectFolder } from '../cluster/build.js';
 import { RetryingWriters } from '../cluster/retrying-writers.js';
 import { askEverything } from './ask-everything.js';
+import { builtClient } from './built-client.js';
 import { checkBytesReadable, checkBytesRefused } from './bytes-upgrade.js';
 import { command, readNames, UsageError } from './command.js';
 import { verifyWrites } from './kills.js';
-import { builtClient, LockLoad } from './lock-load.js';
+import { LockLoad } from './lock-load.js';
 import { raiseLevel } from './raise-level.js';
 import { withRaftdb } from './systems/raftdb.js';
 

@@ -8,11 +8,11 @@ function blocks(...rates: number[]): Block[] {
   return rates.map((perSecond) => ({ perSecond, p50Ms: 1, p99Ms: 2, cpuUs: 1000 / perSecond }));
 }
 
-test('ratios are taken within each round', () => {
-  const tables = comparisonTables({ put: { ours: blocks(100, 400, 300), theirs: blocks(50, 100, 300) } });
+test('rates are means, and ranges are taken within each round', () => {
+  const tables = comparisonTables({ put: { ours: blocks(100, 400, 1000), theirs: blocks(50, 100, 1000) } });
   expect(tables).toMatchObject({
     put: {
-      theirs: { perSecond: 100, 'our rate (range)': '2.00x (1.00-4.00)', 'our CPU (range)': '0.50x (0.25-1.00)' },
+      theirs: { perSecond: 1150 / 3, 'our rate (range)': '1.30x (1.00-4.00)', 'our CPU (range)': '0.44x (0.25-1.00)' },
     },
   });
 });

@@ -1,4 +1,4 @@
-import { median } from '../figures.js';
+import { mean } from '../figures.js';
 import type { Comparison } from './ratios.js';
 
 /** In pixels. */
@@ -21,7 +21,7 @@ export function chartOf(comparison: Comparison, caption: string): string {
     `<rect width="${width}" height="${height}" fill="#fff"/>`,
     `<text x="${margin}" y="26" font-size="16" font-weight="bold">Requests per second</text>`,
     `<text x="${margin}" y="45">${escaped(caption)}</text>`,
-    `<text x="${margin}" y="61">Bars are medians, lines the range of the rounds. Each workload has its own scale.</text>`,
+    `<text x="${margin}" y="61">Bars are means, lines the range of the rounds. Each workload has its own scale.</text>`,
     ...groups,
     '</svg>\n',
   ].join('\n');
@@ -37,9 +37,9 @@ function barsOf(systems: Comparison[string], top: number): string[] {
     const middle = top + place * row;
     return [
       `<text x="${barLeft - 8}" y="${middle + 4}" text-anchor="end">${escaped(name)}</text>`,
-      `<rect x="${barLeft}" y="${middle - 7}" width="${widthOf(median(rates))}" height="14" fill="${place === 0 ? '#2f81f7' : '#afb8c1'}"/>`,
+      `<rect x="${barLeft}" y="${middle - 7}" width="${widthOf(mean(rates))}" height="14" fill="${place === 0 ? '#2f81f7' : '#afb8c1'}"/>`,
       `<path d="M${left} ${middle}H${right}" stroke="#1f2328"/>`,
-      `<text x="${right + 6}" y="${middle + 4}">${Math.round(median(rates)).toLocaleString('en-US')}</text>`,
+      `<text x="${right + 6}" y="${middle + 4}">${Math.round(mean(rates)).toLocaleString('en-US')}</text>`,
     ];
   });
 }

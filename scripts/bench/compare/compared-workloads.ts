@@ -8,15 +8,25 @@ const postingDialect: Dialect = {
   put: (key, value) => ({ method: 'POST', path: '/key', body: JSON.stringify({ [key]: value }) }),
 };
 
+/** Sent by `wrk` as separate requests, or made as calls of a client package in one process. */
+export interface ComparedWorkload extends Workload {
+  readonly isByClient?: boolean;
+}
+
 /** By their names for `--only`. For etcd every write is its plain put. Remembered responses would burden later workloads. */
 export const comparedWorkloads = {
-  write1: post(1),
   write64: post(64),
   write256: post(256),
   read64: get({ clients: 64 }),
-  put64: put({ clients: 64 }),
-  idempotent64: { ...put({ clients: 64 }), name: 'PUT with an Idempotency-Key, 64 clients', hasIdempotencyKeys: true },
-} satisfies Record<string, Workload>;
+  gets256: byClient('256 concurrent consistent gets', get({ clients: 256 })),
+  puts1: byClient('one writer', put({ clients: 1 })),
+  puts64: byClient('64 concurrent puts', put({ clients: 64 })),
+  puts256: byClient('256 concurrent puts', put({ clients: 256 })),
+} satisfies Record<string, ComparedWorkload>;
+
+function byClient(name: string, workload: Workload): ComparedWorkload {
+  return { ...workload, name: `client: ${name}`, isByClient: true };
+}
 
 function post(clients: number): Workload {
   const workload = put({ clients });

@@ -1,0 +1,52 @@
+import { fork } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import type { Block } from '../load/block.js';
+import { latenciesOf } from '../load/send.js';
+import { keyOf, KEYS } from '../load/workloads.js';
+import type { Workload } from '../load/workloads.js';
+import { cpuTimeUs } from '../processes.js';
+import type { System } from '../systems/system.js';
+
+interface Counted {
+  readonly count: number;
+  readonly seconds: number;
+  readonly latenciesMs: readonly number[];
+}
+
+const keys = Array.from({ length: KEYS }, (_, index) => keyOf(index));
+
+/** One process that uses a client package, as an application does. It lasts for all blocks, so that its code stays compiled. */
+export class ClientProgram {
+  private readonly child: ChildProcess;
+  private readonly ended: Promise<never>;
+  private readonly ready: Promise<unknown>;
+
+  /** @param module - What the process imports. @param node - The Node.js that runs it. */
+  constructor(module: string, node: string) {
+    this.child = fork(new URL('client-process.mjs', import.meta.url), [module], { execPath: node, execArgv: [] });
+    this.ready = once(this.child, 'message');
+    this.ended = once(this.child, 'exit').then(() => Promise.reject(new Error(`the process with ${module} has ended`)));
+    this.ended.catch(() => undefined);
+  }
+
+  /** Calls the leader for some seconds. @throws Error if a call fails. */
+  async run(system: System, { group, clients }: Workload, seconds: number): Promise<Block> {
+    await Promise.race([this.ready, this.ended]);
+    const [url] = await system.urls();
+    const cpuBefore = cpuTimeUs(system.pids);
+    this.child.send({ url, group, clients, seconds, keys });
+    const [counted] = (await Promise.race([once(this.child, 'message'), this.ended])) as [Counted];
+    const { p50Ms, p99Ms } = latenciesOf(counted.latenciesMs);
+    return {
+      perSecond: counted.count / counted.seconds,
+      p50Ms,
+      p99Ms,
+      cpuUs: (cpuTimeUs(system.pids) - cpuBefore) / counted.count,
+    };
+  }
+
+  stop(): void {
+    this.child.kill();
+  }
+}
