@@ -53,6 +53,16 @@ export default defineConfig(
     rules: { 'tsdoc/syntax': 'off', '@typescript-eslint/explicit-module-boundary-types': 'off' },
   },
   {
+    // These switch over every kind of command, which the compiler checks. Such a switch counts as one branch.
+    files: [
+      'src/state-machine/commands/{command-codec,command-priority,needs}.ts',
+      'src/state-machine/apply/pipeline.ts',
+      'src/services/auth/audit-entry.ts',
+      'test/simulation/checkers/reference-state.ts',
+    ],
+    rules: { complexity: ['error', { max: 12, variant: 'modified' }] },
+  },
+  {
     files: ['src/**/*.ts'],
     ignores: ['src/services/gateway/gateway.ts'],
     rules: {

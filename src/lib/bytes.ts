@@ -1,4 +1,4 @@
-import { Buffer, isUtf8 } from 'node:buffer';
+import { isUtf8 } from 'node:buffer';
 
 /** Bytes from a disk or the network do not follow their format. Reading them has changed nothing. */
 export class MalformedBytesError extends Error {
@@ -87,11 +87,6 @@ export function requireUtf8At(bytes: Uint8Array, from: number, until: number): v
   if (seen >= 0x80) {
     requireUtf8(bytes.subarray(from, until));
   }
-}
-
-/** With the standard alphabet and padding (RFC 4648 §4). */
-export function toBase64({ buffer, byteOffset, byteLength }: Uint8Array): string {
-  return Buffer.from(buffer, byteOffset, byteLength).toString('base64');
 }
 
 /** How many bytes `text` takes in UTF-8. */

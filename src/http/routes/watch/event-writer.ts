@@ -170,12 +170,7 @@ class EventWriter implements EventEncoder {
   }
 
   private value(value: Value): void {
-    const json = valueJson(value);
-    if (typeof json === 'string') {
-      this.text(json);
-    } else {
-      this.changes.raw(onOneLine(json));
-    }
+    this.changes.raw(onOneLine(valueJson(value)));
   }
 
   private text(text: string): this {
