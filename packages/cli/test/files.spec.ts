@@ -63,7 +63,7 @@ it.each(files)('the file %s goes in and comes out byte for byte', async (name, c
     raftctl put b <${name}; raftctl get b --file - | cmp - ${name}
     raftctl kv put c @${name}`);
   const isOneLine = ['newline', 'one-line', 'utf-16', 'json'].includes(name);
-  expect(run).toMatchObject({ code: 0, errors: isOneLine ? expect.stringMatching(/^Note: .* pipe it\.\n$/) : '' });
+  expect(run).toMatchObject({ code: 0, errors: expect.stringMatching(isOneLine ? /^Note: .* pipe it\.\n$/ : /^$/) });
   expect(base64Of(await client.getRaw('c')) === base64Of(contents)).toBe(true);
 });
 

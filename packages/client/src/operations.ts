@@ -1,9 +1,7 @@
 import type { BatchResult } from '../../../src/api/batches.js';
 import type { JsonFormat } from './json-format.js';
-import type { ReadOptions } from './reader.js';
 import type { Operation } from './requests/call.js';
 import { toBase64 } from './values/bytes.js';
-import type { Fence, PutOptions } from './writer.js';
 
 /* Gets, puts and deletes as operations of a batch. Their JSON is made only if they join one. */
 
@@ -13,8 +11,19 @@ const valueLengthMax = 4096;
 /** Where a write applies. */
 export interface WriteTarget {
   readonly key: string;
-  readonly options: PutOptions;
-  readonly under: Fence | null;
+  readonly options: {
+    readonly ttl?: string | undefined;
+    readonly lease?: string | undefined;
+    readonly ifRevision?: number | '*' | undefined;
+    readonly ifMissing?: boolean | undefined;
+  };
+  readonly under: { readonly lock: string; readonly fence: number } | null;
+}
+
+interface ReadOptions {
+  readonly level?: string | undefined;
+  readonly revision?: number | undefined;
+  readonly minRevision?: number | undefined;
 }
 
 /** Undefined for a read that may wait for a revision, which would hold up the others. */

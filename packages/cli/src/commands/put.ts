@@ -60,17 +60,7 @@ async function givenValue({ options, output }: Context<PutFlags>, argument?: str
     return readInput(options.file, valueLimit);
   }
   if (argument === undefined || argument === '-') {
-    const input = await readInput('-', valueLimit);
-    const line = singleLineOf(input);
-    if (line === null || !isRedirectedFile()) {
-      return line ?? input;
-    }
-    if (options.json !== true && !line.equals(input)) {
-      output.note(
-        'Note: the file is stored with its line ending and byte order mark, if any. To store only its line, pipe it.',
-      );
-    }
-    return input;
+    return standardInputValue({ options, output });
   }
   if (options.atFile === true && argument.startsWith('@')) {
     return readInput(argument.slice(1), valueLimit).catch(explainAtFile);
@@ -79,6 +69,20 @@ async function givenValue({ options, output }: Context<PutFlags>, argument?: str
     output.note('Warning: the value contains U+FFFD, which replaces invalid UTF-8. Pass binary data with --file.');
   }
   return argument;
+}
+
+async function standardInputValue({ options, output }: Pick<Context<PutFlags>, 'options' | 'output'>): Promise<Buffer> {
+  const input = await readInput('-', valueLimit);
+  const line = singleLineOf(input);
+  if (line === null || !isRedirectedFile()) {
+    return line ?? input;
+  }
+  if (options.json !== true && !line.equals(input)) {
+    output.note(
+      'Note: the file is stored with its line ending and byte order mark, if any. To store only its line, pipe it.',
+    );
+  }
+  return input;
 }
 
 /** Some shells pass `<<< blue` in a deleted temporary file, and others in a pipe. Both must store the same. */
