@@ -210,6 +210,19 @@ test('writes that may have happened are not sent alone after a refusal', async (
   expect(sent.filter(({ method }) => method === 'PUT')).toHaveLength(1);
 });
 
+test('writes take effect once if a node without a leader refuses their batch, and a copy of it arrives later', async () => {
+  const copies: (() => Promise<HttpAnswer>)[] = [];
+  connect(
+    onFirstBatch((request, send) => {
+      copies.push(send);
+      return respond(request, problem(503, 'NO_LEADER'));
+    }),
+  );
+  await putAll(3);
+  expect(await Promise.all(copies.map(async (send) => (await send()).status))).toEqual([200]);
+  expect(await client.getItem('k2')).toMatchObject({ version: 1 });
+});
+
 test('a read never joins a request that was sent before it was made', async () => {
   const [answered, released] = [new Deferred<void>(), new Deferred<void>()];
   connect(

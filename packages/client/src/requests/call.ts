@@ -42,7 +42,7 @@ export interface Call extends CallOptions {
   readonly startedMs?: number;
   /** It changes nothing, whatever its method is. */
   readonly isRead?: boolean;
-  /** The caller has an alternative: any refusal ends the call, unless an attempt may have taken effect. */
+  /** The caller has an alternative: a refusal ends the call, unless an attempt may have taken effect or a write must wait for a node. */
   readonly isOptional?: boolean;
   /** `onAttempt` does not hear of it. */
   readonly isUnreported?: boolean;

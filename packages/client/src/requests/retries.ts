@@ -5,7 +5,7 @@ import type { Call } from './call.js';
 import type { Deadline } from './deadline.js';
 import type { Endpoints } from './endpoints.js';
 import type { Attempt, Failed } from './sender.js';
-import { isTimeout, isWrongSite, limitOf } from './verdict.js';
+import { isNodeUnavailable, isTimeout, isWrongSite, limitOf } from './verdict.js';
 import type { Verdict } from './verdict.js';
 
 /** So many broken uploads of a call do not count towards its timeout, unless they were shorter than `longUploadMs`. */
@@ -65,9 +65,12 @@ export class Retries {
     return pauseMs;
   }
 
-  private yieldsTo({ status }: RaftdbError): boolean {
-    const isRefusal = status !== null && status !== 307;
-    return this.call.isOptional === true && isRefusal && this.verdicts.every(({ happened }) => happened === 'no');
+  /** A write keeps its idempotency key where it can: a proxy may have given the same attempt to another node, which applies it. */
+  private yieldsTo(error: RaftdbError): boolean {
+    const { isOptional, idempotencyKey } = this.call;
+    const keepsKey = idempotencyKey !== undefined && isNodeUnavailable(error);
+    const isRefusal = error.status !== null && error.status !== 307 && !keepsKey;
+    return isOptional === true && isRefusal && this.verdicts.every(({ happened }) => happened === 'no');
   }
 
   /**

@@ -189,6 +189,11 @@ export function isFromNode({ status, code }: RaftdbError): boolean {
   return status !== null && code !== 'UNEXPECTED_ANSWER';
 }
 
+/** Whether a node cannot serve any request for the moment, such as during an election. */
+export function isNodeUnavailable(error: RaftdbError): boolean {
+  return isFromNode(error) && isTransient(error) && limitOf(error) === null;
+}
+
 /** Whether the store refuses to grow, because of its quota or its disk. That lasts until somebody frees space. */
 export function isStoreFull(error: unknown): boolean {
   return error instanceof RaftdbError && error.status === 507;

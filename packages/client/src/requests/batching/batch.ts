@@ -6,7 +6,7 @@ import { parseWithBytes } from '../../values/wire-form.js';
 import { clusterIdHeader } from '../call.js';
 import type { Call } from '../call.js';
 import type { Success } from '../sender.js';
-import { isWrongSite } from '../verdict.js';
+import { isNodeUnavailable, isWrongSite } from '../verdict.js';
 import { BatchedCall } from './batched-call.js';
 import type { CallParts } from './batched-call.js';
 import type { BatchSupport } from './batch-support.js';
@@ -34,8 +34,8 @@ interface BatchOptions {
 }
 
 /**
- * Calls that travel in one request. Once that may have taken effect, only its retries can tell what happened. After any other refusal the
- * calls are sent alone, and so get exactly their own errors and back-off.
+ * Calls that travel in one request. Once that may have taken effect, only its retries can tell what happened. Writes also stay together
+ * while nodes are unavailable. After any other refusal the calls are sent alone, and so get exactly their own errors and back-off.
  */
 export class Batch {
   private readonly startedMs: number;
@@ -180,10 +180,7 @@ export class Batch {
     if (isWrongSite(error) || hasCode(error, 'NOT_FOUND', 'UPGRADE_PENDING')) {
       support.noteRefusal();
     }
-    const isRefused =
-      error instanceof RaftdbError &&
-      !error.mayHaveHappened &&
-      (error.status !== null || hasCode(error, 'PARSE_FAILED', 'UNEXPECTED_ANSWER'));
+    const isRefused = error instanceof RaftdbError && this.mayGoAloneAfter(error);
     const hasTime = channel.scope.runtime.nowMs() - this.startedMs < (first.timeoutMs ?? channel.timeoutMs);
     for (const call of this.calls) {
       if (isRefused && hasTime) {
@@ -192,6 +189,13 @@ export class Batch {
         call.reject(error);
       }
     }
+  }
+
+  private mayGoAloneAfter(error: RaftdbError): boolean {
+    if (error.mayHaveHappened || (this.options.level === null && isNodeUnavailable(error))) {
+      return false;
+    }
+    return error.status !== null || hasCode(error, 'PARSE_FAILED', 'UNEXPECTED_ANSWER');
   }
 
   private sendAlone(call: BatchedCall): Promise<void> {
