@@ -190,20 +190,23 @@ it.each(['put', 'putRaw'] as const)('%s retries with the bytes that it was calle
 
 it('tells bytes from strings behind a proxy that strips headers, and otherwise needs one request', async () => {
   await store.putMany({ 'get/bytes': one, 'get/alike': 'Af8=', 'get/text': 'a b', 'get/object': { a: 'Af8=' } });
-  const requestsFor = async (change: (response: HttpAnswer) => HttpAnswer): Promise<number> => {
+  const requestsFor = async (change: (response: HttpAnswer) => HttpAnswer, batching: boolean): Promise<number> => {
     let requests = 0;
-    const client = connect(
-      optionsThrough(server, (_request, send) => {
-        requests += 1;
-        return send().then(change);
-      }),
-    );
+    const through = optionsThrough(server, (_request, send) => {
+      requests += 1;
+      return send().then(change);
+    });
+    const client = connect({ ...through, batching });
     const values = await Promise.all(['bytes', 'alike', 'text', 'object'].map((name) => client.get(`get/${name}`)));
     expect(values).toEqual([one, 'Af8=', 'a b', { a: 'Af8=' }]);
     return requests;
   };
-  expect(await requestsFor((response) => response)).toBe(4);
-  expect(await requestsFor((response) => Object.assign(response, { header: () => null }))).toBe(6);
+  const stripHeaders = (response: HttpAnswer): HttpAnswer => Object.assign(response, { header: () => null });
+  expect(await requestsFor((response) => response, false)).toBe(4);
+  expect(await requestsFor(stripHeaders, false)).toBe(6);
+  // The first call, the probe and one batch. Only the first depends on a header, and is repeated without it.
+  expect(await requestsFor((response) => response, true)).toBe(3);
+  expect(await requestsFor(stripHeaders, true)).toBe(4);
 });
 
 describe.each(keysOfEveryKind)('a file under the key %s', (key) => {

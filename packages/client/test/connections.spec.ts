@@ -41,15 +41,18 @@ async function relayTo(url: string): Promise<string> {
   return `127.0.0.1:${(relay.address() as AddressInfo).port}`;
 }
 
-it('writes a burst over few connections, and keeps a lock meanwhile', async () => {
+it.each([
+  ['requests', false, laneSizes.calls],
+  ['batches', true, laneSizes.batches],
+])('writes a burst in %s over few connections, and keeps a lock meanwhile', async (name, batching, connections) => {
   const endpoints = await Promise.all(cluster.nodes.map(({ url }) => relayTo(url)));
-  const store = new RaftdbClient({ endpoints, timeoutMs: 240_000 });
+  const store = new RaftdbClient({ endpoints, timeoutMs: 240_000, batching });
   await store.lock('locks/burst', { ttl: '10s' }, ({ signal }) =>
-    Promise.all(Array.from({ length: 10_000 }, (_, index) => store.put(`burst/${index}`, index, { signal }))),
+    Promise.all(Array.from({ length: 10_000 }, (_, index) => store.put(`${name}/${index}`, index, { signal }))),
   );
-  expect(await store.count('burst/')).toBe(10_000);
-  expect(openMax).toBeGreaterThanOrEqual(laneSizes.calls);
-  expect(openMax).toBeLessThanOrEqual(128);
+  expect(await store.count(`${name}/`)).toBe(10_000);
+  expect(openMax).toBeGreaterThanOrEqual(connections);
+  expect(openMax).toBeLessThanOrEqual(connections + 32);
   await store.close();
 });
 

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { batchOperationsMax } from '../../../src/api/batches.js';
 import type { HeldLease } from '../src/index.js';
 import { waitersPerLockMax } from '../src/locking/acquire.js';
 import { laneSizes } from '../src/requests/pool.js';
@@ -22,7 +23,7 @@ describe('the queue', () => {
     request.path.startsWith('/key') ? pause(4000).then(() => Response.json({ revision: 1 })) : Response.json(grant);
 
   it('sends calls in order, and fails those whose time is over as not sent', async () => {
-    const { client, sent } = scriptedClient(slowKeys, { timeoutMs: 8500 });
+    const { client, sent } = scriptedClient(slowKeys, { timeoutMs: 8500, batching: false });
     const writes = Promise.allSettled(Array.from({ length: many }, (_, index) => client.put(`k${index}`, 1)));
     const results = (await outcomeAfter(9000, writes)) as PromiseSettledResult<unknown>[];
     expect(sent.map(({ path }) => path)).toEqual(
@@ -35,7 +36,7 @@ describe('the queue', () => {
   });
 
   it('drops a call whose signal aborts, and gives its turn to the next', async () => {
-    const { client, sent } = scriptedClient(slowKeys);
+    const { client, sent } = scriptedClient(slowKeys, { batching: false });
     const stop = new AbortController();
     const writes = Array.from({ length: laneSizes.calls + 3 }, (_, index) =>
       client.put(`k${index}`, 1, index === laneSizes.calls + 1 ? { signal: stop.signal } : {}).catch(String),
@@ -44,6 +45,31 @@ describe('the queue', () => {
     const results = (await outcomeAfter(9000, Promise.all(writes))) as unknown[];
     expect(results.slice(-3)).toEqual([{ revision: 1 }, 'Error: enough', { revision: 1 }]);
     expect(sent).toHaveLength(laneSizes.calls + 2);
+  });
+
+  it('sends batches in order, and fails the calls of those whose time is over as not sent', async () => {
+    const batches: string[][] = [];
+    const slowBatches = async (request: Sent): Promise<Response> => {
+      if (request.path !== '/batch') {
+        return slowKeys(request);
+      }
+      const { operations } = JSON.parse(request.body ?? '') as { operations: { key: string }[] };
+      if (operations.length > 0) {
+        batches.push(operations.map(({ key }) => key));
+        await pause(4000);
+      }
+      return Response.json({ results: operations.map(() => ({ status: 200, revision: 1 })) });
+    };
+    const { client } = scriptedClient(slowBatches, { timeoutMs: 8500 });
+    const keys = Array.from({ length: 3 * laneSizes.batches * batchOperationsMax }, (_, index) => `k${index}`);
+    const writes = Promise.allSettled(keys.map((key) => client.put(key, 1)));
+    const results = (await outcomeAfter(9000, writes)) as PromiseSettledResult<unknown>[];
+    const sentCount = 1 + 2 * laneSizes.batches * batchOperationsMax;
+    expect(batches.flat()).toEqual(keys.slice(1, sentCount));
+    expect(results.filter(({ status }) => status === 'fulfilled')).toHaveLength(sentCount);
+    expect(results.at(-1)).toMatchObject({
+      reason: { code: 'UNREACHABLE', mayHaveHappened: false, message: expect.stringMatching(/timeoutMs/) },
+    });
   });
 
   it('does not hold up locks, releases, watches or health checks', async () => {
