@@ -3,6 +3,7 @@ import { canStartPostgres } from '../support/postgres.js';
 import { runChaos } from './chaos-run.js';
 import { drawnSeed } from './options.js';
 import { summaryOf } from './summary.js';
+import { batchesNote } from './workload/shipped-client.js';
 
 const lines: string[] = [];
 let afterTest = new AbortController();
@@ -43,6 +44,7 @@ describe.each(runs)('while %s', (_what, storage, seconds, workload, clientCount)
       expect(result.findings.length === 0 ? '' : story).toBe('');
       expect(result.recoveries.length).toBeGreaterThan(0);
       expect(result.tally.get(workload === 'locks' ? 'put ok' : 'putMany ok') ?? 0).toBeGreaterThan(0);
+      expect(result.notes.has(batchesNote)).toBe(workload === 'registers');
     },
     patienceMs,
   );

@@ -1,3 +1,4 @@
+import type { Random } from '../../../src/lib/random.js';
 import type { WriteCondition } from '../../linearizability/index.js';
 import { pickWeighted } from '../../simulation/draw.js';
 import type { FinalState } from '../checks/final-state.js';
@@ -8,6 +9,7 @@ import { KeyPool } from './key-pool.js';
 import type { Finding } from './observation.js';
 import { listKeys, readKey } from './reads.js';
 import type { Level } from './reads.js';
+import { ShippedClient } from './shipped-client.js';
 import { deleteKey, putKey, putKeys } from './writes.js';
 import type { WriteEnd, WriteManner } from './writes.js';
 
@@ -16,6 +18,11 @@ const keysAtATime = 5;
 
 /** Mean pause of a client between two operations, in milliseconds. */
 const thinkMs = 40;
+
+/** Every so many clients, one also makes concurrent calls of `raftdb-client`, in this part of its steps. */
+const clientsPerShipped = 3;
+const burstPart = 0.3;
+const burstCallsMax = 10;
 
 /** What clients do during a run. */
 export interface Workload {
@@ -35,6 +42,7 @@ export interface Workload {
 /** Clients that read and write the same few keys all the time, through whatever node, in every way there is. */
 export class RegisterWorkload implements Workload {
   private readonly clients: Client[];
+  private readonly shipped: ReadonlyMap<Client, ShippedClient>;
   private readonly pool: KeyPool;
   private readonly lastSeen = new Map<string, number>();
   private readonly stopping = new AbortController();
@@ -42,6 +50,11 @@ export class RegisterWorkload implements Workload {
 
   constructor(names: readonly string[], parts: ClientParts) {
     this.clients = names.map((name) => new Client(name, { ...parts, random: parts.random.fork() }));
+    this.shipped = new Map(
+      this.clients
+        .filter((_, index) => index % clientsPerShipped === 0)
+        .map((client) => [client, new ShippedClient(client)]),
+    );
     this.pool = new KeyPool(parts.random.fork(), keysAtATime);
   }
 
@@ -67,6 +80,7 @@ export class RegisterWorkload implements Workload {
   close(): void {
     for (const client of this.clients) {
       client.close();
+      this.shipped.get(client)?.close();
     }
   }
 
@@ -75,8 +89,10 @@ export class RegisterWorkload implements Workload {
   }
 
   private async run(client: Client): Promise<void> {
+    const shipped = this.shipped.get(client);
+    const { random } = client.parts;
     while (!this.stopping.signal.aborted) {
-      await this.step(client);
+      await (shipped !== undefined && random.chance(burstPart) ? this.burst(shipped, random) : this.step(client));
       await client.think(thinkMs);
     }
   }
@@ -97,6 +113,33 @@ export class RegisterWorkload implements Workload {
     await act();
   }
 
+  /** In some bursts the writes have signals, a few of which abort while their batch is on its way. */
+  private async burst(shipped: ShippedClient, random: Random): Promise<void> {
+    const hasSignals = random.chance(0.3);
+    const read = async (level: Level): Promise<void> => {
+      const { key, done } = this.pool.read();
+      this.note(key, await shipped.read(key, level));
+      done(false);
+    };
+    const write = async (op: 'put' | 'delete', given: WriteCondition | null): Promise<void> => {
+      const { key, done } = this.pool.write();
+      const signal = hasSignals
+        ? AbortSignal.timeout(random.chance(0.2) ? random.between({ from: 1, until: 1000 }) : 60_000)
+        : undefined;
+      done((await shipped.write({ op, key, condition: given ?? this.conditionOn(key, op), signal })) === 'unknown');
+    };
+    const calls = [
+      [40, () => read('consistent')],
+      [5, () => read('default')],
+      [30, () => write('put', {})],
+      [12, () => write('put', null)],
+      [8, () => write('delete', {})],
+      [5, () => write('delete', null)],
+    ] as const;
+    const length = random.between({ from: 4, until: burstCallsMax + 1 });
+    await Promise.all(Array.from({ length }, () => pickWeighted(random, calls)()));
+  }
+
   private async read(client: Client, level: Level): Promise<void> {
     const { key, done } = this.pool.read();
     const revision = await readKey(client, key, level);
@@ -107,13 +150,19 @@ export class RegisterWorkload implements Workload {
   /** @param condition - Null: the revision that was seen last, or that the key is not there. */
   private async write(client: Client, op: 'put' | 'delete', condition: WriteCondition | null): Promise<void> {
     const { key, done } = this.pool.write();
-    const seen = this.lastSeen.get(key);
-    const expected: WriteCondition = seen === undefined ? { ifNoneMatch: '*' } : { ifMatch: seen };
-    const chosen = condition ?? (op === 'delete' && seen === undefined ? { ifMatch: '*' } : expected);
+    const chosen = condition ?? this.conditionOn(key, op);
     const change = op === 'put' ? putKey : deleteKey;
     const end = await change(client, { key, condition: chosen }, this.manner(client));
     this.note(key, op === 'put' || end.outcome === 'refused' ? end.revision : null);
     done(end.outcome === 'unknown');
+  }
+
+  private conditionOn(key: string, op: 'put' | 'delete'): WriteCondition {
+    const seen = this.lastSeen.get(key);
+    if (seen !== undefined) {
+      return { ifMatch: seen };
+    }
+    return op === 'delete' ? { ifMatch: '*' } : { ifNoneMatch: '*' };
   }
 
   private async writeMany(client: Client): Promise<void> {
