@@ -1,16 +1,19 @@
 import type { Edit } from '../mutants/mutant.js';
 import type { Check } from './report.js';
 
-/** A bug that the client once had, as edits of its present sources. */
+/** A bug that the client once had or could easily have, as edits of its present sources. */
 export interface Defect {
   readonly name: string;
   readonly bug: string;
   readonly edits: readonly Edit[];
   /** The check that it violates. */
   readonly check: Check;
+  /** Only seeds from `firstBatchingSeed` on can detect it. */
+  readonly needsBatches?: boolean;
 }
 
 const client = 'packages/client/src';
+const batching = `${client}/requests/batching`;
 
 export const defects: readonly Defect[] = [
   {
@@ -110,5 +113,84 @@ export const defects: readonly Defect[] = [
       },
     ],
     check: 'once-per',
+  },
+  {
+    name: 'alone-after-doubt',
+    bug: 'calls are sent alone after their batch may have taken effect',
+    edits: [
+      { file: `${batching}/batch.ts`, before: 'if (isRefused && hasTime)', after: 'if (hasTime)' },
+      {
+        file: `${client}/requests/retries.ts`,
+        before: " && this.verdicts.every(({ happened }) => happened === 'no')",
+        after: '',
+      },
+    ],
+    check: 'at-most-once',
+    needsBatches: true,
+  },
+  {
+    name: 'unskipped-call',
+    bug: 'the retry of a batch carries out an aborted call',
+    edits: [{ file: `${batching}/batch.ts`, before: 'call.path + skip', after: 'call.path' }],
+    check: 'abort',
+    needsBatches: true,
+  },
+  {
+    name: 'fresh-batch-key',
+    bug: 'the retry of a batch has a new idempotency key',
+    edits: [
+      {
+        file: `${batching}/batch.ts`,
+        before: 'body: this.body }',
+        after: 'body: this.body, idempotencyKey: call.idempotencyKey && this.options.channel.newIdempotencyKey() }',
+      },
+    ],
+    check: 'at-most-once',
+    needsBatches: true,
+  },
+  {
+    name: 'late-joiner',
+    bug: 'a call joins a batch that was sent',
+    edits: [
+      { file: `${batching}/batch.ts`, before: 'this.isOpen &&', after: '' },
+      { file: `${batching}/batch.ts`, before: '<= joiningMsMax', after: '< Infinity' },
+    ],
+    check: 'timeout',
+    needsBatches: true,
+  },
+  {
+    name: 'shared-read',
+    bug: 'a read takes the result of an earlier one that is on its way',
+    edits: [
+      {
+        file: `${batching}/combiner.ts`,
+        before: 'return group.open.add({ call, operation, parser, json });',
+        after:
+          "const reads = (group.reads ??= new Map()); if (call.method === 'GET' && reads.has(call.path)) return reads.get(call.path); const result = group.open.add({ call, operation, parser, json }); reads.set(call.path, result); result.catch(() => {}).then(() => reads.delete(call.path)); return result;",
+      },
+    ],
+    check: 'freshness',
+    needsBatches: true,
+  },
+  {
+    name: 'denied-batched-write',
+    bug: 'a batched write that the loss of its lock interrupts claims not to have happened',
+    edits: [{ file: `${batching}/batch.ts`, before: 'return mayHaveHappened;', after: 'return false;' }],
+    check: 'outcome',
+    needsBatches: true,
+  },
+  {
+    name: 'restarted-timeout',
+    bug: 'the timeout of a call begins anew when it is sent alone',
+    edits: [{ file: `${batching}/batched-call.ts`, before: '{ ...call, startedMs }', after: 'call' }],
+    check: 'timeout',
+    needsBatches: true,
+  },
+  {
+    name: 'unchecked-lock',
+    bug: 'a batch is sent after a suspension without a look at the clocks of its locks',
+    edits: [{ file: `${batching}/batch.ts`, before: 'call.checkSignal();', after: '' }],
+    check: 'abort',
+    needsBatches: true,
   },
 ];

@@ -1,4 +1,5 @@
 import { Administrator } from './administrator.js';
+import { startBursts } from './program/bursts.js';
 import { startJobs } from './program/jobs.js';
 import { Program } from './program/program.js';
 import { startReading } from './program/reading.js';
@@ -30,11 +31,16 @@ type FaultKind = (typeof faultKinds)[number];
 /** Longer than every idempotency record of a write with the default timeout. */
 const freezeMsMax = 60_000;
 
+const freezeUnderLockChance = 0.1;
+
 /** Starts the programs, and injects faults into them, the network and the cluster. */
 export class Faults {
   /** All that have started, also those that have exited or were killed. */
   readonly programs: Program[] = [];
   private readonly administrator: Administrator;
+
+  /** The faults that have begun; null while none may begin. */
+  private episodes: Promise<void>[] | null = null;
 
   /** Not shared with the network and the programs, so that a seed keeps its faults when the client changes. */
   private readonly dice: Dice;
@@ -59,6 +65,7 @@ export class Faults {
     const kinds = ['outage', ...faultKinds.filter(() => dice.chance(0.5))] as const;
     const pauseMsMax = dice.pick([4000, 10_000]);
     const episodes = [clock.sleep(dice.range(0, ms / 8)).then(() => this.administrator.saveBackup())];
+    this.episodes = episodes;
     world.noise = dice.pick([0, 0.03, 0.15]);
     for (const untilMs = clock.nowMs + ms; clock.nowMs < untilMs;) {
       await clock.sleep(dice.range(1, pauseMsMax));
@@ -69,15 +76,26 @@ export class Faults {
       }
     }
     world.noise = 0;
+    this.episodes = null;
     await Promise.all(episodes);
   }
 
   private start(tokenName: string): void {
     const program = new Program(this.world, `${tokenName}${this.programs.length}`, tokenName);
     this.programs.push(program);
+    program.transport.onBatchUnderLock = (cut) => {
+      if (this.episodes !== null && this.world.dice.chance(freezeUnderLockChance)) {
+        this.episodes.push(this.freezeUnderLock(program, cut));
+      }
+    };
     startWriting(program);
-    startReading(program);
-    startJobs(program);
+    if (this.world.workload !== 'bursts') {
+      startReading(program);
+      startJobs(program);
+    }
+    if (this.world.workload !== 'single') {
+      startBursts(program);
+    }
   }
 
   private begin(kind: FaultKind, program: Program, dice: Dice): Promise<void> {
@@ -147,6 +165,18 @@ export class Faults {
         report.trace(`${name} resumes`);
         locks.readSignals();
       });
+    }
+  }
+
+  /** Breaks a batch, and freezes its process for a time that can end the lock but not the timeout. */
+  private async freezeUnderLock(program: Program, cut: () => void): Promise<void> {
+    const { clock, dice, report } = this.world;
+    await clock.sleep(0);
+    report.count('freezeUnderLock');
+    cut();
+    if (program.process.state === 'running') {
+      // Nobody reads the signals when it resumes and no other call fails, so the batch has to look at the clock by itself.
+      await program.process.freeze(dice.pick(['stop', 'suspend'] as const), dice.range(3000, 8000), () => undefined);
     }
   }
 

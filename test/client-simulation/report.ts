@@ -10,6 +10,10 @@ export type Check =
   | 'cleanup'
   | 'at-most-once'
   | 'outcome'
+  | 'abort'
+  | 'retention'
+  | 'timeout'
+  | 'freshness'
   | 'copy'
   | 'leader'
   | 'recovery'
@@ -26,6 +30,7 @@ export const situations = [
   'stop',
   'suspend',
   'freezeBetweenAttempts',
+  'freezeUnderLock',
   'kill',
   'close',
   'fillStore',
@@ -44,6 +49,17 @@ export const situations = [
   'writeUnclearWithEffect',
   'writeRefusedAtFullStore',
   'writeForbidden',
+  'batchOfReads',
+  'batchOfWrites',
+  'batchUnderLock',
+  'batchWithSkip',
+  'batchRateLimited',
+  'batchedWriteSentAgainAfterEffect',
+  'batchedWriteSentAlone',
+  'batchedConditionFailed',
+  'batchedDelete',
+  'closeDuringBatch',
+  'readCompared',
   'copyCompared',
   'copyComparedAfterRebuild',
   'copyReportedError',

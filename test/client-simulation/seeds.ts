@@ -5,6 +5,7 @@ import type { Defect } from './defects.js';
 import { totalCoverage } from './report.js';
 import type { RunResult } from './report.js';
 import type { Simulator } from './simulator.js';
+import { firstBatchingSeed } from './workload.js';
 
 /** The seeds that `simulation.spec.ts` runs. */
 export interface Seeds {
@@ -41,7 +42,7 @@ export async function writeSeeds(simulator: Simulator, say: (line: string) => vo
 
 async function findCovering(simulator: Simulator, former: readonly number[]): Promise<readonly number[]> {
   const results: RunResult[] = [];
-  for (const seed of candidates(former)) {
+  for (const seed of candidates(former, [1, firstBatchingSeed])) {
     const result = await simulator.run(seed);
     if (result.violations.length > 0) {
       throw new Error(`Seed ${seed} fails without a defect.`);
@@ -55,7 +56,8 @@ async function findCovering(simulator: Simulator, former: readonly number[]): Pr
 }
 
 async function findDetecting(simulator: Simulator, defect: Defect, former: number | undefined): Promise<number> {
-  for (const seed of candidates(former === undefined ? [] : [former])) {
+  const first = defect.needsBatches === true ? firstBatchingSeed : 1;
+  for (const seed of candidates(former === undefined ? [] : [former], [first])) {
     const { violations } = await simulator.run(seed, { defect });
     if (violations.some(({ check }) => check === defect.check)) {
       return seed;
@@ -64,8 +66,10 @@ async function findDetecting(simulator: Simulator, defect: Defect, former: numbe
   throw new Error(`None of ${candidatesMax} seeds detects that ${defect.bug}.`);
 }
 
-function candidates(former: readonly number[]): Set<number> {
-  return new Set([...former, ...Array.from({ length: candidatesMax }, (_, index) => index + 1)]);
+/** The former seeds, and then in turns those that follow each of `firsts`. */
+function candidates(former: readonly number[], firsts: readonly number[]): Set<number> {
+  const rounds = Array.from({ length: candidatesMax }, (_, index) => firsts.map((first) => first + index));
+  return new Set([...former, ...rounds.flat()]);
 }
 
 /** Greedy set cover. */

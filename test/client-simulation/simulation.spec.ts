@@ -5,6 +5,7 @@ import { defects } from './defects.js';
 import { totalCoverage } from './report.js';
 import type { RunResult } from './report.js';
 import { readSeeds } from './seeds.js';
+import { workloadOf } from './workload.js';
 
 const { coverage: seeds, defects: defectSeeds } = readSeeds();
 
@@ -30,6 +31,17 @@ test('the client passes every check', () => {
 // If this test or a detection fails after a change of timing, run `npm run simulate:client -- --write-seeds`.
 test('the seeds inject every fault and exercise every check', () => {
   expect(totalCoverage(sound).filter(([, times]) => times === 0)).toEqual([]);
+});
+
+test.each([
+  'batchOfReads',
+  'batchOfWrites',
+  'batchedWriteSentAgainAfterEffect',
+  'batchWithSkip',
+  'batchedWriteSentAlone',
+] as const)('only the seeds with batching meet %s', (situation) => {
+  const meeting = sound.filter(({ coverage }) => situation in coverage);
+  expect(new Set(meeting.map(({ seed }) => workloadOf(seed) !== 'single'))).toEqual(new Set([true]));
 });
 
 test('a seed has the same trace in a new process and after other runs', () => {

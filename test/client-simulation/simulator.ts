@@ -5,6 +5,7 @@ import type { Defect } from './defects.js';
 import { electionLock } from './program/writing.js';
 import { Report } from './report.js';
 import type { RunResult } from './report.js';
+import { workloadOf } from './workload.js';
 import { World } from './world.js';
 import { delayMsMax } from './world/connection.js';
 import { Dice } from './world/dice.js';
@@ -53,7 +54,7 @@ export class Simulator {
     const report = new Report(clock, onTrace);
     [this.serverSeed, this.report] = [dice.uint32(), report];
     try {
-      const world = new World(clock, dice, report, client);
+      const world = new World(clock, dice, report, client, workloadOf(seed));
       await clock.run(() => Promise.race([simulate(world), monitor(world, defect)]));
     } catch (error) {
       report.violate('crash', String(error instanceof Error ? error.stack : error));
@@ -93,10 +94,11 @@ async function simulate(world: World): Promise<void> {
   await world.cluster.stop();
 }
 
-/** Reads the holders' signals. Resolves only if the defect was detected, since the rest of that run would show nothing more. */
-async function monitor({ clock, locks, report }: World, defect: Defect | undefined): Promise<void> {
+/** Looks for overdue calls and reads the holders' signals. Resolves only if the defect was detected, since the rest of that run would show nothing more. */
+async function monitor({ clock, locks, calls, report }: World, defect: Defect | undefined): Promise<void> {
   while (defect === undefined || !report.hasViolated(defect.check)) {
     await clock.sleep(signalReadIntervalMs);
+    calls.findOverdue();
     locks.readSignals();
   }
 }

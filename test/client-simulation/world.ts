@@ -1,12 +1,16 @@
+import { CallCheck } from './checks/call-check.js';
 import { LockCheck } from './checks/lock-check.js';
 import { PeriodCheck } from './checks/period-check.js';
+import { ReadCheck } from './checks/read-check.js';
 import { WriteCheck } from './checks/write-check.js';
 import type { ClientModule } from './load-client.js';
 import type { Report } from './report.js';
+import type { Workload } from './workload.js';
 import { Cluster } from './world/cluster.js';
 import type { Served } from './world/connection.js';
 import type { Dice } from './world/dice.js';
 import { Server } from './world/server.js';
+import type { ServerRequest } from './world/server.js';
 import type { VirtualClock } from './world/virtual-clock.js';
 
 /** One process at a time uses each of these tokens. */
@@ -20,18 +24,25 @@ export class World {
   readonly clusters: Cluster[] = [];
   readonly locks = new LockCheck(this);
   readonly writes = new WriteCheck(this);
+  readonly reads = new ReadCheck(this);
+  readonly calls = new CallCheck(this);
   readonly periods = new PeriodCheck(this);
   /** The probability that a fault hits a request outside an outage. */
   noise = 0;
   /** `calm`: the faults have stopped. `quiet`: programs start no further writes, locks or jobs. */
   phase: 'faults' | 'calm' | 'quiet' = 'faults';
+  /** The rate limit of each token; 0: none. */
+  readonly requestsPerSecond: number;
 
   constructor(
     readonly clock: VirtualClock,
     readonly dice: Dice,
     readonly report: Report,
     readonly client: ClientModule,
-  ) {}
+    readonly workload: Workload,
+  ) {
+    this.requestsPerSecond = workload === 'bursts' ? dice.pick([0, 0, 12]) : 0;
+  }
 
   get cluster(): Cluster {
     const cluster = this.clusters.at(-1);
@@ -47,7 +58,13 @@ export class World {
     const historyBytesMax = this.dice.pick([2 ** 13, 2 ** 20]);
     // Without a disk, the id of the cluster follows from that of its node alone.
     const id = `node-${this.clusters.length}`;
-    const server = await Server.start(this.clock, { id, storeBytesMax: quotaBytes, historyBytesMax });
+    const server = await Server.start(this.clock, {
+      id,
+      storeBytesMax: quotaBytes,
+      historyBytesMax,
+      clientRequestsPerSecond: this.requestsPerSecond,
+      clientOverrides: ['root:requests=0'],
+    });
     const cluster = new Cluster(server, this.clusters.length, ({ generation }, change) => {
       this.report.trace(`store: ${change.type} ${change.key} ${change.type === 'put' ? change.modRevision : ''}`);
       this.locks.onChange(generation, change);
@@ -58,7 +75,13 @@ export class World {
     return cluster;
   }
 
+  onSent(request: ServerRequest): void {
+    this.calls.onSent(request);
+    this.writes.onSent(request);
+  }
+
   onServed(served: Served): void {
+    this.calls.onServed(served);
     this.locks.onServed(served);
     this.writes.onServed(served);
   }

@@ -37,6 +37,7 @@ export class LockCheck {
   /** The grants that were sent to each process. Fences alone can repeat after a rebuild. */
   private readonly sent = new Map<string, { readonly generation: number; readonly ttlMs: number }>();
   private readonly holders = new Set<Holder>();
+  private readonly grantOf = new WeakMap<HeldLock, Grant>();
 
   constructor(private readonly world: World) {}
 
@@ -91,6 +92,7 @@ export class LockCheck {
     const holder = { program, held, isNotified: signal.aborted, grant, ttlMs: sent.ttlMs, sinceMs: clock.nowMs };
     signal.addEventListener('abort', () => (holder.isNotified = true));
     this.holders.add(holder);
+    this.grantOf.set(held, grant);
     this.read(holder);
   }
 
@@ -100,6 +102,12 @@ export class LockCheck {
         this.read(holder);
       }
     }
+  }
+
+  /** Whether the store has ended the lock, which its holder must foresee unless an administrator did it. */
+  hasExpired(held: HeldLock): boolean {
+    const grant = this.grantOf.get(held);
+    return grant?.isHeld === false && grant.removedMs === null;
   }
 
   /** Whether a running program counts on a lock that the store holds for it. */

@@ -14,6 +14,10 @@ export class Program {
   readonly process: SimulatedProcess;
   readonly transport: SimulatedTransport;
   readonly client: RaftdbClient;
+  /** The default of its calls. */
+  readonly timeoutMs: number;
+  /** Keys that it has written once, and that no call has tried to delete. */
+  readonly deletableKeys: string[] = [];
   /** Run at the end of the quiet phase. */
   readonly finalChecks = new Set<() => void>();
   /** The Nest application that owns the client, if there is one. */
@@ -36,10 +40,13 @@ export class Program {
     const { clock, dice } = world;
     this.process = new SimulatedProcess(name, clock, dice);
     this.transport = new SimulatedTransport(world, this.process, tokenName);
+    const endpoints = ['127.0.0.1', '127.0.0.2', '127.0.0.3'].slice(0, dice.pick([1, 1, 3]));
+    this.timeoutMs = dice.pick([4000, 15_000]);
     const options: ClientOptions & { runtime: SimulatedProcess } = {
-      endpoints: ['127.0.0.1', '127.0.0.2', '127.0.0.3'].slice(0, dice.pick([1, 1, 3])),
+      endpoints,
       token: 'set.by-the-network',
-      timeoutMs: dice.pick([4000, 15_000]),
+      timeoutMs: this.timeoutMs,
+      batching: world.workload !== 'single',
       attemptMs: dice.pick([1000, 6000]),
       transport: this.transport,
       runtime: this.process,
@@ -48,6 +55,9 @@ export class Program {
     const close = this.client.close.bind(this.client);
     this.client.close = async () => {
       this.isClosing = true;
+      if ([...this.transport.sockets].some(({ label }) => label.includes('/batch'))) {
+        world.report.count('closeDuringBatch');
+      }
       await close();
       this.isClosed = true;
     };
@@ -103,13 +113,13 @@ export class Program {
   }
 
   /** A signal that aborts with the program, or after `ms` if the faults last that long. */
-  signal(ms?: number): AbortSignal {
+  signal(ms?: number, reason?: Error): AbortSignal {
     const controller = new AbortController();
     this.controllers.add(controller);
     if (ms !== undefined) {
       this.process.after(ms, () => {
         if (this.world.phase === 'faults') {
-          controller.abort(new Aborted('aborted by the program'));
+          controller.abort(reason ?? new Aborted('aborted by the program'));
         }
       });
     }

@@ -1,5 +1,6 @@
 import type { CallOptions, HeldLock, Writer } from '../../../packages/client/src/index.js';
 import { dataPrefix } from '../checks/watch-check.js';
+import { burst } from './bursts.js';
 import type { Program } from './program.js';
 
 export const keyCount = 16;
@@ -27,7 +28,7 @@ export function startWriting(program: Program): void {
 export function write(program: Program, writer: Writer, options: CallOptions = {}): Promise<void> {
   const { dice, writes } = program.world;
   const key = `${dataPrefix}${dice.scale(1, keyCount)}`;
-  return writes.track(program.name, (value) =>
+  return writes.track({ name: program.name, isRevoked: () => options.signal?.aborted === true }, (value) =>
     dice.pick([
       () => writer.put(key, value, options),
       () => writer.put(key, value, options),
@@ -47,7 +48,7 @@ async function writeAlone(program: Program): Promise<void> {
   const key = `${dataPrefix}${dice.range(1, keyCount)}`;
   await dice.pick([
     () => client.delete(key, options),
-    () => world.writes.track(name, (value) => client.put(key, value, { ...options, ifMissing: true })),
+    () => world.writes.track({ name }, (value) => client.put(key, value, { ...options, ifMissing: true })),
     ...Array.from({ length: 5 }, () => () => write(program, client, options)),
   ])();
 }
@@ -105,7 +106,11 @@ async function campaign(program: Program): Promise<void> {
 }
 
 function writeAsHolder(program: Program, held: HeldLock): Promise<void> {
-  return program.world.dice.pick([
+  const { dice, workload } = program.world;
+  if (workload !== 'single' && dice.chance(0.6)) {
+    return burst(program, held);
+  }
+  return dice.pick([
     () => write(program, held),
     () => write(program, held),
     () => write(program, held, { signal: held.signal }),

@@ -3,8 +3,9 @@ import type { HttpAnswer, HttpRequest, Transport } from '../../../packages/clien
 import type { World } from '../world.js';
 import { Connection, latencyMsMax, requestFaults } from './connection.js';
 import type { RequestFault } from './connection.js';
+import { isBatch, operationsIn } from './operations.js';
 import { ResponseBody } from './response-body.js';
-import type { Receiver } from './server.js';
+import type { Receiver, ServerRequest } from './server.js';
 import type { SimulatedProcess } from './simulated-process.js';
 
 interface Socket {
@@ -22,6 +23,8 @@ export class SimulatedTransport implements Transport {
   outage: RequestFault | null = null;
   /** Called after the client has learned that a write, which may have been applied, has failed. */
   onUnclearWrite: (() => void) | undefined;
+  /** Called when a batch of writes under a lock leaves. `cut` resets its connection. */
+  onBatchUnderLock: ((cut: () => void) => void) | undefined;
   private lastDisturbedMs = -Infinity;
   private isClosed = false;
 
@@ -112,7 +115,7 @@ export class SimulatedTransport implements Transport {
       fail: (error) => {
         socket.isDisturbed = true;
         fail(error);
-        if (path.startsWith('/key') && method !== 'GET' && fault !== 'refuseConnection') {
+        if (/^\/(key|batch)/.test(path) && method !== 'GET' && fault !== 'refuseConnection') {
           this.onUnclearWrite?.();
         }
       },
@@ -122,12 +125,20 @@ export class SimulatedTransport implements Transport {
     const socket: Socket = { label, connection, isDisturbed: fault !== null, fail };
     this.sockets.add(socket);
     signal?.addEventListener('abort', abort);
-    world.report.requests += 1;
+    this.noteSent(sent, connection);
     world.report.trace(`${label} ${sent.body?.slice(0, 60) ?? ''} ${fault ?? ''}`);
     if (fault === 'refuseConnection') {
       world.clock.after(world.dice.range(1, latencyMsMax), receiver.fail.bind(receiver, new Error('ECONNREFUSED')));
     } else {
       connection.start(fault);
+    }
+  }
+
+  private noteSent(request: ServerRequest, connection: Connection): void {
+    this.world.report.requests += 1;
+    this.world.onSent(request);
+    if (isBatch(request) && operationsIn(request).some(({ isUnderLock }) => isUnderLock)) {
+      this.onBatchUnderLock?.(connection.cut.bind(connection));
     }
   }
 
