@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { Bootstrap } from '../../src/cluster/founding/bootstrap.js';
-import { operations, requestOf } from '../support/api-operations.js';
+import { operations, requestOf, statusOf } from '../support/api-operations.js';
 import { bearer, endings, joinToken, TokenNode } from '../support/token-node.js';
 import type { Headers } from '../support/token-node.js';
 
@@ -89,7 +89,8 @@ async function expectRole(headers: Headers, roleOf: (method: string) => Role, re
     const { url, body } = requestOf(method, path);
     await node.require(required);
     const before = JSON.stringify(stateNow());
-    const { statusCode } = await node.send(method, url, headers, body);
+    const response = await node.send(method, url, headers, body);
+    const statusCode = statusOf(path, response.statusCode, path === '/batch' && response.json());
     found[operation] = [401, 403, 421, 429, 500].includes(statusCode) ? statusCode : 'admitted';
     expected[operation] = expectedOutcome(operation, roleOf(method), required);
     if (found[operation] !== 'admitted' && JSON.stringify(stateNow()) !== before) {

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/g
 import { digestOf, joinSecretFrom } from '../../src/services/auth/credentials.js';
 import { encodeCommand } from '../../src/state-machine/index.js';
 import type { Command, CommandEnvelope, Rule } from '../../src/state-machine/index.js';
-import { operations, requestOf } from '../support/api-operations.js';
+import { operations, requestOf, statusOf } from '../support/api-operations.js';
 import { raiseLevel, startHttp } from '../support/http-harness.js';
 import type { HttpHarness } from '../support/http-harness.js';
 
@@ -86,7 +86,8 @@ describe('every operation of the API document', () => {
     const letIn: string[] = [];
     for (const [method, path] of operations(http)) {
       const { url, body } = requestOf(method, path);
-      const { status } = await ask(method, url, { token, body });
+      const response = await ask(method, url, { token, body });
+      const status = statusOf(path, response.status, response.body);
       if (status !== 403) {
         letIn.push(`${method} ${path} ${status}`);
       }
@@ -292,6 +293,8 @@ describe('a node that does not know yet that tokens are required', () => {
     ['PUT', '/key/app/a', 1],
     ['DELETE', '/key/app/a', null],
     ['POST', '/txn', { then: [{ op: 'get', key: 'app/a' }] }],
+    ['POST', '/batch', { operations: [{ op: 'get', key: 'app/a' }] }],
+    ['POST', '/batch', { operations: [{ op: 'delete', key: 'app/a' }] }],
     ['POST', '/lease', { ttl: '5s' }],
     ['POST', '/lock/app/l', { ttl: '5s' }],
     ['POST', '/join', { id: 'n9', httpAddr: 'nine.test:1', raftAddr: 'nine.test:2' }],

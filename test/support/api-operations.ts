@@ -10,6 +10,13 @@ export function operations(http: HttpHarness): (readonly [string, string])[] {
   );
 }
 
+/** The status of a response to {@link requestOf}. That of a batch is the status of its operation. */
+export function statusOf(path: string, status: number, body: unknown): number {
+  return path === '/batch' && status === 200
+    ? ((body as { results: { status: number }[] }).results[0]?.status ?? 0)
+    : status;
+}
+
 /** A request that is complete, so that only the rights can refuse it. */
 export function requestOf(method: string, path: string): { url: string; body?: unknown } {
   const url = path
@@ -20,6 +27,7 @@ export function requestOf(method: string, path: string): { url: string; body?: u
     'POST /key': { other: 1 },
     'PUT /key/{path}': 1,
     'POST /txn': { then: [{ op: 'get', key: 'other' }] },
+    'POST /batch': { operations: [{ op: 'get', key: 'other' }] },
     'POST /lease': { ttl: '30s' },
     'POST /lock/{path}': { ttl: '30s' },
     'PUT /cluster/size': { members: 3, drainOnly: true },
