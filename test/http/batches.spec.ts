@@ -176,6 +176,29 @@ test('the rate limit counts operations, but not those of a retry that took effec
   );
 });
 
+test('reads count even under the key of a write that took effect', async () => {
+  jest.spyOn(TokenBucket.prototype, 'drip').mockReturnValue(false);
+  await start({ clientRequestsPerSecond: 10 });
+  await run(puts(1), { headers: keyed });
+  expect(
+    (
+      await send(
+        puts(10).map(({ key }) => get(key)),
+        { headers: keyed },
+      )
+    ).statusCode,
+  ).toBe(429);
+});
+
+test('a retry with an unknown outcome exceeds the rate, and the next request waits for that', async () => {
+  jest.spyOn(TokenBucket.prototype, 'drip').mockReturnValue(false);
+  await start({ clientRequestsPerSecond: 10 });
+  await run(puts(15), { headers: { ...keyed, 'idempotency-age': '1s' } });
+  expect((await send(puts(1), { headers: { 'idempotency-key': 'next', 'idempotency-age': '1s' } })).statusCode).toBe(
+    429,
+  );
+});
+
 test('batches wait while as many of their writes are pending as the node takes, and single writes do not', async () => {
   await start({ proposalsPendingMax: 10 });
   const { raft } = node.http;

@@ -97,6 +97,24 @@ test('a retry gets every result again, also from a snapshot, whichever writes it
   expect(node.store.checksum()).toBe(checksum);
 });
 
+test('deletes that fail earn a batch no room for its results', () => {
+  const node = new Driver(batchLevel);
+  node.apply(make.announce(30_000, 2000));
+  node.apply(make.put('large', make.padded(20_000)));
+  const writes = make
+    .range(50)
+    .map((position) => ({ position, command: make.remove('large'), fence: { lock: 'l', fence: 1 } })) as BatchWrite[];
+  const kinds = make
+    .range(100)
+    .map(
+      (key) =>
+        node.apply({ kind: 'batch', writes }, { idempotency: { key: `k${key}`, fingerprint: 'f', retentionMs: 1000 } })
+          .kind,
+    );
+  expect([kinds[0], kinds.at(-1)]).toEqual(['batch', 'idempotencyTableFull']);
+  expect(node.store.read().quota.usedBytes({ storeBytes: 30_000, idempotencyBytes: 2000 })).toBeLessThanOrEqual(30_000);
+});
+
 test('a batch without a token is refused as a whole', () => {
   const node = prepared();
   const revision = node.store.revision();

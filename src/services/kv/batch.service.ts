@@ -21,6 +21,15 @@ import type { WriteResult } from './key.service.js';
 /** Null: the attempt that took effect left this write out. */
 export type WriteOutcome = WriteResult | Problem | null;
 
+interface Admission {
+  /** Of all operations, and of the writes among them. */
+  readonly count: number;
+  readonly writeCount: number;
+  readonly idempotency: Idempotency | null;
+  /** The client says that an earlier attempt may have taken effect. */
+  readonly isUncertain: boolean;
+}
+
 const handlers: Handlers<BatchCommand, ReadonlyMap<number, BatchResult>> = {
   batch: ({ results }) => readBatchResults(results),
 };
@@ -59,12 +68,12 @@ export class BatchService {
   }
 
   /**
-   * Checks the feature level without waiting for it, since clients have an alternative, and charges the operations to their client. The
-   * retry of a batch that took effect needs its results, and is not charged again.
+   * Checks the feature level without waiting for it, since clients have an alternative, and charges the operations to their client. Writes
+   * that took effect in an earlier attempt count as one.
    *
    * @throws Problem UPGRADE_PENDING, TOO_MANY_REQUESTS; ConsensusError.
    */
-  async admit(call: Call, operationCount: number, idempotency: Idempotency | null): Promise<void> {
+  async admit(call: Call, { count, writeCount, idempotency, isUncertain }: Admission): Promise<void> {
     if (this.raft.level < batchLevel) {
       await this.barrier.catchUp(call.deadline);
     }
@@ -72,9 +81,11 @@ export class BatchService {
       throw upgradePending({ current: this.raft.level, required: batchLevel });
     }
     const tokenName = call.client?.tokenName ?? '';
-    if (idempotency === null || this.store.peek().rememberedResult(idempotency.key, tokenName) === undefined) {
-      this.limits.chargeOperations(call, operationCount);
-    }
+    const isApplied =
+      writeCount > 0 &&
+      idempotency !== null &&
+      this.store.peek().rememberedResult(idempotency.key, tokenName) !== undefined;
+    this.limits.chargeOperations(call, isApplied ? count - writeCount + 1 : count, isUncertain && writeCount > 0);
   }
 
   /** @returns One outcome for each write. @throws Problem, ConsensusError if the batch fails as a whole. */

@@ -28,6 +28,12 @@ export class Allowance {
     return this.bucket.tryRemoveTokens(count);
   }
 
+  /** Takes requests even if the rate is used up. Further ones then wait until it has caught up. */
+  borrowRequests(count: number): void {
+    this.bucket.drip();
+    this.bucket.content -= count;
+  }
+
   takeReservedRequest(): boolean {
     return (this.reserve ??= fullBucket(this.limits.requests)).tryRemoveTokens(1);
   }

@@ -55,15 +55,22 @@ export class ClientLimits {
     this.counters.countRequest(this.tokenNameOf(caller), count);
   }
 
-  /** Charges the operations of a request that has been admitted as one. @throws Problem TOO_MANY_REQUESTS. */
-  chargeOperations(caller: Caller, count: number): void {
+  /**
+   * Charges the operations of a request that has been admitted as one.
+   *
+   * @param mayBorrow - The request cannot be split any more, so it must pass even if it exceeds the rate.
+   * @throws Problem TOO_MANY_REQUESTS.
+   */
+  chargeOperations(caller: Caller, count: number, mayBorrow: boolean): void {
     if (!this.isOn || count <= 1) {
       return;
     }
     this.countRequest(caller, count - 1);
     const allowance = this.allowanceOf(caller);
     const { requests } = allowance.limits;
-    if ((requests > 0 && count > requests) || !allowance.takeRequest(count - 1)) {
+    if (requests > 0 && mayBorrow) {
+      allowance.borrowRequests(count - 1);
+    } else if ((requests > 0 && count > requests) || !allowance.takeRequest(count - 1)) {
       throw this.refuse(caller, 'requests', count);
     }
   }

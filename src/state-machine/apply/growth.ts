@@ -25,7 +25,11 @@ export function growthOf(state: State, command: Command, prefetched: Prefetched)
     case 'deletePrefix':
       return -keyspace.prefixBytes(command.prefix);
     case 'batch':
-      return command.writes.reduce((bytes, write) => bytes + growthOf(state, write.command, prefetched), 0);
+      // Its deletes may be refused or repeat each other, so they earn no room for the results.
+      return command.writes.reduce(
+        (bytes, write) => bytes + Math.max(0, growthOf(state, write.command, prefetched)),
+        0,
+      );
     case 'transaction':
       return branchGrowth(keyspace, takenOperations(kv.decide(command, prefetched)));
     default:

@@ -65,7 +65,8 @@ export class BatchController {
       retentionMs: this.settings.idempotencyRetentionMs,
     });
     this.cluster.checkFence(request);
-    await this.batches.admit(request, batch.count, idempotency);
+    const isUncertain = idempotency !== null && request.headers['idempotency-age'] !== undefined;
+    await this.batches.admit(request, { count: batch.count, writeCount: writes.length, idempotency, isUncertain });
     const results = new BatchResults(batch);
     if (writes.length > 0) {
       results.addWrites(await this.batches.write(request, writes, idempotency));
