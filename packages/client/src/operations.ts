@@ -1,4 +1,5 @@
 import type { BatchResult } from '../../../src/api/batches.js';
+import { exactJson } from './exact-json.js';
 import type { JsonFormat } from './json-format.js';
 import type { Operation } from './requests/call.js';
 import { toBase64 } from './values/bytes.js';
@@ -7,6 +8,9 @@ import { toBase64 } from './values/bytes.js';
 
 /** A longer value is sent alone, so nothing is spent on encoding it. */
 const valueLengthMax = 4096;
+
+/** The limit of the nodes. */
+const valueDepthMax = 128;
 
 /** Where a write applies. */
 export interface WriteTarget {
@@ -20,15 +24,26 @@ export interface WriteTarget {
   readonly under: { readonly lock: string; readonly fence: number } | null;
 }
 
-interface ReadOptions {
-  readonly level?: string | undefined;
-  readonly revision?: number | undefined;
-  readonly minRevision?: number | undefined;
+interface Read {
+  readonly key: string;
+  readonly options: {
+    readonly level?: string | undefined;
+    readonly revision?: number | undefined;
+    readonly minRevision?: number | undefined;
+  };
+  readonly format: JsonFormat;
 }
 
-/** Undefined for a read that may wait for a revision, which would hold up the others. */
-export function getOperation(key: string, options: ReadOptions, form: 'value' | 'item'): Operation | undefined {
-  if (options.revision !== undefined || options.minRevision !== undefined) {
+/**
+ * Undefined for a read that may wait for a revision, which would hold up the others, and for a format of the program, whose result could
+ * depend on the shape of the response.
+ */
+export function getOperation({ key, options, format }: Read, form: 'value' | 'item'): Operation | undefined {
+  if (
+    options.revision !== undefined ||
+    options.minRevision !== undefined ||
+    (format !== JSON && format !== exactJson)
+  ) {
     return undefined;
   }
   return {
@@ -41,7 +56,7 @@ export function getOperation(key: string, options: ReadOptions, form: 'value' | 
 /** @param value - JSON in the client's format, or bytes. */
 export function putOperation(target: WriteTarget, value: string | Uint8Array, format: JsonFormat): Operation {
   const toJson = (): string | null => {
-    if (value.length > valueLengthMax || (typeof value === 'string' && format !== JSON && !isJson(value))) {
+    if (value.length > valueLengthMax || (typeof value === 'string' && !isHarmless(value, format))) {
       return null;
     }
     return writeJson(
@@ -70,7 +85,13 @@ function writeJson(op: string, { key, options, under }: WriteTarget, value: stri
   return `${JSON.stringify({ op, key, ttl, lease, ifRevision, ...under }).slice(0, -1)}${value}}`;
 }
 
-/** A text that is not one value could add members or operations of its own. */
+/** Whether a value can neither make a node refuse the whole body, nor add members or operations of its own. */
+function isHarmless(json: string, format: JsonFormat): boolean {
+  const mayBeTooDeep = (json.match(/[[{]/g)?.length ?? 0) > valueDepthMax;
+  const mayHaveLoneSurrogate = /\\ud[89a-f]/i.test(json);
+  return !mayBeTooDeep && !mayHaveLoneSurrogate && (format === JSON || isJson(json));
+}
+
 function isJson(text: string): boolean {
   try {
     JSON.parse(text);

@@ -63,7 +63,11 @@ export class Reader extends Writer {
     const { format } = this.requester;
     // `exactJson` finds values by the member name `value`, which the plain form lacks.
     if (survivesInPath(key) && format !== exactJson) {
-      const call = readCall(pathOf(key) + readQuery(options, {}), options, getOperation(key, options, 'value'));
+      const call = readCall(
+        pathOf(key) + readQuery(options, {}),
+        options,
+        getOperation({ key, options, format }, 'value'),
+      );
       const value = await unlessMissing(
         this.requester.parsed<Value | typeof ambiguous>(call, (text, response) =>
           parsePlainValue(text, response, format),
@@ -227,7 +231,7 @@ export class Reader extends Writer {
       return read(
         pathOf(key),
         { meta: true },
-        format === this.requester.format ? getOperation(key, options, 'item') : undefined,
+        format === this.requester.format ? getOperation({ key, options, format }, 'item') : undefined,
       );
     }
     return withFallback(read('/key/', { key, meta: true }), async () => {

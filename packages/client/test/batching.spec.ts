@@ -116,9 +116,12 @@ test('results and errors are those of single requests', async () => {
 });
 
 describe('no other call is affected by', () => {
-  test('a value for which the node refuses the whole body', async () => {
-    connect();
-    const calls = ['a', 'b', '\ud800', 'c'].map((value, index) => client.put(`k${index}`, value));
+  test.each([
+    ['a lone surrogate', '\ud800'],
+    ['deep nesting', JSON.parse('['.repeat(129) + ']'.repeat(129)) as unknown],
+  ])('%s, even if the first attempt is lost', async (_, invalid) => {
+    connect(onFirstBatch(() => Promise.reject(new Error('the connection broke'))));
+    const calls = ['a', 'b', invalid, 'c'].map((value, index) => client.put(`k${index}`, value));
     expect(await outcomes(calls)).toMatchObject([{}, {}, { code: 'INVALID_JSON' }, {}]);
     expect(await client.count()).toBe(3);
   });
@@ -198,6 +201,7 @@ test('after a lost response the batch is repeated, and each write takes effect o
   connect(onFirstBatch((_, send) => send().then(() => Promise.reject(new Error('the connection broke')))));
   await putAll(5);
   expect((await client.page()).items.map(({ version }) => version)).toEqual([1, 1, 1, 1, 1]);
+  expect(sent.filter(isBatch).map(({ headers }) => 'idempotency-age' in headers)).toEqual([false, true]);
 });
 
 test('writes that may have happened are not sent alone after a refusal', async () => {
@@ -292,6 +296,14 @@ test.each([
   connect(onFirstBatch((request) => respond(request, problem(status, code, { limit: 'requests' }))));
   await putAll(4);
   expect(sent.filter(({ method }) => method === 'PUT')).toHaveLength(4);
+});
+
+test('a reviver of the program sees the response of a single read', async () => {
+  const parse = (text: string): unknown =>
+    JSON.parse(text, (name, value: unknown) => (name === 'k1' ? 'revived' : value));
+  connect(undefined, { json: { parse, stringify: JSON.stringify } });
+  await putAll(3);
+  expect(await Promise.all(keys(3).map((key) => client.get(key)))).toEqual(['k0', 'revived', 'k2']);
 });
 
 test('the option turns it off', async () => {

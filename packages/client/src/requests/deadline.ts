@@ -46,6 +46,11 @@ export class Deadline {
     return Math.min(this.limits.timeoutMs, retryWindowMs) + retentionMarginMs;
   }
 
+  /** Whether an attempt may have taken effect. */
+  get isUncertain(): boolean {
+    return this.uncertainSinceMs !== null;
+  }
+
   /** Milliseconds since an attempt may have taken effect; 0 if none may. */
   get uncertainMs(): number {
     return this.uncertainSinceMs === null ? 0 : this.runtime.nowMs() - this.uncertainSinceMs;

@@ -116,7 +116,10 @@ export class Sender {
     return upload === null ? request : { ...request, ...upload.request };
   }
 
-  private headersOf({ headers, idempotencyKey, usesNodeRetention }: Call, deadline: Deadline): HttpRequest['headers'] {
+  private headersOf(
+    { headers, idempotencyKey, usesNodeRetention, isOptional }: Call,
+    deadline: Deadline,
+  ): HttpRequest['headers'] {
     if (idempotencyKey === undefined) {
       return headers === undefined ? this.options.headers : { ...this.options.headers, ...headers };
     }
@@ -124,9 +127,10 @@ export class Sender {
     if (usesNodeRetention !== true) {
       all['idempotency-retention'] = secondsOf(deadline.retentionMs);
     }
-    // A node with a shorter retention than the default refuses a retry that it may not recognize.
+    // A node with a shorter retention than the default refuses a retry that it may not recognize. The age also tells it that a batch
+    // cannot be split any more.
     const { uncertainMs } = deadline;
-    if (uncertainMs > retentionMarginMs) {
+    if (uncertainMs > retentionMarginMs || (isOptional === true && deadline.isUncertain)) {
       all['idempotency-age'] = secondsOf(uncertainMs);
     }
     return Object.assign(all, this.options.headers, headers);
