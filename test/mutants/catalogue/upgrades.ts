@@ -26,8 +26,8 @@ export const upgradeMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'src/state-machine/commands/command-codec.ts',
-        before: '  if (isPlain && plainKinds.includes(command.kind)) {\n',
-        after: "  if (isPlain && plainKinds.includes(command.kind) && command.kind !== 'delete') {\n",
+        before: 'kindByteOf(command) <= lastPlainKindByte) {',
+        after: "kindByteOf(command) <= lastPlainKindByte && command.kind !== 'delete') {",
       },
     ],
     killers: bySimulator,
