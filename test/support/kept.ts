@@ -8,5 +8,10 @@ export type Kept<T extends StoredValue = StoredValue> = Omit<T, 'value'> & { rea
 export function kept<T extends StoredValue>(stored: T): Kept<T>;
 export function kept<T extends StoredValue>(stored: T | undefined): Kept<T> | undefined;
 export function kept<T extends StoredValue>(stored: T | undefined): Kept<T> | undefined {
-  return stored === undefined ? undefined : { ...stored, value: decodeText(stored.value) };
+  if (stored === undefined) {
+    return undefined;
+  }
+  // Models lack the member for JSON, and strict comparisons tell that from undefined.
+  const { isBytes, ...others } = stored;
+  return { ...others, ...(isBytes === true && { isBytes }), value: decodeText(stored.value) } as Kept<T>;
 }
