@@ -11,7 +11,10 @@ export function kept<T extends StoredValue>(stored: T | undefined): Kept<T> | un
   if (stored === undefined) {
     return undefined;
   }
-  // Models lack the member for JSON, and strict comparisons tell that from undefined.
-  const { isBytes, ...others } = stored;
-  return { ...others, ...(isBytes === true && { isBytes }), value: decodeText(stored.value) } as Kept<T>;
+  const copy = { ...stored, value: decodeText(stored.value) };
+  if (copy.isBytes === undefined) {
+    // Models lack the member for JSON, and strict comparisons tell that from undefined.
+    Reflect.deleteProperty(copy, 'isBytes');
+  }
+  return copy;
 }
