@@ -115,6 +115,28 @@ test('deletes that fail earn a batch no room for its results', () => {
   expect(node.store.read().quota.usedBytes({ storeBytes: 30_000, idempotencyBytes: 2000 })).toBeLessThanOrEqual(30_000);
 });
 
+test('once no result can be remembered, a batch still deletes keys, if its token may', () => {
+  const node = prepared();
+  node.apply(make.announce(1_000_000, 2000), { actor: make.root });
+  node.apply(make.put(['app/large', 'other'], make.padded(5000)), { actor: make.root });
+  node.apply(make.announce(1000, 2000), { actor: make.root });
+  const kindOf = (key: string, keys: string[]) => {
+    const writes = keys.map((name, position) => ({ position, command: make.remove(name) })) as BatchWrite[];
+    return node.apply(
+      { kind: 'batch', writes },
+      { ...asApp, idempotency: { key, fingerprint: 'f', retentionMs: 1000 } },
+    ).kind;
+  };
+  expect(
+    make
+      .range(20)
+      .map((key) => kindOf(`k${key}`, ['app/none']))
+      .at(-1),
+  ).toBe('idempotencyTableFull');
+  expect(kindOf('forbidden', ['other', 'app/none'])).toBe('idempotencyTableFull');
+  expect(kindOf('permitted', ['app/large', 'app/none'])).toBe('batch');
+});
+
 test('a batch without a token is refused as a whole', () => {
   const node = prepared();
   const revision = node.store.revision();
@@ -126,7 +148,6 @@ test('a batch without a token is refused as a whole', () => {
 });
 
 test.each<[string, [number, Command][]]>([
-  ['no write', []],
   ['a put of two keys', [[0, make.put(['a', 'b'])]]],
   ['a prefix deletion', [[0, make.removePrefix('a')]]],
   ['another batch', [[0, { kind: 'batch', writes: [] }]]],

@@ -112,7 +112,7 @@ function roomRefusal(
   if (needed <= room && table.hasRoomFor(entry, resultBytes)) {
     return null;
   }
-  const growth = growthOf(state, command, mutation.prefetched);
+  const growth = growthOf(state, command, mutation);
   if (growth + needed <= 0 || needed <= room + overdraft(command, growth, limits)) {
     return null;
   }

@@ -1,9 +1,10 @@
-import type { Command, CommandEnvelope } from '../commands/commands.js';
+import type { BatchCommand, Command, CommandEnvelope } from '../commands/commands.js';
+import { needsOf } from '../commands/needs.js';
 import type { Result } from '../commands/result-handlers.js';
 import type { Operation, Transaction } from '../commands/transactions.js';
 import { rememberedKey } from '../commands/visible-ascii.js';
 import { writtenCost } from '../keyspace/index.js';
-import type { Keyspace, Prefetched } from '../keyspace/index.js';
+import type { Keyspace, Mutation } from '../keyspace/index.js';
 import { takenOperations } from '../kv/conditions.js';
 import { writtenBytes } from '../kv/kv.js';
 import type { QuotaLimits } from '../quota/quota.js';
@@ -13,8 +14,9 @@ import type { State } from '../state.js';
 type UnestimatedKind = 'level' | 'history' | 'quota' | 'lease' | 'lock' | 'rights';
 
 /** By how much a command would grow the keys now; negative if it frees bytes. It decides results, so it is equal on all nodes. */
-export function growthOf(state: State, command: Command, prefetched: Prefetched): number {
+export function growthOf(state: State, command: Command, mutation: Mutation): number {
   const { keyspace, kv } = state;
+  const { prefetched } = mutation;
   switch (command.kind) {
     case 'put':
       return kv.conditionRefusal(command) === null
@@ -25,11 +27,7 @@ export function growthOf(state: State, command: Command, prefetched: Prefetched)
     case 'deletePrefix':
       return -keyspace.prefixBytes(command.prefix);
     case 'batch':
-      // Its deletes may be refused or repeat each other, so they earn no room for the results.
-      return command.writes.reduce(
-        (bytes, write) => bytes + Math.max(0, growthOf(state, write.command, prefetched)),
-        0,
-      );
+      return batchGrowth(state, command, mutation);
     case 'transaction':
       return branchGrowth(keyspace, takenOperations(kv.decide(command, prefetched)));
     default:
@@ -42,6 +40,22 @@ export function growthOf(state: State, command: Command, prefetched: Prefetched)
 /** Whether a command ends a lock, a lease or a token. It is never refused for lack of room, and a repetition finds nothing to end. */
 export function isRelease(command: Command): boolean {
   return 'step' in command && ['revoke', 'release', 'remove'].includes(command.step);
+}
+
+/** Only deletes that are certain to take effect earn room: beside a put or under a fence, that depends on the writes before them. */
+function batchGrowth(state: State, { writes }: BatchCommand, mutation: Mutation): number {
+  if (writes.some(({ command }) => command.kind === 'put')) {
+    return writes.reduce((bytes, { command }) => bytes + Math.max(0, growthOf(state, command, mutation)), 0);
+  }
+  const { auth } = state;
+  const byKey = new Map<string, number>();
+  for (const write of writes) {
+    const isPermitted = !auth.tokens.required || auth.refusal(mutation.actor, needsOf(write) ?? []) === null;
+    if (write.command.kind === 'delete' && write.fence === undefined && isPermitted) {
+      byKey.set(write.command.key, growthOf(state, write.command, mutation));
+    }
+  }
+  return [...byKey.values()].reduce((sum, bytes) => sum + bytes, 0);
 }
 
 /**

@@ -42,8 +42,9 @@ export class Combiner {
     return group.open.add({ call, operation, parser, json });
   }
 
-  private groupOf({ timeoutMs, signal, headers }: Call, { level }: Operation): Group {
-    const key = `${level} ${timeoutMs} ${signal === undefined} ${headers?.[clusterIdHeader]}`;
+  /** Deletes stay apart from puts, because a full store accepts a batch of deletes. */
+  private groupOf({ method, timeoutMs, signal, headers }: Call, { level }: Operation): Group {
+    const key = `${method} ${level} ${timeoutMs} ${signal === undefined} ${headers?.[clusterIdHeader]}`;
     let group = this.groups.get(key);
     if (group === undefined) {
       group = { key, active: 0, open: null };
