@@ -127,6 +127,21 @@ describe('a retry', () => {
     expect(node.http.store.revision()).toBe(1);
     expect((await send(puts(3), { query: '?skip=3' })).statusCode).toBe(400);
   });
+
+  test('that skips every write costs one request, and no later attempt applies any', async () => {
+    jest.spyOn(TokenBucket.prototype, 'drip').mockReturnValue(false);
+    await start({ clientRequestsPerSecond: 4 });
+    expect(await run(puts(3), { headers: keyed, query: '?skip=0,1,2' })).toEqual([null, null, null]);
+    expect(await run(puts(3), { headers: keyed })).toEqual([null, null, null]);
+    await run(puts(2));
+    expect(node.http.store.revision()).toBe(2);
+  });
+
+  test('gets the results of the skipped writes that an earlier attempt has applied', async () => {
+    await start();
+    const first = await run(puts(3), { headers: keyed });
+    expect(await run(puts(3), { headers: keyed, query: '?skip=0,1,2' })).toEqual(first);
+  });
 });
 
 describe('reads', () => {

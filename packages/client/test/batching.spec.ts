@@ -290,12 +290,52 @@ test.each<[string, (request: HttpRequest) => Promise<HttpAnswer>]>([
 
 test.each([
   [429, 'TOO_MANY_REQUESTS'],
-  [507, 'STORAGE_FULL'],
   [413, 'BODY_TOO_LARGE'],
 ])('the calls of a batch that gets %i are sent alone', async (status, code) => {
   connect(onFirstBatch((request) => respond(request, problem(status, code, { limit: 'requests' }))));
   await putAll(4);
   expect(sent.filter(({ method }) => method === 'PUT')).toHaveLength(4);
+});
+
+describe('a batch that is refused for the rate limit, while a proxy has made a copy of it,', () => {
+  const init = { status: 429, headers: { 'retry-after': '60' } };
+  const limited = (request: HttpRequest) =>
+    respond(request, Response.json({ code: 'TOO_MANY_REQUESTS', limit: 'requests' }, init));
+  const versions = () => Promise.all(keys(4).map(async (key) => (await client.getItem(key))?.version));
+
+  test('gets the results of the copy if that came first', async () => {
+    connect(onFirstBatch((request, send) => send().then(() => limited(request))));
+    await putAll(4);
+    expect(await versions()).toEqual([1, 1, 1, 1]);
+  });
+
+  test('leaves the copy without effect if that comes later', async () => {
+    let sendCopy!: () => Promise<HttpAnswer>;
+    connect(
+      onFirstBatch((request, send) => {
+        sendCopy = send;
+        return limited(request);
+      }),
+    );
+    await putAll(4);
+    expect((await sendCopy()).status).toBe(200);
+    expect(await versions()).toEqual([1, 1, 1, 1]);
+  });
+
+  test('sends no call alone unless it could be withdrawn', async () => {
+    connect((request, send) => (isBatch(request) ? limited(request) : send()));
+    const [, ...batched] = await outcomes(keys(4).map((key) => client.put(key, key)));
+    expect(batched).toMatchObject(keys(3).map(() => ({ code: 'TOO_MANY_REQUESTS' })));
+    expect(sent.filter(({ method }) => method === 'PUT')).toHaveLength(1);
+  });
+});
+
+test('a full disk fails the puts of a batch, but no concurrent delete', async () => {
+  const isPutting = (request: HttpRequest) => isBatch(request) && String(request.body).includes('"put"');
+  connect((request, send) => (isPutting(request) ? respond(request, problem(507, 'STORAGE_FULL')) : send()));
+  const calls = keys(3).flatMap((key) => [client.put(key, key), client.delete(`old/${key}`)]);
+  const [full, deleted] = [{ code: 'STORAGE_FULL', mayHaveHappened: false }, { deleted: 0 }];
+  expect((await outcomes(calls)).slice(2)).toMatchObject([full, deleted, full, deleted]);
 });
 
 test('a reviver of the program sees the response of a single read', async () => {

@@ -22,7 +22,7 @@ import type { WriteResult } from './key.service.js';
 export type WriteOutcome = WriteResult | Problem | null;
 
 interface Admission {
-  /** Of all operations, and of the writes among them. */
+  /** Of the operations that are not skipped, and of the writes among them. */
   readonly count: number;
   readonly writeCount: number;
   readonly idempotency: Idempotency | null;
@@ -88,15 +88,22 @@ export class BatchService {
     this.limits.chargeOperations(call, isApplied ? count - writeCount + 1 : count, isUncertain && writeCount > 0);
   }
 
-  /** @returns One outcome for each write. @throws Problem, ConsensusError if the batch fails as a whole. */
-  async write(call: Call, writes: readonly BatchWrite[], idempotency: Idempotency | null): Promise<WriteOutcome[]> {
+  /**
+   * @returns The outcome of any write of the request, also of one that this attempt skips.
+   * @throws Problem, ConsensusError if the batch fails as a whole.
+   */
+  async write(
+    call: Call,
+    writes: readonly BatchWrite[],
+    idempotency: Idempotency | null,
+  ): Promise<(write: BatchWrite) => WriteOutcome> {
     const proposal = { command: { kind: 'batch', writes }, idempotency } as const;
     const applied = this.turns.take(call, writes.length, () => this.gateway.propose(call, proposal, handlers));
     if (this.audit.isOn) {
       await Promise.all(writes.map((write) => this.auditWrite(call, write, applied)));
     }
     const results = await applied;
-    return writes.map((write) => outcomeOf(write, results.get(write.position)));
+    return (write) => outcomeOf(write, results.get(write.position));
   }
 
   private auditWrite(

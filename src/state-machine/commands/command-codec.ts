@@ -369,16 +369,16 @@ const batchedKinds: readonly number[] = [kindBytes.put, kindBytes.putFor, kindBy
 function readBatch(reader: ByteReader): BatchCommand {
   const count = reader.u32();
   const writes: BatchWrite[] = [];
-  do {
+  while (writes.length < count) {
     const position = reader.u8();
     const { kind, fence } = readKind(reader, formats.levelled);
     const command = batchedKinds.includes(kind) ? readCommand(reader, kind, formats.levelled) : null;
     const isOneKey = command?.kind === 'delete' || (command?.kind === 'put' && command.entries.length === 1);
-    if (!isOneKey || count === 0 || position <= (writes.at(-1)?.position ?? -1)) {
+    if (!isOneKey || position <= (writes.at(-1)?.position ?? -1)) {
       throw new MalformedBytesError('a batch must have writes of one key each, in order');
     }
     writes.push({ position, command, fence });
-  } while (writes.length < count);
+  }
   return { kind: 'batch', writes };
 }
 

@@ -59,7 +59,7 @@ export interface BatchWrite {
 /** Independent writes in one log entry (ADR 31). Each has the effect, the revision and the result of a command of its own. Needs `batchLevel`. */
 export interface BatchCommand {
   readonly kind: 'batch';
-  /** At least one, in the order of their positions. */
+  /** In the order of their positions. A batch without any only uses up its idempotency key. */
   readonly writes: readonly BatchWrite[];
 }
 

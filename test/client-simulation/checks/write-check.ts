@@ -9,9 +9,6 @@ import type { ServerRequest } from '../world/server.js';
 /** The store does not remember these refusals under the idempotency key. */
 const forgottenStatuses = [403, 429, 503, 507];
 
-/** After these refusals of a node, the writes of a batch are sent alone. */
-const splittingStatuses = [401, 403, 429, 507];
-
 export interface Caller {
   readonly name: string;
   /** Whether the call was aborted or its lock has expired. */
@@ -28,8 +25,6 @@ interface Write {
   readonly responses: Served[];
   firstEffectMs: number;
   wasBatched: boolean;
-  /** A batch with it was refused, and the network has a duplicate of that batch: see the bounds in README.md. */
-  hasStrayCopy: boolean;
   outcome: 'pending' | 'unknown' | 'happened' | 'notHappened';
   code: string;
 }
@@ -62,7 +57,7 @@ export class WriteCheck {
       if (write.outcome !== 'pending' || write.caller.isRevoked?.() === true) {
         report.violate('abort', `${nameOf(write)} was sent after its end, its abort or the expiry of its lock`);
       }
-      if (clock.nowMs + delayMsMax > write.firstEffectMs + retentionMs && !write.hasStrayCopy) {
+      if (clock.nowMs + delayMsMax > write.firstEffectMs + retentionMs) {
         report.violate('retention', `a retry of ${nameOf(write)} can arrive after its idempotency record has expired`);
       }
       if (write.wasBatched && !isBatch(request)) {
@@ -77,7 +72,7 @@ export class WriteCheck {
     if (write === undefined) {
       return;
     }
-    if (write.effects.includes(generation) && !write.hasStrayCopy) {
+    if (write.effects.includes(generation)) {
       this.world.report.violate('at-most-once', `${nameOf(write)} took effect twice`);
     }
     write.effects.push(generation);
@@ -90,8 +85,6 @@ export class WriteCheck {
       if (status !== null) {
         write.responses.push({ ...served, status });
       }
-      write.hasStrayCopy ||=
-        isBatch(served.request) && served.hasDuplicate && splittingStatuses.includes(served.status);
     }
   }
 
@@ -114,7 +107,7 @@ export class WriteCheck {
   /** @param send - Resolves with whether the store has changed. */
   private async run(given: Pick<Write, 'id' | 'caller' | 'isDelete'>, send: () => Promise<boolean>): Promise<void> {
     const { report, client } = this.world;
-    const unsent = { effects: [], responses: [], firstEffectMs: Infinity, wasBatched: false, hasStrayCopy: false };
+    const unsent = { effects: [], responses: [], firstEffectMs: Infinity, wasBatched: false };
     const write: Write = { ...given, ...unsent, outcome: 'pending', code: '' };
     this.writes.set(write.id, write);
     try {
@@ -163,7 +156,7 @@ function nameOf({ id, caller, isDelete }: Write): string {
 }
 
 /** Whether the client could have known of an effect in this cluster: see the bounds in README.md. */
-function isKnowable({ responses, isDelete, hasStrayCopy }: Write, generation: number): boolean {
+function isKnowable({ responses, isDelete }: Write, generation: number): boolean {
   const own = responses.filter(({ isDuplicate }) => !isDuplicate);
   const decisiveStatuses = isDelete ? [200, 412] : [412];
   const isDecidedElsewhere = own.some(
@@ -173,5 +166,5 @@ function isKnowable({ responses, isDelete, hasStrayCopy }: Write, generation: nu
     responses.some(({ isDuplicate, status }) => isDuplicate && status < 300) &&
     own.some(({ status }) => forgottenStatuses.includes(status)) &&
     own.every(({ status }) => status >= 300);
-  return !isDecidedElsewhere && !isByDuplicate && !hasStrayCopy;
+  return !isDecidedElsewhere && !isByDuplicate;
 }

@@ -29,8 +29,6 @@ export interface Served {
   readonly request: ServerRequest;
   readonly generation: number;
   readonly isDuplicate: boolean;
-  /** Whether the network has made a duplicate of the request. */
-  readonly hasDuplicate: boolean;
   readonly status: number;
   readonly body: string;
 }
@@ -41,7 +39,6 @@ export class Connection {
   private arrivalMs = 0;
   private requestArrivalMs = 0;
   private isSilent = false;
-  private hasDuplicate = false;
   private closeAtServer: (() => void) | undefined;
 
   constructor(
@@ -63,7 +60,6 @@ export class Connection {
         this.respondAsProxy(dice.pick([401, 403, 404, 404, 408, 429, 502, 503]));
         return;
       case 'duplicateRequest':
-        this.hasDuplicate = true;
         this.world.clock.after(dice.scale(1, delayMsMax), () => this.serve(null));
         break;
       default:
@@ -110,13 +106,7 @@ export class Connection {
     // A rebuilt cluster has new secrets. The network inserts them, so that running clients keep their access.
     const authorization = `Bearer ${cluster.tokens.get(this.from.tokenName) ?? ''}`;
     const request = { ...this.request, headers: { ...this.request.headers, authorization } };
-    const served = {
-      ...this.from,
-      request,
-      generation: cluster.generation,
-      isDuplicate: receiver === null,
-      hasDuplicate: this.hasDuplicate,
-    };
+    const served = { ...this.from, request, generation: cluster.generation, isDuplicate: receiver === null };
     let [status, body] = [0, ''];
     const close = cluster.server.send(request, {
       head: (given, headers) => {

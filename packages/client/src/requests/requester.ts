@@ -67,6 +67,7 @@ export class Requester {
           scope: this.scope,
           format: options.json,
           timeoutMs: options.timeoutMs,
+          waitWhenLimited: options.waitWhenLimited,
           perform: (call, parser) => this.perform(call, parser),
           newIdempotencyKey: () => this.newIdempotencyKey(),
         })

@@ -24,13 +24,17 @@ const outline = {
   elementsMax: batchOperationsMax + 1,
 };
 
-/** The operations of a request by their kind. Those that it skips are in none of the lists. */
+/** The operations of a request by their kind. */
 export interface Batch {
   readonly count: number;
   readonly reads: (KeyRead & { readonly position: number })[];
   readonly writes: BatchWrite[];
+  /** Not to be applied now. An earlier attempt may have applied them. */
+  readonly skippedWrites: BatchWrite[];
   readonly invalid: { readonly position: number; readonly problem: Problem }[];
 }
+
+type Operations = Pick<Batch, 'reads' | 'writes' | 'invalid'>;
 
 /** Values are views of the body. @throws Problem INVALID_JSON, INVALID_PARAMETER unless the fault is within one operation. */
 export function batchOf(
@@ -44,12 +48,11 @@ export function batchOf(
     throw problemAt('operations', `A batch can have at most ${batchOperationsMax} operations. Split it.`);
   }
   const skipped = skippedPositions(request.query.text('skip'), parts.length);
-  const batch: Batch = { count: parts.length, reads: [], writes: [], invalid: [] };
+  const [wanted, unwanted] = [noOperations(), noOperations()];
   for (const [position, part] of parts.entries()) {
+    const batch = skipped.has(position) ? unwanted : wanted;
     try {
-      if (!skipped.has(position)) {
-        addOperation(batch, Fields.of(part), { position, valueBytesMax });
-      }
+      addOperation(batch, Fields.of(part), { position, valueBytesMax });
     } catch (error) {
       if (!(error instanceof Problem)) {
         throw error;
@@ -57,7 +60,11 @@ export function batchOf(
       batch.invalid.push({ position, problem: error });
     }
   }
-  return batch;
+  return { ...wanted, count: parts.length, skippedWrites: unwanted.writes };
+}
+
+function noOperations(): Operations {
+  return { reads: [], writes: [], invalid: [] };
 }
 
 function skippedPositions(text: string | null, count: number): ReadonlySet<number> {
@@ -69,7 +76,7 @@ function skippedPositions(text: string | null, count: number): ReadonlySet<numbe
 }
 
 function addOperation(
-  batch: Batch,
+  batch: Operations,
   fields: Fields,
   { position, valueBytesMax }: Record<'position' | 'valueBytesMax', number>,
 ): void {

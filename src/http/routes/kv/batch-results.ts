@@ -37,9 +37,9 @@ export class BatchResults {
     return this.results.reduce((sum, parts) => sum + lengthOf(parts), 0);
   }
 
-  addWrites(outcomes: readonly WriteOutcome[]): void {
-    for (const [index, write] of this.batch.writes.entries()) {
-      this.results[write.position] = [writeJson(write, outcomes[index] ?? null)];
+  addWrites(outcomeOf: (write: BatchWrite) => WriteOutcome): void {
+    for (const write of [...this.batch.writes, ...this.batch.skippedWrites]) {
+      this.results[write.position] = [writeJson(write, outcomeOf(write))];
     }
   }
 

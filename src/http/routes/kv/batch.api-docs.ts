@@ -11,6 +11,7 @@ import {
   ApiReadLevel,
   ApiRedirect,
   bodyProblems,
+  problemSchema,
   schemaRef,
 } from '../../index.js';
 import { encoding, jsonValue, revision } from '../shared/common.dto.js';
@@ -64,6 +65,7 @@ const resultSchema = z
     deleted: z.int().min(0).optional().meta({ description: 'Of a `delete`.' }),
     code: z.string().optional().meta({ description: 'Of an error, as in a `Problem`.' }),
     detail: z.string().optional(),
+    ...problemSchema.pick({ rule: true, holder: true, usedBytes: true, limitBytes: true }).shape,
   })
   .meta({ id: 'BatchResult' });
 
@@ -71,7 +73,9 @@ const resultsSchema = z
   .object({
     results: z
       .array(resultSchema.nullable())
-      .meta({ description: 'One for each operation, in order. Null if it was skipped.' }),
+      .meta({
+        description: 'One for each operation, in order. Null if it was skipped and no earlier attempt has applied it.',
+      }),
   })
   .meta({
     id: 'BatchResults',

@@ -51,24 +51,25 @@ export class BatchController {
       const batch = batchOf(request, this.settings.valueBytesMax);
       const freshness = freshnessOf(request.query);
       const respond = (): Promise<Answer> => this.run(request, batch, freshness);
-      return batch.writes.length === 0
-        ? this.routing.serveRead(request, freshness, respond)
-        : this.routing.serve(request, respond);
+      return hasWrites(batch)
+        ? this.routing.serve(request, respond)
+        : this.routing.serveRead(request, freshness, respond);
     };
     return request.body.length <= promptBodyBytesMax ? run() : this.bulk.inTurn(request, 'members', run);
   }
 
   private async run(request: ApiRequest, batch: Batch, freshness: Freshness): Promise<Answer> {
-    const { reads, writes } = batch;
+    const { reads, writes, invalid } = batch;
     const idempotency = idempotencyOf(request, {
       resource: '/batch',
       retentionMs: this.settings.idempotencyRetentionMs,
     });
     this.cluster.checkFence(request);
     const isUncertain = idempotency !== null && request.headers['idempotency-age'] !== undefined;
-    await this.batches.admit(request, { count: batch.count, writeCount: writes.length, idempotency, isUncertain });
+    const count = reads.length + writes.length + invalid.length;
+    await this.batches.admit(request, { count, writeCount: writes.length, idempotency, isUncertain });
     const results = new BatchResults(batch);
-    if (writes.length > 0) {
+    if (hasWrites(batch)) {
       results.addWrites(await this.batches.write(request, writes, idempotency));
     }
     if (reads.length === 0) {
@@ -79,7 +80,7 @@ export class BatchController {
     } catch (error) {
       const problem = expectedProblem(error);
       // An error of the request would say that its writes were not applied.
-      if (writes.length === 0 || problem === null) {
+      if (!hasWrites(batch) || problem === null) {
         throw error;
       }
       results.addReads(reads.map(() => problem));
@@ -103,6 +104,11 @@ export class BatchController {
       )
     );
   }
+}
+
+/** A batch that skips all its writes is replicated too, so that no other attempt can apply them later. */
+function hasWrites({ writes, skippedWrites }: Batch): boolean {
+  return writes.length + skippedWrites.length > 0;
 }
 
 interface Reading {

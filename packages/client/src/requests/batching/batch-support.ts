@@ -43,8 +43,14 @@ export class BatchSupport {
     }
   }
 
-  /** The cluster or a proxy has refused the route. */
+  /** The route is refused, or the client is at its rate limit, where batches gain nothing. Concurrent refusals count once. */
   noteRefusal(): void {
+    if (this.isConfirmed) {
+      this.pause();
+    }
+  }
+
+  private pause(): void {
     this.isConfirmed = false;
     this.nextProbeMs = this.channel.scope.runtime.nowMs() + Math.min(pauseMsMax, firstPauseMs * 2 ** this.failures);
     this.failures += 1;
@@ -54,7 +60,7 @@ export class BatchSupport {
     const success = await this.channel.perform(probe, (text): unknown => JSON.parse(text)).catch(() => null);
     this.probing = null;
     if (resultsIn(success?.body) === undefined) {
-      this.noteRefusal();
+      this.pause();
     } else {
       this.isConfirmed = true;
       this.failures = 0;

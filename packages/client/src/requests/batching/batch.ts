@@ -6,7 +6,7 @@ import { parseWithBytes } from '../../values/wire-form.js';
 import { clusterIdHeader } from '../call.js';
 import type { Call } from '../call.js';
 import type { Success } from '../sender.js';
-import { isNodeUnavailable, isWrongSite } from '../verdict.js';
+import { isFromNode, isNodeUnavailable, isWrongSite } from '../verdict.js';
 import { BatchedCall } from './batched-call.js';
 import type { CallParts } from './batched-call.js';
 import type { BatchSupport } from './batch-support.js';
@@ -22,6 +22,11 @@ const joiningMsMax = 20;
 /** The part of their timeout for which calls wait to learn whether the cluster takes batches. */
 const probePart = 1 / 4;
 
+/** A node may refuse one copy of a batch with these while another node applies a second copy, which a proxy has made. */
+const localStatuses: readonly unknown[] = [401, 403, 507];
+
+type Outcome = Success | { readonly error: unknown };
+
 interface BatchOptions {
   readonly channel: Channel;
   readonly support: BatchSupport;
@@ -34,11 +39,11 @@ interface BatchOptions {
 }
 
 /**
- * Calls that travel in one request. Once that may have taken effect, only its retries can tell what happened. Writes also stay together
- * while nodes are unavailable. After any other refusal the calls are sent alone, and so get exactly their own errors and back-off.
+ * Calls that travel in one request. After a refusal they are sent alone, and so get exactly their own errors and back-off. Writes then
+ * have other idempotency keys, so they go alone only if no copy of the batch can take effect.
  */
 export class Batch {
-  private readonly startedMs: number;
+  private startedMs: number;
   /** Ends when no call wants a result any more; null if they have no signals. */
   private readonly scope: Scope | null;
   private calls: BatchedCall[] = [];
@@ -50,6 +55,7 @@ export class Batch {
   private body: string | null = null;
   private isInFlight = false;
   private hasUncertainAttempt = false;
+  private isWithdrawn = false;
 
   constructor(private readonly options: BatchOptions) {
     const { runtime } = options.channel.scope;
@@ -93,7 +99,11 @@ export class Batch {
       onEnd();
       return;
     }
-    const outcome = await channel.perform(this.request(), this.parse.bind(this)).catch((error: unknown) => ({ error }));
+    const request = this.request();
+    let outcome = await this.perform(request);
+    if ('error' in outcome && this.options.level === null && isRateLimit(outcome.error)) {
+      outcome = await this.withdraw(request);
+    }
     this.isOpen = false;
     onEnd();
     if ('error' in outcome) {
@@ -101,6 +111,22 @@ export class Batch {
     } else {
       this.deliver(outcome);
     }
+  }
+
+  private perform(request: Call): Promise<Outcome> {
+    return this.options.channel.perform(request, this.parse.bind(this)).catch((error: unknown) => ({ error }));
+  }
+
+  /** Repeats the batch with every call skipped. That uses up its idempotency key, or returns the results of a copy that took effect. */
+  private async withdraw(request: Call): Promise<Outcome> {
+    const { channel, support, first } = this.options;
+    this.isWithdrawn = true;
+    support.noteRefusal();
+    const isTimed = !channel.waitWhenLimited || first.timeoutMs !== undefined;
+    const startedMs = (): number => (isTimed ? this.startedMs : channel.scope.runtime.nowMs());
+    const outcome = await this.perform({ ...request, isOptional: false, startedMs: startedMs() });
+    this.startedMs = startedMs();
+    return outcome;
   }
 
   private request(): Call {
@@ -133,10 +159,16 @@ export class Batch {
       this.body = `{"operations":[${this.calls.map(({ json }) => json).join(',')}]}`;
     }
     this.isInFlight = true;
-    const skipped =
-      this.abortedCount === 0 ? [] : this.calls.flatMap(({ isAborted }, position) => (isAborted ? position : []));
+    const skipped = this.skippedPositions();
     const skip = skipped.length === 0 ? '' : `${call.path.includes('?') ? '&' : '?'}skip=${skipped.join(',')}`;
     return { ...call, path: call.path + skip, body: this.body };
+  }
+
+  private skippedPositions(): number[] {
+    const { calls, abortedCount, isWithdrawn } = this;
+    return abortedCount === 0 && !isWithdrawn
+      ? []
+      : calls.flatMap(({ isAborted }, position) => (isAborted || isWithdrawn ? position : []));
   }
 
   /** The signal of a lock aborts by the clock when it is read. The requester asks this scope before each attempt. */
@@ -192,7 +224,8 @@ export class Batch {
   }
 
   private mayGoAloneAfter(error: RaftdbError): boolean {
-    if (error.mayHaveHappened || (this.options.level === null && isNodeUnavailable(error))) {
+    const isLocal = isNodeUnavailable(error) || (isFromNode(error) && localStatuses.includes(error.status));
+    if (error.mayHaveHappened || this.isWithdrawn || (this.options.level === null && isLocal)) {
       return false;
     }
     return error.status !== null || hasCode(error, 'PARSE_FAILED', 'UNEXPECTED_ANSWER');
@@ -201,4 +234,8 @@ export class Batch {
   private sendAlone(call: BatchedCall): Promise<void> {
     return call.sendAlone(this.options.channel, this.startedMs);
   }
+}
+
+function isRateLimit(error: unknown): boolean {
+  return error instanceof RaftdbError && error.status === 429 && !error.mayHaveHappened;
 }
