@@ -97,7 +97,7 @@ test('a retry gets every result again, also from a snapshot, whichever writes it
   expect(node.store.checksum()).toBe(checksum);
 });
 
-test('deletes that fail earn a batch no room for its results', () => {
+test('deletes that fail earn a batch no more room for its results than single ones: half of the reserve', () => {
   const node = new Driver(batchLevel);
   node.apply(make.announce(30_000, 2000));
   node.apply(make.put('large', make.padded(20_000)));
@@ -112,7 +112,7 @@ test('deletes that fail earn a batch no room for its results', () => {
           .kind,
     );
   expect([kinds[0], kinds.at(-1)]).toEqual(['batch', 'idempotencyTableFull']);
-  expect(node.store.read().quota.usedBytes({ storeBytes: 30_000, idempotencyBytes: 2000 })).toBeLessThanOrEqual(30_000);
+  expect(node.store.read().quota.usedBytes({ storeBytes: 30_000, idempotencyBytes: 2000 })).toBeLessThanOrEqual(31_000);
 });
 
 test('once no result can be remembered, a batch still deletes keys, if its token may', () => {
@@ -135,6 +135,52 @@ test('once no result can be remembered, a batch still deletes keys, if its token
   ).toBe('idempotencyTableFull');
   expect(kindOf('forbidden', ['other', 'app/none'])).toBe('idempotencyTableFull');
   expect(kindOf('permitted', ['app/large', 'app/none'])).toBe('batch');
+});
+
+test.each<[string, string, Omit<BatchWrite, 'position'>[]]>([
+  ['no write', 'batch', []],
+  ['a delete of a missing key', 'batch', [{ command: make.remove('none') }]],
+  ['a put that frees room', 'quotaExceeded', [{ command: make.put('large', make.padded(10)) }]],
+] as never)('where a put cannot be remembered, a batch with %s gives %s', (_name, kind, writes) => {
+  const { apply } = withoutRoom('put');
+  expect(apply({ kind: 'batch', writes: writes.map((write, position) => ({ ...write, position })) }).kind).toBe(kind);
+});
+
+test('where not even a failed delete can be remembered, a batch deletes under a lock that it keeps', () => {
+  const { node, apply } = withoutRoom('delete');
+  const fence = { lock: 'l', fence: node.store.read().locks.holder('l')?.fence ?? 0 };
+  const batchOf = (...writes: object[]) =>
+    apply({ kind: 'batch', writes: writes.map((write, position) => ({ ...write, position })) as BatchWrite[] }).kind;
+  const fenced = { command: make.remove('large'), fence };
+  expect(batchOf({ command: make.remove('l/none') }, fenced)).toBe('idempotencyTableFull');
+  const stale = { command: { ...make.remove('large'), condition: { kind: 'ifMatch', modRevision: 99 } } };
+  expect(batchOf(fenced, stale)).toBe('batch');
+});
+
+/** A store with a large key and a lock, in which further results of this kind of command find no room. */
+function withoutRoom(kind: 'put' | 'delete') {
+  const node = new Driver(batchLevel);
+  node.apply(make.announce(1_000_000, 4000));
+  node.apply(make.put('large', make.padded(5000)));
+  node.apply(make.acquire('l', 1));
+  node.apply(make.announce(1000, 4000));
+  let count = 0;
+  const apply = (command: Command) =>
+    node.apply(command, { idempotency: { key: `k${(count += 1)}`, fingerprint: 'f', retentionMs: 1000 } });
+  const filler = kind === 'put' ? make.put('large', make.padded(5000)) : make.remove('none');
+  expect(make.range(100).map(() => apply(filler).kind)).toContain('idempotencyTableFull');
+  return { node, apply };
+}
+
+test('the batches of a token that may write nothing take no room', () => {
+  const node = prepared();
+  const actor = make.actor('reader');
+  node.apply(make.createToken(actor, [{ access: 'read', prefix: '' }]), { actor: make.root });
+  const { memoryBytes } = node.store.read().idempotency;
+  const writes = [{ position: 0, command: make.remove('app/a') }] as BatchWrite[];
+  const idempotency = { key: 'k', fingerprint: 'f', retentionMs: 1000 };
+  expect(node.apply({ kind: 'batch', writes }, { actor, idempotency }).kind).toBe('batch');
+  expect(node.store.read().idempotency.memoryBytes).toBe(memoryBytes);
 });
 
 test('a batch without a token is refused as a whole', () => {

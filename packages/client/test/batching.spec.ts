@@ -290,9 +290,11 @@ test.each<[string, (request: HttpRequest) => Promise<HttpAnswer>]>([
 
 test.each([
   [429, 'TOO_MANY_REQUESTS'],
+  [507, 'STORAGE_FULL'],
   [413, 'BODY_TOO_LARGE'],
 ])('the calls of a batch that gets %i are sent alone', async (status, code) => {
-  connect(onFirstBatch((request) => respond(request, problem(status, code, { limit: 'requests' }))));
+  const members = status === 507 ? { usedBytes: 2, limitBytes: 1 } : { limit: 'requests' };
+  connect(onFirstBatch((request) => respond(request, problem(status, code, members))));
   await putAll(4);
   expect(sent.filter(({ method }) => method === 'PUT')).toHaveLength(4);
 });
@@ -328,6 +330,32 @@ describe('a batch that is refused for the rate limit, while a proxy has made a c
     expect(batched).toMatchObject(keys(3).map(() => ({ code: 'TOO_MANY_REQUESTS' })));
     expect(sent.filter(({ method }) => method === 'PUT')).toHaveLength(1);
   });
+});
+
+test('reads travel alone for a while after a batch of them has met the rate limit', async () => {
+  connect(onFirstBatch((request) => respond(request, problem(429, 'TOO_MANY_REQUESTS', { limit: 'requests' }))));
+  await Promise.all(keys(4).map((key) => client.get(key)));
+  await Promise.all(keys(4).map((key) => client.get(key)));
+  expect(sent.filter(isBatch)).toHaveLength(1);
+});
+
+test.each([
+  ['a node', { code: 'TOO_MANY_REQUESTS', limit: 'requests' }, true],
+  ['a proxy', {}, false],
+])('the time that the 429 of %s costs a withdrawal is left out of the timeout: %j %s', async (_name, body, isFree) => {
+  let skippedMs = 0;
+  const runtime = { ...systemRuntime, nowMs: () => systemRuntime.nowMs() + skippedMs };
+  const init = { status: 429, headers: { 'retry-after': '0.001' } };
+  const between: Between = (request, send) => {
+    const count = sent.filter(isBatch).length;
+    skippedMs += isBatch(request) && count > 1 ? 60_000 : 0;
+    return isBatch(request) && count < 3 ? respond(request, Response.json(body, init)) : send();
+  };
+  connect(between, { waitWhenLimited: true, timeoutMs: 100_000, runtime });
+  const [, last] = await outcomes(keys(3).map((key) => client.put(key, key)));
+  expect(last).toMatchObject(
+    isFree ? { revision: expect.any(Number) } : { code: 'UNREACHABLE', mayHaveHappened: false },
+  );
 });
 
 test('a full disk fails the puts of a batch, but no concurrent delete', async () => {

@@ -10,7 +10,7 @@ import { keyCost } from '../keyspace/index.js';
 import type { Mutation } from '../keyspace/index.js';
 import type { QuotaLimits } from '../quota/quota.js';
 import type { State } from '../state.js';
-import { growthOf, isRelease } from './growth.js';
+import { growthOf, hasPut, isRelease } from './growth.js';
 import { rememberedOf } from './remembered-result.js';
 
 const overdraftPart = 1 / 2;
@@ -116,7 +116,8 @@ function roomRefusal(
   if (growth + needed <= 0 || needed <= room + overdraft(command, growth, limits)) {
     return null;
   }
-  return growth > 0 && needed > room
+  // The puts of a batch may fit as single requests, and 507 tells a client to try that.
+  return (growth > 0 || (command.kind === 'batch' && hasPut(command))) && needed > room
     ? { kind: 'quotaExceeded', usedBytes: quota.usedBytes(limits), limitBytes: limits.storeBytes }
     : { kind: 'idempotencyTableFull' };
 }
@@ -135,11 +136,11 @@ function roomForResults({ idempotency, quota }: State, limits: QuotaLimits): num
 }
 
 /** By how much a command may exceed the room for results. A small key takes less memory than the result of its delete. */
-function overdraft({ kind }: Command, growth: number, limits: QuotaLimits): number {
+function overdraft(command: Command, growth: number, limits: QuotaLimits): number {
   if (-growth >= keyCost(0, 0, false)) {
     return (limits.idempotencyBytes + limits.storeBytes) * overdraftPart;
   }
-  return growth < 0 || ['delete', 'deletePrefix', 'lease', 'lock'].includes(kind)
-    ? limits.idempotencyBytes * overdraftPart
-    : -Infinity;
+  const isExempt =
+    command.kind === 'batch' ? !hasPut(command) : ['delete', 'deletePrefix', 'lease', 'lock'].includes(command.kind);
+  return growth < 0 || isExempt ? limits.idempotencyBytes * overdraftPart : -Infinity;
 }

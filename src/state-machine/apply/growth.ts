@@ -1,4 +1,4 @@
-import type { BatchCommand, Command, CommandEnvelope } from '../commands/commands.js';
+import type { BatchCommand, Command, CommandEnvelope, Fence } from '../commands/commands.js';
 import { needsOf } from '../commands/needs.js';
 import type { Result } from '../commands/result-handlers.js';
 import type { Operation, Transaction } from '../commands/transactions.js';
@@ -42,17 +42,26 @@ export function isRelease(command: Command): boolean {
   return 'step' in command && ['revoke', 'release', 'remove'].includes(command.step);
 }
 
-/** Only deletes that are certain to take effect earn room: beside a put or under a fence, that depends on the writes before them. */
-function batchGrowth(state: State, { writes }: BatchCommand, mutation: Mutation): number {
-  if (writes.some(({ command }) => command.kind === 'put')) {
+export function hasPut({ writes }: BatchCommand): boolean {
+  return writes.some(({ command }) => command.kind === 'put');
+}
+
+/** Only deletes that are certain to take effect earn room. Beside a put, that depends on the writes before them. */
+function batchGrowth(state: State, batch: BatchCommand, mutation: Mutation): number {
+  const { writes } = batch;
+  if (hasPut(batch)) {
     return writes.reduce((bytes, { command }) => bytes + Math.max(0, growthOf(state, command, mutation)), 0);
   }
-  const { auth } = state;
+  const { auth, locks } = state;
+  const keys = writes.flatMap(({ command }) => (command.kind === 'delete' ? command.key : []));
+  const staysHeld = (fence: Fence): boolean =>
+    locks.isHeld(fence) && !keys.some((key) => key.startsWith(`${fence.lock}/`));
   const byKey = new Map<string, number>();
   for (const write of writes) {
+    const { command, fence } = write;
     const isPermitted = !auth.tokens.required || auth.refusal(mutation.actor, needsOf(write) ?? []) === null;
-    if (write.command.kind === 'delete' && write.fence === undefined && isPermitted) {
-      byKey.set(write.command.key, growthOf(state, write.command, mutation));
+    if (command.kind === 'delete' && isPermitted && (fence === undefined || staysHeld(fence))) {
+      byKey.set(command.key, Math.min(byKey.get(command.key) ?? 0, growthOf(state, command, mutation)));
     }
   }
   return [...byKey.values()].reduce((sum, bytes) => sum + bytes, 0);

@@ -31,14 +31,18 @@ export function applyEntry(
   if (refusal !== null) {
     return refusal;
   }
-  const { command, actor, idempotency, fence } = envelope;
+  const { command, actor, fence } = envelope;
+  // Like other forbidden writes, those of a batch take no room for their results if the token may write nothing.
+  const permitted =
+    command.kind === 'batch' && state.auth.isReadOnly(actor) ? { ...envelope, idempotency: null } : envelope;
+  const { idempotency } = permitted;
   const requestKey = idempotency === null ? '' : rememberedKey(idempotency.key, actor?.tokenName ?? '');
   const mutation = state.keyspace.begin({ index, timeMs: state.timeMs, actor, requestKey, prefetched });
-  let result = deduplicate(state, mutation, envelope);
+  let result = deduplicate(state, mutation, permitted);
   if (result === null) {
     result =
       fence === undefined || state.locks.isHeld(fence) ? execute(state, mutation, command) : { kind: 'lockLost' };
-    remember(state, { mutation, envelope, result });
+    remember(state, { mutation, envelope: permitted, result });
   }
   mutation.afterwards(() => {
     state.locks.grantFreed(mutation);

@@ -86,6 +86,11 @@ export class Auth {
     return (need) => rules.allows(need) || ('lease' in need && isOpen(need.lease));
   }
 
+  isReadOnly(actor: Actor | undefined): boolean {
+    const token = this.table.required ? actor && this.table.findActor(actor.tokenId) : undefined;
+    return token?.rules.every(({ access }) => access === 'read') === true;
+  }
+
   mayUseLease(actor: Actor | undefined, lease: LeaseId): boolean {
     return !this.table.required || this.refusal(actor, [{ lease }]) === null;
   }

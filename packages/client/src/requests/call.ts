@@ -40,6 +40,8 @@ export interface Call extends CallOptions {
   readonly operation?: Operation | undefined;
   /** When `timeoutMs` began, by `Runtime.nowMs()`. Default: now. */
   readonly startedMs?: number;
+  /** Called with each time that is left out of `timeoutMs`. */
+  readonly onExtended?: (ms: number) => void;
   /** It changes nothing, whatever its method is. */
   readonly isRead?: boolean;
   /** The caller has an alternative: a refusal ends the call, unless an attempt may have taken effect or a write must wait for a node. */

@@ -18,6 +18,7 @@ export interface Limits {
   readonly waitsWhenLimited: boolean;
   /** Whether the wait in a queue that the store keeps serving is left out too. */
   readonly waitsWhenQueued: boolean;
+  readonly onExtended?: ((ms: number) => void) | undefined;
 }
 
 /** The time limits of one call, on a clock that counts suspension. */
@@ -123,5 +124,6 @@ export class Deadline {
   extend(ms: number): void {
     this.startByMs += ms;
     this.finishByMs += ms;
+    this.limits.onExtended?.(ms);
   }
 }

@@ -67,7 +67,6 @@ export class Requester {
           scope: this.scope,
           format: options.json,
           timeoutMs: options.timeoutMs,
-          waitWhenLimited: options.waitWhenLimited,
           perform: (call, parser) => this.perform(call, parser),
           newIdempotencyKey: () => this.newIdempotencyKey(),
         })
@@ -148,7 +147,7 @@ export class Requester {
     const waitsWhenLimited = this.options.waitWhenLimited && call.timeoutMs === undefined;
     // The program cannot raise the timeout of these.
     const waitsWhenQueued = call.lane === 'locks' || call.lane === 'releases';
-    const limits = { timeoutMs, attemptMs, waitMs, waitsWhenLimited, waitsWhenQueued };
+    const limits = { timeoutMs, attemptMs, waitMs, waitsWhenLimited, waitsWhenQueued, onExtended: call.onExtended };
     const deadline = new Deadline(this.scope.runtime, limits, call.startedMs);
     const pool = this.poolOf(call);
     const send = (): Promise<Success> => this.sendUntilDecided(call, parser, deadline);

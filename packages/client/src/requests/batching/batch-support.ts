@@ -43,7 +43,7 @@ export class BatchSupport {
     }
   }
 
-  /** The route is refused, or the client is at its rate limit, where batches gain nothing. Concurrent refusals count once. */
+  /** The route is refused, or the client is at its rate limit or the quota, where batches gain nothing. Concurrent refusals count once. */
   noteRefusal(): void {
     if (this.isConfirmed) {
       this.pause();

@@ -101,8 +101,9 @@ export class Batch {
     }
     const request = this.request();
     let outcome = await this.perform(request);
-    if ('error' in outcome && this.options.level === null && isRateLimit(outcome.error)) {
-      outcome = await this.withdraw(request);
+    if ('error' in outcome && isAtLimit(outcome.error)) {
+      support.noteRefusal();
+      outcome = this.options.level === null ? await this.withdraw(request) : outcome;
     }
     this.isOpen = false;
     onEnd();
@@ -118,15 +119,9 @@ export class Batch {
   }
 
   /** Repeats the batch with every call skipped. That uses up its idempotency key, or returns the results of a copy that took effect. */
-  private async withdraw(request: Call): Promise<Outcome> {
-    const { channel, support, first } = this.options;
+  private withdraw(request: Call): Promise<Outcome> {
     this.isWithdrawn = true;
-    support.noteRefusal();
-    const isTimed = !channel.waitWhenLimited || first.timeoutMs !== undefined;
-    const startedMs = (): number => (isTimed ? this.startedMs : channel.scope.runtime.nowMs());
-    const outcome = await this.perform({ ...request, isOptional: false, startedMs: startedMs() });
-    this.startedMs = startedMs();
-    return outcome;
+    return this.perform({ ...request, isOptional: false, startedMs: this.startedMs });
   }
 
   private request(): Call {
@@ -139,6 +134,9 @@ export class Batch {
       ...(level === null ? { idempotencyKey: channel.newIdempotencyKey() } : { isRead: true }),
       timeoutMs: first.timeoutMs,
       startedMs: this.startedMs,
+      onExtended: (ms) => {
+        this.startedMs += ms;
+      },
       signal: this.scope?.signal,
       lane: 'batches',
       isOptional: true,
@@ -236,6 +234,9 @@ export class Batch {
   }
 }
 
-function isRateLimit(error: unknown): boolean {
-  return error instanceof RaftdbError && error.status === 429 && !error.mayHaveHappened;
+/** Whether a rate limit or the quota has refused a batch. Some of its calls may pass alone. */
+function isAtLimit(error: unknown): boolean {
+  return (
+    error instanceof RaftdbError && !error.mayHaveHappened && (error.status === 429 || 'usedBytes' in error.details)
+  );
 }

@@ -10,8 +10,6 @@ export interface Channel {
   readonly format: JsonFormat;
   /** The default of a call. */
   readonly timeoutMs: number;
-  /** Whether backing off at a per-client limit is left out of that default. */
-  readonly waitWhenLimited: boolean;
   /** Sends a call as a request of its own, with retries. */
   perform(call: Call, parser: Parser): Promise<Success>;
   newIdempotencyKey(): string;
