@@ -152,7 +152,7 @@ describeWithBrowser('the explorer of a follower', () => {
     });
 
     it.each([
-      ['keys', 9],
+      ['keys', 10],
       ['locks', 3],
       ['leases', 2],
     ])('run as they are prefilled, from top to bottom: %s', async (tag, count) => {
