@@ -12,7 +12,7 @@ import type { Scope } from './scope.js';
  */
 export type BackgroundState = 'starting' | 'active' | 'retrying' | 'failed' | 'closed';
 
-/** How a watch, a copy or an election is doing. */
+/** How a watch, a copy, an election or a registration is doing. */
 export interface BackgroundStatus {
   readonly kind: BackgroundKind;
   /** The watched keys and prefixes, or the name of the lock. */
@@ -22,10 +22,12 @@ export interface BackgroundStatus {
   readonly error: unknown;
   /** How long the work has been behind the store, in milliseconds. 0 while it is active. */
   readonly inactiveMs: number;
+  /** Only of a live configuration that the stored values would make invalid: the keys that keep their former values. */
+  readonly withheldKeys?: readonly string[];
 }
 
 /** Locks and leases use a loop only for its backoff, and show no status. */
-export type BackgroundKind = 'watch' | 'copy' | 'configuration' | 'election' | 'lock' | 'lease';
+export type BackgroundKind = 'watch' | 'copy' | 'configuration' | 'election' | 'registration' | 'lock' | 'lease';
 
 export interface ErrorOptions {
   /** Called with each error that interrupts or ends the work. What it throws is an uncaught error of the program. */
@@ -51,6 +53,7 @@ const pausesMs: Readonly<Record<BackgroundKind, readonly [first: number, longest
   copy: [100, 1000],
   configuration: [100, 1000],
   election: [600, 1000],
+  registration: [200, 1000],
   lock: [600, 1000],
   lease: [50, 50],
 };
@@ -69,6 +72,7 @@ export class BackgroundLoop {
   /** Errors since the last success. */
   failureCount = 0;
   private problem: { readonly error: unknown; readonly sinceMs: number } | null = null;
+  private withheldKeys: readonly string[] = [];
 
   constructor(
     private readonly scope: Scope,
@@ -78,6 +82,11 @@ export class BackgroundLoop {
   }
 
   get status(): BackgroundStatus {
+    const { withheldKeys } = this;
+    return withheldKeys.length === 0 ? this.condition() : { ...this.condition(), withheldKeys };
+  }
+
+  private condition(): BackgroundStatus {
     const { kind, name } = this.options;
     const { problem, scope } = this;
     const nowMs = scope.runtime.nowMs();
@@ -101,7 +110,8 @@ export class BackgroundLoop {
   }
 
   /** Reports that the owner cannot use what the store sends, until it calls this with null. */
-  setProblem(error: unknown): void {
+  setProblem(error: unknown, withheldKeys: readonly string[] = []): void {
+    this.withheldKeys = withheldKeys;
     this.problem = error === null ? null : { error, sinceMs: this.problem?.sinceMs ?? this.scope.runtime.nowMs() };
     if (error !== null) {
       this.notify(error);

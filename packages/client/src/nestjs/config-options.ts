@@ -30,7 +30,7 @@ export interface StoredConfigOptions<Values> {
    * - `copy`: it starts with the last known values, from `copyFile`.
    */
   readonly whenUnreachable?: 'fail' | 'wait' | 'empty' | 'copy' | undefined;
-  /** Where the last known values are kept on disk, readable for the user of the program alone. */
+  /** Where the last valid values are kept, readable for the user of the program alone. They also replace invalid ones at the start. */
   readonly copyFile?: string | undefined;
   /** How long a node may take to answer at the start, in milliseconds. */
   readonly timeoutMs?: number | undefined;

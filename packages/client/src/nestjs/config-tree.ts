@@ -23,6 +23,29 @@ export function treeBelow(prefix: string, entries: Iterable<readonly [key: strin
   return root;
 }
 
+/** The reverse of {@link treeBelow}. An object is one value, unless one of `keys` shows that it is a folder. */
+export function entriesBelow(prefix: string, tree: unknown, keys: Iterable<string>): Map<string, unknown> {
+  const folders = new Set<string>();
+  for (const key of keys) {
+    for (let end = key.indexOf('/', prefix.length); end !== -1; end = key.indexOf('/', end + 1)) {
+      folders.add(key.slice(0, end));
+    }
+  }
+  const entries = new Map<string, unknown>();
+  const collect = (path: string, branch: unknown): void => {
+    for (const [name, value] of Object.entries(branch ?? {})) {
+      const key = path + name;
+      if (folders.has(key) && Object.prototype.toString.call(value) === '[object Object]') {
+        collect(`${key}/`, value);
+      } else {
+        entries.set(key, value);
+      }
+    }
+  };
+  collect(prefix, tree);
+  return entries;
+}
+
 /** Sets a member whatever its name is, `__proto__` too. */
 function add<Value>(branch: Tree, name: string, value: Value, key: string): Value {
   if (Object.hasOwn(branch, name)) {

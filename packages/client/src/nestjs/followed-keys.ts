@@ -5,6 +5,7 @@ import type { Scope } from '../lifetime/scope.js';
 import { messageOf } from '../message-of.js';
 import { isInterruption } from '../requests/verdict.js';
 import type { KeyCopy } from '../watching/key-copy.js';
+import type { WatchEvent } from '../watching/watch.js';
 
 interface Following {
   readonly prefix: string;
@@ -13,7 +14,7 @@ interface Following {
   /** A persistent one of that scope. */
   readonly loop: BackgroundLoop;
   /** Hears of each event that the copy has taken, with the keys that it has changed. The next event waits for it. */
-  readonly onEvent: (changed: readonly string[]) => Promise<void>;
+  readonly onEvent: (changed: readonly string[], event: WatchEvent) => Promise<void>;
 }
 
 /** Lets a copy follow all keys that begin with a prefix, until the scope ends or the client is closed. Never rejects. */
@@ -33,7 +34,7 @@ export async function followKeys(
   };
   try {
     for await (const event of client.watch(options)) {
-      await onEvent(copy.take(event));
+      await onEvent(copy.take(event), event);
     }
   } catch (error) {
     // The loop outlasts every error of the store, so this is an invalid prefix or the end of the scope.
@@ -55,4 +56,10 @@ export function logFailure(
   } else if (loop.failureCount === 1) {
     logger.warn(line(error.message));
   }
+}
+
+/** The first few of some keys, for a message. The quotes keep control characters out of a log. */
+export function namesOf(keys: readonly string[]): string {
+  const shown = keys.slice(0, 5).map((key) => JSON.stringify(key));
+  return shown.join(', ') + (keys.length > shown.length ? ` and ${keys.length - shown.length} more` : '');
 }

@@ -1,17 +1,17 @@
-import { isDeepStrictEqual } from 'node:util';
 import { Logger } from '@nestjs/common';
 import type { FactoryProvider, OnApplicationShutdown } from '@nestjs/common';
 import { RaftdbClient } from '../client.js';
 import type { BackgroundLoop, BackgroundStatus } from '../lifetime/background-loop.js';
 import type { Scope } from '../lifetime/scope.js';
 import { KeyCopy } from '../watching/key-copy.js';
-import { checked } from './config-options.js';
+import type { WatchEvent } from '../watching/watch.js';
 import type { LiveConfigOptions } from './config-options.js';
-import { treeBelow } from './config-tree.js';
-import { followKeys, logFailure } from './followed-keys.js';
+import { entriesBelow } from './config-tree.js';
+import { followKeys, logFailure, namesOf } from './followed-keys.js';
 import { lifecycleOf } from './mock-client.js';
 import { keepCopy, valuesAtStart } from './stored-config.js';
 import type { StartValues } from './stored-config.js';
+import { ValidKeys, writesOf } from './valid-keys.js';
 
 /**
  * Values that change while the application runs. Make a class of your own, and provide it:
@@ -22,7 +22,7 @@ import type { StartValues } from './stored-config.js';
  * @Module({ providers: [Flags.provide({ prefix: 'flags/' })] })
  * ```
  *
- * Values that do not fit the schema are logged, and the former ones stay.
+ * A write that does not fit the schema is logged and withheld. Its keys keep their former values, and other writes still arrive.
  */
 export class LiveConfig<Values extends object> implements OnApplicationShutdown {
   // Programs extend this class, and names with # cannot collide with those of their members.
@@ -33,10 +33,11 @@ export class LiveConfig<Values extends object> implements OnApplicationShutdown 
   readonly #copy: KeyCopy;
   readonly #scope: Scope;
   readonly #loop: BackgroundLoop;
-  /** The tree that was last taken from the store, whether it was valid or not. */
-  #taken: unknown;
-  #invalid: unknown = null;
+  /** The tree with which the application has started. */
+  readonly #initial: unknown;
   #current: Values;
+  /** Null until the watch has delivered the stored keys. */
+  #keys: ValidKeys<Values> | null = null;
 
   constructor(client: RaftdbClient, options: LiveConfigOptions<Values>, { values, stored }: StartValues<Values>) {
     const { prefix } = options;
@@ -44,18 +45,12 @@ export class LiveConfig<Values extends object> implements OnApplicationShutdown 
     this.#client = client;
     this.#options = options;
     this.#current = values;
-    this.#taken = stored;
+    this.#initial = stored;
     this.#copy = new KeyCopy(lifecycle.runtime);
     this.#scope = lifecycle.work.child();
     const onError = this.#report.bind(this);
     this.#loop = lifecycle.startLoop(this.#scope, { kind: 'configuration', name: prefix, isPersistent: true, onError });
-    let isKnown = false;
-    const onEvent = async (changed: readonly string[]): Promise<void> => {
-      if (!isKnown || changed.length > 0) {
-        isKnown = true;
-        await this.#update();
-      }
-    };
+    const onEvent = this.#update.bind(this);
     void followKeys(client, this.#copy, { prefix, scope: this.#scope, loop: this.#loop, onEvent });
   }
 
@@ -81,7 +76,7 @@ export class LiveConfig<Values extends object> implements OnApplicationShutdown 
     return this.#copy.ageMs;
   }
 
-  /** `retrying` while the watch is interrupted or refused, and while the stored values are invalid. */
+  /** `retrying` while the watch is interrupted or refused, and while it has `withheldKeys`. */
   get status(): BackgroundStatus {
     return this.#loop.status;
   }
@@ -99,25 +94,28 @@ export class LiveConfig<Values extends object> implements OnApplicationShutdown 
     this.#scope.end();
   }
 
-  async #update(): Promise<void> {
+  async #update(changed: readonly string[], event: WatchEvent): Promise<void> {
     const options = this.#options;
-    const entries = [...this.#copy.entries()];
-    const before = this.#taken;
-    try {
-      this.#taken = null;
-      this.#taken = treeBelow(options.prefix, entries);
-      if (isDeepStrictEqual(this.#taken, before)) {
-        return;
-      }
-      // A schema may change the tree that it is given.
-      this.#current = await checked(treeBelow(options.prefix, entries), options);
-      this.#invalid = null;
-    } catch (error) {
-      this.#invalid = error;
+    const copy = this.#copy;
+    if (this.#keys !== null && changed.length === 0) {
+      return;
     }
-    this.#loop.setProblem(this.#invalid);
-    if (this.#invalid === null) {
-      await keepCopy(this.#client, options, entries);
+    const isFirst = this.#keys === null;
+    const keys = (this.#keys ??= new ValidKeys(
+      options,
+      entriesBelow(options.prefix, this.#initial, copy.keys()),
+      this.#current,
+    ));
+    const { taken, error } = keys;
+    const writes =
+      event.type === 'change'
+        ? [changed]
+        : writesOf([...changed, ...(isFirst ? taken.keys() : [])], (key) => copy.getItem(key)?.modRevision);
+    await keys.update(new Map(copy.entries()), writes);
+    this.#current = keys.values;
+    this.#loop.setProblem(keys.error, keys.withheldKeys);
+    if (keys.taken !== taken || (error !== null && keys.error === null)) {
+      await keepCopy(this.#client, options, [...keys.taken]);
       this.#tell();
     }
   }
@@ -135,8 +133,12 @@ export class LiveConfig<Values extends object> implements OnApplicationShutdown 
 
   #report(error: unknown): void {
     const { prefix, onError } = this.#options;
-    const subject = error === this.#invalid ? '' : `${prefix} cannot be watched: `;
-    logFailure(this.#logger, this.#loop, error, (reason) => `${subject}${reason} Keeping the previous values.`);
+    const withheld = error === this.#keys?.error ? this.#keys.withheldKeys : null;
+    logFailure(this.#logger, this.#loop, error, (reason) =>
+      withheld === null
+        ? `${prefix} cannot be watched: ${reason} Keeping the previous values.`
+        : `${reason} Keeping the previous values of ${namesOf(withheld)}.`,
+    );
     onError?.(error);
   }
 }

@@ -8,7 +8,7 @@ import { CallQueue } from './call-queue.js';
 import { runHolding } from './held-lock.js';
 
 /** True only for a mock that a test provides in place of the client. The module then leaves out what needs the method. */
-export function lacks(client: Partial<RaftdbClient>, method: 'lock' | 'elect' | 'watch' | 'list' | 'close'): boolean {
+export function lacks(client: Partial<RaftdbClient>, method: keyof RaftdbClient): boolean {
   return client[method] === undefined;
 }
 

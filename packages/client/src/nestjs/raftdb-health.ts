@@ -4,6 +4,8 @@ import { hasCode } from '../errors.js';
 import type { BackgroundStatus } from '../lifetime/background-loop.js';
 import { messageOf } from '../message-of.js';
 import { isInterruption } from '../requests/verdict.js';
+import { namesOf } from './followed-keys.js';
+import { lacks } from './mock-client.js';
 
 /** What `@nestjs/terminus` expects of an indicator. */
 export type HealthResult<Name extends string> = Record<
@@ -36,8 +38,21 @@ export class RaftdbHealth {
       () => this.backgroundFaults(given),
       (error: unknown) => [messageOf(error)],
     );
-    const state = faults.length === 0 ? { status: 'up' } : { status: 'down', message: faults.join(' ') };
-    return { [name]: state } as HealthResult<Name>;
+    const message = [...faults, ...this.warnings(given)].join(' ');
+    const status = faults.length === 0 ? 'up' : 'down';
+    return { [name]: message === '' ? { status } : { status, message } } as HealthResult<Name>;
+  }
+
+  /** An invalid value reaches all replicas at once, so it takes none of them out of service unless the check includes it. */
+  private warnings({ include }: HealthOptions): string[] {
+    if (include !== undefined || lacks(this.client, 'backgroundStatus')) {
+      return [];
+    }
+    return this.client
+      .backgroundStatus()
+      .flatMap(({ withheldKeys }) =>
+        withheldKeys === undefined ? [] : `The stored values of ${namesOf(withheldKeys)} are invalid and not in use.`,
+      );
   }
 
   /**

@@ -1,4 +1,5 @@
 import { Logger } from '@nestjs/common';
+import type { Item } from '../../../../src/api/answers.js';
 import { RaftdbClient } from '../client.js';
 import type { ClientOptions } from '../client.js';
 import { hasCode } from '../errors.js';
@@ -10,8 +11,10 @@ import { ConfigCopy } from './config-copy.js';
 import type { Entries } from './config-copy.js';
 import { checked } from './config-options.js';
 import type { StoredConfigOptions } from './config-options.js';
-import { treeBelow } from './config-tree.js';
+import { entriesBelow, treeBelow } from './config-tree.js';
+import { namesOf } from './followed-keys.js';
 import { formatOf, lifecycleOf } from './mock-client.js';
+import { ValidKeys, writesOf } from './valid-keys.js';
 
 const defaultTimeoutMs = 10_000;
 
@@ -38,12 +41,48 @@ export async function valuesAtStart<Values>(
   const found = await lifecycleOf(client)
     .requests.child()
     .run((scope) => read(client, scope, options));
-  const stored = found === null ? await substitute(client, options) : treeBelow(options.prefix, found);
-  const values = await checked(stored, options);
-  if (found !== null) {
-    await keepCopy(client, options, found);
+  if (found === null) {
+    const stored = await substitute(client, options);
+    return { values: await checked(stored, options), stored };
   }
-  return { values, stored };
+  const { values, taken } = await validPart(client, options, found);
+  await keepCopy(client, options, [...taken]);
+  return { values, stored: treeBelow(options.prefix, taken) };
+}
+
+/** The stored keys. If they are invalid, the last valid copy with the writes that fit it. @throws Why they are invalid, without such a copy. */
+async function validPart<Values>(
+  client: RaftdbClient,
+  options: StoredConfigOptions<Values>,
+  items: readonly Item[],
+): Promise<Pick<ValidKeys<Values>, 'values' | 'taken'>> {
+  const stored = new Map(items.map(({ key, value }) => [key, value]));
+  try {
+    return { values: await checked(treeBelow(options.prefix, stored), options), taken: stored };
+  } catch (error) {
+    const keys = await validCopy(client, options, stored.keys()).catch(() => {
+      throw error;
+    });
+    const revisions = new Map(items.map(({ key, modRevision }) => [key, modRevision]));
+    await keys.update(
+      stored,
+      writesOf([...stored.keys(), ...keys.taken.keys()], (key) => revisions.get(key)),
+    );
+    logger.error(`${messageOf(error)} Starting with the last valid values of ${namesOf(keys.withheldKeys)}.`);
+    return keys;
+  }
+}
+
+/** @throws Error if there is no copy, or it does not fit the schema. */
+async function validCopy<Values>(
+  client: RaftdbClient,
+  options: StoredConfigOptions<Values>,
+  storedKeys: Iterable<string>,
+): Promise<ValidKeys<Values>> {
+  const { prefix } = options;
+  const tree = await new ConfigCopy(copyFileOf(options), prefix, formatOf(client)).read();
+  const entries = entriesBelow(prefix, tree, storedKeys);
+  return new ValidKeys(options, entries, await checked(treeBelow(prefix, entries), options));
 }
 
 /** @returns Null if the application is to start without the store. */
@@ -51,16 +90,16 @@ async function read(
   client: RaftdbClient,
   scope: Scope,
   options: StoredConfigOptions<unknown>,
-): Promise<Entries | null> {
+): Promise<readonly Item[] | null> {
   const { whenUnreachable = 'fail', timeoutMs = defaultTimeoutMs, prefix } = options;
   const loop = new BackgroundLoop(scope, { kind: 'configuration', name: prefix });
   for (;;) {
     try {
-      const entries: [string, unknown][] = [];
-      for await (const { key, value } of client.list(prefix, { timeoutMs })) {
-        entries.push([key, value]);
+      const items: Item[] = [];
+      for await (const item of client.list(prefix, { timeoutMs })) {
+        items.push(item);
       }
-      return entries;
+      return items;
     } catch (error) {
       if (!isInterruption(error) || whenUnreachable === 'fail') {
         throw error;
