@@ -12,8 +12,12 @@ import { openLease } from './locking/held-lease.js';
 import type { HeldLease } from './locking/held-lease.js';
 import { runWithLock } from './locking/lock.js';
 import type { LockWork } from './locking/lock.js';
+import { Namespace } from './namespace.js';
 import { Reader } from './reader.js';
 import type { ReadOptions } from './reader.js';
+import { Discovery, folderOf } from './registry/discovery.js';
+import { Registration } from './registry/registration.js';
+import type { RegisterOptions } from './registry/registration.js';
 import type { AttemptReport, CallOptions, Method } from './requests/call.js';
 import { Endpoints } from './requests/endpoints.js';
 import { rawCall } from './requests/raw-call.js';
@@ -23,10 +27,13 @@ import { systemRuntime } from './runtime.js';
 import type { Runtime } from './runtime.js';
 import { defaultTransport } from './transport/default-transport.js';
 import type { TlsOptions, Transport } from './transport/transport.js';
+import { UpdateQueues } from './updates.js';
+import type { Updated, UpdateOptions, Updater } from './updates.js';
 import { jsonOf } from './values/checked-json.js';
 import { CachedKeys } from './watching/cached-keys.js';
 import type { CacheOptions } from './watching/cached-keys.js';
 import { openHolderWatch, openWatch } from './watching/open-watch.js';
+import type { WatchClient } from './watching/connection.js';
 import { requireSelection } from './watching/selection.js';
 import type { WatchEvent, WatchOptions } from './watching/watch.js';
 
@@ -35,6 +42,8 @@ export interface ClientOptions {
   readonly endpoints: string | readonly string[];
   /** What the nodes ask for where they require tokens: `ID.SECRET`. */
   readonly token?: string | undefined;
+  /** Precedes every key, prefix and lock name, as with {@link RaftdbClient.namespace}. */
+  readonly namespace?: string | undefined;
   /** Certificates, where the authority of the nodes is a private one. With any of them, endpoints without a scheme use HTTPS. */
   readonly tls?: TlsOptions | undefined;
   /** How long a call may take by default, with all attempts and the wait for a connection, in milliseconds. Default: 15,000. */
@@ -58,6 +67,7 @@ export interface ClientOptions {
 const clientNames = [
   'endpoints',
   'token',
+  'namespace',
   'tls',
   'timeoutMs',
   'attemptMs',
@@ -77,6 +87,8 @@ export interface Backup {
 
 /** A client of one cluster. It needs no connection to begin with, and can be used for the whole life of a program. */
 export class RaftdbClient extends Reader {
+  private readonly updateQueues = new UpdateQueues();
+
   /** @param options - Or the endpoints alone. */
   constructor(options: ClientOptions | ClientOptions['endpoints']) {
     const isList = typeof options !== 'object' || Array.isArray(options);
@@ -84,6 +96,7 @@ export class RaftdbClient extends Reader {
     checkOptions('RaftdbClient', given, clientNames);
     const {
       token,
+      namespace = '',
       tls,
       timeoutMs = 15_000,
       attemptMs = 6000,
@@ -109,7 +122,50 @@ export class RaftdbClient extends Reader {
         onAttempt,
         json,
       }),
+      null,
+      new Namespace(namespace),
     );
+  }
+
+  /**
+   * This client, confined to the keys and locks that begin with `prefix`, which it names without it. Both share their connections, and
+   * close together.
+   */
+  namespace(prefix: string): this {
+    requireText('A prefix', prefix);
+    return Object.create(this, { keyNames: { value: new Namespace(this.keyNames.full(prefix)) } }) as this;
+  }
+
+  /**
+   * Changes a value without losing a concurrent write. `updater` runs again whenever another write came between, so it should have no
+   * other effect. The key keeps its lease or remaining `ttl`, unless the options name one.
+   *
+   * @throws RaftdbError `CONDITION_FAILED` if other writes came between until the end of `timeoutMs`.
+   */
+  async update<Value = unknown>(
+    key: string,
+    updater: Updater<Value>,
+    options: UpdateOptions = {},
+  ): Promise<Updated<Value>> {
+    requireText('A key', key);
+    checkOptions('update', options, ['ttl', 'lease', ...callNames]);
+    if (typeof updater !== 'function') {
+      throw new TypeError('update takes a function from the present value to the next one. To write a value, use put.');
+    }
+    const { ttl, lease, signal, timeoutMs = this.requester.timeoutMs } = options;
+    return this.requester.lifecycle.requests.child(signal).run((scope) => {
+      const endMs = scope.runtime.nowMs() + timeoutMs;
+      return this.updateQueues.run(this.keyNames.full(key), {
+        store: this,
+        key,
+        updater,
+        ttl,
+        lease,
+        scope,
+        signal,
+        endMs,
+      });
+    });
   }
 
   /**
@@ -119,7 +175,7 @@ export class RaftdbClient extends Reader {
   watch<Value = unknown>(options: WatchOptions = {}): AsyncGenerator<WatchEvent<Value>, void> {
     checkOptions('watch', options, [...watchNames, 'signal', 'onError']);
     requireSelection(options);
-    return openWatch<Value>(this.requester, options);
+    return openWatch<Value>(this.watchClient, options);
   }
 
   /**
@@ -134,7 +190,7 @@ export class RaftdbClient extends Reader {
     const endMs = runtime.nowMs() + (options.timeoutMs ?? this.requester.timeoutMs);
     // Says at once what is wrong, where a watch would go on trying.
     await this.ready(callOptionsOf(options));
-    return CachedKeys.open<Value>(this.requester, prefix, { ...options, timeoutMs: endMs - runtime.nowMs() });
+    return CachedKeys.open<Value>(this.watchClient, prefix, { ...options, timeoutMs: endMs - runtime.nowMs() });
   }
 
   /** A lease that renews itself. Keys that are written with its id go when this program dies or closes the client. */
@@ -142,6 +198,29 @@ export class RaftdbClient extends Reader {
     checkOptions('lease', options, callNames);
     const { signal, timeoutMs } = options;
     return this.requester.lifecycle.run(signal, (scope) => openLease(this.requester, scope, { ttl, timeoutMs }));
+  }
+
+  /**
+   * Lists this program as an instance of a service, and lists it again whenever its lease or key was lost. Resolves when it is listed.
+   *
+   * @param service - A folder, such as `services/web`.
+   * @param options - `signal` also deregisters the instance later.
+   */
+  async register(service: string, value: unknown, options: RegisterOptions = {}): Promise<Registration> {
+    requireText('A service', service);
+    checkOptions('register', options, ['id', 'ttl', 'onError', ...callNames]);
+    const { lifecycle } = this.requester;
+    const { id = lifecycle.runtime.uniqueId(), ttl = '10s' } = options;
+    return Registration.open(lifecycle, { ...options, store: this, prefix: folderOf(service), id, ttl, value });
+  }
+
+  /** A live list of the instances that have called {@link register}. Resolves when it is complete. */
+  async discover<Value = unknown>(service: string, options: CacheOptions = {}): Promise<Discovery<Value>> {
+    requireText('A service', service);
+    checkOptions('discover', options, [...callNames, 'onError']);
+    const prefix = folderOf(service);
+    const turn = Math.floor(this.requester.lifecycle.runtime.random() * 2 ** 20);
+    return new Discovery(await this.cached<Value>(prefix, options), prefix, turn);
   }
 
   /**
@@ -155,9 +234,10 @@ export class RaftdbClient extends Reader {
   async lock<Result>(name: string, ...rest: LockArguments<LockOptions, Result>): Promise<Result> {
     const { options, work } = readArguments(rest);
     checkOptions('lock', options, [...holderNames, 'waitMs']);
+    const { keyNames } = this;
     return this.requester.lifecycle.run(options.signal, (scope) => {
       const loop = new BackgroundLoop(scope, { kind: 'lock', name });
-      return runWithLock(this.requester, { ...options, name, scope, loop }, work);
+      return runWithLock(this.requester, { ...options, name: keyNames.full(name), keyNames, scope, loop }, work);
     });
   }
 
@@ -169,7 +249,7 @@ export class RaftdbClient extends Reader {
   elect(name: string, work: LockWork<unknown>): Election;
   elect(name: string, options: ElectionOptions, work: LockWork<unknown>): Election;
   elect(name: string, ...rest: LockArguments<ElectionOptions, unknown>): Election {
-    const { requester } = this;
+    const { requester, keyNames } = this;
     const { lifecycle } = requester;
     let loop: BackgroundLoop | undefined;
     const campaign = async (): Promise<void> => {
@@ -177,19 +257,20 @@ export class RaftdbClient extends Reader {
       checkOptions('elect', options, [...holderNames, 'onError']);
       await lifecycle.run(options.signal, (scope) => {
         loop = options.loop ?? lifecycle.startLoop(scope, { kind: 'election', name, onError: options.onError });
-        return elect(requester, { ...options, name, scope, loop }, work);
+        return elect(requester, { ...options, name: keyNames.full(name), keyNames, scope, loop }, work);
       });
     };
     return Object.defineProperty(campaign(), 'status', { get: () => loop?.status });
   }
 
-  /** The status of every watch, copy, live configuration and election that is open, also of a copy that has failed. */
+  /** The status of every watch, copy, live configuration, election and registration that is open, also of a copy that has failed. */
   backgroundStatus(): BackgroundStatus[] {
     return [...this.requester.lifecycle.loops].map(({ status }) => status);
   }
 
   /**
-   * Sends a request that has no method of its own here, such as `GET /cluster`. Bytes values in the response stay base64.
+   * Sends a request that has no method of its own here, such as `GET /cluster`. Bytes values in the response stay base64, and
+   * no namespace applies.
    *
    * @param body - In JSON.
    */
@@ -209,6 +290,7 @@ export class RaftdbClient extends Reader {
    */
   async backup({ level, ...options }: CallOptions & Pick<ReadOptions, 'level'> = {}): Promise<Backup> {
     checkOptions('backup', { level, ...options }, ['level', ...callNames]);
+    this.requireRoot('backup');
     const call = { method: 'GET', path: `/backup${queryOf({ level })}`, ...options } as const;
     const stream = await this.requester.open(call, options.timeoutMs ?? this.requester.timeoutMs);
     return { revision: Number(stream.header('raftdb-revision')), bytes: stream.bytes() };
@@ -221,6 +303,7 @@ export class RaftdbClient extends Reader {
    */
   async restore(open: () => AsyncIterable<Uint8Array>, options: RetryOptions = {}): Promise<Restored> {
     checkOptions('restore', options, [...callNames, 'idempotencyKey']);
+    this.requireRoot('restore');
     const call = { method: 'POST', path: '/restore', body: open, ...options } as const;
     const { idempotencyKey = this.requester.newIdempotencyKey() } = options;
     return this.requester.json<Restored>({ ...call, idempotencyKey, usesNodeRetention: true, lane: 'streams' });
@@ -244,7 +327,7 @@ export class RaftdbClient extends Reader {
     options: Pick<WatchOptions, 'signal' | 'onError'> = {},
   ): AsyncGenerator<Holder<Value> | null, void> {
     checkOptions('followHolder', options, ['signal', 'onError']);
-    return openHolderWatch<Value>(this.requester, name, options);
+    return openHolderWatch<Value>(this.watchClient, name, options);
   }
 
   /**
@@ -253,6 +336,16 @@ export class RaftdbClient extends Reader {
    */
   async close(): Promise<void> {
     await this.requester.lifecycle.close();
+  }
+
+  private get watchClient(): WatchClient {
+    return { requester: this.requester, keyNames: this.keyNames };
+  }
+
+  private requireRoot(method: string): void {
+    if (this.keyNames.prefix !== '') {
+      throw new TypeError(`${method} covers the whole store. Call it on a client without a namespace.`);
+    }
   }
 }
 

@@ -13,6 +13,10 @@ export { HeldLease } from './locking/held-lease.js';
 export { HeldLock } from './locking/lock.js';
 export type { LockWork } from './locking/lock.js';
 export type { JsonFormat } from './json-format.js';
+export { Discovery } from './registry/discovery.js';
+export type { Instance } from './registry/discovery.js';
+export { Registration } from './registry/registration.js';
+export type { RegisterOptions } from './registry/registration.js';
 export type { AttemptReport, CallOptions, Method } from './requests/call.js';
 export type { RetryOptions } from './requests/raw-call.js';
 export type {
@@ -25,6 +29,7 @@ export type {
 } from './transactions.js';
 export { FetchTransport } from './transport/fetch-transport.js';
 export type { HttpAnswer, HttpRequest, TlsOptions, Transport } from './transport/transport.js';
+export type { Updated, UpdateOptions, Updater } from './updates.js';
 export { CachedKeys } from './watching/cached-keys.js';
 export type { CacheOptions } from './watching/cached-keys.js';
 export type { WatchEvent, WatchOptions } from './watching/watch.js';

@@ -61,12 +61,13 @@ export class Reader extends Writer {
   async get<Value = unknown>(key: string, options: ReadOptions = {}): Promise<Value | undefined> {
     checkOptions('get', options, readNames);
     const { format } = this.requester;
+    const full = this.keyNames.full(key);
     // `exactJson` finds values by the member name `value`, which the plain form lacks.
-    if (survivesInPath(key) && format !== exactJson) {
+    if (survivesInPath(full) && format !== exactJson) {
       const call = readCall(
-        pathOf(key) + readQuery(options, {}),
+        pathOf(full) + readQuery(options, {}),
         options,
-        getOperation({ key, options, format }, 'value'),
+        getOperation({ key: full, options, format }, 'value'),
       );
       const value = await unlessMissing(
         this.requester.parsed<Value | typeof ambiguous>(call, (text, response) =>
@@ -83,14 +84,15 @@ export class Reader extends Writer {
   /** A key with its value and revisions; undefined if there is none. */
   async getItem<Value = unknown>(key: string, options: ReadOptions = {}): Promise<Item<Value> | undefined> {
     checkOptions('getItem', options, readNames);
-    return this.readItem<Value>(key, options, this.requester.format);
+    const item = await this.readItem<Value>(this.keyNames.full(key), options, this.requester.format);
+    return item && this.keyNames.relativeItem(item);
   }
 
   /** A value as the contents of a file: bytes as they are, a string in UTF-8, and other JSON as it is stored. Undefined if there is none. */
   async getRaw(key: string, options: ReadOptions = {}): Promise<Uint8Array | undefined> {
     checkOptions('getRaw', options, readNames);
     // Unlike the body of `?raw=true`, an item cannot be confused with the page of a proxy.
-    const item = await this.readItem(key, options, exactJson);
+    const item = await this.readItem(this.keyNames.full(key), options, exactJson);
     if (item === undefined || isBytes(item.value)) {
       return item?.value as Uint8Array | undefined;
     }
@@ -121,33 +123,28 @@ export class Reader extends Writer {
   async page<Value = unknown>(prefix = '', options: FolderOptions = {}): Promise<FolderPage<Value>> {
     requireText('A prefix', prefix);
     checkOptions('page', options, [...listNames, 'delimiter']);
-    const { after, delimiter, pageSize: limit, keysOnly } = options;
-    const read = <Body = Page<Value>>(range: Pick<FolderOptions, 'after' | 'delimiter'>): Promise<Body> =>
-      this.read<Body>(`/key${readQuery(options, { prefix, ...range, limit, keysOnly })}`, options);
-    if (delimiter === undefined) {
-      return { ...(await read({ after })), prefixes: [] };
-    }
-    return withFallback(read<FolderPage<Value>>({ after, delimiter }), () =>
-      groupedPage<Value>({ prefix, delimiter, after }, (from) => read({ after: from })),
-    );
+    const { keyNames } = this;
+    const after = options.after === undefined ? undefined : keyNames.full(options.after);
+    return keyNames.relativePage(await this.readPage<Value>(keyNames.full(prefix), { ...options, after }));
   }
 
   /** How many keys begin with a prefix. */
   async count(prefix = '', options: ReadOptions = {}): Promise<number> {
     requireText('A prefix', prefix);
     checkOptions('count', options, readNames);
-    const query = readQuery(options, { prefix, countOnly: true });
+    const query = readQuery(options, { prefix: this.keyNames.full(prefix), countOnly: true });
     return (await this.read<{ count: number }>(`/key${query}`, options)).count;
   }
 
   /** The latest changes of a key, newest first. */
   async *history<Value = unknown>(key: string, options: HistoryOptions = {}): AsyncGenerator<PastChange<Value>, void> {
     checkOptions('history', options, ['before', 'pageSize', 'level', ...callNames]);
+    const full = this.keyNames.full(key);
     let { before } = options;
     for (;;) {
-      const read = (path = pathOf(key), named?: string): Promise<History<Value>> =>
+      const read = (path = pathOf(full), named?: string): Promise<History<Value>> =>
         this.read(path + readQuery(options, { key: named, history: true, before, limit: options.pageSize }), options);
-      const page = await (survivesInPath(key) ? read() : withFallback(read('/key/', key), read));
+      const page = await (survivesInPath(full) ? read() : withFallback(read('/key/', full), read));
       yield* this.whileWanted(page.changes, options);
       if (page.next === null) {
         return;
@@ -160,7 +157,7 @@ export class Reader extends Writer {
   async holder<Value = unknown>(name: string, options: CallOptions = {}): Promise<Holder<Value> | null> {
     checkOptions('holder', options, callNames);
     try {
-      return await this.read<Holder<Value>>(lockPath(name), options);
+      return this.keyNames.relativeHolder(await this.read<Holder<Value>>(lockPath(this.keyNames.full(name)), options));
     } catch (error) {
       if (hasCode(error, 'NOT_LOCKED')) {
         return null;
@@ -176,11 +173,15 @@ export class Reader extends Writer {
   ): AsyncGenerator<LockStatus<Value>, void> {
     requireText('A prefix', prefix);
     checkOptions('locks', options, ['after', 'pageSize', 'level', 'minRevision', ...callNames]);
-    let { after } = options;
+    const { keyNames } = this;
+    let after = options.after === undefined ? undefined : keyNames.full(options.after);
     do {
-      const query = readQuery(options, { prefix, after, limit: options.pageSize });
+      const query = readQuery(options, { prefix: keyNames.full(prefix), after, limit: options.pageSize });
       const page = await this.read<LockPage<Value>>(`/lock${query}`, options);
-      yield* this.whileWanted(page.locks, options);
+      yield* this.whileWanted(
+        page.locks.map((lock) => keyNames.relativeHolder(lock)),
+        options,
+      );
       after = page.next ?? undefined;
     } while (after !== undefined);
   }
@@ -219,6 +220,18 @@ export class Reader extends Writer {
       }
       return page;
     }
+  }
+
+  private async readPage<Value>(prefix: string, options: FolderOptions): Promise<FolderPage<Value>> {
+    const { after, delimiter, pageSize: limit, keysOnly } = options;
+    const read = <Body = Page<Value>>(range: Pick<FolderOptions, 'after' | 'delimiter'>): Promise<Body> =>
+      this.read<Body>(`/key${readQuery(options, { prefix, ...range, limit, keysOnly })}`, options);
+    if (delimiter === undefined) {
+      return { ...(await read({ after })), prefixes: [] };
+    }
+    return withFallback(read<FolderPage<Value>>({ after, delimiter }), () =>
+      groupedPage<Value>({ prefix, delimiter, after }, (from) => read({ after: from })),
+    );
   }
 
   private readItem<Value>(key: string, options: ReadOptions, format: JsonFormat): Promise<Item<Value> | undefined> {

@@ -3,6 +3,7 @@ import { callNames, callOptionsOf, checkOptions, requireText } from './check-opt
 import { hasCode, RaftdbError } from './errors.js';
 import { isDots, pathOf, queryOf, survivesInPath } from './keys.js';
 import type { Query } from './keys.js';
+import { Namespace } from './namespace.js';
 import { deleteOperation, putOperation } from './operations.js';
 import type { Call, CallOptions } from './requests/call.js';
 import type { Requester } from './requests/requester.js';
@@ -60,6 +61,7 @@ export class Writer {
   constructor(
     protected readonly requester: Requester,
     private readonly under: Fence | null = null,
+    protected readonly keyNames = Namespace.root,
   ) {}
 
   /** Writes one key. A `Uint8Array` is stored as bytes, anything else as JSON. @throws RaftdbError `CONDITION_FAILED`. */
@@ -70,14 +72,15 @@ export class Writer {
     const content: Content = isBytes(value)
       ? { body: new Uint8Array(value), raw: true, type: 'application/octet-stream' }
       : { body: this.jsonOf(value) };
-    const answer = survivesInPath(key)
+    const full = this.keyNames.full(key);
+    const answer = survivesInPath(full)
       ? null
       : await this.byTransaction(options, { op: 'put', key, value, ttl, lease });
     if (answer !== null) {
       return { revision: answer.revision };
     }
-    const operation = putOperation({ key, options, under: this.under }, content.body, this.requester.format);
-    const written = this.putAtPath(key, { ...content, operation }, options);
+    const operation = putOperation({ key: full, options, under: this.under }, content.body, this.requester.format);
+    const written = this.putAtPath(full, { ...content, operation }, options);
     return content.raw === true ? written.catch(explainOlderNode) : written;
   }
 
@@ -91,9 +94,10 @@ export class Writer {
       throw new TypeError('putRaw takes a Uint8Array or a Buffer. To store a string, use put.');
     }
     const bytes = new Uint8Array(contents);
-    if (survivesInPath(key)) {
+    const full = this.keyNames.full(key);
+    if (survivesInPath(full)) {
       try {
-        return await this.putAtPath(key, { body: bytes, raw: true }, options);
+        return await this.putAtPath(full, { body: bytes, raw: true }, options);
       } catch (error) {
         if (!predatesBytes(error)) {
           throw error;
@@ -125,8 +129,8 @@ export class Writer {
     // Not by an object: it would order some keys anew and lose __proto__.
     const members = entries.map(([key, value]) => {
       requireText('A key', key);
-      const name = JSON.stringify(key);
-      return isBytes(value) ? null : `${name}:${this.jsonOf(value, `values[${name}]`)}`;
+      const name = JSON.stringify(this.keyNames.full(key));
+      return isBytes(value) ? null : `${name}:${this.jsonOf(value, `values[${JSON.stringify(key)}]`)}`;
     });
     if (!members.includes(null)) {
       const body = `{${members.join(',')}}`;
@@ -146,30 +150,38 @@ export class Writer {
   /** Deletes one key. @returns `deleted: 0` if there was none. @throws RaftdbError `CONDITION_FAILED`. */
   async delete(key: string, options: DeleteOptions = {}): Promise<Deleted> {
     checkOptions('delete', options, [...conditionNames, ...callNames]);
-    const answer = survivesInPath(key) ? null : await this.byTransaction(options, { op: 'delete', key });
+    const full = this.keyNames.full(key);
+    const answer = survivesInPath(full) ? null : await this.byTransaction(options, { op: 'delete', key });
     if (answer !== null) {
       const { revision, results } = answer;
       return { revision, deleted: (results?.[0] as { deleted?: number } | undefined)?.deleted ?? 0 };
     }
     const headers = conditionHeaders(options);
-    const operation = deleteOperation({ key, options, under: this.under });
-    return this.write<Deleted>(options, { method: 'DELETE', path: pathOf(key) + this.queryOf({}), headers, operation });
+    const operation = deleteOperation({ key: full, options, under: this.under });
+    return this.write<Deleted>(options, {
+      method: 'DELETE',
+      path: pathOf(full) + this.queryOf({}),
+      headers,
+      operation,
+    });
   }
 
   /** Deletes all keys that begin with a prefix, in one atomic step. */
   async deletePrefix(prefix: string, options: CallOptions = {}): Promise<Deleted> {
     requireText('A prefix', prefix);
     checkOptions('deletePrefix', options, callNames);
-    return this.write<Deleted>(options, { method: 'DELETE', path: `/key${this.queryOf({ prefix })}` });
+    return this.write<Deleted>(options, {
+      method: 'DELETE',
+      path: `/key${this.queryOf({ prefix: this.keyNames.full(prefix) })}`,
+    });
   }
 
   /** Reads and writes many keys in one atomic step, under conditions. */
   async txn(transaction: Transaction, options: CallOptions = {}): Promise<TransactionAnswer> {
     checkOptions('txn', options, callNames);
-    const body = transactionJson(transaction, this.requester.format);
-    return this.write<TransactionAnswer>(options, { method: 'POST', path: `/txn${this.queryOf({})}`, body }).catch(
-      explainOlderNode,
-    );
+    const body = transactionJson(this.keyNames.fullTransaction(transaction), this.requester.format);
+    const written = this.write<TransactionAnswer>(options, { method: 'POST', path: `/txn${this.queryOf({})}`, body });
+    return this.keyNames.relativeResults(await written.catch(explainOlderNode));
   }
 
   /** Every write passes through here. */
@@ -203,7 +215,7 @@ export class Writer {
     const answer = await this.txn(transaction, callOptionsOf(options)).catch((error: unknown) => {
       // A cluster that refuses bytes in a transaction refuses them at a path too.
       const isTooOld = hasCode(error, 'NOT_FOUND') || (hasCode(error, 'UPGRADE_PENDING') && !hasBytes);
-      if (isDots(write.key) || !isTooOld) {
+      if (isDots(this.keyNames.full(write.key)) || !isTooOld) {
         throw error;
       }
       return null;

@@ -54,7 +54,7 @@ it('sets up the secured cluster of docs/security.md, and manages its tokens as d
 });
 
 it('compiles the application of docs/nest.md, and passes its tests without a cluster', async () => {
-  const files = ['app.module.ts', 'main.ts', 'nightly-job.spec.ts', 'flags.ts'];
+  const files = ['app.module.ts', 'main.ts', 'nightly-job.spec.ts', 'flags.ts', 'listed.ts'];
   const blocks = blocksOf('docs/nest.md', { language: 'ts' });
   expect(blocks).toHaveLength(files.length);
   await Promise.all(files.map((file, index) => writeFile(join(folder, file), blocks[index] ?? '')));

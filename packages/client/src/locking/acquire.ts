@@ -2,6 +2,7 @@ import { hasCode } from '../errors.js';
 import type { RaftdbError } from '../errors.js';
 import type { BackgroundLoop } from '../lifetime/background-loop.js';
 import type { Scope } from '../lifetime/scope.js';
+import type { Namespace } from '../namespace.js';
 import { Pool } from '../requests/pool.js';
 import type { Requester } from '../requests/requester.js';
 import { isFromNode, isInterruption, limitOf } from '../requests/verdict.js';
@@ -27,7 +28,9 @@ export interface LockOptions extends HolderOptions {
 
 /** One caller that wants a lock. */
 export interface Candidate extends Omit<LockOptions, 'signal'> {
+  /** In the store. */
   readonly name: string;
+  readonly keyNames: Namespace;
   /** Ends the wait, and tells the work to stop. */
   readonly scope: Scope;
   readonly loop: BackgroundLoop;

@@ -1,6 +1,7 @@
 import { hasCode, RaftdbError } from '../errors.js';
 import { survivesInPath } from '../keys.js';
 import { Scope } from '../lifetime/scope.js';
+import type { Namespace } from '../namespace.js';
 import type { Call } from '../requests/call.js';
 import type { Requester } from '../requests/requester.js';
 import { Writer } from '../writer.js';
@@ -15,16 +16,18 @@ export class HeldLock extends Writer {
   readonly name: string;
   /** A number that is larger than that of each earlier holder. Give it to other systems that compare it. */
   readonly fence: number;
+  private readonly work: Scope;
 
   /** @param lease - Writes go on until it may be lost, so that the work can end in order. */
   constructor(
     requester: Requester,
     private readonly grant: Grant,
     private readonly lease: HeldLease,
-    private readonly work: Scope,
+    { work, keyNames }: { readonly work: Scope; readonly keyNames: Namespace },
   ) {
-    super(requester, { lock: grant.name, fence: grant.fence });
-    this.name = grant.name;
+    super(requester, { lock: grant.name, fence: grant.fence }, keyNames);
+    this.work = work;
+    this.name = keyNames.relative(grant.name);
     this.fence = grant.fence;
   }
 
@@ -84,7 +87,7 @@ export async function runWithLock<Result>(
   const grant = await acquireFresh(requester, candidate);
   const lease = new HeldLease(requester, grant, grant.sinceMs, (limits) => renewLock(requester, grant, limits));
   const working = candidate.scope.child(lease.safe);
-  const held = new HeldLock(requester, grant, lease, working);
+  const held = new HeldLock(requester, grant, lease, { work: working, keyNames: candidate.keyNames });
   try {
     // Work that waits for a signal would not hear of one that came before.
     working.throwIfEnded();

@@ -9,5 +9,7 @@ export { RaftdbHealth } from './raftdb-health.js';
 export type { HealthOptions, HealthResult } from './raftdb-health.js';
 export { RaftdbModule } from './raftdb.module.js';
 export type { RaftdbModuleOptions } from './raftdb.module.js';
+export { serviceInstance } from './service-instance.js';
+export type { ListenAddress, ServiceInstanceOptions } from './service-instance.js';
 export { storedConfig } from './stored-config.js';
 export { attachClient } from './wrap-method.js';

@@ -133,7 +133,7 @@ export class LiveConfig<Values extends object> implements OnApplicationShutdown 
 
   #report(error: unknown): void {
     const { prefix, onError } = this.#options;
-    const withheld = error === this.#keys?.error ? this.#keys.withheldKeys : null;
+    const withheld = this.#keys !== null && error === this.#keys.error ? this.#keys.withheldKeys : null;
     logFailure(this.#logger, this.#loop, error, (reason) =>
       withheld === null
         ? `${prefix} cannot be watched: ${reason} Keeping the previous values.`

@@ -2,6 +2,7 @@ import { RaftdbClient } from '../client.js';
 import type { JsonFormat } from '../json-format.js';
 import { Lifecycle } from '../lifetime/lifecycle.js';
 import type { HeldLock } from '../locking/lock.js';
+import type { Namespace } from '../namespace.js';
 import type { Requester } from '../requests/requester.js';
 import { systemRuntime } from '../runtime.js';
 import { CallQueue } from './call-queue.js';
@@ -19,6 +20,13 @@ export function lifecycleOf(client: object): Lifecycle {
 
 export function formatOf(client: object): JsonFormat {
   return internalsOf(client).format ?? JSON;
+}
+
+/** The name that a key or lock of the client has in the store. */
+export function fullName(client: object, name: string): string {
+  const keyNames =
+    client instanceof RaftdbClient ? (Reflect.get(client, 'keyNames') as Namespace | undefined) : undefined;
+  return keyNames?.full(name) ?? name;
 }
 
 /** The client's protected requester. Some mocks invent every property, and others inherit from the class without its fields. */

@@ -7,7 +7,7 @@ import { lockPath } from '../locking/lock-request.js';
 import { isStoreFull } from '../requests/verdict.js';
 import type { Runtime } from '../runtime.js';
 import type { Operation, TransactionAnswer } from '../transactions.js';
-import { formatOf, lacks } from './mock-client.js';
+import { formatOf, fullName, lacks } from './mock-client.js';
 
 /** A run covers the calls of this part of its period: a schedule is not exact, and its next call must not be covered. */
 const coveredPart = 0.9;
@@ -171,7 +171,7 @@ export class PeriodMark {
 
   private async isUnlocked(): Promise<boolean> {
     try {
-      await this.client.request('GET', `${lockPath(this.held.name)}?level=consistent`);
+      await this.client.request('GET', `${lockPath(fullName(this.client, this.held.name))}?level=consistent`);
       return false;
     } catch (error) {
       if (hasCode(error, 'NOT_LOCKED')) {
@@ -183,7 +183,7 @@ export class PeriodMark {
 
   private async writeSubstitute(startedMs: number): Promise<void> {
     const { value, ttl } = this.markFor(startedMs);
-    const path = lockPath(`${this.key}/${this.held.fence}`);
+    const path = lockPath(fullName(this.client, `${this.key}/${this.held.fence}`));
     const lock = await this.client.request<Lock>('POST', path, { body: { ttl, value } });
     this.substitute = lock.lease;
     await this.revoke(this.replaced.splice(0));

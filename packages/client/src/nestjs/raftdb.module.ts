@@ -9,7 +9,7 @@ import { ErrorFilter } from './error-filter.js';
 import { COORDINATION } from './metadata.js';
 import { lacks } from './mock-client.js';
 import { RaftdbHealth } from './raftdb-health.js';
-import { FarthestModule, NearestModule } from './shutdown-order.js';
+import { FarthestModule, NearestModule, ShutdownStart } from './shutdown-order.js';
 
 /** Options of the client, or its endpoints alone. */
 export type RaftdbModuleOptions = ClientOptions | ClientOptions['endpoints'];
@@ -42,8 +42,9 @@ const Configurable: ConfigurableModuleCls<RaftdbModuleOptions, 'forRoot', 'creat
     DecoratedProviders,
     ErrorFilter,
     RaftdbHealth,
+    ShutdownStart,
   ],
-  exports: [RaftdbClient, COORDINATION, RaftdbHealth],
+  exports: [RaftdbClient, COORDINATION, RaftdbHealth, ShutdownStart],
 })
 export class RaftdbModule extends Configurable implements OnApplicationShutdown {
   constructor(

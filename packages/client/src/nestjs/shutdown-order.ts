@@ -1,5 +1,5 @@
-import { Inject, Module } from '@nestjs/common';
-import type { OnApplicationShutdown } from '@nestjs/common';
+import { Inject, Injectable, Module } from '@nestjs/common';
+import type { OnApplicationShutdown, OnModuleDestroy } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
 
 /**
@@ -8,7 +8,9 @@ import { ModulesContainer } from '@nestjs/core';
  * Nest orders hooks by a module's distance from the root. Nest 10 shuts the nearest module down last, and later versions the farthest,
  * so there is one module at each end. `RaftdbModule` cannot move there itself: with Nest 10 it would also be initialized last.
  */
-abstract class OutermostModule implements OnApplicationShutdown {
+abstract class OutermostModule implements OnModuleDestroy, OnApplicationShutdown {
+  /** Runs in this module's first shutdown hook. */
+  onDestroy: (() => Promise<void>) | undefined;
   private readonly deferred: (() => Promise<void>)[] = [];
 
   constructor(modules: ModulesContainer, distance: number) {
@@ -22,6 +24,10 @@ abstract class OutermostModule implements OnApplicationShutdown {
   /** Runs `work` in this module's shutdown hook, unless that is over. */
   defer(work: () => Promise<void>): void {
     this.deferred.push(work);
+  }
+
+  async onModuleDestroy(): Promise<void> {
+    await this.onDestroy?.();
   }
 
   async onApplicationShutdown(): Promise<void> {
@@ -42,5 +48,24 @@ export class NearestModule extends OutermostModule {
 export class FarthestModule extends OutermostModule {
   constructor(@Inject(ModulesContainer) modules: ModulesContainer) {
     super(modules, Infinity);
+  }
+}
+
+/** Runs work before the shutdown hooks of all other modules, while the application is still whole. */
+@Injectable()
+export class ShutdownStart {
+  private readonly work: (() => Promise<void>)[] = [];
+
+  constructor(@Inject(NearestModule) nearest: NearestModule, @Inject(FarthestModule) farthest: FarthestModule) {
+    // One of the two comes first, and the other finds nothing left.
+    for (const module of [nearest, farthest]) {
+      module.onDestroy = async () => {
+        await Promise.all(this.work.splice(0).map((work) => work()));
+      };
+    }
+  }
+
+  add(work: () => Promise<void>): void {
+    this.work.push(work);
   }
 }

@@ -4,7 +4,7 @@ import { callBack } from '../lifetime/call-back.js';
 import type { Scope } from '../lifetime/scope.js';
 import { messageOf } from '../message-of.js';
 import type { CallOptions } from '../requests/call.js';
-import type { Requester } from '../requests/requester.js';
+import type { WatchClient } from './connection.js';
 import { KeyCopy } from './key-copy.js';
 import { watchEvents } from './watch.js';
 
@@ -23,11 +23,11 @@ export class CachedKeys<Value = unknown> extends KeyCopy<Value> {
 
   /** Resolves when the copy is complete for the first time. @internal */
   static async open<Value>(
-    requester: Requester,
+    client: WatchClient,
     prefix: string,
     { signal, onError, timeoutMs }: CacheOptions & { readonly timeoutMs: number },
   ): Promise<CachedKeys<Value>> {
-    const { lifecycle } = requester;
+    const { lifecycle } = client.requester;
     const scope = lifecycle.work.child(signal);
     const copy = new CachedKeys<Value>(scope, lifecycle.startLoop(scope, { kind: 'copy', name: prefix, onError }));
     const cancelTimeout = scope.setTimer(() => {
@@ -36,7 +36,7 @@ export class CachedKeys<Value = unknown> extends KeyCopy<Value> {
     try {
       await new Promise<void>((resolve, reject) => {
         // Whoever waits hears of the error; later ones are shown by `error` and `status`.
-        copy.follow(requester, prefix, resolve).catch(reject);
+        copy.follow(client, prefix, resolve).catch(reject);
       });
       return copy;
     } catch (error) {
@@ -73,10 +73,10 @@ export class CachedKeys<Value = unknown> extends KeyCopy<Value> {
     this.scope.end();
   }
 
-  private async follow(requester: Requester, prefix: string, onComplete: () => void): Promise<void> {
+  private async follow(client: WatchClient, prefix: string, onComplete: () => void): Promise<void> {
     const { scope, loop } = this;
     const options = { prefixes: prefix, initial: true, onOtherCluster: this.forgetRevisions };
-    for await (const event of watchEvents<Value>({ requester, scope, loop }, options)) {
+    for await (const event of watchEvents<Value>({ ...client, scope, loop }, options)) {
       scope.throwIfEnded();
       const changed = this.take(event);
       onComplete();

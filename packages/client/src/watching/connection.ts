@@ -2,6 +2,7 @@ import type { WatchLine } from '../../../../src/api/answers.js';
 import type { BackgroundLoop } from '../lifetime/background-loop.js';
 import type { Scope } from '../lifetime/scope.js';
 import { clusterIdHeader } from '../requests/call.js';
+import type { Namespace } from '../namespace.js';
 import type { Requester } from '../requests/requester.js';
 import type { ResponseStream } from '../requests/response-stream.js';
 import { isInterruption, isWrongSite } from '../requests/verdict.js';
@@ -10,9 +11,14 @@ import { parseWithBytes } from '../values/wire-form.js';
 /** A node sends something every 15 seconds. One that is silent for longer is gone, or the way to it. */
 const silenceMsMax = 40_000;
 
-/** What a watch runs in. */
-export interface WatchContext {
+/** What a watch needs of its client. */
+export interface WatchClient {
   readonly requester: Requester;
+  readonly keyNames: Namespace;
+}
+
+/** What a watch runs in. */
+export interface WatchContext extends WatchClient {
   readonly scope: Scope;
   readonly loop: BackgroundLoop;
 }

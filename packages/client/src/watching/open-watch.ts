@@ -1,16 +1,15 @@
 import type { Holder } from '../../../../src/api/answers.js';
-import type { Requester } from '../requests/requester.js';
-import type { WatchContext } from './connection.js';
+import type { WatchClient, WatchContext } from './connection.js';
 import { holderEvents, watchEvents } from './watch.js';
 import type { WatchEvent, WatchOptions } from './watch.js';
 
 type Events<Value> = AsyncGenerator<WatchEvent<Value>, void>;
 
 /** See `RaftdbClient.watch`. */
-export function openWatch<Value>(requester: Requester, options: WatchOptions): Events<Value> {
+export function openWatch<Value>(client: WatchClient, options: WatchOptions): Events<Value> {
   const { keys = [], prefixes = [], since, initial = false, progress = false } = options;
   const isFromNow = since === undefined && !initial;
-  const events = deliver<WatchEvent<Value>>(requester, options, {
+  const events = deliver<WatchEvent<Value>>(client, options, {
     name: [keys, prefixes].flat().join(', '),
     open: (context) => watchEvents<Value>(context, options),
     isWanted: (event) => progress || event.type !== 'progress',
@@ -25,11 +24,11 @@ export function openWatch<Value>(requester: Requester, options: WatchOptions): E
 
 /** See `RaftdbClient.followHolder`. */
 export function openHolderWatch<Value>(
-  requester: Requester,
+  client: WatchClient,
   name: string,
   options: Pick<WatchOptions, 'signal' | 'onError'>,
 ): AsyncGenerator<Holder<Value> | null, void> {
-  return deliver<Holder<Value> | null | undefined>(requester, options, {
+  return deliver<Holder<Value> | null | undefined>(client, options, {
     name,
     open: (context) => holderEvents<Value>(context, name),
     isWanted: (holder) => holder !== undefined,
@@ -47,15 +46,16 @@ interface Source<Event> {
 
 /** Hands events to the program. Throws the reason of its signal, and returns when the client is closed. */
 async function* deliver<Event>(
-  requester: Requester,
+  client: WatchClient,
   { signal, onError, loop }: WatchOptions,
   { name, open, isWanted, isEager }: Source<Event>,
 ): AsyncGenerator<Event, void> {
+  const { requester } = client;
   const { lifecycle } = requester;
   const scope = lifecycle.work.child(signal);
   try {
     const events = open({
-      requester,
+      ...client,
       scope,
       loop: loop ?? lifecycle.startLoop(scope, { kind: 'watch', name, onError }),
     });
@@ -80,7 +80,10 @@ async function* deliver<Event>(
 }
 
 /** The first event fixes the starting revision. A watch that cannot connect within the timeout delays no further writes. */
-function holdWritesUntil(first: Promise<unknown>, { requester, scope }: Omit<WatchContext, 'loop'>): void {
+function holdWritesUntil(
+  first: Promise<unknown>,
+  { requester, scope }: Pick<WatchContext, 'requester' | 'scope'>,
+): void {
   const { startingWatches, timeoutMs } = requester;
   const start: Promise<unknown> = Promise.allSettled([scope.settlesWithin(first, timeoutMs)]).then(() =>
     startingWatches.delete(start),

@@ -60,7 +60,7 @@ class WatchPosition<Value> {
     private readonly context: WatchContext,
     private readonly options: WatchOptions,
   ) {
-    this.selection = selectionOf(options);
+    this.selection = selectionOf(context.keyNames.fullSelection(options));
     this.cursor = options.since ?? null;
   }
 
@@ -138,10 +138,11 @@ class WatchPosition<Value> {
   /** @param parts - Collects the changes of a revision that has several lines. @returns Null if the line completes no event. */
   private eventOf(line: WatchLine<Value>, parts: Change<Value>[]): WatchEvent<Value> | null {
     const { revision } = line;
+    const { keyNames } = this.context;
     switch (line.event) {
       case 'change': {
         // The server splits events at 1 MiB, which keeps their changes below the limit on arguments.
-        parts.push(...line.changes.filter(this.selection.includes));
+        parts.push(...line.changes.filter(this.selection.includes).map((change) => keyNames.relativeItem(change)));
         if (line.more === true) {
           return null;
         }
@@ -179,7 +180,10 @@ export function holderEvents<Value>(
   /** Of the holder that was delivered last; 0: nobody. */
   let fence: number | undefined;
   return reconnecting(context, async function* () {
-    const connection = await WatchConnection.open<Value>(context, `/watch${queryOf({ lock })}`);
+    const connection = await WatchConnection.open<Value>(
+      context,
+      `/watch${queryOf({ lock: context.keyNames.full(lock) })}`,
+    );
     if (isOtherCluster(clusterId, connection.clusterId) && fence !== 0) {
       fence = undefined;
     }
@@ -188,7 +192,7 @@ export function holderEvents<Value>(
       if (line.event === 'holder') {
         const before = fence;
         fence = line.holder?.fence ?? 0;
-        yield fence === before ? undefined : line.holder;
+        yield fence === before ? undefined : line.holder && context.keyNames.relativeHolder(line.holder);
       }
     }
   });

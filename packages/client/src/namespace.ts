@@ -1,0 +1,91 @@
+import type { FolderPage, Holder } from '../../../src/api/answers.js';
+import { requireText } from './check-options.js';
+import type { OperationResult, Transaction, TransactionAnswer } from './transactions.js';
+import type { Selected } from './watching/selection.js';
+
+const branchNames = ['if', 'then', 'else'] as const;
+
+/** The members of conditions and operations that name a key, a prefix or a lock. */
+const namingMembers = ['key', 'prefix', 'after', 'lock'] as const;
+
+/** Translates between the names that a program uses and those in the store, which begin with `prefix`. */
+export class Namespace {
+  static readonly root = new Namespace('');
+
+  constructor(readonly prefix: string) {}
+
+  /** The name in the store. */
+  full(name: string): string {
+    if (this.prefix === '') {
+      return name;
+    }
+    requireText('A key', name);
+    return this.prefix + name;
+  }
+
+  /** The name in the program. */
+  relative(name: string): string {
+    return name.slice(this.prefix.length);
+  }
+
+  fullSelection({ keys, prefixes }: Selected): Selected {
+    if (this.prefix === '') {
+      return { keys, prefixes };
+    }
+    const full = (names: Selected['keys'] = []): string[] => [names].flat().map((name) => this.full(name));
+    return { keys: full(keys), prefixes: full(keys === undefined ? (prefixes ?? '') : prefixes) };
+  }
+
+  /** Leaves what is malformed for the node to refuse. */
+  fullTransaction(transaction: Transaction): Transaction {
+    if (this.prefix === '') {
+      return transaction;
+    }
+    const part: Record<string, unknown> = { ...transaction };
+    if (part.op === 'list') {
+      part.prefix ??= '';
+    }
+    for (const member of namingMembers.filter((name) => typeof part[name] === 'string')) {
+      part[member] = this.full(part[member] as string);
+    }
+    for (const branch of branchNames.filter((name) => Array.isArray(part[name]))) {
+      part[branch] = (part[branch] as Transaction[]).map((inner) => this.fullTransaction(inner));
+    }
+    return part;
+  }
+
+  relativeItem<Keyed extends { readonly key: string }>(item: Keyed): Keyed {
+    return this.prefix === '' ? item : { ...item, key: this.relative(item.key) };
+  }
+
+  relativeHolder<Named extends Holder>(holder: Named): Named {
+    return this.prefix === '' ? holder : { ...holder, name: this.relative(holder.name) };
+  }
+
+  relativePage<Value>(page: FolderPage<Value>): FolderPage<Value> {
+    return this.prefix === ''
+      ? page
+      : { ...this.relativeItems(page), prefixes: page.prefixes.map((prefix) => this.relative(prefix)) };
+  }
+
+  relativeResults<Answer extends Pick<TransactionAnswer, 'results'>>(answer: Answer): Answer {
+    return this.prefix === ''
+      ? answer
+      : { ...answer, results: answer.results?.map((result) => this.relativeResult(result)) ?? null };
+  }
+
+  private relativeResult(result: OperationResult): OperationResult {
+    if ('item' in result) {
+      return { item: result.item && this.relativeItem(result.item) };
+    }
+    if ('items' in result) {
+      return this.relativeItems(result);
+    }
+    return 'results' in result ? this.relativeResults(result) : result;
+  }
+
+  private relativeItems<Listed extends Pick<FolderPage, 'items' | 'next'>>(page: Listed): Listed {
+    const items = page.items.map((item) => this.relativeItem(item));
+    return { ...page, items, next: page.next === null ? null : this.relative(page.next) };
+  }
+}
