@@ -8,6 +8,7 @@ import { FlagsController } from './flags/flags.controller.js';
 import { HealthController } from './health/health.controller.js';
 import { OrderQueue } from './orders/order-queue.js';
 import { OrdersController } from './orders/orders.controller.js';
+import { listedReplica, ReplicasController } from './replicas/replicas.controller.js';
 import { DailyReport } from './reports/daily-report.js';
 
 const endpoints = process.env.RAFTDB_ENDPOINTS ?? 'localhost:8091,localhost:8092,localhost:8093';
@@ -30,10 +31,11 @@ const endpoints = process.env.RAFTDB_ENDPOINTS ?? 'localhost:8091,localhost:8092
     ScheduleModule.forRoot(),
     TerminusModule,
   ],
-  controllers: [FlagsController, HealthController, OrdersController],
+  controllers: [FlagsController, HealthController, OrdersController, ReplicasController],
   providers: [
     DailyReport,
     Flags.provide({ prefix: 'flags/', schema: flagSchema, whenUnreachable: 'empty' }),
+    listedReplica,
     OrderQueue,
   ],
 })

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
+import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { RaftdbClient } from '../../../packages/client/src/index.js';
@@ -41,6 +42,14 @@ class Copy {
       child.kill(signal);
       await ended;
     }
+  }
+
+  get pid(): number | undefined {
+    return this.process?.pid;
+  }
+
+  signal(signal: NodeJS.Signals): void {
+    this.process?.kill(signal);
   }
 
   /** @returns The answer in JSON; null if there was none, or an error. */
@@ -107,6 +116,53 @@ it('does an order once that comes again after it was done', async () => {
     await allDone();
   }
   expect(await store.getItem('orders/done/again')).toMatchObject({ version: 1 });
+});
+
+/** Resolves when the registry has a replica, or no longer has it. */
+async function untilListed(copy: Copy, isListed: boolean): Promise<void> {
+  const shop = await store.discover<{ readonly url: string }>('services/shop');
+  while (shop.instances.some(({ value }) => value.url === copy.url) !== isListed) {
+    await new Promise((resolve) => shop.onChange(resolve));
+  }
+  shop.close();
+}
+
+it('fails no request of a caller while its three replicas restart in turn', async () => {
+  await Promise.all(copies.map((copy) => untilListed(copy, true)));
+  const env = { ...process.env, RAFTDB_ENDPOINTS: cluster.nodes.map(({ url }) => url).join(), PAUSE_MS: '2' };
+  const caller = spawn(process.execPath, ['examples/nest/dist/replicas/caller.js'], {
+    env,
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  const output = createInterface({ input: caller.stdout });
+  const lines = new Set<string>();
+  output.on('line', (line) => lines.add(line));
+  const untilCalled = async (copy: Copy): Promise<void> => {
+    while (!lines.has(`${copy.url} {"pid":${copy.pid}}`)) {
+      await once(output, 'line');
+    }
+  };
+  try {
+    for (const copy of copies) {
+      await untilCalled(copy);
+      await copy.stop('SIGTERM');
+      await copy.start();
+      await untilCalled(copy);
+    }
+  } finally {
+    caller.kill('SIGKILL');
+  }
+  expect([...lines].filter((line) => line.startsWith('failed'))).toEqual([]);
+});
+
+it('lists a replica again that was paused until it dropped out', async () => {
+  const [copy] = copies as [Copy];
+  await untilListed(copy, true);
+  copy.signal('SIGSTOP');
+  await untilListed(copy, false);
+  copy.signal('SIGCONT');
+  await untilListed(copy, true);
+  expect(await copy.ask('/replica')).toEqual({ pid: copy.pid });
 });
 
 /** Resolves when some more orders are done: a leader is at work. */
