@@ -42,7 +42,7 @@ export interface ClientOptions {
   readonly endpoints: string | readonly string[];
   /** What the nodes ask for where they require tokens: `ID.SECRET`. */
   readonly token?: string | undefined;
-  /** Precedes every key, prefix and lock name, as with {@link RaftdbClient.namespace}. */
+  /** Precedes every key, prefix and lock name, as with the method `namespace`. */
   readonly namespace?: string | undefined;
   /** Certificates, where the authority of the nodes is a private one. With any of them, endpoints without a scheme use HTTPS. */
   readonly tls?: TlsOptions | undefined;

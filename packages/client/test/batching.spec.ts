@@ -340,9 +340,9 @@ test('reads travel alone for a while after a batch of them has met the rate limi
 });
 
 test.each([
-  ['a node', { code: 'TOO_MANY_REQUESTS', limit: 'requests' }, true],
-  ['a proxy', {}, false],
-])('the time that the 429 of %s costs a withdrawal is left out of the timeout: %j %s', async (_name, body, isFree) => {
+  ['a node is left out of', { code: 'TOO_MANY_REQUESTS', limit: 'requests' }, { revision: expect.any(Number) }],
+  ['a proxy counts towards', {}, { code: 'UNREACHABLE', mayHaveHappened: false }],
+])('the time that a withdrawal loses to the 429 of %s the timeout', async (_name, body, outcome) => {
   let skippedMs = 0;
   const runtime = { ...systemRuntime, nowMs: () => systemRuntime.nowMs() + skippedMs };
   const init = { status: 429, headers: { 'retry-after': '0.001' } };
@@ -353,13 +353,11 @@ test.each([
   };
   connect(between, { waitWhenLimited: true, timeoutMs: 100_000, runtime });
   const [, last] = await outcomes(keys(3).map((key) => client.put(key, key)));
-  expect(last).toMatchObject(
-    isFree ? { revision: expect.any(Number) } : { code: 'UNREACHABLE', mayHaveHappened: false },
-  );
+  expect(last).toMatchObject(outcome);
 });
 
 test('a full disk fails the puts of a batch, but no concurrent delete', async () => {
-  const isPutting = (request: HttpRequest) => isBatch(request) && String(request.body).includes('"put"');
+  const isPutting = (request: HttpRequest) => isBatch(request) && (request.body as string).includes('"put"');
   connect((request, send) => (isPutting(request) ? respond(request, problem(507, 'STORAGE_FULL')) : send()));
   const calls = keys(3).flatMap((key) => [client.put(key, key), client.delete(`old/${key}`)]);
   const [full, deleted] = [{ code: 'STORAGE_FULL', mayHaveHappened: false }, { deleted: 0 }];

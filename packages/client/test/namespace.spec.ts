@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { Injectable } from '@nestjs/common';
 import { RaftdbClient } from '../src/index.js';
@@ -136,7 +137,7 @@ it('holds locks, writes through them and leads under the prefix', async () => {
 
 it('refuses a backup, a restore and a key that is no string', async () => {
   await expect(app.backup()).rejects.toThrow('backup covers the whole store');
-  await expect(app.restore(async function* () {})).rejects.toThrow('restore covers the whole store');
+  await expect(app.restore(() => Readable.from([]))).rejects.toThrow('restore covers the whole store');
   await expect(app.put(undefined as never, 1)).rejects.toThrow('A key must be a string');
 });
 

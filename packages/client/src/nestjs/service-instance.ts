@@ -49,6 +49,7 @@ class ServiceInstance implements OnApplicationBootstrap {
   private readonly scope: Scope;
   /** Resolves with null if the instance was never listed. */
   private registration: Promise<Registration | null> = Promise.resolve(null);
+  private wasListed = false;
 
   constructor(
     private readonly client: RaftdbClient,
@@ -72,20 +73,14 @@ class ServiceInstance implements OnApplicationBootstrap {
   async leave(): Promise<void> {
     const { service, drainDelayMs = 1000 } = this.options;
     const { requests } = lifecycleOf(this.client);
-    const registration = this.registration;
-    this.registration = Promise.resolve(null);
     this.scope.end();
-    let wasListed = false;
-    const removal = registration
-      .then((listed) => {
-        wasListed = listed !== null;
-        return listed?.deregister();
-      })
+    const removal = this.registration
+      .then((listed) => listed?.deregister())
       .catch((error: unknown) => {
         this.logger.warn(`${service} lists this instance until its ttl ends: ${messageOf(error)}`);
       });
     await requests.settlesWithin(removal, deregistrationMsMax).catch(() => undefined);
-    await requests.pause(wasListed ? drainDelayMs : 0);
+    await requests.pause(this.wasListed ? drainDelayMs : 0);
   }
 
   private async register(): Promise<Registration> {
@@ -102,7 +97,9 @@ class ServiceInstance implements OnApplicationBootstrap {
       },
     });
     const listed: unknown = typeof value === 'function' ? await value(address) : value;
-    return this.client.register(service, listed, { id, ttl, loop, signal: scope.signal });
+    const registration = await this.client.register(service, listed, { id, ttl, loop, signal: scope.signal });
+    this.wasListed = true;
+    return registration;
   }
 
   /** Nest runs the bootstrap hooks before its server listens. */

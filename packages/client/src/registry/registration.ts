@@ -1,10 +1,10 @@
-import type { RaftdbClient } from '../client.js';
 import { durationMs } from '../duration.js';
 import { hasCode } from '../errors.js';
 import type { BackgroundLoop, BackgroundStatus, ErrorOptions, LoopOption } from '../lifetime/background-loop.js';
 import type { Lifecycle } from '../lifetime/lifecycle.js';
 import type { Scope } from '../lifetime/scope.js';
 import type { HeldLease } from '../locking/held-lease.js';
+import type { Reader } from '../reader.js';
 import type { CallOptions } from '../requests/call.js';
 import { isInterruption, isStoreFull } from '../requests/verdict.js';
 
@@ -16,7 +16,7 @@ export interface RegisterOptions extends CallOptions, ErrorOptions, LoopOption {
 }
 
 interface Listing extends RegisterOptions {
-  readonly store: Pick<RaftdbClient, 'lease' | 'put' | 'getItem'>;
+  readonly store: Pick<Reader, 'put' | 'getItem'> & { lease(ttl: string, options: CallOptions): Promise<HeldLease> };
   /** The folder of the service. */
   readonly prefix: string;
   readonly id: string;
