@@ -27,8 +27,9 @@ import { systemRuntime } from './runtime.js';
 import type { Runtime } from './runtime.js';
 import { defaultTransport } from './transport/default-transport.js';
 import type { TlsOptions, Transport } from './transport/transport.js';
-import { UpdateQueues } from './updates.js';
-import type { Updated, UpdateOptions, Updater } from './updates.js';
+import { UpdateTime } from './updating/update-time.js';
+import { UpdateQueues } from './updating/updates.js';
+import type { Updated, UpdateOptions, Updater } from './updating/updates.js';
 import { jsonOf } from './values/checked-json.js';
 import { CachedKeys } from './watching/cached-keys.js';
 import type { CacheOptions } from './watching/cached-keys.js';
@@ -129,11 +130,11 @@ export class RaftdbClient extends Reader {
 
   /**
    * This client, confined to the keys and locks that begin with `prefix`, which it names without it. Both share their connections, and
-   * close together.
+   * close together. A subclass with `#private` members needs the option `namespace` instead.
    */
   namespace(prefix: string): this {
     requireText('A prefix', prefix);
-    return Object.create(this, { keyNames: { value: new Namespace(this.keyNames.full(prefix)) } }) as this;
+    return Object.create(this, { keyNames: { value: new Namespace(this.keyNames.fullPrefix(prefix)) } }) as this;
   }
 
   /**
@@ -152,19 +153,13 @@ export class RaftdbClient extends Reader {
     if (typeof updater !== 'function') {
       throw new TypeError('update takes a function from the present value to the next one. To write a value, use put.');
     }
-    const { ttl, lease, signal, timeoutMs = this.requester.timeoutMs } = options;
-    return this.requester.lifecycle.requests.child(signal).run((scope) => {
-      const endMs = scope.runtime.nowMs() + timeoutMs;
-      return this.updateQueues.run(this.keyNames.full(key), {
-        store: this,
-        key,
-        updater,
-        ttl,
-        lease,
-        scope,
-        signal,
-        endMs,
-      });
+    const { requester } = this;
+    const { ttl, lease, signal, timeoutMs = requester.timeoutMs } = options;
+    const isPatient = requester.waitWhenLimited && options.timeoutMs === undefined;
+    const name = this.keyNames.full(key);
+    return requester.lifecycle.requests.child(signal).run((scope) => {
+      const time = new UpdateTime(scope, timeoutMs, isPatient);
+      return this.updateQueues.run(name, { store: this, key, updater, ttl, lease, signal, time });
     });
   }
 

@@ -29,7 +29,7 @@ export type {
 } from './transactions.js';
 export { FetchTransport } from './transport/fetch-transport.js';
 export type { HttpAnswer, HttpRequest, TlsOptions, Transport } from './transport/transport.js';
-export type { Updated, UpdateOptions, Updater } from './updates.js';
+export type { Updated, UpdateOptions, Updater } from './updating/updates.js';
 export { CachedKeys } from './watching/cached-keys.js';
 export type { CacheOptions } from './watching/cached-keys.js';
 export type { WatchEvent, WatchOptions } from './watching/watch.js';

@@ -1,5 +1,6 @@
 import type { FolderPage, Holder } from '../../../src/api/answers.js';
 import { requireText } from './check-options.js';
+import { RaftdbError } from './errors.js';
 import type { OperationResult, Transaction, TransactionAnswer } from './transactions.js';
 import type { Selected } from './watching/selection.js';
 
@@ -14,13 +15,23 @@ export class Namespace {
 
   constructor(readonly prefix: string) {}
 
-  /** The name in the store. */
+  /** The name of a key or lock in the store. @throws RaftdbError for an empty one, which nodes refuse without a namespace. */
   full(name: string): string {
-    if (this.prefix === '') {
-      return name;
+    if (name === '' && this.prefix !== '') {
+      const message =
+        'A key, a lock name or a prefix to delete must not be empty. To empty a namespace, call deletePrefix outside it.';
+      throw new RaftdbError(message, { code: 'INVALID_KEY', status: null });
     }
-    requireText('A key', name);
-    return this.prefix + name;
+    return this.fullPrefix(name);
+  }
+
+  /** As {@link full}, for a prefix or position of a read, which may be empty. */
+  fullPrefix(prefix: string): string {
+    if (this.prefix === '') {
+      return prefix;
+    }
+    requireText('A key', prefix);
+    return this.prefix + prefix;
   }
 
   /** The name in the program. */
@@ -32,8 +43,10 @@ export class Namespace {
     if (this.prefix === '') {
       return { keys, prefixes };
     }
-    const full = (names: Selected['keys'] = []): string[] => [names].flat().map((name) => this.full(name));
-    return { keys: full(keys), prefixes: full(keys === undefined ? (prefixes ?? '') : prefixes) };
+    return {
+      keys: [keys ?? []].flat().map((key) => this.full(key)),
+      prefixes: [prefixes ?? (keys === undefined ? '' : [])].flat().map((prefix) => this.fullPrefix(prefix)),
+    };
   }
 
   /** Leaves what is malformed for the node to refuse. */
@@ -46,7 +59,8 @@ export class Namespace {
       part.prefix ??= '';
     }
     for (const member of namingMembers.filter((name) => typeof part[name] === 'string')) {
-      part[member] = this.full(part[member] as string);
+      const name = part[member] as string;
+      part[member] = part.op === 'list' ? this.fullPrefix(name) : this.full(name);
     }
     for (const branch of branchNames.filter((name) => Array.isArray(part[name]))) {
       part[branch] = (part[branch] as Transaction[]).map((inner) => this.fullTransaction(inner));

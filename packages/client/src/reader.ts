@@ -124,15 +124,15 @@ export class Reader extends Writer {
     requireText('A prefix', prefix);
     checkOptions('page', options, [...listNames, 'delimiter']);
     const { keyNames } = this;
-    const after = options.after === undefined ? undefined : keyNames.full(options.after);
-    return keyNames.relativePage(await this.readPage<Value>(keyNames.full(prefix), { ...options, after }));
+    const after = options.after === undefined ? undefined : keyNames.fullPrefix(options.after);
+    return keyNames.relativePage(await this.readPage<Value>(keyNames.fullPrefix(prefix), { ...options, after }));
   }
 
   /** How many keys begin with a prefix. */
   async count(prefix = '', options: ReadOptions = {}): Promise<number> {
     requireText('A prefix', prefix);
     checkOptions('count', options, readNames);
-    const query = readQuery(options, { prefix: this.keyNames.full(prefix), countOnly: true });
+    const query = readQuery(options, { prefix: this.keyNames.fullPrefix(prefix), countOnly: true });
     return (await this.read<{ count: number }>(`/key${query}`, options)).count;
   }
 
@@ -174,9 +174,9 @@ export class Reader extends Writer {
     requireText('A prefix', prefix);
     checkOptions('locks', options, ['after', 'pageSize', 'level', 'minRevision', ...callNames]);
     const { keyNames } = this;
-    let after = options.after === undefined ? undefined : keyNames.full(options.after);
+    let after = options.after === undefined ? undefined : keyNames.fullPrefix(options.after);
     do {
-      const query = readQuery(options, { prefix: keyNames.full(prefix), after, limit: options.pageSize });
+      const query = readQuery(options, { prefix: keyNames.fullPrefix(prefix), after, limit: options.pageSize });
       const page = await this.read<LockPage<Value>>(`/lock${query}`, options);
       yield* this.whileWanted(
         page.locks.map((lock) => keyNames.relativeHolder(lock)),

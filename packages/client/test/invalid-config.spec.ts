@@ -107,6 +107,31 @@ it('shows no part of an invalid transaction, but takes a later write of one of i
   ]);
 });
 
+it('shows no part of an invalid transaction that corrects an earlier write', async () => {
+  const flags = await start();
+  await latest(flags);
+  await store.put('f/percent', 'bad');
+  await store.putMany({ 'f/percent': 6, 'f/killSwitch': 'bad' });
+  expect(await latest(flags)).toEqual({ percent: 5, killSwitch: false });
+});
+
+it('keeps the stored values from a schema that changes its input', async () => {
+  const changing = (input: unknown): Values => {
+    (input as { db: { port: number } }).db.port *= 10;
+    return schema.parse(input);
+  };
+  await store.put('f/db', { host: 'a', port: 1 });
+  const flags = await start({ schema: changing, copyFile });
+  await store.put('f/percent', 'bad');
+  expect((await latest(flags)).db?.port).toBe(10);
+  expect(JSON.parse(readFileSync(copyFile, 'utf8'))).toMatchObject({ db: { port: 1 } });
+});
+
+it('is healthy with a mocked client that invents every method', async () => {
+  const mock = new Proxy({}, { get: () => () => undefined }) as never;
+  expect(await new RaftdbHealth(mock).isHealthy('s')).toEqual({ s: { status: 'up' } });
+});
+
 it('takes writes that are valid only together, between invalid ones', async () => {
   const flags = await start();
   await latest(flags);
@@ -188,8 +213,26 @@ it('finds one invalid write among a thousand with few validations, and keeps one
     [...stored.keys()].map((key) => [key]),
   );
   expect([keys.taken.size, keys.withheldKeys]).toEqual([999, ['400']]);
-  expect(validations).toBeLessThan(25);
+  expect(validations).toBeLessThan(30);
   validations = 0;
   await keys.update(stored, [['400'], ['400']]);
   expect(validations).toBe(1);
+});
+
+it('validates no more often for each write of an invalid burst than for the first ones, and lets timers run', async () => {
+  let validations = 0;
+  const schema = (): never => {
+    validations += 1;
+    throw new Error('invalid');
+  };
+  let ticks = 0;
+  const timer = setInterval(() => (ticks += 1), 1);
+  const keys = new ValidKeys({ prefix: '', schema }, new Map(), {});
+  const stored = new Map<string, unknown>();
+  for (let index = 0; index < 300; index += 1) {
+    await keys.update(stored.set(`${index}`, 1), [[`${index}`]]);
+  }
+  clearInterval(timer);
+  expect(validations).toBeLessThanOrEqual(300 * 17);
+  expect(ticks).toBeGreaterThan(0);
 });

@@ -45,7 +45,7 @@ async function storedKeys(): Promise<string[]> {
   return (await all(root.list('app/'))).map(({ key }) => key);
 }
 
-it.each(['a', '', '../a', '/a', '..', 'ä ?'])('keeps every call on the key %j inside the prefix', async (key) => {
+it.each(['a', '../a', '/a', '..', 'ä ?'])('keeps every call on the key %j inside the prefix', async (key) => {
   expect(await app.get(key)).toBeUndefined();
   await app.put(key, 1, { ifMissing: true });
   await app.putMany({ [key]: 2 });
@@ -71,11 +71,12 @@ it('keeps concurrent calls of two namespaces apart', async () => {
 });
 
 it('lists, counts and deletes only its own keys, over several pages', async () => {
-  await app.putMany({ '': 0, a: 1, 'b/c': 2, 'b/d': 3, e: 4 });
+  await root.put('app/', 0);
+  await app.putMany({ a: 1, 'b/c': 2, 'b/d': 3, e: 4 });
   expect((await all(app.list('', { pageSize: 1 }))).map(({ key }) => key)).toEqual(['', 'a', 'b/c', 'b/d', 'e']);
   expect(await all(app.children('', { pageSize: 1, after: 'a' }))).toMatchObject([{ prefix: 'b/' }, { key: 'e' }]);
   expect(await app.page('b/', { pageSize: 1 })).toMatchObject({ items: [{ key: 'b/c' }], next: 'b/c' });
-  expect([await app.count(), await app.deletePrefix('')]).toMatchObject([5, { deleted: 5 }]);
+  expect([await app.count(), await app.deletePrefix('a')]).toMatchObject([5, { deleted: 1 }]);
 });
 
 it('confines the conditions, operations and results of nested transactions', async () => {
@@ -135,7 +136,15 @@ it('holds locks, writes through them and leads under the prefix', async () => {
   expect(leader).toMatchObject({ name: 'app/e' });
 });
 
-it('refuses a backup, a restore and a key that is no string', async () => {
+it('refuses a backup, a restore, and a key that is empty or no string', async () => {
+  for (const call of [
+    () => app.put('', 1),
+    () => app.get(''),
+    () => app.deletePrefix(''),
+    () => app.txn({ then: [{ op: 'deletePrefix', prefix: '' }] }),
+  ]) {
+    await expect(call()).rejects.toMatchObject({ code: 'INVALID_KEY' });
+  }
   await expect(app.backup()).rejects.toThrow('backup covers the whole store');
   await expect(app.restore(() => Readable.from([]))).rejects.toThrow('restore covers the whole store');
   await expect(app.put(undefined as never, 1)).rejects.toThrow('A key must be a string');

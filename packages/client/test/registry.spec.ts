@@ -9,7 +9,7 @@ import { RaftdbModule, serviceInstance } from '../src/nestjs/index.js';
 import type { ListenAddress, ServiceInstanceOptions } from '../src/nestjs/index.js';
 import type { TestServer } from '../src/testing/test-server.js';
 import { closeClients, connect } from './clients.js';
-import { optionsWithFullStore, optionsWithOutage, startTestServer } from './in-memory-server.js';
+import { optionsThrough, optionsWithFullStore, optionsWithOutage, startTestServer } from './in-memory-server.js';
 
 let server: TestServer;
 let store: RaftdbClient;
@@ -101,9 +101,24 @@ it.each([
   await next(1);
 });
 
-it('leaves the key to a successor with the same id', async () => {
-  const first = await store.register('services/web', 1, { id: 'a' });
-  await store.register('services/web', 2, { id: 'a' });
+it('leaves the key to a successor with the same id, also after a lost lease', async () => {
+  const leaseOf = async () => (await store.getItem('services/web/a'))?.lease;
+  const checked = new Deferred<null>();
+  const paths: string[] = [];
+  const client = connect(
+    optionsThrough(server, ({ path }, send) => {
+      const sinceSecondLease = paths.filter((each) => each === '/lease').length === 2 && paths.at(-1) !== '/lease';
+      if (paths.push(path) && sinceSecondLease && path.includes('meta=true')) {
+        checked.resolve(null);
+      }
+      return send();
+    }),
+  );
+  const first = await client.register('services/web', 1, { id: 'a', ttl: '6s' });
+  const lease = await leaseOf();
+  await store.register('services/web', 2, { id: 'a', ttl: '1h' });
+  await store.request('DELETE', `/lease/${lease}`);
+  await checked.promise;
   await first.deregister();
   expect(await store.get('services/web/a')).toBe(2);
 });
@@ -113,7 +128,9 @@ it('rejects if the first attempt fails, and leaves nothing behind', async () => 
   await expect(client.register('services/web', new Map())).rejects.toThrow(TypeError);
   await expect(client.register('services/web', 1, { id: 'a/b' })).rejects.toThrow('without a slash');
   await expect(client.register('services/web', 1, { ttl: '10' })).rejects.toThrow('with a unit');
-  expect([client.backgroundStatus(), await client.request('GET', '/lease')]).toMatchObject([[], { leases: [] }]);
+  expect(client.backgroundStatus()).toEqual([]);
+  await client.close();
+  expect(await store.request('GET', '/lease')).toMatchObject({ leases: [] });
 });
 
 function moduleWith(

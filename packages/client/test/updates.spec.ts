@@ -3,6 +3,7 @@ import { promisify } from 'node:util';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { Deferred } from '../../../src/lib/deferred.js';
 import { ProcessCluster } from '../../../test/support/process-cluster.js';
+import { exactJson, FetchTransport, rawJson } from '../src/index.js';
 import type { RaftdbClient } from '../src/index.js';
 import type { TestServer } from '../src/testing/test-server.js';
 import { closeClients, connect } from './clients.js';
@@ -110,6 +111,40 @@ it('lets a key in its last second expire instead of prolonging it', async () => 
   await store.put('n', 5, { ttl: '1s' });
   await server.skip(1);
   expect(await store.update('n', increment)).toMatchObject({ value: 1 });
+});
+
+it('returns the stored value if the function changes its argument and returns nothing', async () => {
+  await store.put('o', { a: 1 });
+  expect(await store.update<object>('o', (value = {}) => void Object.assign(value, { a: 2 }))).toMatchObject({
+    value: { a: 1 },
+  });
+});
+
+it('gives the function the stored text with exactJson', async () => {
+  const exact = connect({ ...server.options(), json: exactJson });
+  await exact.put('n', rawJson('1.0'));
+  await exact.update('n', (value) => [value]);
+  expect(exactJson.stringify(await exact.get('n'))).toBe('[1.0]');
+});
+
+it('waits at a rate limit beyond its timeout with waitWhenLimited, also behind another update', async () => {
+  const init = { status: 429, headers: { 'retry-after': '0.001' } };
+  const limited = new FetchTransport(() =>
+    Promise.resolve(Response.json({ code: 'TOO_MANY_REQUESTS', limit: 'requests' }, init)),
+  );
+  let requests = 0;
+  const options = optionsThrough(server, async (request, send) => {
+    if ((requests += 1) > 3) {
+      return send();
+    }
+    await server.skip(50_000);
+    return limited.send(request);
+  });
+  const client = connect({ ...server.options(), ...options, waitWhenLimited: true, timeoutMs: 100_000 });
+  expect(await Promise.all([client.update('n', increment), client.update('n', increment)])).toMatchObject([
+    { value: 1 },
+    { value: 2 },
+  ]);
 });
 
 it('gives up at its timeout if other writes keep coming between', async () => {

@@ -1,3 +1,5 @@
+import { deepCopy } from '../values/deep-copy.js';
+
 /** What libraries such as Zod, Valibot and ArkType have in common: https://standardschema.dev */
 export interface StandardSchema<Values> {
   readonly '~standard': {
@@ -51,9 +53,9 @@ export async function checked<Values>(
   }
   // Schemas of ArkType are functions too.
   if (!('~standard' in schema)) {
-    return schema(value);
+    return schema(deepCopy(value));
   }
-  const result = await schema['~standard'].validate(value);
+  const result = await schema['~standard'].validate(deepCopy(value));
   if (result.issues === undefined) {
     return result.value;
   }

@@ -5,7 +5,7 @@ import type { BackgroundStatus } from '../lifetime/background-loop.js';
 import { messageOf } from '../message-of.js';
 import { isInterruption } from '../requests/verdict.js';
 import { namesOf } from './followed-keys.js';
-import { lacks } from './mock-client.js';
+import { lifecycleOf } from './mock-client.js';
 
 /** What `@nestjs/terminus` expects of an indicator. */
 export type HealthResult<Name extends string> = Record<
@@ -45,14 +45,12 @@ export class RaftdbHealth {
 
   /** An invalid value reaches all replicas at once, so it takes none of them out of service unless the check includes it. */
   private warnings({ include }: HealthOptions): string[] {
-    if (include !== undefined || lacks(this.client, 'backgroundStatus')) {
+    if (include !== undefined) {
       return [];
     }
-    return this.client
-      .backgroundStatus()
-      .flatMap(({ withheldKeys }) =>
-        withheldKeys === undefined ? [] : `The stored values of ${namesOf(withheldKeys)} are invalid and not in use.`,
-      );
+    return [...lifecycleOf(this.client).loops].flatMap(({ status: { withheldKeys } }) =>
+      withheldKeys === undefined ? [] : `The stored values of ${namesOf(withheldKeys)} are invalid and not in use.`,
+    );
   }
 
   /**

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { checked } from './config-options.js';
 import type { StoredConfigOptions } from './config-options.js';
@@ -9,7 +10,9 @@ export type Write = readonly string[];
 type Keys = ReadonlyMap<string, unknown>;
 
 /** So many of the newest withheld writes are tried in every combination. Each further one doubles the validations. */
-const combinedWritesMax = 6;
+const combinedWritesMax = 4;
+
+const busyMsMax = 10;
 
 /**
  * The stored keys of a configuration, without the writes that would make it invalid.
@@ -20,6 +23,7 @@ export class ValidKeys<Values> {
   /** Oldest first. */
   private withheld: readonly Write[] = [];
   private stored: Keys;
+  private yieldedMs = performance.now();
   /** Why the stored keys are invalid; null if they are valid. */
   error: unknown = null;
 
@@ -34,46 +38,52 @@ export class ValidKeys<Values> {
 
   /** The keys whose stored values are not in use. */
   get withheldKeys(): string[] {
-    return [...new Set(this.withheld.flat())].filter((key) => this.differs(key)).sort();
+    return [...new Set(this.withheld.flat())].sort();
   }
 
   /**
-   * Takes as many writes as stay valid, also of those that were withheld before.
+   * Takes the writes that stay valid, and the withheld ones that they correct. The work grows with the new writes, not with the withheld ones.
    *
    * @param writes - All since the last call, oldest first.
    */
   async update(stored: Keys, writes: readonly Write[]): Promise<void> {
     this.stored = stored;
-    const distinct = new Map([...this.withheld, ...writes].map((write) => [JSON.stringify(write), write]));
-    this.withheld = [...distinct.values()].filter((write) => this.isPending(write));
+    const written = new Set(writes.flat());
+    const isTouched = (write: Write): boolean => write.some((key) => written.has(key));
+    // An older write would take the values of a newer one for the keys that they share, so it needs all of that one.
+    const older = this.withheld.map((write) =>
+      isTouched(write) ? [...write, ...writes.filter((newer) => overlap(write, newer)).flat()] : write,
+    );
+    const touched = [...writes, ...older.filter(isTouched)];
+    this.setWithheld([...older, ...writes]);
     const failure = this.withheld.length === 0 ? null : await this.attempt(this.withheld);
     this.error = failure === null ? null : failure.error;
-    let before: Keys | null = null;
-    while (this.withheld.length > 1 && this.taken !== before) {
-      before = this.taken;
-      await this.takeHalves(this.withheld);
-      await this.takeCombination(this.withheld.slice(-combinedWritesMax));
+    if (this.withheld.length > 1) {
+      await this.takeValid(touched);
+      while (await this.takeCombination(this.withheld.slice(-combinedWritesMax))) {
+        // What was taken may have made others valid.
+      }
     }
   }
 
   /** Finds the valid writes among invalid ones by bisection. */
-  private async takeHalves(writes: readonly Write[]): Promise<void> {
-    const middle = Math.ceil(writes.length / 2);
-    for (const half of [writes.slice(0, middle), writes.slice(middle)]) {
-      if (half.some((write) => this.isPending(write)) && (await this.attempt(half)) !== null && half.length > 1) {
-        await this.takeHalves(half);
-      }
+  private async takeValid(writes: readonly Write[]): Promise<void> {
+    const isPending = writes.some((write) => write.some((key) => this.differs(key)));
+    if (isPending && (await this.attempt(writes)) !== null && writes.length > 1) {
+      const middle = Math.ceil(writes.length / 2);
+      await this.takeValid(writes.slice(0, middle));
+      await this.takeValid(writes.slice(middle));
     }
   }
 
-  /** Finds writes that are valid only together, such as a certificate and its key. */
-  private async takeCombination(writes: readonly Write[]): Promise<void> {
+  /** Finds writes that have become valid, or are so only together, such as a certificate and its key. @returns Whether it took any. */
+  private async takeCombination(writes: readonly Write[]): Promise<boolean> {
     for (let bits = 1; bits < 2 ** writes.length; bits += 1) {
-      const chosen = writes.filter((_write, index) => (bits >> index) % 2 === 1);
-      if (chosen.length > 1 && (await this.attempt(chosen)) === null) {
-        return;
+      if ((await this.attempt(writes.filter((_write, index) => (bits >> index) % 2 === 1))) === null) {
+        return true;
       }
     }
+    return false;
   }
 
   /** Takes writes if the result is valid. @returns Null if it is. */
@@ -90,21 +100,43 @@ export class ValidKeys<Values> {
     try {
       this.values = await checked(treeBelow(options.prefix, candidate), options);
     } catch (error) {
+      await this.yieldIfDue();
       return { error };
     }
     this.taken = candidate;
-    this.withheld = this.withheld.filter((write) => this.isPending(write));
+    this.setWithheld(this.withheld);
     return null;
   }
 
-  private isPending(write: Write): boolean {
-    return write.some((key) => this.differs(key));
+  /** Keeps the keys that still differ, and the newest of equal writes. */
+  private setWithheld(writes: readonly Write[]): void {
+    const distinct = new Map<string, Write>();
+    for (const write of writes) {
+      const keys = [...new Set(write)].filter((key) => this.differs(key)).sort();
+      const name = JSON.stringify(keys);
+      distinct.delete(name);
+      distinct.set(name, keys);
+    }
+    this.withheld = [...distinct.values()].filter((keys) => keys.length > 0);
+  }
+
+  /** A long search must not delay the renewal of locks. */
+  private async yieldIfDue(): Promise<void> {
+    if (performance.now() - this.yieldedMs > busyMsMax) {
+      await setImmediate();
+      this.yieldedMs = performance.now();
+    }
   }
 
   private differs(key: string): boolean {
     const { stored, taken } = this;
     return stored.has(key) !== taken.has(key) || !isDeepStrictEqual(stored.get(key), taken.get(key));
   }
+}
+
+function overlap(left: Write, right: Write): boolean {
+  const keys = new Set(right);
+  return left.some((key) => keys.has(key));
 }
 
 /** Groups keys by the revision of their last write. A listing does not show when a key was deleted, so all deletions count as one write. */

@@ -56,11 +56,9 @@ export class Registration {
     const registration = new Registration(lifecycle, listing);
     return new Promise((resolve, reject) => {
       const run = async (): Promise<void> => {
-        const reason = await registration
-          .keepListed(checkMs, resolve.bind(null, registration))
-          .catch((error: unknown) => error);
-        registration.scope.end(reason);
-        await registration.revoke().finally(reject.bind(null, reason));
+        await registration.keepListed(checkMs, resolve.bind(null, registration)).catch(reject);
+        registration.scope.end();
+        await registration.revoke();
       };
       registration.ended = Promise.allSettled([lifecycle.run(undefined, run)]);
     });
@@ -97,22 +95,30 @@ export class Registration {
         if (hasCode(error, 'LEASE_NOT_FOUND')) {
           this.lease?.lose(error);
         }
-        const passes = isInterruption(error) || isStoreFull(error) || hasCode(error, 'LOCK_LOST', 'LEASE_NOT_FOUND');
+        const passes =
+          isInterruption(error) ||
+          isStoreFull(error) ||
+          hasCode(error, 'LOCK_LOST', 'LEASE_NOT_FOUND', 'CONDITION_FAILED');
         await loop.recover(error, scope, { isFinal: !passes });
       }
     }
   }
 
-  /** Replaces a lost lease, and writes the key if it is missing. A key of another lease belongs to a successor with the same id. */
+  /** Replaces a lost lease, and writes the key unless it is listed. After the first time, a key of another lease belongs to a successor. */
   private async list(): Promise<HeldLease> {
     const { store, ttl, value, timeoutMs } = this.listing;
     const limits = { signal: this.scope.signal, timeoutMs };
     if (this.lease === null || this.lease.signal.aborted) {
       this.lease = await store.lease(ttl, limits);
     }
-    const { lease, key } = this;
-    if (lease !== this.listedLease || (await store.getItem(key, limits)) === undefined) {
-      await store.put(key, value, { lease: lease.id, ...limits });
+    const { lease, listedLease, key } = this;
+    const item = listedLease === null ? undefined : await store.getItem(key, limits);
+    if (item === undefined || (item.lease === listedLease?.id && lease !== listedLease)) {
+      const ifRevision = listedLease === null ? undefined : (item?.modRevision ?? 0);
+      await store.put(key, value, { lease: lease.id, ifRevision, ...limits });
+      this.listedLease = lease;
+    } else if (item.lease === lease.id) {
+      // A write with an unknown outcome has taken effect.
       this.listedLease = lease;
     }
     return lease;

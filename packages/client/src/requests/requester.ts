@@ -82,6 +82,10 @@ export class Requester {
     return this.options.timeoutMs;
   }
 
+  get waitWhenLimited(): boolean {
+    return this.options.waitWhenLimited;
+  }
+
   get format(): JsonFormat {
     return this.options.json;
   }

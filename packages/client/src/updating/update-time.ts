@@ -1,0 +1,65 @@
+import { RaftdbError } from '../errors.js';
+import type { Scope } from '../lifetime/scope.js';
+
+/** The time limit of an update, which spans several requests. */
+export class UpdateTime {
+  private endMs: number;
+  /** How long the latest request has taken of the limit. */
+  private requestMs = 0;
+
+  /**
+   * @param scope - Ends with the caller's signal or the client.
+   * @param isPatient - With `waitWhenLimited`. Each request then has its own limit, and waiting for requests takes none of this one.
+   */
+  constructor(
+    readonly scope: Scope,
+    timeoutMs: number,
+    private readonly isPatient: boolean,
+  ) {
+    this.endMs = this.nowMs + timeoutMs;
+  }
+
+  get nowMs(): number {
+    return this.scope.runtime.nowMs();
+  }
+
+  /** Whether a read and a write fit after a pause. A write without enough time would end with an unknown outcome. */
+  allows(pauseMs: number): boolean {
+    return pauseMs + 4 * this.requestMs < this.leftMs;
+  }
+
+  async request<Result>(send: (timeoutMs: number | undefined) => Promise<Result>): Promise<Result> {
+    const startedMs = this.nowMs;
+    try {
+      return await send(this.isPatient ? undefined : this.leftMs);
+    } finally {
+      if (this.isPatient) {
+        this.endMs += this.nowMs - startedMs;
+      } else {
+        this.requestMs = this.nowMs - startedMs;
+      }
+    }
+  }
+
+  /** @throws As {@link within}. */
+  async waitForTurn(previous: Promise<unknown>): Promise<void> {
+    await this.request((timeoutMs = Infinity) => this.within(previous, 'earlier updates of the key', timeoutMs));
+  }
+
+  /** @throws RaftdbError `UNREACHABLE` if `work` does not end in time; the reason of the scope. */
+  async within<Result>(work: Promise<Result>, what: string, timeoutMs = this.leftMs): Promise<Result> {
+    if (!(await this.scope.settlesWithin(work, timeoutMs))) {
+      throw updateTimeout(what);
+    }
+    return work;
+  }
+
+  private get leftMs(): number {
+    return Math.max(1, this.endMs - this.nowMs);
+  }
+}
+
+export function updateTimeout(what: string): RaftdbError {
+  const message = `The update timed out while it waited for ${what}, and nothing was written. Increase timeoutMs.`;
+  return new RaftdbError(message, { code: 'UNREACHABLE', status: null });
+}
