@@ -108,7 +108,10 @@ export function writeU53(view: DataView, offset: number, value: number): void {
 
 /** Reads what {@link writeU53} wrote. @returns A number above 2^53 - 1 if the bytes are damaged. */
 export function readU53(view: DataView, offset: number): number {
-  return view.getUint32(offset) * TWO_TO_32 + view.getUint32(offset + 4);
+  const high = view.getUint32(offset);
+  const low = view.getUint32(offset + 4);
+  // A product is a floating-point number for V8, which then allocates every field that stores it.
+  return high === 0 ? low : high * TWO_TO_32 + low;
 }
 
 /**

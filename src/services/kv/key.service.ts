@@ -93,7 +93,7 @@ export class KeyService {
   async get<T>(call: Call, key: string, at: ReadAt, render: Render<StoredValue | undefined, T>): Promise<T> {
     await this.barrier.wait(call, at.freshness, levelOf(at));
     const view = this.view(call, { access: 'read', key }, at);
-    return render(this.keysAt(at).get(key), view);
+    return render(this.valueAt(key, at), view);
   }
 
   /** Reads keys independently after one barrier. `render` must copy the values that it keeps. */
@@ -177,7 +177,7 @@ export class KeyService {
     }
     try {
       const view = this.view(caller, { access: 'read', key: read.key }, read);
-      return { stored: this.keysAt(read).get(read.key), view };
+      return { stored: this.valueAt(read.key, read), view };
     } catch (error) {
       if (error instanceof Problem) {
         return error;
@@ -196,6 +196,10 @@ export class KeyService {
       throw revisionGone(this.store, 'history-bytes-max sets how much is kept.');
     }
     return { revision, lifetimeOf: () => null };
+  }
+
+  private valueAt(key: string, at: Pick<ReadAt, 'revision'>): StoredValue | undefined {
+    return at.revision === null ? this.store.read().keyspace.get(key) : this.keysAt(at).get(key);
   }
 
   private keysAt({ revision }: Pick<ReadAt, 'revision'>): CurrentView | PastView {

@@ -37,7 +37,8 @@ export function applyEntry(
     command.kind === 'batch' && state.auth.isReadOnly(actor) ? { ...envelope, idempotency: null } : envelope;
   const { idempotency } = permitted;
   const requestKey = idempotency === null ? '' : rememberedKey(idempotency.key, actor?.tokenName ?? '');
-  const mutation = state.keyspace.begin({ index, timeMs: state.timeMs, actor, requestKey, prefetched });
+  // With `index` first, V8 would share this object's map with Nest's route parameters, and deoptimize every request on Node.js 24.
+  const mutation = state.keyspace.begin({ requestKey, index, timeMs: state.timeMs, actor, prefetched });
   let result = deduplicate(state, mutation, permitted);
   if (result === null) {
     result =
