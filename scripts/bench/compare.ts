@@ -132,12 +132,14 @@ async function measure(
   for (const workload of workloads) {
     console.log(`${workload.name} ...`);
     const runners = contenders.flatMap((contender) => runnerOf(contender, workload) ?? []);
-    const path = `${workload.group} ${workload.isByClient}`;
+    // A lone call runs other code than a batch, and one caller alone would take minutes to warm it up.
+    const warming: ComparedWorkload = { ...workload, clients: 16, isApart: workload.clients === 1 };
+    const path = `${workload.group} ${workload.isByClient} ${warming.isApart}`;
     const warmingSeconds = warmPaths.has(path) ? Math.min(1, warmUpSeconds) : warmUpSeconds;
     warmPaths.add(path);
     for (const { system, run } of warmingSeconds > 0 ? runners : []) {
       // Few clients make many batches, so that the code for a batch is compiled as well as that for a request.
-      await run(system, { ...workload, clients: 16 }, warmingSeconds);
+      await run(system, warming, warmingSeconds);
     }
     const blocks = await roundsInTurns(runners, rounds, ({ system, run }) => run(system, workload, seconds));
     comparison[workload.name] = Object.fromEntries(runners.map(({ name }, place) => [name, blocks[place] ?? []]));

@@ -12,13 +12,14 @@ const sampledEvery = 7;
 const stores = new Map();
 
 process.on('disconnect', () => process.exit());
-process.on('message', async ({ url, group, clients, seconds, keys }) => {
-  stores.set(url, stores.get(url) ?? connect(url));
-  const call = stores.get(url)[group];
+process.on('message', async ({ url, group, clients, isApart, seconds, keys }) => {
   const latenciesMs = [];
   const sinceMs = performance.now();
   let [started, count] = [0, 0];
-  const loop = async () => {
+  const loop = async (_, index) => {
+    const name = `${url} ${isApart ? index : 0}`;
+    stores.set(name, stores.get(name) ?? connect(url));
+    const call = stores.get(name)[group];
     for (let nowMs = sinceMs; nowMs < sinceMs + seconds * 1000; count += 1) {
       const sentMs = nowMs;
       started += 1;

@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import type { Block } from '../load/block.js';
 import { latenciesOf } from '../load/send.js';
 import { keyOf, KEYS } from '../load/workloads.js';
-import type { Workload } from '../load/workloads.js';
 import { cpuTimeUs } from '../processes.js';
 import type { System } from '../systems/system.js';
+import type { ComparedWorkload } from './compared-workloads.js';
 
 interface Counted {
   readonly count: number;
@@ -31,11 +31,11 @@ export class ClientProgram {
   }
 
   /** Calls the leader for some seconds. @throws Error if a call fails. */
-  async run(system: System, { group, clients }: Workload, seconds: number): Promise<Block> {
+  async run(system: System, { group, clients, isApart }: ComparedWorkload, seconds: number): Promise<Block> {
     await Promise.race([this.ready, this.ended]);
     const [url] = await system.urls();
     const cpuBefore = cpuTimeUs(system.pids);
-    this.child.send({ url, group, clients, seconds, keys });
+    this.child.send({ url, group, clients, isApart, seconds, keys });
     const [counted] = (await Promise.race([once(this.child, 'message'), this.ended])) as [Counted];
     const { p50Ms, p99Ms } = latenciesOf(counted.latenciesMs);
     return {

@@ -11,6 +11,8 @@ const postingDialect: Dialect = {
 /** Sent by `wrk` as separate requests, or made as calls of a client package in one process. */
 export interface ComparedWorkload extends Workload {
   readonly isByClient?: boolean;
+  /** Each caller has a client object of its own, so that no calls are combined. */
+  readonly isApart?: boolean;
 }
 
 /** By their names for `--only`. For etcd every write is its plain put. Remembered responses would burden later workloads. */
