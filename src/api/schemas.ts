@@ -1,0 +1,39 @@
+/** What a schema is attached to: one key, or every key with a prefix. */
+export type SchemaScope = { readonly key: string } | { readonly prefix: string };
+
+/** A JSON Schema of draft 2020-12. */
+export type JsonSchema = boolean | Readonly<Record<string, unknown>>;
+
+export type AttachedSchema = SchemaScope & {
+  /** The schema describes one object with a member for each path segment after the prefix, instead of each value. */
+  readonly nested: boolean;
+  readonly schema: JsonSchema;
+};
+
+export interface SchemaList {
+  readonly schemas: readonly AttachedSchema[];
+}
+
+/** The first rule that a value breaks. The error `SCHEMA_VIOLATION` has it as `violation`. */
+export interface SchemaViolation {
+  readonly key: string;
+  /** A JSON Pointer into the value; empty for the value itself. */
+  readonly path: string;
+  /** The keyword, such as `maximum`. `limit` if the value could not be checked. */
+  readonly rule: string;
+  /** Such as `must be integer`. */
+  readonly message: string;
+  /** Where the schema is attached. */
+  readonly scope: SchemaScope;
+}
+
+/** Which present values break a schema. */
+export interface SchemaReport {
+  /** How many values were checked. */
+  readonly checked: number;
+  readonly violations: readonly SchemaViolation[];
+  /** Null if all values were checked. Otherwise pass it as `after` in a dry run. */
+  readonly next: string | null;
+  /** Parts of the schema that have no effect, such as a misspelled keyword. */
+  readonly warnings: readonly string[];
+}
