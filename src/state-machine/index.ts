@@ -1,5 +1,5 @@
 /** Everything that the shell may import from the state machine. */
-export { backupBlockBytesMax, restorableOf } from './snapshot/backup-blocks.js';
+export { backupBlockBytesMax, restorableOf, restorableSchemas, schemaBlock } from './snapshot/backup-blocks.js';
 export type { BackupContents } from './snapshot/backup-blocks.js';
 export { valueBytesMax, valueDepthMax } from './commands/values.js';
 export {
@@ -14,9 +14,15 @@ export {
   lockReleaseLevel,
   quotaLevel,
   rightsLevel,
+  schemaLevel,
 } from './commands/levels.js';
 export { rootActorId, rootTokenId, rulesPerTokenMax, tokensMax } from './commands/rights.js';
 export type { Need, RightsCommand, RightsRefusal, Rule, Token } from './commands/rights.js';
+export { schemaBytesMax, schemasBytesMax, schemasMax } from './commands/schemas.js';
+export type { Schema, SchemaCheck, SchemaCommand } from './commands/schemas.js';
+export type { SchemaTable } from './schemas/schema-table.js';
+export { writtenValues } from './commands/written-values.js';
+export type { WrittenValue } from './commands/written-values.js';
 export { lockNeed, needsOf } from './commands/needs.js';
 export type { AccessRefusal } from './auth/auth.js';
 export type { TokenTable } from './auth/token-table.js';

@@ -123,10 +123,10 @@ export class KeyValueStore {
 
   /** All keys as of this call. Each block is created when the caller takes it. Replaced values stay until `release`. */
   backup(): BackupContents & { readonly release: () => void } {
-    const { keyspace, level } = this.settled;
+    const { keyspace, level, schemas } = this.settled;
     const keys = keyspace.freezeKeys();
     const blocks = { [Symbol.iterator]: (): Iterator<Uint8Array> => keyBlocks(keys) };
-    return { revision: keyspace.revision, level, keyCount: keys.keyCount, blocks, release: keys.release };
+    return { revision: keyspace.revision, level, keyCount: keys.keyCount, blocks, schemas: schemas.table.all, release: keys.release };
   }
 
   /** The present state stays active until {@link SnapshotReader.finish}. */

@@ -4,6 +4,7 @@ import type { Keyspace } from './keyspace/index.js';
 import type { Leases } from './leases/leases.js';
 import type { Locks } from './locks/locks.js';
 import type { Quota } from './quota/quota.js';
+import type { Schemas } from './schemas/schemas.js';
 import type { State } from './state.js';
 
 /*
@@ -17,6 +18,7 @@ export interface LaggingState extends Readonly<
   readonly keyspace: Pick<Keyspace, 'revision' | 'keyCount' | 'history'>;
   readonly idempotency: Pick<IdempotencyTable, 'entryCount' | 'bytes' | 'memoryBytes' | 'nextExpiryMs'>;
   readonly quota: Pick<Quota, 'capacities' | 'usedBytes'>;
+  readonly schemas: Pick<Schemas, 'table'>;
   readonly leases: Pick<Leases, 'size' | 'find' | 'list'>;
   readonly auth: Pick<Auth, 'tokens' | 'refusal'>;
   readonly locks: Pick<Locks, 'waiter' | 'takeChangedWaiters'>;

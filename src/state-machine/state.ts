@@ -15,6 +15,7 @@ import { Locks } from './locks/locks.js';
 import { Quota } from './quota/quota.js';
 import { Restore } from './restore/restore.js';
 import type { FrozenRestore } from './restore/restore.js';
+import { Schemas } from './schemas/schemas.js';
 import type { LogContext } from './tables/log-context.js';
 import type { SnapshotRecords } from './tables/snapshot-records.js';
 import { Checksum, EntryHasher } from './tables/state-checksum.js';
@@ -29,6 +30,7 @@ export interface FrozenState extends LogContext {
   readonly keyspace: FrozenKeyspace;
   readonly idempotency: SnapshotRecords & { readonly count: number };
   readonly quota: SnapshotRecords;
+  readonly schemas: SnapshotRecords;
   readonly leases: SnapshotRecords;
   readonly auth: ReturnType<Auth['freeze']>;
   readonly locks: SnapshotRecords;
@@ -50,6 +52,7 @@ export class State implements LogContext {
   readonly keyspace: Keyspace;
   readonly idempotency: IdempotencyTable;
   readonly quota: Quota;
+  readonly schemas: Schemas;
   readonly leases: Leases;
   readonly auth: Auth;
   readonly locks: Locks;
@@ -59,8 +62,9 @@ export class State implements LogContext {
   constructor({ limits, keepsDigests = false, predecessor }: StateOptions) {
     const keyspace = new Keyspace(this, keepsDigests ? 'digests' : 'keys');
     const idempotency = keepsDigests ? new IdempotencyDigest(limits) : new IdempotencyTable(limits);
-    const coordinationBytes = (): number => this.leases.usedBytes + this.locks.usedBytes;
-    const quota = new Quota(this, { keyspace, idempotency, coordinationBytes }, predecessor?.quota.capacities);
+    const otherBytes = (): number => this.leases.usedBytes + this.locks.usedBytes + this.schemas.table.usedBytes;
+    const quota = new Quota(this, { keyspace, idempotency, otherBytes }, predecessor?.quota.capacities);
+    const schemas = new Schemas(keyspace, quota);
     const leases = new Leases(this, keyspace, quota);
     const auth = new Auth(this, { keyspace, leases }, predecessor?.auth.tokens);
     const locks = new Locks(this, { keyspace, idempotency, quota, leases, auth });
@@ -68,11 +72,12 @@ export class State implements LogContext {
     this.keyspace = keyspace;
     this.idempotency = idempotency;
     this.quota = quota;
+    this.schemas = schemas;
     this.leases = leases;
     this.auth = auth;
     this.locks = locks;
     this.kv = new Kv({ keyspace, quota, leases, locks });
-    this.restore = new Restore(this, { keyspace, quota, leases });
+    this.restore = new Restore(this, { keyspace, quota, schemas, leases });
   }
 
   /** The estimated memory of everything but the history, in bytes. */
@@ -109,6 +114,7 @@ export class State implements LogContext {
       this.keyspace,
       this.idempotency,
       this.quota,
+      this.schemas,
       this.leases,
       this.auth,
       this.locks,
@@ -129,6 +135,7 @@ export class State implements LogContext {
       keyspace: this.keyspace.freeze(),
       idempotency: this.idempotency.freeze(),
       quota: this.quota.freeze(),
+      schemas: this.schemas.freeze(),
       leases: this.leases.freeze(),
       auth: this.auth.freeze(),
       locks: this.locks.freeze(),

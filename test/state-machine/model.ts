@@ -217,10 +217,10 @@ export class Model {
   }
 }
 
-type Modelled = Exclude<CommandEnvelope['command'], { kind: 'batch' | 'restore' | 'lease' | 'lock' | 'rights' }>;
+type Modelled = Exclude<CommandEnvelope['command'], { kind: 'batch' | 'restore' | 'lease' | 'lock' | 'rights' | 'schema' }>;
 
 function isModelled(command: CommandEnvelope['command']): command is Modelled {
-  return !['batch', 'restore', 'lease', 'lock', 'rights'].includes(command.kind);
+  return !['batch', 'restore', 'lease', 'lock', 'rights', 'schema'].includes(command.kind);
 }
 
 /** A transaction whose conditions were decided. */

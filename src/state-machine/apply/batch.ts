@@ -1,18 +1,24 @@
 import { ByteWriter } from '../../lib/bytes.js';
 import { batchResultBytesMax, writeBatchResult } from '../commands/batch-results.js';
 import type { BatchResult } from '../commands/batch-results.js';
-import type { BatchCommand, BatchWrite } from '../commands/commands.js';
+import type { BatchWrite } from '../commands/commands.js';
 import { needsOf } from '../commands/needs.js';
 import type { Result } from '../commands/result-handlers.js';
 import type { Mutation } from '../keyspace/index.js';
 import type { State } from '../state.js';
 
+interface CheckedWrites {
+  readonly writes: readonly BatchWrite[];
+  /** The positions of those that break a schema. */
+  readonly invalid: readonly number[] | undefined;
+}
+
 /**
- * Applies each write as the pipeline applies a command: authorize, check the fence, execute, and grant freed locks.
+ * Applies each write as the pipeline applies a command: authorize, check the fence and the schemas, execute, and grant freed locks.
  *
  * @param origin - The mutation of the batch, which changes nothing itself.
  */
-export function applyBatch(state: State, origin: Mutation, { writes }: BatchCommand): Result<'batch'> {
+export function applyBatch(state: State, origin: Mutation, { writes, invalid }: CheckedWrites): Result<'batch'> {
   const { auth, keyspace, locks } = state;
   const allows = auth.tokens.required ? auth.permissionsOf(origin.actor) : null;
   const results = new ByteWriter(writes.length * batchResultBytesMax);
@@ -22,16 +28,20 @@ export function applyBatch(state: State, origin: Mutation, { writes }: BatchComm
     writeBatchResult(
       results,
       write.position,
-      permission === -1 ? execute(state, mutation, write) : { kind: 'forbidden', permission },
+      permission === -1 ? (refusalOf(state, write, invalid) ?? execute(state, mutation, write)) : { kind: 'forbidden', permission },
     );
     locks.grantFreed(mutation);
   }
   return { kind: 'batch', revision: keyspace.revision, results: results.take() };
 }
 
-function execute({ kv, locks }: State, mutation: Mutation, { command, fence }: BatchWrite): BatchResult {
+function refusalOf({ locks }: State, { fence, position }: BatchWrite, invalid: CheckedWrites['invalid']): BatchResult | null {
   if (fence !== undefined && !locks.isHeld(fence)) {
     return { kind: 'lockLost' };
   }
+  return invalid?.includes(position) === true ? { kind: 'schemaViolation' } : null;
+}
+
+function execute({ kv }: State, mutation: Mutation, { command }: BatchWrite): BatchResult {
   return command.kind === 'put' ? kv.put(mutation, command) : kv.delete(mutation, command);
 }

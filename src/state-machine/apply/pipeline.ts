@@ -1,4 +1,4 @@
-import type { Command, CommandEnvelope, LeaseCommand } from '../commands/commands.js';
+import type { CommandEnvelope, LeaseCommand } from '../commands/commands.js';
 import type { CommandResult } from '../commands/results.js';
 import { rememberedKey } from '../commands/visible-ascii.js';
 import type { Mutation, Prefetched } from '../keyspace/index.js';
@@ -31,7 +31,7 @@ export function applyEntry(
   if (refusal !== null) {
     return refusal;
   }
-  const { command, actor, fence } = envelope;
+  const { command, actor } = envelope;
   // Like other forbidden writes, those of a batch take no room for their results if the token may write nothing.
   const permitted =
     command.kind === 'batch' && state.auth.isReadOnly(actor) ? { ...envelope, idempotency: null } : envelope;
@@ -41,8 +41,7 @@ export function applyEntry(
   const mutation = state.keyspace.begin({ requestKey, index, timeMs: state.timeMs, actor, prefetched });
   let result = deduplicate(state, mutation, permitted);
   if (result === null) {
-    result =
-      fence === undefined || state.locks.isHeld(fence) ? execute(state, mutation, command) : { kind: 'lockLost' };
+    result = refusalOf(state, envelope) ?? execute(state, mutation, envelope);
     remember(state, { mutation, envelope: permitted, result });
   }
   mutation.afterwards(() => {
@@ -51,7 +50,12 @@ export function applyEntry(
   return result;
 }
 
-function execute(state: State, mutation: Mutation, command: Command): CommandResult {
+function refusalOf({ locks, schemas }: State, envelope: CommandEnvelope): CommandResult | null {
+  const { fence } = envelope;
+  return fence === undefined || locks.isHeld(fence) ? schemas.refusal(envelope) : { kind: 'lockLost' };
+}
+
+function execute(state: State, mutation: Mutation, { command, check }: CommandEnvelope): CommandResult {
   switch (command.kind) {
     case 'put':
       return state.kv.put(mutation, command);
@@ -62,7 +66,7 @@ function execute(state: State, mutation: Mutation, command: Command): CommandRes
     case 'transaction':
       return state.kv.transact(mutation, command);
     case 'batch':
-      return applyBatch(state, mutation, command);
+      return applyBatch(state, mutation, { writes: command.writes, invalid: check?.invalid });
     case 'lease':
       return executeLease(state, mutation, command);
     case 'lock':
@@ -71,6 +75,8 @@ function execute(state: State, mutation: Mutation, command: Command): CommandRes
       return state.auth.apply(mutation, command);
     case 'quota':
       return state.quota.apply(command);
+    case 'schema':
+      return state.schemas.apply(command);
     case 'restore':
       return state.restore.apply(command);
     case 'level':

@@ -34,6 +34,9 @@ const isKindRemembered: {
   unauthenticated: false,
   forbidden: false,
   rightsRefused: false,
+  schemaViolation: false,
+  schemaOutdated: false,
+  schemaTableFull: false,
   malformed: false,
 };
 

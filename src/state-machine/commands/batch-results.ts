@@ -15,7 +15,7 @@ import type { GrowthResultOf, Result } from './result-handlers.js';
 
 /** The result of one write. `permission` is the index of the missing one in `needsOf` the write. */
 export type BatchResult =
-  GrowthResultOf<PutCommand> | Result<'deleted'> | { readonly kind: 'forbidden'; readonly permission: number };
+  GrowthResultOf<PutCommand> | Result<'deleted' | 'schemaViolation'> | { readonly kind: 'forbidden'; readonly permission: number };
 
 /** Most bytes of one result. */
 export const batchResultBytesMax = 18;
@@ -30,6 +30,7 @@ const kinds = [
   'lockLost',
   'leaseNotFound',
   'leaseFull',
+  'schemaViolation',
 ] as const;
 
 export function writeBatchResult(writer: ByteWriter, position: number, result: BatchResult): void {
@@ -74,6 +75,7 @@ function readResult(reader: ByteReader): BatchResult {
     case 'lockLost':
     case 'leaseNotFound':
     case 'leaseFull':
+    case 'schemaViolation':
       return { kind };
     default:
       throw new MalformedBytesError('a result of a batch has an unknown type');

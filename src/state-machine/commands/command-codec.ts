@@ -27,6 +27,7 @@ import { readLockCommand, readLockName, writeLockCommand } from './lock-codec.js
 import { readQuotaCommand, writeQuotaCommand } from './quota-codec.js';
 import { readRestoreCommand, writeRestoreCommand } from './restore-codec.js';
 import { readRightsCommand, writeRightsCommand } from './rights-codec.js';
+import { readSchemaCheck, readSchemaCommand, writeSchemaCheck, writeSchemaCommand } from './schema-codec.js';
 import { readTransaction, writeTransaction } from './transaction-codec.js';
 import { readBytesValue, readEntries, readKey, readPrefix } from './value-codec.js';
 
@@ -58,6 +59,8 @@ export const kindBytes = {
   quota: 13,
   putBytes: 14,
   batch: 15,
+  schema: 16,
+  checked: 17,
 } as const;
 /** The kinds up to this one exist in format 1. All others need format 2. */
 const lastPlainKindByte = kindBytes.restore;
@@ -81,6 +84,8 @@ const conditionBytes = { none: 0, ifMatchAny: 1, ifMatchRevision: 2, ifNoneMatch
  * - lock, only in version 2: see lock-codec.ts;
  * - rights, only in version 2: see rights-codec.ts;
  * - quota, only in version 2: see quota-codec.ts;
+ * - schema, only in version 2: see schema-codec.ts;
+ * - checked, only in version 2: a check of schema-codec.ts, then the command from its kind on, which may be fenced;
  * - fenced, only in version 2: the name of a lock text and its fence u53, then the kind u8 of the command and the rest of it.
  *
  * A condition is u8: 0 none, 1 any key, 2 and modRevision u53, 3 no key.
@@ -92,14 +97,17 @@ const conditionBytes = { none: 0, ifMatchAny: 1, ifMatchRevision: 2, ifNoneMatch
  */
 export function encodeCommand(envelope: CommandEnvelope): Uint8Array {
   const writer = new ByteWriter(capacityFor(envelope), commandMemory);
-  const { actor, command, idempotency, fence } = envelope;
-  if (actor === undefined && fence === undefined && kindByteOf(command) <= lastPlainKindByte) {
+  const { actor, command, idempotency, fence, check } = envelope;
+  if (actor === undefined && fence === undefined && check === undefined && kindByteOf(command) <= lastPlainKindByte) {
     writer.u8(formats.plain);
   } else {
     writer.u8(formats.levelled);
     writeActor(writer, actor);
   }
   writeIdempotency(writer, idempotency);
+  if (check !== undefined) {
+    writeSchemaCheck(writer.u8(kindBytes.checked), check);
+  }
   writeFenced(writer, envelope);
   return writer.take();
 }
@@ -160,6 +168,9 @@ function writeCommand(writer: ByteWriter, command: Command): void {
     case 'rights':
       writeRightsCommand(writer, command);
       return;
+    case 'schema':
+      writeSchemaCommand(writer, command);
+      return;
     default:
       command satisfies never;
   }
@@ -173,10 +184,10 @@ function writeCommand(writer: ByteWriter, command: Command): void {
  */
 export function decodeCommand(bytes: Uint8Array): CommandEnvelope {
   const reader = new ByteReader(bytes);
-  const { kind, version, idempotency, actor, fence } = readHead(reader);
+  const { kind, version, idempotency, actor, fence, check } = readHead(reader);
   const command = readCommand(reader, kind, version);
   reader.end();
-  return { idempotency, command, actor, fence };
+  return { idempotency, command, actor, fence, check };
 }
 
 /** All that stands before the contents of a command. */
@@ -190,18 +201,20 @@ export function readHead(
   }
   const actor = version === formats.plain ? undefined : readActor(reader);
   const idempotency = readIdempotency(reader);
-  const { kind, fence } = readKind(reader, version);
-  return { idempotency, actor, fence, version, kind };
+  const first = reader.u8();
+  const check = version === formats.levelled && first === kindBytes.checked ? readSchemaCheck(reader) : undefined;
+  const { kind, fence } = readKind(reader, version, check === undefined ? first : reader.u8());
+  return { idempotency, actor, fence, check, version, kind };
 }
 
-function readKind(reader: ByteReader, version: number): { readonly kind: number; readonly fence: Fence | undefined } {
-  const kind = reader.u8();
+/** @param kind - The byte that was just read. */
+function readKind(reader: ByteReader, version: number, kind: number): { readonly kind: number; readonly fence: Fence | undefined } {
   const fence = version === formats.levelled && kind === kindBytes.fenced ? readFence(reader) : undefined;
   return { fence, kind: fence === undefined ? kind : reader.u8() };
 }
 
-/** Initial capacity in bytes: exact for a JSON put without a condition, lifetime or fence, enough for most other commands. */
-function capacityFor({ command, idempotency, actor, fence }: CommandEnvelope): number {
+/** Initial capacity in bytes: exact for a JSON put without a condition, lifetime, fence or check, enough for most other commands. */
+function capacityFor({ command, idempotency, actor, fence, check }: CommandEnvelope): number {
   if (command.kind === 'batch') {
     return command.writes.reduce(
       (bytes, { command: write }) => bytes + (write.kind === 'put' ? entriesBytes(write) : 0) + 32,
@@ -211,7 +224,7 @@ function capacityFor({ command, idempotency, actor, fence }: CommandEnvelope): n
   if (command.kind !== 'put') {
     return command.kind === 'restore' && command.step === 'chunk' ? 512 + command.records.length : 512;
   }
-  const isPlain = kindByteOf(command) === kindBytes.put && command.condition === null && fence === undefined;
+  const isPlain = kindByteOf(command) === kindBytes.put && command.condition === null && (fence ?? check) === undefined;
   let bytes = isPlain ? putHeadBytes : 512;
   if (idempotency !== null) {
     bytes += lengthPrefixesBytes + idempotency.key.length + idempotency.fingerprint.length + retentionBytes;
@@ -304,7 +317,7 @@ function readFence(reader: ByteReader): Fence {
   return { lock: readLockName(reader), fence: reader.u53() };
 }
 
-const readers: Readonly<Record<Exclude<keyof typeof kindBytes, 'fenced'>, (reader: ByteReader) => Command>> = {
+const readers: Readonly<Record<Exclude<keyof typeof kindBytes, 'fenced' | 'checked'>, (reader: ByteReader) => Command>> = {
   put: readPut,
   putFor: (reader) => {
     const lifetime = readLifetime(reader);
@@ -327,6 +340,7 @@ const readers: Readonly<Record<Exclude<keyof typeof kindBytes, 'fenced'>, (reade
   lock: readLockCommand,
   rights: readRightsCommand,
   quota: readQuotaCommand,
+  schema: readSchemaCommand,
 };
 
 const readersByByte = new Map<number, (reader: ByteReader) => Command>(
@@ -371,7 +385,7 @@ function readBatch(reader: ByteReader): BatchCommand {
   const writes: BatchWrite[] = [];
   while (writes.length < count) {
     const position = reader.u8();
-    const { kind, fence } = readKind(reader, formats.levelled);
+    const { kind, fence } = readKind(reader, formats.levelled, reader.u8());
     const command = batchedKinds.includes(kind) ? readCommand(reader, kind, formats.levelled) : null;
     const isOneKey = command?.kind === 'delete' || (command?.kind === 'put' && command.entries.length === 1);
     if (!isOneKey || position <= (writes.at(-1)?.position ?? -1)) {

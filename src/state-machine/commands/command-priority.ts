@@ -43,7 +43,7 @@ export function remedyOf(bytes: Uint8Array): 'purge' | 'revocation' | null {
   return kind === kindBytes.deletePrefix || kind === kindBytes.history ? 'purge' : null;
 }
 
-/** Whether the bytes are a command that deletes keys, limits the history or aborts a restore, or an urgent one. */
+/** Whether the bytes are a command that deletes keys or a schema, limits the history or aborts a restore, or an urgent one. */
 export function freesSpace(bytes: Uint8Array): boolean {
   return isUrgent(bytes) || (unlessMalformed(() => onlyRemoves(decodeCommand(bytes).command)) ?? false);
 }
@@ -117,6 +117,8 @@ function onlyRemoves(command: Command): boolean {
       return true;
     case 'restore':
       return command.step === 'abort';
+    case 'schema':
+      return command.step === 'detach';
     case 'transaction':
       return !mayPut(command);
     case 'batch':

@@ -1,6 +1,7 @@
 import type { Entries } from '../../lib/packed-entries.js';
 import type { LeaseId, Lifetime } from './lifetimes.js';
 import type { RightsCommand } from './rights.js';
+import type { Schema, SchemaCheck, SchemaCommand } from './schemas.js';
 import type { Transaction } from './transactions.js';
 
 /**
@@ -72,7 +73,7 @@ export interface BatchCommand {
  *   the revision at `begin`.
  * - `chunk`: adds keys to the staging area, in byte order, as records of key-record.ts. Chunks count from 0. A chunk
  *   that was already added is skipped.
- * - `commit`: activates all staged keys at once.
+ * - `commit`: activates all staged keys at once. `schemas` replace those of the store; a backup from below `schemaLevel` leaves them.
  * - `abort`: discards the staging area.
  *
  * The staging area is discarded {@link stagingPatienceMs} after its last chunk.
@@ -80,7 +81,7 @@ export interface BatchCommand {
 export type RestoreCommand = { readonly kind: 'restore'; readonly id: string } & (
   | { readonly step: 'begin'; readonly backupRevision: number; readonly bump: number }
   | { readonly step: 'chunk'; readonly chunk: number; readonly records: Uint8Array }
-  | { readonly step: 'commit'; readonly chunkCount: number; readonly keyCount: number }
+  | { readonly step: 'commit'; readonly chunkCount: number; readonly keyCount: number; readonly schemas?: readonly Schema[] }
   | { readonly step: 'abort' }
 );
 
@@ -219,7 +220,8 @@ export type Command =
   | LeaseCommand
   | LockCommand
   | QuotaCommand
-  | RightsCommand;
+  | RightsCommand
+  | SchemaCommand;
 
 /** The token that authenticated a request. Both texts are 1 to `tokenTextLengthMax` visible ASCII characters. */
 export interface Actor {
@@ -235,4 +237,6 @@ export interface CommandEnvelope {
   readonly actor?: Actor;
   /** Missing if the command needs no lock. */
   readonly fence?: Fence;
+  /** Missing if the proposing node knew no schema for its keys. */
+  readonly check?: SchemaCheck;
 }

@@ -12,7 +12,8 @@
  * - 4: tokens and permissions.
  * - 5: the lock rules of ADR 24, the credential rules of ADR 23, the quota of ADR 25, and transactions that older
  *   programs cannot apply.
- * - 6: bytes values (ADR 30), batches (ADR 31), and corrections to remembered releases, leases without an owner and the author of an expiry.
+ * - 6: bytes values (ADR 30), batches (ADR 31), schemas (ADR 32), and corrections to remembered releases,
+ *   leases without an owner and the author of an expiry.
  */
 export const levelMax = 6;
 
@@ -54,6 +55,9 @@ export const bytesLevel = 6;
 
 /** One command can carry several independent writes. */
 export const batchLevel = 6;
+
+/** The state and its backups have schemas. */
+export const schemaLevel = 6;
 
 /** The result of a release or a revocation is remembered only within a bound. Below, it always is. */
 export const boundedReleasesLevel = 6;

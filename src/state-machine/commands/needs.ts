@@ -46,6 +46,7 @@ function needsOfCommand(command: Command): Iterable<Need> | null {
     case 'lock':
       return lockNeeds(command);
     case 'restore':
+    case 'schema':
       return admin;
     case 'rights':
       return rightsNeeds(command);

@@ -2,9 +2,10 @@ import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
 import { MalformedBytesError, NewerFormatError } from '../../lib/bytes.js';
 import { restoreIdLengthMax } from './commands.js';
 import type { RestoreCommand } from './commands.js';
+import { readSchemas, writeSchemas } from './schema-codec.js';
 import { isVisibleAscii } from './visible-ascii.js';
 
-const stepBytes = { begin: 1, chunk: 2, commit: 3, abort: 4 } as const;
+const stepBytes = { begin: 1, chunk: 2, commit: 3, abort: 4, commitWithSchemas: 5 } as const;
 
 /**
  * Encodes a step of a restore: step u8, id text, then
@@ -12,10 +13,12 @@ const stepBytes = { begin: 1, chunk: 2, commit: 3, abort: 4 } as const;
  * - begin: backupRevision u53, bump u53;
  * - chunk: number u53, then the records as a block;
  * - commit: chunkCount u53, keyCount u53;
+ * - commitWithSchemas: the same, then schemas of schema-codec.ts;
  * - abort: nothing.
  */
 export function writeRestoreCommand(writer: ByteWriter, command: RestoreCommand): void {
-  writer.u8(stepBytes[command.step]).text(command.id);
+  const schemas = command.step === 'commit' ? command.schemas : undefined;
+  writer.u8(stepBytes[schemas === undefined ? command.step : 'commitWithSchemas']).text(command.id);
   switch (command.step) {
     case 'begin':
       writer.u53(command.backupRevision).u53(command.bump);
@@ -25,6 +28,9 @@ export function writeRestoreCommand(writer: ByteWriter, command: RestoreCommand)
       break;
     case 'commit':
       writer.u53(command.chunkCount).u53(command.keyCount);
+      if (schemas !== undefined) {
+        writeSchemas(writer, schemas);
+      }
       break;
     case 'abort':
       break;
@@ -50,6 +56,8 @@ export function readRestoreCommand(reader: ByteReader): RestoreCommand {
       return { ...base, step: 'chunk', chunk: reader.u53(), records: reader.block() };
     case stepBytes.commit:
       return { ...base, step: 'commit', chunkCount: reader.u53(), keyCount: reader.u53() };
+    case stepBytes.commitWithSchemas:
+      return { ...base, step: 'commit', chunkCount: reader.u53(), keyCount: reader.u53(), schemas: readSchemas(reader) };
     case stepBytes.abort:
       return { ...base, step: 'abort' };
     default:

@@ -3,7 +3,7 @@ import type { CommandResult } from './results.js';
 
 /**
  * The results of each command, by its kind and step. Left out are those that the envelope causes, whatever the command is:
- * `malformed`, access refusals and idempotency refusals. So is `quotaExceeded`, which all commands that grow the store share.
+ * `malformed`, and refusals for access, idempotency and schemas. So is `quotaExceeded`, which all commands that grow the store share.
  */
 interface ResultKinds {
   put: 'written' | 'conditionFailed' | 'lockLost' | 'leaseNotFound' | 'leaseFull';
@@ -34,6 +34,8 @@ interface ResultKinds {
   'rights remove': 'noted' | 'written' | 'rightsRefused';
   'rights require': 'noted' | 'written' | 'rightsRefused';
   'rights expire': 'noted';
+  'schema attach': 'written' | 'schemaTableFull';
+  'schema detach': 'deleted';
 }
 
 type NameOf<C extends Command> = C extends { step: infer Step extends string } ? `${C['kind']} ${Step}` : C['kind'];

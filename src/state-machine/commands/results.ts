@@ -33,6 +33,9 @@ import type { Value } from './values.js';
  * - `unauthenticated`: tokens are required, and the request has none that counts. Nothing changed.
  * - `forbidden`: the token does not allow `need`. Nothing changed.
  * - `rightsRefused`: a change of tokens was refused, and `reason` says why. Nothing changed.
+ * - `schemaViolation`: a value breaks a schema. Nothing changed.
+ * - `schemaOutdated`: the values were not validated against the present schemas. Nothing changed.
+ * - `schemaTableFull`: the schemas would exceed their limits. Nothing changed.
  * - `malformed`: the bytes are not a command. Nothing changed.
  */
 export type CommandResult =
@@ -71,6 +74,7 @@ export type CommandResult =
   | { readonly kind: 'unauthenticated' }
   | { readonly kind: 'forbidden'; readonly need: Need }
   | { readonly kind: 'rightsRefused'; readonly reason: RightsRefusal }
+  | { readonly kind: 'schemaViolation' | 'schemaOutdated' | 'schemaTableFull' }
   | { readonly kind: 'malformed' };
 
 /**

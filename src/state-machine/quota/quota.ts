@@ -23,8 +23,8 @@ export type QuotaLimits = Pick<MemberCapacity, 'storeBytes' | 'idempotencyBytes'
 interface Consumers {
   readonly keyspace: Keyspace;
   readonly idempotency: IdempotencyTable;
-  /** The cost of all leases and lock requests. */
-  readonly coordinationBytes: () => number;
+  /** The cost of all leases, lock requests and schemas. */
+  readonly otherBytes: () => number;
 }
 
 /**
@@ -49,9 +49,9 @@ export class Quota {
     return this.table.lowest;
   }
 
-  /** The cost of keys, leases and lock requests. */
+  /** The cost of keys, leases, lock requests and schemas. */
   get dataBytes(): number {
-    return this.consumers.keyspace.usedBytes + this.consumers.coordinationBytes();
+    return this.consumers.keyspace.usedBytes + this.consumers.otherBytes();
   }
 
   get checksum(): Hash64 {

@@ -6,6 +6,7 @@ import type { RestoreRefusal } from '../commands/results.js';
 import type { Keyspace } from '../keyspace/index.js';
 import type { Leases } from '../leases/leases.js';
 import type { Quota } from '../quota/quota.js';
+import type { Schemas } from '../schemas/schemas.js';
 import type { LogContext } from '../tables/log-context.js';
 import { requireIntact } from '../tables/snapshot-records.js';
 import type { SnapshotRecords } from '../tables/snapshot-records.js';
@@ -26,6 +27,7 @@ const stagingLimits = { refused: 1 + 1 / 64, discarded: 1 + 1 / 32 } as const;
 interface Dependencies {
   readonly keyspace: Keyspace;
   readonly quota: Quota;
+  readonly schemas: Schemas;
   readonly leases: Leases;
 }
 
@@ -156,7 +158,7 @@ export class Restore {
     return null;
   }
 
-  private commit({ id, chunkCount, keyCount }: Step<'commit'>): ResultOf<RestoreCommand> {
+  private commit({ id, chunkCount, keyCount, schemas }: Step<'commit'>): ResultOf<RestoreCommand> {
     const { staging } = this;
     const { keyspace, leases } = this.features;
     if (staging?.position.id !== id) {
@@ -173,6 +175,9 @@ export class Restore {
     keyspace.replaceKeys(staging.keys, targetRevision);
     // Their keys are gone, which the next keepalive must report.
     leases.clear();
+    if (schemas !== undefined) {
+      this.features.schemas.replaceAll(schemas);
+    }
     return { kind: 'written', revision: targetRevision };
   }
 

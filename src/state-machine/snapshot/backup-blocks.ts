@@ -1,5 +1,7 @@
-import { ByteWriter, MalformedBytesError, requireUtf8 } from '../../lib/bytes.js';
+import { ByteReader, ByteWriter, encodeText, MalformedBytesError, requireUtf8 } from '../../lib/bytes.js';
 import { bytesLevel } from '../commands/levels.js';
+import { readSchemas, writeSchemas } from '../commands/schema-codec.js';
+import type { Schema } from '../commands/schemas.js';
 import { valueBytesMax, valueDepthMax } from '../commands/values.js';
 import { scanValue } from '../json/json-scanner.js';
 import { isForGood, recordCost, RecordReader } from '../keyspace/index.js';
@@ -12,7 +14,7 @@ const blockBytes = 64 * 1024;
 /** Longest block: one record of the longest kind after an almost full block. */
 export const backupBlockBytesMax = blockBytes + keyBytesMax + valueBytesMax + 64;
 
-/** All keys of a store at one revision. */
+/** All keys and schemas of a store at one revision. */
 export interface BackupContents {
   readonly revision: number;
   /** Level of the store. From 1 on keys can have more than a JSON value. */
@@ -20,6 +22,7 @@ export interface BackupContents {
   readonly keyCount: number;
   /** The keys in byte order, as records of key-record.ts. Each block owns its memory. */
   readonly blocks: Iterable<Uint8Array>;
+  readonly schemas: readonly Schema[];
 }
 
 /** Writes all keys into blocks. Each block is created when the caller takes it. */
@@ -83,6 +86,23 @@ export function restorableOf(
     }
   }
   return { records: leftOut === 0 ? block : kept.finish(), keyCount, leftOut, usedBytes };
+}
+
+export function schemaBlock(schemas: readonly Schema[]): Uint8Array {
+  const writer = new ByteWriter();
+  writeSchemas(writer, schemas);
+  return writer.finish();
+}
+
+/** Reads a {@link schemaBlock}. @throws MalformedBytesError, also for a schema that is no JSON text. */
+export function restorableSchemas(block: Uint8Array): Schema[] {
+  const reader = new ByteReader(block);
+  const schemas = readSchemas(reader);
+  reader.end();
+  for (const { text } of schemas) {
+    requireJson(encodeText(text));
+  }
+  return schemas;
 }
 
 function requireJson(value: Uint8Array): void {

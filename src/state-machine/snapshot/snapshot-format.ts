@@ -20,6 +20,7 @@ import { keyBytesMax } from '../commands/keys.js';
  *   waiters (level 3)                  locks/waiter-records.ts
  *   tokenSummary, tokens (level 4)     auth/auth.ts
  *   capacities (level 5)               quota/quota.ts
+ *   schemas (level 6)                  schemas/schemas.ts
  *
  * The checksum is that of the state and covers every record. A reader computes it again from what it has read, and so
  * finds any damage.
@@ -57,4 +58,5 @@ export const pageKinds = {
   tokenSummary: 10,
   tokens: 11,
   capacities: 12,
+  schemas: 13,
 } as const;

@@ -117,7 +117,7 @@ export class SnapshotReader {
   }
 
   private readRecord(kind: number, page: ByteReader): void {
-    const { quota, leases, auth, locks, restore } = this.state;
+    const { quota, schemas, leases, auth, locks, restore } = this.state;
     switch (kind) {
       case pageKinds.header:
         this.readHeader(page);
@@ -148,6 +148,9 @@ export class SnapshotReader {
         break;
       case pageKinds.capacities:
         quota.load(page);
+        break;
+      case pageKinds.schemas:
+        schemas.load(page);
         break;
       default:
         throw new NewerFormatError(`a snapshot has a page of an unknown type: ${kind}`);

@@ -188,6 +188,7 @@ export class ReferenceState {
       case 'lease':
       case 'lock':
       case 'quota':
+      case 'schema':
       case 'rights':
         return [];
     }

@@ -1,0 +1,107 @@
+import { coveringPrefix, floorIndex, widestPrefixes } from '../../lib/sorted-strings.js';
+import type { Command } from '../commands/commands.js';
+import type { KeyScope } from '../commands/rights.js';
+import { schemaBytes } from '../commands/schema-codec.js';
+import type { Schema } from '../commands/schemas.js';
+import { writtenValues } from '../commands/written-values.js';
+import { compareUnits } from '../tables/sorted-tree.js';
+import { Checksum, EntryHasher } from '../tables/state-checksum.js';
+import type { Hash64 } from '../tables/state-checksum.js';
+
+/** Distinguishes the hash of a schema from those of the other parts of the state. */
+const hashDomain = 12;
+
+/** What a schema counts towards the quota besides its text and scope. */
+const overheadBytes = 512;
+
+/** The schemas of a store, at most one for each scope. Immutable. */
+export class SchemaTable {
+  static readonly none = new SchemaTable([]);
+
+  /** Ordered by scope. */
+  readonly all: readonly Schema[];
+  /** Of the texts and scopes. */
+  readonly bytes: number;
+  /** Adds nothing to the checksum of the state while there are no schemas. */
+  readonly checksum: Hash64;
+  private readonly byKey = new Map<string, Schema>();
+  /** Sorted, so that each comes after those that cover it. */
+  private readonly prefixes: string[] = [];
+  /** For each of the prefixes, its schema and the index of the longest one that covers it, or -1. */
+  private readonly links: { readonly schema: Schema; readonly outer: number }[] = [];
+  private readonly widest: readonly string[];
+
+  /** @param schemas - Of two with the same scope, the later one counts. */
+  constructor(schemas: readonly Schema[]) {
+    const byId = new Map(schemas.map((schema) => [idOf(schema.scope), schema]));
+    this.all = [...byId].sort(([left], [right]) => compareUnits(left, right)).map(([, schema]) => schema);
+    this.bytes = this.all.reduce((bytes, schema) => bytes + schemaBytes(schema), 0);
+    const sum = new Checksum();
+    for (const schema of this.all) {
+      const { scope, isNested, text } = schema;
+      sum.add(new EntryHasher(hashDomain).text(idOf(scope)).number(Number(isNested)).text(text).finish());
+      if ('key' in scope) {
+        this.byKey.set(scope.key, schema);
+      } else {
+        this.links.push({ schema, outer: this.longestPrefixOf(scope.prefix) });
+        this.prefixes.push(scope.prefix);
+      }
+    }
+    this.checksum = sum.value();
+    this.widest = widestPrefixes(this.prefixes);
+  }
+
+  /** 53 bits of the checksum. */
+  get digest(): number {
+    return (this.checksum.high >>> 11) * 2 ** 32 + (this.checksum.low >>> 0);
+  }
+
+  get usedBytes(): number {
+    return this.bytes + this.all.length * overheadBytes;
+  }
+
+  with(schema: Schema): SchemaTable {
+    return new SchemaTable([...this.all, schema]);
+  }
+
+  without(scope: KeyScope): SchemaTable {
+    const id = idOf(scope);
+    return new SchemaTable(this.all.filter((schema) => idOf(schema.scope) !== id));
+  }
+
+  /** Whether a command writes a value to a key that has a schema. */
+  appliesTo(command: Command): boolean {
+    if (this.all.length > 0) {
+      for (const { key } of writtenValues(command)) {
+        if (this.byKey.has(key) || coveringPrefix(this.widest, key) !== undefined) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** The schemas that a value of this key must satisfy, the narrowest first. */
+  covering(key: string): Schema[] {
+    const own = this.byKey.get(key);
+    const schemas = own === undefined ? [] : [own];
+    for (let link = this.links[this.longestPrefixOf(key)]; link !== undefined; link = this.links[link.outer]) {
+      schemas.push(link.schema);
+    }
+    return schemas;
+  }
+
+  /** An index of the prefixes, or -1. Every prefix of `text` also covers the last one that is not above it. */
+  private longestPrefixOf(text: string): number {
+    let index = floorIndex(this.prefixes, text);
+    while (index !== -1 && !text.startsWith(this.prefixes[index] ?? '')) {
+      index = this.links[index]?.outer ?? -1;
+    }
+    return index;
+  }
+}
+
+/** Sorts like the key or prefix itself, which contains no NUL. */
+function idOf(scope: KeyScope): string {
+  return 'key' in scope ? `${scope.key}\0` : scope.prefix;
+}
