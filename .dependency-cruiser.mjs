@@ -9,7 +9,7 @@ const imports = {
   tls: ['metrics', 'config', 'lib'],
   metrics: ['config'],
   process: ['config', 'lib'],
-  storage: ['ports', 'raft', 'config', 'metrics', 'lib'],
+  storage: ['ports', 'raft', 'process', 'config', 'metrics', 'lib'],
   transport: ['ports', 'raft', 'tls', 'config', 'metrics', 'lib'],
   consensus: ['ports', 'raft', 'process', 'config', 'metrics', 'lib'],
   services: ['api', 'consensus', 'state-machine', 'process', 'metrics', 'config', 'lib'],
@@ -26,7 +26,7 @@ const rooms = {
   raft: ['facts', 'replication', 'membership', 'election', 'roles'],
   'state-machine': [
     ...['commands', 'json', 'tables', 'keyspace'],
-    ...['idempotency', 'quota', 'leases', 'auth', 'locks', 'kv', 'restore'],
+    ...['idempotency', 'quota', 'schemas', 'leases', 'auth', 'locks', 'kv', 'restore'],
     ...['state.ts', 'snapshot', 'apply'],
   ],
   'state-machine/keyspace': ['records', 'history'],
@@ -36,7 +36,8 @@ const rooms = {
   cluster: ['dto', 'asking', 'level', 'founding', 'rescue', 'alarms', 'removal', 'joining'],
   config: ['values', 'table', 'typed', 'reading'],
   http: ['answers', 'requests', 'limits', 'openapi'],
-  services: ['call', 'auth', 'limits', 'gateway', 'kv', 'lease', 'lock', 'watch', 'token', 'backup', 'quota'],
+  services: [
+...['call', 'auth', 'limits', 'validation', 'gateway'], ...['kv', 'schema', 'lease', 'lock', 'watch', 'token', 'backup', 'quota']],
   'services/watch': ['hub'],
 };
 

@@ -66,6 +66,7 @@ const { outputFiles, metafile } = await build({
     main: join(values.from, 'main.js'),
     index: join(values.from, 'index.js'),
     'worker-host': join(values.from, 'storage', 'sqlite', 'worker-host.js'),
+    'validation-worker': join(values.from, 'services', 'validation', 'validation-worker.js'),
     ...Object.fromEntries(values.with.map((file) => [basename(file, extname(file)), file])),
   },
   outdir: values.to,

@@ -4,6 +4,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { Admission } from '../cluster/admission.js';
 import { LeaseClock } from '../services/lease/lease-clock.js';
+import { inlineEngine } from '../services/validation/inline-engine.js';
+import { Validator } from '../services/validation/validator.js';
 import { createNode, untilServing } from '../commands/create-node.js';
 import { MonotonicClock } from '../consensus/loop/monotonic-clock.js';
 import { NodeLifecycle } from '../consensus/node-lifecycle.js';
@@ -31,6 +33,7 @@ export class InMemoryNode {
     const logger = createLogger(settings, { isGuest: true });
     const ground = { storage: { module: VolatileStorageModule }, clock: new MonotonicClock() };
     const app = await createNode(settings, { logger, tls: NodeTls.none, ground });
+    app.get(Validator).engine = inlineEngine();
     await app.init();
     await app.getHttpAdapter().getInstance().ready();
     await app.get(Admission).enter();

@@ -22,6 +22,7 @@ import { TxnController } from './routes/kv/txn.controller.js';
 import { LeaseController } from './routes/lease/lease.controller.js';
 import { LockListController } from './routes/lock/lock-list.controller.js';
 import { LockController } from './routes/lock/lock.controller.js';
+import { SchemaController } from './routes/schema/schema.controller.js';
 import { HostNames } from './routes/shared/host-names.js';
 import { TokenGuard } from './routes/shared/token-guard.js';
 import { RightsService } from './routes/token/rights.service.js';
@@ -41,6 +42,7 @@ import { WatchController } from './routes/watch/watch.controller.js';
     LockController,
     LockListController,
     WatchController,
+    SchemaController,
     BackupController,
     ClusterController,
     SizeController,

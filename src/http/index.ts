@@ -12,7 +12,7 @@ export { HttpProblem } from './answers/problem.js';
 export type { HttpAdapter } from './http-adapter.js';
 export * from './openapi/api-docs.js';
 export { schemaRef } from './openapi/named-schemas.js';
-export { problemSchema } from './openapi/problem.dto.js';
+export { problemSchema, violationSchema } from './openapi/problem.dto.js';
 export { HttpCaller, ParsedRequest } from './requests/api-request.js';
 export type { ApiRequest } from './requests/api-request.js';
 export { readJsonBody } from './requests/json-body.js';

@@ -23,9 +23,12 @@ import { LockWaits } from './lock/lock-waits.js';
 import { LockService } from './lock/lock.service.js';
 import { MemoryGuard } from './quota/memory-guard.js';
 import { QuotaService } from './quota/quota.service.js';
+import { SchemaService } from './schema/schema.service.js';
+import { StoredValueCheck } from './schema/stored-value-check.js';
 import { TokenMetrics } from './token/token-metrics.js';
 import { TokenWatch } from './token/token-watch.js';
 import { TokenService } from './token/token.service.js';
+import { Validator } from './validation/validator.js';
 import { WatchBegin } from './watch/watch-begin.js';
 import { WatchService } from './watch/watch.service.js';
 
@@ -47,6 +50,7 @@ const exported = [
   OpenRequests,
   QuotaService,
   ReadBarrier,
+  SchemaService,
   TokenService,
   TokenWatch,
   TxnService,
@@ -56,7 +60,7 @@ const exported = [
 ];
 
 /** What a node does for its clients, independent of any protocol. The application provides RaftService and KeyValueStore globally. */
-@Module({ providers: [...exported, LockLimits, LockWaits, TokenMetrics, WatchBegin], exports: exported })
+@Module({ providers: [...exported, LockLimits, LockWaits, StoredValueCheck, TokenMetrics, Validator, WatchBegin], exports: exported })
 export class ServicesModule {
   constructor(metrics: Metrics, store: KeyValueStore, locks: LockService, watches: WatchService) {
     metrics.onScrape(() => {

@@ -60,7 +60,7 @@ const headerNames = [
 
 const withoutInput = [
   ...['backup', 'cluster', 'cluster/founding', 'cluster/recovery', 'status', 'livez', 'readyz', 'metrics'],
-  ...['token', 'token/self', 'rights', 'rights/visitors'],
+  ...['token', 'token/self', 'rights', 'rights/visitors', 'schema'],
 ]
   .map((path) => `GET /${path}`)
   .concat('POST /session', 'DELETE /session', 'POST /cluster/level');
@@ -90,6 +90,8 @@ const operations: readonly (readonly [weight: number, operation: string, draw: D
   [4, 'GET /lock/{path}', (inputs) => ({ name: inputs.lock() })],
   [6, 'DELETE /lock/{path}', releaseLock],
   [10, 'GET /watch', watch],
+  [3, 'PUT /schema', putSchema],
+  [3, 'DELETE /schema', (inputs) => ({ query: schemaScope(inputs) })],
   [3, 'POST /restore', restore],
   [8, 'POST /token', createToken],
   [4, 'PATCH /token/{id}', (inputs) => ({ name: tokenId(inputs), body: JSON.stringify({ rules: rules(inputs) }) })],
@@ -224,6 +226,21 @@ function watch(inputs: Inputs): Parts {
     query: { ...readQuery(inputs), ...(inputs.random.chance(0.2) ? { lock: inputs.lock() } : keys), ...start },
     headers: { accept: inputs.oneOf(['*/*', 'text/event-stream', 'application/x-ndjson']) },
   };
+}
+
+function putSchema(inputs: Inputs): Parts {
+  const body = inputs.oneOf([
+    '{"not":{"type":"number"}}',
+    '{"items":{"$ref":"#"},"additionalProperties":{"$ref":"#"},"pattern":"^(.+)+$","uniqueItems":true}',
+    `{"not":{"const":${inputs.value(512)}}}`,
+    inputs.value(512),
+  ]);
+  const dryRun = inputs.maybe(0.3, { 'dry-run': true, after: inputs.key() });
+  return { query: { ...schemaScope(inputs), ...inputs.maybe(0.2, { nested: true }), ...dryRun }, body };
+}
+
+function schemaScope(inputs: Inputs): Query {
+  return inputs.random.chance(0.5) ? { key: inputs.key() } : { prefix: inputs.prefix() };
 }
 
 async function restore({ random }: Inputs, store: KeyValueStore): Promise<Parts> {

@@ -13,6 +13,7 @@ const forStrangers = [
   ...forNobody,
   'GET /token/self',
   'POST /session',
+  'GET /schema',
   'POST /lease',
   'POST /lease/{id}/keepalive',
   'GET /lease/{id}',

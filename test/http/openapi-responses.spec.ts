@@ -115,6 +115,16 @@ test('transactions', async () => {
   await expectStatus(400, 'POST /batch', { body: {} });
 });
 
+test('schemas', async () => {
+  await ok('PUT /key/typed', 'text');
+  await ok('PUT /schema?key=typed', { type: 'integer', maximun: 1 });
+  await expectStatus(400, 'PUT /schema?key=typed', { body: { type: 'word' } });
+  await expectStatus(422, 'PUT /key/typed', { body: 'text' });
+  await ok('POST /batch', { operations: [{ op: 'put', key: 'typed', value: 'text' }] });
+  await ok('GET /schema');
+  await ok('DELETE /schema?key=typed');
+});
+
 test('leases and locks', async () => {
   const { lease } = (await ok('POST /lease', { ttl: '1h' })).json<Lease>();
   const { fence } = (await ok('POST /lock/l', { lease })).json<Lock>();

@@ -67,6 +67,7 @@ test('every route is in the document, and nothing else', () => {
     'DELETE /key/{path}',
     'DELETE /lease/{id}',
     'DELETE /lock/{path}',
+    'DELETE /schema',
     'DELETE /session',
     'DELETE /token/{id}',
     'GET /backup',
@@ -84,6 +85,7 @@ test('every route is in the document, and nothing else', () => {
     'GET /readyz',
     'GET /rights',
     'GET /rights/visitors',
+    'GET /schema',
     'GET /status',
     'GET /token',
     'GET /token/self',
@@ -105,6 +107,7 @@ test('every route is in the document, and nothing else', () => {
     'PUT /cluster/size',
     'PUT /key/{path}',
     'PUT /rights',
+    'PUT /schema',
   ]);
 });
 
@@ -161,6 +164,7 @@ describe('every operation', () => {
       keys: ['key', 'txn', 'batch', 'watch'],
       locks: ['lock'],
       leases: ['lease'],
+      schemas: ['schema'],
       cluster: ['cluster', 'join', 'status', 'backup', 'restore'],
       tokens: ['token', 'rights', 'session'],
       health: ['livez', 'readyz', 'metrics'],

@@ -31,6 +31,7 @@ export function requestOf(method: string, path: string): { url: string; body?: u
     'POST /lease': { ttl: '30s' },
     'POST /lock/{path}': { ttl: '30s' },
     'PUT /cluster/size': { members: 3, drainOnly: true },
+    'PUT /schema': true,
     'PUT /rights': { required: true },
     'POST /token': { name: 'n', rules: [{ access: 'admin' }] },
     'PATCH /token/{id}': { rules: [{ access: 'admin' }] },
@@ -39,6 +40,8 @@ export function requestOf(method: string, path: string): { url: string; body?: u
   const query: Readonly<Record<string, string>> = {
     'DELETE /key': '?prefix=other',
     'DELETE /lock/{path}': '?fence=1',
+    'PUT /schema': '?key=typed',
+    'DELETE /schema': '?key=typed',
     'GET /watch': '?prefix=other&wait=1ms',
   };
   const name = `${method} ${path}`;

@@ -12,6 +12,8 @@ import { createHttpAdapter } from '../../src/http/http-adapter.js';
 import { HttpModule } from '../../src/http/http.module.js';
 import { setUpExplorer } from '../../src/http/openapi/openapi.js';
 import { MetricsModule } from '../../src/metrics/metrics.module.js';
+import { inlineEngine } from '../../src/services/validation/inline-engine.js';
+import { Validator } from '../../src/services/validation/validator.js';
 import { encodeCommand, KeyValueStore, levelMax } from '../../src/state-machine/index.js';
 import type { IdempotencyLimits } from '../../src/state-machine/index.js';
 import { NodeTls } from '../../src/tls/node-tls.js';
@@ -60,6 +62,7 @@ export async function startHttp(
   const adapter = createHttpAdapter(settings, tls);
   const app = tested.createNestApplication<NestFastifyApplication>(adapter);
   app.useLogger(false);
+  app.get(Validator).engine = inlineEngine();
   configureHttp(app);
   setUpExplorer(app);
   prepare(app);

@@ -1,6 +1,16 @@
 import { z } from 'zod';
 import { limitNames } from '../../config/values/client-overrides.js';
 
+export const violationSchema = z
+  .object({
+    key: z.string(),
+    path: z.string().meta({ description: 'A JSON Pointer into the value. Empty for the value itself.' }),
+    rule: z.string().meta({ description: 'The keyword, or `limit` if the value could not be validated.' }),
+    message: z.string(),
+    scope: z.object({ key: z.string().optional(), prefix: z.string().optional() }),
+  })
+  .meta({ id: 'SchemaViolation', description: 'The first rule of a schema that a value breaks.' });
+
 /** The body of every error. */
 export const problemSchema = z
   .looseObject({
@@ -22,6 +32,7 @@ export const problemSchema = z
       .object({ access: z.string(), key: z.string().optional(), prefix: z.string().optional() })
       .optional()
       .meta({ description: 'With `FORBIDDEN`: the permission that the token lacks.' }),
+    violation: violationSchema.optional(),
     revision: z.int().optional().meta({ description: 'With `REVISION_GONE`: the current revision.' }),
     oldest: z.int().optional().meta({ description: 'With `REVISION_GONE`: the oldest readable revision.' }),
     checks: z

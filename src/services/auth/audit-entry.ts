@@ -32,6 +32,10 @@ export function describeCommand(command: Command): Pick<AuditEntry, 'action' | '
       return describeLease(command);
     case 'rights':
       return describeRights(command);
+    case 'schema':
+      return command.step === 'attach'
+        ? { action: 'schema put', on: command.schema.scope }
+        : { action: 'schema delete', on: command.scope };
     case 'batch':
     case 'restore':
     case 'level':

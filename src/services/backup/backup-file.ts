@@ -3,18 +3,19 @@ import type { Hash } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ByteReader, ByteWriter, MalformedBytesError, equalBytes } from '../../lib/bytes.js';
 import { PieceCollector } from '../../lib/piece-collector.js';
-import { backupBlockBytesMax, levelMax, restorableOf } from '../../state-machine/index.js';
-import type { BackupContents } from '../../state-machine/index.js';
+import { backupBlockBytesMax, levelMax, restorableOf, restorableSchemas, schemaBlock, schemaLevel } from '../../state-machine/index.js';
+import type { BackupContents, Schema } from '../../state-machine/index.js';
 
 /*
  * A backup is one stream of bytes:
  *
  *   preamble   8 bytes: the magic, then the format version
- *   blocks     u32 length, then that many bytes; the first is the header, the others hold keys
+ *   blocks     u32 length, then that many bytes; the first is the header, from level 6 on the second holds the schemas, the others keys
  *   end        u32 0, then the SHA-256 of everything before it
  *
  *   header     cluster id text, revision u53, number of keys u53, time of the backup u53 (milliseconds since 1970); in form 2 then the
  *              level u53
+ *   schemas    see schema-codec.ts
  *   keys       in byte order, each key text, value text, createRevision u53, modRevision u53, version u53
  */
 
@@ -46,7 +47,7 @@ export interface BackupHeader {
 /** Writes a backup piece by piece. Between two pieces other work of the event loop runs. */
 export async function* backupPieces(
   origin: Pick<BackupHeader, 'clusterId' | 'createdMs'>,
-  { revision, level, keyCount, blocks }: BackupContents,
+  { revision, level, keyCount, blocks, schemas }: BackupContents,
 ): AsyncGenerator<Uint8Array, void> {
   const hash = createHash('sha256');
   const pass = (bytes: Uint8Array): Uint8Array => {
@@ -59,6 +60,9 @@ export async function* backupPieces(
     header.u53(level);
   }
   yield pass(framed(header.finish()));
+  if (level >= schemaLevel) {
+    yield pass(framed(schemaBlock(schemas)));
+  }
   for (const block of blocks) {
     yield pass(framed(block));
     await nextTurn();
@@ -79,6 +83,8 @@ function framed(block: Uint8Array): Uint8Array {
 export class BackupReader {
   /** What the keys so far will count towards the quota. */
   usedBytes = 0;
+  /** Undefined before they were read, and below `schemaLevel`. */
+  schemas: readonly Schema[] | undefined;
   private readonly hash: Hash = createHash('sha256');
   private expects: 'preamble' | 'length' | 'block' | 'digest' | 'nothing' = 'preamble';
   private readonly collector = new PieceCollector(new Uint8Array(preambleBytes));
@@ -181,6 +187,10 @@ export class BackupReader {
       reader.end();
       requireThat(header.level <= levelMax, `it is of level ${header.level}, this program reads up to ${levelMax}`);
       this.found = header;
+      return null;
+    }
+    if (this.found.level >= schemaLevel && this.schemas === undefined) {
+      this.schemas = restorableSchemas(block);
       return null;
     }
     const { records, keyCount, leftOut, usedBytes } = restorableOf(block, this.found);

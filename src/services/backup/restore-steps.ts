@@ -86,7 +86,7 @@ export class RestoreSteps {
     if (this.blocks.length > 0) {
       yield this.chunk();
     }
-    yield { kind: 'restore', id: this.id, step: 'commit', chunkCount: this.chunks, keyCount: this.keyCount };
+    yield { kind: 'restore', id: this.id, step: 'commit', chunkCount: this.chunks, keyCount: this.keyCount, schemas: this.reader.schemas };
   }
 
   private *begin(): Generator<StagingStep, void> {

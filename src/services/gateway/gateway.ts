@@ -15,11 +15,15 @@ import type {
   MemberCapacity,
   ResultHandlers,
   ResultKindOf,
+  SchemaCheck,
 } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';
 import { describeCommand, endOf } from '../auth/audit-entry.js';
 import { AuditLog } from '../auth/audit-log.js';
 import type { Call, Client } from '../call/call.js';
+import { checkDeadline, needsCheck, violationProblem, violationsOf } from '../validation/check-command.js';
+import type { Violations } from '../validation/check-command.js';
+import { validationBusy, Validator } from '../validation/validator.js';
 import { ReadBarrier } from './read-barrier.js';
 import { isSharedRefusal, refusalProblem, upgradePending } from './refusals.js';
 import type { SharedRefusal } from './refusals.js';
@@ -38,6 +42,8 @@ export type WriteOptions = Pick<CommandEnvelope, 'idempotency' | 'fence'>;
 /** A command that a client asks for. */
 export interface Proposal<C extends Command = Command> extends WriteOptions {
   readonly command: C;
+  /** For a batch: told which writes break a schema, since their results do not say how. */
+  readonly onViolations?: (violations: Violations) => void;
 }
 
 /** One function for each result of a command that is no shared refusal. */
@@ -63,6 +69,7 @@ export class Gateway {
     private readonly access: Access,
     private readonly audit: AuditLog,
     private readonly store: KeyValueStore,
+    private readonly validator: Validator,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
@@ -78,10 +85,10 @@ export class Gateway {
   }
 
   /**
-   * Checks the feature level, replicates the command with the caller's token, and audits it.
+   * Checks the feature level and the schemas, replicates the command with the caller's token, and audits it.
    *
    * @returns What the handler of its result returns.
-   * @throws Problem UPGRADE_PENDING, or a shared refusal.
+   * @throws Problem UPGRADE_PENDING, SCHEMA_VIOLATION, or a shared refusal.
    */
   async propose<C extends Command, T>(call: Call, proposal: Proposal<C>, handlers: Handlers<C, T>): Promise<T> {
     const result = await this.onBehalfOf(call, {
@@ -138,19 +145,49 @@ export class Gateway {
   }
 
   private replicate(call: Call, client: Client | null, proposal: Proposal): Promise<CommandResult> {
-    const replicate = (): Promise<CommandResult> => {
-      const envelope = envelopeFor(client, proposal);
-      const refusal = this.store.localRefusal(envelope, this.ownCapacity);
-      if (refusal !== null) {
-        return Promise.resolve(refusal);
-      }
-      const data = encodeCommand(envelope);
-      const propose = (): Promise<CommandResult> =>
-        this.raft.propose(data, optionsOf(call, proposal.command), call.timeline) as Promise<CommandResult>;
-      return data.length > promptBytesMax ? pause(overtakingMs).then(propose) : propose();
-    };
+    const validated = (): Promise<CommandResult> => this.sendValidated(call, client, proposal);
+    const replicate = (): Promise<CommandResult> =>
+      needsCheck(this.store.peek().schemas.table, proposal.command)
+        ? validated()
+        : this.send(call, envelopeFor(client, proposal)).then((result) => (result.kind === 'schemaOutdated' ? validated() : result));
     const described = this.audit.isOn ? describeCommand(proposal.command) : null;
     return described === null ? replicate() : this.audit.during(call, { ...described, endOf }, replicate);
+  }
+
+  /**
+   * An invalid write enters the log too, with its verdict: only there is it known whether the schemas are current, and whether an
+   * earlier attempt has succeeded (ADR 32).
+   *
+   * @throws Problem SCHEMA_VIOLATION, OVERLOADED.
+   */
+  private async sendValidated(call: Call, client: Client | null, proposal: Proposal): Promise<CommandResult> {
+    const deadline = checkDeadline(call, proposal.idempotency);
+    do {
+      const { table } = this.store.peek().schemas;
+      const violations = await violationsOf(proposal.command, { validator: this.validator, table, deadline });
+      proposal.onViolations?.(violations);
+      const check = { digest: table.digest, invalid: [...violations.keys()] };
+      const result = await this.send(call, envelopeFor(client, proposal, check));
+      if (result.kind === 'schemaViolation') {
+        throw violationProblem(violations.get(0));
+      }
+      if (result.kind !== 'schemaOutdated') {
+        return result;
+      }
+      // By applying the refusal, this node has learned the current schemas.
+    } while (deadline.timeoutMs > 1);
+    throw validationBusy;
+  }
+
+  private send(call: Call, envelope: CommandEnvelope): Promise<CommandResult> {
+    const refusal = this.store.localRefusal(envelope, this.ownCapacity);
+    if (refusal !== null) {
+      return Promise.resolve(refusal);
+    }
+    const data = encodeCommand(envelope);
+    const propose = (): Promise<CommandResult> =>
+      this.raft.propose(data, optionsOf(call, envelope.command), call.timeline) as Promise<CommandResult>;
+    return data.length > promptBytesMax ? pause(overtakingMs).then(propose) : propose();
   }
 }
 
@@ -181,7 +218,7 @@ export function encodeFor(client: Client | null, proposal: Proposal): Uint8Array
   return encodeCommand(envelopeFor(client, proposal));
 }
 
-function envelopeFor(client: Client | null, { command, idempotency, fence }: Proposal): CommandEnvelope {
+function envelopeFor(client: Client | null, { command, idempotency, fence }: Proposal, check?: SchemaCheck): CommandEnvelope {
   const actor = client === null ? undefined : { tokenId: client.actorId, tokenName: client.tokenName };
-  return { command, idempotency, fence, actor };
+  return { command, idempotency, fence, actor, check };
 }

@@ -9,6 +9,7 @@ import {
   needsLeases,
   quotaLevel,
   rightsLevel,
+  schemaLevel,
 } from '../../state-machine/index.js';
 import type { Command, CommandEnvelope, PutCommand, Transaction } from '../../state-machine/index.js';
 import { overloadsLegacyCheck } from './legacy-check-cost.js';
@@ -42,6 +43,7 @@ const fixedLevels = {
   lease: leaseLevel,
   rights: rightsLevel,
   quota: quotaLevel,
+  schema: schemaLevel,
 };
 
 function putLevel({ isBytes, lifetime }: PutCommand): number {

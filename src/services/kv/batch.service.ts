@@ -16,6 +16,8 @@ import { ReadBarrier } from '../gateway/read-barrier.js';
 import { refusalProblem, upgradePending } from '../gateway/refusals.js';
 import { WriteTurns } from '../gateway/write-turns.js';
 import { ClientLimits } from '../limits/client-limits.js';
+import { violationProblem } from '../validation/check-command.js';
+import type { Violations } from '../validation/check-command.js';
 import type { WriteResult } from './key.service.js';
 
 /** Null: the attempt that took effect left this write out. */
@@ -97,13 +99,15 @@ export class BatchService {
     writes: readonly BatchWrite[],
     idempotency: Idempotency | null,
   ): Promise<(write: BatchWrite) => WriteOutcome> {
-    const proposal = { command: { kind: 'batch', writes }, idempotency } as const;
+    let violations: Violations | undefined;
+    const onViolations = (found: Violations): void => void (violations = found);
+    const proposal = { command: { kind: 'batch', writes }, idempotency, onViolations } as const;
     const applied = this.turns.take(call, writes.length, () => this.gateway.propose(call, proposal, handlers));
     if (this.audit.isOn) {
       await Promise.all(writes.map((write) => this.auditWrite(call, write, applied)));
     }
     const results = await applied;
-    return (write) => outcomeOf(write, results.get(write.position));
+    return (write) => outcomeOf(write, results.get(write.position), violations);
   }
 
   private auditWrite(
@@ -121,7 +125,7 @@ export class BatchService {
   }
 }
 
-function outcomeOf(write: BatchWrite, result: BatchResult | undefined): WriteOutcome {
+function outcomeOf(write: BatchWrite, result: BatchResult | undefined, violations: Violations | undefined): WriteOutcome {
   if (result === undefined) {
     return null;
   }
@@ -130,6 +134,8 @@ function outcomeOf(write: BatchWrite, result: BatchResult | undefined): WriteOut
     case 'deleted':
     case 'conditionFailed':
       return result;
+    case 'schemaViolation':
+      return violationProblem(violations?.get(write.position));
     case 'forbidden': {
       const need = [...(needsOf(write) ?? [])][result.permission];
       assert(need !== undefined, 'a result belongs to the same request');

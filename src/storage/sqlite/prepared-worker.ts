@@ -1,4 +1,5 @@
-import { Worker } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
+import { startThread } from '../../process/start-thread.js';
 import type { WorkerSettings } from './worker-protocol.js';
 
 /** A worker that has received no request yet. */
@@ -14,10 +15,8 @@ let prepared: PreparedWorker | null = null;
 
 /** Starts the worker thread, which loads its modules and touches no data before the request to open them. */
 export function startWorker(settings: WorkerSettings): Worker {
-  // A thread inherits the flags of the process, and cannot start from a file if --input-type is among them.
-  const flags = process.execArgv.some((flag) => flag.startsWith('--input-type')) ? { execArgv: [] } : {};
   const resourceLimits = { maxYoungGenerationSizeMb: youngGenerationMib };
-  return new Worker(workerFile(), { workerData: settings, name: 'raftdb-storage', resourceLimits, ...flags });
+  return startThread('worker-host.js', import.meta.url, { workerData: settings, name: 'raftdb-storage', resourceLimits });
 }
 
 /** Starts the worker that this process will need later. {@link takeWorker} returns it. */
@@ -43,10 +42,4 @@ export function takeWorker(settings: WorkerSettings): Worker {
   const { worker } = prepared;
   prepared = null;
   return worker;
-}
-
-/** The compiled entry file. A source file that is compiled on the fly cannot start as a worker, so `dist` is used. */
-function workerFile(): URL {
-  const here = import.meta.url;
-  return new URL(here.endsWith('.ts') ? '../../../dist/worker-host.js' : './worker-host.js', here);
 }

@@ -65,7 +65,7 @@ const resultSchema = z
     deleted: z.int().min(0).optional().meta({ description: 'Of a `delete`.' }),
     code: z.string().optional().meta({ description: 'Of an error, as in a `Problem`.' }),
     detail: z.string().optional(),
-    ...problemSchema.pick({ rule: true, holder: true, usedBytes: true, limitBytes: true }).shape,
+    ...problemSchema.pick({ rule: true, violation: true, holder: true, usedBytes: true, limitBytes: true }).shape,
   })
   .meta({ id: 'BatchResult' });
 

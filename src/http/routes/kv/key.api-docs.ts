@@ -44,7 +44,7 @@ export const writeProblems: readonly ProblemCode[] = [
   'UPGRADE_PENDING',
 ];
 /** Errors of every body with values. */
-export const valueProblems: readonly ProblemCode[] = ['VALUE_TOO_LARGE', ...bodyProblems];
+export const valueProblems: readonly ProblemCode[] = ['VALUE_TOO_LARGE', 'SCHEMA_VIOLATION', ...bodyProblems];
 
 const etag = headersOf({ ETag: 'The `modRevision` of the key in quotes.' });
 const readHeaders = {

@@ -1,0 +1,68 @@
+import { Injectable } from '@nestjs/common';
+import type { SchemaReport, SchemaScope } from '../../api/schemas.js';
+import { sizeText } from '../../lib/size-text.js';
+import { KeyValueStore, schemaLevel, schemasBytesMax, schemasMax } from '../../state-machine/index.js';
+import type { Idempotency, Schema } from '../../state-machine/index.js';
+import { Access } from '../auth/access.js';
+import type { Call } from '../call/call.js';
+import { Problem } from '../call/problem.js';
+import { Gateway } from '../gateway/gateway.js';
+import { linearizable, ReadBarrier } from '../gateway/read-barrier.js';
+import type { Freshness } from '../gateway/read-barrier.js';
+import { refuseWith } from '../gateway/refusals.js';
+import { checkDeadline } from '../validation/check-command.js';
+import { Validator } from '../validation/validator.js';
+import { StoredValueCheck } from './stored-value-check.js';
+
+/** Attaches, tries, lists and removes schemas. Every method can throw `Problem` or `ConsensusError`. */
+@Injectable()
+export class SchemaService {
+  constructor(
+    private readonly store: KeyValueStore,
+    private readonly gateway: Gateway,
+    private readonly barrier: ReadBarrier,
+    private readonly access: Access,
+    private readonly validator: Validator,
+    private readonly stored: StoredValueCheck,
+  ) {}
+
+  /** The present values are checked afterwards, so that no invalid one can arrive unreported. */
+  async attach(call: Call, schema: Schema, idempotency: Idempotency | null): Promise<SchemaReport> {
+    const warnings = await this.validator.compile(schema, checkDeadline(call, idempotency));
+    const command = { kind: 'schema', step: 'attach', schema } as const;
+    await this.gateway.propose(call, { command, idempotency }, { written: () => undefined, schemaTableFull: refuseWith(tableFull) });
+    // An error would say that nothing was changed. The dry run that continues the report gets it instead.
+    const found = await this.stored.run(call, schema, '').catch(() => ({ checked: 0, violations: [], next: '' }));
+    return { ...found, warnings };
+  }
+
+  /** @param after - Empty: from the first key. */
+  async dryRun(call: Call, schema: Schema, after: string): Promise<SchemaReport> {
+    await this.barrier.wait(call, linearizable, schemaLevel);
+    const warnings = await this.validator.compile(schema, call.deadline);
+    return { ...(await this.stored.run(call, schema, after)), warnings };
+  }
+
+  /** @returns How many schemas were removed: 0 or 1. */
+  detach(call: Call, scope: SchemaScope, idempotency: Idempotency | null): Promise<number> {
+    const command = { kind: 'schema', step: 'detach', scope } as const;
+    return this.gateway.propose(call, { command, idempotency }, { deleted: ({ deleted }) => deleted });
+  }
+
+  /** Renders the schemas whose keys the caller may all read. */
+  list<T>(call: Call, freshness: Freshness, render: (schemas: readonly Schema[]) => T): Promise<T> {
+    return this.barrier.scan(call, freshness, 0, () => {
+      this.access.require(call, []);
+      const { schemas, auth } = this.store.peek();
+      const mayRead = ({ scope }: Schema): boolean => this.access.refusal(call, [{ access: 'read', ...scope }]) === null;
+      return render(auth.tokens.required ? schemas.table.all.filter(mayRead) : schemas.table.all);
+    });
+  }
+}
+
+function tableFull(): Problem {
+  return new Problem(
+    'INVALID_SCHEMA',
+    `A store has at most ${schemasMax} schemas, of ${sizeText(schemasBytesMax)} together. Nothing was changed: delete some, or use one for a whole prefix.`,
+  );
+}

@@ -1,0 +1,57 @@
+import { expect, test } from '@jest/globals';
+import { Evaluator } from './evaluator.js';
+
+function verdictOf(schema: unknown, json: string, segments: string[] = []) {
+  const [evaluator, text] = [new Evaluator(), JSON.stringify(schema)];
+  expect(evaluator.compile(text)).toEqual({ warnings: [] });
+  return evaluator.check(text, [{ segments, json, isBytes: false }])[0];
+}
+
+test.each([
+  [{ multipleOf: 0.01 }, '0.07', null],
+  [{ type: 'number' }, '1e999', 'type'],
+  [{ required: ['constructor'] }, '{}', 'required'],
+  [{ additionalProperties: false }, '{"__proto__":1}', 'additionalProperties'],
+  [{ prefixItems: [{ pattern: '^a$' }, { pattern: '^\\u00e9$' }] }, '["a","é"]', null],
+  [{ pattern: '^(a+)+$' }, `"${'a'.repeat(60)}!"`, 'pattern'],
+  [{ $defs: { n: { $anchor: 'n', maximum: 1 } }, $ref: '#n' }, '2', 'maximum'],
+  [{ const: 'errors++;' }, '"errors++;"', null],
+  [false, '1', 'false schema'],
+])('%j for %s: %s', (schema, json, rule) => {
+  const verdict = verdictOf(schema, json);
+  expect(verdict && verdict.rule).toBe(rule);
+});
+
+test('the path of a nested schema begins at the value', () => {
+  const schema = { properties: { db: { additionalProperties: { items: { anyOf: [{ enum: ['a'] }, { type: 'null' }] } } } } };
+  expect(verdictOf(schema, '["a",1]', ['db', '__proto__'])).toEqual({
+    path: '/1',
+    rule: 'anyOf',
+    message: 'must match a schema in anyOf (must be equal to one of the allowed values: ["a"]; must be null)',
+  });
+});
+
+test('alternatives that multiply do not fill the memory with their errors', () => {
+  const branch = { type: 'array', items: { $ref: '#' } };
+  expect(verdictOf({ anyOf: [branch, branch] }, `${'['.repeat(18)}1${']'.repeat(18)}`)?.rule).toBe('limit');
+});
+
+test.each([
+  [null, 'must be object'],
+  [{ type: 'word' }, 'schema/type'],
+  [{ $schema: 'http://json-schema.org/draft-07/schema#' }, '2020-12'],
+  [{ $async: true, type: 'number' }, '$async'],
+  [{ $ref: 'http://127.0.0.1:1/schema' }, 'nothing is fetched'],
+  [{ $ref: '#' }, 'loop'],
+  [{ pattern: '(?=a)' }, 'RE2'],
+  [{ pattern: '(?<n>a)\\k<n>' }, 'RE2'],
+  [{ pattern: `((${'a'.repeat(60)}){1,30}){30}` }, 'repeat too much'],
+])('%j is refused', (schema, reason) => {
+  expect(new Evaluator().compile(JSON.stringify(schema))).toEqual({ error: expect.stringContaining(reason) });
+});
+
+test('what has no effect gets a warning', () => {
+  expect(new Evaluator().compile('{"maximun":1,"format":"email"}')).toEqual({
+    warnings: ['unknown keyword: "maximun"', 'format "email" is not checked: use a pattern'],
+  });
+});
