@@ -1,4 +1,5 @@
 import type { Holder, Restored } from '../../../src/api/answers.js';
+import type { AttachedSchema, JsonSchema, SchemaReport, SchemaScope } from '../../../src/api/schemas.js';
 import { callNames, callOptionsOf, checkOptions, requireText } from './check-options.js';
 import type { JsonFormat } from './json-format.js';
 import { queryOf } from './keys.js';
@@ -25,6 +26,10 @@ import type { RetryOptions } from './requests/raw-call.js';
 import { Requester } from './requests/requester.js';
 import { systemRuntime } from './runtime.js';
 import type { Runtime } from './runtime.js';
+import { publishedSchema } from './schemas/published-schema.js';
+import type { PublishableSchema } from './schemas/published-schema.js';
+import { SchemaRequests } from './schemas/schema-requests.js';
+import type { PublishOptions, SchemaOptions } from './schemas/schema-requests.js';
 import { defaultTransport } from './transport/default-transport.js';
 import type { TlsOptions, Transport } from './transport/transport.js';
 import { UpdateTime } from './updating/update-time.js';
@@ -256,6 +261,34 @@ export class RaftdbClient extends Reader {
       });
     };
     return Object.defineProperty(campaign(), 'status', { get: () => loop?.status });
+  }
+
+  /** Makes the store refuse values that break a JSON Schema. Present values stay, and the report names those that break it. */
+  async putSchema(scope: SchemaScope, schema: JsonSchema, options: SchemaOptions = {}): Promise<SchemaReport> {
+    checkOptions('putSchema', options, ['nested', 'dryRun', 'after', ...callNames]);
+    return new SchemaRequests(this.requester, this.keyNames).put(scope, schema, options);
+  }
+
+  /**
+   * As {@link putSchema}, for the Zod schema of the keys below a prefix, as `LiveConfig` takes it. Missing keys, refinements and
+   * coerced values are left for the application to check.
+   */
+  async publishSchema(prefix: string, schema: PublishableSchema, options: PublishOptions = {}): Promise<SchemaReport> {
+    requireText('A prefix', prefix);
+    checkOptions('publishSchema', options, ['dryRun', 'after', ...callNames]);
+    return this.putSchema({ prefix }, publishedSchema(schema), { ...options, nested: true });
+  }
+
+  /** The schemas whose key or prefix this client may read. */
+  async listSchemas(options: CallOptions = {}): Promise<AttachedSchema[]> {
+    checkOptions('listSchemas', options, callNames);
+    return new SchemaRequests(this.requester, this.keyNames).list(options);
+  }
+
+  /** @returns Whether there was one. */
+  async deleteSchema(scope: SchemaScope, options: CallOptions = {}): Promise<boolean> {
+    checkOptions('deleteSchema', options, callNames);
+    return new SchemaRequests(this.requester, this.keyNames).delete(scope, options);
   }
 
   /** The status of every watch, copy, live configuration, election and registration that is open, also of a copy that has failed. */

@@ -25,6 +25,8 @@ export { Registration } from './registry/registration.js';
 export type { RegisterOptions } from './registry/registration.js';
 export type { AttemptReport, CallOptions, Method } from './requests/call.js';
 export type { RetryOptions } from './requests/raw-call.js';
+export type { PublishableSchema } from './schemas/published-schema.js';
+export type { PublishOptions, SchemaOptions } from './schemas/schema-requests.js';
 export type {
   Comparison,
   Operation,
@@ -61,4 +63,5 @@ export type {
 } from '../../../src/api/answers.js';
 export type { ProblemCode } from '../../../src/api/problems.js';
 export type { Cluster, Leader, MemberState, NodeStatus, QuotaUsage, Recovery } from '../../../src/api/cluster.js';
+export type { AttachedSchema, JsonSchema, SchemaReport, SchemaScope, SchemaViolation } from '../../../src/api/schemas.js';
 export type { AuthStatus, CreatedToken, TokenInfo, TokenList, TokenRule } from '../../../src/api/tokens.js';

@@ -1,0 +1,84 @@
+import type { JsonSchema } from '../../../../src/api/schemas.js';
+
+type Keywords = Record<string, unknown>;
+
+/** A schema that converts itself to JSON Schema, as those of Zod 4.2 and later do: https://standardschema.dev/json-schema */
+export interface PublishableSchema {
+  readonly '~standard': {
+    readonly jsonSchema: {
+      readonly input: (options: { readonly target: 'draft-2020-12'; readonly libraryOptions?: Keywords }) => Keywords;
+    };
+  };
+}
+
+/** The part of Zod's interface for libraries that {@link loosen} reads. */
+interface ZodNode {
+  readonly _zod: {
+    readonly def: {
+      readonly type?: string;
+      readonly check?: string;
+      readonly coerce?: boolean;
+      readonly pattern?: RegExp;
+      readonly in?: ZodNode;
+      readonly checks?: readonly ZodNode[];
+    };
+  };
+}
+
+/** Keywords with subschemas: by name, for the same value or its members, and for parts that cannot be keys of their own. */
+const namedKeywords = ['properties', 'patternProperties', '$defs'];
+const treeKeywords = ['additionalProperties', 'allOf', 'anyOf', 'oneOf'];
+const valueKeywords = ['items', 'prefixItems', 'propertyNames'];
+
+/** Lookaround, backreferences, long names of Unicode properties, and counts above 999. */
+const beyondRe2 = /\(\?<?[=!]|\\[1-9k]|\\[pP]\{[^}]{3}|\{(?:\d+,)?\d{4}/;
+
+/**
+ * The nested JSON Schema for a tree of configuration. It leaves out what the store cannot decide for one key, so that it refuses no
+ * value that the application accepts.
+ */
+export function publishedSchema(schema: PublishableSchema): JsonSchema {
+  const converter = (schema as Partial<PublishableSchema> | undefined)?.['~standard']?.jsonSchema;
+  if (converter === undefined) {
+    throw new TypeError('publishSchema takes a schema of Zod 4.2 or later. For a JSON Schema, use putSchema.');
+  }
+  const libraryOptions = { unrepresentable: 'any', override: loosen };
+  return relaxed(converter.input({ target: 'draft-2020-12', libraryOptions }), true) as JsonSchema;
+}
+
+/** Zod describes a value after it was coerced or trimmed, and a pattern without its flags. */
+function loosen({ zodSchema, jsonSchema }: { readonly zodSchema: ZodNode; readonly jsonSchema: Keywords }): void {
+  const { type, coerce, in: input, checks = [] } = zodSchema._zod.def;
+  const takesAnyType = coerce === true || type === 'catch' || input?._zod.def.type === 'transform';
+  const isInexact = checks.some(({ _zod: { def } }) => def.check === 'overwrite' || /[ims]/.test(def.pattern?.flags ?? ''));
+  for (const keyword of Object.keys(jsonSchema)) {
+    if (takesAnyType || (isInexact && keyword !== 'type')) {
+      Reflect.deleteProperty(jsonSchema, keyword);
+    }
+  }
+}
+
+/** @param isFolder - An object here may consist of several keys, which are written one at a time. */
+function relaxed(schema: unknown, isFolder: boolean): unknown {
+  if (Array.isArray(schema)) {
+    return schema.map((each) => relaxed(each, isFolder));
+  }
+  if (typeof schema !== 'object' || schema === null) {
+    return schema;
+  }
+  const kept = Object.entries(schema as Keywords).filter(([keyword, value]) =>
+    keyword === 'pattern' ? !beyondRe2.test(String(value)) : !(isFolder && ['required', 'minProperties'].includes(keyword)),
+  );
+  // Relaxed alternatives may overlap.
+  return Object.fromEntries(kept.map(([keyword, value]) => [keyword === 'oneOf' ? 'anyOf' : keyword, relaxedKeyword(keyword, value, isFolder)]));
+}
+
+function relaxedKeyword(keyword: string, value: unknown, isFolder: boolean): unknown {
+  if (namedKeywords.includes(keyword)) {
+    return Object.fromEntries(Object.entries(value as Keywords).map(([name, each]) => [name, relaxed(each, isFolder)]));
+  }
+  if (treeKeywords.includes(keyword)) {
+    return relaxed(value, isFolder);
+  }
+  return valueKeywords.includes(keyword) ? relaxed(value, false) : value;
+}

@@ -1,0 +1,69 @@
+import type { AttachedSchema, JsonSchema, SchemaList, SchemaReport, SchemaScope } from '../../../../src/api/schemas.js';
+import { queryOf } from '../keys.js';
+import type { Namespace } from '../namespace.js';
+import type { CallOptions } from '../requests/call.js';
+import type { Requester } from '../requests/requester.js';
+import { jsonOf } from '../values/checked-json.js';
+
+export interface PublishOptions extends CallOptions {
+  /** Only checks the present values. */
+  readonly dryRun?: boolean | undefined;
+  /** In a dry run: the `next` of the report to continue. */
+  readonly after?: string | undefined;
+}
+
+export interface SchemaOptions extends PublishOptions {
+  /** The schema describes the tree below the prefix: the key `db/port` is validated as `{ db: { port: value } }`. */
+  readonly nested?: boolean | undefined;
+}
+
+/** The requests behind the client's methods for schemas, within its namespace. */
+export class SchemaRequests {
+  constructor(
+    private readonly requester: Requester,
+    private readonly names: Namespace,
+  ) {}
+
+  async put(scope: SchemaScope, schema: JsonSchema, { nested, dryRun, after, ...options }: SchemaOptions): Promise<SchemaReport> {
+    const { requester, names } = this;
+    if (typeof (Object(schema) as Record<string, unknown>).parse === 'function') {
+      throw new TypeError('putSchema takes a JSON Schema. For a Zod schema, use publishSchema or z.toJSONSchema().');
+    }
+    const query = { ...this.fullScope(scope), nested, 'dry-run': dryRun, after: after && names.fullPrefix(after) };
+    const report = await requester.json<SchemaReport>({
+      ...options,
+      ...(dryRun === true ? { isRead: true } : { idempotencyKey: requester.newIdempotencyKey() }),
+      method: 'PUT',
+      path: `/schema${queryOf(query)}`,
+      body: jsonOf(schema, requester.format, 'schema'),
+    });
+    const violations = report.violations.map((violation) => ({ ...names.relativeItem(violation), scope }));
+    return { ...report, violations, next: report.next && names.relative(report.next) };
+  }
+
+  async list(options: CallOptions): Promise<AttachedSchema[]> {
+    const { requester, names } = this;
+    const { schemas } = await requester.json<SchemaList>({ ...options, method: 'GET', path: '/schema' });
+    return schemas
+      .filter((each) => ('key' in each ? each.key : each.prefix).startsWith(names.prefix))
+      .map((each) => ('key' in each ? names.relativeItem(each) : { ...each, prefix: names.relative(each.prefix) }));
+  }
+
+  async delete(scope: SchemaScope, options: CallOptions): Promise<boolean> {
+    const { requester } = this;
+    const call = { ...options, method: 'DELETE', path: `/schema${queryOf(this.fullScope(scope))}` } as const;
+    const { deleted } = await requester.json<{ deleted: number }>({ ...call, idempotencyKey: requester.newIdempotencyKey() });
+    return deleted > 0;
+  }
+
+  private fullScope(scope: SchemaScope): SchemaScope {
+    const { key, prefix } = Object(scope) as Record<string, unknown>;
+    if (typeof key === 'string' && prefix === undefined) {
+      return { key: this.names.full(key) };
+    }
+    if (typeof prefix === 'string' && key === undefined) {
+      return { prefix: this.names.fullPrefix(prefix) };
+    }
+    throw new TypeError("The scope of a schema must be like { key: 'a' } or { prefix: 'a/' }.");
+  }
+}
