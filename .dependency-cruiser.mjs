@@ -37,7 +37,9 @@ const rooms = {
   config: ['values', 'table', 'typed', 'reading'],
   http: ['answers', 'requests', 'limits', 'openapi'],
   services: [
-...['call', 'auth', 'limits', 'validation', 'gateway'], ...['kv', 'schema', 'lease', 'lock', 'watch', 'token', 'backup', 'quota']],
+    ...['call', 'auth', 'limits', 'validation', 'gateway'],
+    ...['kv', 'schema', 'lease', 'lock', 'watch', 'token', 'backup', 'quota'],
+  ],
   'services/watch': ['hub'],
 };
 

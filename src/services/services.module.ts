@@ -60,7 +60,10 @@ const exported = [
 ];
 
 /** What a node does for its clients, independent of any protocol. The application provides RaftService and KeyValueStore globally. */
-@Module({ providers: [...exported, LockLimits, LockWaits, StoredValueCheck, TokenMetrics, Validator, WatchBegin], exports: exported })
+@Module({
+  providers: [...exported, LockLimits, LockWaits, StoredValueCheck, TokenMetrics, Validator, WatchBegin],
+  exports: exported,
+})
 export class ServicesModule {
   constructor(metrics: Metrics, store: KeyValueStore, locks: LockService, watches: WatchService) {
     metrics.onScrape(() => {

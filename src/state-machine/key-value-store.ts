@@ -126,7 +126,14 @@ export class KeyValueStore {
     const { keyspace, level, schemas } = this.settled;
     const keys = keyspace.freezeKeys();
     const blocks = { [Symbol.iterator]: (): Iterator<Uint8Array> => keyBlocks(keys) };
-    return { revision: keyspace.revision, level, keyCount: keys.keyCount, blocks, schemas: schemas.table.all, release: keys.release };
+    return {
+      revision: keyspace.revision,
+      level,
+      keyCount: keys.keyCount,
+      blocks,
+      schemas: schemas.table.all,
+      release: keys.release,
+    };
   }
 
   /** The present state stays active until {@link SnapshotReader.finish}. */

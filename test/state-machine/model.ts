@@ -217,7 +217,10 @@ export class Model {
   }
 }
 
-type Modelled = Exclude<CommandEnvelope['command'], { kind: 'batch' | 'restore' | 'lease' | 'lock' | 'rights' | 'schema' }>;
+type Modelled = Exclude<
+  CommandEnvelope['command'],
+  { kind: 'batch' | 'restore' | 'lease' | 'lock' | 'rights' | 'schema' }
+>;
 
 function isModelled(command: CommandEnvelope['command']): command is Modelled {
   return !['batch', 'restore', 'lease', 'lock', 'rights', 'schema'].includes(command.kind);

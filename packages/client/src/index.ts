@@ -63,5 +63,11 @@ export type {
 } from '../../../src/api/answers.js';
 export type { ProblemCode } from '../../../src/api/problems.js';
 export type { Cluster, Leader, MemberState, NodeStatus, QuotaUsage, Recovery } from '../../../src/api/cluster.js';
-export type { AttachedSchema, JsonSchema, SchemaReport, SchemaScope, SchemaViolation } from '../../../src/api/schemas.js';
+export type {
+  AttachedSchema,
+  JsonSchema,
+  SchemaReport,
+  SchemaScope,
+  SchemaViolation,
+} from '../../../src/api/schemas.js';
 export type { AuthStatus, CreatedToken, TokenInfo, TokenList, TokenRule } from '../../../src/api/tokens.js';

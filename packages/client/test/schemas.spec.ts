@@ -58,7 +58,10 @@ describe('a published Zod schema', () => {
         db: z.object({ host: z.hostname(), port: z.int(), required: z.boolean() }),
         limits: z.record(z.string(), z.number()),
         routes: z.array(z.object({ path: z.string().regex(/^\//) })),
-        cache: z.discriminatedUnion('kind', [z.object({ kind: z.literal('off') }), z.object({ kind: z.literal('on'), size: z.int() })]),
+        cache: z.discriminatedUnion('kind', [
+          z.object({ kind: z.literal('off') }),
+          z.object({ kind: z.literal('on'), size: z.int() }),
+        ]),
         owner: z.email(),
         icon: z.emoji(),
         formats: z.tuple([z.uuid(), z.iso.datetime(), z.ipv6(), z.cidrv6(), z.iso.duration(), z.base64()]),

@@ -3,7 +3,14 @@ import type { Hash } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ByteReader, ByteWriter, MalformedBytesError, equalBytes } from '../../lib/bytes.js';
 import { PieceCollector } from '../../lib/piece-collector.js';
-import { backupBlockBytesMax, levelMax, restorableOf, restorableSchemas, schemaBlock, schemaLevel } from '../../state-machine/index.js';
+import {
+  backupBlockBytesMax,
+  levelMax,
+  restorableOf,
+  restorableSchemas,
+  schemaBlock,
+  schemaLevel,
+} from '../../state-machine/index.js';
 import type { BackupContents, Schema } from '../../state-machine/index.js';
 
 /*

@@ -86,7 +86,14 @@ export class RestoreSteps {
     if (this.blocks.length > 0) {
       yield this.chunk();
     }
-    yield { kind: 'restore', id: this.id, step: 'commit', chunkCount: this.chunks, keyCount: this.keyCount, schemas: this.reader.schemas };
+    yield {
+      kind: 'restore',
+      id: this.id,
+      step: 'commit',
+      chunkCount: this.chunks,
+      keyCount: this.keyCount,
+      schemas: this.reader.schemas,
+    };
   }
 
   private *begin(): Generator<StagingStep, void> {

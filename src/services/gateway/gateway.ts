@@ -149,7 +149,9 @@ export class Gateway {
     const replicate = (): Promise<CommandResult> =>
       needsCheck(this.store.peek().schemas.table, proposal.command)
         ? validated()
-        : this.send(call, envelopeFor(client, proposal)).then((result) => (result.kind === 'schemaOutdated' ? validated() : result));
+        : this.send(call, envelopeFor(client, proposal)).then((result) =>
+            result.kind === 'schemaOutdated' ? validated() : result,
+          );
     const described = this.audit.isOn ? describeCommand(proposal.command) : null;
     return described === null ? replicate() : this.audit.during(call, { ...described, endOf }, replicate);
   }
@@ -218,7 +220,11 @@ export function encodeFor(client: Client | null, proposal: Proposal): Uint8Array
   return encodeCommand(envelopeFor(client, proposal));
 }
 
-function envelopeFor(client: Client | null, { command, idempotency, fence }: Proposal, check?: SchemaCheck): CommandEnvelope {
+function envelopeFor(
+  client: Client | null,
+  { command, idempotency, fence }: Proposal,
+  check?: SchemaCheck,
+): CommandEnvelope {
   const actor = client === null ? undefined : { tokenId: client.actorId, tokenName: client.tokenName };
   return { command, idempotency, fence, actor, check };
 }

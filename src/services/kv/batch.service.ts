@@ -125,7 +125,11 @@ export class BatchService {
   }
 }
 
-function outcomeOf(write: BatchWrite, result: BatchResult | undefined, violations: Violations | undefined): WriteOutcome {
+function outcomeOf(
+  write: BatchWrite,
+  result: BatchResult | undefined,
+  violations: Violations | undefined,
+): WriteOutcome {
   if (result === undefined) {
     return null;
   }

@@ -30,7 +30,11 @@ export class SchemaService {
   async attach(call: Call, schema: Schema, idempotency: Idempotency | null): Promise<SchemaReport> {
     const warnings = await this.validator.compile(schema, checkDeadline(call, idempotency));
     const command = { kind: 'schema', step: 'attach', schema } as const;
-    await this.gateway.propose(call, { command, idempotency }, { written: () => undefined, schemaTableFull: refuseWith(tableFull) });
+    await this.gateway.propose(
+      call,
+      { command, idempotency },
+      { written: () => undefined, schemaTableFull: refuseWith(tableFull) },
+    );
     // An error would say that nothing was changed. The dry run that continues the report gets it instead.
     const found = await this.stored.run(call, schema, '').catch(() => ({ checked: 0, violations: [], next: '' }));
     return { ...found, warnings };
@@ -54,7 +58,8 @@ export class SchemaService {
     return this.barrier.scan(call, freshness, 0, () => {
       this.access.require(call, []);
       const { schemas, auth } = this.store.peek();
-      const mayRead = ({ scope }: Schema): boolean => this.access.refusal(call, [{ access: 'read', ...scope }]) === null;
+      const mayRead = ({ scope }: Schema): boolean =>
+        this.access.refusal(call, [{ access: 'read', ...scope }]) === null;
       return render(auth.tokens.required ? schemas.table.all.filter(mayRead) : schemas.table.all);
     });
   }

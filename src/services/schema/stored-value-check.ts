@@ -61,7 +61,12 @@ export class StoredValueCheck {
       const stored = keyspace.get(scope.key);
       return { items: stored === undefined ? [] : [{ ...stored, key: scope.key }], next: null };
     }
-    const { items, next } = keyspace.current.list({ ...scope, after, limit: groupLimits.count, bytesMax: groupLimits.bytes });
+    const { items, next } = keyspace.current.list({
+      ...scope,
+      after,
+      limit: groupLimits.count,
+      bytesMax: groupLimits.bytes,
+    });
     return { items: items.filter(({ key }) => locks.holder(key.slice(0, key.lastIndexOf('/')))?.key !== key), next };
   }
 }

@@ -32,7 +32,11 @@ export function needsCheck(table: SchemaTable, command: Command): boolean {
 /** Validates the values of a command. @throws Problem OVERLOADED if the deadline passes. */
 export async function violationsOf(
   command: Command,
-  { validator, table, deadline }: { readonly validator: Validator; readonly table: SchemaTable; readonly deadline: Deadline },
+  {
+    validator,
+    table,
+    deadline,
+  }: { readonly validator: Validator; readonly table: SchemaTable; readonly deadline: Deadline },
 ): Promise<Violations> {
   const violations = new Map<number, SchemaViolation>();
   const check = async ([schema, values]: [Schema, WrittenValue[]]): Promise<void> => {
@@ -59,7 +63,10 @@ export async function violationsOf(
 /** @param violation - Undefined for the remembered result of a batch whose schema has changed since. */
 export function violationProblem(violation: SchemaViolation | undefined): Problem {
   if (violation === undefined) {
-    return new Problem('SCHEMA_VIOLATION', 'The value broke a schema that has changed since. Nothing was changed; write it again.');
+    return new Problem(
+      'SCHEMA_VIOLATION',
+      'The value broke a schema that has changed since. Nothing was changed; write it again.',
+    );
   }
   const { key, path, rule, message, scope } = violation;
   const subject = `The value of ${JSON.stringify(key)}${path === '' ? '' : ` at ${path}`}`;

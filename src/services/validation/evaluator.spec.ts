@@ -23,7 +23,9 @@ test.each([
 });
 
 test('the path of a nested schema begins at the value', () => {
-  const schema = { properties: { db: { additionalProperties: { items: { anyOf: [{ enum: ['a'] }, { type: 'null' }] } } } } };
+  const schema = {
+    properties: { db: { additionalProperties: { items: { anyOf: [{ enum: ['a'] }, { type: 'null' }] } } } },
+  };
   expect(verdictOf(schema, '["a",1]', ['db', '__proto__'])).toEqual({
     path: '/1',
     rule: 'anyOf',

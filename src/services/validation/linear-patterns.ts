@@ -49,6 +49,8 @@ function compile(pattern: string): RE2JS {
     return RE2JS.compile(RE2JS.translateRegExp(pattern));
   } catch (cause) {
     const { message } = cause as Error;
-    throw new Error(`patterns must have the syntax of RE2, without lookaround or backreferences (${message})`, { cause });
+    throw new Error(`patterns must have the syntax of RE2, without lookaround or backreferences (${message})`, {
+      cause,
+    });
   }
 }

@@ -82,7 +82,11 @@ export class SchemaQueue {
       }
     }
     if ('error' in compilation) {
-      return candidates.map(() => ({ path: '', rule: 'limit', message: `has an unusable schema: ${compilation.error}` }));
+      return candidates.map(() => ({
+        path: '',
+        rule: 'limit',
+        message: `has an unusable schema: ${compilation.error}`,
+      }));
     }
     return candidates.length === 0 ? [] : engine.check(this.schema, candidates);
   }

@@ -19,7 +19,9 @@ function start() {
     calls.push(call);
     wasPaused = true;
     nowMs += exceeds ? 1000 : 1;
-    return call === 'broken' ? Promise.reject(new Error('no thread')) : Promise.resolve(exceeds ? null : candidates.map(() => null));
+    return call === 'broken'
+      ? Promise.reject(new Error('no thread'))
+      : Promise.resolve(exceeds ? null : candidates.map(() => null));
   });
   const check = async (text: string, json: string) => {
     const schema = { scope: { key: 'k' }, isNested: false, text };
@@ -31,7 +33,12 @@ function start() {
 
 test('concurrent values share a call, and only one that also exceeds the limit alone is refused', async () => {
   const { calls, check } = start();
-  expect(await Promise.all(['paused', '1', 'slow', '2'].map((json) => check('a', json)))).toEqual([null, null, 'limit', null]);
+  expect(await Promise.all(['paused', '1', 'slow', '2'].map((json) => check('a', json)))).toEqual([
+    null,
+    null,
+    'limit',
+    null,
+  ]);
   expect(calls).toEqual(['paused', 'paused', '1,slow,2', '1', 'slow', '2']);
 });
 

@@ -51,9 +51,15 @@ export class Validator implements OnApplicationShutdown {
   async check(schema: Schema, values: readonly KeyedValue[], deadline: Deadline): Promise<(SchemaViolation | null)[]> {
     const verdicts: Verdict[] = [];
     if (values.length > 0) {
-      await this.run(schema.text, { candidates: values.map((value) => candidateOf(schema, value)), verdicts }, deadline);
+      await this.run(
+        schema.text,
+        { candidates: values.map((value) => candidateOf(schema, value)), verdicts },
+        deadline,
+      );
     }
-    return verdicts.map((verdict, index) => verdict && { key: values[index]?.key ?? '', ...verdict, scope: schema.scope });
+    return verdicts.map(
+      (verdict, index) => verdict && { key: values[index]?.key ?? '', ...verdict, scope: schema.scope },
+    );
   }
 
   async onApplicationShutdown(): Promise<void> {
@@ -62,7 +68,11 @@ export class Validator implements OnApplicationShutdown {
     await this.engine.close();
   }
 
-  private async run(schema: string, work: Pick<Task, 'candidates' | 'verdicts'>, deadline: Deadline): Promise<Compilation | null> {
+  private async run(
+    schema: string,
+    work: Pick<Task, 'candidates' | 'verdicts'>,
+    deadline: Deadline,
+  ): Promise<Compilation | null> {
     const isIdle = this.queues.size === 0;
     const queue = this.queues.get(schema) ?? new SchemaQueue(schema, this.leastUsedMs);
     const task = { ...work, done: new Deferred<Compilation | null>() };

@@ -28,14 +28,20 @@ export function applyBatch(state: State, origin: Mutation, { writes, invalid }: 
     writeBatchResult(
       results,
       write.position,
-      permission === -1 ? (refusalOf(state, write, invalid) ?? execute(state, mutation, write)) : { kind: 'forbidden', permission },
+      permission === -1
+        ? (refusalOf(state, write, invalid) ?? execute(state, mutation, write))
+        : { kind: 'forbidden', permission },
     );
     locks.grantFreed(mutation);
   }
   return { kind: 'batch', revision: keyspace.revision, results: results.take() };
 }
 
-function refusalOf({ locks }: State, { fence, position }: BatchWrite, invalid: CheckedWrites['invalid']): BatchResult | null {
+function refusalOf(
+  { locks }: State,
+  { fence, position }: BatchWrite,
+  invalid: CheckedWrites['invalid'],
+): BatchResult | null {
   if (fence !== undefined && !locks.isHeld(fence)) {
     return { kind: 'lockLost' };
   }

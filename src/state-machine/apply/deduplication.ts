@@ -141,6 +141,8 @@ function overdraft(command: Command, growth: number, limits: QuotaLimits): numbe
     return (limits.idempotencyBytes + limits.storeBytes) * overdraftPart;
   }
   const isExempt =
-    command.kind === 'batch' ? !hasPut(command) : ['delete', 'deletePrefix', 'lease', 'lock', 'schema'].includes(command.kind);
+    command.kind === 'batch'
+      ? !hasPut(command)
+      : ['delete', 'deletePrefix', 'lease', 'lock', 'schema'].includes(command.kind);
   return growth < 0 || isExempt ? limits.idempotencyBytes * overdraftPart : -Infinity;
 }

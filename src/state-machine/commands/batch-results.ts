@@ -15,7 +15,9 @@ import type { GrowthResultOf, Result } from './result-handlers.js';
 
 /** The result of one write. `permission` is the index of the missing one in `needsOf` the write. */
 export type BatchResult =
-  GrowthResultOf<PutCommand> | Result<'deleted' | 'schemaViolation'> | { readonly kind: 'forbidden'; readonly permission: number };
+  | GrowthResultOf<PutCommand>
+  | Result<'deleted' | 'schemaViolation'>
+  | { readonly kind: 'forbidden'; readonly permission: number };
 
 /** Most bytes of one result. */
 export const batchResultBytesMax = 18;

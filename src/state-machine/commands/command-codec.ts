@@ -208,7 +208,11 @@ export function readHead(
 }
 
 /** @param kind - The byte that was just read. */
-function readKind(reader: ByteReader, version: number, kind: number): { readonly kind: number; readonly fence: Fence | undefined } {
+function readKind(
+  reader: ByteReader,
+  version: number,
+  kind: number,
+): { readonly kind: number; readonly fence: Fence | undefined } {
   const fence = version === formats.levelled && kind === kindBytes.fenced ? readFence(reader) : undefined;
   return { fence, kind: fence === undefined ? kind : reader.u8() };
 }
@@ -317,7 +321,9 @@ function readFence(reader: ByteReader): Fence {
   return { lock: readLockName(reader), fence: reader.u53() };
 }
 
-const readers: Readonly<Record<Exclude<keyof typeof kindBytes, 'fenced' | 'checked'>, (reader: ByteReader) => Command>> = {
+const readers: Readonly<
+  Record<Exclude<keyof typeof kindBytes, 'fenced' | 'checked'>, (reader: ByteReader) => Command>
+> = {
   put: readPut,
   putFor: (reader) => {
     const lifetime = readLifetime(reader);

@@ -81,7 +81,12 @@ export interface BatchCommand {
 export type RestoreCommand = { readonly kind: 'restore'; readonly id: string } & (
   | { readonly step: 'begin'; readonly backupRevision: number; readonly bump: number }
   | { readonly step: 'chunk'; readonly chunk: number; readonly records: Uint8Array }
-  | { readonly step: 'commit'; readonly chunkCount: number; readonly keyCount: number; readonly schemas?: readonly Schema[] }
+  | {
+      readonly step: 'commit';
+      readonly chunkCount: number;
+      readonly keyCount: number;
+      readonly schemas?: readonly Schema[];
+    }
   | { readonly step: 'abort' }
 );
 

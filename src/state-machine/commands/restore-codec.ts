@@ -57,7 +57,13 @@ export function readRestoreCommand(reader: ByteReader): RestoreCommand {
     case stepBytes.commit:
       return { ...base, step: 'commit', chunkCount: reader.u53(), keyCount: reader.u53() };
     case stepBytes.commitWithSchemas:
-      return { ...base, step: 'commit', chunkCount: reader.u53(), keyCount: reader.u53(), schemas: readSchemas(reader) };
+      return {
+        ...base,
+        step: 'commit',
+        chunkCount: reader.u53(),
+        keyCount: reader.u53(),
+        schemas: readSchemas(reader),
+      };
     case stepBytes.abort:
       return { ...base, step: 'abort' };
     default:

@@ -16,7 +16,11 @@ let prepared: PreparedWorker | null = null;
 /** Starts the worker thread, which loads its modules and touches no data before the request to open them. */
 export function startWorker(settings: WorkerSettings): Worker {
   const resourceLimits = { maxYoungGenerationSizeMb: youngGenerationMib };
-  return startThread('worker-host.js', import.meta.url, { workerData: settings, name: 'raftdb-storage', resourceLimits });
+  return startThread('worker-host.js', import.meta.url, {
+    workerData: settings,
+    name: 'raftdb-storage',
+    resourceLimits,
+  });
 }
 
 /** Starts the worker that this process will need later. {@link takeWorker} returns it. */

@@ -50,7 +50,9 @@ export function publishedSchema(schema: PublishableSchema): JsonSchema {
 function loosen({ zodSchema, jsonSchema }: { readonly zodSchema: ZodNode; readonly jsonSchema: Keywords }): void {
   const { type, coerce, in: input, checks = [] } = zodSchema._zod.def;
   const takesAnyType = coerce === true || type === 'catch' || input?._zod.def.type === 'transform';
-  const isInexact = checks.some(({ _zod: { def } }) => def.check === 'overwrite' || /[ims]/.test(def.pattern?.flags ?? ''));
+  const isInexact = checks.some(
+    ({ _zod: { def } }) => def.check === 'overwrite' || /[ims]/.test(def.pattern?.flags ?? ''),
+  );
   for (const keyword of Object.keys(jsonSchema)) {
     if (takesAnyType || (isInexact && keyword !== 'type')) {
       Reflect.deleteProperty(jsonSchema, keyword);
@@ -67,10 +69,14 @@ function relaxed(schema: unknown, isFolder: boolean): unknown {
     return schema;
   }
   const kept = Object.entries(schema as Keywords).filter(([keyword, value]) =>
-    keyword === 'pattern' ? !beyondRe2.test(String(value)) : !(isFolder && ['required', 'minProperties'].includes(keyword)),
+    keyword === 'pattern'
+      ? !beyondRe2.test(String(value))
+      : !(isFolder && ['required', 'minProperties'].includes(keyword)),
   );
   // Relaxed alternatives may overlap.
-  return Object.fromEntries(kept.map(([keyword, value]) => [keyword === 'oneOf' ? 'anyOf' : keyword, relaxedKeyword(keyword, value, isFolder)]));
+  return Object.fromEntries(
+    kept.map(([keyword, value]) => [keyword === 'oneOf' ? 'anyOf' : keyword, relaxedKeyword(keyword, value, isFolder)]),
+  );
 }
 
 function relaxedKeyword(keyword: string, value: unknown, isFolder: boolean): unknown {

@@ -24,7 +24,11 @@ export class SchemaRequests {
     private readonly names: Namespace,
   ) {}
 
-  async put(scope: SchemaScope, schema: JsonSchema, { nested, dryRun, after, ...options }: SchemaOptions): Promise<SchemaReport> {
+  async put(
+    scope: SchemaScope,
+    schema: JsonSchema,
+    { nested, dryRun, after, ...options }: SchemaOptions,
+  ): Promise<SchemaReport> {
     const { requester, names } = this;
     if (typeof (Object(schema) as Record<string, unknown>).parse === 'function') {
       throw new TypeError('putSchema takes a JSON Schema. For a Zod schema, use publishSchema or z.toJSONSchema().');
@@ -52,7 +56,10 @@ export class SchemaRequests {
   async delete(scope: SchemaScope, options: CallOptions): Promise<boolean> {
     const { requester } = this;
     const call = { ...options, method: 'DELETE', path: `/schema${queryOf(this.fullScope(scope))}` } as const;
-    const { deleted } = await requester.json<{ deleted: number }>({ ...call, idempotencyKey: requester.newIdempotencyKey() });
+    const { deleted } = await requester.json<{ deleted: number }>({
+      ...call,
+      idempotencyKey: requester.newIdempotencyKey(),
+    });
     return deleted > 0;
   }
 

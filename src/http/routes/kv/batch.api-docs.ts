@@ -71,11 +71,9 @@ const resultSchema = z
 
 const resultsSchema = z
   .object({
-    results: z
-      .array(resultSchema.nullable())
-      .meta({
-        description: 'One for each operation, in order. Null if it was skipped and no earlier attempt has applied it.',
-      }),
+    results: z.array(resultSchema.nullable()).meta({
+      description: 'One for each operation, in order. Null if it was skipped and no earlier attempt has applied it.',
+    }),
   })
   .meta({
     id: 'BatchResults',

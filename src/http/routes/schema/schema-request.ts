@@ -14,7 +14,10 @@ export function schemaOf({ query, body }: ApiRequest): Schema {
     throw new Problem('INVALID_PARAMETER', 'A nested schema requires a prefix that ends with a slash.');
   }
   if (body.length > schemaBytesMax) {
-    throw new Problem('BODY_TOO_LARGE', `A schema must be at most ${schemaBytesMax} bytes. Split it over several prefixes.`);
+    throw new Problem(
+      'BODY_TOO_LARGE',
+      `A schema must be at most ${schemaBytesMax} bytes. Split it over several prefixes.`,
+    );
   }
   const scanned = scanValue(body, { depthMax: valueDepthMax });
   if (scanned.kind !== 'value') {

@@ -25,12 +25,17 @@ const reportSchema = z
   .object({
     checked: z.int().meta({ description: 'How many present values were checked.' }),
     violations: z.array(violationSchema).max(reportedViolationsMax),
-    next: z.string().nullable().meta({ description: 'Null if all values were checked. Otherwise pass it as `after` in a dry run.' }),
+    next: z
+      .string()
+      .nullable()
+      .meta({ description: 'Null if all values were checked. Otherwise pass it as `after` in a dry run.' }),
     warnings: z.array(z.string()).meta({ description: 'Parts of the schema that have no effect.' }),
   })
   .meta({ id: 'SchemaReport' });
 
-const attachedSchema = violationSchema.shape.scope.extend({ nested: z.boolean(), schema: jsonSchema }).meta({ id: 'AttachedSchema' });
+const attachedSchema = violationSchema.shape.scope
+  .extend({ nested: z.boolean(), schema: jsonSchema })
+  .meta({ id: 'AttachedSchema' });
 const listSchema = z.object({ schemas: z.array(attachedSchema) }).meta({ id: 'SchemaList' });
 const deletedSchema = z.object({ deleted: z.int().min(0).max(1) }).meta({ id: 'DeletedSchema' });
 
@@ -43,7 +48,10 @@ export function ApiPutSchema(): MethodDecorator {
         'From now on, a write that breaks the schema returns 422. It replaces the schema of the same key or prefix. Present values stay, and the response lists those that break it.',
     }),
     ApiSchemaChange(),
-    ApiOption('nested', 'The schema describes the tree below the prefix: the key `db/port` is validated as `{"db": {"port": VALUE}}`.'),
+    ApiOption(
+      'nested',
+      'The schema describes the tree below the prefix: the key `db/port` is validated as `{"db": {"port": VALUE}}`.',
+    ),
     ApiOption('dry-run', 'Only checks the present values.'),
     ApiOption('after', 'In a dry run: only keys after this one.', { type: 'string' }),
     ApiBody({ required: true, schema: schemaRef(jsonSchema) }),

@@ -49,7 +49,9 @@ export class SchemaController {
   @ApiDeleteSchema()
   @Delete()
   async deleteSchema(@ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return jsonAnswer({ deleted: await this.schemas.detach(request, scopeOf(request.query), this.idempotencyOf(request)) });
+    return jsonAnswer({
+      deleted: await this.schemas.detach(request, scopeOf(request.query), this.idempotencyOf(request)),
+    });
   }
 
   private idempotencyOf(request: ApiRequest): Idempotency | null {

@@ -10,7 +10,8 @@ const schema = { type: 'object', properties: { percent: { maximum: 100 } } };
 const [good, bad] = [{ percent: 1 }, { percent: 101 }];
 const violation = { key: 'flags/a', path: '/percent', rule: 'maximum', message: 'must be <= 100', scope };
 const put = (value: unknown, key = 'flags/a') => ({ op: 'put', key, value });
-const many = (prefix: string, value: unknown) => Object.fromEntries(Array.from({ length: 2100 }, (_, index) => [prefix + String(index), value]));
+const many = (prefix: string, value: unknown) =>
+  Object.fromEntries(Array.from({ length: 2100 }, (_, index) => [prefix + String(index), value]));
 
 async function send(line: string, body?: unknown, headers = {}): Promise<Record<string, unknown>> {
   const [method, url] = line.split(' ') as ['PUT', string];
@@ -56,7 +57,8 @@ test.each<[string, (value: unknown) => unknown]>([
   expect(await send(line, bodyOf(bad))).toMatchObject({
     status: 422,
     code: 'SCHEMA_VIOLATION',
-    detail: 'The value of "flags/a" at /percent must be <= 100 (rule "maximum" of the schema for "flags/"). Nothing was changed.',
+    detail:
+      'The value of "flags/a" at /percent must be <= 100 (rule "maximum" of the schema for "flags/"). Nothing was changed.',
     violation,
   });
   await detach();
@@ -96,7 +98,7 @@ test('texts and bytes are checked, and lock holders are not', async () => {
 test('a dry run reports every value once over its pages, and attaches nothing', async () => {
   await send('POST /key', Object.fromEntries(Object.keys(many('dry/', 0)).map((key, index) => [key, index % 14])));
   const found: unknown[] = [];
-  for (let after: string | null = ''; after !== null; ) {
+  for (let after: string | null = ''; after !== null;) {
     const report = await send(`PUT /schema?prefix=dry/&dry-run=true&after=${after}`, { minimum: 1 });
     found.push(...(report.violations as { key: string }[]).map(({ key }) => key));
     after = report.next as string | null;
