@@ -46,6 +46,7 @@ const remedies: Readonly<Partial<Record<string, string>>> = {
   FORBIDDEN: '`raftctl token show` lists the permissions of this token.',
   NO_LEADER: '`raftctl status` shows the cause.',
   OUTCOME_UNKNOWN: '`raftctl status` shows the cause. Read the key before you write it again.',
+  SCHEMA_VIOLATION: '`raftctl schema list` shows the schemas.',
   STORAGE_FULL: 'Delete keys with `raftctl del`, or enlarge the volumes.',
   VALUE_TOO_LARGE: 'To allow larger values, raise --value-bytes-max on every node.',
 };
@@ -89,7 +90,7 @@ function exitCodeOf(error: RaftdbError): ExitCode {
   if (mayHaveHappened) {
     return exitCodes.unclear;
   }
-  if (code === 'INVALID_PARAMETER' || code === 'INVALID_KEY') {
+  if (code === 'INVALID_PARAMETER' || code === 'INVALID_KEY' || code === 'INVALID_SCHEMA') {
     return exitCodes.wrongUse;
   }
   // What a proxy says is not the word of a node.

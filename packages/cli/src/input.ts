@@ -1,4 +1,4 @@
-import { createReadStream, fstatSync } from 'node:fs';
+import { createReadStream, fstatSync, statSync } from 'node:fs';
 import { InvalidArgumentError, Option } from 'commander';
 import { rawJson } from '../../client/src/exact-json.js';
 import { CommandFailure, exitCodes } from './exit-codes.js';
@@ -7,6 +7,20 @@ import { placeOfJsonError } from './redaction.js';
 /** How the input of a command is called in its errors. */
 export function nameOf(file: string): string {
   return file === '-' ? 'The input' : file;
+}
+
+export function isDirectory(file: string): boolean {
+  return file !== '-' && statSync(file, { throwIfNoEntry: false })?.isDirectory() === true;
+}
+
+/** Tells YAML from JSON by the extension, or else by the start of the text. */
+export function isYaml(file: string, text: string): boolean {
+  return /\.ya?ml$/i.test(file) || !(/\.json[c5]?$/i.test(file) || /^\s*[{[]/.test(text));
+}
+
+/** `app` means `app/`, and so excludes `app2/`. The empty prefix is the root. */
+export function asFolder(prefix: string): string {
+  return prefix === '' || prefix.endsWith('/') ? prefix : `${prefix}/`;
 }
 
 export function standardInput(): AsyncIterable<Uint8Array> {

@@ -1,5 +1,6 @@
 import { Command, Option } from 'commander';
 import { addBackupCommands } from './commands/backup.js';
+import { addCopyCommands } from './commands/copy.js';
 import { addKeyCommands } from './commands/keys.js';
 import { addLeaseCommands } from './commands/lease.js';
 import { addLeaderCommands } from './commands/leader.js';
@@ -8,6 +9,7 @@ import { addLockListCommand } from './commands/locks.js';
 import { addMemberCommands } from './commands/members.js';
 import { addMoveCommands } from './commands/move.js';
 import { addRolloutCommand } from './commands/rollout.js';
+import { addSchemaCommands } from './commands/schema.js';
 import { addStatusCommands } from './commands/status.js';
 import { addTokenCommands } from './commands/token.js';
 import { addWatchCommands } from './commands/watch.js';
@@ -41,7 +43,9 @@ export function makeProgram(version: string): Command {
     .exitOverride();
   program.commandsGroup('Keys:');
   addKeyCommands(program);
+  addCopyCommands(program);
   addWatchCommands(program);
+  addSchemaCommands(program);
   program.commandsGroup('Locks and leaders:');
   addLockCommands(program);
   addLockListCommand(program);

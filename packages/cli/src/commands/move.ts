@@ -1,23 +1,53 @@
+import { InvalidArgumentError, Option } from 'commander';
 import type { Command } from 'commander';
 import { withClient } from '../command.js';
+import { isDirectory } from '../input.js';
 import { exportKeys } from '../moving/export.js';
-import type { ImportFlags } from '../moving/import.js';
+import type { TreeFlags } from '../trees/import-tree.js';
+
+const importNotes = `
+Without --prefix, the file is the output of raftctl export, etcdctl get -w json or consul kv export.
+With --prefix app/, the file db/port of a directory, or port in db of a YAML or JSON file, becomes the key app/db/port.`;
 
 export function addMoveCommands(program: Command): void {
   program
     .command('import <file>')
-    .description('import the output of raftctl export, etcdctl get -w json or consul kv export; - is standard input')
-    .option('--json', 'store etcd and Consul values that are valid JSON as JSON, not as strings')
+    .description('import an export, a directory, or nested YAML or JSON; - is standard input')
+    .option('--prefix <folder>', 'import under this folder, and write only the keys that differ', folderName)
+    .option('--prune', 'delete the keys under --prefix that the source lacks, except those with a lease or TTL')
+    .addOption(
+      new Option('--format <format>', 'with --prefix: how to read the file (default: detected)').choices([
+        'yaml',
+        'json',
+        'export',
+      ]),
+    )
+    .option('--json', 'store files and etcd or Consul values that are valid JSON as JSON, not as strings')
     .option('--partial', 'accept an etcd export that was cut short by --limit, or has only empty values')
-    .option('--dry-run', 'validate the file without writing')
+    .option('--dry-run', 'validate without writing; with --prefix, show the difference to the store')
+    .addHelpText('after', importNotes)
     .action(
-      withClient<ImportFlags>(async (context, file = '') => {
-        const { importKeys } = await import('../moving/import.js');
-        await importKeys(context, file);
+      withClient<TreeFlags>(async (context, file = '') => {
+        const { prefix, prune, format } = context.options;
+        if ((prefix ?? prune ?? format) !== undefined || isDirectory(file)) {
+          const { importTree } = await import('../trees/import-tree.js');
+          await importTree(context, file);
+        } else {
+          const { importKeys } = await import('../moving/import.js');
+          await importKeys(context, file);
+        }
       }),
     );
   program
     .command('export [prefix]')
     .description('print all permanent keys and their values as a JSON object')
     .action(withClient(exportKeys));
+}
+
+/** In other commands `--prefix` takes no value. `--prefix --dry-run` must not write to a folder of that name. */
+function folderName(text: string): string {
+  if (text.startsWith('-') && !text.endsWith('/')) {
+    throw new InvalidArgumentError('Expected a folder, such as app/.');
+  }
+  return text;
 }

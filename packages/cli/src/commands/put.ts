@@ -1,11 +1,13 @@
 import { fstatSync } from 'node:fs';
 import { Option } from 'commander';
 import type { Command } from 'commander';
+import type { SchemaViolation } from '../../../../src/api/schemas.js';
 import { valueBytesMax } from '../../../../src/state-machine/commands/values.js';
+import { hasCode } from '../../../client/src/index.js';
 import type { PutOptions } from '../../../client/src/index.js';
 import { withClient } from '../command.js';
 import type { Context } from '../command.js';
-import { CommandFailure, exitCodes } from '../exit-codes.js';
+import { CommandFailure, exitCodes, failureOf } from '../exit-codes.js';
 import { checkedJson, decodeText, readInput, wholeNumber } from '../input.js';
 import { withoutPath } from '../redaction.js';
 
@@ -22,6 +24,15 @@ interface PutFlags {
 
 /** The highest `value-bytes-max` that a node accepts. Below it, the node applies its own limit. */
 const valueLimit = { mebibytesMax: valueBytesMax / 2 ** 20, remedy: 'Split it over several keys.' };
+
+/** Violations that another type of value would not resolve. */
+const stringRules: ReadonlySet<string> = new Set([
+  'pattern',
+  'minLength',
+  'maxLength',
+  'additionalProperties',
+  'limit',
+]);
 
 export function addPutCommand(program: Command): void {
   program
@@ -45,10 +56,22 @@ async function put(context: Context<PutFlags>, key = '', argument?: string): Pro
   const conditions: PutOptions = { ttl, lease, ifMissing, ifRevision };
   const given = await givenValue(context, argument);
   const value = json ? jsonIn(given) : given;
-  const written = await (value instanceof Uint8Array
-    ? client.putRaw(key, value, conditions)
-    : client.put(key, value, conditions));
+  const writing =
+    value instanceof Uint8Array ? client.putRaw(key, value, conditions) : client.put(key, value, conditions);
+  const written = await (json ? writing : writing.catch(suggestJson));
   await output.result(written, () => `revision ${written.revision}`);
+}
+
+/** `put flags/percent 10` sends a string, which is the usual way to violate a schema. */
+function suggestJson(error: unknown): never {
+  if (!hasCode(error, 'SCHEMA_VIOLATION') || stringRules.has((error.details.violation as SchemaViolation).rule)) {
+    throw error;
+  }
+  const { message, exitCode } = failureOf(error);
+  throw new CommandFailure(
+    `${message}\nTo store a number, boolean, array or object instead of a string, add --json.`,
+    exitCode,
+  );
 }
 
 /** @returns The argument itself, or the contents of the input that it names. */

@@ -2,9 +2,8 @@ import { transactionOperationsMax } from '../../../../src/state-machine/commands
 import { hasCode } from '../../../client/src/index.js';
 import type { RaftdbClient } from '../../../client/src/index.js';
 import { rawJson } from '../../../client/src/exact-json.js';
-import type { Source } from './detect-source.js';
 import { foreignText } from './entry.js';
-import type { Entry, Skipped } from './entry.js';
+import type { Entry, Origin, Skipped } from './entry.js';
 
 const batchKeysMax = 500;
 const batchCharactersMax = 500_000;
@@ -23,7 +22,7 @@ export class BatchWriter {
 
   constructor(
     private readonly client: RaftdbClient,
-    private readonly source: Source,
+    private readonly source: Origin,
     private readonly signal: AbortSignal,
   ) {}
 

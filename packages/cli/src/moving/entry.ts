@@ -1,5 +1,8 @@
 import type { Source } from './detect-source.js';
 
+/** What entries are read from: an export, or a tree. */
+export type Origin = Source | 'directory' | 'yaml' | 'json';
+
 /** A key with a JSON text or with bytes. */
 export type Entry = { readonly key: string; readonly json: string } | { readonly key: string; readonly bytes: Buffer };
 
@@ -15,9 +18,24 @@ export interface Skipped {
  */
 export const bytesSuffix = '\0base64';
 
-/** A text from etcd or Consul is a file: if only its JSON escapes exceed the value limit, it is stored as bytes. Null for other entries. */
-export function foreignText(entry: Entry, source: Source): Buffer | null {
-  return source !== 'raftdb' && 'json' in entry && entry.json.startsWith('"')
+/** The default of `value-bytes-max`. A dry run writes nothing, so it cannot learn the cluster's limit. */
+const defaultValueBytesMax = 2 ** 20;
+
+export function isExport(source: Origin): source is Source {
+  return source === 'raftdb' || source === 'etcd' || source === 'consul';
+}
+
+/** Null if a cluster with default settings accepts the size of the value. */
+export function beyondDefaultLimit(entry: Entry, source: Origin): Skipped | null {
+  const bytes = Buffer.byteLength(foreignText(entry, source) ?? ('json' in entry ? entry.json : entry.bytes));
+  return bytes > defaultValueBytesMax
+    ? { key: entry.key, why: `it is larger than ${defaultValueBytesMax} bytes, the default of value-bytes-max` }
+    : null;
+}
+
+/** A text from etcd, Consul or a directory is a file: if only its JSON escapes exceed the value limit, it is stored as bytes. Null for other entries. */
+export function foreignText(entry: Entry, source: Origin): Buffer | null {
+  return ['etcd', 'consul', 'directory'].includes(source) && 'json' in entry && entry.json.startsWith('"')
     ? Buffer.from(JSON.parse(entry.json) as string)
     : null;
 }

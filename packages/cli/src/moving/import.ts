@@ -8,7 +8,7 @@ import { showProgress } from '../output/progress.js';
 import { BatchWriter } from './batch-writer.js';
 import { detectSource } from './detect-source.js';
 import type { Source } from './detect-source.js';
-import { foreignText } from './entry.js';
+import { beyondDefaultLimit } from './entry.js';
 import type { Entry, Skipped } from './entry.js';
 import { openImportFile } from './import-file.js';
 import { readEntries } from './read-entries.js';
@@ -26,10 +26,7 @@ interface Summary {
   readonly skipped: AsyncIterable<Skipped>;
 }
 
-/** The default of `value-bytes-max`. A dry run sends no request, so it cannot know the cluster's limit. */
-const defaultValueBytesMax = 2 ** 20;
-
-/** `raftctl import`. To keep memory flat it reads the file anew for each step: to validate, to write, and to list what it skipped. */
+/** `raftctl import` without a prefix. To keep memory flat it reads the file anew for each step: to validate, to write, and to list what it skipped. */
 export async function importKeys(context: Context<ImportFlags>, path: string): Promise<void> {
   const { options, output } = context;
   const isDryRun = options.dryRun === true;
@@ -55,14 +52,9 @@ export async function importKeys(context: Context<ImportFlags>, path: string): P
 }
 
 async function* withDefaultLimit(entries: Entries, source: Source): Entries {
-  const why = `it is larger than ${defaultValueBytesMax} bytes, the default of value-bytes-max`;
   for await (const entry of entries) {
-    yield 'why' in entry || smallestSize(entry, source) <= defaultValueBytesMax ? entry : { key: entry.key, why };
+    yield 'why' in entry ? entry : (beyondDefaultLimit(entry, source) ?? entry);
   }
-}
-
-function smallestSize(entry: Entry, source: Source): number {
-  return Buffer.byteLength(foreignText(entry, source) ?? ('json' in entry ? entry.json : entry.bytes));
 }
 
 async function writeEntries(

@@ -13,7 +13,7 @@ export interface JsonMember {
 }
 
 export const expectedFormats =
-  'Expected the output of `raftctl export`, `etcdctl get --prefix "" -w json` or `consul kv export`.';
+  'Expected the output of `raftctl export`, `etcdctl get --prefix "" -w json` or `consul kv export`. With --prefix, nested YAML or JSON is accepted too.';
 
 /** The largest value that a node can be configured to accept fits, also in base64. */
 const memberMebibytesMax = 32;

@@ -75,7 +75,7 @@ function etcdEntry({ key: encoded, value, lease }: ForeignRecord, options: ReadO
     return { key: encoded, why: 'its key, shown in base64, is not UTF-8 text' };
   }
   return Number(lease ?? 0) === 0
-    ? converted(key.toString(), bytes, options)
+    ? fileEntry(key.toString(), bytes, options)
     : { key: key.toString(), why: 'it belongs to a lease' };
 }
 
@@ -100,7 +100,7 @@ function consulEntry({ text }: JsonMember, options: ReadOptions): Entry | Skippe
   // Consul's web interface creates such keys for folders.
   return bytes.length === 0 && key.endsWith('/')
     ? { key, why: 'it is a folder without a value' }
-    : converted(key, bytes, options);
+    : fileEntry(key, bytes, options);
 }
 
 type ForeignRecord = Readonly<Record<string, unknown>> & { readonly key: string };
@@ -128,7 +128,8 @@ function fromBase64(encoded: unknown, { key, field }: { readonly key: string; re
   return bytes;
 }
 
-function converted(key: string, bytes: Buffer, { json }: ReadOptions): Entry | Skipped {
+/** UTF-8 becomes a string, and anything else bytes. */
+export function fileEntry(key: string, bytes: Buffer, { json }: Pick<ReadOptions, 'json'>): Entry | Skipped {
   if (!isUtf8(bytes)) {
     return storable({ key, bytes });
   }
@@ -146,7 +147,7 @@ function jsonOrString(text: string): string {
 }
 
 /** Applies the limits that are the same on every cluster. */
-function storable(entry: Entry): Entry | Skipped {
+export function storable(entry: Entry): Entry | Skipped {
   const { key } = entry;
   const check = validateKey(key);
   if (check.kind === 'invalid') {

@@ -1,0 +1,81 @@
+import type { Command } from 'commander';
+import { CopyError, copyKeys, copyLimits } from '../../../client/src/index.js';
+import type { CopyRequest } from '../../../client/src/index.js';
+import { withClient } from '../command.js';
+import type { Context } from '../command.js';
+import { CommandFailure, exitCodes, partialFailure } from '../exit-codes.js';
+import { asFolder } from '../input.js';
+import { counted } from '../output/output.js';
+import { showProgress } from '../output/progress.js';
+
+type CopyFlags = Pick<CopyRequest, 'prefix' | 'overwrite' | 'inSteps'>;
+
+export function addCopyCommands(program: Command): void {
+  for (const [name, verb, keysMax] of [
+    ['cp', 'copy', copyLimits.copyKeysMax],
+    ['mv', 'move', copyLimits.moveKeysMax],
+  ] as const) {
+    program
+      .command(`${name} <key> <destination>`)
+      .description(`${verb} a key or a folder atomically`)
+      .option('--prefix', 'treat both names as folders: app means app/')
+      .option('--overwrite', 'accept an existing destination, and replace keys of the same name')
+      .option('--in-steps', `accept more than ${keysMax} keys or ${copyLimits.bytesMax / 2 ** 20} MiB; not atomic`)
+      .addHelpText('after', '\nKeys keep their lease or remaining TTL. A destination that ends with / is a folder.')
+      .action(
+        withClient<CopyFlags>((context, from = '', to = '') =>
+          copy(context, requestOf({ from, to, move: verb === 'move' }, context.options)),
+        ),
+      );
+  }
+}
+
+function requestOf({ from, to, move }: CopyRequest, { prefix, overwrite, inSteps }: CopyFlags): CopyRequest {
+  if (prefix === true) {
+    return { from: asFolder(from), to: asFolder(to), move, prefix, overwrite, inSteps };
+  }
+  return { from, to: to.endsWith('/') ? to + from.slice(from.lastIndexOf('/') + 1) : to, move, overwrite };
+}
+
+async function copy({ client, output, interruption }: Context<CopyFlags>, request: CopyRequest): Promise<void> {
+  const verb = request.move === true ? 'Moved' : 'Copied';
+  const progress = request.inSteps === true ? await showProgress(verb, 'keys', null) : null;
+  let shown = 0;
+  const onProgress: CopyRequest['onProgress'] = ({ done }) => {
+    progress?.add(done - shown);
+    shown = done;
+  };
+  try {
+    const running = copyKeys(client, { ...request, onProgress, signal: interruption() });
+    const copied = await running.finally(() => progress?.stop());
+    const steps = copied.steps > 1 ? ` in ${copied.steps} steps` : '';
+    await output.result(copied, () => `${verb} ${counted(copied.keys, 'key')}${steps}`);
+  } catch (error) {
+    if (error instanceof CopyError && error.reason === 'partial') {
+      // Unlike the error, a note is also printed after Ctrl-C.
+      output.note(`${error.message} To continue, run the command again with --overwrite.`);
+    }
+    throw error instanceof CopyError ? explained(error, request) : error;
+  }
+}
+
+function explained({ reason, message, cause }: CopyError, { prefix, move }: CopyRequest): CommandFailure {
+  switch (reason) {
+    case 'missing':
+      return new CommandFailure(
+        prefix === true ? message : `${message} For a folder, add --prefix.`,
+        exitCodes.notFound,
+      );
+    case 'exists':
+      return new CommandFailure(`${message} Add --overwrite to replace keys of the same name.`, exitCodes.refused);
+    case 'tooLarge':
+      return new CommandFailure(`${message} Add --in-steps to use several transactions.`, exitCodes.refused);
+    case 'invalid':
+      return new CommandFailure(message, exitCodes.wrongUse);
+    case 'locked':
+    case 'changed':
+      return new CommandFailure(message, exitCodes.refused);
+    case 'partial':
+      return partialFailure(`The ${move === true ? 'move' : 'copy'} is incomplete`, cause);
+  }
+}

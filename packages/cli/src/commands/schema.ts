@@ -1,0 +1,149 @@
+import type { Command } from 'commander';
+import type {
+  AttachedSchema,
+  JsonSchema,
+  SchemaReport,
+  SchemaScope,
+  SchemaViolation,
+} from '../../../../src/api/schemas.js';
+import { withClient } from '../command.js';
+import type { Context } from '../command.js';
+import { CommandFailure, exitCodes, partialFailure } from '../exit-codes.js';
+import { checkedJson, decodeText, isYaml, nameOf, readInput } from '../input.js';
+import { inLine } from '../output/escape.js';
+import { counted, shortened } from '../output/output.js';
+import type { Output } from '../output/output.js';
+import { tableOf } from '../output/table.js';
+
+interface ScopeFlags {
+  readonly prefix?: boolean;
+}
+
+interface SetFlags extends ScopeFlags {
+  readonly nested?: boolean;
+  readonly dryRun?: boolean;
+}
+
+export function addSchemaCommands(program: Command): void {
+  const schema = program
+    .command('schema')
+    .description('manage JSON Schemas, which make the store refuse invalid values');
+  const scoped = (usage: string): Command => schema.command(usage).option('--prefix', 'treat the key as a prefix');
+  scoped('set <key> <file>')
+    .alias('put')
+    .description('attach a schema in JSON or YAML, and list the values that violate it; - is standard input')
+    .option('--nested', 'with --prefix: the schema describes the tree of keys, not each value')
+    .option('--dry-run', 'only check the present values; exits with 4 if any violates the schema')
+    .action(withClient<SetFlags>(setSchema));
+  scoped('get <key>').description('print a schema').action(withClient<ScopeFlags>(getSchema));
+  schema
+    .command('list', { isDefault: true })
+    .alias('ls')
+    .description('list the schemas')
+    .action(withClient(listSchemas));
+  scoped('del <key>')
+    .aliases(['delete', 'rm'])
+    .description('delete a schema; the values stay')
+    .action(withClient<ScopeFlags>(deleteSchema));
+}
+
+async function setSchema(context: Context<SetFlags>, key = '', file = ''): Promise<void> {
+  const { options, output } = context;
+  if (options.nested === true && options.prefix !== true) {
+    throw new CommandFailure('--nested needs --prefix.', exitCodes.wrongUse);
+  }
+  if (options.prefix !== true && key.endsWith('/')) {
+    output.note(`Warning: without --prefix, the schema does not cover the keys under ${JSON.stringify(key)}.`);
+  }
+  const scope = scopeOf(key, options);
+  const report = await putAndCheck(context, scope, await readSchema(file, output));
+  const { checked, violations, warnings } = report;
+  for (const warning of warnings) {
+    output.note(`Warning: ${inLine(warning)}`);
+  }
+  const action = `${options.dryRun === true ? 'Would attach' : 'Attached'} the schema to ${describe(scope)}`;
+  const summary = `${action}: ${counted(checked, 'value')} checked, ${counted(violations.length, 'violation')}`;
+  await output.result(report, () => [...violations.map(violationLine), summary].join('\n'));
+  if (options.dryRun === true && violations.length > 0) {
+    throw new CommandFailure('Present values violate the schema. Correct them, or the schema.', exitCodes.refused);
+  }
+}
+
+async function readSchema(file: string, output: Output): Promise<JsonSchema> {
+  const name = nameOf(file);
+  const text = decodeText(await readInput(file, { mebibytesMax: 1, remedy: 'Split the schema by prefix.' }), name);
+  if (isYaml(file, text)) {
+    const { yamlToJson } = await import('../trees/yaml-to-json.js');
+    return JSON.parse(yamlToJson({ name, text }, output)) as JsonSchema;
+  }
+  checkedJson(text, name);
+  return JSON.parse(text) as JsonSchema;
+}
+
+/** A response covers a bounded number of values. Dry runs check the rest. */
+async function putAndCheck(
+  { client, options: { nested, dryRun } }: Context<SetFlags>,
+  scope: SchemaScope,
+  schema: JsonSchema,
+): Promise<Omit<SchemaReport, 'next'>> {
+  const first = await client.putSchema(scope, schema, { nested, dryRun });
+  const violations = [...first.violations];
+  let { checked, next } = first;
+  try {
+    while (next !== null) {
+      const page = await client.putSchema(scope, schema, { nested, dryRun: true, after: next });
+      violations.push(...page.violations);
+      checked += page.checked;
+      next = page.next;
+    }
+  } catch (error) {
+    throw dryRun === true ? error : partialFailure('The schema is attached, but not all values were checked', error);
+  }
+  return { checked, violations, warnings: first.warnings };
+}
+
+function violationLine({ key, path, rule, message }: SchemaViolation): string {
+  return inLine(`${key}${path === '' ? '' : ` at ${path}`}: ${message} (${rule})`);
+}
+
+async function getSchema({ client, options, output }: Context<ScopeFlags>, key = ''): Promise<void> {
+  const scope = scopeOf(key, options);
+  const found = (await client.listSchemas()).find((each) => describe(each) === describe(scope));
+  if (found === undefined) {
+    throw noSchema(scope);
+  }
+  await output.result(found, () => JSON.stringify(found.schema, null, 2));
+}
+
+async function listSchemas({ client, output }: Context<unknown>): Promise<void> {
+  const schemas = await client.listSchemas();
+  const rowOf = (each: AttachedSchema): readonly string[] => [
+    ...('key' in each ? [each.key, 'key'] : [each.prefix, each.nested ? 'nested prefix' : 'prefix']),
+    shortened(JSON.stringify(each.schema)),
+  ];
+  await output.result(schemas, () => tableOf(['KEY', 'SCOPE', 'SCHEMA'], schemas.map(rowOf)));
+}
+
+async function deleteSchema({ client, options, output }: Context<ScopeFlags>, key = ''): Promise<void> {
+  const scope = scopeOf(key, options);
+  if (!(await client.deleteSchema(scope))) {
+    throw noSchema(scope);
+  }
+  await output.result({ deleted: 1 }, () => `Deleted the schema of ${describe(scope)}`);
+}
+
+function scopeOf(key: string, { prefix }: ScopeFlags): SchemaScope {
+  return prefix === true ? { prefix: key } : { key };
+}
+
+function describe(scope: SchemaScope): string {
+  return 'key' in scope ? `the key ${JSON.stringify(scope.key)}` : `the prefix ${JSON.stringify(scope.prefix)}`;
+}
+
+function noSchema(scope: SchemaScope): CommandFailure {
+  const hint = 'key' in scope ? ' For a prefix, add --prefix.' : '';
+  return new CommandFailure(
+    `No schema is attached to ${describe(scope)}.${hint} \`raftctl schema list\` shows all schemas.`,
+    exitCodes.notFound,
+  );
+}
