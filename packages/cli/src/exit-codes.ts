@@ -35,7 +35,9 @@ export class CommandFailure extends Error {
  * @param summary - Says what was applied.
  */
 export function partialFailure(summary: string, cause: unknown): CommandFailure {
-  return new CommandFailure(`${summary}: ${failureOf(cause).message}`, exitCodes.unclear);
+  // The node speaks of the last request only.
+  const reason = failureOf(cause).message.replace(' Nothing was changed.', '');
+  return new CommandFailure(`${summary}: ${reason}`, exitCodes.unclear);
 }
 
 /** What to type after an error that the node explains without knowing this program. */

@@ -225,7 +225,9 @@ describe('schema', () => {
   it('stops a move halfway, which reports its progress and can be continued', async () => {
     await client.putMany(numbered(100));
     await client.putSchema({ key: 'b/1099' }, false);
-    expect(await raftctl('mv --prefix a b --in-steps')).toMatchObject(failure(6, 'Moved 64 of 100 keys'));
+    const stopped = await raftctl('mv --prefix a b --in-steps');
+    expect(stopped).toMatchObject(failure(6, 'Moved 64 of 100 keys'));
+    expect(stopped.errors).not.toContain('Nothing was changed');
     await client.deleteSchema({ key: 'b/1099' });
     expect((await raftctl('mv --prefix a b --in-steps --overwrite')).out).toBe('Moved 36 keys\n');
     expect(await client.count('b/')).toBe(100);

@@ -6,6 +6,7 @@ import type {
   SchemaScope,
   SchemaViolation,
 } from '../../../../src/api/schemas.js';
+import { compactJson } from '../../../client/src/exact-json.js';
 import { withClient } from '../command.js';
 import type { Context } from '../command.js';
 import { CommandFailure, exitCodes, partialFailure } from '../exit-codes.js';
@@ -112,14 +113,14 @@ async function getSchema({ client, options, output }: Context<ScopeFlags>, key =
   if (found === undefined) {
     throw noSchema(scope);
   }
-  await output.result(found, () => JSON.stringify(found.schema, null, 2));
+  await output.result(found, () => JSON.stringify(JSON.parse(compactJson(found.schema)), null, 2));
 }
 
 async function listSchemas({ client, output }: Context<unknown>): Promise<void> {
   const schemas = await client.listSchemas();
   const rowOf = (each: AttachedSchema): readonly string[] => [
     ...('key' in each ? [each.key, 'key'] : [each.prefix, each.nested ? 'nested prefix' : 'prefix']),
-    shortened(JSON.stringify(each.schema)),
+    shortened(compactJson(each.schema)),
   ];
   await output.result(schemas, () => tableOf(['KEY', 'SCOPE', 'SCHEMA'], schemas.map(rowOf)));
 }
