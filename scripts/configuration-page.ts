@@ -7,7 +7,7 @@ import { acceptedValues, describeDefault } from '../src/config/values/setting-va
 /** The meaning of every code. A new code needs a line here to compile. */
 const exitMeanings: Readonly<Record<keyof typeof exitCodes, string>> = {
   failure: 'an error that no other code covers',
-  settingsRefused: 'a setting or a certificate is refused',
+  settingsRefused: 'the command line, a setting or a certificate is refused',
   dataUnusable: 'the data directory or the Postgres server cannot be used, or another process uses the data',
   portInUse: 'a port is in use, or an address does not belong to this machine',
   dataRefused: 'the data are damaged, belong to another node, or come from a newer version; nothing was changed',
@@ -21,7 +21,7 @@ const codeNames = Object.keys(exitMeanings) as (keyof typeof exitCodes)[];
 const fileSection = `## Configuration file
 
 \`--config FILE\`, or \`RAFTDB_CONFIG\`, reads variables from a \`.env\` file at startup. \`raftd restore\` and \`raftd recover\` take it too.
-Repeat the flag for several files; a later one wins. \`npm run start:dev\` reads \`.env\` if it exists: start from
+Repeat the flag for several files; a later one wins. Start from
 [.env.example](../.env.example).
 
 \`\`\`ini
@@ -40,21 +40,23 @@ export OTEL_EXPORTER_OTLP_ENDPOINT="http://localhost:4318"
 /** The text of docs/configuration.md, made from the table of settings. */
 export function configurationPage(): string {
   return [
-    '# Configuration',
+    '# Node settings',
     '',
     '<!-- Made from src/config/table/ by `npm run docs:make`; change it there. -->',
     '',
     '`raftd [flags] DATA_DIR` runs one node. Flags take one dash or two, `-id x` or `-id=x`. A flag wins over its environment',
-    'variable, and the variable over the configuration file. `raftd --help` shows the most used settings, `raftd --help all` shows every one.',
+    'variable, and the variable over the configuration file.',
+    '',
+    'Each entry gives the variable, default and range. Lists are comma-separated, and IPv6 addresses need brackets. A switch',
+    'takes `true` or `false`, or nothing for true. Write sizes in bytes. Defaults marked † shrink if `--memory-bytes` is low.',
     '',
     fileSection,
     ...sections('Most used settings', ({ isCommon }) => isCommon),
     ...sections('All other settings', ({ isCommon }) => !isCommon),
     '## Settings that depend on each other',
     '',
-    'These rules hold between settings. A setting that is not given follows the others: its default becomes larger or smaller until',
-    'the rules hold. Given values that break a rule are refused. The election timeout never follows, because it must be the same on',
-    'every member.',
+    'Defaults adapt to satisfy these rules, except the election timeout, which must be the same on every member. Explicit values that',
+    'break one are refused.',
     '',
     ...settingRelations.map(
       (relation) =>
@@ -65,29 +67,26 @@ export function configurationPage(): string {
     '',
     '## How values are read',
     '',
-    'A value is used as it is or refused. Nothing is guessed. A wrong value, an unknown flag or `RAFTDB_` variable, and a flag that is',
-    'given twice end the program with exit code 2 and one line that says what to write. Variables that Kubernetes sets for a Service',
-    'whose name starts with raftdb are ignored.',
+    'A wrong value, an unknown flag or `RAFTDB_` variable, and a repeated flag are refused with a remedy. Variables that Kubernetes sets',
+    'for Services are ignored.',
     '',
     '- Numbers are plain digits: `10s`, `64MiB` and `1_000` are refused with the number to write.',
     '- In flags and the environment, literal quotes, a Windows line end, and a space or a comment after the value are refused. Only a',
     '  password can contain quotes and spaces, and the log mentions them.',
     '- A variable that is set but empty is refused: leave it out.',
-    '- `--learner false` and `--learner=false` mean the same.',
+
     '- The last argument wins over `RAFTDB_DATA_DIR`, and the log says so. An unlikely directory name (`status`, `true`,',
     '  `id=node01`, `host:8091`) is refused, unless the folder contains data. Write `./status` for a folder with such a name.',
     '- A variable with a similar prefix (`RAFTD_LOG_LEVEL`) is not read, and the log warns of it.',
     '',
-    'Earlier releases created a folder for any text. If there are data in such a folder, the node does not start with an empty one: it',
-    'ends with exit code 2 and shows the command that moves the data.',
-    '',
+
     '## Exit codes',
     '',
-    'The last line of the output says why the program ended.',
+    'The [last line of the output](storage.md#messages) gives the cause.',
     '',
     ...[
       '- 0: graceful shutdown, `--help` or `--version`.',
-      '- 2: the command line, a variable or the configuration file is wrong.',
+
       ...codeNames.map((name) => `- ${exitCodes[name]}: ${exitMeanings[name]}.`),
     ].sort(),
     '',
@@ -102,25 +101,51 @@ function sections(title: string, isShown: (setting: Setting) => boolean): string
     ...[...new Set(shown.map(({ group }) => group))].flatMap((group) => [
       `### ${group}`,
       '',
-      ...shown.filter((setting) => setting.group === group).flatMap(entry),
+      ...shown.filter((setting) => setting.group === group).map(entry),
+      '',
     ]),
   ];
 }
 
-function entry(setting: Setting): string[] {
-  return [
-    `#### ${heading(setting)}`,
-    '',
-    `Variable \`${setting.env}\`. Takes ${acceptedValues(setting)}. Default: ${describeDefault(setting)}.`,
-    '',
-    setting.help,
-    '',
-  ];
+function entry(setting: Setting): string {
+  const usage = [setting.flag ?? setting.env, placeholderOf(setting)].join(' ').trim();
+  const fallback = defaultOf(setting);
+  const notes = [
+    setting.flag === null ? '' : `\`${setting.env}\``,
+    fallback === 'none' ? '' : `default: ${fallback}`,
+    rangeOf(setting),
+  ].filter((note) => note !== '');
+  return `- \`${usage}\`${notes.length === 0 ? '' : ` (${notes.join('; ')})`}: ${setting.help}`;
 }
 
-function heading({ kind, flag, env }: Setting): string {
-  if (kind === 'directory') {
-    return 'Data directory (the positional argument)';
+/** Stands for the value after a flag. Empty where the default or the range shows its form. */
+function placeholderOf(setting: Setting): string {
+  if (setting.kind === 'choice') {
+    return setting.choices.join('|');
   }
-  return flag === null ? `\`${env}\` (a variable only)` : `\`${flag}\``;
+  if (setting.kind === 'bind') {
+    return 'HOST[:PORT]';
+  }
+  return setting.kind === 'text' && ['file', 'secretFile', 'folder'].includes(setting.form) ? 'PATH' : '';
+}
+
+function defaultOf(setting: Setting): string {
+  if (setting.kind !== 'integer') {
+    return describeDefault(setting);
+  }
+  return withoutUnit(describeDefault(setting), setting.unit).replace(', less if --memory-bytes is low', '†');
+}
+
+function rangeOf(setting: Setting): string {
+  const accepted = acceptedValues(setting);
+  if (setting.kind === 'integer') {
+    return withoutUnit(accepted, setting.unit).replace('an integer from ', '').replace(' to ', '–');
+  }
+  const isObvious = ['flag', 'address', 'directory'].includes(setting.kind) || placeholderOf(setting) !== '';
+  return isObvious ? '' : accepted.replace(/^one or more |, separated by commas/g, '');
+}
+
+/** Shortens "1024 (1 KiB) bytes" to "1 KiB", and "10 ms" to "10": the name of a setting has its unit. */
+function withoutUnit(text: string, unit: string): string {
+  return text.replace(` ${unit}`, '').replace(/\d+ \((\d+ \w+)\)/g, '$1');
 }

@@ -18,22 +18,23 @@ export async function metricsPage(): Promise<string> {
     '',
     '<!-- Made from src/metrics/metrics.ts by `npm run docs:make`; change it there. -->',
     '',
-    '`GET /metrics` shows them in the text format of Prometheus, on every node and without a leader. Times are seconds, sizes',
-    'bytes. What only the leader knows is absent elsewhere, and so is what nobody knows.',
+    'Every node serves `GET /metrics` in the Prometheus text format, even without a leader. Unknown values are absent.',
     '',
-    '| metric | type | labels | meaning |',
-    '| --- | --- | --- | --- |',
-    ...own.map(
-      ({ name, type, help, labelNames = [] }) =>
-        `| \`${name}\` | ${String(type)} | ${labelNames.join(', ')} | ${help} |`,
-    ),
-    '',
-    'Beside them are those of the process and of Node.js that the library prom-client collects, among them',
+    ...[...new Set(own.map(({ type }) => String(type)))].flatMap((type) => [
+      `## ${type.charAt(0).toUpperCase()}${type.slice(1)}s`,
+      '',
+      ...own.filter((metric) => metric.type === type).map(entry),
+      '',
+    ]),
+    'prom-client adds the metrics of the process, such as',
     '`nodejs_eventloop_lag_p99_seconds`, `process_resident_memory_bytes` and `nodejs_gc_duration_seconds`.',
     '',
-    'Outcomes are `ok` or the code of the error in small letters. Refused is what certainly was not carried out:',
-    '`outcome_unknown` and `timeout` are not among the reasons.',
+    'An outcome is `ok` or an [error code](errors.md) in lower case. `outcome_unknown` and `timeout` do not count as refusals.',
     '',
   ].join('\n');
   return format(text, { ...(await resolveConfig(import.meta.url)), parser: 'markdown' });
+}
+
+function entry({ name, help, labelNames = [] }: Described): string {
+  return `- \`${name}${labelNames.length === 0 ? '' : `{${labelNames.join(',')}}`}\`: ${help}`;
 }

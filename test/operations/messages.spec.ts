@@ -26,7 +26,7 @@ const exists = (shown: string, among: readonly SourceText[] = texts): boolean =>
   among.some((text) => canRead(text, shown));
 
 it('every message of the table in docs/storage.md is one of the program, and ends it with the code that is said', () => {
-  expect(messages.length).toBeGreaterThan(30);
+  expect(messages.flatMap(({ shown }) => shown).length).toBeGreaterThan(40);
   const unknown = messages.flatMap(({ exitCode, shown }) => {
     const ofCode = lastLines.filter((text) => text.exitCode === exitCode);
     return shown.length === 0 ? ['a row without a message'] : shown.filter((each) => !exists(each, ofCode));

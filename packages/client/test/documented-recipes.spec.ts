@@ -53,9 +53,9 @@ it('sets up the secured cluster of docs/security.md, and manages its tokens as d
   );
 });
 
-it('compiles the application of docs/nest.md, and passes its tests without a cluster', async () => {
-  const files = ['app.module.ts', 'main.ts', 'nightly-job.spec.ts', 'flags.ts', 'listed.ts'];
-  const blocks = blocksOf('docs/nest.md', { language: 'ts' });
+it('compiles the nightly job, and passes its tests of docs/nest.md without a cluster', async () => {
+  const files = ['app.module.ts', 'main.ts', 'nightly-job.spec.ts'];
+  const blocks = ['guides/locks-and-jobs', 'nest'].flatMap((page) => blocksOf(`docs/${page}.md`, { language: 'ts' }));
   expect(blocks).toHaveLength(files.length);
   await Promise.all(files.map((file, index) => writeFile(join(folder, file), blocks[index] ?? '')));
   const globals = ['it', 'expect'].map((name) => `declare const ${name}: typeof import('@jest/globals').${name};`);
