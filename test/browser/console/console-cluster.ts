@@ -16,6 +16,10 @@ export const mebibyte = 1024 * 1024;
 /** The browser resolves it to the loopback address, but gives its pages no secure context. */
 export const insecureHost = 'console.internal';
 
+export function numbered(prefix: string, count: number): string[] {
+  return Array.from({ length: count }, (_, index) => prefix + String(index).padStart(5, '0'));
+}
+
 /** Three nodes that require tokens and a browser, shared by the tests of the enclosing suite. */
 export class ConsoleCluster {
   nodes: ProcessCluster;

@@ -99,6 +99,13 @@ export class ConsolePage {
     return this.page.getByRole('row').filter({ hasText: text });
   }
 
+  /** Waits for a table, and returns the texts of one column. */
+  async column(table: string, heading: string): Promise<string[]> {
+    const cells = this.page.getByRole('table', { name: table }).locator(`[data-label="${heading}"]`);
+    await cells.first().waitFor();
+    return cells.allTextContents();
+  }
+
   async save(text: string): Promise<void> {
     await this.value.fill(text);
     await this.button('Save').click();

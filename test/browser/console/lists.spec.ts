@@ -1,11 +1,7 @@
 import { expect, it } from '@jest/globals';
 import type { Lease } from '../../../src/api/answers.js';
 import { describeWithBrowser } from '../../support/browser.js';
-import { ConsoleCluster } from './console-cluster.js';
-
-function numbered(prefix: string, count: number): string[] {
-  return Array.from({ length: count }, (_, index) => prefix + String(index).padStart(5, '0'));
-}
+import { ConsoleCluster, numbered } from './console-cluster.js';
 
 describeWithBrowser('the lists of the web console', () => {
   const cluster = new ConsoleCluster();
@@ -87,6 +83,20 @@ describeWithBrowser('the lists of the web console', () => {
     await tab.look('small-leases');
     leaving.abort();
     await waiters;
+  });
+
+  it('shows what a lease holds, and no null for a holder without a value', async () => {
+    const { lease } = await cluster.client.request<Lease>('POST', '/lock/locks/plain', {
+      body: { ttl: '1h', value: null },
+    });
+    await cluster.client.put('instances/a', { port: 80 }, { lease });
+    const tab = await cluster.open('locks');
+    expect(await tab.row('locks/plain').locator('[data-label=Holder]').textContent()).toBe('Unnamed');
+    await tab.follow('Leases');
+    await tab.row('instances/a').getByRole('button').click();
+    await tab.dialog.getByText('{"port":80}').waitFor();
+    expect((await tab.dialog.locator('[data-label=Value]').allTextContents()).sort()).toEqual(['lock', '{"port":80}']);
+    await tab.look('lease-values');
   });
 
   it("does not edit a holder's key, which would break the lock, and warns before deleting it", async () => {

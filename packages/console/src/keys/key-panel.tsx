@@ -11,6 +11,7 @@ import type { Closable } from '../ui/dialog.js';
 import { Facts } from '../ui/figures.js';
 import { Loaded, Notice } from '../ui/notice.js';
 import { UserText } from '../ui/user-text.js';
+import { CopyButtons } from './copy-dialog.js';
 import { drafts } from './editor/drafts.js';
 import { Editor } from './editor/editor.js';
 import { DownloadButton } from './files/download-button.js';
@@ -72,6 +73,7 @@ function KeyActions(key: KeyProps): VNode {
           Upload
         </DialogButton>
       )}
+      <CopyButtons kind="key" name={name} disabled={stored === null || stored.lock !== undefined} />
       {stored && permissions.canWrite(name) && (
         <DialogButton class="link danger" dialog={(close) => <DeleteKeyDialog {...key} onClose={close} />}>
           Delete key

@@ -1,13 +1,15 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
 import { hrefOf } from '../lib/route.js';
+import { CoveringSchemas } from '../schemas/covering-schemas.js';
+import { useSchemas } from '../schemas/use-schemas.js';
 import { useSession } from '../session/session.js';
 import { DialogButton } from '../ui/dialog.js';
 import { TextInput } from '../ui/fields.js';
 import { Icon } from '../ui/icon.js';
 import { UserText } from '../ui/user-text.js';
 import { NewKeyDialog } from './editor/new-key-dialog.js';
-import { FolderPanel } from './folder-panel.js';
+import { FolderPanel } from './folder/folder-panel.js';
 import { KeyPanel } from './key-panel.js';
 import { folderOf, foldersAbove } from './names.js';
 import { KeyTree } from './tree/key-tree.js';
@@ -16,6 +18,8 @@ import type { Selection } from './tree/key-tree.js';
 export function KeysView({ query }: { readonly query: URLSearchParams }): VNode {
   const { permissions } = useSession();
   const [filter, setFilter] = useState('');
+  // Keys can be edited without this list, so only the view of schemas reports its errors.
+  const { data: schemas = [] } = useSchemas();
   const key = query.get('key');
   const selection: Selection = key ? { kind: 'key', name: key } : { kind: 'folder', name: query.get('prefix') ?? '' };
   const { kind, name } = selection;
@@ -43,11 +47,14 @@ export function KeysView({ query }: { readonly query: URLSearchParams }): VNode 
           <KeyTree filter={filter} selection={selection} />
         </section>
         <section class="card padded stack" aria-label="Selection">
-          {name !== '' && <Breadcrumbs name={name} />}
+          <div class="row bottom selection-heading">
+            {name !== '' && <Breadcrumbs name={name} />}
+            <CoveringSchemas schemas={schemas} scope={key ? { key } : { prefix: name }} />
+          </div>
           {kind === 'key' ? (
             <KeyPanel key={name} name={name} showsHistory={query.get('tab') === 'history'} />
           ) : (
-            <FolderPanel key={name} prefix={name} onFilter={setFilter} />
+            <FolderPanel key={name} prefix={name} search={query.get('search') ?? ''} onFilter={setFilter} />
           )}
         </section>
       </div>
@@ -58,7 +65,7 @@ export function KeysView({ query }: { readonly query: URLSearchParams }): VNode 
 function Breadcrumbs({ name }: { readonly name: string }): VNode {
   const folders = foldersAbove(name.slice(0, -1));
   return (
-    <div class="breadcrumbs">
+    <div class="breadcrumbs grow">
       <a href={hrefOf('keys')}>All keys</a>
       <h2 {...(name.length > 120 && { class: 'long', tabIndex: 0 })}>
         {folders.map((prefix, index) => (

@@ -105,7 +105,7 @@ function sendable(value: Value): unknown {
   return rawJson(value.trim());
 }
 
-async function readKey(client: KeyReader, name: string, options: ReadOptions): Promise<StoredKey | null> {
+export async function readKey(client: KeyReader, name: string, options: ReadOptions): Promise<StoredKey | null> {
   const item = await client.getItem(name, options);
   if (item === undefined) {
     return null;

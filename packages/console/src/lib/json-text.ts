@@ -17,10 +17,10 @@ export function isJson(text: string): boolean {
 }
 
 /** @throws InvalidJsonError with the place of the fault. */
-export function requireJson(text: string): void {
+export function requireJson(text: string, subject: 'value' | 'schema' = 'value'): void {
   if (!isJson(text)) {
-    const hint = /^\s*["[{]/.test(text) ? '' : ' A string needs double quotes.';
-    throw new InvalidJsonError(`The value is not valid JSON${faultOf(text)}.${hint}`);
+    const hint = subject === 'schema' || /^\s*["[{]/.test(text) ? '' : ' A string needs double quotes.';
+    throw new InvalidJsonError(`The ${subject} is not valid JSON${faultOf(text)}.${hint}`);
   }
 }
 

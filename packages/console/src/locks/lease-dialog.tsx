@@ -1,15 +1,13 @@
 import type { VNode } from 'preact';
-import type { LeaseDetails } from 'raftdb-client';
+import type { LeaseDetails, RaftdbClient } from 'raftdb-client';
 import { formatCount } from '../lib/format.js';
-import { hrefOf } from '../lib/route.js';
 import { useSession } from '../session/session.js';
 import { usePoll } from '../session/use-poll.js';
 import { Dialog, DialogButton } from '../ui/dialog.js';
 import type { Closable } from '../ui/dialog.js';
 import { Facts, Remaining } from '../ui/figures.js';
 import { Loaded } from '../ui/notice.js';
-import { PagedTable } from '../ui/table.js';
-import { UserText } from '../ui/user-text.js';
+import { LeaseKeys } from './lease-keys.js';
 
 /** The ID of a lease, which opens its details. */
 export function LeaseButton({ lease }: { readonly lease: string }): VNode {
@@ -20,29 +18,20 @@ export function LeaseButton({ lease }: { readonly lease: string }): VNode {
   );
 }
 
+export function readLease(client: RaftdbClient, lease: string, signal: AbortSignal): Promise<LeaseDetails> {
+  return client.request('GET', `/lease/${lease}?level=stale`, { signal });
+}
+
 function LeaseDialog({ lease, onClose }: Closable & { readonly lease: string }): VNode {
   const { client } = useSession();
-  const poll = usePoll(
-    (signal) => client.request<LeaseDetails>('GET', `/lease/${lease}?level=stale`, { signal }),
-    [lease],
-    4000,
-  );
-  const link = (key: string): VNode => (
-    <a href={hrefOf('keys', { key })} onClick={onClose}>
-      <UserText text={key} />
-    </a>
-  );
+  const poll = usePoll((signal) => readLease(client, lease, signal), [lease], 4000);
   return (
     <Dialog title={`Lease ${lease}`} onClose={onClose}>
       <Loaded poll={poll}>
         {(details) => (
           <>
             <Facts facts={{ 'Expires in': <Remaining {...details} />, Keys: formatCount(details.keys.length) }} />
-            {details.keys.length > 0 && (
-              <div class="card">
-                <PagedTable label="Attached keys" rows={details.keys} keyOf={(key) => key} columns={{ Key: link }} />
-              </div>
-            )}
+            {details.keys.length > 0 && <LeaseKeys keys={details.keys} onClose={onClose} />}
           </>
         )}
       </Loaded>

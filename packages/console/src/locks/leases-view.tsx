@@ -1,5 +1,6 @@
 import type { VNode } from 'preact';
-import type { LeasePage } from 'raftdb-client';
+import type { LeasePage, ListedLease } from 'raftdb-client';
+import { KeyLink } from '../keys/key-link.js';
 import { formatCount, unknown } from '../lib/format.js';
 import { queryOf } from '../lib/route.js';
 import { useSession } from '../session/session.js';
@@ -7,7 +8,11 @@ import { usePoll } from '../session/use-poll.js';
 import { Remaining } from '../ui/figures.js';
 import { Empty, Loaded } from '../ui/notice.js';
 import { Pager, rowsPerPage, Table, usePages } from '../ui/table.js';
-import { LeaseButton } from './lease-dialog.js';
+import { LeaseButton, readLease } from './lease-dialog.js';
+
+/** The API returns all keys of a lease at once, so the list does not ask for those of a larger one. */
+const readKeysMax = 100;
+const shownKeysMax = 3;
 
 export function LeasesView(): VNode {
   const { client } = useSession();
@@ -31,6 +36,7 @@ export function LeasesView(): VNode {
                 keyOf={({ lease }) => lease}
                 columns={{
                   Lease: ({ lease }) => <LeaseButton lease={lease} />,
+                  Holds: (lease) => <Holdings {...lease} />,
                   Token: ({ token }) => token ?? unknown,
                   Keys: ({ keyCount }) => formatCount(keyCount),
                   'Expires in': (lease) => <Remaining {...lease} />,
@@ -41,6 +47,25 @@ export function LeasesView(): VNode {
         </Loaded>
         <Pager pages={pages} next={poll.data?.next ?? null} />
       </section>
+    </>
+  );
+}
+
+/** The first keys of a lease. If they cannot be read, its row still has their number and its dialog the reason. */
+function Holdings({ lease, keyCount = 0 }: ListedLease): VNode {
+  const { client } = useSession();
+  const load = async (signal: AbortSignal): Promise<readonly string[]> =>
+    keyCount === 0 || keyCount > readKeysMax ? [] : (await readLease(client, lease, signal)).keys;
+  const { data: keys = [] } = usePoll(load, [keyCount], 30_000);
+  return (
+    <>
+      {keys.slice(0, shownKeysMax).map((key) => (
+        <span key={key} class="clipped held-key">
+          <KeyLink name={key} />
+        </span>
+      ))}
+      {keys.length > shownKeysMax && <span class="muted">and {keys.length - shownKeysMax} more</span>}
+      {keyCount > readKeysMax && <span class="muted">Open the lease to list its keys</span>}
     </>
   );
 }

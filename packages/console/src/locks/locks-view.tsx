@@ -97,11 +97,16 @@ function LockTable({ locks }: { readonly locks: readonly LockStatus[] }): VNode 
             <UserText text={name} />
           </a>
         ),
-        Holder: ({ value }) => (
-          <span class="clipped">
-            <UserText kind="text" text={exactJson.stringify(value).replace(/\s*\n\s*/g, ' ')} />
-          </span>
-        ),
+        Holder: ({ value }) =>
+          value === null ? (
+            <span class="muted" title="A client names itself with the lock's value option.">
+              Unnamed
+            </span>
+          ) : (
+            <span class="clipped">
+              <UserText kind="text" text={exactJson.stringify(value).replace(/\s*\n\s*/g, ' ')} />
+            </span>
+          ),
         Token: ({ token }) => token ?? unknown,
         'Held for': ({ heldMs }) => formatDuration(heldMs),
         'Expires in': (lock) => <Remaining {...lock} />,

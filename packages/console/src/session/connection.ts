@@ -16,7 +16,11 @@ export class Connection {
   }
 
   /** Reads a response that the API cannot bound. @throws RangeError as soon as it exceeds `bytesMax`. */
-  getAtMost<Body>(path: string, bytesMax: number, signal: AbortSignal): Promise<Body> {
+  readAtMost<Body>(
+    bytesMax: number,
+    signal: AbortSignal,
+    read: (client: RaftdbClient, signal: AbortSignal) => Promise<Body>,
+  ): Promise<Body> {
     const overflow = new AbortController();
     const client = this.clientOver(async (input, init) => {
       const response = await fetchUncached(input, init);
@@ -33,7 +37,7 @@ export class Connection {
       });
       return response.ok ? new Response(response.body?.pipeThrough(counter), response) : response;
     });
-    return client.request<Body>('GET', path, { signal: AbortSignal.any([signal, overflow.signal]), timeoutMs: 2000 });
+    return read(client, AbortSignal.any([signal, overflow.signal]));
   }
 
   private clientOver(send: typeof fetch): RaftdbClient {

@@ -2,11 +2,11 @@ import type { VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { hasCode } from 'raftdb-client';
 import type { TokenInfo } from 'raftdb-client';
-import { drafts } from '../keys/editor/drafts.js';
 import type { Connection } from '../session/connection.js';
 import { Permissions } from '../session/permissions.js';
 import { openSession, SessionContext, storedToken, storeToken } from '../session/session.js';
 import type { Session } from '../session/session.js';
+import { discardDrafts, hasDrafts } from '../session/unsaved.js';
 import { ErrorNotice } from '../ui/notice.js';
 import { useAction } from '../ui/use-action.js';
 import { Shell } from './shell.js';
@@ -44,8 +44,8 @@ export function App(): VNode {
     start.run(() => resume(storedToken()));
   };
   const signOut = (): void => {
-    if (drafts.size === 0 || confirm('Sign out and discard your unsaved edits?')) {
-      drafts.clear();
+    if (!hasDrafts() || confirm('Sign out and discard your unsaved edits?')) {
+      discardDrafts();
       storeToken(null);
       setSession(null);
       connect();

@@ -8,6 +8,7 @@ import { hrefOf, parseRoute } from '../lib/route.js';
 import type { Route, View } from '../lib/route.js';
 import { LeasesView } from '../locks/leases-view.js';
 import { LocksView } from '../locks/locks-view.js';
+import { schemaLevel, SchemasUnavailable, SchemasView } from '../schemas/schemas-view.js';
 import { useSession } from '../session/session.js';
 import { usePoll } from '../session/use-poll.js';
 import { TokensView } from '../tokens/tokens-view.js';
@@ -23,12 +24,13 @@ interface ShellProps {
 const titles: Record<View, string> = {
   cluster: 'Cluster',
   keys: 'Keys',
+  schemas: 'Schemas',
   locks: 'Locks',
   leases: 'Leases',
   tokens: 'Tokens',
 };
-const adminViews = ['cluster', 'keys', 'locks', 'leases', 'tokens'] as const;
-const scopedViews = ['keys', 'locks', 'tokens'] as const;
+const adminViews = ['cluster', 'keys', 'schemas', 'locks', 'leases', 'tokens'] as const;
+const scopedViews = ['keys', 'schemas', 'locks', 'tokens'] as const;
 
 /** The navigation, the health of the cluster, and the current view. */
 export function Shell({ onSignIn, onSignOut, onRulesChange }: ShellProps): VNode {
@@ -38,12 +40,13 @@ export function Shell({ onSignIn, onSignOut, onRulesChange }: ShellProps): VNode
   const view = views.find((each) => each === route.view) ?? views[0];
   const monitor = useMonitor(view === 'cluster');
   const { health } = monitor;
+  const level = monitor.cluster.data?.level;
   useRulesCheck(onRulesChange);
   useEffect(() => {
     document.title = `${titles[view]} · raftdb`;
   }, [view]);
   // The monitor renders the shell every second, which need not reach these views.
-  const dataView = useMemo(() => dataViewOf(view, route.query), [view, route]);
+  const dataView = useMemo(() => dataViewOf(view, route.query, level), [view, route, level]);
   return (
     <>
       <header class="top">
@@ -77,12 +80,14 @@ export function Shell({ onSignIn, onSignOut, onRulesChange }: ShellProps): VNode
   );
 }
 
-function dataViewOf(view: View, query: URLSearchParams): VNode | null {
+function dataViewOf(view: View, query: URLSearchParams, level: number | undefined): VNode | null {
   switch (view) {
     case 'cluster':
       return null;
     case 'keys':
       return <KeysView query={query} />;
+    case 'schemas':
+      return level !== undefined && level < schemaLevel ? <SchemasUnavailable /> : <SchemasView query={query} />;
     case 'locks':
       return <LocksView />;
     case 'leases':

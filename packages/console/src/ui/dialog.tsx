@@ -18,7 +18,7 @@ interface DialogProps extends Closable {
     readonly isDisabled?: boolean;
     /** The dialog can be closed while this runs. Otherwise it stays, so that no outcome goes unseen. */
     readonly isCancellable?: boolean;
-    readonly run: () => Promise<void>;
+    readonly run: () => Promise<void> | void;
     /** Offers a way out below an error. */
     readonly remedy?: (action: Action) => VNode;
   };

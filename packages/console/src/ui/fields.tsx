@@ -1,4 +1,4 @@
-import type { VNode } from 'preact';
+import type { ComponentChildren, VNode } from 'preact';
 
 interface TextInputProps {
   readonly label: string;
@@ -51,6 +51,28 @@ export function Select<Value extends string>({ label, value, options, onValue }:
           </option>
         ))}
       </select>
+    </label>
+  );
+}
+
+interface CheckboxProps {
+  readonly checked: boolean;
+  readonly disabled?: boolean;
+  readonly onChecked: (checked: boolean) => void;
+  readonly children: ComponentChildren;
+}
+
+export function Checkbox({ onChecked, children, ...input }: CheckboxProps): VNode {
+  return (
+    <label class="checkbox">
+      <input
+        {...input}
+        type="checkbox"
+        onChange={(event) => {
+          onChecked(event.currentTarget.checked);
+        }}
+      />
+      <span>{children}</span>
     </label>
   );
 }

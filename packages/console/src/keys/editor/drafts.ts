@@ -1,4 +1,5 @@
 import { useMemo, useRef, useState } from 'preact/hooks';
+import { draftMap } from '../../session/unsaved.js';
 import type { StoredKey, Write } from '../stored-key.js';
 import { contentOf, inMode, isUnchanged, jsonOf } from './content.js';
 import type { Content, Mode } from './content.js';
@@ -8,14 +9,8 @@ export interface Edit extends Pick<Write, 'base' | 'lifetime'> {
   readonly content: Content | Uint8Array;
 }
 
-/** Unsaved edits by key. They outlive navigation and an expired token, and stay out of storage: values can be secrets. */
-export const drafts = new Map<string, Edit>();
-
-addEventListener('beforeunload', (event) => {
-  if (drafts.size > 0) {
-    event.preventDefault();
-  }
-});
+/** Unsaved edits by key. */
+export const drafts = draftMap<Edit>();
 
 export interface Draft {
   readonly edit: Edit;

@@ -76,7 +76,7 @@ export function SaveAsText({
   );
 }
 
-function submitOnShortcut(event: KeyboardEvent): void {
+export function submitOnShortcut(event: KeyboardEvent): void {
   if ((event.ctrlKey || event.metaKey) && (event.key === 'Enter' || event.key === 's')) {
     event.preventDefault();
     (event.target as Element).closest('form')?.requestSubmit();

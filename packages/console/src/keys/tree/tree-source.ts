@@ -27,7 +27,9 @@ export function treeSource(connection: Connection, { prefixes }: Scope): TreeSou
       }),
     changedKeys: async (since, signal) => {
       const path = `/watch${queryOf({ since, wait: '100ms', keysOnly: 'true', level: 'stale' })}${watched}`;
-      const { events } = await connection.getAtMost<LongPoll>(path, sampleBytesMax, signal);
+      const { events } = await connection.readAtMost(sampleBytesMax, signal, (client, until) =>
+        client.request<LongPoll>('GET', path, { signal: until, timeoutMs: 2000 }),
+      );
       return events.flatMap(({ changes = [] }) => changes.map(({ key }) => key));
     },
   };

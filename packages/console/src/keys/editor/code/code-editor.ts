@@ -12,6 +12,7 @@ import { codePointName } from '../../../lib/visible-text.js';
 import type { Content } from '../content.js';
 
 export interface CodeProps extends Content {
+  readonly label: string;
   readonly placeholder: string;
   readonly readOnly: boolean;
   /** Called for the user's edits only. Lines end with LF. */
@@ -41,7 +42,6 @@ const basics = [
   }),
   keymap.of([...defaultKeymap, ...historyKeymap, ...searchKeymap]),
   EditorView.lineWrapping,
-  EditorView.contentAttributes.of({ 'aria-label': 'Value', tabindex: '0' }),
 ];
 
 /** CodeMirror as a controlled field. Import this module on demand: it is larger than the rest of the console. */
@@ -92,5 +92,10 @@ export class CodeEditor {
 }
 
 function settingsOf(props: CodeProps): Extension {
-  return [languages[props.mode], placeholder(props.placeholder), EditorState.readOnly.of(props.readOnly)];
+  return [
+    languages[props.mode],
+    placeholder(props.placeholder),
+    EditorState.readOnly.of(props.readOnly),
+    EditorView.contentAttributes.of({ 'aria-label': props.label, tabindex: '0' }),
+  ];
 }

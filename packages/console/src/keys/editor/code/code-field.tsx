@@ -2,7 +2,7 @@ import type { VNode } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { CodeEditor, CodeProps } from './code-editor.js';
 
-type FieldProps = Omit<CodeProps, 'placeholder'>;
+type FieldProps = Omit<CodeProps, 'label' | 'placeholder'> & Partial<CodeProps>;
 
 const placeholders = {
   json: 'Any JSON value, such as "text" or {"pool": 10}',
@@ -18,7 +18,7 @@ let loaded: typeof CodeEditor | undefined;
 /** A text area, until CodeMirror is needed and has loaded. If it fails to load, the text area stays. */
 export function CodeField(field: FieldProps): VNode {
   const { text, mode, readOnly, onText } = field;
-  const props = { ...field, placeholder: placeholders[mode] };
+  const props = { label: 'Value', placeholder: placeholders[mode], ...field };
   const isNeeded = useRef(text === '');
   isNeeded.current ||= mode !== 'json' || !shortScalar.test(text);
   const hasFailed = useLoading(isNeeded.current);
@@ -35,7 +35,7 @@ export function CodeField(field: FieldProps): VNode {
       <textarea
         ref={area}
         class="code"
-        aria-label="Value"
+        aria-label={props.label}
         placeholder={props.placeholder}
         autocomplete="off"
         autocapitalize="off"

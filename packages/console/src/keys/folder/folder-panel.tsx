@@ -1,22 +1,26 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import { plural } from '../lib/format.js';
-import { useSession } from '../session/session.js';
-import { usePoll } from '../session/use-poll.js';
-import { Dialog, DialogButton } from '../ui/dialog.js';
-import type { Closable } from '../ui/dialog.js';
-import { Empty, Loaded, Notice } from '../ui/notice.js';
-import { UserText } from '../ui/user-text.js';
+import { plural } from '../../lib/format.js';
+import { useSession } from '../../session/session.js';
+import { usePoll } from '../../session/use-poll.js';
+import { Dialog, DialogButton } from '../../ui/dialog.js';
+import type { Closable } from '../../ui/dialog.js';
+import { Empty, Loaded, Notice } from '../../ui/notice.js';
+import { UserText } from '../../ui/user-text.js';
+import { CopyButtons } from '../copy-dialog.js';
+import { FolderTable } from './folder-table.js';
+import { SearchForm, SearchResults } from './name-search.js';
 
-export function FolderPanel({
-  prefix,
-  onFilter,
-}: {
+interface FolderProps {
   readonly prefix: string;
+  readonly search: string;
   readonly onFilter: (prefix: string) => void;
-}): VNode {
+}
+
+export function FolderPanel({ prefix, search, onFilter }: FolderProps): VNode {
   const { client, permissions } = useSession();
   const [deleted, setDeleted] = useState<number | null>(null);
+  const [reloads, setReloads] = useState(0);
   const canList = permissions.canList(prefix);
   const poll = usePoll(
     async (signal) => (canList ? client.count(prefix, { level: 'stale', signal }) : null),
@@ -25,41 +29,48 @@ export function FolderPanel({
   );
   // Without its slash, a prefix would also match the names that merely begin alike.
   const canDelete = prefix.endsWith('/') && permissions.canWritePrefix(prefix);
-  const onDeleted = (count: number): void => {
-    setDeleted(count);
+  const reload = (): void => {
+    setReloads((count) => count + 1);
     void poll.refresh();
   };
+  const onDeleted = (count: number): void => {
+    setDeleted(count);
+    reload();
+  };
+  const contents = canList ? (
+    <FolderTable key={reloads} prefix={prefix} />
+  ) : (
+    <Empty icon="keys" title="The tree shows what your token can read">
+      Select a key to see its value and history.
+    </Empty>
+  );
   return (
     <>
       {deleted !== null && <Notice tone="good" title={`Deleted ${plural(deleted, 'key')}`} />}
-      <Loaded poll={poll}>
-        {(count) => (
-          <Empty icon="keys" title={count === null ? 'The tree shows what your token can read' : plural(count, 'key')}>
-            {count === 0
-              ? 'Keys appear as soon as they are written. A slash in a name makes a folder.'
-              : 'Select a key to see its value and history.'}
-          </Empty>
-        )}
-      </Loaded>
-      {prefix !== '' && (
-        <div class="row center">
+      <div class="row actions">
+        <strong class="grow">{typeof poll.data === 'number' && plural(poll.data, 'key')}</strong>
+        {prefix !== '' && (
           <button
+            class="link"
             onClick={() => {
               onFilter(prefix);
             }}
           >
             Filter by this folder
           </button>
-          {canDelete && (
-            <DialogButton
-              class="danger"
-              dialog={(close) => <DeleteFolderDialog prefix={prefix} onDeleted={onDeleted} onClose={close} />}
-            >
-              Delete folder
-            </DialogButton>
-          )}
-        </div>
-      )}
+        )}
+        {canList && prefix.endsWith('/') && <CopyButtons kind="folder" name={prefix} />}
+        {canDelete && (
+          <DialogButton
+            class="link danger"
+            dialog={(close) => <DeleteFolderDialog prefix={prefix} onDeleted={onDeleted} onClose={close} />}
+          >
+            Delete folder
+          </DialogButton>
+        )}
+      </div>
+      <SearchForm prefix={prefix} text={search} onRepeat={reload} />
+      {search === '' ? contents : <SearchResults key={`${reloads} ${search}`} prefix={prefix} text={search} />}
     </>
   );
 }

@@ -1,0 +1,116 @@
+import type { VNode } from 'preact';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { CopyError, copyKeys, copyLimits } from 'raftdb-client';
+import { asError, describeError } from '../lib/errors.js';
+import { formatBytes, formatCount, plural } from '../lib/format.js';
+import { hrefOf } from '../lib/route.js';
+import { visibleText } from '../lib/visible-text.js';
+import { useSession } from '../session/session.js';
+import { Dialog, DialogButton } from '../ui/dialog.js';
+import type { Closable } from '../ui/dialog.js';
+import { Checkbox, TextInput } from '../ui/fields.js';
+import { Notice } from '../ui/notice.js';
+import type { Action } from '../ui/use-action.js';
+import { UserText } from '../ui/user-text.js';
+import { drafts } from './editor/drafts.js';
+import type { Selection } from './tree/key-tree.js';
+
+type CopyProps = Selection & { readonly move: boolean };
+
+/** Keep these mounted when the source is gone: the dialog may have yet to report on the move that removed it. */
+export function CopyButtons({ disabled = false, ...source }: Selection & { readonly disabled?: boolean }): VNode {
+  const { permissions } = useSession();
+  const canMove = source.kind === 'key' ? permissions.canWrite(source.name) : permissions.canWritePrefix(source.name);
+  const button = (move: boolean): VNode => (
+    <DialogButton
+      class="link"
+      disabled={disabled}
+      dialog={(close) => <CopyDialog {...source} move={move} onClose={close} />}
+    >
+      {move ? 'Move' : 'Copy'}
+    </DialogButton>
+  );
+  return (
+    <>
+      {permissions.writablePlace('') !== null && button(false)}
+      {canMove && button(true)}
+    </>
+  );
+}
+
+function CopyDialog({ kind, name, move, onClose }: CopyProps & Closable): VNode {
+  const { client } = useSession();
+  const [typed, setTyped] = useState(name);
+  const [overwrite, setOverwrite] = useState(false);
+  const [inSteps, setInSteps] = useState(false);
+  const [progress, setProgress] = useState<{ readonly done: number; readonly total: number } | null>(null);
+  const running = useRef<AbortController>(null);
+  const stop = (): void => running.current?.abort(new Error('Stopped at your request'));
+  useEffect(() => stop, []);
+  const prefix = kind === 'folder';
+  const to = prefix ? typed.replace(/[^/]$/, '$&/') : typed;
+  const run = async (): Promise<void> => {
+    running.current = new AbortController();
+    const { signal } = running.current;
+    try {
+      await copyKeys(client, { from: name, to, prefix, move, overwrite, inSteps, signal, onProgress: setProgress });
+    } finally {
+      setProgress(null);
+    }
+    location.hash = hrefOf('keys', prefix ? { prefix: to } : { key: to });
+    onClose();
+  };
+  const label = `${move ? 'Move' : 'Copy'} ${kind}`;
+  return (
+    <Dialog title={label} submit={{ label, isDisabled: to === name, run, remedy }} onClose={onClose}>
+      <TextInput label="Destination" required={!prefix} value={typed} onValue={setTyped} />
+      <Summary kind={kind} name={name} move={move} to={to} />
+      <Checkbox checked={overwrite} onChecked={setOverwrite}>
+        Overwrite keys that exist at the destination
+      </Checkbox>
+      {prefix && (
+        <Checkbox checked={inSteps} onChecked={setInSteps}>
+          Allow several steps for a larger folder. Clients see it partly done, and it stays so if interrupted.
+        </Checkbox>
+      )}
+      {progress && (
+        <Notice tone="neutral" title={`${formatCount(progress.done)} of ${plural(progress.total, 'key')} done`}>
+          <button type="button" class="link" onClick={stop}>
+            Stop
+          </button>
+        </Notice>
+      )}
+    </Dialog>
+  );
+}
+
+function Summary({ kind, name, move, to }: CopyProps & { readonly to: string }): VNode {
+  const keysMax = move ? copyLimits.moveKeysMax : copyLimits.copyKeysMax;
+  const hasDraft = [...drafts.keys()].some((key) => (kind === 'key' ? key === name : key.startsWith(name)));
+  return (
+    <p>
+      This {move ? 'moves' : 'copies'} <UserText text={name} />
+      {to !== name && <> to {to === '' ? 'the top level' : <UserText text={to} />}</>} in one atomic step
+      {kind === 'folder' && `, up to ${keysMax} keys and ${formatBytes(copyLimits.bytesMax)}`}. Leases and remaining
+      TTLs carry over; history and schemas do not. {hasDraft && <strong>Your unsaved edits are not included.</strong>}
+    </p>
+  );
+}
+
+function remedy({ error }: Action): VNode {
+  return <>{error instanceof CopyError && adviceFor(error)}</>;
+}
+
+function adviceFor({ reason, cause }: CopyError): string {
+  if (reason === 'partial') {
+    const { title, detail } = describeError(asError(cause));
+    return visibleText(
+      `The next step: ${title.replace(/\.$/, '')}. ${detail} To finish, allow overwriting and repeat.`,
+    );
+  }
+  const advice: Partial<Record<typeof reason, string>> = {
+    exists: 'Choose another destination, or allow overwriting.',
+    tooLarge: 'Allow several steps to go ahead.',
+  };
+  return `Nothing was changed. ${advice[reason] ?? ''}`;
+}
