@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { z } from 'zod';
-import { RaftdbClient } from '../src/index.js';
+import { exactJson, RaftdbClient } from '../src/index.js';
 import type { RaftdbError } from '../src/index.js';
 import type { TestServer } from '../src/testing/test-server.js';
 import { startTestServer } from './in-memory-server.js';
@@ -33,6 +33,14 @@ it('attaches, continues the report, lists and deletes within a namespace', async
   expect(rest).toMatchObject({ violations: [{ key: 'n/200', scope }], next: null });
   expect(await app.listSchemas()).toEqual([{ ...scope, nested: false, schema }]);
   expect([await app.deleteSchema(scope), await app.deleteSchema(scope)]).toEqual([true, false]);
+});
+
+it('lists a schema as plain JSON, whatever the format of values is', async () => {
+  const exact = new RaftdbClient({ ...server.options(), namespace: 'exact/', json: exactJson });
+  const schema = { properties: { value: { type: 'integer' } } };
+  await exact.putSchema({ key: 'a' }, schema);
+  expect(await exact.listSchemas()).toMatchObject([{ schema }]);
+  await exact.close();
 });
 
 it('fails only the invalid ones of concurrent puts', async () => {

@@ -47,7 +47,8 @@ export class SchemaRequests {
 
   async list(options: CallOptions): Promise<AttachedSchema[]> {
     const { requester, names } = this;
-    const { schemas } = await requester.json<SchemaList>({ ...options, method: 'GET', path: '/schema' });
+    // The program's format would take a member named `value` for a stored value.
+    const { schemas } = JSON.parse(await requester.text({ ...options, method: 'GET', path: '/schema' })) as SchemaList;
     return schemas
       .filter((each) => ('key' in each ? each.key : each.prefix).startsWith(names.prefix))
       .map((each) => ('key' in each ? names.relativeItem(each) : { ...each, prefix: names.relative(each.prefix) }));
