@@ -5,6 +5,7 @@ export { valueBytesMax, valueDepthMax } from './commands/values.js';
 export {
   anyBranchingLevel,
   batchLevel,
+  bindingLevel,
   bytesLevel,
   credentialsLevel,
   historyLevel,
@@ -17,7 +18,7 @@ export {
   schemaLevel,
 } from './commands/levels.js';
 export { rootActorId, rootTokenId, rulesPerTokenMax, tokensMax } from './commands/rights.js';
-export type { Need, RightsCommand, RightsRefusal, Rule, Token } from './commands/rights.js';
+export type { Binding, Need, RightsCommand, RightsRefusal, Rule, Token } from './commands/rights.js';
 export { schemaBytesMax, schemasBytesMax, schemasMax } from './commands/schemas.js';
 export type { Schema, SchemaCheck, SchemaCommand } from './commands/schemas.js';
 export type { SchemaTable } from './schemas/schema-table.js';
@@ -83,7 +84,12 @@ export type { Lease } from './leases/lease-table.js';
 export { waiterKeptMs } from './locks/wait-queue.js';
 export { leaseText } from './locks/holders.js';
 export { KeyValueStore } from './key-value-store.js';
-export { fingerprintLengthMax, idempotencyKeyLengthMax, isIdempotencyKey } from './commands/visible-ascii.js';
+export {
+  fingerprintLengthMax,
+  idempotencyKeyLengthMax,
+  isIdempotencyKey,
+  tokenTextLengthMax,
+} from './commands/visible-ascii.js';
 export { keyBytesMax, validateKey, validateLockName, validatePrefix } from './commands/keys.js';
 export type { KeyCheck } from './commands/keys.js';
 export { idempotencyLimits } from './idempotency/idempotency-table.js';

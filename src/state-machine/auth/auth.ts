@@ -79,7 +79,7 @@ export class Auth {
     // A command can name one lease many times, and checking it can take a look at each of its keys.
     let checked: Map<LeaseId, boolean> | undefined;
     const isOpen = (lease: LeaseId): boolean => {
-      const isAllowed = checked?.get(lease) ?? this.isOpenTo(token, lease);
+      const isAllowed = checked?.get(lease) ?? this.isOpenTo(token, lease, actor);
       (checked ??= new Map()).set(lease, isAllowed);
       return isAllowed;
     };
@@ -136,13 +136,15 @@ export class Auth {
     this.table = this.table.with(readToken(page));
   }
 
-  /** Whether a token may use a lease. One that has ended is open to all, so that they are told so. */
-  private isOpenTo(token: Token, id: LeaseId): boolean {
+  /** Whether a token may use a lease. Each subject of a bound token has its own. One that has ended is open to all, so that they are told so. */
+  private isOpenTo(token: Token, id: LeaseId, actor: Actor | undefined): boolean {
     const owner = this.features.leases.find(id)?.owner;
     if (owner === '' && this.context.level >= ownerlessLeaseLevel) {
       return this.mayWriteKeysOf(token, id);
     }
-    return owner === undefined || owner === '' || owner === token.name;
+    return (
+      owner === undefined || owner === '' || owner === (token.binding === undefined ? token.name : actor?.tokenName)
+    );
   }
 
   /** A lease that was granted without a token has no owner until its next renewal. Until then its keys say who may use it. */

@@ -85,7 +85,7 @@ export class TokenTable {
   }
 }
 
-function hashToken({ id, name, digest, endsMs, rules }: Token): Hash64 {
+function hashToken({ id, name, digest, endsMs, rules, binding }: Token): Hash64 {
   const hasher = new EntryHasher(hashDomains.token)
     .text(id)
     .text(name)
@@ -98,6 +98,9 @@ function hashToken({ id, name, digest, endsMs, rules }: Token): Hash64 {
     } else if ('prefix' in rule) {
       hasher.text('prefix').text(rule.prefix);
     }
+  }
+  if (binding !== undefined) {
+    hasher.text(binding.issuer).text('group' in binding ? `group ${binding.group}` : `subject ${binding.subject}`);
   }
   return hasher.number(rules.length).finish();
 }

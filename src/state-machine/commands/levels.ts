@@ -12,7 +12,7 @@
  * - 4: tokens and permissions.
  * - 5: the lock rules of ADR 24, the credential rules of ADR 23, the quota of ADR 25, and transactions that older
  *   programs cannot apply.
- * - 6: bytes values (ADR 30), batches (ADR 31), schemas (ADR 32), and corrections to remembered releases,
+ * - 6: bytes values (ADR 30), batches (ADR 31), schemas (ADR 32), bound tokens (ADR 33), and corrections to remembered releases,
  *   leases without an owner and the author of an expiry.
  */
 export const levelMax = 6;
@@ -58,6 +58,9 @@ export const batchLevel = 6;
 
 /** The state and its backups have schemas. */
 export const schemaLevel = 6;
+
+/** A token can be bound to the subject or group of a JWT. */
+export const bindingLevel = 6;
 
 /** The result of a release or a revocation is remembered only within a bound. Below, it always is. */
 export const boundedReleasesLevel = 6;

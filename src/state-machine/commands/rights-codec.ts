@@ -2,7 +2,7 @@ import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
 import { MalformedBytesError, NewerFormatError } from '../../lib/bytes.js';
 import { validateKey, validatePrefix } from './keys.js';
 import { rulesPerTokenMax, tokenIdLengthMax } from './rights.js';
-import type { Access, RightsCommand, Rule, Token } from './rights.js';
+import type { Access, Binding, RightsCommand, Rule, Token } from './rights.js';
 import { requireValid } from './value-codec.js';
 import { isVisibleAscii, tokenTextLengthMax } from './visible-ascii.js';
 
@@ -67,8 +67,15 @@ export function readRightsCommand(reader: ByteReader): RightsCommand {
   }
 }
 
-/** Encodes id text, name text, digest text, end u53 (0: none), then its rules: a count u32, and for each access u8 and its scope. */
-export function writeToken(writer: ByteWriter, { id, name, digest, endsMs, rules }: Token): void {
+/**
+ * Encodes id text, name text, digest text, end u53 (0: none), then its rules: a count u32, and for each access u8 and its scope. A
+ * binding comes before all that: an empty text, issuer text, u8 0 and a subject text or 1 and a group text.
+ */
+export function writeToken(writer: ByteWriter, { id, name, digest, endsMs, rules, binding }: Token): void {
+  if (binding !== undefined) {
+    writer.text('').text(binding.issuer);
+    writer.u8(Number('group' in binding)).text('group' in binding ? binding.group : binding.subject);
+  }
   writeRules(
     writer
       .text(id)
@@ -81,9 +88,17 @@ export function writeToken(writer: ByteWriter, { id, name, digest, endsMs, rules
 
 /** @throws MalformedBytesError, NewerFormatError. */
 export function readToken(reader: ByteReader): Token {
-  const [id, name, digest, endsMs] = [readTokenId(reader), reader.text(), readDigest(reader), reader.u53()];
+  const first = reader.text();
+  const bound = first === '' && { binding: readBinding(reader) };
+  const id = bound === false ? checkedId(first) : readTokenId(reader);
+  const [name, digest, endsMs] = [reader.text(), readDigest(reader), reader.u53()];
   requireThat(isVisibleAscii(name, tokenTextLengthMax), 'the name of a token is invalid');
-  return { id, name, digest, endsMs: endsMs === 0 ? null : endsMs, rules: readRules(reader) };
+  return { id, name, digest, endsMs: endsMs === 0 ? null : endsMs, rules: readRules(reader), ...bound };
+}
+
+function readBinding(reader: ByteReader): Binding {
+  const issuer = reader.text();
+  return reader.flag() ? { issuer, group: reader.text() } : { issuer, subject: reader.text() };
 }
 
 function writeRules(writer: ByteWriter, rules: readonly Rule[]): void {
@@ -131,7 +146,10 @@ function readScope(reader: ByteReader, access: Access): Rule {
 }
 
 function readTokenId(reader: ByteReader): string {
-  const id = reader.text();
+  return checkedId(reader.text());
+}
+
+function checkedId(id: string): string {
   requireThat(tokenId.test(id), 'the id of a token is invalid');
   return id;
 }

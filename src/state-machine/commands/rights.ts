@@ -18,6 +18,9 @@ export type Rule = { readonly access: 'admin' } | ({ readonly access: Access } &
  */
 export type Need = Rule | { readonly lease: LeaseId };
 
+/** Whose JWTs get the rules of a token. `issuer` is a name in the settings of the nodes. */
+export type Binding = { readonly issuer: string } & ({ readonly subject: string } | { readonly group: string });
+
 /** What authenticates a client. */
 export interface Token {
   /** 1 to {@link tokenIdLengthMax} letters, digits, hyphens and underscores. */
@@ -30,6 +33,8 @@ export interface Token {
   readonly rules: readonly Rule[];
   /** Time of day at which it ends, in milliseconds since 1970; null: never. */
   readonly endsMs: number | null;
+  /** In place of a secret: `digest` is then only the key of session cookies. Needs `bindingLevel`. */
+  readonly binding?: Binding;
 }
 
 export const tokenIdLengthMax = 64;

@@ -47,7 +47,7 @@ export const rightsMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'src/state-machine/auth/auth.ts',
-        before: 'owner === token.name;',
+        before: 'owner === (token.binding === undefined ? token.name : actor?.tokenName);',
         after: "token.name !== '';",
       },
     ],
