@@ -37,7 +37,7 @@ const rooms = {
   config: ['values', 'table', 'typed', 'reading'],
   http: ['answers', 'requests', 'limits', 'openapi'],
   services: [
-    ...['call', 'auth', 'limits', 'validation', 'gateway'],
+    ...['call', 'jwt', 'auth', 'limits', 'validation', 'gateway'],
     ...['kv', 'schema', 'lease', 'lock', 'watch', 'token', 'backup', 'quota'],
   ],
   'services/watch': ['hub'],

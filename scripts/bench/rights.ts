@@ -3,6 +3,7 @@ import { encodeCommand, KeyValueStore, rightsLevel, rootTokenId } from '../../sr
 import type { Command } from '../../src/state-machine/index.js';
 import { command } from './command.js';
 import { atMost, median } from './figures.js';
+import { jwtRates } from './jwt-rates.js';
 
 const secret = 's'.repeat(43);
 const rulesPerToken = 10;
@@ -10,16 +11,18 @@ const checksPerRound = 100_000;
 const warmUpRounds = 3;
 
 /** What it costs to find out whose token a request has, and whether that allows a read by the last of its rules. */
-export const rights = command({ tokens: 1000, rounds: 11 }, ({ tokens, rounds }) => {
+export const rights = command({ tokens: 1000, rounds: 11 }, async ({ tokens, rounds }) => {
   const few = checkUs(storeWith(1), rounds);
   const many = checkUs(storeWith(tokens), rounds);
-  return Promise.resolve({
-    tables: { 'a check': { '1 token': { us: few }, [`${tokens} tokens`]: { us: many } } },
+  const jwt = await jwtRates(rounds);
+  return {
+    tables: { 'a check': { '1 token': { us: few }, [`${tokens} tokens`]: { us: many } }, ...jwt.tables },
     goals: [
       atMost(3, `a check with ${tokens} tokens of ${rulesPerToken} rules, in us`, many),
       atMost(1.2, `a check with ${tokens} tokens: with one`, many / few),
+      ...jwt.goals,
     ],
-  });
+  };
 });
 
 function storeWith(tokens: number): KeyValueStore {

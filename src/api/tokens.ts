@@ -5,6 +5,9 @@ export type TokenRule =
   | { readonly access: 'read' | 'write'; readonly prefix: string }
   | { readonly access: 'read' | 'write'; readonly key: string };
 
+/** Whose JWTs get the rules of a token. `issuer` is a name in `--jwt-issuers`. */
+export type TokenBinding = { readonly issuer: string } & ({ readonly subject: string } | { readonly group: string });
+
 /** A token without its secret. */
 export interface TokenInfo {
   readonly id: string;
@@ -12,10 +15,14 @@ export interface TokenInfo {
   readonly rules: readonly TokenRule[];
   /** When it expires, in ISO 8601; null: never. */
   readonly ends: string | null;
+  /** Only for a token that has no secret. */
+  readonly binding?: TokenBinding | undefined;
+  /** Only from `/token/self` for a JWT: `ISSUER:SUBJECT`, as history and audit name it. */
+  readonly identity?: string;
 }
 
 export interface CreatedToken extends TokenInfo {
-  /** What clients send: the id, a dot and the secret. */
+  /** What clients send: the id, a dot and the secret. Empty for a token with a binding. */
   readonly token: string;
 }
 
@@ -42,4 +49,20 @@ export interface Visitor {
   readonly count: number;
   /** Time of day of its last request. */
   readonly last: string;
+}
+
+/** What raftdb uses of the discovery document of an issuer. */
+export interface ProviderMetadata {
+  readonly issuer: string;
+  readonly authorization_endpoint?: string;
+  readonly token_endpoint?: string;
+}
+
+/** An issuer at which people can sign in to the console. */
+export interface SignInProvider {
+  readonly name: string;
+  readonly clientId: string;
+  readonly scope: string;
+  /** Null if the node has never reached it. */
+  readonly metadata: ProviderMetadata | null;
 }

@@ -81,6 +81,7 @@ export class HttpAdapter extends FastifyAdapter {
     this.sites = sites;
     const instance = this.getInstance();
     instance.decorateRequest('identify', () => null);
+    instance.decorateRequest('jwt', null);
     instance.decorateRequest('isMember', false);
     instance.decorateRequest('defaultTimeoutMs', limits.requestTimeoutMs);
     // Both headers are checked later, once the route is known.

@@ -3,6 +3,7 @@ import { SETTINGS } from '../config/config.module.js';
 import type { Settings } from '../config/table/settings.js';
 import { RaftService } from '../consensus/raft.service.js';
 import { Metrics } from '../metrics/metrics.js';
+import { JwtVerifier } from '../services/jwt/jwt-verifier.js';
 import { problemAnswer } from './answers/problem-answer.js';
 import type { AnswerSender } from './answers/send-answer.js';
 import { hideContentType, takeAsStream } from './http-adapter.js';
@@ -15,6 +16,7 @@ import { refuseWritesWhileFull } from './limits/write-refusals.js';
 import { guardRequest } from './requests/request-guards.js';
 import type { RequestCheck } from './requests/request-guards.js';
 import { limitClients, resolveAddresses } from './routes/shared/limit-clients.js';
+import { verifyJwts } from './routes/shared/verify-jwts.js';
 
 /**
  * Adds everything that a request must pass between the router and Nest, in its order. A check that is not configured costs nothing.
@@ -35,6 +37,7 @@ export function addRequestChecks(app: NestFastifyApplication, adapter: HttpAdapt
     limitConnections(connections),
     checkHeaders,
     resolveAddresses(settings),
+    verifyJwts(app.get(JwtVerifier)),
     limitClients(app, sender),
   ];
   for (const check of ofEveryRequest.filter((each) => each !== null)) {

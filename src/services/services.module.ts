@@ -10,6 +10,7 @@ import { Visitors } from './auth/visitors.js';
 import { BulkWrites } from './gateway/bulk-writes.js';
 import { Gateway } from './gateway/gateway.js';
 import { ReadBarrier } from './gateway/read-barrier.js';
+import { JwtVerifier } from './jwt/jwt-verifier.js';
 import { HistoryNotes } from './kv/history-notes.js';
 import { KeyService } from './kv/key.service.js';
 import { BatchService } from './kv/batch.service.js';
@@ -40,6 +41,7 @@ const exported = [
   ClientLimits,
   Gateway,
   HistoryNotes,
+  JwtVerifier,
   KeyService,
   LeaseClock,
   LeaseService,

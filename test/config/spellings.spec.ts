@@ -65,6 +65,7 @@ function rightText(setting: Setting): string {
         file: join(folder, 'file'),
         folder,
         schema: 'nodes',
+        issuers: '{"sso":{"url":"https://sso.test","audience":"raftdb"}}',
       }[setting.form];
   }
 }

@@ -63,6 +63,12 @@ export class TokenNode {
     return created.json<{ token: string }>().token;
   }
 
+  /** Binds a token to the issuer `sso`, by default for an admin. @returns Its id. */
+  async bind(to: object, more = {}): Promise<string> {
+    const body = { name: 'bound', rules: [{ access: 'admin' }], binding: { issuer: 'sso', ...to }, ...more };
+    return (await this.send('POST', '/token', bearer(this.root), body)).json<{ id: string }>().id;
+  }
+
   /** A token with all permissions that can end in this way. */
   async tokenFor(ending: Ending): Promise<string> {
     return ending === 'replaced root' ? this.root : this.createToken();

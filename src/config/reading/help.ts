@@ -92,9 +92,15 @@ function placeholder(setting: Setting): string {
     case 'directory':
       return 'DATA_DIR';
     case 'text':
-      return { postgresUrl: 'URL', secret: 'TEXT', secretFile: 'FILE', file: 'FILE', folder: 'DIR', schema: 'NAME' }[
-        setting.form
-      ];
+      return {
+        postgresUrl: 'URL',
+        secret: 'TEXT',
+        secretFile: 'FILE',
+        file: 'FILE',
+        folder: 'DIR',
+        schema: 'NAME',
+        issuers: 'JSON',
+      }[setting.form];
     case 'choice':
       return setting.choices.join('|');
     case 'integer':

@@ -101,6 +101,12 @@ export const furtherSettings = {
       default: null,
       help: 'File with the shared secret that authenticates nodes when they join or query the cluster state. Default: derived from --root-token-file. Use the same file on every node.',
     },
+    jwtIssuers: {
+      kind: 'text',
+      form: 'issuers',
+      default: null,
+      help: 'Issuers whose JWTs are credentials (docs/tokens.md). Use the same on every node.',
+    },
     auditFile: {
       kind: 'text',
       form: 'file',

@@ -1,6 +1,7 @@
 import { formatAddress, isWildcardHost, parseAddress } from '../../lib/address.js';
 import type { Setting, SettingName } from '../table/settings.js';
 import { acceptedForm } from '../values/accepted-form.js';
+import { faultOfIssuers } from '../values/jwt-issuers.js';
 import { quoteUnlessPlain } from '../values/messages.js';
 import { faultOfOrigins } from '../values/origins.js';
 import { unresolvedIn } from '../values/path-value.js';
@@ -41,6 +42,8 @@ function textRemedy(form: TextForm, text: string): string {
     case 'file':
     case 'folder':
       return pathRemedy(text);
+    case 'issuers':
+      return `; ${faultOfIssuers(text) ?? ''}`;
     case 'schema':
       return schemaRemedy(text);
   }

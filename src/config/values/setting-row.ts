@@ -14,8 +14,9 @@ export const DAY_MS = 24 * HOUR_MS;
  * - `secretFile`: a file that contains a secret. The value is the secret, without the line break at its end.
  * - `file`: the path of a file that is read while the node runs. It may be missing.
  * - `schema`: a name in a database, 1 to 63 bytes. Default null: `raftdb_` and the id of the node.
+ * - `issuers`: JSON, see jwt-issuers.ts.
  */
-export type TextForm = 'postgresUrl' | 'secret' | 'secretFile' | 'file' | 'folder' | 'schema';
+export type TextForm = 'postgresUrl' | 'secret' | 'secretFile' | 'file' | 'folder' | 'schema' | 'issuers';
 
 /**
  * - `addresses`: members to dial.

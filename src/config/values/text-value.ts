@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { faultOfIssuers } from './jwt-issuers.js';
 import { parsePath } from './path-value.js';
 import { faultOfPostgresUrl } from './postgres-url.js';
 import type { TextForm } from './setting-row.js';
@@ -15,6 +16,7 @@ export const acceptedTexts: Readonly<Record<TextForm, string>> = {
   file: 'the path of a file',
   folder: 'the path of a folder',
   schema: 'a name of 1 to 63 bytes that does not start with "pg_"',
+  issuers: 'a JSON object of issuers by name',
 };
 
 /** The value of a text. Undefined if its form does not accept it. */
@@ -31,6 +33,8 @@ export function parseText(form: TextForm, text: string): string | undefined {
     case 'file':
     case 'folder':
       return parsePath(text);
+    case 'issuers':
+      return faultOfIssuers(text) === null ? text.trim() : undefined;
     case 'schema':
       return isSchemaName(text) ? text : undefined;
   }

@@ -52,12 +52,13 @@ export const requestIdHeader = headersOf({
 
 const retryAfterHeader = headersOf({ 'Retry-After': 'Seconds to wait before retrying.' });
 
-/** Errors of every route that can need a token. Verifying an unknown token needs the leader. */
+/** Errors of every route that can need a token. Verifying an unknown token needs the leader, or its issuer. */
 const rightsProblems: readonly ProblemCode[] = [
   'UNAUTHENTICATED',
   'FORBIDDEN',
   'TOO_MANY_REQUESTS',
   ...waitingProblems,
+  'NOT_READY',
 ];
 
 /** Errors that do not depend on the route. They share one response, `4XX`. */

@@ -49,7 +49,8 @@ export function makeDocument(app: INestApplication): OpenAPIObject {
         type: 'http',
         scheme: 'bearer',
         bearerFormat: 'ID.SECRET',
-        description: 'A token from `POST /token`, or `root.` followed by the secret in the root token file.',
+        description:
+          'A token from `POST /token`, a JWT that one is bound to, or `root.` followed by the secret in the root token file.',
       },
       'token',
     )

@@ -3,6 +3,7 @@ import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { createParamDecorator } from '@nestjs/common';
 import type { ExecutionContext } from '@nestjs/common';
 import type { FastifyRequest } from 'fastify';
+import type { Credentials } from '../../services/auth/credentials.js';
 import { Deadline } from '../../services/call/call.js';
 import type { Call, Caller, Client } from '../../services/call/call.js';
 import type { Timeline } from '../../services/call/timeline.js';
@@ -13,6 +14,8 @@ declare module 'fastify' {
   interface FastifyRequest {
     /** Says whose token it has, by what this node knows now. Set by the guard that knows the tokens. */
     identify: () => Client | null;
+    /** Set by `verifyJwts`. */
+    jwt: Credentials['jwt'];
     /** Whether it has shown the token of nodes. */
     isMember: boolean;
     /** Its timeout unless it names one, in milliseconds. */
@@ -28,6 +31,10 @@ export class HttpCaller implements Caller {
 
   get client(): Client | null {
     return this.request.identify();
+  }
+
+  get jwt(): Credentials['jwt'] {
+    return this.request.jwt;
   }
 
   get address(): string {

@@ -54,7 +54,7 @@ export class Access {
    * clock of this node: the time of the log stands still while nothing is written.
    */
   validClient({ client }: Pick<Caller, 'client'>): Client | null {
-    if (client === null) {
+    if (client === null || (client.jwt !== undefined && client.jwt.endsMs <= Date.now())) {
       return null;
     }
     const token = this.store.peek().auth.tokens.find(client.tokenId);

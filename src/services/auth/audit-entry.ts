@@ -61,8 +61,8 @@ function describeLease(
 function describeRights(command: Extract<Command, { kind: 'rights' }>): Pick<AuditEntry, 'action' | 'on'> | null {
   switch (command.step) {
     case 'create': {
-      const { id, name, rules } = command.token;
-      return { action: 'token create', on: { id, name, rules } };
+      const { id, name, rules, binding } = command.token;
+      return { action: 'token create', on: { id, name, rules, ...binding } };
     }
     case 'change':
       return { action: 'token change', on: { id: command.id, rules: command.rules } };

@@ -3,14 +3,15 @@ import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { StartingError } from '../../consensus/callers/consensus.errors.js';
 import { RaftService } from '../../consensus/raft.service.js';
-import { credentialsLevel, KeyValueStore, rootActorId, rootTokenId } from '../../state-machine/index.js';
+import { KeyValueStore, rootTokenId } from '../../state-machine/index.js';
 import type { Caller, Client } from '../call/call.js';
 import { Problem } from '../call/problem.js';
 import { Access, accessProblem } from './access.js';
 import { AuditLog } from './audit-log.js';
-import { isSecretOf, joinId, provesToken } from './credentials.js';
+import { isSecretOf, joinId } from './credentials.js';
 import type { Credentials } from './credentials.js';
 import { FailedAttempts } from './failed-attempts.js';
+import { identifyClient } from './identify-client.js';
 import { NodeSecrets } from './node-secrets.js';
 
 /**
@@ -65,15 +66,7 @@ export class Authenticator {
   /** Compares the secret once. What the token allows, and whether it still counts, is decided each time. */
   identifier(credentials: Credentials): () => Client | null {
     let client: Client | null = null;
-    return () => {
-      const token = client === null ? this.store.peek().auth.tokens.find(credentials.id) : undefined;
-      if (token !== undefined && provesToken(credentials, token.digest)) {
-        const { id, name, digest } = token;
-        const actorId = id === rootTokenId && this.store.level >= credentialsLevel ? rootActorId(digest) : id;
-        client = { tokenId: id, tokenName: name, digest, actorId };
-      }
-      return client;
-    };
+    return () => (client ??= identifyClient(credentials, this.store));
   }
 
   /** Also true for the root token while the cluster has not got it yet: whoever founds the cluster looks at it. @throws Problem UNAUTHENTICATED. */
@@ -119,7 +112,14 @@ export class Authenticator {
   }
 
   /** A token that this node does not know may be newer than what it has applied. */
-  private async learnToken(caller: Caller, { access, hasIdempotencyKey }: Attempt): Promise<void> {
+  private async learnToken(caller: Caller, { access, hasIdempotencyKey, credentials }: Attempt): Promise<void> {
+    if (credentials?.jwt instanceof Problem) {
+      // As an anonymous request, a retry would not find the result of its first attempt.
+      if (hasIdempotencyKey && !this.isRequired) {
+        throw credentials.jwt;
+      }
+      return;
+    }
     if (this.isRequired || alwaysNeedsToken(access)) {
       await this.askLeader(caller.address);
     } else if (hasIdempotencyKey) {
@@ -127,7 +127,7 @@ export class Authenticator {
     }
   }
 
-  private requireAccess(caller: Caller, { access, isWrite }: Attempt): void {
+  private requireAccess(caller: Caller, { access, isWrite, credentials }: Attempt): void {
     const needs = access === 'token' || access === 'self' ? [] : [{ access: 'admin' } as const];
     const refusal = alwaysNeedsToken(access)
       ? this.access.strictRefusal(caller, needs)
@@ -138,7 +138,7 @@ export class Authenticator {
     if (isWrite) {
       this.audit.note(caller, { action: caller.operation, on: {}, outcome: refusal.kind.toUpperCase() });
     }
-    throw accessProblem(refusal);
+    throw (caller.client === null ? jwtProblem(credentials) : null) ?? accessProblem(refusal);
   }
 
   /** @throws Problem TOO_MANY_REQUESTS; ConsensusError. */
@@ -162,6 +162,16 @@ export class Authenticator {
     }
     this.isInformed = true;
   }
+}
+
+/** Why a JWT has no token; null for other credentials. */
+function jwtProblem(credentials: Credentials | null): Problem | null {
+  const jwt = credentials?.jwt ?? null;
+  if (jwt === null || jwt instanceof Problem) {
+    return jwt;
+  }
+  const detail = `The JWT is valid, but no token is bound to its subject ${JSON.stringify(jwt.subject)} of the issuer ${jwt.issuer}, or to one of its groups. Nothing was changed.`;
+  return new Problem('UNAUTHENTICATED', detail);
 }
 
 function alwaysNeedsToken(access: RouteAccess): boolean {

@@ -1,4 +1,6 @@
 import { createHmac, hash, timingSafeEqual } from 'node:crypto';
+import type { Problem } from '../call/problem.js';
+import type { Identity } from '../jwt/identity.js';
 
 /** What a request shows: the id of a token and its secret. */
 export interface Credentials {
@@ -6,6 +8,8 @@ export interface Credentials {
   readonly secret: string;
   /** Whether they come from the session cookie. */
   readonly isCookie: boolean;
+  /** If the secret is a JWT: whom it stands for, or why it is invalid. The id is then empty. */
+  readonly jwt: Identity | Problem | null;
 }
 
 /** The id that nodes use among themselves. No token has it. */
@@ -27,8 +31,8 @@ export function provesToken({ secret, isCookie }: Credentials, digest: string): 
 }
 
 /** Stands in for a token's secret in the session cookie. Every node can verify it, and it does not reveal the secret (ADR 23). */
-export function sessionSecretOf(digest: string): string {
-  return createHmac('sha256', digest).update('raftdb session').digest('base64url');
+export function sessionSecretOf(digest: string, claims = ''): string {
+  return createHmac('sha256', digest).update(`raftdb session${claims}`).digest('base64url');
 }
 
 /** The secret that nodes show each other if they were given a root token and no join token. */

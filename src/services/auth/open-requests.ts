@@ -88,7 +88,7 @@ export class OpenRequests implements OnModuleDestroy {
       return;
     }
     const endsMs = this.tokens.find(open.request.client?.tokenId ?? '')?.endsMs;
-    this.nextExpiryMs = Math.min(this.nextExpiryMs, endsMs ?? Infinity);
+    this.nextExpiryMs = Math.min(this.nextExpiryMs, endsMs ?? Infinity, open.request.client?.jwt?.endsMs ?? Infinity);
     this.checked.add(open);
   }
 }

@@ -22,11 +22,14 @@ export interface Call extends Caller {
 /** The token that a request has proven to have. It may have ended since: `Access` decides whether it is valid. */
 export interface Client {
   readonly tokenId: string;
+  /** For a JWT, its issuer and subject. */
   readonly tokenName: string;
   /** Digest of its secret. */
   readonly digest: string;
   /** The token id that its commands carry. */
   readonly actorId: string;
+  /** For a JWT: the name of the token that it is bound to, and when the JWT expires, in milliseconds since 1970. */
+  readonly jwt?: { readonly boundName: string; readonly endsMs: number };
 }
 
 /** When the time of a request is over. Everything that the request waits for shares it. */

@@ -1,6 +1,7 @@
 import {
   anyBranchingLevel,
   batchLevel,
+  bindingLevel,
   bytesLevel,
   hasBytes,
   historyLevel,
@@ -27,6 +28,8 @@ function commandLevel(command: Command): number {
       return transactionLevel(command);
     case 'lock':
       return 'isLast' in command ? lockAttemptsLevel : leaseLevel;
+    case 'rights':
+      return command.step === 'create' && command.token.binding !== undefined ? bindingLevel : rightsLevel;
     default:
       return fixedLevels[command.kind];
   }
@@ -41,7 +44,6 @@ const fixedLevels = {
   batch: batchLevel,
   history: historyLevel,
   lease: leaseLevel,
-  rights: rightsLevel,
   quota: quotaLevel,
   schema: schemaLevel,
 };

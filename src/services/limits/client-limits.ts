@@ -96,6 +96,7 @@ export class ClientLimits {
   }
 
   private tokenNameOf(caller: Caller): string | null {
-    return this.access.validClient(caller)?.tokenName ?? null;
+    const client = this.access.validClient(caller);
+    return client?.jwt?.boundName ?? client?.tokenName ?? null;
   }
 }

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { Injectable } from '@nestjs/common';
 import type { CreatedToken, TokenInfo, TokenList } from '../../api/tokens.js';
 import { credentialsLevel, KeyValueStore, rightsLevel, tokensMax } from '../../state-machine/index.js';
-import type { RightsCommand, RightsRefusal, Token } from '../../state-machine/index.js';
+import type { Binding, RightsCommand, RightsRefusal, Token } from '../../state-machine/index.js';
 import { Access, accessProblem } from '../auth/access.js';
 import { digestOf } from '../auth/credentials.js';
 import type { Call, Caller } from '../call/call.js';
@@ -12,6 +12,7 @@ import { Gateway } from '../gateway/gateway.js';
 import { ReadBarrier } from '../gateway/read-barrier.js';
 import type { Freshness } from '../gateway/read-barrier.js';
 import { refuseWith } from '../gateway/refusals.js';
+import { JwtVerifier } from '../jwt/jwt-verifier.js';
 import { supersededProblem, TokenRetries } from './token-retries.js';
 
 const idBytes = 9;
@@ -21,7 +22,7 @@ const secretBytes = 32;
 /** Replaces text that cannot be the id of a token. No token has it. */
 const invalidId = 'invalid';
 
-export interface NewToken extends Pick<Token, 'name' | 'rules'> {
+export interface NewToken extends Pick<Token, 'name' | 'rules' | 'binding'> {
   /** Null: it never expires. */
   readonly ttlMs: number | null;
 }
@@ -34,13 +35,25 @@ export class TokenService {
     private readonly gateway: Gateway,
     private readonly barrier: ReadBarrier,
     private readonly access: Access,
+    private readonly verifier: JwtVerifier,
   ) {}
 
-  async create(call: Call, { name, rules, ttlMs }: NewToken, retries: TokenRetries | null): Promise<CreatedToken> {
+  async create(
+    call: Call,
+    { name, rules, ttlMs, binding }: NewToken,
+    retries: TokenRetries | null,
+  ): Promise<CreatedToken> {
     const endsMs = ttlMs === null ? null : Date.now() + ttlMs;
     const id = randomId();
     const secret = retries?.secretOf(id) ?? randomBytes(secretBytes).toString('base64url');
-    const token = { id, name, digest: digestOf(secret), rules, endsMs };
+    const token = {
+      id,
+      name,
+      digest: digestOf(secret),
+      rules,
+      endsMs,
+      binding: binding && this.checkedBinding(binding),
+    };
     if (retries !== null) {
       const created = await this.createOnce(call, token, retries);
       return withSecret(created, retries.secretOf(created.id));
@@ -61,7 +74,7 @@ export class TokenService {
     if (!token) {
       throw new Problem('UNAUTHENTICATED', 'The request has no token.');
     }
-    return shown(token);
+    return client.jwt === undefined ? shown(token) : { ...shown(token), identity: client.tokenName };
   }
 
   /** @returns The whole token, unless it was revoked meanwhile. */
@@ -94,6 +107,20 @@ export class TokenService {
   idOf(given: string): string {
     const [id = ''] = given.trim().split('.');
     return idForm.test(id) || this.store.peek().auth.tokens.find(id) !== undefined ? id : invalidId;
+  }
+
+  /** Takes the URL of an issuer for its name. */
+  private checkedBinding(binding: Binding): Binding {
+    const issuers = this.verifier.issuers.map(({ settings }) => settings);
+    const issuer = issuers.find(({ name, url }) => [name, url].includes(binding.issuer));
+    if (issuer === undefined) {
+      const names = issuers.map(({ name }) => name).join(', ') || 'none';
+      throw new Problem(
+        'INVALID_PARAMETER',
+        `The issuer must be one of this node's --jwt-issuers, which has ${names}.`,
+      );
+    }
+    return { ...binding, issuer: issuer.name };
   }
 
   /** @returns `token`, or the one that an earlier attempt has created. */
@@ -151,11 +178,11 @@ function randomId(): string {
 }
 
 function withSecret(token: Token, secret: string): CreatedToken {
-  return { ...shown(token), token: `${token.id}.${secret}` };
+  return { ...shown(token), token: token.binding === undefined ? `${token.id}.${secret}` : '' };
 }
 
-function shown({ id, name, rules, endsMs }: Token): TokenInfo {
-  return { id, name, rules, ends: endsMs === null ? null : new Date(endsMs).toISOString() };
+function shown({ id, name, rules, endsMs, binding }: Token): TokenInfo {
+  return { id, name, rules, ends: endsMs === null ? null : new Date(endsMs).toISOString(), binding };
 }
 
 function refusal(reason: RightsRefusal): Problem {

@@ -2,9 +2,12 @@ import { extname } from 'node:path';
 import { negotiate } from '@fastify/accept-negotiator';
 import { Controller, Get, Headers, Inject, Param } from '@nestjs/common';
 import { ApiExcludeController } from '@nestjs/swagger';
+import type { SignInProvider } from '../../../api/tokens.js';
 import { SETTINGS } from '../../../config/config.module.js';
 import type { Settings } from '../../../config/table/settings.js';
-import { Answer, Problem, Traits } from '../../index.js';
+import type { Issuer } from '../../../services/jwt/issuer.js';
+import { JwtVerifier } from '../../../services/jwt/jwt-verifier.js';
+import { Answer, jsonAnswer, Problem, Traits } from '../../index.js';
 import type { HeaderList } from '../../index.js';
 import { textHeaders } from '../shared/content-headers.js';
 import { ConsoleFiles } from './console-files.js';
@@ -24,17 +27,18 @@ const contentTypes: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** `'self'` admits no stored value as a script or style: values are served as JSON or plain text, with `nosniff`. */
-const policy = [
-  "default-src 'none'",
-  "script-src 'self'",
-  "style-src 'self'",
-  "img-src 'self'",
-  "connect-src 'self'",
-  "base-uri 'none'",
-  "form-action 'none'",
-  "frame-ancestors 'none'",
-  "require-trusted-types-for 'script'",
-].join('; ');
+const policyOf = (origins: readonly string[]): string =>
+  [
+    "default-src 'none'",
+    "script-src 'self'",
+    "style-src 'self'",
+    "img-src 'self'",
+    ["connect-src 'self'", ...origins].join(' '),
+    "base-uri 'none'",
+    "form-action 'none'",
+    "frame-ancestors 'none'",
+    "require-trusted-types-for 'script'",
+  ].join('; ');
 
 /** The web console. Its files hold no data and need no token. */
 @ApiExcludeController()
@@ -42,6 +46,7 @@ const policy = [
 export class ConsoleController {
   constructor(
     private readonly files: ConsoleFiles,
+    private readonly verifier: JwtVerifier,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
@@ -51,6 +56,15 @@ export class ConsoleController {
   addSlash(): Answer {
     this.requireEnabled();
     return new Answer(302, ['location', 'ui/', ...textHeaders], 'The console is at /ui/.\n');
+  }
+
+  @Get('providers')
+  @Traits({ isOpen: true })
+  async listProviders(): Promise<Answer> {
+    this.requireEnabled();
+    const { providers } = this;
+    await Promise.all(providers.filter(({ keys }) => keys === null).map((issuer) => issuer.refresh()));
+    return jsonAnswer(providers.map(providerOf));
   }
 
   @Get('*')
@@ -69,7 +83,12 @@ export class ConsoleController {
     if (body === undefined || type === undefined) {
       throw new Problem('NOT_FOUND', 'The console has no such file. Open /ui/, or reload it after an upgrade.');
     }
-    return new Answer(200, ['content-type', type, ...fileHeaders(name, encoding)], body);
+    return new Answer(200, ['content-type', type, ...fileHeaders(name, encoding, this.providers)], body);
+  }
+
+  /** The issuers at which people can sign in. */
+  private get providers(): Issuer[] {
+    return this.verifier.issuers.filter(({ settings }) => settings.clientId !== undefined);
   }
 
   private requireEnabled(): void {
@@ -79,13 +98,19 @@ export class ConsoleController {
   }
 }
 
-function fileHeaders(name: string, encoding: string | null): HeaderList {
+function providerOf({ settings: { name, clientId = '', scope = 'openid' }, keys }: Issuer): SignInProvider {
+  return { name, clientId, scope, metadata: keys?.metadata ?? null };
+}
+
+function fileHeaders(name: string, encoding: string | null, providers: readonly Issuer[]): HeaderList {
+  // The page exchanges its authorization code there.
+  const origins = providers.map(({ settings, keys }) => new URL(keys?.metadata.token_endpoint ?? settings.url).origin);
   return Object.entries({
     ...(encoding !== null && { 'content-encoding': encoding }),
     vary: 'Accept-Encoding',
     // The name of an asset contains a hash of its contents.
     'cache-control': name.startsWith('assets/') ? 'public, max-age=31536000, immutable' : 'no-cache',
-    'content-security-policy': policy,
+    'content-security-policy': policyOf(origins),
     'x-frame-options': 'DENY',
     'x-content-type-options': 'nosniff',
     // With `no-referrer`, a browser may send `Origin: null`, for which the node refuses writes.

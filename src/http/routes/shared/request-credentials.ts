@@ -12,12 +12,18 @@ const readingMethods = ['GET', 'HEAD'];
 export function credentialsOf(request: {
   readonly method: string;
   readonly headers: IncomingHttpHeaders;
+  readonly jwt?: Credentials['jwt'];
 }): Credentials | null {
   const { authorization, cookie } = request.headers;
+  if (request.jwt) {
+    return { id: '', secret: String(authorization), isCookie: false, jwt: request.jwt };
+  }
   if (authorization === undefined && (cookie === undefined || !readingMethods.includes(request.method))) {
     return null;
   }
   const found = authorization === undefined ? inCookie.exec(cookie ?? '') : bearer.exec(authorization.trim());
   const [, id, secret] = found ?? [];
-  return id === undefined || secret === undefined ? null : { id, secret, isCookie: authorization === undefined };
+  return id === undefined || secret === undefined
+    ? null
+    : { id, secret, isCookie: authorization === undefined, jwt: null };
 }

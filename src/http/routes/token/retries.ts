@@ -20,5 +20,8 @@ export function retriesOf(request: ApiRequest, resource: string, retentionMs: nu
     return null;
   }
   const attempt = `${idempotency.fingerprint} ${key}`;
-  return new TokenRetries({ ...idempotency, key: digestOf(attempt) }, `${attempt} ${caller.secret}`);
+  // A retry may come with the next JWT.
+  const secret =
+    request.client?.jwt === undefined ? caller.secret : `${request.client.digest} ${request.client.tokenName}`;
+  return new TokenRetries({ ...idempotency, key: digestOf(attempt) }, `${attempt} ${secret}`);
 }

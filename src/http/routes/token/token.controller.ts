@@ -3,6 +3,7 @@ import { ApiTags } from '@nestjs/swagger';
 import { SETTINGS } from '../../../config/config.module.js';
 import type { Settings } from '../../../config/table/settings.js';
 import { digestOf, sessionSecretOf } from '../../../services/auth/credentials.js';
+import { jwtSessionSecret } from '../../../services/auth/identify-client.js';
 import { TokenRetries } from '../../../services/token/token-retries.js';
 import { TokenService } from '../../../services/token/token.service.js';
 import { retriesOf } from './retries.js';
@@ -40,7 +41,7 @@ export class TokenController {
     {
       summary: 'Create a token',
       description:
-        'The response contains its secret, which is not stored. Without an Idempotency-Key a repeated request creates another token.',
+        'The response contains its secret, which is not stored. A token with a `binding` has none. Without an Idempotency-Key a repeated request creates another token.',
       answer: createdTokenSchema,
     },
     newTokenSchema,
@@ -48,9 +49,9 @@ export class TokenController {
   @Post('token')
   @Traits({ access: 'rights' })
   async createToken(@ParsedRequest() request: ApiRequest): Promise<Answer> {
-    const hint = 'with name, rules and optionally ttl';
-    const { name, rules, ttl } = readJsonBody(request.body, { schema: newTokenSchema, hint });
-    const token = { name, rules, ttlMs: ttl === undefined ? null : parseTtl(ttl) };
+    const hint = 'with name, rules and optionally ttl and binding';
+    const { name, rules, ttl, binding } = readJsonBody(request.body, { schema: newTokenSchema, hint });
+    const token = { name, rules, binding, ttlMs: ttl === undefined ? null : parseTtl(ttl) };
     return jsonAnswer(await this.tokens.create(request, token, this.retriesOf(request, '/token')));
   }
 
@@ -130,9 +131,7 @@ export class TokenController {
   @HttpCode(204)
   @Traits({ access: 'self' })
   openSession(@ParsedRequest() request: ApiRequest): Answer {
-    const token = credentialsOf(request);
-    const value = token === null ? '' : `${encodeURIComponent(token.id)}.${sessionSecretOf(digestOf(token.secret))}`;
-    return new Answer(204, ['set-cookie', cookie(value, request.scheme)], null);
+    return new Answer(204, ['set-cookie', cookie(sessionOf(request), request.scheme)], null);
   }
 
   @ApiSession('End a browser session', 'Deletes the session cookie.', { isOpen: true })
@@ -146,6 +145,15 @@ export class TokenController {
   private retriesOf(request: ApiRequest, resource: string): TokenRetries | null {
     return retriesOf(request, resource, this.settings.idempotencyRetentionMs);
   }
+}
+
+function sessionOf(request: ApiRequest): string {
+  const { client } = request;
+  if (client?.jwt !== undefined) {
+    return `${client.tokenId}.${jwtSessionSecret(client)}`;
+  }
+  const token = credentialsOf(request);
+  return token === null ? '' : `${encodeURIComponent(token.id)}.${sessionSecretOf(digestOf(token.secret))}`;
 }
 
 function cookie(value: string, scheme: ApiRequest['scheme']): string {

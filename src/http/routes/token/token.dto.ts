@@ -37,11 +37,20 @@ const rules = z
   .max(rulesPerTokenMax, { error: `must have at most ${rulesPerTokenMax} rules` })
   .meta({ description: 'Permissions are additive. Anything that no rule allows is denied.' });
 
+const issuer = z.string().meta({ description: 'A name in `--jwt-issuers`.' });
+const claim = z.string().min(1).max(1024);
+const bindingSchema = z
+  .union([z.strictObject({ issuer, subject: claim }), z.strictObject({ issuer, group: claim })], {
+    error: 'must have an issuer, and either a subject or a group',
+  })
+  .meta({ id: 'TokenBinding', description: 'In place of a secret: JWTs of this subject or group get the rules.' });
+
 /** Body of `POST /token`. */
 export const newTokenSchema = z
   .strictObject({
     name: visibleName,
     rules,
+    binding: bindingSchema.optional(),
     ttl: z
       .string()
       .optional()
@@ -78,12 +87,16 @@ export const tokenSchema = z
     name: z.string(),
     rules: z.array(ruleSchema),
     ends: z.iso.datetime().nullable().meta({ description: 'Expiry time. Null if the token never expires.' }),
+    binding: bindingSchema.optional(),
+    identity: z.string().optional().meta({ description: 'From `/token/self` for a JWT: `ISSUER:SUBJECT`.' }),
   })
   .meta({ id: 'TokenInfo' });
 
 export const createdTokenSchema = tokenSchema
   .extend({
-    token: z.string().meta({ description: 'The bearer token, `ID.SECRET`. It is shown only once.' }),
+    token: z
+      .string()
+      .meta({ description: 'The bearer token, `ID.SECRET`. It is shown only once. Empty for a token with a binding.' }),
   })
   .meta({ id: 'CreatedToken' });
 

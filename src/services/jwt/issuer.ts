@@ -1,0 +1,70 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import { Logger } from '@nestjs/common';
+import type { JSONWebKeySet, JWTVerifyGetKey } from 'jose';
+import type { IssuerSettings } from '../../config/values/jwt-issuers.js';
+import { oneLine } from '../../lib/one-line.js';
+import { loadKeys } from './load-keys.js';
+import type { LoadedKeys } from './load-keys.js';
+
+/** Refreshes are at least this far apart, whatever clients send. With the timeout it stays below a client's patience for one attempt. */
+export const refreshGapMs = 2000;
+const loadTimeoutMs = 3000;
+
+export interface IssuerKeys extends LoadedKeys {
+  readonly find: JWTVerifyGetKey;
+}
+
+/** The keys of one issuer. They stay in use for as long as it is down. */
+export class Issuer {
+  /** Null until they were loaded. A new object after each change. */
+  keys: IssuerKeys | null = null;
+  private readonly logger = new Logger('Jwt');
+  private refreshing: Promise<boolean> | null = null;
+  private refreshedMs = -Infinity;
+  private failure = '';
+
+  constructor(
+    readonly settings: IssuerSettings,
+    private readonly stopping: AbortSignal,
+  ) {}
+
+  /** Whether this may be its claim `iss`. Only the API server of Kubernetes knows its own. */
+  mayBe(claim: string): boolean {
+    const { url, serviceAccountDir } = this.settings;
+    if (this.keys !== null) {
+      return this.keys.metadata.issuer === claim;
+    }
+    return serviceAccountDir !== undefined || url.replace(/\/$/, '') === claim.replace(/\/$/, '');
+  }
+
+  /** Waits for the next refresh that the rate allows, so that a new key is never refused. @returns Whether it succeeded. */
+  refresh(): Promise<boolean> {
+    return (this.refreshing ??= this.load().finally(() => {
+      this.refreshing = null;
+      this.refreshedMs = performance.now();
+    }));
+  }
+
+  private async load(): Promise<boolean> {
+    const { settings, stopping } = this;
+    try {
+      await pause(Math.max(0, this.refreshedMs + refreshGapMs - performance.now()), null, { signal: stopping });
+      const { createLocalJWKSet } = await import('jose');
+      const loaded = await loadKeys(settings, AbortSignal.timeout(loadTimeoutMs));
+      if (this.failure !== '' || !isDeepStrictEqual({ ...loaded, find: this.keys?.find }, this.keys)) {
+        this.keys = { ...loaded, find: createLocalJWKSet(loaded.keySet as JSONWebKeySet) };
+        this.logger.log(`loaded the keys of the issuer ${settings.name}`);
+      }
+      this.failure = '';
+      return true;
+    } catch (error) {
+      const failure = oneLine(String(error), 300);
+      if (failure !== this.failure && !stopping.aborted) {
+        this.logger.warn(`cannot load the keys of the issuer ${settings.name}; known keys stay in use (${failure})`);
+      }
+      this.failure = failure;
+      return false;
+    }
+  }
+}

@@ -1,0 +1,74 @@
+import { Inject, Injectable } from '@nestjs/common';
+import type { OnApplicationBootstrap } from '@nestjs/common';
+import { SETTINGS } from '../../config/config.module.js';
+import type { Settings } from '../../config/table/settings.js';
+import { issuersOf } from '../../config/values/jwt-issuers.js';
+import { Problem } from '../call/problem.js';
+import { Watch } from '../call/watch.js';
+import type { Identity } from './identity.js';
+import { Issuer } from './issuer.js';
+import type { Verified } from './verify-jwt.js';
+
+/** A key that its issuer has withdrawn is accepted for at most this long. */
+const refreshIntervalMs = 5 * 60_000;
+
+/** The length of all cached JWTs together: about 4,000 of Kubernetes. */
+const cachedLengthMax = 4 * 2 ** 20;
+
+/** The cache finds a JWT by this many characters of its signature, since hashing all of it would take microseconds. */
+const lookupLength = 32;
+
+/** Verifies each JWT once, and keeps the keys of the issuers current (ADR 33). */
+@Injectable()
+export class JwtVerifier extends Watch implements OnApplicationBootstrap {
+  readonly issuers: readonly Issuer[];
+  /** Oldest first. */
+  private readonly cache = new Map<string, Verified & { readonly jwt: string }>();
+  private cachedLength = 0;
+
+  constructor(@Inject(SETTINGS) { jwtIssuers }: Settings) {
+    super();
+    this.issuers = issuersOf(jwtIssuers).map((settings) => new Issuer(settings, this.stopping.signal));
+  }
+
+  onApplicationBootstrap(): void {
+    if (this.issuers.length > 0) {
+      void this.look();
+      this.lookEvery(refreshIntervalMs);
+    }
+  }
+
+  /** Undefined unless the JWT was verified before, and is still valid. */
+  known(jwt: string): Identity | undefined {
+    const cached = this.cache.get(jwt.slice(-lookupLength));
+    const isValid = cached?.jwt === jwt && cached.keys === cached.issuer.keys && cached.identity.endsMs > Date.now();
+    return isValid ? cached.identity : undefined;
+  }
+
+  async verify(jwt: string): Promise<Identity | Problem> {
+    const { verifyJwt } = await import('./verify-jwt.js');
+    const verified = await verifyJwt(jwt, this.issuers);
+    if (verified instanceof Problem) {
+      return verified;
+    }
+    this.remember(jwt, verified);
+    return verified.identity;
+  }
+
+  protected override async lookOnce(): Promise<void> {
+    await Promise.all(this.issuers.map((issuer) => issuer.refresh()));
+  }
+
+  private remember(jwt: string, verified: Verified): void {
+    const key = jwt.slice(-lookupLength);
+    this.cachedLength += jwt.length - (this.cache.get(key)?.jwt.length ?? 0);
+    this.cache.set(key, { ...verified, jwt });
+    for (const [oldest, cached] of this.cache) {
+      if (this.cachedLength <= cachedLengthMax) {
+        break;
+      }
+      this.cache.delete(oldest);
+      this.cachedLength -= cached.jwt.length;
+    }
+  }
+}

@@ -1,0 +1,59 @@
+import { readFile } from 'node:fs/promises';
+import { z } from 'zod';
+import type { ProviderMetadata } from '../../api/tokens.js';
+import { isTrustworthy } from '../../config/values/jwt-issuers.js';
+import type { IssuerSettings } from '../../config/values/jwt-issuers.js';
+import { requestJson } from '../../process/request-json.js';
+import { readServiceAccount } from '../../process/service-account.js';
+
+const endpoint = z.string().refine(isTrustworthy).optional().catch(undefined);
+const discoverySchema = z.object({
+  issuer: z.string(),
+  jwks_uri: endpoint,
+  authorization_endpoint: endpoint,
+  token_endpoint: endpoint,
+  id_token_signing_alg_values_supported: z.array(z.string()).optional(),
+});
+
+export interface LoadedKeys {
+  readonly metadata: ProviderMetadata;
+  /** Should be a JWK set. */
+  readonly keySet: unknown;
+}
+
+/** Reads the public keys of an issuer from where its settings say. @throws Error with the reason. */
+export async function loadKeys(settings: IssuerSettings, signal: AbortSignal): Promise<LoadedKeys> {
+  const { url, keysFile, caFile, serviceAccountDir } = settings;
+  if (keysFile !== undefined) {
+    return { metadata: { issuer: url }, keySet: JSON.parse(await readText(keysFile)) };
+  }
+  const base = url.replace(/\/$/, '');
+  const request = {
+    signal,
+    ca: caFile === undefined ? undefined : await readText(caFile),
+    ...(serviceAccountDir !== undefined && (await readServiceAccount(serviceAccountDir))),
+  };
+  const { data: metadata } = discoverySchema.safeParse(
+    await requestJson(`${base}/.well-known/openid-configuration`, request),
+  );
+  if (metadata === undefined) {
+    throw new Error(`${url} has no valid discovery document`);
+  }
+  if (serviceAccountDir !== undefined) {
+    // The document may name a public address, to which the token must not go.
+    return { metadata, keySet: await requestJson(`${base}/openid/v1/jwks`, request) };
+  }
+  if (metadata.issuer.replace(/\/$/, '') !== base) {
+    throw new Error(`${url} calls itself ${metadata.issuer}: use that as its url`);
+  }
+  if (metadata.jwks_uri === undefined) {
+    throw new Error(`${url} names no https:// address for its keys`);
+  }
+  return { metadata, keySet: await requestJson(metadata.jwks_uri, request) };
+}
+
+/** In UTF-8 or, as PowerShell writes it, UTF-16. */
+async function readText(file: string): Promise<string> {
+  const bytes = await readFile(file);
+  return new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-8').decode(bytes);
+}

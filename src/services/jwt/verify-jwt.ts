@@ -1,0 +1,114 @@
+import { decodeJwt, errors, jwtVerify } from 'jose';
+import type { JWTPayload } from 'jose';
+import type { IssuerSettings } from '../../config/values/jwt-issuers.js';
+import { Problem } from '../call/problem.js';
+import { identityName } from './identity.js';
+import type { Identity } from './identity.js';
+import type { Issuer, IssuerKeys } from './issuer.js';
+
+/** Asymmetric ones only: with HMAC, a public key could be made to serve as the secret. */
+const algorithms = [
+  'EdDSA',
+  'Ed25519',
+  ...['RS', 'PS', 'ES'].flatMap((kind) => [`${kind}256`, `${kind}384`, `${kind}512`]),
+];
+
+/** How far the clock of an issuer may be ahead. It does not prolong a JWT. */
+const clockToleranceSeconds = 60;
+
+/** An identity, valid while its issuer has these keys. */
+export interface Verified {
+  readonly identity: Identity;
+  readonly issuer: Issuer;
+  readonly keys: IssuerKeys;
+}
+
+/** Uses no address or key from the JWT itself. @returns Problem UNAUTHENTICATED, or NOT_READY if the issuer must be asked and is down. */
+export async function verifyJwt(jwt: string, issuers: readonly Issuer[]): Promise<Verified | Problem> {
+  try {
+    const { iss = '' } = decodeJwt(jwt);
+    const candidates = issuers.filter((each) => each.mayBe(iss));
+    const issuer = candidates.find(({ settings }) => settings.serviceAccountDir === undefined) ?? candidates[0];
+    if (issuer === undefined) {
+      return refusal('its issuer is not in --jwt-issuers');
+    }
+    const verified = await verifyWith(jwt, issuer);
+    if (verified === null && !(await issuer.refresh())) {
+      const detail = `No known key has signed the JWT, and the issuer ${issuer.settings.name} cannot be reached; the node's log says why. Nothing was changed.`;
+      return new Problem('NOT_READY', detail);
+    }
+    return verified ?? (await verifyWith(jwt, issuer)) ?? refusal('no key of its issuer has signed it');
+  } catch (error) {
+    return error instanceof Problem ? error : refusal(reasonOf(error));
+  }
+}
+
+/** Null if none of the present keys has signed it. */
+async function verifyWith(jwt: string, issuer: Issuer): Promise<Verified | null> {
+  const { keys, settings } = issuer;
+  if (keys === null) {
+    return null;
+  }
+  const options = {
+    algorithms,
+    issuer: keys.metadata.issuer,
+    audience: [settings.audience ?? [], settings.clientId ?? []].flat(),
+    requiredClaims: ['exp'],
+    clockTolerance: clockToleranceSeconds,
+  };
+  // Without `kid`, several keys may fit.
+  const finders = [keys.find];
+  for (const find of finders) {
+    try {
+      return { identity: identityOf((await jwtVerify(jwt, find, options)).payload, settings), issuer, keys };
+    } catch (error) {
+      if (error instanceof errors.JWKSMultipleMatchingKeys) {
+        for await (const key of error) {
+          finders.push(() => key);
+        }
+      } else if (!(
+        error instanceof errors.JWKSNoMatchingKey || error instanceof errors.JWSSignatureVerificationFailed
+      )) {
+        throw error;
+      }
+    }
+  }
+  return null;
+}
+
+function identityOf(
+  claims: JWTPayload,
+  { name, subjectClaim = 'sub', groupsClaim = 'groups' }: IssuerSettings,
+): Identity {
+  const subject = claims[subjectClaim];
+  const endsMs = Math.min(Math.floor(Number(claims.exp) * 1000), Number.MAX_SAFE_INTEGER);
+  if (endsMs <= Date.now()) {
+    throw refusal('it has expired');
+  }
+  if (typeof subject !== 'string' || subject === '') {
+    throw refusal(`it has no claim "${subjectClaim}"`);
+  }
+  // Some providers let users enter any address.
+  if (subjectClaim === 'email' && claims.email_verified !== true) {
+    throw refusal('its email address is not verified');
+  }
+  const groups = [claims[groupsClaim]].flat().filter((group) => typeof group === 'string');
+  return { issuer: name, subject, groups, name: identityName(name, subject), endsMs };
+}
+
+function reasonOf(error: unknown): string {
+  if (error instanceof errors.JWTExpired) {
+    return 'it has expired';
+  }
+  if (error instanceof errors.JWTClaimValidationFailed) {
+    const reasons: Readonly<Record<string, string>> = { aud: 'it is for another audience', nbf: 'it is not valid yet' };
+    return reasons[error.claim] ?? `its claim "${error.claim}" is missing or wrong`;
+  }
+  return error instanceof errors.JOSEAlgNotAllowed
+    ? 'its algorithm is not asymmetric'
+    : 'it is malformed, or its key is too weak';
+}
+
+function refusal(reason: string): Problem {
+  return new Problem('UNAUTHENTICATED', `The JWT was refused: ${reason}. Nothing was changed.`);
+}
