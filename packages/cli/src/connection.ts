@@ -3,7 +3,7 @@ import type { ClientOptions } from '../../client/src/index.js';
 import { durationMs } from '../../client/src/duration.js';
 import { CommandFailure, exitCodes } from './exit-codes.js';
 import { exactJson } from '../../client/src/exact-json.js';
-import { readFlagFile, readProfile, readTokenFile, tokenOf } from './settings-files.js';
+import { readFlagFile, readProfile, readTokenFile, tokenFileReader, tokenOf } from './settings-files.js';
 
 /** How the nodes are reached. Each comes from a flag, else from a variable, else from a profile. */
 export interface ConnectionOptions {
@@ -31,7 +31,13 @@ export const variables: Readonly<Record<keyof ConnectionOptions, string>> = {
 
 /** @param interrupted - Once it has aborted, no retry is announced: raftctl is about to exit. */
 export function openClient(flags: ConnectionOptions, interrupted?: AbortSignal): RaftdbClient {
-  return new RaftdbClient(clientOptions(flags, interrupted));
+  const options = clientOptions(flags, interrupted);
+  const { token, tokenFile } = completed(flags);
+  const isFromFile = token === undefined && tokenFile !== undefined && options.token !== undefined;
+  return new RaftdbClient({
+    ...options,
+    token: (isFromFile ? tokenFileReader(tokenFile) : undefined) ?? options.token,
+  });
 }
 
 /** With `tls`, the client uses HTTPS for every endpoint without a scheme, the default included. */

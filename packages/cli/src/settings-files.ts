@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { messageOf } from '../../client/src/message-of.js';
@@ -6,10 +6,9 @@ import { CommandFailure, exitCodes } from './exit-codes.js';
 import { decodeText, isObject } from './input.js';
 import { placeOfJsonError, withoutPath } from './redaction.js';
 
-/** No shell expands `~/` in a profile. */
 export function readFlagFile(flag: string, file: string): Buffer {
   try {
-    return readFileSync(/^~[/\\]/.test(file) ? join(homedir(), file.slice(2)) : file);
+    return readFileSync(expanded(file));
   } catch (error) {
     const mayBeSecret = flag === '--token-file' || flag === '--key';
     throw invalid(`The file for ${flag} cannot be read: ${mayBeSecret ? withoutPath(error) : messageOf(error)}`);
@@ -27,14 +26,23 @@ export function readTokenFile(file: string): string | undefined {
   return tokenOf(text, name);
 }
 
-/** Accepts `ID.SECRET`, or the bare root secret as the nodes' `--root-token-file` has it: 32 characters or more, which may be dots. */
+/** Reads a token file again. Undefined for a pipe, which can be read only once. */
+export function tokenFileReader(file: string): (() => string) | undefined {
+  const name = `--token-file ${file}`;
+  return statSync(expanded(file)).isFile()
+    ? () => tokenOf(decodeText(readFlagFile('--token-file', file), name), name)
+    : undefined;
+}
+
+/** Accepts `ID.SECRET`, a JWT, or the bare root secret as the nodes' `--root-token-file` has it: 32 characters or more, which may be dots. */
 export function tokenOf(text: string, name: string): string {
   const token = text.trim();
   if (!/^[!-~]+$/.test(token)) {
     throw invalid(`${name} must contain only the token: one line of UTF-8 without spaces or comments.`);
   }
   const hasId = token.length < 32 ? token.includes('.') : /^((root|join)\..{32,}|[\w-]{12}\.[\w-]{43})$/.test(token);
-  return hasId ? token : `root.${token}`;
+  const isJwt = /^e[wy][\w-]{18,}\.e[wy][\w-]+\.[\w-]+$/.test(token);
+  return hasId || isJwt ? token : `root.${token}`;
 }
 
 /** The file maps profile names to flags: `{"production": {"endpoints": "host-01"}}`. @param options - The flags in camel case. */
@@ -88,6 +96,11 @@ function settingOf(option: string, value: unknown, place: string): string {
     throw invalid(`${place} is empty. Name at least one node.`);
   }
   return value.trim();
+}
+
+/** No shell expands `~/` in a profile. */
+function expanded(file: string): string {
+  return /^~[/\\]/.test(file) ? join(homedir(), file.slice(2)) : file;
 }
 
 function invalid(message: string): CommandFailure {

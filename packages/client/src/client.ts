@@ -24,13 +24,15 @@ import { Endpoints } from './requests/endpoints.js';
 import { rawCall } from './requests/raw-call.js';
 import type { RetryOptions } from './requests/raw-call.js';
 import { Requester } from './requests/requester.js';
+import type { SenderOptions } from './requests/sender.js';
+import type { TokenProvider } from './requests/token-source.js';
 import { systemRuntime } from './runtime.js';
 import type { Runtime } from './runtime.js';
 import { publishedSchema } from './schemas/published-schema.js';
 import type { PublishableSchema } from './schemas/published-schema.js';
 import { SchemaRequests } from './schemas/schema-requests.js';
 import type { PublishOptions, SchemaOptions } from './schemas/schema-requests.js';
-import { defaultTransport } from './transport/default-transport.js';
+import { defaultTransport, tokenFileReader } from './transport/default-transport.js';
 import type { TlsOptions, Transport } from './transport/transport.js';
 import { UpdateTime } from './updating/update-time.js';
 import { UpdateQueues } from './updating/updates.js';
@@ -46,8 +48,10 @@ import type { WatchEvent, WatchOptions } from './watching/watch.js';
 export interface ClientOptions {
   /** Addresses of the nodes, such as `http://localhost:8091`. Any of them may be down. */
   readonly endpoints: string | readonly string[];
-  /** What the nodes ask for where they require tokens: `ID.SECRET`. */
-  readonly token?: string | undefined;
+  /** `ID.SECRET` or a JWT. A function is called again after five seconds, and when a node refuses its token. */
+  readonly token?: string | TokenProvider | undefined;
+  /** In place of `token`: a file with it, such as a projected service account token. It may change at any time. */
+  readonly tokenFile?: string | undefined;
   /** Precedes every key, prefix and lock name, as with the method `namespace`. */
   readonly namespace?: string | undefined;
   /** Certificates, where the authority of the nodes is a private one. With any of them, endpoints without a scheme use HTTPS. */
@@ -73,6 +77,7 @@ export interface ClientOptions {
 const clientNames = [
   'endpoints',
   'token',
+  'tokenFile',
   'namespace',
   'tls',
   'timeoutMs',
@@ -101,7 +106,6 @@ export class RaftdbClient extends Reader {
     const given = isList ? { endpoints: options as ClientOptions['endpoints'] } : (options as ClientOptions);
     checkOptions('RaftdbClient', given, clientNames);
     const {
-      token,
       namespace = '',
       tls,
       timeoutMs = 15_000,
@@ -114,13 +118,12 @@ export class RaftdbClient extends Reader {
       runtime = systemRuntime,
     } = given;
     const endpoints = new Endpoints(given.endpoints, tls, runtime);
-    const headers: Record<string, string> = token === undefined ? {} : { authorization: `Bearer ${token.trim()}` };
     const lifecycle = new Lifecycle(runtime);
     super(
       new Requester(lifecycle, {
         endpoints,
         transport,
-        headers,
+        ...credentialsOf(given),
         timeoutMs,
         attemptMs,
         waitWhenLimited,
@@ -375,6 +378,16 @@ export class RaftdbClient extends Reader {
       throw new TypeError(`${method} covers the whole store. Call it on a client without a namespace.`);
     }
   }
+}
+
+function credentialsOf({ token, tokenFile }: ClientOptions): Pick<SenderOptions, 'headers' | 'tokenProvider'> {
+  if (token !== undefined && tokenFile !== undefined) {
+    throw new TypeError('RaftdbClient takes either token or tokenFile.');
+  }
+  if (typeof token === 'string') {
+    return { headers: { authorization: `Bearer ${token.trim()}` } };
+  }
+  return { headers: {}, tokenProvider: tokenFile === undefined ? token : tokenFileReader(tokenFile) };
 }
 
 type LockArguments<Options, Result> = [work: LockWork<Result>] | [options: Options, work: LockWork<Result>];

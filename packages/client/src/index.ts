@@ -24,6 +24,7 @@ export type { Instance } from './registry/discovery.js';
 export { Registration } from './registry/registration.js';
 export type { RegisterOptions } from './registry/registration.js';
 export type { AttemptReport, CallOptions, Method } from './requests/call.js';
+export type { TokenProvider } from './requests/token-source.js';
 export type { RetryOptions } from './requests/raw-call.js';
 export type { PublishableSchema } from './schemas/published-schema.js';
 export type { PublishOptions, SchemaOptions } from './schemas/schema-requests.js';
@@ -70,4 +71,12 @@ export type {
   SchemaScope,
   SchemaViolation,
 } from '../../../src/api/schemas.js';
-export type { AuthStatus, CreatedToken, TokenInfo, TokenList, TokenRule } from '../../../src/api/tokens.js';
+export type {
+  AuthStatus,
+  CreatedToken,
+  SignInProvider,
+  TokenBinding,
+  TokenInfo,
+  TokenList,
+  TokenRule,
+} from '../../../src/api/tokens.js';

@@ -1,12 +1,15 @@
 import type { Command } from 'commander';
+import { withClient } from '../command.js';
 import type { ConnectionOptions } from '../connection.js';
+import { syncTokens } from '../rollout/sync-tokens.js';
+import type { WantedToken } from '../rollout/sync-tokens.js';
 
 interface RolloutFlags extends ConnectionOptions {
   readonly plan: string;
   readonly deployed: string;
 }
 
-/** The guard of the Helm chart. Hidden, because only the chart can supply its plan. */
+/** The hooks of the Helm chart. Hidden, because only the chart can supply their plans. */
 export function addRolloutCommand(program: Command): void {
   program
     .command('prepare-rollout', { hidden: true })
@@ -18,4 +21,17 @@ export function addRolloutCommand(program: Command): void {
       const { runGuard } = await import('../rollout/run-guard.js');
       await runGuard(flags.plan, flags.deployed, flags);
     });
+  program
+    .command('sync-tokens', { hidden: true })
+    .description('make the tokens of a Helm release match its values')
+    .requiredOption('--tokens <json>', 'the tokens, as rendered by the chart')
+    .option('--require', 'then require tokens')
+    .action(
+      withClient<{ readonly tokens: string; readonly require?: true }>(async ({ client, output, options }) => {
+        await syncTokens(client, JSON.parse(options.tokens) as WantedToken[], output.note.bind(output));
+        if (options.require === true) {
+          await client.request('PUT', '/rights', { body: { required: true } });
+        }
+      }),
+    );
 }

@@ -1,6 +1,6 @@
 import { Argument } from 'commander';
 import type { Command } from 'commander';
-import type { CreatedToken, TokenInfo, TokenList, TokenRule } from '../../../../src/api/tokens.js';
+import type { CreatedToken, TokenBinding, TokenInfo, TokenList, TokenRule } from '../../../../src/api/tokens.js';
 import { withClient } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import type { Output } from '../output/output.js';
@@ -11,6 +11,9 @@ interface RuleFlags {
   readonly write?: readonly string[];
   readonly admin?: boolean;
   readonly ttl?: string;
+  readonly issuer?: string;
+  readonly subject?: string;
+  readonly group?: string;
 }
 
 export function addTokenCommands(program: Command): void {
@@ -22,21 +25,22 @@ export function addTokenCommands(program: Command): void {
     .action(
       withClient(async ({ client, output }) => {
         const { tokens } = await client.request<TokenList>('GET', '/token');
-        const rows = tokens.map(({ id, name, rules, ends }) => [id, name, rules.map(textOf).join(', '), ends]);
-        await output.result(tokens, () => tableOf(['ID', 'NAME', 'PERMISSIONS', 'EXPIRES'], rows));
+        await output.result(tokens, () => tokenTable(tokens));
       }),
     );
   addRules(token.command('create <name>').description('create a token and print it; its secret is shown only once'))
     .option('--ttl <time>', 'time to live, such as 90d')
+    .option('--issuer <name>', 'in place of a secret, accept JWTs of this issuer with --subject or --group')
+    .option('--subject <subject>', 'the subject of those JWTs')
+    .option('--group <group>', 'a group in those JWTs')
     .action(
       withClient<RuleFlags>(async ({ client, output, options }, name) => {
-        const { ttl } = options;
-        const body = { name, rules: rulesOf(options, output), ...(ttl === undefined ? {} : { ttl }) };
+        const body = { name, rules: rulesOf(options, output), ttl: options.ttl, binding: bindingOf(options) };
         const made = await client.request<CreatedToken>('POST', '/token', {
           body,
           idempotencyKey: crypto.randomUUID(),
         });
-        await output.result(made, () => made.token);
+        await output.result(made, () => made.token || made.id);
       }),
     );
   addRules(token.command('allow <id>').description('replace the permissions of a token')).action(
@@ -78,6 +82,31 @@ export function addTokenCommands(program: Command): void {
         await output.result(rights, () => (required ? 'Tokens are required.' : 'Tokens are not required.'));
       }),
     );
+}
+
+function tokenTable(tokens: readonly TokenInfo[]): ReturnType<typeof tableOf> {
+  const columns = [
+    'ID',
+    'NAME',
+    'PERMISSIONS',
+    'EXPIRES',
+    ...(tokens.some(({ binding }) => binding) ? ['BOUND TO'] : []),
+  ];
+  const rows = tokens.map(({ id, name, rules, ends, binding }) => {
+    const bound = binding && `${binding.issuer} ${'group' in binding ? `group ${binding.group}` : binding.subject}`;
+    return [id, name, rules.map(textOf).join(', '), ends, bound ?? null].slice(0, columns.length);
+  });
+  return tableOf(columns, rows);
+}
+
+function bindingOf({ issuer, subject, group }: RuleFlags): TokenBinding | undefined {
+  if ((issuer ?? subject ?? group) === undefined) {
+    return undefined;
+  }
+  if (issuer === undefined || (subject === undefined) === (group === undefined)) {
+    throw new CommandFailure('Specify --issuer with either --subject or --group.', exitCodes.wrongUse);
+  }
+  return subject === undefined ? { issuer, group: group ?? '' } : { issuer, subject };
 }
 
 /** The id in `ID` or `ID.SECRET`. A secret is neither sent nor printed; a bare one has at least 32 characters. */

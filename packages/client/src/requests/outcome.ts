@@ -9,8 +9,10 @@ const decisiveCodes: readonly ErrorCode[] = ['CONDITION_FAILED', 'LOCKED', 'LOCK
 
 /** The error of a call that has given up, from the verdicts of all its attempts. There must be at least one. */
 export function outcomeOf({ idempotencyKey }: Call, verdicts: readonly Verdict[]): RaftdbError {
-  // A node that redirects has not failed.
-  const errors = verdicts.map(({ error }) => error).filter(({ status }) => status !== 307);
+  // A node that redirects has not failed, and a refused token was replaced if another attempt has followed.
+  const errors = verdicts
+    .map(({ error }) => error)
+    .filter(({ status, code }) => status !== 307 && code !== 'UNAUTHENTICATED');
   const last = verdicts.at(-1);
   if (last === undefined) {
     throw new Error('a call gives up only after an attempt');

@@ -12,6 +12,9 @@ import type { Verdict } from './verdict.js';
 const longUploadsMax = 3;
 const longUploadMs = 500;
 
+/** A provider may make a new token at each call, and a node refuse them all. */
+const tokenChangesMax = 2;
+
 export interface RetryContext {
   readonly runtime: Runtime;
   readonly endpoints: Endpoints;
@@ -25,6 +28,7 @@ export class Retries {
   private detour: URL | null = null;
   private isForwarded = false;
   private longUploads = 0;
+  private tokenChanges = 0;
 
   constructor(
     public call: Call,
@@ -37,9 +41,18 @@ export class Retries {
 
   /** Takes the verdict of an attempt. @returns The pause before the next one, in milliseconds; null: give up. */
   after(attempt: Attempt, failed: Failed): number | null {
+    this.verdicts.push(failed);
+    if (failed.isTokenReplaced === true && this.tokenChanges < tokenChangesMax) {
+      this.tokenChanges += 1;
+      this.context.deadline.noteAttempt(this.context.runtime.nowMs() - attempt.sentMs);
+      return 0;
+    }
+    return this.pauseAfter(attempt, failed);
+  }
+
+  private pauseAfter(attempt: Attempt, failed: Failed): number | null {
     const { runtime, endpoints, deadline } = this.context;
     const { error } = failed;
-    this.verdicts.push(failed);
     if (failed.happened !== 'no') {
       deadline.noteUncertain(failed.effectiveFromMs);
     }

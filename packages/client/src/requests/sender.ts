@@ -1,10 +1,13 @@
 import { retentionMarginMs } from '../../../../src/api/retries.js';
 import type { JsonFormat } from '../json-format.js';
 import type { Scope } from '../lifetime/scope.js';
+import { NotSentError } from '../transport/transport.js';
 import type { HttpAnswer, HttpRequest, Transport } from '../transport/transport.js';
 import { routeOf } from './call.js';
 import type { AttemptReport, Call } from './call.js';
 import type { Deadline } from './deadline.js';
+import { TokenSource } from './token-source.js';
+import type { TokenProvider } from './token-source.js';
 import { Upload } from './upload.js';
 import { verdictOf } from './verdict.js';
 import type { Failure, Verdict } from './verdict.js';
@@ -14,6 +17,8 @@ export interface SenderOptions {
   readonly json: JsonFormat;
   /** Sent with every request. */
   readonly headers: Readonly<Record<string, string>>;
+  /** For a token that changes. */
+  readonly tokenProvider?: TokenProvider | undefined;
   readonly onAttempt: ((report: AttemptReport) => void) | undefined;
 }
 
@@ -42,17 +47,47 @@ export interface Failed extends Verdict {
   readonly effectiveFromMs: number;
   /** For how long an upload had signs of life from its node; 0 for other calls. */
   readonly aliveMs: number;
+  /** The node has refused a token that is no longer the current one. */
+  readonly isTokenReplaced?: boolean;
 }
 
 /** Sends single attempts. */
 export class Sender {
+  private readonly tokens: TokenSource | undefined;
+
   constructor(
     private readonly scope: Scope,
     private readonly options: SenderOptions,
-  ) {}
+  ) {
+    this.tokens = options.tokenProvider && new TokenSource(scope, options.tokenProvider);
+  }
 
   /** Rejects only with an error of `onAttempt`. */
-  async send(attempt: Attempt): Promise<Success | Failed> {
+  send(attempt: Attempt): Promise<Success | Failed> {
+    return this.tokens === undefined ? this.transmit(attempt) : this.sendWithToken(attempt, this.tokens);
+  }
+
+  private async sendWithToken(attempt: Attempt, tokens: TokenSource): Promise<Success | Failed> {
+    const { call, deadline } = attempt;
+    const { runtime } = this.scope;
+    const limitMs = (): number => Math.min(deadline.silenceMs, deadline.limitsAt(runtime.nowMs()).wholeMs);
+    let token: string;
+    try {
+      token = await tokens.current(limitMs(), call.signal);
+      // A retry must not outlast its idempotency record, and the process may have been frozen during the wait.
+      if (this.scope.isEnded || call.signal?.aborted === true || (deadline.isUncertain && !deadline.allows(0))) {
+        throw new NotSentError(new Error('the call ended while it waited for its token'));
+      }
+    } catch (thrown) {
+      return this.fail(attempt, { kind: 'network', thrown, isAborted: false }, { response: undefined, upload: null });
+    }
+    const headers = { ...call.headers, authorization: `Bearer ${token}` };
+    const result = await this.transmit({ ...attempt, call: { ...call, headers }, sentMs: runtime.nowMs() });
+    const isRefused = 'error' in result && result.error.code === 'UNAUTHENTICATED';
+    return isRefused ? { ...result, isTokenReplaced: await tokens.isReplaced(token, limitMs(), call.signal) } : result;
+  }
+
+  private async transmit(attempt: Attempt): Promise<Success | Failed> {
     const { call, parser } = attempt;
     const upload = typeof call.body === 'function' ? this.startUpload(attempt, call.body) : null;
     let response: HttpAnswer | undefined;

@@ -5,3 +5,7 @@ import type { Transport } from './transport.js';
 export function defaultTransport(): Transport {
   return new FetchTransport();
 }
+
+export function tokenFileReader(): never {
+  throw new TypeError('RaftdbClient: a browser cannot read tokenFile. Pass a function as token.');
+}

@@ -1,7 +1,22 @@
+import { accessSync, constants, promises } from 'node:fs';
 import { NodeTransport } from './node-transport.js';
 import type { TlsOptions, Transport } from './transport.js';
 
 /** The transport of a client that is given none. The build for browsers has default-transport.browser.ts in its place. */
 export function defaultTransport(tls: TlsOptions | undefined): Transport {
   return new NodeTransport(tls);
+}
+
+/** Reads the option `tokenFile`. @throws TypeError, without the path, which may be a token by mistake. */
+export function tokenFileReader(path: string): () => Promise<string> {
+  try {
+    accessSync(path, constants.R_OK);
+  } catch (error) {
+    // eslint-disable-next-line preserve-caught-error -- the cause has the path
+    throw new TypeError(`RaftdbClient: tokenFile cannot be read (${String((error as { code?: string }).code)}).`);
+  }
+  return async () => {
+    const bytes = await promises.readFile(path);
+    return bytes.toString(bytes[0] === 0xff ? 'utf16le' : 'utf8');
+  };
 }
