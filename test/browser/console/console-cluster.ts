@@ -30,7 +30,8 @@ export class ConsoleCluster {
   private folder: string;
   private readonly tabs: ConsolePage[] = [];
 
-  constructor() {
+  /** @param flags - Further ones for the nodes, asked for when they start. */
+  constructor(flags: () => readonly string[] = () => []) {
     beforeAll(async () => {
       this.folder = await mkdtemp(join(tmpdir(), 'raftdb-console-'));
       await writeFile(join(this.folder, 'root'), secret, { mode: 0o600 });
@@ -40,6 +41,7 @@ export class ConsoleCluster {
         `--history-bytes-max=${4 * mebibyte}`,
         // A busy machine must not start elections of its own.
         '--election-timeout-ms=3000',
+        ...flags(),
       ]);
       // The console reads the serving node's own state, which has a write once that node has acknowledged it.
       const options = { endpoints: this.url, token: rootToken, timeoutMs: patienceMs };

@@ -50,7 +50,9 @@ export function describeError(error: Error): ErrorText {
     case 'UNAUTHENTICATED':
       return {
         title: 'The token was not accepted',
-        detail: 'It is wrong, has expired or was revoked. Nothing was changed.',
+        detail: error.message.includes('JWT')
+          ? error.message
+          : 'It is wrong, has expired or was revoked. Nothing was changed.',
       };
     case 'VALUE_TOO_LARGE':
       return {

@@ -1,4 +1,7 @@
 import { exactJson, FetchTransport, RaftdbClient } from 'raftdb-client';
+import type { TokenProvider } from 'raftdb-client';
+
+export type Credential = string | TokenProvider | null;
 
 /** The API lies beside `/ui/`, also under the path prefix of a proxy. */
 export const apiBase = new URL('..', location.href);
@@ -9,7 +12,7 @@ export class Connection {
 
   /** @param onRejected - Called whenever the node does not accept the token, or demands one. */
   constructor(
-    private readonly token: string | null,
+    private readonly token: Credential,
     private readonly onRejected: (connection: Connection) => void,
   ) {
     this.client = this.clientOver(fetchUncached);

@@ -1,8 +1,10 @@
 import { createContext } from 'preact';
 import { useContext } from 'preact/hooks';
 import type { RaftdbClient, TokenInfo } from 'raftdb-client';
-import { apiBase, Connection } from './connection.js';
+import { Connection } from './connection.js';
+import type { Credential } from './connection.js';
 import { Permissions } from './permissions.js';
+import { store, stored } from './tab-storage.js';
 
 export interface Session {
   readonly connection: Connection;
@@ -25,10 +27,7 @@ export function useSession(): Session {
 }
 
 /** @throws RaftdbError UNAUTHENTICATED if the token is invalid, or is null and one is required. */
-export async function openSession(
-  token: string | null,
-  onRejected: (connection: Connection) => void,
-): Promise<Session> {
+export async function openSession(token: Credential, onRejected: (connection: Connection) => void): Promise<Session> {
   const connection = new Connection(token, onRejected);
   const { client } = connection;
   if (token === null) {
@@ -39,25 +38,14 @@ export async function openSession(
   return { connection, client, identity, permissions, isExpired: false };
 }
 
-/** One proxy can serve several clusters, and none must be sent the token of another. */
-const storageKey = `raftdb-token:${apiBase.pathname}`;
-
-export function storedToken(): string | null {
-  try {
-    return sessionStorage.getItem(storageKey);
-  } catch {
-    return null;
-  }
+/** The token of this tab. One from a provider renews itself. */
+export function storedToken(): Credential {
+  return stored('renewal') === null ? stored('token') : async () => (await import('./openid.js')).currentToken();
 }
 
-export function storeToken(token: string | null): void {
-  try {
-    if (token === null) {
-      sessionStorage.removeItem(storageKey);
-    } else {
-      sessionStorage.setItem(storageKey, token);
-    }
-  } catch {
-    // The browser blocks storage, so the token lasts until the page is reloaded.
+export function storeToken(token: Credential): void {
+  if (typeof token !== 'function') {
+    store('token', token);
+    store('renewal', null);
   }
 }

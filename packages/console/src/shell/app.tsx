@@ -2,7 +2,7 @@ import type { VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { hasCode } from 'raftdb-client';
 import type { TokenInfo } from 'raftdb-client';
-import type { Connection } from '../session/connection.js';
+import type { Connection, Credential } from '../session/connection.js';
 import { Permissions } from '../session/permissions.js';
 import { openSession, SessionContext, storedToken, storeToken } from '../session/session.js';
 import type { Session } from '../session/session.js';
@@ -20,12 +20,12 @@ export function App(): VNode {
   const expire = (connection: Connection): void => {
     setSession((current) => (current?.connection === connection ? { ...current, isExpired: true } : current));
   };
-  const signIn = async (token: string | null): Promise<void> => {
+  const signIn = async (token: Credential): Promise<void> => {
     setSession(await openSession(token, expire));
     storeToken(token);
     setSigningIn(false);
   };
-  const resume = async (token: string | null): Promise<void> => {
+  const resume = async (token: Credential): Promise<void> => {
     try {
       await signIn(token);
     } catch (error) {
@@ -40,8 +40,12 @@ export function App(): VNode {
       }
     }
   };
+  const returnFromProvider = async (): Promise<void> => {
+    await (await import('../session/openid.js')).finishSignIn();
+    await signIn(storedToken());
+  };
   const connect = (): void => {
-    start.run(() => resume(storedToken()));
+    start.run(() => (new URLSearchParams(location.search).has('state') ? returnFromProvider() : resume(storedToken())));
   };
   const signOut = (): void => {
     if (!hasDrafts() || confirm('Sign out and discard your unsaved edits?')) {

@@ -65,7 +65,7 @@ export function Shell({ onSignIn, onSignOut, onRulesChange }: ShellProps): VNode
         <a href="../docs">
           API<span class="roomy"> explorer</span>
         </a>
-        {identity && <span class="identity muted roomy">{identity.name}</span>}
+        {identity && <span class="identity muted roomy">{identity.identity ?? identity.name}</span>}
         <button onClick={identity ? onSignOut : onSignIn}>{identity ? 'Sign out' : 'Sign in'}</button>
       </header>
       <main class="page stack">

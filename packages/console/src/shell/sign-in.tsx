@@ -2,6 +2,7 @@ import type { VNode } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { ErrorNotice, Notice } from '../ui/notice.js';
 import { useAction } from '../ui/use-action.js';
+import { ProviderButtons } from './provider-buttons.js';
 
 interface SignInProps {
   readonly onToken: (token: string) => Promise<void>;
@@ -29,6 +30,7 @@ export function SignIn({ onToken, onCancel, isExpired = false }: SignInProps): V
             The token has expired or was revoked, or the cluster now requires one. Unsaved edits are kept.
           </Notice>
         )}
+        <ProviderButtons run={run} />
         <label class="field">
           <span>Token</span>
           <input ref={input} type="password" placeholder="ID.SECRET" autocomplete="off" required />

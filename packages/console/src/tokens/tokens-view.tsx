@@ -14,7 +14,16 @@ import { UserText } from '../ui/user-text.js';
 import { CreateTokenDialog, useIdempotencyKey } from './create-token.js';
 
 const columns = {
-  Name: ({ name }: TokenInfo): VNode => <strong>{name}</strong>,
+  Name: ({ name, binding }: TokenInfo): VNode => (
+    <>
+      <strong>{name}</strong>
+      {binding && (
+        <div class="muted">
+          {binding.issuer}: {'group' in binding ? `group ${binding.group}` : binding.subject}
+        </div>
+      )}
+    </>
+  ),
   ID: ({ id }: TokenInfo): VNode => <code>{id}</code>,
   Permissions: ({ rules }: TokenInfo): VNode => (
     <ul class="rules">
