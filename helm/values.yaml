@@ -90,6 +90,16 @@ clientLimits:
   # Addresses or CIDR ranges of proxies, such as the Ingress controller, whose `X-Forwarded-For` names the client.
   trustedProxies: []
 
+# Requires TLS and tokens, and accepts service account tokens. Generates what `tls` and `tokens` do not name.
+secure: false
+
+# With `secure`, who may use which prefixes, as `- { serviceAccount: shop, write: [shop/], read: [flags/] }`. An entry
+# can have a `namespace`, `admin: true`, or an `issuer` with a `subject` or `group` in place of the service account.
+access: []
+
+# With `secure`, further issuers of JWTs, as `sso: { url: URL, clientId: raftdb }` (docs/tokens.md).
+issuers: {}
+
 tls:
   # Secret with `tls.crt`, `tls.key` and `ca.crt`, shared by all nodes. Enables TLS on both ports.
   existingSecret: ''
@@ -347,7 +357,8 @@ podSecurityContext:
   fsGroup: '65532'
 
 serviceAccount:
-  # Creates a service account. It has no permissions, and no token is mounted.
+  # Creates a service account. It has no permissions. Only with `secure` do the nodes get its token, to read the
+  # cluster's public keys.
   create: true
   # Name of the service account. Empty: the release name, or `default` if none is created.
   name: ''

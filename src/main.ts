@@ -30,6 +30,11 @@ switch (commandLine.kind) {
     await runMakeCertificates(commandLine.request);
     break;
   }
+  case 'chartSecrets': {
+    const { runChartSecrets } = await import('./commands/chart-secrets.js');
+    await runChartSecrets(commandLine.plan);
+    break;
+  }
   case 'restore': {
     await logNotes(commandLine);
     const { restoreData } = await import('./commands/restore-data.js');

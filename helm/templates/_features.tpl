@@ -19,6 +19,9 @@ client-overrides: {{ quote . }}
 {{- with $limits.trustedProxies }}
 trusted-proxies: {{ join "," . | quote }}
 {{- end }}
+{{- with include "raftdb.issuers" . }}
+jwt-issuers: {{ quote . }}
+{{- end }}
 {{- if (default dict .Values.configFile).existingSecret }}
 config: /etc/raftdb-config/raftdb.env
 {{- end }}

@@ -32,7 +32,7 @@ app.kubernetes.io/component: backup
 {{/* Name of the secret with the certificate of all nodes; empty without TLS. */}}
 {{- define "raftdb.tlsSecret" -}}
 {{- $tls := default dict .Values.tls }}
-{{- if dig "certificate" "enabled" false $tls }}
+{{- if or (dig "certificate" "enabled" false $tls) (include "raftdb.generatesTls" .) }}
 {{- include "raftdb.fullname" . }}-tls
 {{- else }}
 {{- default "" $tls.existingSecret }}
@@ -99,7 +99,8 @@ The name stays, because Ingresses and monitors refer to it.
 
 {{/* Name of the secret with the root token; empty without tokens. */}}
 {{- define "raftdb.tokenSecret" -}}
-{{- default "" (default dict .Values.tokens).existingSecret }}
+{{- $generated := ternary "" (printf "%s-root-token" (include "raftdb.fullname" .)) (not .Values.secure) }}
+{{- default $generated (default dict .Values.tokens).existingSecret }}
 {{- end }}
 
 {{/* Its key there; releases that know no newer values have none. */}}

@@ -120,6 +120,9 @@ spec:
           mountPath: /etc/raftdb-config
           readOnly: true
         {{- end }}
+        {{- if .Values.secure }}
+        {{- include "raftdb.kubernetesMount" . | nindent 8 }}
+        {{- end }}
         {{- with .Values.extraVolumeMounts }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
@@ -159,6 +162,9 @@ spec:
         items:
           - key: {{ default "raftdb.env" $configFile.key | quote }}
             path: raftdb.env
+    {{- end }}
+    {{- if .Values.secure }}
+    {{- include "raftdb.kubernetesVolume" . | nindent 4 }}
     {{- end }}
     {{- with .Values.extraVolumes }}
     {{- toYaml . | nindent 4 }}

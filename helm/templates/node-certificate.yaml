@@ -18,13 +18,5 @@ spec:
   # The nodes serve and dial with one certificate.
   usages: [digital signature, server auth, client auth]
   dnsNames:
-    {{- range $service := list $client (printf "%s-stale" $client) }}
-    - {{ $service | quote }}
-    - {{ printf "%s.%s" $service $.Release.Namespace | quote }}
-    - {{ $service }}.{{ $.Release.Namespace }}.svc
-    - {{ $service }}.{{ $.Release.Namespace }}.svc.{{ $.Values.clusterDomain }}
-    {{- end }}
-    - {{ include "raftdb.peersHost" . }}
-    - {{ printf "*.%s" (include "raftdb.peersHost" .) | quote }}
-    - localhost
+    {{- include "raftdb.certificateHosts" . | fromJsonArray | toYaml | nindent 4 }}
 {{- end }}

@@ -9,7 +9,7 @@ import { issueCertificate, makeAuthority } from '../tls/issue-certificates.js';
 import type { IssuedCertificate, Validity } from '../tls/issue-certificates.js';
 
 const dayMs = 24 * 3_600_000;
-const authorityDays = 10 * 365;
+export const authorityDays = 10 * 365;
 const certificateDays = 365;
 
 /** Clocks of machines differ: a certificate is valid from this long ago, in milliseconds. */
@@ -86,7 +86,7 @@ async function readOrMakeAuthority(folder: string): Promise<IssuedCertificate> {
   return made;
 }
 
-function validFor(days: number): Validity {
+export function validFor(days: number): Validity {
   const now = Date.now();
   return { notBefore: new Date(now - earlierMs), notAfter: new Date(now + days * dayMs) };
 }

@@ -17,7 +17,7 @@ function envValue({ env }: Container, name: string): string | undefined {
 }
 
 /** Those with TLS for the nodes. */
-const tlsVariants = ['tls', 'certificate'];
+const tlsVariants = ['secure', 'tls', 'certificate'];
 
 describeWithHelm('every variant', () => {
   const rendered = variants.map((variant) => [variant, () => render({ variant })] as const);

@@ -4,6 +4,7 @@ import { readOptions, usage } from './options.js';
 import type { Options } from './options.js';
 import type { Scenario } from './scenario.js';
 import { fullStore, lostCluster } from './scenarios/backups.js';
+import { identity } from './scenarios/identity.js';
 import { crashingPods, installation, kills, postgres } from './scenarios/lifecycle.js';
 import { lostQuorum, lostVolume } from './scenarios/recovery.js';
 import { scale, upgrade } from './scenarios/rollouts.js';
@@ -13,6 +14,7 @@ import { Writer } from './writer/writer.js';
 
 /** The longest first. */
 const scenarios = [
+  identity,
   security,
   upgrade,
   scale,

@@ -3,7 +3,7 @@ import { SettingsError } from '../values/messages.js';
 import { helpPage } from './help.js';
 import { loadSettings, noFiles } from './load-settings.js';
 import type { CommandLine, FileSettings } from './load-settings.js';
-import { readCertificates, readRecover, readRestore } from './offline-commands.js';
+import { readCertificates, readRecover, readRestore, takeFlag } from './offline-commands.js';
 import type { CertificatesRequest, RecoverRequest, RestoreRequest } from './offline-commands.js';
 import { programVersion } from './program-version.js';
 import { configFilesIn } from './read-arguments.js';
@@ -18,6 +18,7 @@ export type CommandLineOutcome =
   | ({ readonly kind: 'restore'; readonly request: RestoreRequest } & Accepted)
   | ({ readonly kind: 'recover'; readonly request: RecoverRequest } & Accepted)
   | { readonly kind: 'certs'; readonly request: CertificatesRequest }
+  | { readonly kind: 'chartSecrets'; readonly plan: string }
   | { readonly kind: 'exit'; readonly exitCode: 0 | 2; readonly output: string };
 
 interface FromFiles {
@@ -41,6 +42,11 @@ export async function readCommandLine(
     const certificates = readCertificates(args);
     if (certificates !== null) {
       return { kind: 'certs', request: certificates, environment };
+    }
+    // Not in the help, because only the chart can supply its plan.
+    const plan = args[0] === 'chart-secrets' ? takeFlag(args, 'plan').text : null;
+    if (plan !== null) {
+      return { kind: 'chartSecrets', plan, environment };
     }
     const names = configFilesIn(args, env[configOption.env]);
     // This loads Nest, which takes most of a start.

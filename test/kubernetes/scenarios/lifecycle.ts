@@ -21,7 +21,7 @@ export const installation: Scenario = {
   name: 'install',
   async run({ shell, writer, steps }) {
     await steps.planned('install and helm test', async () => {
-      await shell.run(...manual('Install', 1));
+      await shell.run(...manual('Install without security'));
       await untilReady(shell, 3);
       await writer.connect();
       assert.doesNotMatch(await shell.run('kubectl logs raftdb-0'), /is not used/);

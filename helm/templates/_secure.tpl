@@ -1,0 +1,108 @@
+{{/* What `secure`, `issuers` and `access` add. After `--reuse-values` from an earlier chart, all three can be missing. */}}
+
+{{/* Not empty if the chart's hook makes the certificate. */}}
+{{- define "raftdb.generatesTls" -}}
+{{- $tls := default dict .Values.tls }}
+{{- if and .Values.secure (not $tls.existingSecret) (not (dig "certificate" "enabled" false $tls)) }}true{{ end }}
+{{- end }}
+
+{{/* The names in the certificate of the nodes, as JSON. */}}
+{{- define "raftdb.certificateHosts" -}}
+{{- $hosts := list }}
+{{- range $service := list (include "raftdb.fullname" .) (printf "%s-stale" (include "raftdb.fullname" .)) }}
+{{- $local := printf "%s.%s" $service $.Release.Namespace }}
+{{- $hosts = concat $hosts (list $service $local (printf "%s.svc" $local) (printf "%s.svc.%s" $local $.Values.clusterDomain)) }}
+{{- end }}
+{{- $peers := include "raftdb.peersHost" . }}
+{{- concat $hosts (list $peers (printf "*.%s" $peers) "localhost") | toJson }}
+{{- end }}
+
+{{/* Each release has its own, so that it cannot use its clients' tokens at another one. */}}
+{{- define "raftdb.audience" -}}
+{{- include "raftdb.fullname" . }}.{{ .Release.Namespace }}
+{{- end }}
+
+{{/* JSON as the argument of a container, in which Kubernetes expands `$(NAME)` and `$$`. */}}
+{{- define "raftdb.jsonArgument" -}}
+{{- toJson . | replace "$" "$$" }}
+{{- end }}
+
+{{/* The value of --jwt-issuers; empty if there are none. */}}
+{{- define "raftdb.issuers" -}}
+{{- $issuers := deepCopy (default dict .Values.issuers) }}
+{{- if .Values.secure }}
+{{- $own := dict "url" "https://kubernetes.default.svc" "audience" (include "raftdb.audience" .) "serviceAccountDir" "/etc/raftdb-kubernetes" }}
+{{- $_ := set $issuers "kubernetes" $own }}
+{{- end }}
+{{- with $issuers }}{{ include "raftdb.jsonArgument" . }}{{ end }}
+{{- end }}
+
+{{/* The pod's credentials for the API server. Only containers that mount the volume get them. */}}
+{{- define "raftdb.kubernetesVolume" -}}
+- name: kubernetes
+  projected:
+    sources:
+      - serviceAccountToken:
+          path: token
+      - configMap:
+          name: kube-root-ca.crt
+{{- end }}
+
+{{- define "raftdb.kubernetesMount" -}}
+- name: kubernetes
+  mountPath: /etc/raftdb-kubernetes
+  readOnly: true
+{{- end }}
+
+{{/* The tokens that `access` asks for, as an argument. Entries for the same identity add up. */}}
+{{- define "raftdb.accessTokens" -}}
+{{- $tokens := dict }}
+{{- range $entry := .Values.access }}
+{{- $binding := pick $entry "issuer" "subject" "group" }}
+{{- $name := printf "%v:%v" $entry.issuer (default $entry.group $entry.subject) }}
+{{- if $entry.serviceAccount }}
+{{- $namespace := default $.Release.Namespace $entry.namespace }}
+{{- $binding = dict "issuer" "kubernetes" "subject" (printf "system:serviceaccount:%s:%s" $namespace $entry.serviceAccount) }}
+{{- $name = printf "%s/%s" $namespace $entry.serviceAccount }}
+{{- end }}
+{{- $rules := dig (toJson $binding) "rules" list $tokens }}
+{{- range $access := list "read" "write" }}
+{{- range index $entry $access }}
+{{- $rules = append $rules (dict "access" $access "prefix" .) }}
+{{- end }}
+{{- end }}
+{{- if $entry.admin }}
+{{- $rules = append $rules (dict "access" "admin") }}
+{{- end }}
+{{- $_ := set $tokens (toJson $binding) (dict "name" $name "binding" $binding "rules" $rules) }}
+{{- end }}
+{{- $sorted := list }}
+{{- range $tokens }}
+{{- $sorted = append $sorted . }}
+{{- end }}
+{{- include "raftdb.jsonArgument" $sorted }}
+{{- end }}
+
+{{- define "raftdb.checkSecure" -}}
+{{- $issuers := default dict .Values.issuers }}
+{{- if and (not .Values.secure) (or .Values.access $issuers) }}
+{{- fail "access and issuers need secure=true, which keeps your own tls and tokens values" }}
+{{- end }}
+{{- if and .Values.secure (include "raftdb.imageIsBefore" (list . "0.4.0")) }}
+{{- fail (printf "image.tag is %s, but secure needs 0.4.0: upgrade the image first" .Values.image.tag) }}
+{{- end }}
+{{- if and .Values.secure (or (hasKey $issuers "kubernetes") (hasKey .Values.settings "jwt-issuers")) }}
+{{- fail "secure configures the issuer kubernetes: put others into issuers, under other names" }}
+{{- end }}
+{{- range $index, $entry := .Values.access }}
+{{- if not (has (omit $entry "read" "write" "admin" | keys | sortAlpha | join " ") (list "serviceAccount" "namespace serviceAccount" "issuer subject" "group issuer")) }}
+{{- fail (printf "access[%d] needs either a serviceAccount, or an issuer with a subject or a group" $index) }}
+{{- end }}
+{{- if and $entry.issuer (not (hasKey $issuers $entry.issuer)) }}
+{{- fail (printf "access[%d] names the issuer %s, which is not in issuers" $index $entry.issuer) }}
+{{- end }}
+{{- if not (or $entry.read $entry.write $entry.admin) }}
+{{- fail (printf "access[%d] allows nothing: give it read, write or admin, or remove it" $index) }}
+{{- end }}
+{{- end }}
+{{- end }}

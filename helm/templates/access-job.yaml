@@ -1,0 +1,44 @@
+{{- /* During a reset, the cluster may not know the root token yet. The upgrade that ends the reset runs it. */}}
+{{- if and .Values.secure (ne (toString (index .Values.settings "root-token-reset")) "true") }}
+# Creates, changes and revokes tokens until they match the value `access`.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ include "raftdb.fullname" . }}-access
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "raftdb.labels" . | nindent 4 }}
+  annotations:
+    helm.sh/hook: post-install,post-upgrade,post-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  # Without --wait it can meet a node that still has the former settings.
+  backoffLimit: 4
+  activeDeadlineSeconds: 290
+  ttlSecondsAfterFinished: 3600
+  template:
+    metadata:
+      {{- include "raftdb.jobMetadata" (dict "root" . "labels" "raftdb.testLabels") | nindent 6 }}
+    spec:
+      {{- include "raftdb.jobPod" . | nindent 6 }}
+      containers:
+        - name: access
+          image: {{ include "raftdb.jobImage" . | quote }}
+          command: [raftctl, sync-tokens]
+          args:
+            - --timeout=4m
+            - {{ printf "--tokens=%s" (include "raftdb.accessTokens" .) | quote }}
+            {{- if eq (include "raftdb.tlsMode" .) "require" }}
+            - --require
+            {{- end }}
+          {{- include "raftdb.jobContainer" . | nindent 10 }}
+          env:
+            - name: RAFTDB_ENDPOINTS
+              value: {{ include "raftdb.clientUrl" . }}
+            {{- print (include "raftdb.trustEnvironment" .) (include "raftdb.tokenEnvironment" (dict "root" .)) | trim | nindent 12 }}
+          volumeMounts:
+            {{- include "raftdb.trustMount" . | trim | nindent 12 }}
+      volumes:
+        {{- include "raftdb.trustVolume" (dict "root" .) | trim | nindent 8 }}
+{{- end }}

@@ -1,0 +1,81 @@
+{{- $generatesToken := and .Values.secure (not (default dict .Values.tokens).existingSecret) }}
+{{- if or $generatesToken (include "raftdb.generatesTls" .) }}
+{{- $name := printf "%s-secrets" (include "raftdb.fullname" .) }}
+{{- $authority := printf "%s-ca" (include "raftdb.fullname" .) }}
+{{- /* Without the label of the instance, by which Argo CD would prune them. */}}
+{{- $plan := dict "labels" (dict "app.kubernetes.io/name" (include "raftdb.name" .)) "serviceAccountDir" "/etc/raftdb-kubernetes" }}
+{{- $_ := set $plan "url" (printf "https://kubernetes.default.svc/api/v1/namespaces/%s" .Release.Namespace) }}
+{{- $objects := list }}
+{{- if $generatesToken }}
+{{- $_ = set $plan "token" (dict "secret" (include "raftdb.tokenSecret" .) "key" (include "raftdb.rootKey" .)) }}
+{{- $objects = append $objects $plan.token.secret }}
+{{- end }}
+{{- if include "raftdb.generatesTls" . }}
+{{- $hosts := include "raftdb.certificateHosts" . | fromJsonArray }}
+{{- $_ = set $plan "tls" (dict "secret" (include "raftdb.tlsSecret" .) "authority" $authority "hosts" $hosts) }}
+{{- $objects = concat $objects (list $plan.tls.secret $authority) }}
+{{- end }}
+{{- $hook := dict "helm.sh/hook" "pre-install,pre-upgrade,pre-rollback" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" "helm.sh/hook-weight" "-2" }}
+{{- $metadata := dict "name" $name "namespace" .Release.Namespace "labels" (include "raftdb.labels" . | fromYaml) "annotations" $hook }}
+# Generates the CA, the certificate and the root token unless they exist. Its permissions last only while the hooks run.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  {{- toYaml $metadata | nindent 2 }}
+automountServiceAccountToken: false
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  {{- toYaml $metadata | nindent 2 }}
+rules:
+  # Kubernetes cannot restrict this verb to names.
+  - apiGroups: ['']
+    resources: [secrets, configmaps]
+    verbs: [create]
+  - apiGroups: ['']
+    resources: [secrets, configmaps]
+    resourceNames: {{ toJson $objects }}
+    verbs: [get, update]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  {{- toYaml $metadata | nindent 2 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: {{ $name }}
+subjects:
+  - kind: ServiceAccount
+    name: {{ $name }}
+    namespace: {{ .Release.Namespace | quote }}
+---
+{{- $_ = set $hook "helm.sh/hook-weight" "-1" }}
+{{- $_ = set $hook "helm.sh/hook-output-log-policy" "hook-failed" }}
+apiVersion: batch/v1
+kind: Job
+metadata:
+  {{- toYaml $metadata | nindent 2 }}
+spec:
+  backoffLimit: 2
+  activeDeadlineSeconds: 240
+  ttlSecondsAfterFinished: 3600
+  template:
+    metadata:
+      {{- include "raftdb.jobMetadata" (dict "root" . "labels" "raftdb.testLabels") | nindent 6 }}
+    spec:
+      {{- include "raftdb.jobPod" . | nindent 6 }}
+      serviceAccountName: {{ $name }}
+      containers:
+        - name: secrets
+          image: {{ include "raftdb.image" . | quote }}
+          args:
+            - chart-secrets
+            - {{ printf "--plan=%s" (include "raftdb.jsonArgument" $plan) | quote }}
+          {{- include "raftdb.jobContainer" . | nindent 10 }}
+          volumeMounts:
+            {{- include "raftdb.kubernetesMount" . | nindent 12 }}
+      volumes:
+        {{- include "raftdb.kubernetesVolume" . | nindent 8 }}
+{{- end }}
