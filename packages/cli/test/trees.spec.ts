@@ -177,6 +177,7 @@ describe('import --prefix', () => {
     ['--prefix a --prune', 2, 'no keys', '{}'],
     ['--prefix a --prune', 2, '--format export', '{"a/old":1}'],
     ['--prefix a --prune --format export', 2, 'already begin', '{"a/old":1}'],
+    ['--prefix a --prune --format export', 2, 'already begin', '{"a/old":1,"apple":1}'],
     ['--prefix a --prune', 4, 'Cannot store', `{"x":"${'x'.repeat(2 ** 20)}"}`],
   ])('changes nothing with %s, and exits with %i: %s', async (flags, code, message, json) => {
     await client.put('a/old', 1);

@@ -1,6 +1,7 @@
 import { Ajv2020, MissingRefError } from 'ajv/dist/2020.js';
 import type { Options, Schema, ValidateFunction } from 'ajv/dist/2020.js';
 import { linearPatterns } from './linear-patterns.js';
+import { isMultipleOf } from './multiple-of.js';
 
 const dialect = 'https://json-schema.org/draft/2020-12/schema';
 
@@ -16,7 +17,6 @@ const options = {
   strictSchema: 'log',
   allowMatchingProperties: true,
   ownProperties: true,
-  multipleOfPrecision: 9,
   // Inlining would multiply the size of the code.
   inlineRefs: false,
   meta: false,
@@ -43,15 +43,7 @@ export function compileSchema(text: string): CompiledSchema {
     logger: { log: ignore, warn, error: ignore },
     code: { regExp: linearPatterns(), process: limitErrors, optimize: false },
   });
-  ajv.removeKeyword('id').addKeyword('$anchor');
-  ajv.removeKeyword('format').addKeyword({
-    keyword: 'format',
-    code: ({ schema: format, parentSchema }) => {
-      if (!('pattern' in parentSchema)) {
-        warn(`format "${String(format)}" is not checked: use a pattern`);
-      }
-    },
-  });
+  correctKeywords(ajv, warn);
   try {
     return { validate: ajv.compile(schema), warnings: [...warnings] };
   } catch (error) {
@@ -75,6 +67,33 @@ function requireSchema(schema: unknown): Schema {
     throw new Error(metaValidator.errorsText(metaValidator.errors?.slice(0, 1), { dataVar: 'schema' }));
   }
   return schema as Schema;
+}
+
+/** Where Ajv departs from the specification. */
+function correctKeywords(ajv: Ajv2020, warn: (message: string) => void): void {
+  ajv.removeKeyword('id').addKeyword('$anchor');
+  ajv.removeKeyword('multipleOf').addKeyword({
+    keyword: 'multipleOf',
+    type: 'number',
+    errors: false,
+    validate: (divisor: number, value: number) => isMultipleOf(value, divisor),
+    error: { message: ({ schema: divisor }) => `must be a multiple of ${String(divisor)}` },
+  });
+  // Ajv would resolve it to the root.
+  ajv.removeKeyword('$dynamicRef').addKeyword({
+    keyword: '$dynamicRef',
+    code: () => {
+      throw new Error('$dynamicRef is not supported: use $ref');
+    },
+  });
+  ajv.removeKeyword('format').addKeyword({
+    keyword: 'format',
+    code: ({ schema: format, parentSchema }) => {
+      if (!('pattern' in parentSchema)) {
+        warn(`format "${String(format)}" is not checked: use a pattern`);
+      }
+    },
+  });
 }
 
 function limitErrors(code: string): string {

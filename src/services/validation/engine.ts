@@ -19,7 +19,7 @@ export type Compilation = { readonly warnings: readonly string[] } | { readonly 
 
 /** Evaluates schemas, given as JSON, one call at a time. A call resolves with null if it has exceeded its limit of time or memory. */
 export interface Engine {
-  compile(schema: string): Promise<Compilation | null>;
+  compile(schema: string, limitMs: number): Promise<Compilation | null>;
   /** Gives the verdicts of the first candidates, as many as fit into a time slice, and none unless the schema is compiled. */
   check(schema: string, candidates: readonly Candidate[]): Promise<readonly Verdict[] | null>;
   close(): Promise<void>;

@@ -9,7 +9,9 @@ function verdictOf(schema: unknown, json: string, segments: string[] = []) {
 
 test.each([
   [{ multipleOf: 0.01 }, '0.07', null],
-  [{ type: 'number' }, '1e999', 'type'],
+  [{ multipleOf: 0.01 }, '-1234567.89', null],
+  [{ multipleOf: 2 ** 30 }, '1073741825', 'multipleOf'],
+  [{ items: { maximum: 100 } }, '[1e999]', 'limit'],
   [{ required: ['constructor'] }, '{}', 'required'],
   [{ additionalProperties: false }, '{"__proto__":1}', 'additionalProperties'],
   [{ prefixItems: [{ pattern: '^a$' }, { pattern: '^\\u00e9$' }] }, '["a","é"]', null],
@@ -45,11 +47,19 @@ test.each([
   [{ $async: true, type: 'number' }, '$async'],
   [{ $ref: 'http://127.0.0.1:1/schema' }, 'nothing is fetched'],
   [{ $ref: '#' }, 'loop'],
+  [{ $defs: { n: { $dynamicAnchor: 'n' } }, items: { $dynamicRef: '#n' } }, 'use $ref'],
   [{ pattern: '(?=a)' }, 'RE2'],
   [{ pattern: '(?<n>a)\\k<n>' }, 'RE2'],
   [{ pattern: `((${'a'.repeat(60)}){1,30}){30}` }, 'repeat too much'],
 ])('%j is refused', (schema, reason) => {
   expect(new Evaluator().compile(JSON.stringify(schema))).toEqual({ error: expect.stringContaining(reason) });
+});
+
+test('a repeated character class takes little memory', () => {
+  const [evaluator, before] = [new Evaluator(), process.memoryUsage().arrayBuffers];
+  const schema = JSON.stringify({ allOf: [900, 901, 902].map((count) => ({ pattern: `^[\\p{L}\\p{N}]{${count}}$` })) });
+  expect(evaluator.compile(schema)).toEqual({ warnings: [] });
+  expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(4 * 2 ** 20);
 });
 
 test('what has no effect gets a warning', () => {

@@ -58,13 +58,24 @@ function verdictOf(validate: ValidateFunction, { segments, json, isBytes }: Cand
       : { path: '', rule: 'limit', message: `must have at most ${checkedBytesMax} bytes to be validated` };
   }
   try {
-    const tree = segments.reduceRight<unknown>((inner, name) => ({ [name]: inner }), JSON.parse(json));
+    const value: unknown = JSON.parse(json);
+    if (hasInfinity(value)) {
+      return { path: '', rule: 'limit', message: 'has a number that is too large to be validated' };
+    }
+    const tree = segments.reduceRight<unknown>((inner, name) => ({ [name]: inner }), value);
     return validate(tree) ? null : describe(validate.errors ?? [], segments.length);
   } catch {
     return tooCostly;
   } finally {
     validate.errors = null;
   }
+}
+
+/** Ajv would skip `maximum` for it. */
+function hasInfinity(value: unknown): boolean {
+  return typeof value === 'object'
+    ? Object.values(value ?? {}).some(hasInfinity)
+    : value === Infinity || value === -Infinity;
 }
 
 /** The last error decides. Those before it say why its alternatives have failed. */

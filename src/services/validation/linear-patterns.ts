@@ -46,11 +46,15 @@ function compile(pattern: string): RE2JS {
     if (pattern.match(tokens)?.some((token) => /^\\[k1-9]$/.test(token)) === true) {
       throw new Error('it has a backreference');
     }
-    return RE2JS.compile(RE2JS.translateRegExp(pattern));
+    // The group turns off the one-pass engine, which copies a character class for each repetition: 14 MB for `^\p{L}{900}$`.
+    return RE2JS.compile(`()${RE2JS.translateRegExp(pattern)}`);
   } catch (cause) {
     const { message } = cause as Error;
-    throw new Error(`patterns must have the syntax of RE2, without lookaround or backreferences (${message})`, {
-      cause,
-    });
+    throw new Error(
+      `patterns must have the syntax of RE2, without lookaround, backreferences or counts above 1000 (${message})`,
+      {
+        cause,
+      },
+    );
   }
 }

@@ -5,6 +5,9 @@ import type { Candidate, Compilation, Engine, Verdict } from './engine.js';
 /** One call of the engine takes no further candidate beyond these sizes. */
 export const groupLimits = { count: 1024, bytes: 256 * 1024 } as const;
 
+/** Other schemas wait meanwhile. One that was accepted must also compile on a slower or busier node. */
+const compileMsMax = { new: 2500, attached: 10_000 } as const;
+
 /** What one caller waits for. Without candidates, that is the compilation. */
 export interface Task {
   readonly candidates: readonly Candidate[];
@@ -75,7 +78,10 @@ export class SchemaQueue {
 
   /** Checks the candidates in the same step, since another schema could take the place of this one in the engine. */
   private async compile(engine: Engine, candidates: readonly Candidate[]): Promise<readonly Verdict[] | null> {
-    const compilation = (await engine.compile(this.schema)) ?? { error: 'it takes too much time or memory to compile' };
+    const limitMs = candidates.length === 0 ? compileMsMax.new : compileMsMax.attached;
+    const compilation = (await engine.compile(this.schema, limitMs)) ?? {
+      error: 'it takes too much time or memory to compile; split it by prefix',
+    };
     for (const task of this.tasks) {
       if (task.candidates.length === 0) {
         this.finish(task, compilation);

@@ -6,7 +6,6 @@ import { startThread } from '../../process/start-thread.js';
 import type { Candidate, Compilation, Engine, EngineRequest, Verdict } from './engine.js';
 
 const checkMsMax = 1000;
-const compileMsMax = 10_000;
 
 /** `--max-old-space-size` overrides the limit of the old generation, so the evaluator bounds its memory too. */
 const resourceLimits = { maxYoungGenerationSizeMb: 3, maxOldGenerationSizeMb: 96 };
@@ -15,8 +14,8 @@ const resourceLimits = { maxYoungGenerationSizeMb: 3, maxOldGenerationSizeMb: 96
 export class ThreadEngine implements Engine {
   private worker: Worker | null = null;
 
-  compile(schema: string): Promise<Compilation | null> {
-    return this.call({ schema }, compileMsMax);
+  compile(schema: string, limitMs: number): Promise<Compilation | null> {
+    return this.call({ schema }, limitMs);
   }
 
   check(schema: string, candidates: readonly Candidate[]): Promise<readonly Verdict[] | null> {

@@ -113,7 +113,7 @@ async function getSchema({ client, options, output }: Context<ScopeFlags>, key =
   if (found === undefined) {
     throw noSchema(scope);
   }
-  await output.result(found, () => JSON.stringify(JSON.parse(compactJson(found.schema)), null, 2));
+  await output.result(found, () => JSON.stringify(found.schema, null, 2));
 }
 
 async function listSchemas({ client, output }: Context<unknown>): Promise<void> {

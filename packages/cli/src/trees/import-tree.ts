@@ -56,9 +56,9 @@ function checkPrunable({ prefix, source, entries }: Tree): void {
   if (entries.size === 0) {
     throw wrongUse(`The source has no keys, so --prune would empty ${name}. To do that, use \`raftctl del --prefix\`.`);
   }
-  if (isExport(source) && [...entries.keys()].every((key) => key.startsWith(prefix + prefix))) {
+  if (isExport(source) && [...entries.keys()].some((key) => key.startsWith(prefix + prefix))) {
     throw wrongUse(
-      `The exported keys already begin with ${name}: --prefix would add it again, and --prune would delete the originals. Import without these flags.`,
+      `Exported keys already begin with ${name}: --prefix would add it again, and --prune would delete the originals. Import without these flags.`,
     );
   }
 }

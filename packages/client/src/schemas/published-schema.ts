@@ -17,6 +17,8 @@ interface ZodNode {
     readonly def: {
       readonly type?: string;
       readonly check?: string;
+      readonly format?: string;
+      readonly shape?: Readonly<Record<string, ZodNode>>;
       readonly coerce?: boolean;
       readonly pattern?: RegExp;
       readonly in?: ZodNode;
@@ -30,8 +32,8 @@ const namedKeywords = ['properties', 'patternProperties', '$defs'];
 const treeKeywords = ['additionalProperties', 'allOf', 'anyOf', 'oneOf'];
 const valueKeywords = ['items', 'prefixItems', 'propertyNames'];
 
-/** Lookaround, backreferences, long names of Unicode properties, and counts above 999. */
-const beyondRe2 = /\(\?<?[=!]|\\[1-9k]|\\[pP]\{[^}]{3}|\{(?:\d+,)?\d{4}/;
+/** Lookaround, backreferences, long names of Unicode properties, and counts that may multiply to more than 1,000. */
+const beyondRe2 = /\(\?<?[=!]|\\[1-9k]|\\[pP]\{[^}]{3}|\{(?:\d+,)?\d{4}|\}.*\)\{(?:\d+,)?\d{2}/;
 
 /**
  * The nested JSON Schema for a tree of configuration. It leaves out what the store cannot decide for one key, so that it refuses no
@@ -46,13 +48,14 @@ export function publishedSchema(schema: PublishableSchema): JsonSchema {
   return relaxed(converter.input({ target: 'draft-2020-12', libraryOptions }), true) as JsonSchema;
 }
 
-/** Zod describes a value after it was coerced or trimmed, and a pattern without its flags. */
+/** Zod describes a value after it was coerced or trimmed, a pattern without its flags, and IPv6 more narrowly than it checks. */
 function loosen({ zodSchema, jsonSchema }: { readonly zodSchema: ZodNode; readonly jsonSchema: Keywords }): void {
-  const { type, coerce, in: input, checks = [] } = zodSchema._zod.def;
+  const { type, format, shape, coerce, in: input, checks = [] } = zodSchema._zod.def;
   const takesAnyType = coerce === true || type === 'catch' || input?._zod.def.type === 'transform';
-  const isInexact = checks.some(
-    ({ _zod: { def } }) => def.check === 'overwrite' || /[ims]/.test(def.pattern?.flags ?? ''),
-  );
+  const isInexact =
+    format?.endsWith('v6') === true ||
+    checks.some(({ _zod: { def } }) => def.check === 'overwrite' || /[ims]/.test(def.pattern?.flags ?? ''));
+  jsonSchema.required &&= (jsonSchema.required as string[]).filter((name) => shape?.[name]?._zod.def.type !== 'catch');
   for (const keyword of Object.keys(jsonSchema)) {
     if (takesAnyType || (isInexact && keyword !== 'type')) {
       Reflect.deleteProperty(jsonSchema, keyword);
@@ -81,7 +84,10 @@ function relaxed(schema: unknown, isFolder: boolean): unknown {
 
 function relaxedKeyword(keyword: string, value: unknown, isFolder: boolean): unknown {
   if (namedKeywords.includes(keyword)) {
-    return Object.fromEntries(Object.entries(value as Keywords).map(([name, each]) => [name, relaxed(each, isFolder)]));
+    const named = Object.entries(value as Keywords).filter(
+      ([name]) => keyword !== 'patternProperties' || !beyondRe2.test(name),
+    );
+    return Object.fromEntries(named.map(([name, each]) => [name, relaxed(each, isFolder)]));
   }
   if (treeKeywords.includes(keyword)) {
     return relaxed(value, isFolder);
