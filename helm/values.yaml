@@ -95,6 +95,7 @@ secure: false
 
 # With `secure`, who may use which prefixes, as `- { serviceAccount: shop, write: [shop/], read: [flags/] }`. An entry
 # can have a `namespace`, `admin: true`, or an `issuer` with a `subject` or `group` in place of the service account.
+# A final `*` is dropped, so `'*'` covers all keys.
 access: []
 
 # With `secure`, further issuers of JWTs, as `sso: { url: URL, clientId: raftdb }` (docs/tokens.md).

@@ -68,7 +68,7 @@
 {{- $rules := dig (toJson $binding) "rules" list $tokens }}
 {{- range $access := list "read" "write" }}
 {{- range index $entry $access }}
-{{- $rules = append $rules (dict "access" $access "prefix" .) }}
+{{- $rules = append $rules (dict "access" $access "prefix" (trimSuffix "*" .)) }}
 {{- end }}
 {{- end }}
 {{- if $entry.admin }}
@@ -94,12 +94,26 @@
 {{- if and .Values.secure (or (hasKey $issuers "kubernetes") (hasKey .Values.settings "jwt-issuers")) }}
 {{- fail "secure configures the issuer kubernetes: put others into issuers, under other names" }}
 {{- end }}
+{{- $urls := list "https://kubernetes.default.svc" }}
+{{- range $name, $issuer := $issuers }}
+{{- if or (has $issuer.url $urls) (not (or $issuer.keysFile (hasPrefix "https://" $issuer.url))) }}
+{{- fail (printf "issuers.%s needs an https:// url that no other issuer has" $name) }}
+{{- end }}
+{{- if and $issuer.keysFile $issuer.clientId }}
+{{- fail (printf "issuers.%s has a clientId, which needs discovery: remove keysFile" $name) }}
+{{- end }}
+{{- $urls = append $urls $issuer.url }}
+{{- end }}
 {{- range $index, $entry := .Values.access }}
 {{- if not (has (omit $entry "read" "write" "admin" | keys | sortAlpha | join " ") (list "serviceAccount" "namespace serviceAccount" "issuer subject" "group issuer")) }}
 {{- fail (printf "access[%d] needs either a serviceAccount, or an issuer with a subject or a group" $index) }}
 {{- end }}
 {{- if and $entry.issuer (not (hasKey $issuers $entry.issuer)) }}
 {{- fail (printf "access[%d] names the issuer %s, which is not in issuers" $index $entry.issuer) }}
+{{- end }}
+{{- /* `--set write={}` gives one empty string, which as a prefix would cover every key. */}}
+{{- if has "" (concat (default list $entry.read) (default list $entry.write)) }}
+{{- fail (printf "access[%d] has an empty prefix: remove it, or write \"*\" for all keys" $index) }}
 {{- end }}
 {{- if not (or $entry.read $entry.write $entry.admin) }}
 {{- fail (printf "access[%d] allows nothing: give it read, write or admin, or remove it" $index) }}

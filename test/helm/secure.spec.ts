@@ -45,7 +45,7 @@ describeWithHelm('with secure', () => {
   it('adds up the entries of one service account, and restarts no node for them', () => {
     const access = [
       { serviceAccount: 'shop', read: ['$(A)'] },
-      { serviceAccount: 'shop', namespace: 'data', write: [''] },
+      { serviceAccount: 'shop', namespace: 'data', write: ['*'] },
     ];
     const values = { ...secure, flags: ['--set-json', `access=${JSON.stringify(access)}`] };
     expect(JSON.parse(flagOf('raftdb-access', '--tokens', values) ?? '')).toEqual([
@@ -69,6 +69,8 @@ describeWithHelm('with secure', () => {
   it.each([
     [{ secure: false, 'access[0].serviceAccount': 'a' }, 'need secure=true'],
     [{ 'access[0].serviceAccount': 'a' }, 'allows nothing'],
+    [{ 'access[0].serviceAccount': 'a', 'access[0].write': '{}' }, 'empty prefix'],
+    [{ 'issuers.sso.url': 'sso.example.com', 'issuers.sso.clientId': 'a' }, 'https://'],
     [{ 'access[0].admin': true }, 'either a serviceAccount'],
     [{ 'access[0].issuer': 'sso', 'access[0].group': 'a' }, 'not in issuers'],
     [{ 'image.tag': '0.3.0' }, 'needs 0.4.0'],
