@@ -9,7 +9,7 @@ import { Deferred } from '../../../src/lib/deferred.js';
 import { inSeconds, TestIssuer } from '../../../test/support/test-issuer.js';
 import { openClient } from '../../cli/src/connection.js';
 import { syncTokens } from '../../cli/src/rollout/sync-tokens.js';
-import { RaftdbClient } from '../src/index.js';
+import { FetchTransport, RaftdbClient } from '../src/index.js';
 import type { ClientOptions, LockPage, TokenList } from '../src/index.js';
 
 const secret = 's'.repeat(40);
@@ -61,7 +61,11 @@ it('keeps a watch, a lease, a lock, a lock wait and a burst across the expiry of
   const rival = connect({
     tokenFile,
     timeoutMs: 600_000,
-    onAttempt: ({ status }) => void (status === 401 && waitRefused.resolve(status)),
+    onAttempt: ({ status }) => {
+      if (status === 401) {
+        waitRefused.resolve(status);
+      }
+    },
   });
   const [events, lease] = [store.watch({ keys: 'watched' }), await store.lease('1h')];
   const burst = () =>
@@ -92,6 +96,47 @@ it('ends a watch whose JWT expires without a successor', async () => {
   await expect(events.next()).rejects.toThrow('it has expired');
 });
 
+it('continues a lock wait for the time that is left, over several rotations', async () => {
+  rotate();
+  const transport = new FetchTransport();
+  const send = transport.send.bind(transport);
+  const waitsMs: number[] = [];
+  jest.spyOn(transport, 'send').mockImplementation((request) => {
+    const [, ms] = /wait=(\d+)/.exec(request.path) ?? [];
+    if (ms !== undefined && waitsMs.push(Number(ms)) < 4) {
+      rotate();
+    }
+    return send(request);
+  });
+  const waiter = connect({ tokenFile, transport, timeoutMs: 600_000 });
+  await expect(
+    admin.lock('w', { ttl: '1h' }, () => waiter.lock('w', { waitMs: 60_000 }, () => 0)),
+  ).rejects.toMatchObject({ code: 'LOCKED' });
+  expect(waitsMs).toEqual([20_000, 1, 1, 1]);
+});
+
+it('does not rely on a read of the token that began before its refusal', async () => {
+  const first = issuer.jwt({ exp: inSeconds(100) });
+  const [slowRead, token] = [new Deferred<string>(), jest.fn<() => string | Promise<string>>(() => issuer.jwt())];
+  token.mockReturnValueOnce(first).mockReturnValueOnce(slowRead.promise);
+  const store = connect({ token, onAttempt: ({ status }) => status === 401 && setImmediate(slowRead.resolve, first) });
+  await store.put('a', 1);
+  rotate();
+  await expect(store.put('a', 2)).resolves.toHaveProperty('revision');
+});
+
+it('ends a watch when a narrower token takes precedence', async () => {
+  await admin.request('POST', '/token', { body: { ...tokenOf('app'), binding: { issuer: 'sso', group: 'team' } } });
+  const events = connect({ token: issuer.jwt({ sub: 'member', groups: ['team'] }) }).watch({
+    keys: 'a',
+    initial: true,
+  });
+  await events.next();
+  await admin.request('POST', '/token', { body: { ...tokenOf('member', 'own/'), name: 'app' } });
+  await admin.put('a', 'secret');
+  await expect(events.next()).rejects.toMatchObject({ code: 'FORBIDDEN' });
+});
+
 it('raftctl reads its token file again', async () => {
   rotate();
   const client = openClient({ endpoints: node.url, tokenFile });
@@ -117,10 +162,17 @@ it('outlasts a function that fails, and gives up on one whose tokens are all ref
 it("the chart's hook changes and removes its own tokens alone", async () => {
   const lines: string[] = [];
   await syncTokens(admin, [tokenOf('same'), tokenOf('changed'), tokenOf('removed')], () => undefined);
-  await syncTokens(admin, [tokenOf('same'), tokenOf('changed', 'a/'), tokenOf('new one')], (line) => lines.push(line));
-  expect(lines).toEqual(['Revoked helm:removed', 'Changed helm:changed', 'Created helm:new_one']);
+  const wanted = [tokenOf('refused', '\0'), tokenOf('same'), tokenOf('changed', 'a/'), tokenOf('new one')];
+  await expect(syncTokens(admin, wanted, (line) => lines.push(line))).rejects.toThrow('prefix');
+  expect(lines).toEqual(['Changed helm:changed', 'Created helm:new_one', 'Revoked helm:removed']);
   const { tokens } = await admin.request<TokenList>('GET', '/token');
-  expect(tokens.map(({ name }) => name).sort()).toEqual(['app', 'helm:changed', 'helm:new_one', 'helm:same', 'root']);
+  expect([...new Set(tokens.map(({ name }) => name))].sort()).toEqual([
+    'app',
+    'helm:changed',
+    'helm:new_one',
+    'helm:same',
+    'root',
+  ]);
   await expect(connect({ token: issuer.jwt({ sub: 'changed' }) }).put('b', 1)).rejects.toMatchObject({
     code: 'FORBIDDEN',
   });

@@ -85,6 +85,27 @@ describeWithBrowser('signing in to the console at an OpenID Connect provider', (
     expect(await tab.page.evaluate('localStorage.length + sessionStorage.length')).toBe(0);
   });
 
+  it('stays signed in if a slow renewal replaces an expired token, and not after a revocation', async () => {
+    const body = { name: 'owner', binding: { issuer: 'sso', subject: 'owner' }, rules: [{ access: 'admin' }] };
+    const { id } = await cluster.client.request<{ id: string }>('POST', '/token', { body });
+    const tab = await signInAs('owner');
+    await tab.value.waitFor();
+    const { page } = tab;
+    const { authorization } = (await page.waitForRequest('**/token/self')).headers();
+    const refusal = page.waitForResponse((response) => response.status() === 401);
+    await page.route(`${issuerUrl()}/token`, (route) => refusal.then(() => route.continue()));
+    await page.evaluate('{ const { now } = Date; Date.now = () => now() + 40 * 60_000; } undefined');
+    const expired = { status: 401, json: { code: 'UNAUTHENTICATED', detail: '' } };
+    await page.route('**/token/self', (route) =>
+      route.request().headers().authorization === authorization ? route.fulfill(expired) : route.continue(),
+    );
+    await refusal;
+    await tab.save('3');
+    await tab.sees('Saved as revision');
+    await cluster.client.request('DELETE', `/token/${id}`);
+    await tab.sees('Your session has ended');
+  });
+
   it('tells an unbound user why, and still takes a pasted token', async () => {
     const tab = await signInAs('visitor');
     await tab.sees('no token is bound to its subject "visitor"');

@@ -15,20 +15,27 @@ export async function syncTokens(
   const { tokens } = await client.request<TokenList>('GET', '/token?level=consistent');
   const managed = tokens.filter(({ name, binding }) => binding !== undefined && name.startsWith(managedPrefix));
   const kept = wanted.map(({ binding }) => managed.find((token) => isDeepStrictEqual(token.binding, binding)));
-  // First, so that an entry which the nodes refuse delays no removal.
-  for (const { id, name } of managed.filter((token) => !kept.includes(token))) {
-    await client.request('DELETE', `/token/${id}`);
-    log(`Revoked ${name}`);
-  }
+  const errors: unknown[] = [];
+  // An entry that the nodes refuse must not keep others from losing their access.
+  const apply = (line: string, change: Promise<unknown>): Promise<unknown> =>
+    change.then(log.bind(null, line), (error: unknown) => errors.push(error));
   for (const [index, { name, binding, rules }] of wanted.entries()) {
     const present = kept[index];
     if (present === undefined) {
       const body = { name: `${managedPrefix}${name.replace(/[^!-~]/g, '_')}`.slice(0, 128), binding, rules };
-      await client.request('POST', '/token', { body, idempotencyKey: crypto.randomUUID() });
-      log(`Created ${body.name}`);
+      await apply(
+        `Created ${body.name}`,
+        client.request('POST', '/token', { body, idempotencyKey: crypto.randomUUID() }),
+      );
     } else if (!isDeepStrictEqual(present.rules, rules)) {
-      await client.request('PATCH', `/token/${present.id}`, { body: { rules } });
-      log(`Changed ${present.name}`);
+      await apply(`Changed ${present.name}`, client.request('PATCH', `/token/${present.id}`, { body: { rules } }));
     }
+  }
+  // Last, so that a client whose entry is replaced by another has no gap.
+  for (const { id, name } of managed.filter((token) => !kept.includes(token))) {
+    await apply(`Revoked ${name}`, client.request('DELETE', `/token/${id}`));
+  }
+  if (errors.length > 0) {
+    throw errors[0];
   }
 }

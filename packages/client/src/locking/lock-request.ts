@@ -60,11 +60,18 @@ export class LockRequest {
 
   private async send(waitMs: number, options: Pick<Call, 'signal' | 'headers'>): Promise<Grant> {
     const { body, idempotencyKey } = this;
+    const { runtime } = this.requester.lifecycle;
+    const endMs = runtime.nowMs() + waitMs;
     const path = lockPath(this.name) + queryOf(waitMs === 0 ? {} : { wait: `${waitMs}ms` });
-    const onFailure = ({ mayHaveHappened }: RaftdbError): void => {
+    let leftMs = waitMs;
+    const onFailure = ({ mayHaveHappened, code }: RaftdbError): void => {
       this.isUnclear ||= mayHaveHappened;
+      // The attempt with the next token continues this wait.
+      leftMs = code === 'UNAUTHENTICATED' ? Math.max(1, Math.round(endMs - runtime.nowMs())) : leftMs;
     };
-    const call = { method: 'POST', path, body, idempotencyKey, waitMs, onFailure, ...options } as const;
+    const prepare = (next: Call): Call =>
+      leftMs === waitMs ? next : { ...next, path: next.path.replace(/\?wait=\d+/, `?wait=${leftMs}`) };
+    const call = { method: 'POST', path, body, idempotencyKey, waitMs, onFailure, prepare, ...options } as const;
     const lane = waitMs === 0 ? 'locks' : 'streams';
     const { body: lock, sentMs, clusterId } = await this.requester.timed<Lock>({ ...call, lane });
     const headers = clusterId === null ? undefined : { [clusterIdHeader]: clusterId };

@@ -14,6 +14,7 @@ const longUploadMs = 500;
 
 /** A provider may make a new token at each call, and a node refuse them all. */
 const tokenChangesMax = 2;
+const refusalMsMax = 1000;
 
 export interface RetryContext {
   readonly runtime: Runtime;
@@ -43,8 +44,10 @@ export class Retries {
   after(attempt: Attempt, failed: Failed): number | null {
     this.verdicts.push(failed);
     if (failed.isTokenReplaced === true && this.tokenChanges < tokenChangesMax) {
-      this.tokenChanges += 1;
-      this.context.deadline.noteAttempt(this.context.runtime.nowMs() - attempt.sentMs);
+      const spentMs = this.context.runtime.nowMs() - attempt.sentMs;
+      // A token that has expired during a wait was valid.
+      this.tokenChanges += (this.call.waitMs ?? 0) > 0 && spentMs > refusalMsMax ? 0 : 1;
+      this.context.deadline.noteAttempt(spentMs);
       return 0;
     }
     return this.pauseAfter(attempt, failed);

@@ -18,6 +18,8 @@ export class TokenSource {
   private reading: Promise<void> | null = null;
   private startedMs = -Infinity;
   private failure = '';
+  /** A read from before the latest refusal may give the refused token, although there is a newer one. */
+  private refusals = 0;
 
   constructor(
     private readonly scope: Scope,
@@ -44,11 +46,14 @@ export class TokenSource {
   async isReplaced(refused: string, limitMs: number, signal: AbortSignal | undefined): Promise<boolean> {
     if (this.token === refused) {
       this.token = null;
+      this.reading = null;
+      this.refusals += 1;
     }
     return (await this.current(limitMs, signal).catch(() => null)) !== refused;
   }
 
   private read(nowMs: number): void {
+    const { refusals } = this;
     this.startedMs = nowMs;
     this.failure = 'its function has not returned';
     const reading = Promise.resolve()
@@ -57,7 +62,7 @@ export class TokenSource {
         if (typeof token !== 'string' || !/^[!-~]+$/.test(token.trim())) {
           throw new Error('a token must be one line of text without spaces');
         }
-        this.token = token.trim();
+        this.token = refusals === this.refusals ? token.trim() : this.token;
       })
       .catch((error: unknown) => {
         this.failure = messageOf(error);

@@ -44,18 +44,31 @@ export class Connection {
   }
 
   private clientOver(send: typeof fetch): RaftdbClient {
+    let refused: string | null = null;
+    const noting: typeof fetch = async (input, init) => {
+      const response = await send(input, init);
+      refused = response.status === 401 ? new Headers(init?.headers).get('authorization') : refused;
+      return response;
+    };
     return new RaftdbClient({
       endpoints: apiBase.href.replaceAll(',', '%2C'),
       token: this.token ?? undefined,
       json: exactJson,
       timeoutMs: 10_000,
-      transport: new FetchTransport(send),
+      transport: new FetchTransport(noting),
       onAttempt: ({ code }) => {
         if (code === 'UNAUTHENTICATED') {
-          this.onRejected(this);
+          void this.noteRefusal(refused);
         }
       },
     });
+  }
+
+  /** A hidden tab can miss the time to renew its token. The client then repeats the request with the next one. */
+  private async noteRefusal(authorization: string | null): Promise<void> {
+    if (typeof this.token !== 'function' || authorization === `Bearer ${await this.token()}`) {
+      this.onRejected(this);
+    }
   }
 }
 
