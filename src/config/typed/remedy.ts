@@ -43,7 +43,7 @@ function textRemedy(form: TextForm, text: string): string {
     case 'folder':
       return pathRemedy(text);
     case 'issuers':
-      return `; ${faultOfIssuers(text) ?? ''}`;
+      return issuersRemedy(text);
     case 'schema':
       return schemaRemedy(text);
   }
@@ -57,6 +57,13 @@ function plainRemedy(setting: Setting, text: string): string {
   const cause =
     slipIn(text)?.cause ?? (setting.kind === 'list' && setting.form === 'origins' ? faultOfOrigins(text) : null);
   return `${cause === null ? '' : `; it has ${cause}`}${toWrite(acceptedForm(setting, text))}`;
+}
+
+function issuersRemedy(text: string): string {
+  const slip = slipIn(text);
+  return slip !== null && faultOfIssuers(slip.clean) === null
+    ? `; it has ${slip.cause}`
+    : `; ${faultOfIssuers(text) ?? ''}`;
 }
 
 function pathRemedy(text: string): string {

@@ -21,9 +21,10 @@ export const acceptedTexts: Readonly<Record<TextForm, string>> = {
 
 /** The value of a text. Undefined if its form does not accept it. */
 export function parseText(form: TextForm, text: string): string | undefined {
+  const trimmedUnless = (fault: string | null): string | undefined => (fault === null ? text.trim() : undefined);
   switch (form) {
     case 'postgresUrl':
-      return faultOfPostgresUrl(text) === null ? text.trim() : undefined;
+      return trimmedUnless(faultOfPostgresUrl(text));
     case 'secret':
       return text === '' || endsWithLineEnd(text) ? undefined : text;
     case 'secretFile': {
@@ -34,7 +35,7 @@ export function parseText(form: TextForm, text: string): string | undefined {
     case 'folder':
       return parsePath(text);
     case 'issuers':
-      return faultOfIssuers(text) === null ? text.trim() : undefined;
+      return trimmedUnless(faultOfIssuers(text));
     case 'schema':
       return isSchemaName(text) ? text : undefined;
   }

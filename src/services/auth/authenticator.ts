@@ -4,6 +4,7 @@ import type { Settings } from '../../config/table/settings.js';
 import { StartingError } from '../../consensus/callers/consensus.errors.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { KeyValueStore, rootTokenId } from '../../state-machine/index.js';
+import type { TokenTable } from '../../state-machine/index.js';
 import type { Caller, Client } from '../call/call.js';
 import { Problem } from '../call/problem.js';
 import { Access, accessProblem } from './access.js';
@@ -66,7 +67,16 @@ export class Authenticator {
   /** Compares the secret once. What the token allows, and whether it still counts, is decided each time. */
   identifier(credentials: Credentials): () => Client | null {
     let client: Client | null = null;
-    return () => (client ??= identifyClient(credentials, this.store));
+    let known: TokenTable | undefined;
+    return () => {
+      const { tokens } = this.store.peek().auth;
+      // While its request is open, a JWT may come under another token.
+      if (tokens !== known && (client === null || credentials.jwt !== null)) {
+        known = tokens;
+        client = identifyClient(credentials, this.store) ?? client;
+      }
+      return client;
+    };
   }
 
   /** Also true for the root token while the cluster has not got it yet: whoever founds the cluster looks at it. @throws Problem UNAUTHENTICATED. */

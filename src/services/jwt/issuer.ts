@@ -3,13 +3,17 @@ import { isDeepStrictEqual } from 'node:util';
 import { Logger } from '@nestjs/common';
 import type { JSONWebKeySet, JWTVerifyGetKey } from 'jose';
 import type { IssuerSettings } from '../../config/values/jwt-issuers.js';
+import { withinTime } from '../../consensus/callers/within-time.js';
 import { oneLine } from '../../lib/one-line.js';
 import { loadKeys } from './load-keys.js';
 import type { LoadedKeys } from './load-keys.js';
 
-/** Refreshes are at least this far apart, whatever clients send. With the timeout it stays below a client's patience for one attempt. */
+/** Refreshes are at least this far apart, whatever clients send. */
 export const refreshGapMs = 2000;
-const loadTimeoutMs = 3000;
+const loadTimeoutMs = 20_000;
+
+/** A request waits this long for a refresh: less than a client's patience for one attempt. */
+const patienceMs = 4000;
 
 export interface IssuerKeys extends LoadedKeys {
   readonly find: JWTVerifyGetKey;
@@ -38,20 +42,22 @@ export class Issuer {
     return serviceAccountDir !== undefined || url.replace(/\/$/, '') === claim.replace(/\/$/, '');
   }
 
-  /** Waits for the next refresh that the rate allows, so that a new key is never refused. @returns Whether it succeeded. */
-  refresh(): Promise<boolean> {
-    return (this.refreshing ??= this.load().finally(() => {
+  /** Waits for the next refresh that the rate allows, so that a new key is never refused. @returns Whether it succeeded in time. */
+  async refresh(): Promise<boolean> {
+    this.refreshing ??= this.load().finally(() => {
       this.refreshing = null;
       this.refreshedMs = performance.now();
-    }));
+    });
+    return (await withinTime(this.refreshing, patienceMs)) ?? false;
   }
 
   private async load(): Promise<boolean> {
     const { settings, stopping } = this;
+    const timeout = AbortSignal.timeout(loadTimeoutMs);
     try {
       await pause(Math.max(0, this.refreshedMs + refreshGapMs - performance.now()), null, { signal: stopping });
       const { createLocalJWKSet } = await import('jose');
-      const loaded = await loadKeys(settings, AbortSignal.timeout(loadTimeoutMs));
+      const loaded = await loadKeys(settings, AbortSignal.any([timeout, stopping]));
       if (this.failure !== '' || !isDeepStrictEqual({ ...loaded, find: this.keys?.find }, this.keys)) {
         this.keys = { ...loaded, find: createLocalJWKSet(loaded.keySet as JSONWebKeySet) };
         this.logger.log(`loaded the keys of the issuer ${settings.name}`);
@@ -59,7 +65,7 @@ export class Issuer {
       this.failure = '';
       return true;
     } catch (error) {
-      const failure = oneLine(String(error), 300);
+      const failure = timeout.aborted ? `no response within ${loadTimeoutMs} ms` : oneLine(String(error), 300);
       if (failure !== this.failure && !stopping.aborted) {
         this.logger.warn(`cannot load the keys of the issuer ${settings.name}; known keys stay in use (${failure})`);
       }

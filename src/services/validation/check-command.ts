@@ -83,7 +83,7 @@ function* partsOf(command: Command, table: SchemaTable): Generator<Part, void> {
     for (const schema of [undefined, ...table.covering(written.key)]) {
       if (count >= 2 * groupLimits.count || bytes >= groupLimits.bytes) {
         yield part;
-        [part, count, bytes] = [new Map(), 0, 0];
+        [part, count, bytes] = [new Map<Schema, WrittenValue[]>(), 0, 0];
       }
       count += 1;
       if (schema !== undefined) {

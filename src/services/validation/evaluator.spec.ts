@@ -21,7 +21,7 @@ test.each([
   [false, '1', 'false schema'],
 ])('%j for %s: %s', (schema, json, rule) => {
   const verdict = verdictOf(schema, json);
-  expect(verdict && verdict.rule).toBe(rule);
+  expect(verdict === null ? null : verdict?.rule).toBe(rule);
 });
 
 test('the path of a nested schema begins at the value', () => {

@@ -26,7 +26,7 @@ function start() {
   const check = async (text: string, json: string) => {
     const schema = { scope: { key: 'k' }, isNested: false, text };
     const [violation] = await validator.check(schema, [{ key: 'k', value: encodeText(json) }], new Deadline(60_000));
-    return violation && violation.rule;
+    return violation === null ? null : violation?.rule;
   };
   return { calls, check };
 }
