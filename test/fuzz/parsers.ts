@@ -50,7 +50,12 @@ export function checkTransactionBody(inputs: Inputs): void {
   if (transaction !== null) {
     parse(body);
     const envelope = { idempotency: null, command: { kind: 'transaction', ...transaction } } as const;
-    deepStrictEqual(decodeCommand(encodeCommand(envelope)), { ...envelope, actor: undefined, fence: undefined });
+    deepStrictEqual(decodeCommand(encodeCommand(envelope)), {
+      ...envelope,
+      actor: undefined,
+      fence: undefined,
+      check: undefined,
+    });
   }
 }
 
