@@ -61,7 +61,7 @@ Flags are shown with their defaults.
              --keys 1000000 --runs 200
   start      how long raftctl takes, beside a program that does nothing
              --runs 25
-  rights     what it costs to find out what a token allows
+  rights     what a permission check costs, and requests with a JWT beside those with a secret
              --tokens 1000 --rounds 11
   tls        requests on kept connections with TLS, beside those without
              --blocks 5 --seconds 3

@@ -4,8 +4,8 @@ import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { RaftdbClient } from '../../packages/client/src/index.js';
 import type { CreatedToken } from '../../src/api/tokens.js';
 import type { Findings } from './command.js';
-import { atLeast } from './figures.js';
-import { fill, inTurns, runBlock } from './load/block.js';
+import { atLeast, median, medians } from './figures.js';
+import { fill, roundsInTurns, runBlock } from './load/block.js';
 import type { Block } from './load/block.js';
 import { KEYS, workloadNamed } from './load/workloads.js';
 import { scratchFolder } from './scratch-folder.js';
@@ -49,10 +49,13 @@ export async function jwtRates(rounds: number): Promise<Required<Findings>> {
         };
         return runBlock(system, { ...workload, draw, requests: 2048 }, 1);
       };
-      await inTurns([secret, jwt], WARM_UP_ROUNDS, run);
-      const [withSecret, withJwt] = await inTurns([secret, jwt], rounds, run);
-      Object.assign(rows, { [`${workload.name}, secret`]: withSecret, [`${workload.name}, JWT`]: withJwt });
-      goals.push(atLeast(0.9, `${workload.name}, with a JWT: with a secret`, withJwt.perSecond / withSecret.perSecond));
+      await roundsInTurns([secret, jwt], WARM_UP_ROUNDS, run);
+      const [withSecret = [], withJwt = []] = await roundsInTurns([secret, jwt], rounds, run);
+      rows[`${workload.name}, secret`] = medians(withSecret);
+      rows[`${workload.name}, JWT`] = medians(withJwt);
+      // Within a round, since the speed of the machine drifts.
+      const ratios = withJwt.map(({ perSecond }, round) => perSecond / (withSecret[round]?.perSecond ?? NaN));
+      goals.push(atLeast(0.9, `${workload.name}, with a JWT: with a secret`, median(ratios)));
     }
     return { tables: { requests: rows }, goals };
   });
