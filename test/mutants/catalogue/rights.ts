@@ -47,8 +47,8 @@ export const rightsMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'src/state-machine/auth/auth.ts',
-        before: 'owner === (token.binding === undefined ? token.name : actor?.tokenName);',
-        after: "token.name !== '';",
+        before: 'owner === (token.binding === undefined ? token.name : actor?.tokenName)',
+        after: "token.name !== ''",
       },
     ],
     killers: [byTest(spec, 'use the leases of their own name, and those from before there were tokens')],
