@@ -6,6 +6,8 @@ import { assert } from '../../../src/lib/assert.js';
 import { environmentWithoutSettings } from '../../support/node-process.js';
 import { Failpoints } from '../../support/failpoints.js';
 
+const injectedError = 'a failpoint of the test';
+
 /** How a process ended. */
 export interface ProcessEnd {
   readonly code: number | null;
@@ -87,7 +89,7 @@ export class ChaosNode {
     this.isPausedNow = false;
     this.child = child;
     child.once('exit', (code, signal) => {
-      this.ended(child, { code, signal });
+      this.ended(child, { code, signal }, flags);
     });
   }
 
@@ -139,7 +141,7 @@ export class ChaosNode {
     return readFileSync(this.plan.logFile, 'utf8').trimEnd().split('\n').slice(-count);
   }
 
-  private ended(child: ChildProcess, end: ProcessEnd): void {
+  private ended(child: ChildProcess, end: ProcessEnd, flags: readonly string[]): void {
     if (this.child !== child) {
       return;
     }
@@ -147,6 +149,11 @@ export class ChaosNode {
     this.isPausedNow = false;
     // Before it handles signals, the signal ends it.
     const isInOrder = this.isStopping && (end.code === 0 || end.signal === 'SIGTERM');
-    this.onEnd(this, end, this.isEndExpected || isInOrder);
+    // An error in a background sweep or checkpoint ends the node at its next use of that database, maybe after the fault.
+    const isLate = !this.isEndExpected && end.code === 7 && this.lastLines(5).join().includes(injectedError);
+    this.onEnd(this, end, this.isEndExpected || isInOrder || isLate);
+    if (isLate && !this.isStopping) {
+      this.start(...flags);
+    }
   }
 }

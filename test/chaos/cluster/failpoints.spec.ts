@@ -75,6 +75,16 @@ describe('the failpoints of the storage', () => {
     expect(await write()).toBe(200);
   });
 
+  it('restart a node that an injected error ends outside its fault', async () => {
+    await node.failpoints.arm(failpoint('snapshot.delete', { kind: 'error', code: 'SQLITE_IOERR_READ' }));
+    expect(await writeUntilGone()).toEqual({ code: 7, signal: null });
+    await node.failpoints.disarm();
+    expect(node.isRunning).toBe(true);
+    expect(stage.recorder.findings).toEqual([]);
+    await stage.cluster.ready(node);
+    expect(await write()).toBe(200);
+  });
+
   it('make statements slow', async () => {
     await node.failpoints.arm(failpoint('log.commit', { kind: 'slow', ms: 300 }));
     const beganMs = performance.now();
