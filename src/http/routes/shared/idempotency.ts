@@ -1,9 +1,8 @@
-import { createHash, hash } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import { retentionMarginMs } from '../../../api/retries.js';
 import { Problem } from '../../index.js';
 import type { ApiRequest } from '../../index.js';
 import { durationMs } from '../../../lib/duration.js';
-import { smallWriteBytesMax } from '../../../lib/write-cost.js';
 import { isIdempotencyKey } from '../../../state-machine/index.js';
 import type { Idempotency } from '../../../state-machine/index.js';
 
@@ -72,9 +71,8 @@ function durationIn({ headers }: Fingerprinted, name: keyof typeof durationHeade
 function fingerprint(request: Fingerprinted, { resource, condition = null, raw }: Write): string {
   const head = JSON.stringify([request.method, resource, request.query.canonical(), condition]);
   const line = raw?.isBinary === true ? `${head} binary\n` : `${head}\n`;
-  const body = raw?.bytes ?? request.body;
-  // Copying a small body costs less than a native object that the garbage collector must finalize.
-  return body.length <= smallWriteBytesMax
-    ? hash('sha256', Buffer.concat([Buffer.from(line), body]), 'base64url')
-    : createHash('sha256').update(line).update(body).digest('base64url');
+  return createHash('sha256')
+    .update(line)
+    .update(raw?.bytes ?? request.body)
+    .digest('base64url');
 }
