@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { freePorts } from '../../../scripts/cluster/ports.js';
 import { blocksOf, commandsOf } from '../../../test/support/documented-commands.js';
+import { nestCompilerOptions } from './nest-compiler-options.js';
 
 const timeout = 240_000;
 
@@ -60,16 +61,7 @@ it('compiles the nightly job, and passes its tests of docs/nest.md without a clu
   await Promise.all(files.map((file, index) => writeFile(join(folder, file), blocks[index] ?? '')));
   const globals = ['it', 'expect'].map((name) => `declare const ${name}: typeof import('@jest/globals').${name};`);
   await writeFile(join(folder, 'globals.d.ts'), globals.join('\n'));
-  const compilerOptions = {
-    strict: true,
-    module: 'nodenext',
-    target: 'es2023',
-    types: ['node'],
-    skipLibCheck: true,
-    experimentalDecorators: true,
-    emitDecoratorMetadata: true,
-  };
-  await writeFile(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions }));
+  await writeFile(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions: nestCompilerOptions }));
   await run('node', 'node_modules/typescript/lib/tsc.js');
   const config = JSON.stringify({ transform: {}, testMatch: ['**/*.spec.js'], cacheDirectory: join(folder, 'cache') });
   const output = await run('node', '--experimental-vm-modules', 'node_modules/jest/bin/jest.js', '--config', config);

@@ -11,6 +11,7 @@ import { blocksOf, commandsOf } from '../../../test/support/documented-commands.
 import type { NodeProcess } from '../../../test/support/node-process.js';
 import { itWith } from '../../../test/support/optional.js';
 import { ProcessCluster } from '../../../test/support/process-cluster.js';
+import { nestCompilerOptions } from './nest-compiler-options.js';
 
 /** The files that each guide's TypeScript blocks are saved as. */
 const sources = {
@@ -18,16 +19,7 @@ const sources = {
   'locks-and-jobs': ['app.module'],
   'service-registry': ['app.module'],
 };
-const compilerOptions = {
-  strict: true,
-  module: 'nodenext',
-  target: 'es2023',
-  types: ['node'],
-  skipLibCheck: true,
-  isolatedModules: true,
-  experimentalDecorators: true,
-  emitDecoratorMetadata: true,
-};
+const compilerOptions = { ...nestCompilerOptions, isolatedModules: true };
 const itWithCurl = itWith('curl');
 const replicas: { readonly child: ChildProcess; readonly exit: Promise<unknown> }[] = [];
 
