@@ -2,11 +2,11 @@ import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globa
 import { Deferred } from '../../../src/lib/deferred.js';
 import { exactJson, FetchTransport, RaftdbClient, rawJson } from '../src/index.js';
 import type { ClientOptions, HttpAnswer, HttpRequest } from '../src/index.js';
-import { systemRuntime } from '../src/runtime.js';
 import type { TestServer } from '../src/testing/test-server.js';
 import { optionsThrough, startTestServer } from './in-memory-server.js';
 import { problem, silence } from './scripted-client.js';
 import type { Sent } from './scripted-client.js';
+import { steadyRuntime } from './steady-runtime.js';
 
 type Between = (request: HttpRequest, send: () => Promise<HttpAnswer>) => Promise<HttpAnswer>;
 
@@ -48,7 +48,7 @@ function connect(between: Between = (_, send) => send(), options: Partial<Client
     sent.push(request);
     return between(request, send);
   });
-  client = new RaftdbClient({ ...through, ...options });
+  client = new RaftdbClient({ ...through, runtime: steadyRuntime(), ...options });
 }
 
 /** Handles the first batch in its own way. */
@@ -272,7 +272,7 @@ test.each<[string, (request: HttpRequest) => Promise<HttpAnswer>]>([
   let [skippedMs, isRefused] = [0, true];
   const reports: string[] = [];
   connect((request, send) => (isRefused && request.path.startsWith('/batch') ? refuse(request) : send()), {
-    runtime: { ...systemRuntime, nowMs: () => systemRuntime.nowMs() + skippedMs },
+    runtime: steadyRuntime(() => skippedMs),
     onAttempt: ({ route }) => reports.push(route),
   });
   await putAll(5);
@@ -344,7 +344,7 @@ test.each([
   ['a proxy counts towards', {}, { code: 'UNREACHABLE', mayHaveHappened: false }],
 ])('the time that a withdrawal loses to the 429 of %s the timeout', async (_name, body, outcome) => {
   let skippedMs = 0;
-  const runtime = { ...systemRuntime, nowMs: () => systemRuntime.nowMs() + skippedMs };
+  const runtime = steadyRuntime(() => skippedMs);
   const init = { status: 429, headers: { 'retry-after': '0.001' } };
   const between: Between = (request, send) => {
     const count = sent.filter(isBatch).length;

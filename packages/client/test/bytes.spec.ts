@@ -5,6 +5,7 @@ import type { HttpAnswer, JsonFormat, RaftdbClient } from '../src/index.js';
 import type { TestServer } from '../src/testing/test-server.js';
 import { closeClients, connect } from './clients.js';
 import { optionsThrough, startTestServer } from './in-memory-server.js';
+import { steadyRuntime } from './steady-runtime.js';
 
 const valueBytesMax = 1024 * 1024;
 const one = Uint8Array.of(1, 255);
@@ -196,7 +197,7 @@ it('tells bytes from strings behind a proxy that strips headers, and otherwise n
       requests += 1;
       return send().then(change);
     });
-    const client = connect({ ...through, batching });
+    const client = connect({ ...through, batching, runtime: steadyRuntime() });
     const values = await Promise.all(['bytes', 'alike', 'text', 'object'].map((name) => client.get(`get/${name}`)));
     expect(values).toEqual([one, 'Af8=', 'a b', { a: 'Af8=' }]);
     return requests;
