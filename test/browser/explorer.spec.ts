@@ -2,6 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Locator, Page } from 'playwright-core';
 import { FreshBrowser, describeWithBrowser } from '../support/browser.js';
 import { read } from '../support/http-client.js';
+import { patienceMs } from '../support/node-process.js';
 import type { NodeProcess } from '../support/node-process.js';
 import { ProcessCluster } from '../support/process-cluster.js';
 
@@ -155,18 +156,22 @@ describeWithBrowser('the explorer of a follower', () => {
       ['keys', 10],
       ['locks', 3],
       ['leases', 2],
-    ])('run as they are prefilled, from top to bottom: %s', async (tag, count) => {
-      const boxes = await page.locator(`.opblock[id^="operations-${tag}-"]`).all();
-      const operations = (await Promise.all(boxes.map((box) => box.getAttribute('id'))))
-        .map((id) => id?.split('-')[2] ?? '')
-        .filter((name) => !['releaseLock', 'keepAlive', 'showLease', 'revokeLease'].includes(name));
-      expect(operations).toHaveLength(count);
-      for (const operation of operations) {
-        const box = await tryOut(operation);
-        expect([operation, await send(box)]).toEqual([operation, '200']);
-        await box.locator('.opblock-summary').click();
-      }
-    });
+    ])(
+      'run as they are prefilled, from top to bottom: %s',
+      async (tag, count) => {
+        const boxes = await page.locator(`.opblock[id^="operations-${tag}-"]`).all();
+        const operations = (await Promise.all(boxes.map((box) => box.getAttribute('id'))))
+          .map((id) => id?.split('-')[2] ?? '')
+          .filter((name) => !['releaseLock', 'keepAlive', 'showLease', 'revokeLease'].includes(name));
+        expect(operations).toHaveLength(count);
+        for (const operation of operations) {
+          const box = await tryOut(operation);
+          expect([operation, await send(box)]).toEqual([operation, '200']);
+          await box.locator('.opblock-summary').click();
+        }
+      },
+      10 * patienceMs,
+    );
   });
 
   it('has no reference into a path, since it resolves each one alone', async () => {

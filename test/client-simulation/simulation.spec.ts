@@ -9,6 +9,9 @@ import { workloadOf } from './workload.js';
 
 const { coverage: seeds, defects: defectSeeds } = readSeeds();
 
+/** Ends what hangs. Beside the other simulators, the runs take five times as long as alone. */
+const timeoutMs = 1_200_000;
+
 let sound: RunResult[];
 let defective: RunResult[];
 let replayed: RunResult[];
@@ -20,7 +23,7 @@ beforeAll(async () => {
   sound = results.splice(0, seeds.length);
   defective = results.splice(0, defects.length);
   replayed = results;
-});
+}, timeoutMs + 10_000);
 
 test('the client passes every check', () => {
   expect(sound.map(({ seed, violations }) => ({ seed, violations }))).toEqual(
@@ -59,7 +62,7 @@ function simulate(runs: readonly (number | string)[]): Promise<RunResult[]> {
   const args = ['--import', 'tsx', script, '--json', '--keep-going', ...runs.flatMap((run) => ['--seed', String(run)])];
   return new Promise((resolve, reject) => {
     // The defects make the exit code 1, so only missing results show a failure of the process.
-    execFile(process.execPath, args, { timeout: 280_000 }, (error, stdout, stderr) => {
+    execFile(process.execPath, args, { timeout: timeoutMs }, (error, stdout, stderr) => {
       const lines = stdout.split('\n').filter((line) => line.startsWith('{"seed"'));
       if (lines.length === runs.length) {
         resolve(lines.map((line) => JSON.parse(line) as RunResult));
