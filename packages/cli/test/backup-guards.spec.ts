@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type { RequestListener } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -109,6 +109,16 @@ describe('a backup to one object', () => {
       isStored,
     ]);
   });
+});
+
+it('--keep leaves the last whole backup with data, although a later one begins well', async () => {
+  const names = [2020, 2021, 2022].map((year) => `raftdb-${year}-01-31T02-00-00.000Z.backup`);
+  for (const name of names) {
+    writeFileSync(join(folder, name), name === names[2] ? backups.data.subarray(0, -1) : backups.data);
+  }
+  const run = await raftctl(['backup', './', '--keep', '2'], (_request, response) => response.end(backups.emptied));
+  expect(run).toMatchObject({ code: 0, errors: expect.stringContaining(`${names[2]}: the backup cannot be used`) });
+  expect(readdirSync(folder).filter((name) => names.includes(name))).toEqual(names.slice(1));
 });
 
 describe('a restore from a series', () => {

@@ -28,11 +28,12 @@ export async function applyRetention(store: BackupStore, written: SummarizedBack
   if (summary.kind === 'unreadable') {
     return { deleted: [], notes: [`Deleted nothing: ${summary.reason}. Use the raftctl of the nodes' version.`] };
   }
-  const older = await backupsBefore(store, written.name);
   const isOwn = ({ summary: other }: SummarizedBackup): boolean =>
     other.kind === 'readable' && isSameCluster(other.clusterId, summary.clusterId);
+  const listed = await backupsBefore(store, written.name);
+  const older = summary.hasData ? listed : await verifyNewest(store, listed, (each) => isOwn(each) && hasData(each));
   const own = [...older.filter(isOwn), written];
-  const lastWithData = own.findLast((backup) => backup.summary.kind === 'readable' && backup.summary.hasData);
+  const lastWithData = own.findLast(hasData);
   const expired = own.slice(0, -keep);
   const deleted = expired.filter((backup) => backup !== lastWithData).map(({ name }) => name);
   for (const name of deleted) {
@@ -43,6 +44,27 @@ export async function applyRetention(store: BackupStore, written: SummarizedBack
     notes.push(`Kept ${lastWithData.name}: the later backups have no permanent keys.`);
   }
   return { deleted, notes };
+}
+
+function hasData({ summary }: SummarizedBackup): boolean {
+  return summary.kind === 'readable' && summary.hasData;
+}
+
+/** Reads the newest matching backups to their end, until one is whole. The others become unreadable. */
+async function verifyNewest(
+  store: BackupStore,
+  backups: readonly SummarizedBackup[],
+  matches: (backup: SummarizedBackup) => boolean,
+): Promise<readonly SummarizedBackup[]> {
+  const verified = new Map<string, Summary>();
+  for (const { name } of backups.filter(matches).reverse()) {
+    const summary = await summarize(store, name, { isWhole: true });
+    verified.set(name, summary);
+    if (summary.kind === 'readable') {
+      break;
+    }
+  }
+  return backups.map(({ name, summary }) => ({ name, summary: verified.get(name) ?? summary }));
 }
 
 /** Oldest first. */

@@ -23,6 +23,10 @@ export class Summarizer {
   private summary: Summary | null = null;
   /** The first bytes, up to the length of the magic. */
   private readonly start: number[] = [];
+  private hasData = false;
+
+  /** @param options - `isWhole`: it parses to the end. */
+  constructor(private readonly options = { isWhole: false }) {}
 
   get isDone(): boolean {
     return this.summary !== null;
@@ -30,20 +34,23 @@ export class Summarizer {
 
   add(chunk: Uint8Array): void {
     this.start.push(...chunk.subarray(0, backupMagic.length - this.start.length));
-    this.summary ??= this.attempt(() => ([...this.reader.add(chunk)].length > 0 ? this.readable(true) : null));
+    this.summary ??= this.attempt(() => {
+      this.hasData = [...this.reader.add(chunk)].length > 0 || this.hasData;
+      return this.hasData && !this.options.isWhole ? this.readable() : null;
+    });
   }
 
   /** Call it after the last chunk, or once {@link isDone}. */
   finish(): Summary {
     return (this.summary ??= this.attempt(() => {
       this.reader.end();
-      return this.readable(false);
+      return this.readable();
     }));
   }
 
-  private readable(hasData: boolean): Summary {
+  private readable(): Summary {
     const { clusterId = '', revision = 0 } = this.reader.header ?? {};
-    return { kind: 'readable', clusterId, revision, hasData };
+    return { kind: 'readable', clusterId, revision, hasData: this.hasData };
   }
 
   private attempt<Result>(parse: () => Result): Result | Summary {
@@ -56,9 +63,9 @@ export class Summarizer {
   }
 }
 
-/** Reads only as much of a stored backup as its summary needs. */
-export async function summarize(store: BackupStore, name: string): Promise<Summary> {
-  const summarizer = new Summarizer();
+/** Reads only as much of a stored backup as its summary needs. With `isWhole` it reads all, and so finds any damage. */
+export async function summarize(store: BackupStore, name: string, options = { isWhole: false }): Promise<Summary> {
+  const summarizer = new Summarizer(options);
   try {
     for await (const chunk of store.read(name)) {
       summarizer.add(chunk);
