@@ -114,6 +114,15 @@ describeIf(canStartPostgres())('after a failover to a standby that lacks acknowl
     expect((await cluster.view(other)).revision).toBeGreaterThan(lostRevision);
   });
 
+  it('a node whose schema is dropped under it does not start empty', async () => {
+    cluster = await ProcessCluster.start(1, [], { env: onPostgres });
+    const node = cluster.node('node01');
+    expect((await node.json('/key/a', { method: 'PUT', body: '1' })).status).toBe(200);
+    await server.query('DROP SCHEMA raftdb_node01 CASCADE');
+    await node.json('/key/b', { method: 'PUT', body: '1' }).catch(() => undefined);
+    await expectLastingRefusal(node);
+  });
+
   it('a node starts again on the former primary', async () => {
     cluster = await ProcessCluster.start(1, [], { env: onPostgres });
     const node = cluster.node('node01');

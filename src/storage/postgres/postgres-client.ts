@@ -1,6 +1,6 @@
 import { isOutage } from '../../ports/outage.js';
 import type { NodeId } from '../../raft/index.js';
-import { toStorageError } from '../errors/classify-error.js';
+import { nativeError, toStorageError } from '../errors/classify-error.js';
 import type { StorageEvents } from '../errors/storage-events.js';
 import { StorageError, closed } from '../errors/storage.errors.js';
 import type { EntryBatch } from '../sql/batch-codec.js';
@@ -21,6 +21,8 @@ import type { PostgresOptions } from './postgres-options.js';
 
 /** How long to wait for the end of sessions whose server does not answer, in milliseconds. */
 const disconnectMs = 1000;
+
+const undefinedTable = '42P01';
 
 /**
  * Size of the tables with their indexes and the values stored outside their rows. The name of the schema is compared as
@@ -43,6 +45,8 @@ export class PostgresClient extends StorageClient {
   private lossMark: LossMark | null = null;
   /** The possible positions of the log, as far as the last sessions knew. */
   private known: readonly LogPosition[] = [];
+  /** The first sessions that missed a table. */
+  private firstDropped: NodeTables | null = null;
 
   constructor(
     private readonly options: PostgresOptions,
@@ -123,12 +127,24 @@ export class PostgresClient extends StorageClient {
     }
     try {
       return await task(tables);
-    } catch (error) {
+    } catch (thrown) {
+      const error = this.asOutageIfDropped(thrown, tables);
       if (isOutage(error) && this.tables === tables) {
         this.refusal ??= error;
       }
       throw error;
     }
+  }
+
+  /**
+   * After a dropped schema, the next process would start empty. So this one connects once more, which sets the {@link LossMark}. Other
+   * errors are returned as they are.
+   */
+  private asOutageIfDropped(error: unknown, tables: NodeTables): unknown {
+    const { code, message } = nativeError(error instanceof StorageError ? error.cause : error);
+    return code === undefinedTable && (this.firstDropped ??= tables) === tables
+      ? new StorageError('DISCONNECTED', `a table is missing at the Postgres server (${message})`, { cause: error })
+      : error;
   }
 
   protected async disconnect(): Promise<void> {
