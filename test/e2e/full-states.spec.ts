@@ -146,6 +146,22 @@ describeIf(hasProgram('mount') && checkCapability('permission to mount', await S
       expect(await write(1, () => 'more')).toBe(200);
     });
 
+    it('replaces the root token', async () => {
+      await start();
+      expect(await statusOf('GET', '/token')).toBe(200);
+      await fill(['disk']);
+      await expectAlarms(['disk']);
+
+      await node.stop('SIGKILL');
+      writeFileSync(join(folder, 'root'), `${rootToken}-2`);
+      node.start('--root-token-file', join(folder, 'root'), '--root-token-reset');
+      await node.ready();
+      await node.until(async () => (await statusOf('GET', '/token')) === 401, 'refusing the old token');
+      expect((await node.json('/token', { headers: { authorization: `Bearer root.${rootToken}-2` } })).status).toBe(
+        200,
+      );
+    });
+
     it('whose own data have filled the disk accepts writes again after a delete', async () => {
       const large = {
         'store-bytes-max': 256 * MIB,

@@ -48,7 +48,9 @@ export class TokenWatch extends Watch {
     if (rootDigest !== null && (this.mustReset || !tokens.hasRoot)) {
       await this.giveRoot(rootDigest);
     }
-    this.compareRoot();
+    if (!this.mustReset) {
+      this.compareRoot();
+    }
     const nowMs = Date.now();
     if (tokens.longEnded(nowMs).length > 0 && this.raft.leaderTime !== null) {
       await this.propose({ kind: 'rights', step: 'expire', nowMs });

@@ -16,6 +16,11 @@ const entriesOf = (count: number) =>
 test('only the revocation of a token passes every full state', () => {
   const verdicts = (command: Command) => [remedyOf, isUrgent, freesSpace].map((ask) => ask(encode(command)));
   expect(verdicts({ kind: 'rights', step: 'remove', id: 'abc' })).toEqual(['revocation', true, true]);
+  expect(verdicts({ kind: 'rights', step: 'root', digest: 'a'.repeat(64), replaces: true })).toEqual([
+    'revocation',
+    true,
+    true,
+  ]);
   expect(verdicts({ kind: 'rights', step: 'require', required: true })).toEqual([null, false, false]);
   expect(verdicts({ kind: 'deletePrefix', prefix: 'a' })).toEqual(['purge', false, true]);
   expect(verdicts({ kind: 'delete', key: 'a', condition: null })).toEqual([null, false, true]);

@@ -97,8 +97,9 @@ function countListed({ then, else: otherwise }: Transaction, countOf: KeyCounter
   return Math.min(most, listedKeysMax);
 }
 
+/** The root token is revoked by replacing it. */
 function revokes(kind: number, step: number): boolean {
-  return kind === kindBytes.rights && step === rightsStepBytes.remove;
+  return kind === kindBytes.rights && (step === rightsStepBytes.remove || step === rightsStepBytes.root);
 }
 
 function hasStep(bytes: Uint8Array, matches: (kind: number, step: number) => boolean): boolean {
