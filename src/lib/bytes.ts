@@ -226,6 +226,19 @@ export class ByteWriter {
     return this.u32(bytes.length).raw(bytes);
   }
 
+  /** Like {@link block} for a part of the bytes. A short one is copied without a view. */
+  blockAt(bytes: Uint8Array, from: number, until: number): this {
+    if (until - from > SHORT_TEXT_BYTES_MAX) {
+      return this.block(bytes.subarray(from, until));
+    }
+    this.u32(until - from).reserve(until - from);
+    for (let index = from; index < until; index += 1) {
+      this.bytes[this.length + index - from] = byteAt(bytes, index);
+    }
+    this.length += until - from;
+    return this;
+  }
+
   /** The length of the UTF-8 form as a u32, then that form. */
   text(text: string): this {
     const start = this.length;

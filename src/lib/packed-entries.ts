@@ -1,5 +1,6 @@
 import { textBytes } from './bytes.js';
-import { textHash } from './text-hash.js';
+import type { ByteWriter } from './bytes.js';
+import { hashWith, textHash } from './text-hash.js';
 
 /** A key with its value, which is a view of a request body or a command. */
 export interface KeyValue {
@@ -23,7 +24,7 @@ export interface Span {
   readonly until: number;
 }
 
-/** The sums of the lengths in UTF-8. */
+/** Lengths in UTF-8. */
 export interface EntrySizes {
   keyBytes: number;
   valueBytes: number;
@@ -35,7 +36,24 @@ const numbersPerEntry = 5;
 /** Bounds the memory that is reserved in vain if large values follow many small ones. */
 const growthMax = 32;
 
-/** Takes constant time for packed entries. */
+const backslash = 0x5c;
+
+/** Whether all keys are known to be plain, and no key or value is longer than this. Such entries need not be checked one by one. */
+export function arePlainWithin(entries: Entries, { keyBytes, valueBytes }: EntrySizes): boolean {
+  return (
+    entries instanceof PackedEntries &&
+    entries.areKeysPlain &&
+    entries.longest.keyBytes <= keyBytes &&
+    entries.longest.valueBytes <= valueBytes
+  );
+}
+
+/** Creates no view of the value. */
+export function keyAt(entries: Entries, place: number): string {
+  return entries instanceof PackedEntries ? entries.keyAt(place) : (entries.at(place)?.key ?? '');
+}
+
+/** The sums of the lengths. Takes constant time for packed entries. */
 export function sizesOf(entries: Entries): Readonly<EntrySizes> {
   if (entries instanceof PackedEntries) {
     return entries.sizes;
@@ -55,6 +73,9 @@ export function sizesOf(entries: Entries): Readonly<EntrySizes> {
 export class PackedEntries implements Entries {
   length = 0;
   readonly sizes: EntrySizes = { keyBytes: 0, valueBytes: 0 };
+  readonly longest: EntrySizes = { keyBytes: 0, valueBytes: 0 };
+  /** A plain key is ASCII without NUL or a backslash, and not empty. `decodeKey` must return its bytes as they are. */
+  areKeysPlain = true;
   /** V8 allocates a typed array of up to 64 bytes on the heap, which is much faster. */
   private numbers = new Int32Array(3 * numbersPerEntry);
   private readonly buffer: ArrayBufferLike;
@@ -68,22 +89,35 @@ export class PackedEntries implements Entries {
     this.offset = bytes.byteOffset;
   }
 
-  /** @returns The key. @throws What `decodeKey` throws. */
-  add(keySpan: Span, value: Span): string {
-    const key = this.decodeKey(this.bytes, keySpan);
+  /** @throws What `decodeKey` throws. */
+  add(key: Span, value: Span): void {
     const start = this.length * numbersPerEntry;
     if (start === this.numbers.length) {
-      this.grow(keySpan.from);
+      this.grow(key.from);
     }
-    this.numbers[start] = keySpan.from;
-    this.numbers[start + 1] = keySpan.until;
+    this.numbers[start] = key.from;
+    this.numbers[start + 1] = key.until;
     this.numbers[start + 2] = value.from;
     this.numbers[start + 3] = value.until;
-    this.numbers[start + 4] = textHash(key);
+    this.numbers[start + 4] = this.measureKey(key);
     this.length += 1;
-    this.sizes.keyBytes += textBytes(key);
     this.sizes.valueBytes += value.until - value.from;
-    return key;
+    this.longest.keyBytes = Math.max(this.longest.keyBytes, key.until - key.from);
+    this.longest.valueBytes = Math.max(this.longest.valueBytes, value.until - value.from);
+  }
+
+  /** Writes each key and value as a block, without decoding them. All keys must be plain. */
+  copyTo(writer: ByteWriter): void {
+    const { bytes, numbers } = this;
+    for (let start = 0; start < this.length * numbersPerEntry; start += numbersPerEntry) {
+      writer.blockAt(bytes, numbers[start] ?? 0, numbers[start + 1] ?? 0);
+      writer.blockAt(bytes, numbers[start + 2] ?? 0, numbers[start + 3] ?? 0);
+    }
+  }
+
+  keyAt(place: number): string {
+    const start = place * numbersPerEntry;
+    return this.decodeKey(this.bytes, { from: this.numbers[start] ?? 0, until: this.numbers[start + 1] ?? 0 });
   }
 
   at(place: number): KeyValue | undefined {
@@ -114,6 +148,25 @@ export class PackedEntries implements Entries {
     return this.length <= unpackedEntriesMax ? this.slice(0, this.length) : this;
   }
 
+  /** Counts its bytes. @returns Its `textHash`. */
+  private measureKey({ from, until }: Span): number {
+    let isPlain = from < until;
+    let hash = 0;
+    for (let offset = from; offset < until && isPlain; offset += 1) {
+      const byte = this.bytes[offset] ?? 0;
+      isPlain = byte > 0 && byte < 0x80 && byte !== backslash;
+      hash = hashWith(hash, byte);
+    }
+    if (isPlain) {
+      this.sizes.keyBytes += until - from;
+      return hash;
+    }
+    const key = this.decodeKey(this.bytes, { from, until });
+    this.areKeysPlain = false;
+    this.sizes.keyBytes += textBytes(key);
+    return textHash(key);
+  }
+
   /** Many entries get room for all that the remaining bytes seem to hold, since each copy is garbage outside the heap. */
   private grow(readBytes: number): void {
     const factor = this.length < unpackedEntriesMax ? 2 : Math.min(this.bytes.length / readBytes + 1 / 8, growthMax);
@@ -123,11 +176,11 @@ export class PackedEntries implements Entries {
   }
 
   private read(place: number): KeyValue {
-    const { bytes, numbers } = this;
+    const { numbers } = this;
     const start = place * numbersPerEntry;
     const valueFrom = numbers[start + 2] ?? 0;
     return {
-      key: this.decodeKey(bytes, { from: numbers[start] ?? 0, until: numbers[start + 1] ?? 0 }),
+      key: this.keyAt(place),
       // `subarray` takes twice as long.
       value: new Uint8Array(this.buffer, this.offset + valueFrom, (numbers[start + 3] ?? 0) - valueFrom),
     };

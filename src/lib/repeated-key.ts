@@ -1,4 +1,4 @@
-import { textHash } from './text-hash.js';
+import { hashWith, textHash } from './text-hash.js';
 
 /** An array, or a list that creates each item when it is read. */
 interface KeyedList {
@@ -23,10 +23,11 @@ export function repeatedKey(items: KeyedList): string | undefined {
   if (items.length < 2) {
     return undefined;
   }
-  const isSuspect = items.length <= directKeysMax ? null : sharesHash(items);
+  const hashAt = (place: number): number => items.hashAt?.(place) ?? textHash(items.at(place)?.key ?? '');
+  const suspects = items.length <= directKeysMax ? null : suspectsOf(items.length, hashAt);
   const seen = new Set<string>();
-  for (let place = 0; place < items.length; place += 1) {
-    const key = isSuspect?.(place) === false ? undefined : items.at(place)?.key;
+  for (let number = 0; number < (suspects ?? items).length; number += 1) {
+    const key = items.at(suspects?.[number] ?? number)?.key;
     if (key !== undefined && seen.size === seen.add(key).size) {
       return key;
     }
@@ -34,15 +35,26 @@ export function repeatedKey(items: KeyedList): string | undefined {
   return undefined;
 }
 
-/** @returns Whether the hash of the key at a place begins like that of another one. */
-function sharesHash(items: KeyedList): (place: number) => boolean {
-  const shift = Math.clz32(items.length) - spareBits;
+/** Each of the two rounds leaves about a tenth of the keys that are unique. */
+function suspectsOf(count: number, hashAt: (place: number) => number): number[] {
+  const first = withSimilarHash(count, hashAt);
+  const second = withSimilarHash(first.length, (number) => hashWith(hashAt(first[number] ?? 0), 0));
+  return second.map((number) => first[number] ?? 0);
+}
+
+/** The places, in order, whose hash begins like that of another one. */
+function withSimilarHash(count: number, hashAt: (place: number) => number): number[] {
+  const shift = Math.clz32(count) - spareBits;
   const counts = new Uint8ClampedArray(2 ** (32 - shift));
-  const counterOf = (place: number): number =>
-    (items.hashAt?.(place) ?? textHash(items.at(place)?.key ?? '')) >>> shift;
-  for (let place = 0; place < items.length; place += 1) {
-    const counter = counterOf(place);
+  for (let place = 0; place < count; place += 1) {
+    const counter = hashAt(place) >>> shift;
     counts[counter] = (counts[counter] ?? 0) + 1;
   }
-  return (place) => (counts[counterOf(place)] ?? 0) > 1;
+  const places: number[] = [];
+  for (let place = 0; place < count; place += 1) {
+    if ((counts[hashAt(place) >>> shift] ?? 0) > 1) {
+      places.push(place);
+    }
+  }
+  return places;
 }

@@ -29,7 +29,7 @@ import { readRestoreCommand, writeRestoreCommand } from './restore-codec.js';
 import { readRightsCommand, writeRightsCommand } from './rights-codec.js';
 import { readSchemaCheck, readSchemaCommand, writeSchemaCheck, writeSchemaCommand } from './schema-codec.js';
 import { readTransaction, writeTransaction } from './transaction-codec.js';
-import { readBytesValue, readEntries, readKey, readPrefix } from './value-codec.js';
+import { readBytesValue, readEntries, readKey, readPrefix, writeEntries } from './value-codec.js';
 
 /** Versions of the format below. A command is written as `plain` if possible. A reader refuses any other version. */
 export const formats = { plain: 1, levelled: 2 } as const;
@@ -258,10 +258,7 @@ function writePut(writer: ByteWriter, { condition, entries, lifetime, isBytes }:
     writeLifetime(writer, lifetime);
   }
   writeCondition(writer, condition);
-  writer.u32(entries.length);
-  for (const { key, value } of entries) {
-    writer.text(key).block(value);
-  }
+  writeEntries(writer.u32(entries.length), entries);
 }
 
 function writeActor(writer: ByteWriter, actor: Actor | undefined): void {

@@ -1,3 +1,4 @@
+import { keyAt } from '../../lib/packed-entries.js';
 import type { Command, CommandEnvelope, Fence, LeaseCommand, LockCommand, PutCommand } from './commands.js';
 import type { Lifetime } from './lifetimes.js';
 import type { Need, RightsCommand } from './rights.js';
@@ -23,8 +24,8 @@ export function lockNeed(name: string, access: 'read' | 'write'): Need {
 }
 
 function* putNeeds({ entries, lifetime }: PutCommand): Generator<Need, void> {
-  for (const { key } of entries) {
-    yield { access: 'write', key };
+  for (let place = 0; place < entries.length; place += 1) {
+    yield { access: 'write', key: keyAt(entries, place) };
   }
   yield* lifetimeNeeds(lifetime);
 }

@@ -1,8 +1,9 @@
 import { ByteReader, decodeTextAt, MalformedBytesError, requireUtf8, requireUtf8At } from '../../lib/bytes.js';
-import { PackedEntries, unpackedEntriesMax } from '../../lib/packed-entries.js';
+import type { ByteWriter } from '../../lib/bytes.js';
+import { arePlainWithin, PackedEntries, unpackedEntriesMax } from '../../lib/packed-entries.js';
 import type { Entries, KeyValue } from '../../lib/packed-entries.js';
 import { valueBytesMax } from './values.js';
-import { validateKey, validatePrefix } from './keys.js';
+import { keyBytesMax, validateKey, validatePrefix } from './keys.js';
 import type { KeyCheck } from './keys.js';
 
 /** Bytes of the length before a key or a value. */
@@ -38,6 +39,16 @@ export function readBytesValue(reader: ByteReader): Uint8Array {
   return reader.raw(length);
 }
 
+export function writeEntries(writer: ByteWriter, entries: Entries): void {
+  if (entries instanceof PackedEntries && entries.areKeysPlain) {
+    entries.copyTo(writer);
+    return;
+  }
+  for (const { key, value } of entries) {
+    writer.text(key).block(value);
+  }
+}
+
 /** Reads keys, each with its value, which must be all that is left. @throws MalformedBytesError. */
 export function readEntries(reader: ByteReader, count: number): Entries {
   if (count > unpackedEntriesMax) {
@@ -63,9 +74,14 @@ function packEntries(bytes: Uint8Array, count: number): Entries {
     reader.skip(valueBytes);
     const value = { from: until + lengthBytes, until: offset() };
     requireUtf8At(bytes, value.from, value.until);
-    requireValid(entries.add({ from, until }, value), validateKey);
+    entries.add({ from, until }, value);
   }
   reader.end();
+  if (!arePlainWithin(entries, { keyBytes: keyBytesMax, valueBytes: valueBytesMax })) {
+    for (let place = 0; place < count; place += 1) {
+      requireValid(entries.keyAt(place), validateKey);
+    }
+  }
   return entries;
 }
 

@@ -94,7 +94,7 @@ function scanMember(cursor: JsonCursor, body: Uint8Array, members: PackedEntries
   if (!cursor.skipName()) {
     return faultOf(cursor);
   }
-  const name = { from: keyStart, until: cursor.nameEnd };
+  const name = { from: keyStart + 1, until: cursor.nameEnd - 1 };
   const valueStart = cursor.offset;
   if (!cursor.skipValue()) {
     return { ...faultOf(cursor), key: decodeName(body, name) };
@@ -104,9 +104,10 @@ function scanMember(cursor: JsonCursor, body: Uint8Array, members: PackedEntries
   return null;
 }
 
+/** The span is without the quotes. */
 function decodeName(body: Uint8Array, { from, until }: Span): string {
-  const unquoted = decodeTextAt(body, { from: from + 1, until: until - 1 });
-  return unquoted.includes('\\') ? decodeString(body, from, until) : unquoted;
+  const unquoted = decodeTextAt(body, { from, until });
+  return unquoted.includes('\\') ? decodeString(body, from - 1, until + 1) : unquoted;
 }
 
 /** The text that a JSON string stands for. @param quoted - Has a valid one, with its quotes, from `from` to before `until`. */

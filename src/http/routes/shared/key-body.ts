@@ -1,8 +1,10 @@
 import { Problem } from '../../index.js';
 import type { ProblemCode } from '../../index.js';
 import { oneLine } from '../../../lib/one-line.js';
+import { arePlainWithin } from '../../../lib/packed-entries.js';
 import type { Entries } from '../../../lib/packed-entries.js';
 import {
+  keyBytesMax,
   scanMembers,
   scanValue,
   validateKey,
@@ -25,15 +27,7 @@ export function membersOf(body: Uint8Array, valueBytesMax: number): Entries {
   const scanned = scanMembers(body, { depthMax: valueDepthMax });
   switch (scanned.kind) {
     case 'members':
-      for (const { key, value } of scanned.members) {
-        const check = validateKey(key);
-        if (check.kind === 'invalid') {
-          throw ofKey(key, 'INVALID_KEY', check.reason);
-        }
-        if (!fitsLimit(value.length, valueBytesMax)) {
-          throw ofKey(key, 'VALUE_TOO_LARGE', tooLargeText(valueBytesMax));
-        }
-      }
+      requireStorable(scanned.members, valueBytesMax);
       return scanned.members;
     case 'emptyObject':
       throw new Problem('EMPTY_WRITE', 'The object is empty. Send at least one key with its value.');
@@ -48,6 +42,21 @@ export function membersOf(body: Uint8Array, valueBytesMax: number): Entries {
       throw scanned.key === undefined
         ? new Problem('INVALID_JSON', faultText(body, scanned))
         : ofKey(scanned.key, 'INVALID_JSON', faultText(body, scanned));
+  }
+}
+
+function requireStorable(members: Entries, valueBytesMax: number): void {
+  if (arePlainWithin(members, { keyBytes: keyBytesMax, valueBytes: Math.min(valueBytesMax, storableBytesMax) })) {
+    return;
+  }
+  for (const { key, value } of members) {
+    const check = validateKey(key);
+    if (check.kind === 'invalid') {
+      throw ofKey(key, 'INVALID_KEY', check.reason);
+    }
+    if (!fitsLimit(value.length, valueBytesMax)) {
+      throw ofKey(key, 'VALUE_TOO_LARGE', tooLargeText(valueBytesMax));
+    }
   }
 }
 
