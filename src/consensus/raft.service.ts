@@ -321,6 +321,11 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
     return this.lifecycle.node?.core.state.log.bytes ?? 0;
   }
 
+  /** Whether new writes would wait behind a wide entry (ADR 29). */
+  get hasWideEntry(): boolean {
+    return this.lifecycle.node?.core.state.hasWideEntry ?? false;
+  }
+
   /** Whether an entry is being applied in steps. */
   get isWithinEntry(): boolean {
     return this.lifecycle.node?.loop.isWithinEntry ?? false;

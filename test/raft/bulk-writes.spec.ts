@@ -5,8 +5,8 @@ import { command, durableState, electionTicks, members, message } from '../suppo
 import { TestNode } from '../support/raft-node.js';
 
 const config = {
-  bulkCostOf: (data: Uint8Array) => ({ some: 20, bulk: 1000, wide: 2000 })[decodeText(data).slice(0, 4)] ?? 0,
-  bulkCostMax: 2000,
+  bulkCostOf: (data: Uint8Array) => ({ some: 20, bulk: 1000, wide: 4000 })[decodeText(data).slice(0, 4)] ?? 0,
+  bulkCostMax: 4000,
   logBytesMax: 4000,
 };
 
@@ -56,7 +56,9 @@ describe('a leader', () => {
     const node = leader();
     node.propose('wide', 'bulk');
     node.tick(4);
+    expect(node.state.hasWideEntry).toBe(true);
     acknowledge(node);
+    expect(node.state.hasWideEntry).toBe(false);
     node.tick(2);
     node.propose('small');
     expect(outcomes(node)).toEqual(['1 accepted', '3 accepted']);

@@ -33,7 +33,7 @@ export interface CoreConfig {
   readonly remedyOf: (command: Uint8Array) => 'purge' | 'revocation' | null;
   /** The cost of a bulk write; 0 for a command that is never held back. Pure. */
   readonly bulkCostOf: (command: Uint8Array) => number;
-  /** A leader holds bulk writes back while those that it has not applied cost this much. */
+  /** An entry of this cost is wide. A leader holds bulk writes back while those that it has not applied cost half of it. */
   readonly bulkCostMax: number;
   /** A learner is promoted when it lags by at most this many entries. */
   readonly promoteLagEntriesMax: number;

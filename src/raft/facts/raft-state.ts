@@ -105,7 +105,7 @@ export class RaftState {
   receiving: ReceivingSnapshot | null = null;
   /** A commit index, and the tick at which it was known. It is replaced once it is applied. */
   applyMark = { index: 0, tick: 0 };
-  /** The last received entry that alone costs `bulkCostMax`. */
+  /** The last entry that alone costs `bulkCostMax`. */
   wideEntryIndex: LogIndex = 0;
   /** Time of the last entry of the log, kept over compaction. */
   lastEntryTimeMs: number;
@@ -162,6 +162,11 @@ export class RaftState {
     }
     const committed = log.configurationAsOf(commitIndex);
     return committed.isVoter(config.nodeId) && committed.knows(config.nodeId, config.instanceId);
+  }
+
+  /** Whether the log has a wide entry that is not applied yet. */
+  get hasWideEntry(): boolean {
+    return this.lastApplied < Math.min(this.wideEntryIndex, this.log.lastIndex);
   }
 
   get isLeader(): boolean {

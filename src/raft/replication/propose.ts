@@ -88,6 +88,7 @@ export function appendHeld(state: RaftState): void {
     if (decided.kind === 'accepted') {
       bulk.noteAppended(decided.index, held.cost, state.now);
       if (held.cost >= state.config.bulkCostMax) {
+        state.wideEntryIndex = decided.index;
         bulk.wide = { sinceTick: state.now, busyTick: state.now };
       }
       allowance = currentAllowance();

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { expect, test } from '@jest/globals';
+import { afterEach, expect, jest, test } from '@jest/globals';
 import type { Settings } from '../../config/table/settings.js';
 import type { RaftService } from '../../consensus/raft.service.js';
 import { Deferred } from '../../lib/deferred.js';
@@ -8,9 +8,14 @@ import { BulkWrites } from './bulk-writes.js';
 
 const KIB = 1024;
 
+afterEach(() => {
+  jest.restoreAllMocks();
+});
+
 function setUp(proposalsPendingMax = 384) {
   const settings = { proposalsPendingMax, proposalsPendingBytesMax: 2048 * KIB } as Settings;
-  const bulk = new BulkWrites({ noteRefusal: () => undefined } as unknown as RaftService, settings);
+  const raft = { noteRefusal: () => undefined, hasWideEntry: false };
+  const bulk = new BulkWrites(raft as unknown as RaftService, settings);
   const running = new Map<string, Deferred<void>>();
   const send = (name: string, body: Uint8Array, { timeoutMs = 60_000, isGone = false } = {}) =>
     bulk.inTurn({ body, deadline: new Deadline(timeoutMs), isGone: () => isGone }, 'members', () => {
@@ -29,13 +34,15 @@ function setUp(proposalsPendingMax = 384) {
     await nextTurn();
     return names;
   };
-  return { send, finish };
+  return { bulk, raft, send, finish };
 }
 
 const value = (kib: number) => Buffer.alloc(kib * KIB, 'x');
 const tinyKeys = (kib: number) => Buffer.alloc(kib * KIB, '"abc":1,');
 
 test('a body of tiny keys takes the room of many values of its size, and small writes never wait', async () => {
+  // Parsing rests after a slow turn, which a busy machine can cause.
+  jest.spyOn(performance, 'now').mockReturnValue(0);
   const { send, finish } = setUp();
   void Promise.all([send('a', value(100)), send('b', value(100)), send('c', tinyKeys(100)), send('d', tinyKeys(100))]);
   void send('small', tinyKeys(4));
@@ -63,4 +70,19 @@ test('a write is refused unparsed after half of its timeout, when too many wait,
   await expect(send('surplus', value(10))).rejects.toMatchObject(overloaded);
   expect([await finish(), await finish()]).toEqual([['first'], ['patient']]);
   expect(await gone).toMatchObject(overloaded);
+});
+
+test('a wide body is not parsed behind a wide entry, and is refused if that lasts', async () => {
+  const { bulk, raft } = setUp();
+  const parsesBehindEntry = (body: Uint8Array, timeoutMs = 60_000) =>
+    bulk.inTurn({ body, deadline: new Deadline(timeoutMs), isGone: () => false }, 'members', () =>
+      Promise.resolve(raft.hasWideEntry),
+    );
+  raft.hasWideEntry = true;
+  expect(await parsesBehindEntry(value(1024))).toBe(true);
+  await expect(parsesBehindEntry(tinyKeys(200), 40)).rejects.toMatchObject({ code: 'OVERLOADED' });
+  const patient = parsesBehindEntry(tinyKeys(200));
+  await nextTurn();
+  raft.hasWideEntry = false;
+  expect(await patient).toBe(false);
 });

@@ -1,13 +1,21 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { Inject, Injectable } from '@nestjs/common';
 import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { bulkCostMax, bulkWaitMsMax, smallWriteBytesMax, writeCost } from '../../lib/write-cost.js';
 import { Problem } from '../call/problem.js';
+import { TimeSlices } from '../call/time-slices.js';
 import { WriteTurns } from './write-turns.js';
 import type { WaitingCall } from './write-turns.js';
 
 const colon = 0x3a;
+
+/** A cheaper body is parsed within a few milliseconds. */
+const pacedCostMin = 256 * 1024;
+
+/** After a wide entry, the writes behind it get this long for their responses. */
+const quietMs = 10;
 
 const busy = new Problem(
   'OVERLOADED',
@@ -24,17 +32,18 @@ type WriteCall = WaitingCall & { readonly body: Uint8Array };
 @Injectable()
 export class BulkWrites {
   private readonly turns: WriteTurns;
+  private readonly parsing = new TimeSlices();
 
-  constructor(raft: RaftService, @Inject(SETTINGS) settings: Settings) {
+  constructor(
+    private readonly raft: RaftService,
+    @Inject(SETTINGS) settings: Settings,
+  ) {
     this.turns = new WriteTurns({
       costMax: Math.min(bulkCostMax, settings.proposalsPendingBytesMax / 2),
       countMax: settings.proposalsPendingMax / 2,
       waitersMax: settings.proposalsPendingMax,
       waitMsMax: bulkWaitMsMax,
-      refuse: () => {
-        raft.noteRefusal();
-        return busy;
-      },
+      refuse: () => this.refuse(),
     });
   }
 
@@ -50,15 +59,46 @@ export class BulkWrites {
       return write();
     }
     const cost = writeCost({ bytes: body.length, keys: shape === 'value' ? 1 : countColons(body) });
-    return this.turns.take(call, cost, write);
+    if (cost < pacedCostMin) {
+      return this.turns.take(call, cost, write);
+    }
+    const attempt = async (): Promise<T> => write();
+    const untilMs = performance.now() + this.turns.waitMsOf(call);
+    return this.turns.take(call, cost, async () => {
+      if (cost >= bulkCostMax) {
+        await this.afterWideEntry(untilMs);
+      }
+      return new Promise((resolve) => {
+        this.parsing.run(() => {
+          resolve(attempt());
+        });
+      });
+    });
+  }
+
+  /** Parsing would prolong the wait of the writes behind a wide entry, and the leader would hold a second one back anyway. */
+  private async afterWideEntry(untilMs: number): Promise<void> {
+    let wasBusy: boolean;
+    do {
+      wasBusy = this.raft.hasWideEntry;
+      if (wasBusy && performance.now() >= untilMs) {
+        throw this.refuse();
+      }
+      await pause(quietMs);
+    } while (wasBusy || this.raft.hasWideEntry);
+  }
+
+  private refuse(): Problem {
+    this.raft.noteRefusal();
+    return busy;
   }
 }
 
 /** An upper bound of the number of members in a JSON text. */
 function countColons(text: Uint8Array): number {
   let count = 0;
-  for (let place = text.indexOf(colon); place !== -1; place = text.indexOf(colon, place + 1)) {
-    count += 1;
+  for (let place = text.indexOf(colon); place >= 0 && place < text.length; place += 1) {
+    count += text[place] === colon ? 1 : 0;
   }
   return count;
 }

@@ -35,6 +35,11 @@ export class WriteTurns {
     return this.hasRoom && this.waiters.size === 0 ? this.run(cost, write) : this.wait(call, cost, write);
   }
 
+  /** How long a call that arrives now may wait. */
+  waitMsOf({ deadline }: WaitingCall): number {
+    return Math.min(deadline.timeoutMs / 2, this.limits.waitMsMax);
+  }
+
   private get hasRoom(): boolean {
     return this.cost < this.limits.costMax && this.count < this.limits.countMax;
   }
@@ -58,7 +63,7 @@ export class WriteTurns {
         reject(this.limits.refuse(cost));
       };
       const mayWait = this.waiters.size < this.limits.waitersMax;
-      const timer = setTimeout(refuse, mayWait ? Math.min(call.deadline.timeoutMs / 2, this.limits.waitMsMax) : 0);
+      const timer = setTimeout(refuse, mayWait ? this.waitMsOf(call) : 0);
       const start = (): void => {
         clearTimeout(timer);
         if (call.isGone()) {

@@ -107,7 +107,9 @@ export class MemoryGuard implements OnApplicationShutdown {
 
   /** Small writes wait while a large entry is applied, and a collection would prolong that. */
   private mayPostpone(): boolean {
-    return this.raft.isWithinEntry && !isMemoryPressure('severe', this.settings.memoryBytes);
+    return (
+      (this.raft.isWithinEntry || this.raft.hasWideEntry) && !isMemoryPressure('severe', this.settings.memoryBytes)
+    );
   }
 
   private async collect(): Promise<void> {
