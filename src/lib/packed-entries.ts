@@ -48,11 +48,6 @@ export function arePlainWithin(entries: Entries, { keyBytes, valueBytes }: Entry
   );
 }
 
-/** Creates no view of the value. */
-export function keyAt(entries: Entries, place: number): string {
-  return entries instanceof PackedEntries ? entries.keyAt(place) : (entries.at(place)?.key ?? '');
-}
-
 /** The sums of the lengths. Takes constant time for packed entries. */
 export function sizesOf(entries: Entries): Readonly<EntrySizes> {
   if (entries instanceof PackedEntries) {

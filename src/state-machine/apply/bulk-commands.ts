@@ -4,7 +4,7 @@ import type { LeaseId } from '../commands/lifetimes.js';
 import type { CommandResult } from '../commands/results.js';
 import { leasedPutsOf, operationsOf } from '../commands/transactions.js';
 import type { Transaction } from '../commands/transactions.js';
-import { keysPerStep } from '../keyspace/index.js';
+import { inBatches, keysPerStep } from '../keyspace/index.js';
 import type { Keyspace, Prefetched } from '../keyspace/index.js';
 import { compareValues, valueConditionsOf } from '../kv/compare-values.js';
 import { writtenBytes } from '../kv/kv.js';
@@ -64,12 +64,8 @@ function* prefetchPut({ quota, kv }: State, command: PutCommand): Generator<void
   if (quota.growthRefusal(writtenBytes(command), () => 0) === null) {
     return {};
   }
-  const { entries } = command;
   let replacedBytes = 0;
-  for (let from = 0; from < entries.length; from += keysPerStep) {
-    replacedBytes += kv.replacedBytes(entries, from, Math.min(from + keysPerStep, entries.length));
-    yield;
-  }
+  yield* inBatches(command.entries, (entries) => (replacedBytes += kv.replacedBytes(entries)));
   return { replacedBytes };
 }
 

@@ -1,4 +1,3 @@
-import { keyAt } from '../../lib/packed-entries.js';
 import type { Command, CommandEnvelope, Fence, LeaseCommand, LockCommand, PutCommand } from './commands.js';
 import type { Lifetime } from './lifetimes.js';
 import type { Need, RightsCommand } from './rights.js';
@@ -24,8 +23,8 @@ export function lockNeed(name: string, access: 'read' | 'write'): Need {
 }
 
 function* putNeeds({ entries, lifetime }: PutCommand): Generator<Need, void> {
-  for (let place = 0; place < entries.length; place += 1) {
-    yield { access: 'write', key: keyAt(entries, place) };
+  for (const { key } of entries) {
+    yield { access: 'write', key };
   }
   yield* lifetimeNeeds(lifetime);
 }

@@ -1,4 +1,4 @@
-import { keyAt, sizesOf } from '../../lib/packed-entries.js';
+import { sizesOf } from '../../lib/packed-entries.js';
 import type { Entries } from '../../lib/packed-entries.js';
 import type { DeleteCommand, PutCommand, TransactionCommand } from '../commands/commands.js';
 import { keysPerLeaseMax } from '../commands/lifetimes.js';
@@ -93,10 +93,10 @@ export class Kv {
   }
 
   /** The cost of the keys that these entries would replace. */
-  replacedBytes(entries: Entries, from = 0, until = entries.length): number {
+  replacedBytes(entries: Entries): number {
     let bytes = 0;
-    for (let place = from; place < until; place += 1) {
-      bytes += this.keyspace.costOf(keyAt(entries, place));
+    for (const { key } of entries) {
+      bytes += this.keyspace.costOf(key);
     }
     return bytes;
   }
