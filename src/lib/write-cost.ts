@@ -4,6 +4,9 @@ export const smallWriteBytesMax = 4 * 1024;
 /** The cost of the bulk writes that may be in progress together: about a tenth of a second of applying. */
 export const bulkCostMax = 8 * 2 ** 20;
 
+/** The cost of the bulk writes that may be in the log unapplied. A small write waits until they are sent, stored and applied. */
+export const unappliedCostMax = bulkCostMax / 2;
+
 /**
  * The longest wait of a bulk write at each of its two queues. Together they stay below `retentionMarginMs`, or a retry could outlast
  * the record of its first attempt and be applied again.

@@ -7,6 +7,7 @@ import { TestNode } from '../support/raft-node.js';
 const config = {
   bulkCostOf: (data: Uint8Array) => ({ some: 20, bulk: 1000, wide: 4000 })[decodeText(data).slice(0, 4)] ?? 0,
   bulkCostMax: 4000,
+  unappliedCostMax: 2000,
   logBytesMax: 4000,
 };
 

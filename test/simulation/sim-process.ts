@@ -322,6 +322,7 @@ export class SimProcess {
       bootNumber,
       ...commandRules(this.stateMachine),
       bulkCostMax: 2 * bulkCost,
+      unappliedCostMax: 2 * bulkCost,
       ...timing,
       tickMs,
       ...core,

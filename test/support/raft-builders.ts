@@ -48,6 +48,7 @@ export function coreConfig(nodeId: NodeId, changes: Partial<CoreConfig> = {}): C
     remedyOf: () => null,
     bulkCostOf: () => 0,
     bulkCostMax: 1,
+    unappliedCostMax: 1,
     promoteLagEntriesMax: 10,
     commitPersistTicks: 5,
     ...changes,

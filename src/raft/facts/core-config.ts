@@ -33,8 +33,10 @@ export interface CoreConfig {
   readonly remedyOf: (command: Uint8Array) => 'purge' | 'revocation' | null;
   /** The cost of a bulk write; 0 for a command that is never held back. Pure. */
   readonly bulkCostOf: (command: Uint8Array) => number;
-  /** An entry of this cost is wide. A leader holds bulk writes back while those that it has not applied cost half of it. */
+  /** An entry of this cost is wide. */
   readonly bulkCostMax: number;
+  /** A leader holds bulk writes back while those that it has not applied cost this much. At most `bulkCostMax`. */
+  readonly unappliedCostMax: number;
   /** A learner is promoted when it lags by at most this many entries. */
   readonly promoteLagEntriesMax: number;
   /** A changed commit index is stored after this time, with entries after half of it. */

@@ -10,9 +10,6 @@ const busyTimeoutsMax = 30;
 /** During a pause, bulk writes may cost this part of the log in each election timeout. */
 const tricklePart = 1 / 128;
 
-/** The part of `bulkCostMax` that may be in the log unapplied. A small write waits for it to be sent, stored and applied. */
-const unappliedPart = 1 / 2;
-
 /** The rest after a wide entry, as a part of the time that it took, or of an election timeout. */
 const restPart = 3 / 4;
 
@@ -23,7 +20,7 @@ const restPart = 3 / 4;
 export function bulkAllowance(state: RaftState): number {
   const { bulk, config } = state;
   const isBusy =
-    bulk.costAfter(state.lastApplied) >= config.bulkCostMax * unappliedPart ||
+    bulk.costAfter(state.lastApplied) >= config.unappliedCostMax ||
     state.configuration.voterIds.some((id) => isWaitedFor(state, state.progress.get(id)));
   followWideEntry(state, isBusy);
   if (!isBusy && state.now >= bulk.restUntilTick && logPart(state) <= logLimits.bulk) {
