@@ -125,6 +125,16 @@ test('keys can come from a file, and an email address counts once it is verified
   expect(issuer.requests).toEqual([]);
 });
 
+test.each([
+  ['big-endian UTF-16', (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
+  ['UTF-16 without a byte-order mark', (text: string) => Buffer.from(text, 'utf16le')],
+])('a file of keys may be in %s', async (_name, encode) => {
+  const keysFile = join(folder, 'keys.json');
+  writeFileSync(keysFile, encode(JSON.stringify({ keys: [issuer.key.jwk] })));
+  await start({ keysFile });
+  expect(await statusOf(issuer.jwt())).toBe(200);
+});
+
 test('the API server of Kubernetes names its issuer, and alone gets the token of the node', async () => {
   writeFileSync(join(folder, 'token'), 'own\n');
   writeFileSync(join(folder, 'ca.crt'), '');

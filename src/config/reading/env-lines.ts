@@ -1,4 +1,5 @@
 import { getDefaultParser } from '@nestjs/config';
+import { decodeFileText } from '../../lib/file-text.js';
 import { SettingsError } from '../values/messages.js';
 
 /** One `NAME=value` of a file. */
@@ -43,11 +44,8 @@ export function parseEnvLines(bytes: Buffer, file: string): Assignment[] {
   return assignments;
 }
 
-/** Windows PowerShell writes UTF-16. Without a byte-order mark it shows in the zero byte of the first character. */
 function decode(bytes: Buffer, file: string): string {
-  const [first, second] = bytes;
-  const encoding = first === 0xff || second === 0 ? 'utf-16le' : first === 0xfe || first === 0 ? 'utf-16be' : 'utf-8';
-  const text = new TextDecoder(encoding).decode(bytes);
+  const text = decodeFileText(bytes);
   if (text.includes('\0')) {
     throw new SettingsError(`${file} is not text, or mixes encodings: save it as UTF-8`);
   }

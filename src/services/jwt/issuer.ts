@@ -5,7 +5,7 @@ import type { JSONWebKeySet, JWTVerifyGetKey } from 'jose';
 import type { IssuerSettings } from '../../config/values/jwt-issuers.js';
 import { withinTime } from '../../consensus/callers/within-time.js';
 import { oneLine } from '../../lib/one-line.js';
-import { loadKeys } from './load-keys.js';
+import { baseOf, loadKeys } from './load-keys.js';
 import type { LoadedKeys } from './load-keys.js';
 
 /** Refreshes are at least this far apart, whatever clients send. */
@@ -39,7 +39,7 @@ export class Issuer {
     if (this.keys !== null) {
       return this.keys.metadata.issuer === claim;
     }
-    return serviceAccountDir !== undefined || url.replace(/\/$/, '') === claim.replace(/\/$/, '');
+    return serviceAccountDir !== undefined || baseOf(url) === baseOf(claim);
   }
 
   /** Waits for the next refresh that the rate allows, so that a new key is never refused. @returns Whether it succeeded in time. */

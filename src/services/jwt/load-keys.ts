@@ -3,6 +3,7 @@ import { z } from 'zod';
 import type { ProviderMetadata } from '../../api/tokens.js';
 import { isTrustworthy } from '../../config/values/jwt-issuers.js';
 import type { IssuerSettings } from '../../config/values/jwt-issuers.js';
+import { decodeFileText } from '../../lib/file-text.js';
 import { requestJson } from '../../process/request-json.js';
 import { readServiceAccount } from '../../process/service-account.js';
 
@@ -27,7 +28,7 @@ export async function loadKeys(settings: IssuerSettings, signal: AbortSignal): P
   if (keysFile !== undefined) {
     return { metadata: { issuer: url }, keySet: JSON.parse(await readText(keysFile)) };
   }
-  const base = url.replace(/\/$/, '');
+  const base = baseOf(url);
   const request = {
     signal,
     ca: caFile === undefined ? undefined : await readText(caFile),
@@ -43,7 +44,7 @@ export async function loadKeys(settings: IssuerSettings, signal: AbortSignal): P
     // The document may name a public address, to which the token must not go.
     return { metadata, keySet: await requestJson(`${base}/openid/v1/jwks`, request) };
   }
-  if (metadata.issuer.replace(/\/$/, '') !== base) {
+  if (baseOf(metadata.issuer) !== base) {
     throw new Error(`${url} calls itself ${metadata.issuer}: use that as its url`);
   }
   if (metadata.jwks_uri === undefined) {
@@ -52,8 +53,11 @@ export async function loadKeys(settings: IssuerSettings, signal: AbortSignal): P
   return { metadata, keySet: await requestJson(metadata.jwks_uri, request) };
 }
 
-/** In UTF-8 or, as PowerShell writes it, UTF-16. */
+/** Providers and their users differ in whether an issuer's URL ends with a slash. */
+export function baseOf(issuerUrl: string): string {
+  return issuerUrl.replace(/\/$/, '');
+}
+
 async function readText(file: string): Promise<string> {
-  const bytes = await readFile(file);
-  return new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-8').decode(bytes);
+  return decodeFileText(await readFile(file));
 }
