@@ -74,6 +74,9 @@ test('an operation of a batch fails alone, and so does its retry', async () => {
   const batch = () => send('POST /batch', { operations }, { 'idempotency-key': 'batch' });
   const results = [{ item: { value: good } }, { status: 200 }, { status: 422, violation }, { status: 200 }];
   expect([await batch(), await batch()]).toMatchObject([{ results }, { results }]);
+  expect(await send('POST /batch?skip=2', { operations }, { 'idempotency-key': 'batch' })).toMatchObject({
+    results: [{}, {}, { status: 422, detail: expect.stringContaining('at an earlier attempt') }, {}],
+  });
   await detach();
   expect(await batch()).toMatchObject({ results: results.with(2, { status: 422 }) });
 });

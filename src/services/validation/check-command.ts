@@ -60,12 +60,12 @@ export async function violationsOf(
   return violations;
 }
 
-/** @param violation - Undefined for the remembered result of a batch whose schema has changed since. */
+/** @param violation - Undefined for the remembered result of a batch, if the retry skips the write or the schema has changed. */
 export function violationProblem(violation: SchemaViolation | undefined): Problem {
   if (violation === undefined) {
     return new Problem(
       'SCHEMA_VIOLATION',
-      'The value broke a schema that has changed since. Nothing was changed; write it again.',
+      'The value broke a schema at an earlier attempt. Nothing was changed; a new write checks it again.',
     );
   }
   const { key, path, rule, message, scope } = violation;
