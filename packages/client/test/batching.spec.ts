@@ -24,7 +24,7 @@ afterEach(async () => {
   await server.stop();
 });
 
-const isProbe = ({ body }: HttpRequest) => body === '{"operations":[]}';
+const isProbe = ({ body }: HttpRequest) => typeof body === 'string' && body.trimEnd() === '{"operations":[]}';
 const isBatch = (request: HttpRequest) => request.path.startsWith('/batch') && !isProbe(request);
 const keys = (count: number) => Array.from({ length: count }, (_, index) => `k${index}`);
 const putAll = (count: number) => Promise.all(keys(count).map((key) => client.put(key, key)));
@@ -288,6 +288,73 @@ test.each<[string, (request: HttpRequest) => Promise<HttpAnswer>]>([
   expect(sent.some(isBatch)).toBe(true);
 });
 
+describe.each<[string, (request: HttpRequest) => Promise<HttpAnswer>]>([
+  ['closes the connection', () => Promise.reject(new Error('the connection broke'))],
+  ['responds with 502', (request) => respond(request, new Response('no', { status: 502 }))],
+  ['serves a page', (request) => respond(request, new Response('<html>'))],
+])('a proxy that %s for a long body', (_, refuse) => {
+  let skippedMs: number;
+  let lengthMax: number;
+
+  beforeEach(() => {
+    [skippedMs, lengthMax] = [0, 50];
+    const between: Between = (request, send) => {
+      const isRefused = typeof request.body === 'string' && request.body.length > lengthMax;
+      skippedMs += isRefused && isBatch(request) ? 20_000 : 0;
+      return isRefused ? refuse(request) : send();
+    };
+    connect(between, { timeoutMs: 55_000, runtime: steadyRuntime(() => skippedMs) });
+  });
+
+  test('fails one batch of writes, and gets no other until a probe of that size passes', async () => {
+    const [, batched] = await outcomes(keys(5).map((key) => client.put(key, key)));
+    expect(batched).toMatchObject({ mayHaveHappened: true });
+    const isBatchedLater = async () => {
+      [sent, skippedMs] = [[], skippedMs + 300_000];
+      await putAll(5);
+      await putAll(5);
+      return sent.some(isBatch);
+    };
+    expect(await isBatchedLater()).toBe(false);
+    lengthMax = Infinity;
+    expect(await isBatchedLater()).toBe(true);
+  });
+
+  test('fails no read', async () => {
+    await client.put('a', 1);
+    expect(await Promise.all(keys(5).map(() => client.get('a')))).toEqual([1, 1, 1, 1, 1]);
+  });
+});
+
+test('after a batch has timed out in its first attempt, the next one waits for a probe of its size', async () => {
+  let skippedMs = 0;
+  const hang = onFirstBatch(() => {
+    skippedMs = 60_000;
+    return Promise.reject(new DOMException('no response', 'TimeoutError'));
+  });
+  connect(hang, { runtime: steadyRuntime(() => skippedMs) });
+  const [, batched] = await outcomes(keys(4).map((key) => client.put(key, key)));
+  expect(batched).toMatchObject({ code: 'UNREACHABLE' });
+  await putAll(4);
+  const [, ...later] = sent.filter(({ path }) => path === '/batch');
+  expect(later.map(isProbe)).toEqual([false, true, false]);
+  expect(new Set(later.map(({ body }) => (body as string).length)).size).toBe(1);
+});
+
+test('writes go alone if a proxy limits the rate of batches', async () => {
+  const init = { status: 429, headers: { 'retry-after': '60' } };
+  connect((request, send) => (isBatch(request) ? respond(request, new Response('no', init)) : send()));
+  await putAll(4);
+  await putAll(4);
+  expect(sent.filter(isBatch)).toHaveLength(1);
+});
+
+test('a forbidden read of a batch is not sent again', async () => {
+  const forbidden = { status: 403, code: 'FORBIDDEN' };
+  connect(onFirstBatch((request) => respond(request, Response.json({ results: [forbidden, forbidden] }))));
+  expect(await outcomes(keys(3).map((key) => client.get(key)))).toMatchObject([undefined, forbidden, forbidden]);
+});
+
 test.each([
   [429, 'TOO_MANY_REQUESTS'],
   [507, 'STORAGE_FULL'],
@@ -349,7 +416,8 @@ test.each([
   const between: Between = (request, send) => {
     const count = sent.filter(isBatch).length;
     skippedMs += isBatch(request) && count > 1 ? 60_000 : 0;
-    return isBatch(request) && count < 3 ? respond(request, Response.json(body, init)) : send();
+    const refusal = count === 1 ? { code: 'TOO_MANY_REQUESTS', limit: 'requests' } : body;
+    return isBatch(request) && count < 3 ? respond(request, Response.json(refusal, init)) : send();
   };
   connect(between, { waitWhenLimited: true, timeoutMs: 100_000, runtime });
   const [, last] = await outcomes(keys(3).map((key) => client.put(key, key)));

@@ -5,7 +5,7 @@ import type { Call } from './call.js';
 import type { Deadline } from './deadline.js';
 import type { Endpoints } from './endpoints.js';
 import type { Attempt, Failed } from './sender.js';
-import { isNodeUnavailable, isTimeout, isWrongSite, limitOf } from './verdict.js';
+import { isNodeUnavailable, isObstructed, isTimeout, isWrongSite, limitOf } from './verdict.js';
 import type { Verdict } from './verdict.js';
 
 /** So many broken uploads of a call do not count towards its timeout, unless they were shorter than `longUploadMs`. */
@@ -83,9 +83,12 @@ export class Retries {
 
   /** A write keeps its idempotency key where it can: a proxy may have given the same attempt to another node, which applies it. */
   private yieldsTo(error: RaftdbError): boolean {
-    const { isOptional, idempotencyKey } = this.call;
+    const { isOptional, isRead, idempotencyKey } = this.call;
     const keepsKey = idempotencyKey !== undefined && isNodeUnavailable(error);
-    const isRefusal = error.status !== null && error.status !== 307 && !keepsKey;
+    const isRefusal =
+      error.status === null
+        ? isRead === true && isObstructed(this.verdicts.map((verdict) => verdict.error))
+        : error.status !== 307 && !keepsKey;
     return isOptional === true && isRefusal && this.verdicts.every(({ happened }) => happened === 'no');
   }
 

@@ -189,6 +189,11 @@ export function isFromNode({ status, code }: RaftdbError): boolean {
   return status !== null && code !== 'UNEXPECTED_ANSWER';
 }
 
+/** Whether the last two attempts of a request got no response from a node. One such failure is usual when a node restarts. */
+export function isObstructed(failures: readonly RaftdbError[]): boolean {
+  return failures.slice(-2).filter((error) => hasCode(error, 'UNREACHABLE', 'UNEXPECTED_ANSWER')).length === 2;
+}
+
 /** Whether a node cannot serve any request for the moment, such as during an election. */
 export function isNodeUnavailable(error: RaftdbError): boolean {
   return isFromNode(error) && isTransient(error) && limitOf(error) === null;

@@ -6,11 +6,12 @@ import type { Channel } from './channel.js';
 const firstPauseMs = 5000;
 const pauseMsMax = 5 * 60_000;
 
-/** An empty batch. It is not repeated after a failure without a cause, which is all that a page of another origin sees. */
+const emptyBatch = '{"operations":[]}';
+
+/** It is not repeated after a failure without a cause, which is all that a page of another origin sees. */
 const probe: Call = {
   method: 'POST',
   path: '/batch',
-  body: '{"operations":[]}',
   lane: 'probes',
   isOptional: true,
   isUnreported: true,
@@ -25,10 +26,12 @@ export class BatchSupport {
   private probing: Promise<void> | null = null;
   private failures = 0;
   private nextProbeMs = -Infinity;
+  /** The size to which the next probe is padded. */
+  private probeBytes = 0;
 
   constructor(private readonly channel: Channel) {}
 
-  /** Whether a call should join a batch. Starts a probe if one is due; calls wait only for the first. */
+  /** Whether a call should join a batch. Starts a probe if one is due; calls do not wait for one that follows a refusal. */
   isLikely(): boolean {
     if (!this.isConfirmed && this.probing === null && this.channel.scope.runtime.nowMs() >= this.nextProbeMs) {
       this.probing = this.runProbe();
@@ -50,6 +53,12 @@ export class BatchSupport {
     }
   }
 
+  /** No node has responded to a batch. A proxy may drop only long bodies, so a probe of its size must pass before the next one. */
+  noteDropped(body: string): void {
+    this.probeBytes = Math.max(this.probeBytes, new TextEncoder().encode(body).length);
+    this.isConfirmed = false;
+  }
+
   private pause(): void {
     this.isConfirmed = false;
     this.nextProbeMs = this.channel.scope.runtime.nowMs() + Math.min(pauseMsMax, firstPauseMs * 2 ** this.failures);
@@ -57,13 +66,15 @@ export class BatchSupport {
   }
 
   private async runProbe(): Promise<void> {
-    const success = await this.channel.perform(probe, (text): unknown => JSON.parse(text)).catch(() => null);
+    const call = { ...probe, body: emptyBatch.padEnd(this.probeBytes) };
+    const success = await this.channel.perform(call, (text): unknown => JSON.parse(text)).catch(() => null);
     this.probing = null;
     if (resultsIn(success?.body) === undefined) {
       this.pause();
     } else {
       this.isConfirmed = true;
       this.failures = 0;
+      this.probeBytes = 0;
     }
   }
 }

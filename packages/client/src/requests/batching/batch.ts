@@ -6,7 +6,7 @@ import { parseWithBytes } from '../../values/wire-form.js';
 import { clusterIdHeader } from '../call.js';
 import type { Call } from '../call.js';
 import type { Success } from '../sender.js';
-import { isFromNode, isNodeUnavailable, isWrongSite } from '../verdict.js';
+import { isFromNode, isNodeUnavailable, isObstructed, isWrongSite } from '../verdict.js';
 import { BatchedCall } from './batched-call.js';
 import type { CallParts } from './batched-call.js';
 import type { BatchSupport } from './batch-support.js';
@@ -54,7 +54,7 @@ export class Batch {
   /** Set by the first attempt. All attempts of a write must have the same. */
   private body: string | null = null;
   private isInFlight = false;
-  private hasUncertainAttempt = false;
+  private readonly failures: RaftdbError[] = [];
   private isWithdrawn = false;
 
   constructor(private readonly options: BatchOptions) {
@@ -103,7 +103,7 @@ export class Batch {
     let outcome = await this.perform(request);
     if ('error' in outcome && isAtLimit(outcome.error)) {
       support.noteRefusal();
-      outcome = this.options.level === null ? await this.withdraw(request) : outcome;
+      outcome = this.options.level === null && isFromNode(outcome.error) ? await this.withdraw(request) : outcome;
     }
     this.isOpen = false;
     onEnd();
@@ -141,9 +141,9 @@ export class Batch {
       lane: 'batches',
       isOptional: true,
       prepare: (call) => this.prepare(call),
-      onFailure: ({ mayHaveHappened }) => {
+      onFailure: (error) => {
         this.isInFlight = false;
-        this.hasUncertainAttempt ||= mayHaveHappened;
+        this.failures.push(error);
       },
     };
   }
@@ -178,7 +178,8 @@ export class Batch {
 
   /** @returns Whether the aborted call may have taken effect. */
   private noteAborted(): boolean {
-    const mayHaveHappened = this.options.level === null && (this.isInFlight || this.hasUncertainAttempt);
+    const mayHaveHappened =
+      this.options.level === null && (this.isInFlight || this.failures.some((error) => error.mayHaveHappened));
     this.abortedCount += 1;
     if (this.abortedCount === this.calls.length) {
       this.isOpen = false;
@@ -207,8 +208,11 @@ export class Batch {
 
   private fail(error: unknown): void {
     const { channel, support, first } = this.options;
-    if (isWrongSite(error) || hasCode(error, 'NOT_FOUND', 'UPGRADE_PENDING')) {
+    if (isWrongSite(error) || isObstructed(this.failures) || hasCode(error, 'NOT_FOUND', 'UPGRADE_PENDING')) {
       support.noteRefusal();
+    }
+    if (this.body !== null && hasCode(error, 'UNREACHABLE', 'UNEXPECTED_ANSWER')) {
+      support.noteDropped(this.body);
     }
     const isRefused = error instanceof RaftdbError && this.mayGoAloneAfter(error);
     const hasTime = channel.scope.runtime.nowMs() - this.startedMs < (first.timeoutMs ?? channel.timeoutMs);
@@ -226,7 +230,8 @@ export class Batch {
     if (error.mayHaveHappened || this.isWithdrawn || (this.options.level === null && isLocal)) {
       return false;
     }
-    return error.status !== null || hasCode(error, 'PARSE_FAILED', 'UNEXPECTED_ANSWER');
+    const isObstructedRead = this.options.level !== null && isObstructed(this.failures);
+    return error.status !== null || isObstructedRead || hasCode(error, 'PARSE_FAILED', 'UNEXPECTED_ANSWER');
   }
 
   private sendAlone(call: BatchedCall): Promise<void> {
@@ -235,7 +240,7 @@ export class Batch {
 }
 
 /** Whether a rate limit or the quota has refused a batch. Some of its calls may pass alone. */
-function isAtLimit(error: unknown): boolean {
+function isAtLimit(error: unknown): error is RaftdbError {
   return (
     error instanceof RaftdbError && !error.mayHaveHappened && (error.status === 429 || 'usedBytes' in error.details)
   );

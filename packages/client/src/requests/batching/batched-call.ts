@@ -62,7 +62,7 @@ export class BatchedCall {
       this.resolve(operation.bodyOf(result));
       return true;
     }
-    if (result === null || operation.level !== null) {
+    if (result === null || (operation.level !== null && result.code !== 'FORBIDDEN')) {
       return false;
     }
     // The program knows nothing of the batch.
