@@ -45,6 +45,8 @@ afterAll(async () => {
 
 it('all certificates and their authority are replaced while clients write, and a node that was away comes back', async () => {
   const [first, second, away] = nodes as [NodeProcess, NodeProcess, NodeProcess];
+  // The node that leaves must have heard of both other members.
+  await until('the nodes are level', async () => (await levelViews()) !== null);
   await away.stop(20_000);
   const further = await start(3);
   nodes = [first, second, away, further];

@@ -93,6 +93,25 @@ describe('members', () => {
     expect(logger.with('peer b at').filter((line) => line.includes('is down'))).toHaveLength(1);
   });
 
+  it('log a bad certificate once, also between network errors', async () => {
+    const [port = 0] = await freePorts(1);
+    const tls = await secure({ validity: over });
+    const a = await TestPeer.start('a', { logger, tls: await secure() });
+    peers = [a];
+    a.identify();
+    a.knows(a.member, { ...a.member, id: 'b', instanceId: 'b-disk', raftAddr: `127.0.0.1:${port}` });
+    const failsWith = (code: string) => eventually(() => a.stats.peers.get('b')?.reason?.includes(code) === true, code);
+    for (let round = 0; round < 2; round += 1) {
+      await failsWith('ECONNREFUSED');
+      const b = await TestPeer.start('b', { logger, bindPort: port, tls });
+      await failsWith('CERT_HAS_EXPIRED').finally(() => b.stop());
+    }
+    expect(logger.with('peer b at')).toEqual([
+      expect.stringContaining('is down: ECONNREFUSED'),
+      expect.stringContaining('is down: its certificate has expired'),
+    ]);
+  });
+
   it('say whose certificate they refuse, and why', async () => {
     await pair(await secure(), await secure({ by: await makeAuthority('other', valid) }));
     const reason = 'its certificate is not signed by a CA that this node trusts';

@@ -24,6 +24,8 @@ export class PeerClient {
   private isOtherVersion = false;
   /** Since when the peer refuses because it is still joining or starting; null: it does not. */
   private awaitedSinceMs: number | null = null;
+  /** The latest fault of the peer's certificate since it was last up. */
+  private lastCertificateFault: string | null = null;
 
   constructor(
     private readonly context: DialContext,
@@ -97,6 +99,7 @@ export class PeerClient {
     this.failedDials = 0;
     this.isOtherVersion = false;
     this.awaitedSinceMs = null;
+    this.lastCertificateFault = null;
     this.publish('up', null);
     this.log.onChange('log', `peer ${this.name} is up`, { subject: 'peer', state: 'up' });
   }
@@ -116,8 +119,11 @@ export class PeerClient {
       });
       return;
     }
-    // Network errors may alternate: all of them are one state.
-    const state = end.kind === 'refused' ? `refused ${end.reason}` : 'down';
+    if (end.kind === 'error') {
+      this.lastCertificateFault = certificateFault(end.code) ?? this.lastCertificateFault;
+    }
+    // Network errors may alternate, so all of them are one state. They neither hide a bad certificate nor repeat its line.
+    const state = end.kind === 'refused' ? `refused ${end.reason}` : (this.lastCertificateFault ?? 'down');
     this.log.onChange('warn', `peer ${this.name} is down: ${reason}`, { subject: 'peer', state });
   }
 
