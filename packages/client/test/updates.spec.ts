@@ -155,6 +155,15 @@ it('gives up at its timeout if other writes keep coming between', async () => {
   };
   const failure = { code: 'CONDITION_FAILED', mayHaveHappened: false, message: expect.stringContaining('timeoutMs') };
   await expect(store.update('n', disturbed, { timeoutMs: 150_000 })).rejects.toMatchObject(failure);
+  // A fourth call would not have ended in time.
+  expect(await store.getItem('n')).toMatchObject({ version: 3 });
+});
+
+it('sends no write if its function returns after the timeout, before a timer could fire', async () => {
+  const late = (): Promise<number> => server.skip(200_000).then(() => 1);
+  const failure = { code: 'UNREACHABLE', mayHaveHappened: false, message: expect.stringContaining('its function') };
+  await expect(store.update('n', late, { timeoutMs: 150_000 })).rejects.toMatchObject(failure);
+  expect(await store.get('n')).toBeUndefined();
 });
 
 it('ends a waiting update by its signal or timeout, and keeps the order of the others', async () => {

@@ -6,6 +6,8 @@ export class UpdateTime {
   private endMs: number;
   /** How long the latest request has taken of the limit. */
   private requestMs = 0;
+  /** How long the latest call of the update's function has taken. */
+  private functionMs = 0;
 
   /**
    * @param scope - Ends with the caller's signal or the client.
@@ -23,9 +25,9 @@ export class UpdateTime {
     return this.scope.runtime.nowMs();
   }
 
-  /** Whether a read and a write fit after a pause. A write without enough time would end with an unknown outcome. */
+  /** Whether a read, the function and a write fit after a pause. A write without enough time would end with an unknown outcome. */
   allows(pauseMs: number): boolean {
-    return pauseMs + 4 * this.requestMs < this.leftMs;
+    return pauseMs + 4 * this.requestMs + this.functionMs < this.leftMs;
   }
 
   async request<Result>(send: (timeoutMs: number | undefined) => Promise<Result>): Promise<Result> {
@@ -46,8 +48,19 @@ export class UpdateTime {
     await this.request((timeoutMs = Infinity) => this.within(previous, 'earlier updates of the key', timeoutMs));
   }
 
+  /** @throws As {@link within}, also if the function kept the timer from firing. */
+  async runFunction<Result>(run: () => Result | Promise<Result>): Promise<Result> {
+    const startedMs = this.nowMs;
+    const result = await this.within(Promise.resolve(run()), 'its function', this.leftMs);
+    this.functionMs = this.nowMs - startedMs;
+    if (this.nowMs >= this.endMs) {
+      throw updateTimeout('its function');
+    }
+    return result;
+  }
+
   /** @throws RaftdbError `UNREACHABLE` if `work` does not end in time; the reason of the scope. */
-  async within<Result>(work: Promise<Result>, what: string, timeoutMs = this.leftMs): Promise<Result> {
+  private async within<Result>(work: Promise<Result>, what: string, timeoutMs: number): Promise<Result> {
     if (!(await this.scope.settlesWithin(work, timeoutMs))) {
       throw updateTimeout(what);
     }

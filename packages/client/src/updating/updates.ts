@@ -77,7 +77,7 @@ async function swap<Value>(update: Update<Value>): Promise<Updated<Value> | 'con
   const item = await time.request((timeoutMs) => store.getItem<Value>(key, { level: 'consistent', signal, timeoutMs }));
   const readMs = time.nowMs;
   const ifRevision = item?.modRevision ?? 0;
-  const value = await time.within(Promise.resolve(updater(deepCopy(item?.value))), 'its function');
+  const value = await time.runFunction(() => updater(deepCopy(item?.value)));
   if (value === undefined) {
     return { value: item?.value, revision: ifRevision };
   }
