@@ -2,7 +2,7 @@ import { createServer } from 'node:http';
 import type { Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it } from '@jest/globals';
-import { askUntilSteady } from '../../scripts/bench/load/block.js';
+import { askUntilSteady, roundsInTurns } from '../../scripts/bench/load/block.js';
 import { answerIn } from '../../scripts/bench/load/clients.js';
 import type { BenchRequest } from '../../scripts/bench/load/requests.js';
 import { offer } from '../../scripts/bench/load/send.js';
@@ -163,4 +163,10 @@ it.each([
 ])('a system that %s is asked until it is steady, or for long enough', async (_, rates, asked) => {
   const left = rates.values();
   expect(await askUntilSteady(() => Promise.resolve(left.next().value ?? NaN))).toEqual(rates.slice(0, asked));
+});
+
+it('gives each subject each place in the order equally often', async () => {
+  let calls = 0;
+  const places = await roundsInTurns(['a', 'b', 'c'], 6, () => Promise.resolve(calls++ % 3));
+  expect(places.map((ofSubject) => ofSubject.sort().join(''))).toEqual(['001122', '001122', '001122']);
 });

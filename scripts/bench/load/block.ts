@@ -85,7 +85,9 @@ export async function roundsInTurns<Subject, Result>(
 ): Promise<Result[][]> {
   const runs = subjects.map((): Result[] => []);
   for (let round = 0; round < rounds; round += 1) {
+    // The subject at an end runs twice in a row and then rests longest, which costs up to 10 %. So the ends rotate.
     const order = [...subjects.entries()];
+    order.push(...order.splice(0, Math.floor(round / 2) % order.length));
     for (const [place, subject] of round % 2 === 0 ? order : order.reverse()) {
       runs[place]?.push(await run(subject));
     }
