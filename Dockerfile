@@ -64,4 +64,5 @@ VOLUME ["/var/lib/raftdb"]
 STOPSIGNAL SIGTERM
 # No HEALTHCHECK: the address is an argument of the node, so whoever starts it asks /livez and /readyz there.
 # V8 helps itself with four threads by default; with few processors they take them from the one that answers requests.
-ENTRYPOINT ["node", "--v8-pool-size=1", "dist/main.js"]
+# Its memory reducer takes a lightly loaded node for idle, and discards optimized code.
+ENTRYPOINT ["node", "--v8-pool-size=1", "--no-memory-reducer", "dist/main.js"]

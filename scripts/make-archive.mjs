@@ -68,7 +68,7 @@ async function fill(folder) {
   await copyNode(join(lib, 'node'));
   await run(process.execPath, [join(root, 'scripts', 'copy-unbundled.mjs'), lib]);
   // As `npm run start:prod` does.
-  await writeProgram(join(folder, 'bin', 'raftd'), '--v8-pool-size=1 "$lib/dist/main.js"');
+  await writeProgram(join(folder, 'bin', 'raftd'), '--v8-pool-size=1 --no-memory-reducer "$lib/dist/main.js"');
   if (!values['without-raftctl']) {
     // It reads its version beside its folder, as it does in its own package.
     await cp(join(client, 'dist'), join(lib, 'raftctl', 'dist'), { recursive: true });

@@ -2,14 +2,11 @@ import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { closeSync, existsSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
 import { settingTable } from '../../src/config/table/settings.js';
-import packageJson from '#package.json' with { type: 'json' };
 import { mainFile } from './build.js';
+import { nodeOptionsOf } from './node-options.js';
 
 /** Bytes of a log that are read to show its last lines. */
 const TAIL_BYTES_MAX = 65_536;
-
-/** Options of Node.js with which `npm run start:prod` and the image start a node: `node OPTIONS dist/main.js`. */
-const nodeOptions = packageJson.scripts['start:prod'].split(' ').slice(1, -1);
 
 /** How one node is started. */
 export interface NodePlan {
@@ -49,7 +46,8 @@ export class NodeProcess {
     this.logStart = existsSync(plan.logFile) ? statSync(plan.logFile).size : 0;
     const log = openSync(plan.logFile, 'a');
     const [command = process.execPath, ...first] = plan.launcher ?? [];
-    this.child = spawn(command, [...first, ...nodeOptions, plan.program ?? mainFile, ...argumentsOf(plan)], {
+    const { program = mainFile } = plan;
+    this.child = spawn(command, [...first, ...nodeOptionsOf(program), program, ...argumentsOf(plan)], {
       stdio: ['ignore', log, log],
       env: { ...environment(), ...plan.env },
       // In a group of its own a node does not get the terminal's Ctrl-C: its end is ordered by stop(). Windows would
@@ -116,7 +114,7 @@ export class NodeProcess {
 
   /** What to type to start the node by hand. */
   get commandLine(): string {
-    return ['node', ...nodeOptions, 'dist/main.js', ...argumentsOf(this.plan)]
+    return ['node', ...nodeOptionsOf(), 'dist/main.js', ...argumentsOf(this.plan)]
       .map((word) => (/^[\w./:@=,-]+$/.test(word) ? word : JSON.stringify(word)))
       .join(' ');
   }

@@ -40,8 +40,8 @@ describe('the Dockerfile', () => {
     ['a user by name', 'USER 65532:65532', 'USER node', /the user is not/],
     [
       'an entrypoint in a shell',
-      'ENTRYPOINT ["node", "--v8-pool-size=1", "dist/main.js"]',
-      'ENTRYPOINT node --v8-pool-size=1 dist/main.js',
+      'ENTRYPOINT ["node", "--v8-pool-size=1", "--no-memory-reducer", "dist/main.js"]',
+      'ENTRYPOINT node --v8-pool-size=1 --no-memory-reducer dist/main.js',
       /list of words/,
     ],
     ['a command in a shell', 'STOPSIGNAL SIGTERM', 'CMD echo x', /CMD needs a shell/],
