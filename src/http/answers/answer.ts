@@ -82,6 +82,17 @@ function joinText(parts: readonly BodyText[]): string {
   return text;
 }
 
+/** Makes no buffer for each part: a page has up to 40,000, which would outlive the young generation of the heap. */
 function joinBytes(parts: readonly BodyText[]): Uint8Array {
-  return Buffer.concat(parts.map((part) => (typeof part === 'string' ? Buffer.from(part) : part)));
+  const bytes = Buffer.allocUnsafe(parts.reduce((sum, part) => sum + Buffer.byteLength(part), 0));
+  let offset = 0;
+  for (const part of parts) {
+    if (typeof part === 'string') {
+      offset += bytes.write(part, offset);
+    } else {
+      bytes.set(part, offset);
+      offset += part.length;
+    }
+  }
+  return bytes.subarray(0, offset);
 }
