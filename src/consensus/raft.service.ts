@@ -326,6 +326,14 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
     return this.lifecycle.node?.core.state.hasWideEntry ?? false;
   }
 
+  /** Whether this node has proposed or received a write that it has not applied yet. */
+  get hasPendingWrites(): boolean {
+    const { node } = this.lifecycle;
+    return (
+      node !== null && (node.loop.proposals.size > 0 || node.core.state.log.lastIndex > node.core.state.applyingIndex)
+    );
+  }
+
   /** Whether an entry is being applied in steps. */
   get isWithinEntry(): boolean {
     return this.lifecycle.node?.loop.isWithinEntry ?? false;

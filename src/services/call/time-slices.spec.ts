@@ -60,3 +60,29 @@ describe('TimeSlices', () => {
     expect(canceled).not.toHaveBeenCalled();
   });
 });
+
+it.each([
+  { stepMs: 100, urgentMs: 0, pauseMs: 50 },
+  { stepMs: 100, urgentMs: 80, pauseMs: 80 },
+  { stepMs: 100, urgentMs: Infinity, pauseMs: 150 },
+  { stepMs: 900, urgentMs: Infinity, pauseMs: 300 },
+  { stepMs: 20, urgentMs: Infinity, pauseMs: 10 },
+])(
+  'pauses $pauseMs ms after a step of $stepMs ms, with urgent work for $urgentMs ms',
+  ({ stepMs, urgentMs, pauseMs }) => {
+    jest.useFakeTimers({ now: 0, doNotFake: ['performance'] });
+    let workMs = 0;
+    const clock = jest.spyOn(performance, 'now').mockImplementation(() => Date.now() + workMs);
+    try {
+      const slices = new TimeSlices(() => Date.now() < urgentMs);
+      let resumedMs = NaN;
+      slices.run(() => (workMs = stepMs));
+      slices.run(() => (resumedMs = Date.now()));
+      jest.runAllTimers();
+      expect(resumedMs).toBeCloseTo(pauseMs, -1);
+    } finally {
+      clock.mockRestore();
+      jest.useRealTimers();
+    }
+  },
+);

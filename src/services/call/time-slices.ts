@@ -5,6 +5,9 @@ const queuedStepsPerTurn = 64;
 /** The pause after a slice that overran. It gives other requests the several turns that they need. */
 const rest = { part: 1 / 2, msMax: 100 } as const;
 
+/** After a long slice, urgent work extends that pause by at most the time of the slice, and by at most `msMax`. */
+const extension = { sliceMsMin: 40, pollMs: 2, msMax: 200 } as const;
+
 /**
  * Spreads costly synchronous steps over turns of the event loop, in order of arrival. Steps that are due together would otherwise add up
  * to one stall, longer than an election timeout.
@@ -13,6 +16,8 @@ export class TimeSlices {
   private readonly queue = new Set<() => void>();
   /** When the current slice began; null between slices. */
   private startMs: number | null = null;
+
+  constructor(private readonly hasUrgentWork: () => boolean = (): boolean => false) {}
 
   get queuedCount(): number {
     return this.queue.size;
@@ -63,7 +68,17 @@ export class TimeSlices {
     if (spentMs < sliceMs) {
       this.resume();
     } else {
-      setTimeout(this.resume, Math.min(spentMs * rest.part, rest.msMax));
+      const restMs = Math.min(spentMs * rest.part, rest.msMax);
+      const latestMs = performance.now() + restMs + Math.min(spentMs, extension.msMax);
+      setTimeout(spentMs < extension.sliceMsMin ? this.resume : this.endRest, restMs, latestMs);
+    }
+  };
+
+  private readonly endRest = (latestMs: number): void => {
+    if (performance.now() < latestMs && this.hasUrgentWork()) {
+      setTimeout(this.endRest, extension.pollMs, latestMs);
+    } else {
+      this.resume();
     }
   };
 

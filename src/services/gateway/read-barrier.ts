@@ -30,7 +30,7 @@ const pollingIntervalMs = 20;
 export class ReadBarrier {
   /** Shared by all reads that wait for a busy store. */
   private settling: Promise<void> | null = null;
-  private readonly scans = new TimeSlices();
+  private readonly scans = new TimeSlices(() => this.raft.hasPendingWrites);
 
   constructor(
     private readonly raft: RaftService,
