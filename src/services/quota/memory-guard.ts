@@ -5,12 +5,16 @@ import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { collectGarbage, isMemoryPressure } from '../../process/memory.js';
+import { PooledPages } from '../../process/pooled-pages.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 
 const intervalMs = 50;
 
 /** Under pressure, garbage is collected whenever this part of the memory has been allocated. */
 const garbagePart = 1 / 40;
+
+/** The part of the memory that V8 may keep for a heap that grows again. */
+const pooledPart = 1 / 8;
 
 /** An idle node collects garbage once its state and log have shrunk by this much, and by a quarter. */
 const shrunkBytesMin = 16 * 2 ** 20;
@@ -35,8 +39,10 @@ export class MemoryGuard implements OnApplicationShutdown {
 
   /** To be called before the data are loaded. */
   start(): void {
+    const pages = PooledPages.exist ? new PooledPages(this.settings.memoryBytes * pooledPart) : null;
     this.timer ??= setInterval(() => {
       this.check();
+      pages?.maybeRelease(performance.now());
     }, intervalMs).unref();
   }
 
