@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
+import { Deferred } from '../../../src/lib/deferred.js';
 import { exactJson, rawJson } from '../src/index.js';
 import type { HttpAnswer, JsonFormat, RaftdbClient } from '../src/index.js';
 import type { TestServer } from '../src/testing/test-server.js';
@@ -193,8 +194,15 @@ it('tells bytes from strings behind a proxy that strips headers, and otherwise n
   await store.putMany({ 'get/bytes': one, 'get/alike': 'Af8=', 'get/text': 'a b', 'get/object': { a: 'Af8=' } });
   const requestsFor = async (change: (response: HttpAnswer) => HttpAnswer, batching: boolean): Promise<number> => {
     let requests = 0;
-    const through = optionsThrough(server, (_request, send) => {
+    const batchSent = new Deferred<null>();
+    const through = optionsThrough(server, async (_request, send) => {
       requests += 1;
+      // If the first call ended before the probe, its repetition would join the waiting batch.
+      if (requests === 1) {
+        await batchSent.promise;
+      } else if (requests === 3) {
+        batchSent.resolve(null);
+      }
       return send().then(change);
     });
     const client = connect({ ...through, batching, runtime: steadyRuntime() });
