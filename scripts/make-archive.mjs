@@ -21,7 +21,7 @@ const client = join(root, 'packages', 'cli');
 const { values } = parseArgs({
   options: { to: { type: 'string', default: '.' }, 'without-raftctl': { type: 'boolean', default: false } },
 });
-const { version } = await readJson(join(root, 'package.json'));
+const { version, scripts } = await readJson(join(root, 'package.json'));
 await check();
 
 const name = `raftdb-${version}-linux-${process.arch}`;
@@ -67,8 +67,8 @@ async function fill(folder) {
   await copyFile(licenceOfNode(), join(folder, 'LICENSE.node'));
   await copyNode(join(lib, 'node'));
   await run(process.execPath, [join(root, 'scripts', 'copy-unbundled.mjs'), lib]);
-  // As `npm run start:prod` does.
-  await writeProgram(join(folder, 'bin', 'raftd'), '--v8-pool-size=1 --no-memory-reducer "$lib/dist/main.js"');
+  const nodeOptions = scripts['start:prod'].split(' ').slice(1, -1).join(' ');
+  await writeProgram(join(folder, 'bin', 'raftd'), `${nodeOptions} "$lib/dist/main.js"`);
   if (!values['without-raftctl']) {
     // It reads its version beside its folder, as it does in its own package.
     await cp(join(client, 'dist'), join(lib, 'raftctl', 'dist'), { recursive: true });
