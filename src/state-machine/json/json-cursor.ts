@@ -18,9 +18,6 @@ const isPlain = Uint8Array.from({ length: 256 }, (_, byte) =>
   byte >= 0x20 && byte < 0x80 && byte !== quote && byte !== backslash ? 1 : 0,
 );
 
-/** 1 for white space. */
-const isSpace = Uint8Array.from({ length: 256 }, (_, byte) => Number([0x20, 0x0a, 0x0d, 0x09].includes(byte)));
-
 /** Characters that may follow a backslash, except `u`. */
 const escapable: ReadonlySet<number> = new Set(['"', '\\', '/', 'b', 'f', 'n', 'r', 't'].map(code));
 const literals: ReadonlyMap<number, readonly number[]> = new Map(
@@ -54,37 +51,29 @@ export class JsonCursor {
 
   /** Moves past `byte` if it comes next. */
   take(byte: number): boolean {
-    if (this.bytes[this.offset] !== byte) {
+    if (byteAt(this.bytes, this.offset) !== byte) {
       return false;
     }
     this.offset += 1;
     return true;
   }
 
-  skipSpace(): void {
+  /** @returns The byte after the white space; negative at the end. */
+  skipSpace(): number {
     const { bytes } = this;
     let { offset } = this;
-    while (offset < bytes.length && isSpace[bytes[offset] ?? 0] === 1) {
+    let byte = byteAt(bytes, offset);
+    while (byte <= 0x20 && (byte === 0x20 || byte === 0x0a || byte === 0x0d || byte === 0x09)) {
       offset += 1;
+      byte = byteAt(bytes, offset);
     }
     this.offset = offset;
+    return byte;
   }
 
   /** Skips a value. White space before it is not skipped. */
   skipValue(): boolean {
-    const byte = this.bytes[this.offset];
-    switch (byte) {
-      case undefined:
-        return false;
-      case quote:
-        return this.skipString();
-      case openBrace:
-        return this.skipNested(closeBrace);
-      case openBracket:
-        return this.skipNested(closeBracket);
-      default:
-        return byte === minus || isDigit(byte) ? this.skipNumber() : this.skipLiteral(byte);
-    }
+    return this.skipValueFrom(byteAt(this.bytes, this.offset));
   }
 
   /** Skips the name of a member, its colon and the white space up to the value. */
@@ -99,6 +88,25 @@ export class JsonCursor {
     }
     this.skipSpace();
     return true;
+  }
+
+  /** @param first - The byte at {@link offset}. */
+  private skipValueFrom(first: number): boolean {
+    if (isDigit(first)) {
+      return this.skipUnsigned(first);
+    }
+    switch (first) {
+      case quote:
+        return this.skipString();
+      case openBrace:
+        return this.skipNested(closeBrace);
+      case openBracket:
+        return this.skipNested(closeBracket);
+      case minus:
+        return this.skipNegative();
+      default:
+        return this.skipLiteral(first);
+    }
   }
 
   /** Skips an array or object that ends with `close`. */
@@ -116,17 +124,16 @@ export class JsonCursor {
   }
 
   private skipElements(close: number): boolean {
-    do {
-      this.skipSpace();
-      if (close === closeBrace && !this.skipName()) {
+    for (;;) {
+      const first = this.skipSpace();
+      if (!(close === closeBrace ? this.skipName() && this.skipValue() : this.skipValueFrom(first))) {
         return false;
       }
-      if (!this.skipValue()) {
-        return false;
+      if (this.skipSpace() !== comma) {
+        return this.take(close);
       }
-      this.skipSpace();
-    } while (this.take(comma));
-    return this.take(close);
+      this.offset += 1;
+    }
   }
 
   private skipLiteral(first: number): boolean {
@@ -134,11 +141,25 @@ export class JsonCursor {
     return word?.every((byte) => this.take(byte)) ?? false;
   }
 
-  private skipNumber(): boolean {
-    this.take(minus);
-    if (!this.take(zero) && !this.skipDigits()) {
-      return false;
+  private skipNegative(): boolean {
+    this.offset += 1;
+    const first = byteAt(this.bytes, this.offset);
+    return isDigit(first) && this.skipUnsigned(first);
+  }
+
+  private skipUnsigned(firstDigit: number): boolean {
+    const { bytes } = this;
+    let offset = this.offset + 1;
+    let byte = byteAt(bytes, offset);
+    while (firstDigit !== zero && isDigit(byte)) {
+      offset += 1;
+      byte = byteAt(bytes, offset);
     }
+    this.offset = offset;
+    return (byte !== dot && (byte | 0x20) !== 0x65) || this.skipFractionAndExponent();
+  }
+
+  private skipFractionAndExponent(): boolean {
     if (this.take(dot) && !this.skipDigits()) {
       return false;
     }
@@ -154,7 +175,7 @@ export class JsonCursor {
   /** Skips one or more digits. */
   private skipDigits(): boolean {
     const start = this.offset;
-    while (isDigit(this.bytes[this.offset])) {
+    while (isDigit(byteAt(this.bytes, this.offset))) {
       this.offset += 1;
     }
     return this.offset > start;
@@ -264,8 +285,13 @@ function highestSecond(lead: number): number {
   return lead === 0xed ? 0x9f : lead === 0xf4 ? 0x8f : 0xbf;
 }
 
-function isDigit(byte: number | undefined): boolean {
-  return byte !== undefined && byte >= zero && byte <= nine;
+/** -1 past the end. One read beyond an array, as after a body that is a number, would make V8 slow down all later ones. */
+function byteAt(bytes: Uint8Array, offset: number): number {
+  return offset < bytes.length ? (bytes[offset] ?? -1) : -1;
+}
+
+function isDigit(byte: number): boolean {
+  return byte >= zero && byte <= nine;
 }
 
 function hexDigit(byte: number | undefined): number | null {
