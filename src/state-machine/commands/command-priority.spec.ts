@@ -41,11 +41,17 @@ test('a transaction costs the keys that it lists, if they are many', () => {
   const listing = (prefix: string, ...limits: number[]) => {
     const then = limits.map((limit) => ({ op: 'list', prefix, after: null, limit, keysOnly: false }) as const);
     const bytes = encode({ kind: 'transaction', if: [], then, else: [] });
-    return Math.max(0, costOf(bytes) - bytes.length) / 400;
+    return Math.max(0, costOf(bytes) - bytes.length) / 1200;
   };
   expect([listing('many/', 1000), listing('few/', 10_000)]).toEqual([0, 0]);
   expect([listing('many/', 8000), listing('many/', 600, 600)]).toEqual([8000, 1200]);
   expect(listing('many/', 10_000, 10_000, 10_000)).toBe(16_000);
+});
+
+test('a large transaction costs the keys of its conditions and operations', () => {
+  const conditions = entriesOf(500).map(({ key }) => ({ key, field: 'version', is: '=', number: 1 }) as const);
+  const bytes = encode({ kind: 'transaction', if: conditions, then: [{ op: 'delete', key: 'a' }], else: [] });
+  expect(costOf(bytes)).toBe(bytes.length + 501 * 400);
 });
 
 test('a transaction costs only the keys after its page start, in one branch', () => {

@@ -6,7 +6,7 @@ import { leaseStepBytes, readLifetime } from './lease-codec.js';
 import { lockStepBytes } from './lock-codec.js';
 import { rightsStepBytes } from './rights-codec.js';
 import { readTransaction } from './transaction-codec.js';
-import { mayPut } from './transactions.js';
+import { mayPut, operationsOf } from './transactions.js';
 import type { Transaction } from './transactions.js';
 
 /*
@@ -16,6 +16,9 @@ import type { Transaction } from './transactions.js';
 
 /** A transaction that lists more keys is a bulk write: every node renders them. */
 const smallListKeysMax = 1000;
+
+/** A listed key costs as much as this many written ones. So the longest listings are applied one at a time, with rests between. */
+const listedKeyWeight = 3;
 
 /** About as many as the results of a transaction can hold. */
 const listedKeysMax = 16_000;
@@ -55,15 +58,19 @@ export function bulkCostOf(bytes: Uint8Array, countOf: KeyCounter): number {
   const isLarge = bytes.length > smallWriteBytesMax;
   // Format 1 has no transactions.
   const keys = isLarge || bytes[0] === formats.levelled ? unlessMalformed(() => countKeys(bytes, countOf)) : null;
-  return keys !== null && (isLarge || keys > smallListKeysMax) ? writeCost({ bytes: bytes.length, keys }) : 0;
+  return keys !== null && (isLarge || keys > smallListKeysMax * listedKeyWeight)
+    ? writeCost({ bytes: bytes.length, keys })
+    : 0;
 }
 
-/** The keys that a put or a batch writes, or that a transaction lists. Null if the command writes no keys of a client. */
+/** The keys that a put or a batch writes, or that a transaction names and lists. Null if the command writes no keys of a client. */
 function countKeys(bytes: Uint8Array, countOf: KeyCounter): number | null {
   const reader = new ByteReader(bytes);
   const { kind } = readHead(reader);
   if (kind === kindBytes.transaction) {
-    return countListed(readTransaction(reader), countOf);
+    const transaction = readTransaction(reader);
+    const named = bytes.length > smallWriteBytesMax ? transaction.if.length + operationsOf(transaction).length : 0;
+    return named + countListed(transaction, countOf) * listedKeyWeight;
   }
   if (kind === kindBytes.batch) {
     return reader.u32();
