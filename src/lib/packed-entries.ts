@@ -71,13 +71,15 @@ export class PackedEntries implements Entries {
   readonly longest: EntrySizes = { keyBytes: 0, valueBytes: 0 };
   /** A plain key is ASCII without NUL or a backslash, and not empty. `decodeKey` must return its bytes as they are. */
   areKeysPlain = true;
+  /** Whether the bytes of each key are above those of the one before. */
+  private isAscending = true;
   /** V8 allocates a typed array of up to 64 bytes on the heap, which is much faster. */
   private numbers = new Int32Array(3 * numbersPerEntry);
   private readonly buffer: ArrayBufferLike;
   private readonly offset: number;
 
   constructor(
-    private readonly bytes: Uint8Array,
+    readonly bytes: Uint8Array,
     private readonly decodeKey: (bytes: Uint8Array, span: Span) => string,
   ) {
     this.buffer = bytes.buffer;
@@ -95,10 +97,16 @@ export class PackedEntries implements Entries {
     this.numbers[start + 2] = value.from;
     this.numbers[start + 3] = value.until;
     this.numbers[start + 4] = this.measureKey(key);
+    this.isAscending &&= start === 0 || isBelow(this.bytes, this.keySpanAt(this.length - 1), key);
     this.length += 1;
     this.sizes.valueBytes += value.until - value.from;
     this.longest.keyBytes = Math.max(this.longest.keyBytes, key.until - key.from);
     this.longest.valueBytes = Math.max(this.longest.valueBytes, value.until - value.from);
+  }
+
+  /** Whether the keys are known to differ. */
+  get areKeysDistinct(): boolean {
+    return this.areKeysPlain && this.isAscending;
   }
 
   /** Writes each key and value as a block, without decoding them. All keys must be plain. */
@@ -111,8 +119,29 @@ export class PackedEntries implements Entries {
   }
 
   keyAt(place: number): string {
+    return this.decodeKey(this.bytes, this.keySpanAt(place));
+  }
+
+  valueAt(place: number): Uint8Array {
+    const { from, until } = this.valueSpanAt(place);
+    // `subarray` takes twice as long.
+    return new Uint8Array(this.buffer, this.offset + from, until - from);
+  }
+
+  /** From the start of the key to the end of the value. */
+  bytesAt(place: number): number {
     const start = place * numbersPerEntry;
-    return this.decodeKey(this.bytes, { from: this.numbers[start] ?? 0, until: this.numbers[start + 1] ?? 0 });
+    return (this.numbers[start + 3] ?? 0) - (this.numbers[start] ?? 0);
+  }
+
+  keySpanAt(place: number): Span {
+    const start = place * numbersPerEntry;
+    return { from: this.numbers[start] ?? 0, until: this.numbers[start + 1] ?? 0 };
+  }
+
+  valueSpanAt(place: number): Span {
+    const start = place * numbersPerEntry;
+    return { from: this.numbers[start + 2] ?? 0, until: this.numbers[start + 3] ?? 0 };
   }
 
   at(place: number): KeyValue | undefined {
@@ -171,13 +200,17 @@ export class PackedEntries implements Entries {
   }
 
   private read(place: number): KeyValue {
-    const { numbers } = this;
-    const start = place * numbersPerEntry;
-    const valueFrom = numbers[start + 2] ?? 0;
-    return {
-      key: this.keyAt(place),
-      // `subarray` takes twice as long.
-      value: new Uint8Array(this.buffer, this.offset + valueFrom, (numbers[start + 3] ?? 0) - valueFrom),
-    };
+    return { key: this.keyAt(place), value: this.valueAt(place) };
   }
+}
+
+function isBelow(bytes: Uint8Array, left: Span, right: Span): boolean {
+  const length = Math.min(left.until - left.from, right.until - right.from);
+  for (let index = 0; index < length; index += 1) {
+    const difference = (bytes[left.from + index] ?? 0) - (bytes[right.from + index] ?? 0);
+    if (difference !== 0) {
+      return difference < 0;
+    }
+  }
+  return length < right.until - right.from;
 }

@@ -3,6 +3,7 @@ import { hashWith, textHash } from './text-hash.js';
 /** An array, or a list that creates each item when it is read. */
 interface KeyedList {
   readonly length: number;
+  readonly areKeysDistinct?: boolean;
   at(place: number): { readonly key: string } | undefined;
   /** The `textHash` of a key, if the list has it at hand. */
   hashAt?(place: number): number;
@@ -20,7 +21,7 @@ const spareBits = 3;
  * A set of 200,000 strings takes several times as long as counting their hashes, so only keys with similar hashes are put into one.
  */
 export function repeatedKey(items: KeyedList): string | undefined {
-  if (items.length < 2) {
+  if (items.length < 2 || items.areKeysDistinct === true) {
     return undefined;
   }
   const hashAt = (place: number): number => items.hashAt?.(place) ?? textHash(items.at(place)?.key ?? '');

@@ -45,3 +45,11 @@ test('a wide body names the key whose value is too large', () => {
   expect(widePut('a', '1'.repeat(100)).parse).not.toThrow();
   expect(widePut('a', '1'.repeat(101)).parse).toThrow("Key 'a'");
 });
+
+test.each([
+  ['z', 'z'],
+  ['\\u007a', 'z'],
+])('keys in ascending order are refused if they end with %s and %s', (...last) => {
+  const names = [...Array.from({ length: 300 }, (_, place) => String(1000 + place)), ...last];
+  expect(() => membersOf(encodeText(`{${names.map((name) => `"${name}":1`).join()}}`), 100)).toThrow('twice');
+});

@@ -1,5 +1,5 @@
-import { ByteReader, decodeTextAt, MalformedBytesError, requireUtf8, requireUtf8At } from '../../lib/bytes.js';
-import type { ByteWriter } from '../../lib/bytes.js';
+import { decodeTextAt, MalformedBytesError, requireUtf8, requireUtf8At } from '../../lib/bytes.js';
+import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
 import { arePlainWithin, PackedEntries, unpackedEntriesMax } from '../../lib/packed-entries.js';
 import type { Entries, KeyValue } from '../../lib/packed-entries.js';
 import { valueBytesMax } from './values.js';
@@ -62,27 +62,42 @@ export function readEntries(reader: ByteReader, count: number): Entries {
 }
 
 function packEntries(bytes: Uint8Array, count: number): Entries {
-  const reader = new ByteReader(bytes);
-  const offset = (): number => bytes.length - reader.remaining;
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   const entries = new PackedEntries(bytes, decodeTextAt);
+  let offset = 0;
   while (entries.length < count) {
-    const from = offset() + lengthBytes;
-    reader.skip(reader.u32());
-    const until = offset();
-    const valueBytes = reader.u32();
-    requireValueLength(valueBytes);
-    reader.skip(valueBytes);
-    const value = { from: until + lengthBytes, until: offset() };
-    requireUtf8At(bytes, value.from, value.until);
-    entries.add({ from, until }, value);
+    offset = packEntry(entries, view, offset);
   }
-  reader.end();
+  if (offset < bytes.length) {
+    throw new MalformedBytesError(`${bytes.length - offset} bytes follow the end`);
+  }
   if (!arePlainWithin(entries, { keyBytes: keyBytesMax, valueBytes: valueBytesMax })) {
     for (let place = 0; place < count; place += 1) {
       requireValid(entries.keyAt(place), validateKey);
     }
   }
   return entries;
+}
+
+/** @returns The offset of the next entry. */
+function packEntry(entries: PackedEntries, view: DataView, offset: number): number {
+  const { bytes } = entries;
+  const keyEnd = blockEnd(view, offset, bytes.length);
+  const from = keyEnd + lengthBytes;
+  const until = blockEnd(view, keyEnd, bytes.length);
+  requireValueLength(until - from);
+  requireUtf8At(bytes, from, until);
+  entries.add({ from: offset + lengthBytes, until: keyEnd }, { from, until });
+  return until;
+}
+
+function blockEnd(view: DataView, offset: number, endMax: number): number {
+  const start = offset + lengthBytes;
+  const end = start > endMax ? start : start + view.getUint32(offset);
+  if (end > endMax) {
+    throw new MalformedBytesError('an entry of a put is incomplete');
+  }
+  return end;
 }
 
 /** @throws MalformedBytesError if a value cannot have this length. Only a value that is not JSON may be empty. */

@@ -1,3 +1,4 @@
+import type { PackedEntries } from '../../lib/packed-entries.js';
 import type { HistoryCommand } from '../commands/commands.js';
 import { historyLevel, sortedDeletionLevel } from '../commands/levels.js';
 import type { LeaseId, Lifetime } from '../commands/lifetimes.js';
@@ -6,7 +7,7 @@ import type { LogContext } from '../tables/log-context.js';
 import { Checksum } from '../tables/state-checksum.js';
 import type { Hash64 } from '../tables/state-checksum.js';
 import { CurrentView } from './current-view.js';
-import { DeferredChanges } from './deferred-changes.js';
+import { DeferredChanges, inRuns } from './deferred-changes.js';
 import { History } from './history/history.js';
 import { KeyDigest } from './key-digest.js';
 import type { KeyspaceParts } from './keyspace-parts.js';
@@ -112,6 +113,13 @@ export class Keyspace {
   /** What a key counts towards the quota; 0 if it does not exist. */
   costOf(key: string): number {
     return this.parts.records.costOf(key);
+  }
+
+  /** Adds up {@link costOf} for the entries of a decoded command, in steps. */
+  *costOfAll(entries: PackedEntries): Generator<void, number> {
+    const packed = this.parts.records.packed(entries);
+    yield* inRuns(entries.length, (first, until) => packed.measureFrom(first, until));
+    return packed.replacedCost;
   }
 
   /** What the keys with a prefix count towards the quota. */

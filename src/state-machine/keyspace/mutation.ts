@@ -1,9 +1,10 @@
+import { PackedEntries } from '../../lib/packed-entries.js';
 import type { Entries } from '../../lib/packed-entries.js';
 import type { Actor, PutCommand } from '../commands/commands.js';
 import type { LeaseId } from '../commands/lifetimes.js';
 import type { DeletionReason } from '../commands/results.js';
 import type { KeyWrite, TransactionCondition } from '../commands/transactions.js';
-import { inBatches, keysPerStep } from './deferred-changes.js';
+import { inBatches, inRuns, keysPerStep } from './deferred-changes.js';
 import { changeKinds } from './history/change-format.js';
 import type { ChangeContext } from './history/history.js';
 import type { KeyspaceParts } from './keyspace-parts.js';
@@ -88,6 +89,8 @@ export class Mutation implements CommandOrigin {
     const extra = this.extraOf(put);
     if (entries.length <= keysPerStep) {
       this.write(entries, extra);
+    } else if (entries instanceof PackedEntries && extra === null) {
+      this.parts.deferred.add(this.writePacked(entries));
     } else {
       this.parts.deferred.add(
         inBatches(entries, (batch) => {
@@ -151,6 +154,13 @@ export class Mutation implements CommandOrigin {
     for (const { key, value } of entries) {
       this.parts.records.write({ key, value, extra }, this.revision);
     }
+  }
+
+  private *writePacked(entries: PackedEntries): Generator<void, void> {
+    const { records } = this.parts;
+    records.observer?.expectWrites(entries.length, entries.sizes.keyBytes);
+    const packed = records.packed(entries);
+    yield* inRuns(entries.length, (first, until) => packed.writeFrom(first, until, this.revision));
   }
 
   private extraOf(write: Pick<KeyWrite, 'lifetime' | 'isBytes'>): RecordExtra | null {

@@ -44,3 +44,21 @@ test('released slabs are used again', () => {
   ring.memory.freeze().release();
   expect([...ring.turn(), ...ring.turn()].filter((buffer) => !known.has(buffer)).length).toBe(0);
 });
+
+test.each([
+  ['all that fit the history', 16, 0, 10],
+  ['four for a small history', 0, 0, 4],
+  ['fewer after changes with slabs of their own', 16, 3, 4],
+])('of the slabs of a dropped revision, it reuses %s', (_name, limitMib, longCount, reusedCount) => {
+  const memory = new ChangeMemory();
+  const append = (count: number, length: number) =>
+    Array.from(
+      { length: count },
+      () => memory.append(length, { previous: 0, milestone: 0, count: 0 }, { high: 0, low: 0 }).view,
+    );
+  const dropped = append(10, 2 ** 20 - 32);
+  memory.dropOldestRevision();
+  memory.limitSpareSlabs(limitMib * 2 ** 20);
+  append(longCount, 2 ** 20);
+  expect(append(10, 2 ** 20 - 32).filter((view) => dropped.includes(view))).toHaveLength(reusedCount);
+});

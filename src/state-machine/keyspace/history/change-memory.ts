@@ -20,7 +20,7 @@ const wordBytes = 4;
 const doubleBytes = 8;
 const word = { length: 0, count: 1, hashHigh: 6, hashLow: 7 } as const;
 const double = { previous: 1, milestone: 2 } as const;
-const headBytes = 32;
+export const headBytes = 32;
 
 /** Changes from one mark of a slab to the next. */
 const markDistance = 64;
@@ -98,6 +98,12 @@ export class ChangeMemory {
   /** Bytes that were ever written. */
   get writtenBytes(): number {
     return this.totalBytes;
+  }
+
+  /** Writes several aligned changes, each after a gap of {@link headBytes}. {@link append} must follow for each, in order. */
+  prepare(changes: Uint8Array): void {
+    const { bytes, used } = this.slabWithRoom(changes.length);
+    bytes.set(changes, used);
   }
 
   /** Reserves room for a change. The caller writes it at the returned place. */
@@ -180,13 +186,19 @@ export class ChangeMemory {
     this.firstNumber += 1;
     this.firstOffset = 0;
     this.heldBytes -= slab.bytes.length;
-    if (slab.readers === 0 && slab.bytes.length === slabBytesMax && this.spare.length < spareSlabsMax) {
+    if (slab.readers === 0 && slab.bytes.length === slabBytesMax) {
       slab.used = 0;
       slab.count = 0;
       slab.sum = new Checksum();
       slab.marks = [];
       this.spare.push(slab);
     }
+  }
+
+  /** Keeps the slabs of dropped changes for reuse as far as they fit this size: a wide revision frees many at once. */
+  limitSpareSlabs(bytesMax: number): void {
+    const fitting = Math.floor((bytesMax - this.heldBytes) / slabBytesMax);
+    this.spare.length = Math.min(this.spare.length, Math.max(spareSlabsMax, fitting));
   }
 
   /** Drops all changes. */
@@ -253,7 +265,9 @@ export class ChangeMemory {
       return newest;
     }
     const length = Math.max(bytes, nextSlabBytes(this.heldBytes));
-    const slab = (length === slabBytesMax ? this.spare.pop() : undefined) ?? newSlab(length);
+    // A longer slab takes the place of spare ones.
+    const [spare] = length < slabBytesMax ? [] : this.spare.splice(-Math.ceil(length / slabBytesMax));
+    const slab = (length === slabBytesMax ? spare : undefined) ?? newSlab(length);
     this.slabs.push(slab);
     this.heldBytes += length;
     return slab;

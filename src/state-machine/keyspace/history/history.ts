@@ -2,10 +2,11 @@ import type { StoredValue } from '../../commands/results.js';
 import type { KeyTotals } from '../records/key-leaf.js';
 import { toOrderedForm } from '../records/key-order.js';
 import type { FormRange } from '../records/key-order.js';
+import type { RecordRun } from '../records/record-run.js';
 import type { Slot } from '../records/record-slab.js';
 import { EntryHasher } from '../../tables/state-checksum.js';
 import type { Hash64 } from '../../tables/state-checksum.js';
-import type { ChangeObserver, FormerRecord } from '../records/versioned-map.js';
+import type { ChangeObserver, FormerRecord } from '../records/change-observer.js';
 import { changeBytes, changeKinds, readChange, revisionAt, writeChange } from './change-format.js';
 import type { Change, ChangeHead, ChangeKind, DeletionKind } from './change-format.js';
 import { ChangeMemory } from './change-memory.js';
@@ -13,6 +14,7 @@ import type { ChangeAddress, FrozenChanges, Links, Place } from './change-memory
 import { DayClock } from './day-clock.js';
 import type { ClockSegment } from './day-clock.js';
 import { Deletions } from './deletions.js';
+import { RunChanges, sharedBytesOf } from './run-changes.js';
 import { SlotLinks } from './slot-links.js';
 
 /** Distinguish the hashes of the history from those of the other parts of the state. */
@@ -27,6 +29,9 @@ const milestoneDistance = 512;
 
 /** A deletion takes at least this many bytes more in the history than its record does in a slab, whatever the padding. */
 const deletionOverheadBytesMin = 32;
+
+/** A change takes at least this many bytes besides its key. */
+const changeOverheadBytesMin = 54;
 
 const none: ChangeAddress = 0;
 const noLinks: Links = { previous: none, milestone: none, count: 0 };
@@ -57,6 +62,7 @@ export class History implements ChangeObserver {
   bytesMax = historyBytesDefault;
   readonly clock = new DayClock();
   private readonly memory = new ChangeMemory();
+  private readonly runChanges = new RunChanges();
   private head: ChangeContext = { revision: 0, timeMs: 0, tokenName: '', deletionKind: changeKinds.deleted };
   /** The newest change of each key, also after it was dropped. */
   private newest = new SlotLinks();
@@ -101,6 +107,25 @@ export class History implements ChangeObserver {
     this.trim();
   }
 
+  noteRunReplaced(run: RecordRun): void {
+    if (!this.isRecording()) {
+      return;
+    }
+    const { head, memory } = this;
+    const hasher = hasherOf(head, changeKinds.replaced);
+    const sharedBytes = sharedBytesOf(head);
+    memory.prepare(this.runChanges.encode(head, run));
+    for (let number = 0; number < run.count; number += 1) {
+      const slot = run.slotOf(number);
+      const links = this.linksAfterNewest(slot);
+      const { from, until } = run.encodedSpanOf(number);
+      const { address } = memory.append(sharedBytes + until - from, links, hasher.finishWith(run.hashOf(number)));
+      this.newest.set(slot, address, links);
+      this.deletions.tidy();
+    }
+    this.trim();
+  }
+
   noteDeleted(slot: Slot, record: FormerRecord, form: string): void {
     const address = this.append(this.head.deletionKind, record, this.linksAfterNewest(slot));
     this.newest.set(slot, none, noLinks);
@@ -110,12 +135,12 @@ export class History implements ChangeObserver {
     this.trim();
   }
 
-  /** Deletions that cannot fit end the history at once, with the result that recording them one by one would have. */
   admitDeletions({ count, bytes }: Pick<KeyTotals, 'count' | 'bytes'>): boolean {
-    if (this.isRecording() && bytes + count * deletionOverheadBytesMin > this.bytesMax) {
-      this.restart(this.head.revision);
-    }
-    return this.isRecording();
+    return this.admit(bytes + count * deletionOverheadBytesMin);
+  }
+
+  expectWrites(count: number, keyBytes: number): void {
+    this.admit(keyBytes + count * changeOverheadBytesMin);
   }
 
   /**
@@ -139,12 +164,14 @@ export class History implements ChangeObserver {
 
   setBytesMax(bytesMax: number): void {
     this.bytesMax = bytesMax;
+    this.memory.limitSpareSlabs(bytesMax);
     this.trim();
   }
 
   /** Forgets all changes: `revision` is the oldest that can be read. */
   restart(revision: number): void {
     this.memory.clear();
+    this.memory.limitSpareSlabs(0);
     this.newest = new SlotLinks();
     this.deletions = this.newDeletions();
     this.oldest = revision;
@@ -217,6 +244,14 @@ export class History implements ChangeObserver {
     return this.memory.writtenBytes;
   }
 
+  /** Changes that cannot fit end the history at once, with the result that recording them one by one would have. */
+  private admit(bytesMin: number): boolean {
+    if (this.isRecording() && bytesMin > this.bytesMax) {
+      this.restart(this.head.revision);
+    }
+    return this.isRecording();
+  }
+
   private newDeletions(): Deletions {
     return new Deletions((address) => this.memory.has(address));
   }
@@ -259,6 +294,7 @@ export class History implements ChangeObserver {
     while (this.memory.bytes > this.bytesMax) {
       this.oldest = this.memory.dropOldestRevision();
       this.clock.forgetBefore(this.oldest);
+      this.memory.limitSpareSlabs(this.bytesMax);
     }
     this.deletions.tidy();
   }
@@ -282,12 +318,10 @@ export function storedOf({ former }: Change): StoredValue | null {
 
 /** The hash of one change in the checksum of the history. */
 function hashChange(head: ChangeHead, kind: ChangeKind, former: FormerRecord | string): Hash64 {
-  const hasher = new EntryHasher(changeDomain).number(head.revision).number(head.timeMs).number(kind);
-  hasher.text(head.tokenName);
-  return typeof former === 'string'
-    ? hasher.text(former).finish()
-    : hasher
-        .number(former.hash.high >>> 0)
-        .number(former.hash.low >>> 0)
-        .finish();
+  const hasher = hasherOf(head, kind);
+  return typeof former === 'string' ? hasher.text(former).finish() : hasher.finishWith(former.hash);
+}
+
+function hasherOf({ revision, timeMs, tokenName }: ChangeHead, kind: ChangeKind): EntryHasher {
+  return new EntryHasher(changeDomain).number(revision).number(timeMs).number(kind).text(tokenName);
 }

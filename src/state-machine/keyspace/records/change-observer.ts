@@ -1,0 +1,21 @@
+import type { KeyTotals } from './key-leaf.js';
+import type { RecordRun } from './record-run.js';
+import type { HeldRecord, Slot } from './record-slab.js';
+
+/** A record that is replaced or deleted, as a view that is valid during the call. */
+export type FormerRecord = Pick<HeldRecord, 'encoded' | 'hash'>;
+
+/** Is told of each change of a map, before the record of the key changes. */
+export interface ChangeObserver {
+  /** @param form - That of the key, see key-order.ts. */
+  noteCreated(slot: Slot, key: string, form: string): void;
+  noteReplaced(slot: Slot, record: FormerRecord): void;
+  /** Has the effect of {@link noteReplaced} for each record. */
+  noteRunReplaced(run: RecordRun): void;
+  /** The slot can belong to another key afterwards. */
+  noteDeleted(slot: Slot, record: FormerRecord, form: string): void;
+  /** Announces the deletion of a prefix. @returns Whether {@link noteDeleted} is to be called for its keys. */
+  admitDeletions(totals: Pick<KeyTotals, 'count' | 'bytes'>): boolean;
+  /** Announces a put of distinct keys, each of which is still reported. */
+  expectWrites(count: number, keyBytes: number): void;
+}
