@@ -11,6 +11,9 @@ import type { WaitingCall } from './write-turns.js';
 
 const colon = 0x3a;
 
+/** A body with this many keys takes its turn alone, whatever follows them. */
+const countedKeysMax = bulkCostMax / writeCost({ bytes: 0, keys: 1 });
+
 /** A cheaper body is parsed within a few milliseconds. */
 const pacedCostMin = 256 * 1024;
 
@@ -32,7 +35,7 @@ type WriteCall = WaitingCall & { readonly body: Uint8Array };
 @Injectable()
 export class BulkWrites {
   private readonly turns: WriteTurns;
-  private readonly parsing = new TimeSlices();
+  private readonly parsing = new TimeSlices(() => this.raft.hasPendingWrites);
 
   constructor(
     private readonly raft: RaftService,
@@ -94,11 +97,14 @@ export class BulkWrites {
   }
 }
 
-/** An upper bound of the number of members in a JSON text. */
+/** An upper bound of the number of members in a JSON text, or an estimate of at least {@link countedKeysMax}. */
 function countColons(text: Uint8Array): number {
   let count = 0;
-  for (let place = text.indexOf(colon); place >= 0 && place < text.length; place += 1) {
-    count += text[place] === colon ? 1 : 0;
+  for (let place = text.indexOf(colon); place >= 0; place = text.indexOf(colon, place + 1)) {
+    count += 1;
+    if (count >= countedKeysMax) {
+      return Math.ceil((count * text.length) / (place + 1));
+    }
   }
   return count;
 }

@@ -24,6 +24,7 @@ import type { Call, Client } from '../call/call.js';
 import { checkDeadline, needsCheck, violationProblem, violationsOf } from '../validation/check-command.js';
 import type { Violations } from '../validation/check-command.js';
 import { validationBusy, Validator } from '../validation/validator.js';
+import { promptBytesMax, proposalDelayMs } from './proposal-delay.js';
 import { ReadBarrier } from './read-barrier.js';
 import { isSharedRefusal, refusalProblem, upgradePending } from './refusals.js';
 import type { SharedRefusal } from './refusals.js';
@@ -31,10 +32,6 @@ import { requiredLevel } from './required-level.js';
 
 /** No token has this id. */
 const endedActorId = 'ended';
-
-/** Preparing a larger command may have blocked the node. The small writes that arrived meanwhile get a moment to enter the log first. */
-const promptBytesMax = 512 * 1024;
-const overtakingMs = 2;
 
 /** What every write of a client can carry besides its command. */
 export type WriteOptions = Pick<CommandEnvelope, 'idempotency' | 'fence'>;
@@ -189,7 +186,12 @@ export class Gateway {
     const data = encodeCommand(envelope);
     const propose = (): Promise<CommandResult> =>
       this.raft.propose(data, optionsOf(call, envelope.command), call.timeline) as Promise<CommandResult>;
-    return data.length > promptBytesMax ? pause(overtakingMs).then(propose) : propose();
+    if (data.length <= promptBytesMax) {
+      return propose();
+    }
+    const putCost = envelope.command.kind === 'put' ? this.store.bulkCostOf(data) : 0;
+    const memberCount = this.raft.configuration.members.length;
+    return pause(proposalDelayMs({ putCost, timeoutMs: call.deadline.timeoutMs, memberCount })).then(propose);
   }
 }
 
