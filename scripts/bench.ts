@@ -40,7 +40,7 @@ Flags are shown with their defaults.
              --only memory --memory-mib 1024 --value-bytes 100,10240,1000000 --slow-clients 400
              --steps overwrite,backup,restart,replace,slow,verify,delete; --no-cgroups judges by peak RSS instead
              peak memory and the longest small PUT beside bulk requests to a full store
-             --only bulk --memory-mib 1024 --shapes values,small-keys,tiny-keys,transactions,listings --connections 16
+             --only bulk --memory-mib 1024 --shapes values,small-keys,tiny-keys,shuffled-keys,transactions,listings --connections 16
              the longest stall by one request, and PUT beside lock waiters, at these sizes and ten times them
              --only stalls,waiters --keys 1000000 --waiters 2000 --scales 1,10 --blocks 3 --seconds 2
   overload   writes at twice the maximum rate; a follower that is stopped or killed

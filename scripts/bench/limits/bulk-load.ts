@@ -1,3 +1,6 @@
+import { request as httpRequest } from 'node:http';
+import type { IncomingMessage } from 'node:http';
+import { finished } from 'node:stream/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { BenchRequest } from '../load/requests.js';
 
@@ -39,18 +42,20 @@ export async function underBulkLoad(
   const sinceMs = performance.now();
   let bytes = 0;
   const sendBulk = async (url: string, request: BenchRequest): Promise<void> => {
+    const send = senderOf(url, request);
     while (isRunning()) {
-      const reply = await send(url, request);
+      const reply = await send();
       figures[reply.status === 200 ? 'succeeded' : reply.status === 503 ? 'refused' : 'unknown'] += 1;
       bytes += reply.status === 200 ? reply.bytes : 0;
       await pause(reply.status === 200 ? 0 : RETRY_MS);
     }
   };
   const probe = async (url: string): Promise<void> => {
+    const send = senderOf(url, smallPut);
     while (isRunning()) {
       await pause(PROBE_PAUSE_MS);
       const sentMs = performance.now();
-      while ((await send(url, smallPut)).status !== 200 && isRunning()) {
+      while ((await send()).status !== 200 && isRunning()) {
         await pause(PROBE_PAUSE_MS);
       }
       figures.smallPuts += 1;
@@ -72,12 +77,25 @@ export async function underBulkLoad(
   return { ...figures, bulkMibPerS: bytes / 2 ** 20 / ((performance.now() - sinceMs) / 1000) };
 }
 
-/** @returns Status 0 without a response. The bytes are those of both bodies. */
-async function send(url: string, { method, path, body }: BenchRequest): Promise<{ status: number; bytes: number }> {
-  try {
-    const response = await fetch(url + path, { method, body, signal: AbortSignal.timeout(60_000) });
-    return { status: response.status, bytes: (body?.length ?? 0) + (await response.arrayBuffer()).byteLength };
-  } catch {
-    return { status: 0, bytes: 0 };
-  }
+/**
+ * `fetch` would encode and copy the body each time, on the processors of the nodes and in the event loop that times the small writes.
+ *
+ * @returns A function that sends the request. Its status is 0 without a response, and its bytes are those of both bodies.
+ */
+function senderOf(url: string, { method, path, body }: BenchRequest): () => Promise<{ status: number; bytes: number }> {
+  const encoded = Buffer.from(body ?? '');
+  return async () => {
+    try {
+      const response = await new Promise<IncomingMessage>((resolve, reject) => {
+        httpRequest(url + path, { method, signal: AbortSignal.timeout(60_000) }, resolve)
+          .on('error', reject)
+          .end(encoded);
+      });
+      let bytes = encoded.length;
+      await finished(response.on('data', ({ length }: Buffer) => (bytes += length)));
+      return { status: response.statusCode ?? 0, bytes };
+    } catch {
+      return { status: 0, bytes: 0 };
+    }
+  };
 }

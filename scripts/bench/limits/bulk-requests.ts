@@ -18,6 +18,11 @@ export const bulkShapes = {
   'small-keys': () => overwriting(putOf(58_000, 13, '1')),
   /** The largest body with the most keys: 232,000. */
   'tiny-keys': () => overwriting(putOf(232_000, 4, '1')),
+  /** The same keys in another order than they are stored in, so that each needs a search. */
+  'shuffled-keys': (): BulkShape => ({
+    ...overwriting(putOf(232_000, 4, '1', 143_387)),
+    setUp: putOf(232_000, 4, '1'),
+  }),
   transactions: () => overwriting(widestTransaction()),
   listings: (): BulkShape => ({
     setUp: putOf(58_000, 13, '1'),
@@ -35,10 +40,11 @@ function overwriting(request: BenchRequest): BulkShape {
   return { setUp: request, requests: [request], fillsLog: true };
 }
 
-function putOf(count: number, keyLength: number, value: string): BenchRequest {
+/** @param stride - Must have no divisor in common with `count`. */
+function putOf(count: number, keyLength: number, value: string, stride = 1): BenchRequest {
   const members = Array.from(
     { length: count },
-    (_, place) => `"${place.toString(36).padStart(keyLength, '0')}":${value}`,
+    (_, place) => `"${((place * stride) % count).toString(36).padStart(keyLength, '0')}":${value}`,
   );
   return { method: 'POST', path: '/key', body: `{${members.join(',')}}` };
 }
