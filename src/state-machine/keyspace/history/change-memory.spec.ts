@@ -46,10 +46,10 @@ test('released slabs are used again', () => {
 });
 
 test.each([
-  ['all that fit the history', 16, 0, 10],
-  ['four for a small history', 0, 0, 4],
-  ['fewer after changes with slabs of their own', 16, 3, 4],
-])('of the slabs of a dropped revision, it reuses %s', (_name, limitMib, longCount, reusedCount) => {
+  ['all that fit the history', { limitMib: 16, longCount: 0 }, 10],
+  ['four for a small history', { limitMib: 0, longCount: 0 }, 4],
+  ['fewer after changes with slabs of their own', { limitMib: 16, longCount: 3 }, 4],
+])('of the slabs of a dropped revision, it reuses %s', (_name, { limitMib, longCount }, reusedCount) => {
   const memory = new ChangeMemory();
   const append = (count: number, length: number) =>
     Array.from(
