@@ -10,7 +10,18 @@ import { backupOf } from './support/backup-of.js';
 import { endOf, startIn, withServer } from './support/raftctl.js';
 import type { Run } from './support/raftctl.js';
 
-type Kind = 'data' | 'emptied' | 'recovered' | 'otherEmpty' | 'reinstalled' | 'restored' | 'newer' | 'text' | 'nothing';
+type Kind =
+  | 'data'
+  | 'advanced'
+  | 'restoredLater'
+  | 'emptied'
+  | 'recovered'
+  | 'otherEmpty'
+  | 'reinstalled'
+  | 'restored'
+  | 'newer'
+  | 'text'
+  | 'nothing';
 
 let backups: Readonly<Record<Kind, Buffer>>;
 let folder: string;
@@ -19,6 +30,8 @@ beforeAll(async () => {
   const data = await backupOf('first', ['a', 'b']);
   backups = {
     data,
+    advanced: await backupOf(nextEpoch('first', '0123abcd'), ['a', 'b', 'c'], 5),
+    restoredLater: await backupOf('second', ['a', 'b', 'c'], revisionBump + 5),
     emptied: await backupOf('first', []),
     recovered: await backupOf(nextEpoch('first', '0123abcd'), ['c']),
     otherEmpty: await backupOf('second', []),
@@ -57,6 +70,8 @@ describe('a backup to one file', () => {
 
   it.each<[Kind, Kind, RegExp]>([
     ['data', 'emptied', /no permanent keys, but f has data.*--force/],
+    ['advanced', 'data', /f has revision 7, but the new backup has only 2.*--force/],
+    ['advanced', 'recovered', /f has revision 7/],
     ['data', 'reinstalled', /f has data of another cluster.*--force/],
     ['newer', 'otherEmpty', /f may have data.*format 9.*--force/],
     ['newer', 'reinstalled', /f may have data.*format 9.*--force/],
@@ -71,6 +86,7 @@ describe('a backup to one file', () => {
     ['data', 'recovered'],
     ['data', 'restored'],
     ['emptied', 'otherEmpty'],
+    ['data', 'advanced'],
     ['text', 'emptied'],
     ['nothing', 'emptied'],
   ])('replaces "%s" with "%s"', async (old, next) => {
@@ -121,6 +137,17 @@ it('--keep leaves the last whole backup with data, although a later one begins w
   expect(readdirSync(folder).filter((name) => names.includes(name))).toEqual(names.slice(1));
 });
 
+it.each<[Kind, string]>([
+  ['data', 'it has a higher revision than the new backup'],
+  ['emptied', 'the later backups have no permanent keys'],
+])('--keep leaves a backup with writes that "%s" lacks, and gives one reason', async (next, reason) => {
+  const name = 'raftdb-2020-01-31T02-00-00.000Z.backup';
+  writeFileSync(join(folder, name), backups.advanced);
+  const run = await raftctl(['backup', './', '--keep', '1'], (_request, response) => response.end(backups[next]));
+  expect(run).toMatchObject({ code: 0, errors: `Kept ${name}: ${reason}.\n` });
+  expect(readdirSync(folder)).toContain(name);
+});
+
 describe('a restore from a series', () => {
   const nameOf = (index: number): string => `raftdb-${2020 + index}-01-31T02-00-00.000Z.backup`;
 
@@ -144,6 +171,8 @@ describe('a restore from a series', () => {
     [['data', 'otherEmpty', 'otherEmpty']],
     [['data', 'reinstalled', 'reinstalled']],
     [['newer', 'emptied']],
+    [['advanced', 'data', 'data']],
+    [['restoredLater', 'restored']],
   ])('refuses the latest of %j and names the candidates', async (series) => {
     const errors = expect.stringMatching(new RegExp(`${nameOf(series.length - 1)}.*${nameOf(0)}`, 's'));
     expect(await restore(series)).toEqual([{ code: 4, out: '', errors }, []]);
@@ -158,12 +187,30 @@ describe('a restore from a series', () => {
     expect(await restore([older, latest])).toEqual([expect.objectContaining({ code: 0 }), [backups[latest]]]);
   });
 
-  it('warns if it cannot compare the latest with an older backup', async () => {
-    expect(await restore(['newer', 'data'])).toEqual([
+  it.each<Kind>(['data', 'restored'])('warns if it cannot compare "%s" with an older backup', async (latest) => {
+    expect(await restore(['newer', latest])).toEqual([
       expect.objectContaining({ code: 0, errors: expect.stringContaining(nameOf(0)) }),
-      [backups.data],
+      [backups[latest]],
     ]);
   });
+
+  it.each<Kind>(['data', 'restored'])(
+    'refuses "%s" if the storage fails to deliver an older backup',
+    async (latest) => {
+      const objects = [0, 1].map((index) => `<Contents><Key>series/${nameOf(index)}</Key><Size>1</Size></Contents>`);
+      const run = await raftctl(['restore', 's3://bucket/series', '--yes'], ({ url = '' }, response) => {
+        if (url.includes('list-type')) {
+          response.end(`<ListBucketResult>${objects.join('')}</ListBucketResult>`);
+        } else if (url.includes(nameOf(1))) {
+          response.setHeader('content-length', backups[latest].length).end(backups[latest]);
+        } else {
+          response.writeHead(500).end();
+        }
+      });
+      const errors = expect.stringMatching(new RegExp(`cannot be compared.*${nameOf(0)} .cannot be checked`, 's'));
+      expect(run).toEqual({ code: 4, out: '', errors });
+    },
+  );
 
   it('takes an empty backup by its name', async () => {
     expect(await restore(['data', 'emptied'], nameOf(1))).toEqual([

@@ -115,7 +115,7 @@ function itStoresBackups(storage: Storage): void {
   it('keeps the last backup with data of a cluster whose keys were deleted', async () => {
     await storage.put(`emptied/${nameOf(2020)}`, whole);
     await storage.put(`emptied/${nameOf(2021)}`, whole);
-    const empty = await backupOf(clusterId, []);
+    const empty = await backupOf(clusterId, [], 1000);
     await storage.put(`emptied/${nameOf(2022)}`, empty);
     await withServer(
       (_request, response) => response.end(empty),
@@ -237,25 +237,34 @@ describe('a directory', () => {
     expect(drafts.map(existsSync)).toEqual([false, true]);
   });
 
-  it('keeps a file whole when two runs overlap', async () => {
+  it.each([
+    ['the later backup stays', [], 1],
+    ['with --force, the last to finish wins', ['--force'], 0],
+  ])('keeps a file whole when two runs overlap: %s', async (_name, flags, code) => {
+    const file = join(folder, 'overlap/f');
+    let expected = whole;
+    await client.put('later', 1);
+    await client.delete('later');
     const paused = new Deferred<ServerResponse>();
     const respond: RequestListener = (_request, response) => {
       response.write(whole.subarray(0, -100));
       paused.resolve(response);
     };
     await withServer(respond, async (endpoint) => {
-      mkdirSync(join(folder, 'overlap'));
-      const slow = raftctl(['backup', 'overlap/f', '--endpoints', endpoint, '--timeout', '5m']);
+      rmSync(file, { force: true });
+      mkdirSync(join(folder, 'overlap'), { recursive: true });
+      const slow = raftctl(['backup', 'overlap/f', '--endpoints', endpoint, '--timeout', '5m', ...flags]);
       const response = await paused.promise;
       await eventually(async () => (await names('overlap'))[0] ?? null, {
         timeoutMs: 60_000,
         failure: () => 'no draft',
       });
       expect(await raftctl(['backup', 'overlap/f'])).toMatchObject({ code: 0 });
+      expected = code === 0 ? whole : readFileSync(file);
       response.end(whole.subarray(-100));
-      expect(await slow).toMatchObject({ code: 0 });
+      expect(await slow).toMatchObject({ code });
     });
-    expect([readFileSync(join(folder, 'overlap/f')).equals(whole), await names('overlap')]).toEqual([true, ['f']]);
+    expect([readFileSync(file).equals(expected), await names('overlap')]).toEqual([true, ['f']]);
   });
 
   it('says how to restore what comes from standard input', async () => {

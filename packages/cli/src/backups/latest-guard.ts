@@ -3,16 +3,18 @@ import { revisionBump } from '../../../../src/lib/revision-bump.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import type { Output } from '../output/output.js';
 import type { BackupStore } from './backup-store.js';
-import { mayHaveData, summarize } from './summary.js';
-import type { ReadableSummary } from './summary.js';
+import { isBehind, mayHaveData, summarize } from './summary.js';
+import type { ReadableSummary, Summary } from './summary.js';
 
 const candidatesMax = 10;
 
 /**
- * The latest backup is probably not the wanted one if it was taken after the loss: of an emptied cluster, or of a reinstalled one.
+ * The latest backup is probably not the wanted one if it was taken after the loss: of an emptied or reinstalled cluster, or
+ * from a node that lags.
  *
  * @param older - The other backups of the series, newest first.
- * @throws if the latest has no data but an older one may, or if its cluster was never restored and another one's backup has data.
+ * @throws if the latest has no data but an older one may, if an older one of its cluster has a higher revision, if the storage fails to
+ *   deliver an older one, or if its cluster was never restored and another one's backup has data.
  */
 export async function refuseDoubtfulLatest(
   store: BackupStore,
@@ -31,12 +33,8 @@ export async function refuseDoubtfulLatest(
     output.note(`Cannot check whether ${latest} has data: ${summary.reason}`);
     return;
   }
-  if (summary.hasData && summary.revision >= revisionBump) {
-    return;
-  }
-  const candidates = await candidatesBeside(summary, { store, older, output });
+  const { candidates, doubt } = await candidatesBeside(summary, { store, older, output });
   if (candidates.length > 0) {
-    const doubt = summary.hasData ? 'is from a cluster that was never restored' : 'has no permanent keys';
     const lines = [
       `The latest backup ${doubt}, and an older one may be the right one. Nothing was changed. Restore one by its name:`,
       `  ${store.locate(latest)} (the latest)`,
@@ -46,22 +44,22 @@ export async function refuseDoubtfulLatest(
   }
 }
 
-/** Describes each cluster's newest backup with data, and the backups that might be one. */
+/** Describes each cluster's newest backup with data, the backups that might be one, and those with writes that `latest` lacks. */
 async function candidatesBeside(
   latest: ReadableSummary,
   { store, older, output }: { readonly store: BackupStore; readonly older: readonly string[]; readonly output: Output },
-): Promise<readonly string[]> {
+): Promise<{ readonly candidates: readonly string[]; readonly doubt: string }> {
   const candidates: string[] = [];
-  const clusterIds: string[] = latest.hasData ? [latest.clusterId] : [];
+  const named: ReadableSummary[] = latest.hasData ? [latest] : [];
   let unchecked: string | null = null;
   for (const name of older) {
     const other = await summarize(store, name);
-    if (!mayHaveData(other)) {
+    if (!mayCompete(latest, other)) {
       continue;
     }
     if (other.kind === 'readable') {
-      if (!clusterIds.some((id) => isSameCluster(id, other.clusterId))) {
-        clusterIds.push(other.clusterId);
+      if (isBehind(latest, other) || !named.some(({ clusterId }) => isSameCluster(clusterId, other.clusterId))) {
+        named.push(other);
         candidates.push(`${store.locate(name)} (has data of cluster ${other.clusterId}, revision ${other.revision})`);
       }
     } else if (latest.hasData && other.cause !== 'failed') {
@@ -77,5 +75,22 @@ async function candidatesBeside(
   if (unchecked !== null) {
     output.note(unchecked);
   }
-  return candidates;
+  return { candidates, doubt: doubtAbout(latest, named) };
+}
+
+/** A restored cluster supersedes all other clusters. An unreadable backup may be its own. */
+function mayCompete(latest: ReadableSummary, other: Summary): boolean {
+  const isRestored = latest.hasData && latest.revision >= revisionBump;
+  return isRestored && other.kind === 'readable' ? isBehind(latest, other) : mayHaveData(other);
+}
+
+function doubtAbout(latest: ReadableSummary, named: readonly ReadableSummary[]): string {
+  if (!latest.hasData) {
+    return 'has no permanent keys';
+  }
+  if (named.some((other) => isBehind(latest, other))) {
+    return `has only revision ${latest.revision}`;
+  }
+  const isOneCluster = named.every(({ clusterId }) => isSameCluster(clusterId, latest.clusterId));
+  return isOneCluster ? 'cannot be compared with all others' : 'is from a cluster that was never restored';
 }

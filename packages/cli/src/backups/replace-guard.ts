@@ -1,7 +1,7 @@
 import { isSameCluster } from '../../../../src/lib/cluster-epoch.js';
 import { revisionBump } from '../../../../src/lib/revision-bump.js';
 import type { BackupStore } from './backup-store.js';
-import { mayHaveData, summarize, unreadable } from './summary.js';
+import { isBehind, mayHaveData, summarize, unreadable } from './summary.js';
 import type { Summary } from './summary.js';
 
 const otherwise = 'use another location, or replace it with --force.';
@@ -36,6 +36,9 @@ function refusalOf(name: string, old: Summary, next: Summary): string | null {
   }
   if (!next.hasData) {
     return `this cluster has no permanent keys, but ${name} has data. Restore it first, ${otherwise}`;
+  }
+  if (isBehind(next, old)) {
+    return `${name} has revision ${old.revision}, but the new backup has only ${next.revision}. Back up from a node that is up to date, ${otherwise}`;
   }
   // A backup does not record what its cluster was restored from. The raised revision is the only trace.
   return isSameCluster(old.clusterId, next.clusterId) || next.revision >= old.revision + revisionBump

@@ -2,7 +2,7 @@ import { isSameCluster } from '../../../../src/lib/cluster-epoch.js';
 import { counted } from '../output/output.js';
 import type { BackupStore } from './backup-store.js';
 import { listBackups } from './series.js';
-import { summarize } from './summary.js';
+import { isBehind, summarize } from './summary.js';
 import type { Summary } from './summary.js';
 
 export interface SummarizedBackup {
@@ -34,14 +34,17 @@ export async function applyRetention(store: BackupStore, written: SummarizedBack
   const older = summary.hasData ? listed : await verifyNewest(store, listed, (each) => isOwn(each) && hasData(each));
   const own = [...older.filter(isOwn), written];
   const lastWithData = own.findLast(hasData);
-  const expired = own.slice(0, -keep);
-  const deleted = expired.filter((backup) => backup !== lastWithData).map(({ name }) => name);
-  for (const name of deleted) {
-    await store.delete(name);
-  }
+  const deleted: string[] = [];
   const notes = notesOn(older.filter((backup) => !isOwn(backup)));
-  if (lastWithData !== undefined && expired.includes(lastWithData)) {
-    notes.push(`Kept ${lastWithData.name}: the later backups have no permanent keys.`);
+  for (const expired of own.slice(0, -keep)) {
+    if (expired === lastWithData) {
+      notes.push(`Kept ${expired.name}: the later backups have no permanent keys.`);
+    } else if (isBehind(summary, expired.summary)) {
+      notes.push(`Kept ${expired.name}: it has a higher revision than the new backup.`);
+    } else {
+      await store.delete(expired.name);
+      deleted.push(expired.name);
+    }
   }
   return { deleted, notes };
 }

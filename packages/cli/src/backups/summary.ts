@@ -1,3 +1,4 @@
+import { isSameCluster } from '../../../../src/lib/cluster-epoch.js';
 import { backupMagic, BackupReader } from '../../../../src/services/backup/backup-file.js';
 import { messageOf } from '../../../client/src/message-of.js';
 import type { BackupStore } from './backup-store.js';
@@ -82,6 +83,16 @@ export async function summarize(store: BackupStore, name: string, options = { is
 /** False only if it is certain that a restore of the file would bring back no key. */
 export function mayHaveData(summary: Summary): boolean {
   return summary.kind === 'readable' ? summary.hasData : summary.cause !== 'missing' && summary.cause !== 'notBackup';
+}
+
+/** Whether `old` has data, and writes that `next` lacks: the node of `next` lagged, or the cluster's storage was rolled back. */
+export function isBehind(next: ReadableSummary, old: Summary): boolean {
+  return (
+    old.kind === 'readable' &&
+    old.hasData &&
+    isSameCluster(next.clusterId, old.clusterId) &&
+    next.revision < old.revision
+  );
 }
 
 /** The summary of a file for which the store threw `error`. */
