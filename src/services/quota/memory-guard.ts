@@ -42,7 +42,7 @@ export class MemoryGuard implements OnApplicationShutdown {
     const pages = PooledPages.exist ? new PooledPages(this.settings.memoryBytes * pooledPart) : null;
     this.timer ??= setInterval(() => {
       this.check();
-      pages?.maybeRelease(performance.now());
+      pages?.maybeRelease(performance.now(), () => this.mayPostpone());
     }, intervalMs).unref();
   }
 
