@@ -52,6 +52,9 @@ test('a large transaction costs the keys of its conditions and operations', () =
   const conditions = entriesOf(500).map(({ key }) => ({ key, field: 'version', is: '=', number: 1 }) as const);
   const bytes = encode({ kind: 'transaction', if: conditions, then: [{ op: 'delete', key: 'a' }], else: [] });
   expect(costOf(bytes)).toBe(bytes.length + 501 * 400);
+  const inner = { op: 'txn', if: conditions, then: [], else: [] } as const;
+  const nested = encode({ kind: 'transaction', if: [], then: [inner], else: [] });
+  expect(costOf(nested)).toBe(nested.length + 501 * 400);
 });
 
 test('a transaction costs only the keys after its page start, in one branch', () => {

@@ -6,7 +6,7 @@ import { leaseStepBytes, readLifetime } from './lease-codec.js';
 import { lockStepBytes } from './lock-codec.js';
 import { rightsStepBytes } from './rights-codec.js';
 import { readTransaction } from './transaction-codec.js';
-import { mayPut, operationsOf } from './transactions.js';
+import { conditionsOf, mayPut, operationsOf } from './transactions.js';
 import type { Transaction } from './transactions.js';
 
 /*
@@ -69,7 +69,8 @@ function countKeys(bytes: Uint8Array, countOf: KeyCounter): number | null {
   const { kind } = readHead(reader);
   if (kind === kindBytes.transaction) {
     const transaction = readTransaction(reader);
-    const named = bytes.length > smallWriteBytesMax ? transaction.if.length + operationsOf(transaction).length : 0;
+    const named =
+      bytes.length > smallWriteBytesMax ? conditionsOf(transaction).length + operationsOf(transaction).length : 0;
     return named + countListed(transaction, countOf) * listedKeyWeight;
   }
   if (kind === kindBytes.batch) {
