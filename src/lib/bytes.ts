@@ -333,10 +333,6 @@ export class ByteReader {
     return this.bytes.subarray(start, start + length);
   }
 
-  skip(length: number): void {
-    this.advance(length);
-  }
-
   /** A block as a view of the input. The caller copies it if it keeps it. */
   block(): Uint8Array {
     return this.raw(this.u32());

@@ -170,6 +170,15 @@ test.each([
   expect(replica.apply(put('other', 1)).kind).toBe('quotaExceeded');
 });
 
+test.each([undefined, { ttlMs: 5000 }])('a put that exceeds the history copies nothing: lifetime %j', (lifetime) => {
+  const replica = new Replica();
+  replica.apply(history(10_000));
+  const append = jest.spyOn(ChangeMemory.prototype, 'append');
+  replica.apply({ ...put('k/', 300), lifetime });
+  expect(append.mock.calls).toHaveLength(0);
+  expect(replica.apply({ kind: 'deletePrefix', prefix: 'k/' })).toMatchObject({ deleted: 300 });
+});
+
 test('a deletion that exceeds the history copies nothing, and frees its records later', () => {
   const replica = new Replica();
   replica.apply(history(100_000));

@@ -111,12 +111,17 @@ test('a run is not overwritten in a slab that is being compacted, where its boun
   expect(overwrite()).not.toBe(first);
 });
 
-test.each([0, -1])('a put that creates keys stays in the history only if it fits exactly: %i', (surplus) => {
+test.each([
+  [0, undefined],
+  [-1, undefined],
+  [0, { ttlMs: 5000 }],
+  [-1, { ttlMs: 5000 }],
+])('a put that creates keys stays in the history only if it fits exactly: %i, %j', (surplus, lifetime) => {
   const keys = numbered(300).map((name) => name.padStart(10, '0'));
   const { packed, apply } = twins(300 * 64 + surplus);
   apply({ kind: 'deletePrefix', prefix: 'a' });
   apply({ kind: 'deletePrefix', prefix: 'a' });
   // The fifth command has no token, so its changes are as short as can be.
-  apply(put(keys));
+  apply({ ...put(keys), lifetime });
   expect(packed.keyspace.history.bytes).toBe(surplus === 0 ? 300 * 64 : 0);
 });

@@ -89,14 +89,8 @@ export class Mutation implements CommandOrigin {
     const extra = this.extraOf(put);
     if (entries.length <= keysPerStep) {
       this.write(entries, extra);
-    } else if (entries instanceof PackedEntries && extra === null) {
-      this.parts.deferred.add(this.writePacked(entries));
     } else {
-      this.parts.deferred.add(
-        inBatches(entries, (batch) => {
-          this.write(batch, extra);
-        }),
-      );
+      this.parts.deferred.add(this.writeInSteps(entries, extra));
     }
     this.noteChanged(entries.length);
   }
@@ -156,11 +150,19 @@ export class Mutation implements CommandOrigin {
     }
   }
 
-  private *writePacked(entries: PackedEntries): Generator<void, void> {
+  private *writeInSteps(entries: Entries, extra: RecordExtra | null): Generator<void, void> {
     const { records } = this.parts;
-    records.observer?.expectWrites(entries.length, entries.sizes.keyBytes);
-    const packed = records.packed(entries);
-    yield* inRuns(entries.length, (first, until) => packed.writeFrom(first, until, this.revision));
+    if (entries instanceof PackedEntries) {
+      records.observer?.expectWrites(entries.length, entries.sizes.keyBytes);
+    }
+    if (entries instanceof PackedEntries && extra === null) {
+      const packed = records.packed(entries);
+      yield* inRuns(entries.length, (first, until) => packed.writeFrom(first, until, this.revision));
+    } else {
+      yield* inBatches(entries, (batch) => {
+        this.write(batch, extra);
+      });
+    }
   }
 
   private extraOf(write: Pick<KeyWrite, 'lifetime' | 'isBytes'>): RecordExtra | null {

@@ -197,8 +197,9 @@ export class ChangeMemory {
 
   /** Keeps the slabs of dropped changes for reuse as far as they fit this size: a wide revision frees many at once. */
   limitSpareSlabs(bytesMax: number): void {
-    const fitting = Math.floor((bytesMax - this.heldBytes) / slabBytesMax);
-    this.spare.length = Math.min(this.spare.length, Math.max(spareSlabsMax, fitting));
+    while (this.spare.length > spareSlabsMax && this.heldBytes + this.spare.length * slabBytesMax > bytesMax) {
+      this.spare.pop();
+    }
   }
 
   /** Drops all changes. */

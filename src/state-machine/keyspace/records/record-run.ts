@@ -1,5 +1,6 @@
 import { readU53, writeU53 } from '../../../lib/bytes.js';
 import type { PackedEntries, Span } from '../../../lib/packed-entries.js';
+import { Checksum } from '../../tables/state-checksum.js';
 import type { Hash64 } from '../../tables/state-checksum.js';
 import { keyCost } from './key-cost.js';
 import { hashPlainRecord } from './record-hash.js';
@@ -124,14 +125,11 @@ export class RecordRun {
 
   /** Each field is a sum. */
   summaryOf(from: number, until: number): RecordSummary {
-    let high = 0;
-    let low = 0;
+    const sum = new Checksum();
     for (let number = from; number < until; number += 1) {
-      const hash = this.hashOf(number);
-      high = (high + hash.high) | 0;
-      low = (low + hash.low) | 0;
+      sum.add(this.hashOf(number));
     }
-    return { bytes: this.lengthOf(from, until), cost: this.costOf(from, until), hash: { high, low }, extra: null };
+    return { bytes: this.lengthOf(from, until), cost: this.costOf(from, until), hash: sum.value(), extra: null };
   }
 
   /** Where a record is in the format of key-record.ts. */
