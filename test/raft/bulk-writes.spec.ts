@@ -18,8 +18,8 @@ function leader(): TestNode {
   return node;
 }
 
-function acknowledge(node: TestNode): void {
-  node.step(message('b->a', 1, 'appendEntriesResponse', { matchIndex: node.state.log.lastIndex }));
+function acknowledge(node: TestNode, from = 'b'): void {
+  node.step(message(`${from}->a`, 1, 'appendEntriesResponse', { matchIndex: node.state.log.lastIndex }));
 }
 
 /** The outcomes since the last call, as `sequence outcome`. */
@@ -43,6 +43,37 @@ describe('a leader', () => {
     expect(outcomes(node)).toEqual(['1 accepted', '2 accepted', '4 accepted']);
     acknowledge(node);
     expect(outcomes(node)).toEqual(['3 accepted']);
+  });
+
+  it('holds them back until the voters that keep up have stored the earlier ones, but not for a learner', () => {
+    const node = leader();
+    acknowledge(node, 'c');
+    acknowledge(node, 'd');
+    node.propose('bulk', 'bulk', 'bulk');
+    acknowledge(node);
+    node.propose('small');
+    expect(outcomes(node)).toEqual(['1 accepted', '2 accepted', '4 accepted']);
+    acknowledge(node, 'c');
+    expect(outcomes(node)).toEqual(['3 accepted']);
+  });
+
+  it('waits one election timeout for a voter that stores nothing, and again only once it has caught up', () => {
+    const node = leader();
+    const acceptedOfThree = () => {
+      node.propose('bulk', 'bulk', 'bulk');
+      acknowledge(node);
+      acknowledge(node);
+      return outcomes(node).filter((outcome) => outcome.endsWith('accepted')).length;
+    };
+    acknowledge(node, 'c');
+    expect(acceptedOfThree()).toBe(2);
+    node.tick(electionTicks - 1);
+    expect(outcomes(node)).toEqual([]);
+    node.tick(1);
+    expect(outcomes(node)).toEqual(['3 accepted']);
+    expect(acceptedOfThree()).toBe(3);
+    acknowledge(node, 'c');
+    expect(acceptedOfThree()).toBe(2);
   });
 
   it('lets a write of moderate size pass a pause, at a bounded rate', () => {

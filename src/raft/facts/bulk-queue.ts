@@ -10,7 +10,14 @@ export interface HeldProposal {
   readonly sinceTick: number;
 }
 
-/** The bulk proposals of a leader, from their arrival until it has applied them. */
+export interface BulkEntry {
+  readonly index: LogIndex;
+  readonly cost: number;
+  /** When it was appended. */
+  readonly tick: number;
+}
+
+/** The bulk proposals of a leader, from their arrival until it has applied them and its voters have stored them. */
 export class BulkQueue {
   /** Oldest first. */
   readonly held = new Set<HeldProposal>();
@@ -21,8 +28,11 @@ export class BulkQueue {
   restUntilTick = 0;
   /** A wide entry that the voters may still be applying: when it was appended, and when they were last seen busy. */
   wide: { readonly sinceTick: number; busyTick: number } | null = null;
-  private readonly appended: { readonly index: LogIndex; readonly cost: number }[] = [];
-  private appendedCost = 0;
+  /** The cost of the entries that are appended and not released. */
+  appendedCost = 0;
+  /** The last entry that was released. */
+  releasedIndex: LogIndex = 0;
+  private readonly appended: BulkEntry[] = [];
 
   hold(held: HeldProposal): void {
     this.held.add(held);
@@ -36,22 +46,24 @@ export class BulkQueue {
 
   noteAppended(index: LogIndex, cost: number, tick: number): void {
     this.appendedTick = tick;
-    this.appended.push({ index, cost });
+    this.appended.push({ index, cost, tick });
     this.appendedCost += cost;
   }
 
-  /** The cost of the bulk entries after `lastApplied`, which must not decrease from call to call. */
-  costAfter(lastApplied: LogIndex): number {
-    while ((this.appended[0]?.index ?? Infinity) <= lastApplied) {
-      this.appendedCost -= this.appended.shift()?.cost ?? 0;
+  /** Stops counting the oldest entries, up to the first that is pending. */
+  releaseUntil(isPending: (entry: BulkEntry) => boolean): void {
+    for (let entry = this.appended[0]; entry !== undefined && !isPending(entry); entry = this.appended[0]) {
+      this.appended.shift();
+      this.appendedCost -= entry.cost;
+      this.releasedIndex = entry.index;
     }
-    return this.appendedCost;
   }
 
   /** Forgets everything. @returns The proposals that were held. */
   clear(): HeldProposal[] {
     this.appended.length = 0;
     this.appendedCost = 0;
+    this.releasedIndex = 0;
     this.wide = null;
     this.restUntilTick = 0;
     const held = [...this.held];

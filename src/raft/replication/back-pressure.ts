@@ -1,4 +1,5 @@
 import { smallWriteBytesMax } from '../../lib/write-cost.js';
+import type { BulkEntry } from '../facts/bulk-queue.js';
 import type { Progress } from '../facts/progress.js';
 import type { RaftState } from '../facts/raft-state.js';
 import type { Entry } from '../facts/types.js';
@@ -19,8 +20,9 @@ const restPart = 3 / 4;
  */
 export function bulkAllowance(state: RaftState): number {
   const { bulk, config } = state;
+  bulk.releaseUntil((entry) => entry.index > state.lastApplied || isInTransit(state, entry));
   const isBusy =
-    bulk.costAfter(state.lastApplied) >= config.unappliedCostMax ||
+    bulk.appendedCost >= config.unappliedCostMax ||
     state.configuration.voterIds.some((id) => isWaitedFor(state, state.progress.get(id)));
   followWideEntry(state, isBusy);
   if (!isBusy && state.now >= bulk.restUntilTick && logPart(state) <= logLimits.bulk) {
@@ -70,6 +72,16 @@ function followWideEntry({ bulk, config, now }: RaftState, isBusy: boolean): voi
       wide.busyTick + Math.min(wide.busyTick - wide.sinceTick, config.electionTimeoutTicks) * restPart;
     bulk.wide = null;
   }
+}
+
+/**
+ * Whether a voter that keeps up has yet to store the entry. It cannot ask for a pause, because heartbeats queue behind the entry. One that
+ * takes an election timeout is not waited for until it has caught up.
+ */
+function isInTransit(state: RaftState, { index, tick }: BulkEntry): boolean {
+  const isReceiving = (progress: Progress | undefined): boolean =>
+    progress?.state === 'replicate' && progress.matchIndex >= state.bulk.releasedIndex && progress.matchIndex < index;
+  return state.isRecent(tick) && state.configuration.voterIds.some((id) => isReceiving(state.progress.get(id)));
 }
 
 /** No pause helps a follower whose disk is full. */
