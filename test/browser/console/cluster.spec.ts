@@ -28,11 +28,8 @@ describeWithBrowser('the cluster view of the web console', () => {
 
   it('sends nothing while the tab is hidden, and does not call old data healthy', async () => {
     const tab = await cluster.open('keys');
-    const setHidden = (isHidden: boolean): Promise<unknown> =>
-      tab.page.evaluate(`Object.defineProperty(document, 'hidden', { value: ${isHidden}, configurable: true });
-        document.dispatchEvent(new Event('visibilitychange'))`);
     await tab.hasHealth('Healthy');
-    await setHidden(true);
+    await tab.setHidden(true);
     await tab.hasHealth('Checking');
     // The polls of a visible tab are the clock.
     const visible = await cluster.open('cluster');
@@ -40,7 +37,7 @@ describeWithBrowser('the cluster view of the web console', () => {
     await visible.page.waitForResponse('**/cluster');
     await visible.page.waitForResponse('**/cluster');
     expect(tab.requests.slice(sent)).toEqual([]);
-    await setHidden(false);
+    await tab.setHidden(false);
     await tab.hasHealth('Healthy');
   });
 

@@ -125,6 +125,12 @@ export class ConsolePage {
     );
   }
 
+  /** A hidden tab stops polling. Showing a tab repeats every read at once. */
+  async setHidden(isHidden: boolean): Promise<void> {
+    await this.page.evaluate(`Object.defineProperty(document, 'hidden', { value: ${isHidden}, configurable: true });
+      document.dispatchEvent(new Event('visibilitychange'))`);
+  }
+
   /** Polling continues, but marks do not fade and requests are retried without a deadline. */
   async stopClock(): Promise<void> {
     await this.page.evaluate('{ const nowMs = performance.now(); performance.now = () => nowMs; } undefined');

@@ -91,14 +91,19 @@ describeWithBrowser('signing in to the console at an OpenID Connect provider', (
     const tab = await signInAs('owner');
     await tab.value.waitFor();
     const { page } = tab;
-    const { authorization } = (await page.waitForRequest('**/token/self')).headers();
+    const [check] = await Promise.all([page.waitForRequest('**/token/self'), tab.setHidden(false)]);
+    const { authorization } = check.headers();
+    const renewal = page.waitForRequest(`${issuerUrl()}/token`);
     const refusal = page.waitForResponse((response) => response.status() === 401);
     await page.route(`${issuerUrl()}/token`, (route) => refusal.then(() => route.continue()));
     await page.evaluate('{ const { now } = Date; Date.now = () => now() + 40 * 60_000; } undefined');
+    await renewal;
     const expired = { status: 401, json: { code: 'UNAUTHENTICATED', detail: '' } };
     await page.route('**/token/self', (route) =>
       route.request().headers().authorization === authorization ? route.fulfill(expired) : route.continue(),
     );
+    // The next regular check can come after the renewal's timeout.
+    await tab.setHidden(false);
     await refusal;
     await tab.save('3');
     await tab.sees('Saved as revision');
