@@ -256,7 +256,7 @@ describe('against JSON.parse', () => {
         );
         expect(scanned.kind === 'value' ? parse(decodeText(scanned.value)) : null).toEqual(expected);
       }),
-      { numRuns: 3_000 },
+      { seed: 1, numRuns: 3_000 },
     );
   });
 
@@ -273,7 +273,7 @@ describe('against JSON.parse', () => {
           expect(new Map(parsed)).toEqual(new Map(Object.entries(JSON.parse(JSON.stringify(object)) as object)));
         },
       ),
-      { numRuns: 500 },
+      { seed: 1, numRuns: 500 },
     );
   });
 
@@ -287,7 +287,7 @@ describe('against JSON.parse', () => {
         const body = raw(...inside);
         expect(scanValue(body, options).kind).toBe(parse(decode(body)) === null ? 'notJson' : 'value');
       }),
-      { numRuns: 3_000 },
+      { seed: 1, numRuns: 3_000 },
     );
   });
 });

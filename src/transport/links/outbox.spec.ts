@@ -40,6 +40,7 @@ describe('Outbox', () => {
         expect(drain(box)).toEqual(messages);
         expect(box.bytes).toBe(0);
       }),
+      { seed: 1 },
     );
   });
 

@@ -38,6 +38,7 @@ describe('FrameAssembler', () => {
           expect(assembler.completed).toBe(all.length);
         },
       ),
+      { seed: 1 },
     );
   });
 
@@ -61,6 +62,7 @@ describe('FrameAssembler', () => {
         const changed = Uint8Array.from(bytes, (byte, at) => (at === bit >> 3 ? byte ^ (1 << (bit & 7)) : byte));
         expect(collect(new FrameAssembler(1000), changed).frames).toEqual([]);
       }),
+      { seed: 1 },
     );
   });
 

@@ -44,7 +44,7 @@ describe('message codec', () => {
       fc.property(arbitrary, (message) => {
         expect(decodeMessage(encodeMessage(message))).toEqual(message);
       }),
-      { numRuns: 200 },
+      { seed: 1, numRuns: 200 },
     );
   });
 
@@ -66,7 +66,7 @@ describe('message codec', () => {
         expect(lengths.filter((length) => !isRefused(bytes.subarray(0, length)))).toEqual([]);
         expect(isRefused(new Uint8Array([...bytes, 0]))).toBe(true);
       }),
-      { numRuns: 100 },
+      { seed: 1, numRuns: 100 },
     );
   });
 
@@ -78,12 +78,12 @@ describe('message codec', () => {
         const changed = Uint8Array.from(bytes, (byte, at) => (at === position % bytes.length ? byte ^ mask : byte));
         expectMessageOrRefusal(changed);
       }),
-      { numRuns: 3000 },
+      { seed: 1, numRuns: 3000 },
     );
   });
 
   it('reads random bytes as a message or refuses them', () => {
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), expectMessageOrRefusal), { numRuns: 2000 });
+    fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), expectMessageOrRefusal), { seed: 1, numRuns: 2000 });
   });
 
   it.each<[string, PeerMessage]>([

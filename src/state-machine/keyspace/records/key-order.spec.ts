@@ -32,6 +32,7 @@ describe('the order of the forms', () => {
       fc.property(key, key, (left, right) => {
         expect(Math.sign(compareForms(left, right))).toBe(compareBytes(left, right));
       }),
+      { seed: 1 },
     );
   });
 });
@@ -42,6 +43,7 @@ describe('the ordered form', () => {
       fc.property(key, (text) => {
         expect(fromOrderedForm(toOrderedForm(text))).toBe(text);
       }),
+      { seed: 1 },
     );
   });
 
@@ -51,6 +53,7 @@ describe('the ordered form', () => {
         expect(toOrderedForm(left).startsWith(toOrderedForm(right))).toBe(left.startsWith(right));
         expect(toOrderedForm(left + right).startsWith(toOrderedForm(left))).toBe(true);
       }),
+      { seed: 1 },
     );
   });
 });
@@ -74,6 +77,7 @@ describe('endOfPrefix', () => {
         const isInside = compareUnits(candidate, form) >= 0 && (end === null || compareUnits(candidate, end) < 0);
         expect(isInside).toBe(candidate.startsWith(form));
       }),
+      { seed: 1 },
     );
   });
 });
