@@ -1,11 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { canStartPostgres } from '../support/postgres.js';
-import { runChaos } from './chaos-run.js';
-import { drawnSeed } from './options.js';
-import { summaryOf } from './summary.js';
+import { runFreshSeed } from './fresh-run.js';
 import { batchesNote } from './workload/shipped-client.js';
 
-const lines: string[] = [];
 let afterTest = new AbortController();
 
 beforeEach(() => {
@@ -30,18 +27,7 @@ describe.each(runs)('while %s', (_what, storage, seconds, workload, clientCount)
   (storage === 'sqlite' || canStartPostgres() ? it : it.skip)(
     'clients see one history, and nothing is lost or done twice',
     async () => {
-      lines.splice(0);
-      const drawn = { seed: drawnSeed(), nodeCount: 3, clientCount, workload, faults: null, flags: [] };
-      const options = { ...drawn, seconds, storage };
-      const print = (line: string): void => {
-        lines.push(line);
-      };
-      const result = await runChaos({ options, patches: [], print, signal: afterTest.signal });
-      const story = [...lines, ...summaryOf(result)].join('\n');
-      process.stderr.write(
-        `${seconds} s of faults on ${storage} with seed ${options.seed}: ${result.recoveries.length} faults\n`,
-      );
-      expect(result.findings.length === 0 ? '' : story).toBe('');
+      const result = await runFreshSeed({ workload, storage, clientCount, seconds }, afterTest.signal);
       expect(result.recoveries.length).toBeGreaterThan(0);
       expect(result.tally.get(workload === 'locks' ? 'put ok' : 'putMany ok') ?? 0).toBeGreaterThan(0);
       expect(result.notes.has(batchesNote)).toBe(workload === 'registers');

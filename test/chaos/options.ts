@@ -102,6 +102,23 @@ export function readOptions(args: readonly string[]): ChaosRequest {
   }
 }
 
+/** The command for a run with the same seed and shape. Real processes do not repeat their timing, so it may need several tries. */
+export function replayCommand({
+  seed,
+  seconds,
+  nodeCount,
+  workload,
+  clientCount,
+  storage,
+  faults,
+}: ChaosOptions): string {
+  return [
+    `npm run chaos -- --seed ${seed} --minutes ${seconds / 60} --nodes ${nodeCount}`,
+    `--workload ${workload} --clients ${clientCount} --storage ${storage}`,
+    ...(faults === null ? [] : [`--faults ${faults.join(',')}`]),
+  ].join(' ');
+}
+
 /** Clients of a run that is given no number. */
 const clientCounts: Readonly<Record<WorkloadKind, number>> = { registers: 6, transfers: 16, locks: 20, holders: 6 };
 
