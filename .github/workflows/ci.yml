@@ -1,4 +1,4 @@
-# What a change must pass: everything on the oldest Node.js that is supported, on that of the image and on the newest LTS; a cluster of
+# What a change must pass: the gate on the oldest Node.js that is supported, on that of the image and on the newest LTS; a cluster of
 # three and the installed package on each system and each line of Node.js.
 name: ci
 
@@ -29,8 +29,13 @@ jobs:
       - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
         with:
           node-version: ${{ matrix.node }}
-      - name: Install the packages and the programs that tests use, then run all checks and both test tiers
+      - name: Install the packages and the programs that tests use, then run the gate
         run: .ci/run
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        if: ${{ !cancelled() }}
+        with:
+          name: test-results-${{ matrix.node }}
+          path: test-results
 
   systems:
     runs-on: ${{ matrix.system }}

@@ -2,8 +2,8 @@ import TestSequencer from '@jest/test-sequencer';
 
 /** From the slowest specs to the fastest. `.ci/run` prints the times. */
 const ranks = [
-  /\/(chaos|simulation|mutants)\.spec\.ts$/,
-  /\/(lock-holders|raftctl|commands|service|addresses|lifecycle|installed|damage.*|simulation\/comparison)\.spec\.ts$/,
+  /\/(chaos|many-seeds|client-simulation\/simulation|mutants|full-states|explorer)\.spec\.ts$/,
+  /\/(lock-holders|raftctl|backups|commands|service|addresses|lifecycle|installed|damage.*|simulation\/comparison)\.spec\.ts$/,
   /\/test\/(e2e|browser|package|durability|fuzz)\/|\/examples\/|\/src\/index\.|\.e2e\.spec\.ts$/,
   /\/packages\/|\/test\/(helm|image|operations|storage|http)\//,
   /\/test\//,

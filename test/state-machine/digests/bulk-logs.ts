@@ -16,7 +16,7 @@ export const bulkLogs: readonly LogDefinition[] = [
   ...atLevels([5], 'the revocation of a lease with 2,001 keys', largeLease('revoke'), 4),
 ];
 
-/** Larger commands and full tables, for the e2e tier. */
+/** Larger commands and full tables, for the system tier. */
 export const largeLogs: readonly LogDefinition[] = [
   ...atLevels([0, 2, 5], 'puts of 6,000 keys', bulkPuts(6000), 2),
   ...atLevels([3, 5], 'puts of 6,000 keys with lifetimes', bulkLifetimes(6000), 2),

@@ -34,7 +34,7 @@ export const seededLogs: readonly LogDefinition[] = [
   seeded('later commands at levels 2 to 5', { seed: 12, levels: [2, 3, 4, 5], count: 60, exceedsLevel: true }),
 ];
 
-/** Longer logs, for the e2e tier. */
+/** Longer logs, for the system tier. */
 export const longSeededLogs: readonly LogDefinition[] = [
   ...make.range(6).map((level) => seeded(`level ${level}`, { seed: 20 + level, levels: [level], count: 3000 }, 250)),
   ...make.range(3).flatMap((run) => [
