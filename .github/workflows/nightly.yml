@@ -31,3 +31,18 @@ jobs:
         with:
           name: test-results-${{ matrix.tier }}-${{ matrix.node }}
           path: test-results
+
+  # A fast test that read the build would pass in the gate, and test outdated code on a contributor's machine.
+  unbuilt:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
+        with:
+          node-version: '24'
+      - run: npm ci --ignore-scripts
+      - run: npm rebuild better-sqlite3
+      - run: npm test
