@@ -46,6 +46,7 @@ export default {
   testTimeout: 300_000,
   testSequencer: '<rootDir>/test/support/slowest-first.mjs',
   // More workers than cores would starve the nodes that tests start, whose leases and elections run on real time.
+  // The npm scripts repeat this option to end the list of `--selectProjects`, which would otherwise take a file name too.
   maxWorkers: '100%',
   // Tests run in child processes, also where there is only one: Node can deadlock when a process that has compiled and
   // collected much ends by itself (nodejs/node#54918). Jest ends its children, and waits for none of them.
