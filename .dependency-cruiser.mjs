@@ -74,11 +74,37 @@ const withinRooms = Object.entries(rooms).flatMap(([folder, names]) =>
   })),
 );
 
+const source = '^src/|^packages/[^/]+/src/';
+const tier = '(unit|integration|e2e|system|soak)';
+
+const tests = [
+  {
+    name: 'tiers-stand-alone',
+    comment: 'What two tiers share belongs in test/support.',
+    from: { path: `^(.*test/${tier}/)` },
+    to: { path: `(^|/)test/${tier}/`, pathNot: '^$1' },
+  },
+  {
+    name: 'nothing-imports-a-tier',
+    from: { pathNot: `(^|/)test/${tier}/` },
+    to: { path: `(^|/)test/${tier}/` },
+  },
+  { name: 'support-imports-no-tool', from: { path: '^test/support/' }, to: { path: '^test/tools/' } },
+  { name: 'source-imports-no-test', from: { path: source, pathNot: '\\.spec\\.ts$' }, to: { path: '(^|/)test/' } },
+  {
+    name: 'specs-are-in-a-tier',
+    comment: 'Jest would not run this spec.',
+    from: { path: '\\.spec\\.ts$', pathNot: [source, `(^|/)test/${tier}/`] },
+    to: {},
+  },
+].map((rule) => ({ ...rule, severity: 'error' }));
+
 export default {
   forbidden: [
     ...reach,
     ...wiring,
     ...withinRooms,
+    ...tests,
     {
       name: 'routes-stand-alone',
       severity: 'error',
@@ -193,17 +219,17 @@ export default {
       from: { path: '^packages/console/src/' },
       to: { path: '^src/|^packages/(cli|client)/src/' },
     },
-    { name: 'no-circular', severity: 'error', from: {}, to: { circular: true } },
+    { name: 'no-circular', severity: 'error', from: { path: source }, to: { circular: true } },
     {
       name: 'no-orphans',
       severity: 'error',
-      from: { orphan: true, pathNot: ['\\.spec\\.ts$', '\\.(d|browser)\\.ts$'] },
+      from: { orphan: true, path: source, pathNot: ['\\.spec\\.ts$', '\\.(d|browser)\\.ts$'] },
       to: {},
     },
   ],
   options: {
     tsConfig: { fileName: 'tsconfig.json' },
     tsPreCompilationDeps: true,
-    doNotFollow: { path: 'node_modules' },
+    doNotFollow: { path: 'node_modules|(^|/)dist/' },
   },
 };

@@ -58,7 +58,7 @@ export default defineConfig(
       'src/state-machine/commands/{command-codec,command-priority,needs}.ts',
       'src/state-machine/apply/pipeline.ts',
       'src/services/auth/audit-entry.ts',
-      'test/simulation/checkers/reference-state.ts',
+      'test/tools/simulation/checkers/reference-state.ts',
     ],
     rules: { complexity: ['error', { max: 12, variant: 'modified' }] },
   },

@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { bundledNest } from './test/support/bundle-nest.mjs';
-import { specsOf } from './test/support/tiers.mjs';
+import { bundledNest } from './test/support/jest/bundle-nest.mjs';
 
 const { $schema: _schema, ...swc } = JSON.parse(readFileSync(new URL('./.swcrc', import.meta.url), 'utf8'));
 
@@ -8,7 +7,7 @@ const { $schema: _schema, ...swc } = JSON.parse(readFileSync(new URL('./.swcrc',
 const requiredByCommonJs = ['content-disposition', 'cookie'].join('|');
 
 const common = {
-  testEnvironment: '<rootDir>/test/support/environment.mjs',
+  testEnvironment: '<rootDir>/test/support/jest/environment.mjs',
   roots: ['<rootDir>/src', '<rootDir>/test', '<rootDir>/packages', '<rootDir>/examples'],
   extensionsToTreatAsEsm: ['.ts'],
   moduleNameMapper: { '^(\\.{1,2}/.*)\\.js$': '$1' },
@@ -19,32 +18,40 @@ const common = {
   transformIgnorePatterns: [`/node_modules/(?!(${requiredByCommonJs})/)`],
 };
 
+const withBundledNest = {
+  globalSetup: '<rootDir>/test/support/jest/bundle-nest.mjs',
+  moduleNameMapper: { ...common.moduleNameMapper, ...bundledNest },
+};
+
+/** The folder of a spec is its tier. docs/testing.md says when each tier runs. */
+function tier(name, otherFolders = []) {
+  const folders = [`test/${name}`, `{packages,examples}/*/test/${name}`, ...otherFolders];
+  return { ...common, displayName: name, testMatch: folders.map((folder) => `<rootDir>/${folder}/**/*.spec.ts`) };
+}
+
 /** @type {import('jest').Config} */
 export default {
   projects: [
     {
-      ...common,
-      displayName: 'fast',
-      globalSetup: '<rootDir>/test/support/bundle-nest.mjs',
+      ...tier('unit', ['src', 'packages/*/src']),
+      ...withBundledNest,
+      // This tier needs no build.
       moduleNameMapper: {
-        ...common.moduleNameMapper,
-        ...bundledNest,
+        ...withBundledNest.moduleNameMapper,
         '^raftdb-client$': '<rootDir>/packages/client/src/index.ts',
       },
-      testRegex: specsOf('fast', import.meta.dirname),
     },
-    ...['e2e', 'system', 'soak'].map((tier) => ({
-      ...common,
-      displayName: tier,
-      testRegex: specsOf(tier, import.meta.dirname),
-    })),
+    { ...tier('integration'), ...withBundledNest },
+    tier('e2e'),
+    tier('system'),
+    tier('soak'),
   ],
   coverageProvider: 'v8',
   collectCoverageFrom: ['src/**/*.ts'],
   coverageReporters: ['text-summary', 'lcov'],
   // Ends what hangs. A busy machine takes ten times as long as an idle one, so that no limit of a test says more.
   testTimeout: 300_000,
-  testSequencer: '<rootDir>/test/support/slowest-first.mjs',
+  testSequencer: '<rootDir>/test/support/jest/slowest-first.mjs',
   // More workers than cores would starve the nodes that tests start, whose leases and elections run on real time.
   // The npm scripts repeat this option to end the list of `--selectProjects`, which would otherwise take a file name too.
   maxWorkers: '100%',

@@ -20,7 +20,7 @@ import { tree } from './bench/tree.js';
 import { upgrade } from './bench/upgrade.js';
 import { watch } from './bench/watch.js';
 import { webConsole } from './bench/web-console.js';
-import { stopAsked } from './cluster/stop-asked.js';
+import { stopAsked } from '../test/support/cluster/stop-asked.js';
 
 const HELP = `npm run bench -- [COMMAND] [FLAGS]
 

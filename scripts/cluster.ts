@@ -3,15 +3,15 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { makeCertificates } from '../src/commands/make-certificates.js';
-import { urlOf } from './cluster/ask-node.js';
-import { buildWhereStale } from './cluster/build.js';
-import { notePorts, objectionTo } from './cluster/data-owner.js';
-import { NodeCluster, NodeEndedError } from './cluster/node-cluster.js';
-import type { NodePlan, NodeProcess } from './cluster/node-process.js';
-import { isPortInUse } from './cluster/ports.js';
-import { POSTGRES_MISSING, postgresFolder } from './cluster/postgres-program.js';
-import { PostgresServer } from './cluster/postgres-server.js';
-import { stopAsked } from './cluster/stop-asked.js';
+import { urlOf } from '../test/support/cluster/ask-node.js';
+import { buildWhereStale } from '../test/support/cluster/build.js';
+import { notePorts, objectionTo } from '../test/support/postgres/data-owner.js';
+import { NodeCluster, NodeEndedError } from '../test/support/cluster/node-cluster.js';
+import type { NodePlan, NodeProcess } from '../test/support/cluster/launcher.js';
+import { isPortInUse } from '../test/support/ports.js';
+import { POSTGRES_MISSING, postgresFolder } from '../test/support/postgres/postgres-program.js';
+import { PostgresServer } from '../test/support/postgres/postgres-server.js';
+import { stopAsked } from '../test/support/cluster/stop-asked.js';
 
 const NODE_COUNT = 3;
 /** Where the Postgres server keeps its data, below the folder of the cluster. */

@@ -5,11 +5,11 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { buildWhereStale, mainFile } from './cluster/build.js';
-import { NodeCluster } from './cluster/node-cluster.js';
-import type { NodePlan } from './cluster/node-process.js';
-import { freePorts } from './cluster/ports.js';
-import { RetryingWriters } from './cluster/retrying-writers.js';
+import { buildWhereStale, mainFile } from '../test/support/cluster/build.js';
+import { NodeCluster } from '../test/support/cluster/node-cluster.js';
+import type { NodePlan } from '../test/support/cluster/launcher.js';
+import { freePorts } from '../test/support/ports.js';
+import { RetryingWriters } from '../test/support/cluster/retrying-writers.js';
 
 const USAGE = `Usage: npm run try -- [--program FILE]
 

@@ -32,7 +32,7 @@ jobs:
           name: test-results-${{ matrix.tier }}-${{ matrix.node }}
           path: test-results
 
-  # A fast test that read the build would pass in the gate, and test outdated code on a contributor's machine.
+  # A unit test that read the build would pass in the gate, and test outdated code on a contributor's machine.
   unbuilt:
     runs-on: ubuntu-24.04
     timeout-minutes: 30

@@ -160,7 +160,7 @@ jobs:
       - run: npm ci
       - run: npm run build:packages
       - name: Try an archive on this platform
-        run: npm run test:only -- test/package/archive.spec.ts
+        run: npm run test:only -- test/system/package/archive.spec.ts
       - name: Make the archive and its checksum
         run: |
           node scripts/make-archive.mjs --to packed

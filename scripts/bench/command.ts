@@ -3,7 +3,7 @@ import { cpus, release, totalmem, type } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { programVersion } from '../../src/config/reading/program-version.js';
-import { buildWhereStale, projectFolder } from '../cluster/build.js';
+import { buildWhereStale, projectFolder } from '../../test/support/cluster/build.js';
 import { goalLines, tableLines } from './figures.js';
 import type { Goal, Table } from './figures.js';
 

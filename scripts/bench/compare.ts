@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { basename, resolve } from 'node:path';
-import { projectFolder } from '../cluster/build.js';
+import { projectFolder } from '../../test/support/cluster/build.js';
 import { builtClientUrl } from './built-client.js';
 import { command, readNames, UsageError } from './command.js';
 import { chartOf } from './compare/chart.js';

@@ -1,4 +1,4 @@
-import { RetryingWriters } from '../cluster/retrying-writers.js';
+import { RetryingWriters } from '../../test/support/cluster/retrying-writers.js';
 import { command } from './command.js';
 import { median } from './figures.js';
 import { urlOf, withRaftdb } from './systems/raftdb.js';

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { RaftdbClient } from '../../packages/client/src/index.js';
-import { eventually } from '../cluster/eventually.js';
+import { eventually } from '../../test/support/eventually.js';
 
 /** Outlasts an election, and is renewed many times during an upgrade. */
 const TTL = '15s';

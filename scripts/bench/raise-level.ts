@@ -5,12 +5,12 @@ import { DataSource } from 'typeorm';
 import { versionOfLevel } from '../../src/cluster/level/held-back.js';
 import { levelMax } from '../../src/state-machine/index.js';
 import { logFile, snapshotFile } from '../../src/storage/sqlite/data-files.js';
-import { eventually } from '../cluster/eventually.js';
-import { viewOf } from '../cluster/node-cluster.js';
-import type { ClusterView } from '../cluster/node-cluster.js';
-import { NodeProcess } from '../cluster/node-process.js';
-import type { NodePlan } from '../cluster/node-process.js';
-import { freePorts } from '../cluster/ports.js';
+import { eventually } from '../../test/support/eventually.js';
+import { viewOf } from '../../test/support/cluster/node-cluster.js';
+import type { ClusterView } from '../../test/support/cluster/node-cluster.js';
+import { NodeProcess } from '../../test/support/cluster/launcher.js';
+import type { NodePlan } from '../../test/support/cluster/launcher.js';
+import { freePorts } from '../../test/support/ports.js';
 import { urlOf } from './systems/raftdb.js';
 import type { RaftdbCluster } from './systems/raftdb.js';
 

@@ -1,7 +1,7 @@
 import { closeSync, fdatasyncSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { Random } from '../../src/lib/random.js';
-import { PostgresServer } from '../cluster/postgres-server.js';
+import { PostgresServer } from '../../test/support/postgres/postgres-server.js';
 import { command, readNames, UsageError } from './command.js';
 import type { Findings } from './command.js';
 import type { Table } from './figures.js';

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { defaultSettings } from '../../test/support/http-harness.js';
+import { defaultSettings } from '../../test/support/http/http-harness.js';
 import { loopLimits } from './consensus-options.js';
 
 it('members that draw differently take their snapshots at different entries, by a quarter at most and never later', () => {

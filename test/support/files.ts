@@ -1,5 +1,5 @@
 import type { Random } from '../../src/lib/random.js';
-import { pick, spread } from '../simulation/draw.js';
+import { pick, spread } from './draw.js';
 
 const textPieces = [
   'a',

@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { IncomingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { eventually } from '../../scripts/cluster/eventually.js';
-import { patienceMs } from './node-process.js';
+import { eventually } from './eventually.js';
+import { patienceMs } from './cluster/node-process.js';
 
 type AttributeList = readonly { readonly key: string; readonly value: object }[];
 

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { assert } from '../../src/lib/assert.js';
-import type { NodeProcess } from './node-process.js';
+import type { NodeProcess } from './cluster/node-process.js';
 
 /** What a node warns of where the machine is slow: it waits for others for more than ten seconds. */
 const ofSlowMachine = /^waiting to |^peer .* is down: it is loading its data/;

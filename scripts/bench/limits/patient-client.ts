@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { eventually } from '../../cluster/eventually.js';
+import { eventually } from '../../../test/support/eventually.js';
 import type { BenchRequest } from '../load/requests.js';
 import { urlOf } from '../systems/raftdb.js';
 import type { RaftdbCluster } from '../systems/raftdb.js';

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
-import { freePorts } from '../../cluster/ports.js';
+import { freePorts } from '../../../test/support/ports.js';
 import { etcdDialect } from '../load/requests.js';
 import { scratchFolder } from '../scratch-folder.js';
 import type { System } from './system.js';

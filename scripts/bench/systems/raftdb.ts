@@ -1,8 +1,8 @@
 import { join } from 'node:path';
-import { NodeCluster, NodeEndedError, viewOf } from '../../cluster/node-cluster.js';
-import type { ClusterView } from '../../cluster/node-cluster.js';
-import type { NodePlan, NodeProcess } from '../../cluster/node-process.js';
-import { freePorts } from '../../cluster/ports.js';
+import { NodeCluster, NodeEndedError, viewOf } from '../../../test/support/cluster/node-cluster.js';
+import type { ClusterView } from '../../../test/support/cluster/node-cluster.js';
+import type { NodePlan, NodeProcess } from '../../../test/support/cluster/launcher.js';
+import { freePorts } from '../../../test/support/ports.js';
 import { raftdbDialect } from '../load/requests.js';
 import { scratchFolder } from '../scratch-folder.js';
 import type { System } from './system.js';

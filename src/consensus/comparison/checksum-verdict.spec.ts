@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { members } from '../../../test/support/raft-builders.js';
+import { members } from '../../../test/support/raft/raft-builders.js';
 import type { ChecksumAnswer, ChecksumVerdict } from './checksum-verdict.js';
 import { judgeChecksums } from './checksum-verdict.js';
 

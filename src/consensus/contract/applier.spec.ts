@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
-import { command, noop, snapshotMetadata } from '../../../test/support/raft-builders.js';
-import { TextStateMachine } from '../../../test/support/text-state-machine.js';
+import { command, noop, snapshotMetadata } from '../../../test/support/raft/raft-builders.js';
+import { TextStateMachine } from '../../../test/support/consensus/text-state-machine.js';
 import type { StateRestore } from '../../ports/state-machine.port.js';
 import { Applier } from './applier.js';
 import { PendingProposals } from '../callers/pending-proposals.js';

@@ -1,6 +1,6 @@
 import { expect, jest, it } from '@jest/globals';
-import { LoopCluster } from '../../../test/support/loop-cluster.js';
-import { members } from '../../../test/support/raft-builders.js';
+import { LoopCluster } from '../../../test/support/consensus/loop-cluster.js';
+import { members } from '../../../test/support/raft/raft-builders.js';
 import { Steps } from '../../lib/steps.js';
 
 // The leader takes a number that is lower than one it has seen for a copy that came late, and says nothing.

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
-import { SimStateMachine } from '../../../test/simulation/sim-state-machine.js';
-import { InMemoryDisk } from '../../../test/support/in-memory-stores.js';
-import type { InMemoryStores } from '../../../test/support/in-memory-stores.js';
+import { SimStateMachine } from '../../../test/tools/simulation/sim-state-machine.js';
+import { InMemoryDisk } from '../../../test/support/storage/in-memory-stores.js';
+import type { InMemoryStores } from '../../../test/support/storage/in-memory-stores.js';
 import { Deferred } from '../../lib/deferred.js';
 import { FreeSpace } from '../../ports/free-space.port.js';
 import { Configuration } from '../../raft/index.js';

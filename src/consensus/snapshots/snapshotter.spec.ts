@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { SimStateMachine } from '../../../test/simulation/sim-state-machine.js';
-import { leadingNode } from '../../../test/support/leading-node.js';
-import { durableState, electionTicks, members } from '../../../test/support/raft-builders.js';
-import type { TestNode } from '../../../test/support/raft-node.js';
+import { SimStateMachine } from '../../../test/tools/simulation/sim-state-machine.js';
+import { leadingNode } from '../../../test/support/consensus/leading-node.js';
+import { durableState, electionTicks, members } from '../../../test/support/raft/raft-builders.js';
+import type { TestNode } from '../../../test/support/raft/raft-node.js';
 import { encodeCommand, idempotencyLimits } from '../../state-machine/index.js';
 import { Applier } from '../contract/applier.js';
 import type { LoopEffects, SnapshotPlan } from '../contract/loop-effects.js';

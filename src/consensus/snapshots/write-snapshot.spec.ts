@@ -1,5 +1,5 @@
 import { beforeEach, expect, it } from '@jest/globals';
-import { InMemoryDisk } from '../../../test/support/in-memory-stores.js';
+import { InMemoryDisk } from '../../../test/support/storage/in-memory-stores.js';
 import type { SnapshotStore } from '../../ports/snapshot-store.port.js';
 import { Configuration } from '../../raft/index.js';
 import { writeSnapshot } from './write-snapshot.js';

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { encodeText, NewerFormatError } from '../../lib/bytes.js';
-import { InMemoryDisk } from '../../../test/support/in-memory-stores.js';
+import { InMemoryDisk } from '../../../test/support/storage/in-memory-stores.js';
 import { assert, at } from '../../lib/assert.js';
 import { SnapshotStore } from '../../ports/snapshot-store.port.js';
 import type { VerificationStep } from '../../ports/snapshot-store.port.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { InMemoryDisk } from '../../../test/support/in-memory-stores.js';
+import { InMemoryDisk } from '../../../test/support/storage/in-memory-stores.js';
 import { Configuration, decodeConfiguration, encodeConfiguration, RaftLog } from '../../raft/index.js';
 import type { Entry, Member } from '../../raft/index.js';
 import type { LoadedState } from './load-state.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import fc from 'fast-check';
-import { arbitraryMessage, arbitraryMessages } from '../../../test/transport/arbitrary-message.js';
+import { arbitraryMessage, arbitraryMessages } from '../../../test/support/transport/arbitrary-message.js';
 import { ByteWriter, encodeText, MalformedBytesError } from '../../lib/bytes.js';
 import { Configuration } from '../../raft/index.js';
 import type { ComparisonFindings, Divergence, PeerMessage } from '../../ports/member-messages.js';

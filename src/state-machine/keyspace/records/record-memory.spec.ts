@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { encodeText, textBytes } from '../../../lib/bytes.js';
 import { Random } from '../../../lib/random.js';
-import { readKeyRecord } from '../../../../test/state-machine/read-key-record.js';
+import { readKeyRecord } from '../../../../test/support/state-machine/read-key-record.js';
 import { toOrderedForm } from './key-order.js';
 import type { KeyRecord } from './key-record.js';
 import { RecordMemory } from './record-memory.js';

@@ -1,0 +1,198 @@
+import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { Global, Module } from '@nestjs/common';
+import { FastifyAdapter } from '@nestjs/platform-fastify';
+import { Test } from '@nestjs/testing';
+import { Deferred } from '../../../../src/lib/deferred.js';
+import { RaftdbClient } from '../../src/index.js';
+import type { ClientOptions, Discovery } from '../../src/index.js';
+import { RaftdbModule, serviceInstance } from '../../src/nestjs/index.js';
+import type { ListenAddress, ServiceInstanceOptions } from '../../src/nestjs/index.js';
+import type { TestServer } from '../../src/testing/test-server.js';
+import { closeClients, connect } from '../support/clients.js';
+import {
+  optionsThrough,
+  optionsWithFullStore,
+  optionsWithOutage,
+  startTestServer,
+} from '../support/in-memory-server.js';
+
+let server: TestServer;
+let store: RaftdbClient;
+let web: Discovery;
+
+beforeEach(async () => {
+  server = await startTestServer();
+  store = connect(server.options());
+  web = await store.discover('services/web');
+});
+
+afterEach(async () => {
+  await closeClients();
+  await server.stop();
+});
+
+/** The next list that has so many instances. */
+function next(count: number): Promise<unknown> {
+  return new Promise((resolve) => {
+    web.onChange((instances) => {
+      if (instances.length === count) {
+        resolve(instances);
+      }
+    });
+  });
+}
+
+it('lists the instances of one service, picks each in turn, and drops those that leave', async () => {
+  expect(web.pick()).toBeUndefined();
+  const other = connect(server.options());
+  const controller = new AbortController();
+  const listed = next(3);
+  await store.register('services/web2', 0);
+  await store.register('services/web/v2', 0);
+  const c = await store.register('services/web', 3, { id: 'c' });
+  await other.register('services/web/', 2, { id: 'b' });
+  await store.namespace('services/').register('web', 1, { id: 'a', signal: controller.signal });
+  expect(await listed).toEqual(['a', 'b', 'c'].map((id, index) => ({ id, value: index + 1 })));
+  expect([1, 2, 3].map(() => web.pick()?.id).sort()).toEqual(['a', 'b', 'c']);
+  expect([c.key, c.status.state]).toEqual(['services/web/c', 'active']);
+
+  await c.deregister();
+  await other.close();
+  expect([await store.get(c.key), await store.get('services/web/b'), c.status.state]).toEqual([
+    undefined,
+    undefined,
+    'closed',
+  ]);
+  const empty = next(0);
+  controller.abort();
+  await empty;
+});
+
+it.each<[string, (key: string) => Promise<unknown>]>([
+  ['a pause beyond its ttl', () => server.skip(60_000)],
+  ['the deletion of its key', (key) => store.delete(key)],
+  [
+    'the revocation of its lease',
+    async (key) => store.request('DELETE', `/lease/${(await store.getItem(key))?.lease}`),
+  ],
+])('lists an instance again after %s', async (_name, disturb) => {
+  const listed = next(1);
+  const { key } = await store.register('services/web', 1, { id: 'a', ttl: '6s' });
+  await listed;
+  const back = next(0).then(() => next(1));
+  await disturb(key);
+  expect(await back).toEqual([{ id: 'a', value: 1 }]);
+});
+
+it.each([
+  ['an outage', optionsWithOutage, 'NO_LEADER'],
+  ['a full store', optionsWithFullStore, 'STORAGE_FULL'],
+])('reports %s that keeps an instance from the list, and outlasts it', async (_name, optionsWith, code) => {
+  let isFaulty = false;
+  const client = connect(optionsWith(server, () => isFaulty));
+  const failed = new Deferred<null>();
+  const onError = (error: unknown): void => {
+    if ((error as { code: string }).code === code) {
+      failed.resolve(null);
+    }
+  };
+  const registration = await client.register('services/web', 1, { onError });
+  isFaulty = true;
+  await Promise.all([next(0), server.skip(60_000), failed.promise]);
+  expect(client.backgroundStatus()).toMatchObject([
+    { kind: 'registration', name: registration.key, state: 'retrying' },
+  ]);
+  isFaulty = false;
+  await next(1);
+});
+
+it('leaves the key to a successor with the same id, also after a lost lease', async () => {
+  const leaseOf = async () => (await store.getItem('services/web/a'))?.lease;
+  const checked = new Deferred<null>();
+  const paths: string[] = [];
+  const client = connect(
+    optionsThrough(server, ({ path }, send) => {
+      const sinceSecondLease = paths.filter((each) => each === '/lease').length === 2 && paths.at(-1) !== '/lease';
+      if (paths.push(path) && sinceSecondLease && path.includes('meta=true')) {
+        checked.resolve(null);
+      }
+      return send();
+    }),
+  );
+  const first = await client.register('services/web', 1, { id: 'a', ttl: '6s' });
+  const lease = await leaseOf();
+  await store.register('services/web', 2, { id: 'a', ttl: '1h' });
+  await store.request('DELETE', `/lease/${lease}`);
+  await checked.promise;
+  await first.deregister();
+  expect(await store.get('services/web/a')).toBe(2);
+});
+
+it('rejects if the first attempt fails, and leaves nothing behind', async () => {
+  const client = connect(server.options());
+  await expect(client.register('services/web', new Map())).rejects.toThrow(TypeError);
+  await expect(client.register('services/web', 1, { id: 'a/b' })).rejects.toThrow('without a slash');
+  await expect(client.register('services/web', 1, { ttl: '10' })).rejects.toThrow('with a unit');
+  expect(client.backgroundStatus()).toEqual([]);
+  await client.close();
+  expect(await store.request('GET', '/lease')).toMatchObject({ leases: [] });
+});
+
+function moduleWith(
+  client: ClientOptions,
+  options: Partial<ServiceInstanceOptions>,
+  imports: (new () => object)[] = [],
+) {
+  const providers = [serviceInstance({ service: 'services/web', value: 1, drainDelayMs: 0, ...options })];
+  return Test.createTestingModule({ imports: [...imports, RaftdbModule.forRoot(client)], providers });
+}
+
+it.each([false, true])(
+  'lists an application from its listening until before all shutdown hooks (Nest 10: %s)',
+  async (isNest10) => {
+    const counts: number[] = [];
+    class Counting {
+      async onModuleDestroy(): Promise<void> {
+        counts.push(await store.count('services/'));
+      }
+    }
+    @Global()
+    @Module({})
+    class Shared extends Counting {}
+    @Module({})
+    class Feature extends Counting {}
+    const value = jest.fn((address: ListenAddress) => `http://127.0.0.1:${address?.port}`);
+    const module = await moduleWith(server.options(), { value }, [Shared, Feature]).compile();
+    const app = await module.createNestApplication(new FastifyAdapter()).init();
+    expect([await store.count('services/'), value.mock.calls]).toEqual([0, []]);
+    const [instances] = await Promise.all([next(1), app.listen(0, '127.0.0.1')]);
+    expect(instances).toMatchObject([{ value: await app.getUrl() }]);
+    if (isNest10) {
+      const order = app as unknown as { getModulesToTriggerHooksOn(): unknown[] };
+      const reversed = [...order.getModulesToTriggerHooksOn()].reverse();
+      jest.spyOn(order, 'getModulesToTriggerHooksOn').mockReturnValue(reversed);
+    }
+    await app.close();
+    expect(counts).toEqual([0, 0]);
+  },
+);
+
+it('starts an application during an outage, and lists it afterwards', async () => {
+  let isDown = true;
+  const failed = new Deferred<unknown>();
+  const options = optionsWithOutage(server, () => isDown);
+  const app = await (await moduleWith(options, { onError: failed.resolve }).compile()).init();
+  expect(await failed.promise).toMatchObject({ code: 'NO_LEADER' });
+  isDown = false;
+  await next(1);
+  isDown = true;
+  await app.close();
+});
+
+it('starts and stops with a mocked client, and without ever listening', async () => {
+  const mocked = await moduleWith(server.options(), {}).overrideProvider(RaftdbClient).useValue({}).compile();
+  await (await mocked.init()).close();
+  const module = await moduleWith(server.options(), {}).compile();
+  await (await module.createNestApplication(new FastifyAdapter()).init()).close();
+  expect(await store.request('GET', '/lease')).toMatchObject({ leases: [] });
+});

@@ -1,0 +1,156 @@
+import { execFile, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdir, mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { promisify } from 'node:util';
+import { afterAll, afterEach, beforeAll, expect, it } from '@jest/globals';
+import { freePorts } from '../../../../test/support/ports.js';
+import { blocksOf, commandsOf } from '../../../../test/support/documented-commands.js';
+import type { NodeProcess } from '../../../../test/support/cluster/node-process.js';
+import { itWith } from '../../../../test/support/optional.js';
+import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
+import { nestCompilerOptions } from '../support/nest-compiler-options.js';
+
+/** The files that each guide's TypeScript blocks are saved as. */
+const sources = {
+  configuration: ['schema', 'app.module', 'publish-schema'],
+  'locks-and-jobs': ['app.module'],
+  'service-registry': ['app.module'],
+};
+const compilerOptions = { ...nestCompilerOptions, isolatedModules: true };
+const itWithCurl = itWith('curl');
+const replicas: { readonly child: ChildProcess; readonly exit: Promise<unknown> }[] = [];
+
+let folder: string;
+let cluster: ProcessCluster;
+let node: NodeProcess;
+let ports: readonly number[];
+
+beforeAll(async () => {
+  folder = await mkdtemp(join(tmpdir(), 'raftdb-guides-'));
+  cluster = await ProcessCluster.start(1);
+  node = cluster.node('node01');
+  ports = await freePorts(2);
+  await symlink(resolve('node_modules'), join(folder, 'node_modules'));
+  await save('package.json', '{"type": "module"}');
+  await save('tsconfig.json', JSON.stringify({ compilerOptions }));
+  await save('raftctl', `#!/bin/sh\nexec node '${resolve('packages/cli/dist/raftctl.js')}' "$@"`);
+  // Express, Nest's default, is not a dependency of this repository.
+  const [documented = ''] = blocksOf('docs/nest.md', { language: 'ts', heading: 'Set up' });
+  const main = `import { FastifyAdapter } from '@nestjs/platform-fastify';
+    ${documented.replace('(AppModule)', '(AppModule, new FastifyAdapter())')}
+    process.send?.('listening');`;
+  for (const [guide, names] of Object.entries(sources)) {
+    const blocks = blocksOf(pageOf(guide), { language: 'ts' });
+    expect(blocks).toHaveLength(names.length);
+    await Promise.all(names.map((name, index) => save(`${guide}/${name}.ts`, blocks[index] ?? '')));
+    await save(`${guide}/main.ts`, main);
+  }
+  await shell('node node_modules/typescript/lib/tsc.js >&2');
+});
+
+afterEach(stopReplicas);
+
+afterAll(async () => {
+  await cluster.destroy();
+  await rm(folder, { recursive: true, force: true });
+});
+
+itWithCurl('configuration: flags follow writes and imports, and a bad value is refused', async () => {
+  const page = pageOf('configuration');
+  const [change = '', publish = '', invalid = '', importing = '', file = ''] = commandsOf(page);
+  const [put = '', show = ''] = change.split('\n');
+  await startReplicas('configuration', 1);
+  await shell(put);
+  await untilPrints(show, /"maintenance":false,"checkout":\{"percent":10/);
+
+  expect(await shell(publish.replace('npm run build\nnode dist', 'node configuration'))).toContain('violations: []');
+  await expect(shell(invalid)).rejects.toMatchObject({ code: 4, stderr: expect.stringContaining('maximum') });
+
+  const [yaml = ''] = blocksOf(page, { language: 'yaml' });
+  await save('flags.yaml', yaml);
+  await node.json('/key/flags/obsolete', { method: 'PUT', body: '1' });
+  expect(await shell(importing)).toMatch(/Would import.*Imported .* 1 added, 1 changed, 1 deleted/s);
+  await untilPrints(show, /"maintenance":true,"checkout":\{"percent":25/);
+  await shell(file);
+  expect((await node.json('/key/files/flags.yaml')).body).toEqual({ 'files/flags.yaml': yaml });
+});
+
+itWithCurl('locks and jobs: two replicas run the job once', async () => {
+  await startReplicas('locks-and-jobs', 2);
+  const output = await shell(commandsOf(pageOf('locks-and-jobs')).join('\n'));
+  expect(output.match(/\{.*\}/g)).toEqual([`{"by":${String(replicas[0]?.child.pid)}}`]);
+  expect(output).toMatch(/^migrating$/m);
+});
+
+itWithCurl('service registry: calls reach both replicas, which deregister at shutdown', async () => {
+  await startReplicas('service-registry', 2);
+  await untilPrints(commandsOf(pageOf('service-registry')).join('\n'), /http:.*http:.*\n(\d+)\n(?!\1\n)\d+\n$/s);
+  await stopReplicas();
+  expect((await node.json('/key?prefix=services/')).body).toMatchObject({ items: [] });
+});
+
+it.each([
+  [
+    'etcd',
+    {
+      header: { cluster_id: 1, member_id: 1, revision: 2, raft_term: 2 },
+      kvs: [{ key: btoa('etcd'), value: btoa('10') }],
+      count: 1,
+    },
+  ],
+  ['consul', [{ key: 'consul', flags: 0, value: btoa('10') }]],
+])('moving: an export of %s arrives as JSON values', async (key, exported) => {
+  await save('keys.json', JSON.stringify(exported));
+  expect(await shell(commandsOf(pageOf('moving-from-etcd-or-consul')).at(-1) ?? '')).toContain(key);
+  expect((await node.json(`/key/${key}`)).body).toEqual({ [key]: 10 });
+});
+
+itWithCurl('the schema of docs/api.md refuses its example', async () => {
+  expect(await shell(commandsOf('docs/api.md', 'Schemas').join('\n'))).toContain('"rule":"maximum"');
+});
+
+function pageOf(guide: string): string {
+  return `docs/guides/${guide}.md`;
+}
+
+function withRealAddresses(text: string): string {
+  return text
+    .replace(/localhost:8091(,localhost:809\d)*/g, node.url)
+    .replace(/localhost:300(\d)/g, (_, index: string) => `localhost:${String(ports[Number(index)])}`);
+}
+
+async function save(name: string, text: string): Promise<void> {
+  await mkdir(dirname(join(folder, name)), { recursive: true });
+  await writeFile(join(folder, name), withRealAddresses(text), { mode: 0o755 });
+}
+
+async function shell(script: string): Promise<string> {
+  const env = { PATH: `${folder}:${process.env.PATH ?? ''}`, HOME: folder, RAFTDB_ENDPOINTS: node.url };
+  return (await promisify(execFile)('sh', ['-ec', withRealAddresses(script)], { cwd: folder, env })).stdout;
+}
+
+/** Replicas learn of a change by a watch, shortly after the write. */
+function untilPrints(script: string, expected: RegExp): Promise<void> {
+  return node.until(async () => expected.test(await shell(script)), `showing ${String(expected)}`);
+}
+
+async function startReplicas(guide: string, count: number): Promise<void> {
+  for (const port of ports.slice(0, count)) {
+    const child = spawn(process.execPath, [`${guide}/main.js`], {
+      cwd: folder,
+      env: { PORT: String(port) },
+      stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+    });
+    const exit = once(child, 'exit');
+    replicas.push({ child, exit });
+    expect(await Promise.race([once(child, 'message'), exit])).toContain('listening');
+  }
+}
+
+async function stopReplicas(): Promise<void> {
+  replicas.forEach(({ child }) => child.kill());
+  await Promise.all(replicas.splice(0).map(({ exit }) => exit));
+}

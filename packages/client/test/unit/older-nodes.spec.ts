@@ -1,0 +1,64 @@
+import { describe, expect, it } from '@jest/globals';
+import type { RaftdbClient } from '../../src/index.js';
+import { problem, scriptedClient } from '../support/scripted-client.js';
+import type { Sent } from '../support/scripted-client.js';
+
+const bytes = Uint8Array.of(1, 255);
+
+const bodyOf = (request: Sent): unknown => (request as Sent & { readonly body: unknown }).body;
+
+const invalid = (detail: string): Response => problem(400, 'INVALID_PARAMETER', { detail });
+
+describe.each([
+  ['0.2.0', 'This route takes ttl, lease behind the path.', 'There is no such member here. Known are op, key, value.'],
+  ['0.3.0', 'This route accepts ttl, lease in the query string.', 'Unknown field. Valid fields: op, key, value.'],
+])('a node of %s', (_version, rawRefusal, encodingRefusal) => {
+  const respond = (request: Sent): Response => {
+    if (request.path.includes('raw=')) {
+      return invalid(rawRefusal);
+    }
+    return String(bodyOf(request)).includes('"encoding"')
+      ? invalid(`then[0].encoding: ${encodingRefusal}`)
+      : Response.json({ succeeded: true, revision: 7 });
+  };
+
+  it.each<[string, (client: RaftdbClient) => Promise<unknown>]>([
+    ['put', (client) => client.put('a', bytes)],
+    ['put by a transaction', (client) => client.put('a//b', bytes)],
+    ['putRaw', (client) => client.putRaw('a', bytes)],
+    ['putMany', (client) => client.putMany({ a: bytes })],
+    ['txn', (client) => client.txn({ then: [{ op: 'put', key: 'a', value: bytes }] })],
+  ])('refuses the bytes of %s with UPGRADE_PENDING', async (_name, write) => {
+    await expect(write(scriptedClient(respond).client)).rejects.toMatchObject({
+      code: 'UPGRADE_PENDING',
+      mayHaveHappened: false,
+      message: expect.stringContaining('Upgrade all nodes'),
+    });
+  });
+
+  it('stores a file in UTF-8 as a string', async () => {
+    const { client, sent } = scriptedClient(respond);
+    expect(await client.putRaw('a', Buffer.from('\ufeffé\n'), { ttl: '1h' })).toMatchObject({ revision: 7 });
+    expect(sent.at(-1)).toMatchObject({ path: '/key/a?ttl=1h', body: '"\ufeffé\\n"' });
+  });
+
+  it('leaves the outcome unknown if another node may have stored the bytes', async () => {
+    const { client } = scriptedClient((request, number) =>
+      number === 1 ? problem(504, 'OUTCOME_UNKNOWN') : respond(request),
+    );
+    await expect(client.putRaw('a', Buffer.from('text'))).rejects.toMatchObject({ mayHaveHappened: true });
+  });
+});
+
+it('does not blame the version for another invalid parameter', async () => {
+  const { client, sent } = scriptedClient(() => invalid('Specify ttl with a unit.'));
+  await expect(client.put('a', bytes, { ttl: '1' })).rejects.toMatchObject({ code: 'INVALID_PARAMETER' });
+  await expect(client.putRaw('a', bytes, { ttl: '1' })).rejects.toMatchObject({ code: 'INVALID_PARAMETER' });
+  expect(sent).toHaveLength(2);
+});
+
+it('does not send refused bytes to a path that a proxy could change', async () => {
+  const { client, sent } = scriptedClient(() => problem(503, 'UPGRADE_PENDING'));
+  await expect(client.put('a//b', bytes)).rejects.toMatchObject({ code: 'UPGRADE_PENDING' });
+  expect(sent.map(({ path }) => path)).toEqual(['/txn']);
+});

@@ -1,0 +1,139 @@
+import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
+import { ensureChartSecrets } from '../../../src/commands/chart-secrets.js';
+import type { SecretsPlan } from '../../../src/commands/chart-secrets.js';
+import { faultOfIssuers, issuersOf } from '../../../src/config/values/jwt-issuers.js';
+import { describeWithHelm, refusal, render, renderNotes } from '../../support/helm/helm.js';
+import type { Values } from '../../support/helm/helm.js';
+import { one } from '../../support/helm/manifests.js';
+
+const secure = { variant: 'secure' };
+
+function flagOf(name: string, flag: string, values: Values = secure): string | undefined {
+  const { args } = one(render(values), name === 'raftdb' ? 'StatefulSet' : 'Job', name).spec.template.spec
+    .containers[0];
+  return args.find((arg) => arg.startsWith(flag))?.slice(flag.length + 1);
+}
+
+describeWithHelm('with secure', () => {
+  it('renders no secret, and the same for an installation and an upgrade', () => {
+    expect(render(secure).map(({ kind }) => kind)).not.toContain('Secret');
+    expect(render({ ...secure, flags: ['--is-upgrade'] })).toEqual(render(secure));
+  });
+
+  it('requires TLS and tokens, and accepts the audience that the notes print', () => {
+    const flags = ['--tls-mode', '--peer-tls-mode', '--root-token-file'].map((flag) => flagOf('raftdb', flag));
+    expect(flags).toEqual(['require', 'require', '/etc/raftdb-tokens/root-token']);
+    const issuers = flagOf('raftdb', '--jwt-issuers') ?? '';
+    expect([faultOfIssuers(issuers), ...issuersOf(issuers)]).toMatchObject([
+      null,
+      { audience: 'raftdb.data' },
+      { name: 'sso' },
+    ]);
+    expect(renderNotes(secure)).toContain('audience: "raftdb.data"');
+    expect(flagOf('raftdb-access', '--require')).toBe('');
+    expect(flagOf('raftdb-access', '--require', { ...secure, set: { 'tls.mode': 'accept' } })).toBeUndefined();
+  });
+
+  it('adds up the entries of one service account, and restarts no node for them', () => {
+    const access = [
+      { serviceAccount: 'shop', read: ['$(A)'] },
+      { serviceAccount: 'shop', namespace: 'data', write: ['*'] },
+    ];
+    const values = { ...secure, flags: ['--set-json', `access=${JSON.stringify(access)}`] };
+    expect(JSON.parse(flagOf('raftdb-access', '--tokens', values) ?? '')).toEqual([
+      {
+        name: 'data/shop',
+        binding: { issuer: 'kubernetes', subject: 'system:serviceaccount:data:shop' },
+        rules: [
+          { access: 'read', prefix: '$$(A)' },
+          { access: 'write', prefix: '' },
+        ],
+      },
+    ]);
+    expect(one(render(values), 'StatefulSet')).toEqual(one(render(secure), 'StatefulSet'));
+  });
+
+  it('asks for no permission if both secrets are given', () => {
+    const set = { secure: true, 'tls.existingSecret': 'a', 'tokens.existingSecret': 'b' };
+    expect(render({ set }).map(({ kind }) => kind)).not.toContain('Role');
+  });
+
+  it.each([
+    [{ secure: false, 'access[0].serviceAccount': 'a' }, 'need secure=true'],
+    [{ 'access[0].serviceAccount': 'a' }, 'allows nothing'],
+    [{ 'access[0].serviceAccount': 'a', 'access[0].write': '{}' }, 'empty prefix'],
+    [{ 'issuers.sso.url': 'sso.example.com', 'issuers.sso.clientId': 'a' }, 'https://'],
+    [{ 'access[0].admin': true }, 'either a serviceAccount'],
+    [{ 'access[0].issuer': 'sso', 'access[0].group': 'a' }, 'not in issuers'],
+    [{ 'image.tag': '0.3.0' }, 'needs 0.4.0'],
+  ])('refuses %j', (set, reason) => {
+    expect(refusal({ secure: true, ...set })).toContain(reason);
+  });
+});
+
+describeWithHelm('the hook for secrets', () => {
+  interface Stored {
+    readonly metadata: { readonly name: string };
+    readonly data: Record<string, string>;
+  }
+  const objects = new Map<string, Stored>();
+  const api = createServer((request, response) => {
+    const { method, url = '' } = request;
+    if (method === 'GET') {
+      response.writeHead(objects.has(url) ? 200 : 404).end(JSON.stringify(objects.get(url)));
+      return;
+    }
+    void (json(request) as Promise<Stored>).then((body) => {
+      objects.set(method === 'POST' ? `${url}/${body.metadata.name}` : url, body);
+      response.end('{}');
+    });
+  });
+  let serviceAccountDir: string;
+
+  async function written(): Promise<string[]> {
+    const plan = JSON.parse(flagOf('raftdb-secrets', '--plan') ?? '') as SecretsPlan;
+    const [url, lines] = [`http://127.0.0.1:${(api.address() as AddressInfo).port}`, [] as string[]];
+    await ensureChartSecrets({ ...plan, url, serviceAccountDir }, (line) => lines.push(line));
+    return lines.flatMap((line) => /.*(?= was written)/.exec(line) ?? []);
+  }
+
+  beforeAll(async () => {
+    serviceAccountDir = mkdtempSync(join(tmpdir(), 'raftdb-hook-'));
+    writeFileSync(join(serviceAccountDir, 'token'), 'token');
+    writeFileSync(join(serviceAccountDir, 'ca.crt'), '');
+    await once(api.listen(0, '127.0.0.1'), 'listening');
+  });
+
+  afterAll(() => {
+    jest.restoreAllMocks();
+    api.close();
+    rmSync(serviceAccountDir, { recursive: true });
+  });
+
+  it('generates everything once, renews only the certificate, and never changes the CA of running nodes', async () => {
+    expect(await written()).toEqual([
+      'secrets/raftdb-root-token',
+      'secrets/raftdb-ca',
+      'secrets/raftdb-tls',
+      'configmaps/raftdb-ca',
+    ]);
+    expect(await written()).toEqual([]);
+    jest.spyOn(Date, 'now').mockReturnValue(Date.now() + 31 * 24 * 3_600_000);
+    expect(await written()).toEqual(['secrets/raftdb-tls']);
+    const leaf = new X509Certificate(Buffer.from(objects.get('/secrets/raftdb-tls')?.data['tls.crt'] ?? '', 'base64'));
+    expect(leaf.verify(new X509Certificate(objects.get('/configmaps/raftdb-ca')?.data['ca.crt'] ?? '').publicKey)).toBe(
+      true,
+    );
+    expect(leaf.checkHost('raftdb-0.raftdb-peers.data.svc.cluster.local')).toBeDefined();
+    objects.delete('/secrets/raftdb-ca');
+    await expect(written()).rejects.toThrow('another CA');
+  });
+});

@@ -1,0 +1,118 @@
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { chart, describeWithHelm, refusal, render, variants } from '../../support/helm/helm.js';
+import { one, pathsOf } from '../../support/helm/manifests.js';
+
+let folder: string;
+
+/** A copy of the chart with one of its files changed. */
+function chartWith(name: string, file: string, change: (text: string) => string): string {
+  const copy = join(folder, name);
+  cpSync(chart, copy, { recursive: true });
+  const text = readFileSync(join(copy, file), 'utf8');
+  const changed = change(text);
+  expect(changed).not.toBe(text);
+  writeFileSync(join(copy, file), changed);
+  return copy;
+}
+
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), 'raftdb-chart-upgrade-'));
+});
+
+afterAll(() => {
+  rmSync(folder, { recursive: true, force: true });
+});
+
+describeWithHelm('a release of chart 0.1.0 that is upgraded', () => {
+  it('keeps what Kubernetes cannot change, and with it its nodes and their data', () => {
+    const { metadata, spec } = one(render(), 'StatefulSet');
+    const labels = {
+      'app.kubernetes.io/name': 'raftdb',
+      'app.kubernetes.io/instance': 'raftdb',
+      'app.kubernetes.io/component': 'node',
+    };
+    const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '8Gi' } } };
+    expect(metadata.name).toBe('raftdb');
+    expect(spec).toMatchObject({
+      serviceName: 'raftdb-peers',
+      podManagementPolicy: 'Parallel',
+      selector: { matchLabels: labels },
+      volumeClaimTemplates: [{ metadata: { name: 'data', labels }, spec: claim }],
+    });
+    expect(spec.template.spec.containers[0].args.at(-1)).toBe('/var/lib/raftdb/data');
+  });
+
+  it('can be upgraded with --reuse-values, which knows no newer value', () => {
+    const golden = readFileSync(new URL('golden/0.1.0-values.yaml', import.meta.url), 'utf8');
+    const reusing = chartWith('reused', 'values.yaml', () => golden);
+    // These ask for newer values.
+    const older = variants.filter((variant) => !['backup', 'certificate', 's3', 'tokens'].includes(variant));
+    for (const variant of older) {
+      expect(render({ variant, folder: reusing })).toEqual(render({ variant }));
+    }
+    const monitored = { 'metrics.serviceMonitor.enabled': true, 'metrics.serviceMonitor.tokenSecret': 'prometheus' };
+    const certificate = { 'tls.certificate.enabled': true, 'tls.certificate.issuerName': 'ca' };
+    const set = { ...certificate, ...monitored, 'tokens.existingSecret': 'tokens' };
+    expect(render({ set, folder: reusing })).toEqual(render({ set }));
+    expect(refusal({ 'backup.enabled': true }, reusing)).toContain('use --reset-then-reuse-values');
+  });
+
+  it('goes on to let out everything where its Ingress does, until paths are named', () => {
+    const lookup = '(lookup "networking.k8s.io/v1" "Ingress" .Release.Namespace (include "raftdb.fullname" .))';
+    const rule = '(dict "host" "a.example.com" "http" (dict "paths" (list (dict "path" "/"))))';
+    const present = `(dict "spec" (dict "rules" (list ${rule})))`;
+    const beside = chartWith('beside', 'templates/_ingress.tpl', (text) => text.replace(lookup, present));
+    const hosts = { 'ingress.hosts[0].host': 'a.example.com', 'ingress.hosts[1].host': 'b.example.com' };
+    const set = { 'ingress.enabled': true, ...hosts };
+    expect(pathsOf(render({ folder: beside, set }))).toEqual(['a.example.com /', 'b.example.com /key']);
+    const named = { ...set, 'ingress.paths[0]': '/key' };
+    expect(pathsOf(render({ folder: beside, set: named }))).toEqual(['a.example.com /key', 'b.example.com /key']);
+  });
+});
+
+describeWithHelm('a release of chart 0.2.0 that is upgraded', () => {
+  it('renders the same with --reuse-values', () => {
+    const golden = readFileSync(new URL('golden/0.2.0-values.yaml', import.meta.url), 'utf8');
+    const reusing = chartWith('reused-0.2.0', 'values.yaml', () => golden);
+    for (const variant of variants) {
+      expect(render({ variant, folder: reusing })).toEqual(render({ variant }));
+    }
+  });
+});
+
+/** `helm template` looks nothing up, so the result of `lookup` is put in its place. */
+describeWithHelm('beside a deployed release', () => {
+  const beside = (kind: string, found: object): string =>
+    chartWith(kind, 'templates/_checks.tpl', (text) =>
+      text.replace(
+        new RegExp(`\\(lookup "\\S+" "${kind}" .*\\)`),
+        `(fromJson ${JSON.stringify(JSON.stringify(found))})`,
+      ),
+    );
+
+  it('stopping half of the members needs the guard', () => {
+    const six = beside('ConfigMap', { data: { members: '6' } });
+    expect(refusal({ replicaCount: 3, 'guard.enabled': false }, six)).toContain('would have no quorum');
+    expect(() => render({ folder: six, set: { replicaCount: 5, 'guard.enabled': false } })).not.toThrow();
+    expect(() => render({ folder: six, set: { replicaCount: 1 } })).not.toThrow();
+  });
+
+  it('immutable storage values are refused, but not another spelling of them', () => {
+    const deployed = beside('StatefulSet', one(render(), 'StatefulSet'));
+    const changes = {
+      size: '9Gi',
+      storageClassName: '-',
+      'accessModes[0]': 'ReadWriteOncePod',
+      'annotations.a': 'b',
+      kind: 'postgres',
+    };
+    for (const [name, value] of Object.entries(changes)) {
+      const set = { [`storage.${name}`]: value, 'postgres.existingSecret': 'server' };
+      expect(refusal(set, deployed)).toContain('storage cannot change');
+    }
+    expect(() => render({ folder: deployed, set: { 'storage.size': '8192Mi' } })).not.toThrow();
+  });
+});

@@ -1,0 +1,172 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { AuditLog } from '../../../src/services/auth/audit-log.js';
+import { identityName } from '../../../src/services/jwt/identity.js';
+import { refreshGapMs } from '../../../src/services/jwt/issuer.js';
+import { bindingLevel, KeyValueStore } from '../../../src/state-machine/index.js';
+import { newKey, TestIssuer } from '../../support/http/test-issuer.js';
+import { bearer, TokenNode } from '../../support/http/token-node.js';
+
+let issuer: TestIssuer;
+let node: TokenNode;
+let folder: string;
+
+const rules = [{ access: 'write', prefix: '' }];
+const self = (jwt: string) => node.send('GET', '/token/self', bearer(jwt));
+const statusOf = async (jwt: string) => (await self(jwt)).statusCode;
+const memberOfTeam = (sub: string) => bearer(issuer.jwt({ sub, groups: 'team' }));
+
+async function start(ofIssuer = {}, settings = {}): Promise<void> {
+  node = await TokenNode.start({ jwtIssuers: issuer.setting(ofIssuer), ...settings });
+  await node.bind({ subject: 'app' }, { name: 'z-own', rules });
+  await node.bind({ group: 'team' }, { name: 'team', rules });
+}
+
+beforeEach(async () => {
+  issuer = await TestIssuer.start();
+  folder = mkdtempSync(join(tmpdir(), 'raftdb-jwt-'));
+});
+
+afterEach(async () => {
+  jest.restoreAllMocks();
+  await node.http.close();
+  await issuer.stop();
+  rmSync(folder, { recursive: true });
+});
+
+test('history and audit name the subject, and a read writes nothing', async () => {
+  const auditFile = join(folder, 'audit');
+  await start({}, { auditFile });
+  const long = 'é '.repeat(100);
+  const names = [identityName('sso', `${long}2`), identityName('sso', `${long}1`), 'sso:first'];
+  for (const sub of ['first', `${long}1`, `${long}2`]) {
+    await node.send('PUT', '/key/a', memberOfTeam(sub), 1);
+  }
+  const propose = jest.spyOn(node.http.raft, 'propose');
+  const history = await node.send('GET', '/key/a?history=true', memberOfTeam('new'));
+  expect(history.json()).toMatchObject({ changes: [...new Set(names)].map((token) => ({ token })) });
+  expect(propose).not.toHaveBeenCalled();
+  await node.http.app.get(AuditLog).onApplicationShutdown();
+  expect(readFileSync(auditFile, 'utf8')).toContain('"name":"sso:first"');
+});
+
+test('leases and idempotency keys belong to the subject, across its JWTs and tokens', async () => {
+  await start();
+  const grant = async (sub: string) =>
+    (await node.send('POST', '/lease', { ...memberOfTeam(sub), 'idempotency-key': 'k' }, { ttl: '1h' })).json<{
+      lease: string;
+    }>().lease;
+  const lease = await grant('first');
+  await node.bind({ subject: 'first' }, { rules });
+  expect(await grant('first')).toBe(lease);
+  expect(await grant('second')).not.toBe(lease);
+  expect((await node.send('DELETE', `/lease/${lease}`, memberOfTeam('second'))).statusCode).toBe(403);
+  expect((await node.send('DELETE', `/lease/${lease}`, memberOfTeam('first'))).statusCode).toBe(200);
+});
+
+test('the token of the subject comes first, then those of its groups by name', async () => {
+  await start();
+  await node.bind({ group: 'admins' }, { name: 'admins' });
+  const groups = ['team', 'admins'];
+  expect((await self(issuer.jwt({ groups }))).json()).toMatchObject({ name: 'z-own', identity: 'sso:app' });
+  expect((await self(issuer.jwt({ groups, sub: 'other' }))).json()).toMatchObject({ name: 'admins' });
+  expect((await self(issuer.jwt({ sub: 'other' }))).body).toContain('no token is bound to its subject');
+});
+
+test("a new JWT does not escape the limit of its token's name", async () => {
+  await start({}, { clientOverrides: ['team:requests=1'] });
+  const responses = await Promise.all(
+    Array.from({ length: 20 }, () => node.send('GET', '/key', memberOfTeam('first'))),
+  );
+  expect(new Set(responses.map(({ statusCode }) => statusCode))).toEqual(new Set([200, 429]));
+});
+
+test('a new key is accepted at once, at a bounded rate of refreshes and from no address in a JWT', async () => {
+  const sinceMs = performance.now();
+  await start();
+  expect(await statusOf(issuer.jwt())).toBe(200);
+  [issuer.otherKeys, issuer.key] = [[issuer.key.jwk], newKey()];
+  const key = newKey();
+  const foreign = issuer.jwt(
+    {},
+    { key, header: { jwk: key.jwk, jku: `${issuer.url}/named`, x5u: `${issuer.url}/named` } },
+  );
+  const jwts = [issuer.jwt(), issuer.jwt({}, { header: { kid: undefined } }), ...Array<string>(30).fill(foreign)];
+  expect(await Promise.all(jwts.map(statusOf))).toEqual(jwts.map((jwt) => (jwt === foreign ? 401 : 200)));
+  expect(await statusOf(foreign)).toBe(401);
+  expect(issuer.requests).not.toContain('/named');
+  expect(issuer.requests.length / 2).toBeLessThanOrEqual(1.1 + (performance.now() - sinceMs) / refreshGapMs);
+});
+
+test('while the issuer is down, known keys work and others can be retried', async () => {
+  issuer.isDown = true;
+  await start();
+  expect(await statusOf(issuer.jwt())).toBe(503);
+  issuer.isDown = false;
+  expect(await statusOf(issuer.jwt())).toBe(200);
+  issuer.isDown = true;
+  expect([await statusOf(issuer.jwt({}, { key: newKey() })), await statusOf(issuer.jwt())]).toEqual([503, 200]);
+});
+
+test('a discovery document of another issuer is not used', async () => {
+  issuer.metadata = { issuer: `${issuer.url}/other` };
+  await start();
+  expect(await statusOf(issuer.jwt())).toBe(503);
+});
+
+test('keys can come from a file, and an email address counts once it is verified', async () => {
+  const keysFile = join(folder, 'keys.json');
+  writeFileSync(keysFile, `\ufeff${JSON.stringify({ keys: [issuer.key.jwk] })}\r\n`, 'utf16le');
+  await start({ keysFile, subjectClaim: 'email' });
+  expect(await statusOf(issuer.jwt({ sub: '1', email: 'app' }))).toBe(401);
+  expect(await statusOf(issuer.jwt({ sub: '1', email: 'app', email_verified: true }))).toBe(200);
+  expect(issuer.requests).toEqual([]);
+});
+
+test.each([
+  ['big-endian UTF-16', (text: string) => Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
+  ['UTF-16 without a byte-order mark', (text: string) => Buffer.from(text, 'utf16le')],
+])('a file of keys may be in %s', async (_name, encode) => {
+  const keysFile = join(folder, 'keys.json');
+  writeFileSync(keysFile, encode(JSON.stringify({ keys: [issuer.key.jwk] })));
+  await start({ keysFile });
+  expect(await statusOf(issuer.jwt())).toBe(200);
+});
+
+test('the API server of Kubernetes names its issuer, and alone gets the token of the node', async () => {
+  writeFileSync(join(folder, 'token'), 'own\n');
+  writeFileSync(join(folder, 'ca.crt'), '');
+  const iss = `${issuer.url}/public`;
+  issuer.metadata = { issuer: iss };
+  await start({ serviceAccountDir: folder });
+  expect([await statusOf(issuer.jwt({ iss })), await statusOf(issuer.jwt())]).toEqual([200, 401]);
+  expect(issuer.requests).toEqual(['/.well-known/openid-configuration Bearer own', '/openid/v1/jwks Bearer own']);
+});
+
+test('a binding survives a snapshot, has no secret, and needs a configured issuer and its level', async () => {
+  await start();
+  const loaded = new KeyValueStore();
+  const reader = loaded.startRestore();
+  for (const piece of node.http.store.snapshot()) {
+    reader.add(piece);
+  }
+  reader.finish();
+  const bindings = [...loaded.peek().auth.tokens.all()].map(({ binding }) => binding);
+  expect(new Set(bindings)).toEqual(
+    new Set([undefined, { issuer: 'sso', subject: 'app' }, { issuer: 'sso', group: 'team' }]),
+  );
+  const create = async (name: string): Promise<unknown> =>
+    (
+      await node.send('POST', '/token?timeout=50ms', bearer(node.root), {
+        name: 'n',
+        rules,
+        binding: { issuer: name, group: 'g' },
+      })
+    ).json();
+  expect(await create(issuer.url)).toMatchObject({ token: '', binding: { issuer: 'sso' } });
+  expect(await create('other')).toMatchObject({ code: 'INVALID_PARAMETER' });
+  jest.spyOn(node.http.raft, 'level', 'get').mockReturnValue(bindingLevel - 1);
+  expect(await create('sso')).toMatchObject({ code: 'UPGRADE_PENDING' });
+});

@@ -1,0 +1,129 @@
+import { Global, Module } from '@nestjs/common';
+import type { DynamicModule } from '@nestjs/common';
+import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import { Test } from '@nestjs/testing';
+import { SETTINGS } from '../../../src/config/config.module.js';
+import { loadSettings } from '../../../src/config/reading/load-settings.js';
+import type { Settings } from '../../../src/config/table/settings.js';
+import { NodeLifecycle } from '../../../src/consensus/node-lifecycle.js';
+import { RaftService } from '../../../src/consensus/raft.service.js';
+import { configureHttp } from '../../../src/http/configure-http.js';
+import { createHttpAdapter } from '../../../src/http/http-adapter.js';
+import { HttpModule } from '../../../src/http/http.module.js';
+import { setUpExplorer } from '../../../src/http/openapi/openapi.js';
+import { MetricsModule } from '../../../src/metrics/metrics.module.js';
+import { inlineEngine } from '../../../src/services/validation/inline-engine.js';
+import { Validator } from '../../../src/services/validation/validator.js';
+import { encodeCommand, KeyValueStore, levelMax } from '../../../src/state-machine/index.js';
+import type { IdempotencyLimits } from '../../../src/state-machine/index.js';
+import { NodeTls } from '../../../src/tls/node-tls.js';
+import { SingleNodeRaft } from '../consensus/single-node-raft.js';
+
+/** Provides what the whole application provides to the modules that answer requests. */
+@Global()
+@Module({})
+class SurroundingsModule {}
+
+/** The modules under test. */
+@Module({})
+class TestedModule {}
+
+/** The HTTP side of a node over {@link SingleNodeRaft} and a store of its own. */
+export interface HttpHarness {
+  readonly app: NestFastifyApplication;
+  readonly raft: SingleNodeRaft;
+  readonly store: KeyValueStore;
+  close(): Promise<void>;
+}
+
+/**
+ * Starts it; it listens only where `listen` of the application is called.
+ *
+ * @param prepare - Called before there are routes.
+ */
+export async function startHttp(
+  overrides: Partial<Settings> = {},
+  limits?: IdempotencyLimits,
+  prepare: (app: NestFastifyApplication) => void = () => undefined,
+  tls = NodeTls.none,
+): Promise<HttpHarness> {
+  const settings: Settings = { ...defaultSettings(), ...overrides };
+  const store = new KeyValueStore(limits);
+  const self = {
+    id: settings.id,
+    instanceId: 'instance-1',
+    httpAddr: settings.haddr,
+    raftAddr: settings.raddr,
+    role: 'voter' as const,
+    promote: true,
+  };
+  const raft = new SingleNodeRaft(self, store);
+  const tested = await Test.createTestingModule({ imports: [rootModule(settings, raft, store)] }).compile();
+  const adapter = createHttpAdapter(settings, tls);
+  const app = tested.createNestApplication<NestFastifyApplication>(adapter);
+  app.useLogger(false);
+  app.get(Validator).engine = inlineEngine();
+  configureHttp(app);
+  setUpExplorer(app);
+  prepare(app);
+  await app.init();
+  return { app, raft, store, close: () => app.close() };
+}
+
+/** Raises the level of a store to the highest, as a new cluster does by itself. */
+export function raiseLevel(store: KeyValueStore): void {
+  const command = { kind: 'level', level: levelMax, revisionBump: 0 } as const;
+  store.apply({ index: 0, timeMs: 0, data: encodeCommand({ idempotency: null, command }) });
+}
+
+type Asking = (
+  method: 'GET' | 'POST' | 'PUT' | 'DELETE',
+  url: string,
+  body?: unknown,
+  headers?: Readonly<Record<string, string>>,
+) => Promise<{ readonly status: number; readonly body: Record<string, unknown> }>;
+
+/** Sends requests with a body in JSON. @param http - Gives the harness, which may start later. */
+export function asking(http: () => HttpHarness): Asking {
+  return async (method, url, body, headers = {}) => {
+    const payload = body === undefined ? undefined : JSON.stringify(body);
+    const answer = await http().app.inject({ method, url, headers, ...(payload === undefined ? {} : { payload }) });
+    return { status: answer.statusCode, body: answer.json<Record<string, unknown>>() };
+  };
+}
+
+/** Lets the time of the log pass, as a leader does. */
+export async function passTime({ raft, store }: HttpHarness, ms: number): Promise<void> {
+  const data = encodeCommand({ idempotency: null, command: { kind: 'lease', step: 'expire' } });
+  store.apply({ index: 0, timeMs: store.peek().timeMs + ms, data });
+  // The node notices with the next command.
+  await raft.propose(data, { timeoutMs: 1000 });
+}
+
+/** What a node runs with when it is told nothing but its id. */
+export function defaultSettings(): Settings {
+  const line = loadSettings(['-id', 'node01', '-haddr', 'one.test:8091', '-raddr', 'one.test:8089', '/tmp/unused'], {});
+  if (line.kind !== 'run') {
+    throw new Error('the command line runs the program');
+  }
+  return line.settings;
+}
+
+function rootModule(settings: Settings, raft: SingleNodeRaft, store: KeyValueStore): DynamicModule {
+  const surroundings: DynamicModule = {
+    module: SurroundingsModule,
+    providers: [
+      { provide: SETTINGS, useValue: settings },
+      { provide: RaftService, useValue: raft },
+      { provide: NodeTls, useValue: NodeTls.none },
+      { provide: KeyValueStore, useValue: store },
+      // Only needed by what the application calls at its start.
+      { provide: NodeLifecycle, useValue: {} },
+    ],
+    exports: [SETTINGS, RaftService, KeyValueStore, NodeLifecycle, NodeTls],
+  };
+  return {
+    module: TestedModule,
+    imports: [surroundings, MetricsModule, HttpModule],
+  };
+}

@@ -1,0 +1,139 @@
+import { expect, it } from '@jest/globals';
+import type { Lease } from '../../../../src/api/answers.js';
+import { describeWithBrowser } from '../../../support/browser/browser.js';
+import { ConsoleCluster, numbered } from '../../../support/browser/console-cluster.js';
+
+describeWithBrowser('the lists of the web console', () => {
+  const cluster = new ConsoleCluster();
+
+  it('marks live changes, also within a closed folder', async () => {
+    await cluster.client.putMany({ 'live/edited': 1, 'live/removed': 1, 'live/same': 1, 'live/closed/deep/key': 1 });
+    const tab = await cluster.open('keys?prefix=live/');
+    await tab.entry('removed').waitFor();
+    await tab.stopClock();
+    const puts = ['live/edited', 'live/added', 'live/closed/deep/key'].map(
+      (key) => ({ op: 'put', key, value: 2 }) as const,
+    );
+    await cluster.client.txn({ then: [...puts, { op: 'delete', key: 'live/removed' }] });
+    const marks = { edited: 'changed', added: 'new', removed: 'deleted', 'closed/': 'changed' };
+    await Promise.all(Object.entries(marks).map(([label, mark]) => tab.entry(label).getByText(mark).waitFor()));
+    expect(await tab.entry('same').textContent()).toBe('same');
+    await tab.audit('live-changes');
+  });
+
+  it('shows the spaces at the ends of names', async () => {
+    await cluster.client.putMany({ 'pad /mode': 1, 'pad /mode ': 2, 'pad / a b': 3 });
+    const tab = await cluster.open('keys?key=pad%20/mode%20');
+    await tab.entry('modeU+0020').waitFor();
+    const names = await tab.page.getByRole('treeitem', { level: 2 }).allTextContents();
+    expect(names).toEqual(['U+0020a b', 'mode', 'modeU+0020']);
+    expect(await tab.page.getByRole('heading', { level: 2 }).textContent()).toBe('padU+0020/modeU+0020');
+    await tab.audit('spaces');
+    await tab.button('New key').click();
+    await tab.dialog.getByText('padU+0020/').waitFor();
+  });
+
+  it('pages through a large folder, and deletes it but not the names that begin alike', async () => {
+    await cluster.client.putMany([...numbered('bulk/', 10_000), 'bulk', 'bulky/1'].map((key) => [key, 0] as const));
+    const tab = await cluster.open('keys?prefix=bulk/');
+    await tab.entry('Next page').click();
+    await tab.entry('00100').waitFor();
+    expect(await tab.page.getByRole('treeitem', { level: 2 }).count()).toBe(102);
+    await tab.look('large-keys');
+    await tab.entry('Previous page').click();
+    await tab.entry('00000').waitFor();
+    await tab.stopClock();
+    await tab.button('Delete folder').click();
+    await tab.button('Delete 10,000 keys').waitFor();
+    await tab.audit('delete-folder');
+    await tab.button('Delete 10,000 keys').click();
+    await tab.sees('Deleted 10,000 keys');
+    await tab.entry('bulk/').getByText('deleted').waitFor();
+    expect(await cluster.client.count('bulk')).toBe(2);
+  });
+
+  it('counts a folder anew after a deletion whose response was lost, and deletes nothing by itself', async () => {
+    await cluster.client.putMany({ 'queue/1': 1, 'queue/2': 2 });
+    const tab = await cluster.open('keys?prefix=queue/');
+    await tab.loseResponseOf('**/key?prefix=queue%2F');
+    await tab.button('Delete folder').click();
+    await tab.button('Delete 2 keys').click();
+    await tab.sees('The outcome is unknown');
+    await cluster.client.put('queue/3', 3);
+    await tab.button('Delete 1 key').waitFor();
+    await tab.look('delete-folder-unknown');
+    expect(await cluster.client.get('queue/3')).toBe(3);
+  });
+
+  it('shows who holds a lock and how many wait', async () => {
+    await cluster.client.request('POST', '/lock/locks/report', { body: { ttl: '1h', value: 'host-7' } });
+    const leaving = new AbortController();
+    const waiters = Promise.allSettled(
+      [1, 2].map(() => cluster.client.lock('locks/report', { signal: leaving.signal }, () => undefined)),
+    );
+    const tab = await cluster.open('locks');
+    await tab.row('locks/report').locator('[data-label=Waiting]').getByText('2').waitFor();
+    expect(await tab.row('locks/report').textContent()).toMatch(/"host-7"root\d+ (ms|s|min).* of 1 h/);
+    await tab.audit('small-locks');
+    await tab.row('locks/report').getByRole('button').click();
+    await tab.dialog.getByRole('link', { name: 'locks/report/' }).waitFor();
+    await tab.audit('lease');
+    await tab.go('leases');
+    await tab.page.getByRole('table', { name: 'Leases' }).waitFor();
+    await tab.look('small-leases');
+    leaving.abort();
+    await waiters;
+  });
+
+  it('shows what a lease holds, and no null for a holder without a value', async () => {
+    const { lease } = await cluster.client.request<Lease>('POST', '/lock/locks/plain', {
+      body: { ttl: '1h', value: null },
+    });
+    await cluster.client.put('instances/a', { port: 80 }, { lease });
+    const tab = await cluster.open('locks');
+    expect(await tab.row('locks/plain').locator('[data-label=Holder]').textContent()).toBe('Unnamed');
+    await tab.follow('Leases');
+    await tab.row('instances/a').getByRole('button').click();
+    await tab.dialog.getByText('{"port":80}').waitFor();
+    expect((await tab.dialog.locator('[data-label=Value]').allTextContents()).sort()).toEqual(['lock', '{"port":80}']);
+    await tab.look('lease-values');
+  });
+
+  it("does not edit a holder's key, which would break the lock, and warns before deleting it", async () => {
+    const { lease } = await cluster.client.request<Lease>('POST', '/lock/locks/billing', { body: { ttl: '1h' } });
+    await cluster.client.put(`services/web/${lease}`, 1, { lease });
+    const tab = await cluster.open(`keys?key=services/web/${lease}`);
+    await tab.save('2');
+    await tab.sees('Saved as revision');
+    await tab.follow('Locks');
+    await tab.follow('locks/billing');
+    expect(await tab.value.isEditable()).toBe(false);
+    await tab.sees('This key holds a lock');
+    await tab.audit('lock-holder');
+    await tab.button('Delete key').click();
+    await tab.dialog.getByText('This breaks the lock').waitFor();
+    await tab.button('Delete').click();
+    await tab.sees('This key does not exist');
+    expect(await cluster.client.holder('locks/billing')).toBeNull();
+  });
+
+  it('has second pages of locks, leases, tokens and history', async () => {
+    for (const name of numbered('worker-', 55)) {
+      await cluster.client.request('POST', `/lock/shards/${name}`, { body: { ttl: '1h', value: name } });
+      await cluster.createToken(name, [{ prefix: `shards/${name}/`, access: 'write' }], '90d');
+      await cluster.client.put('latest', name);
+    }
+    const tab = await cluster.open('keys?key=latest&tab=history');
+    await tab.button('Next').click();
+    await tab.row('worker-00043').filter({ hasText: 'worker-00044' }).waitFor();
+    for (const view of ['Locks', 'Leases', 'Tokens']) {
+      await tab.follow(view);
+      const firstCell = tab.page.getByRole('table', { name: view }).locator('td').first();
+      const onFirstPage = await firstCell.innerText();
+      await tab.look(`large-${view.toLowerCase()}`);
+      await tab.button('Next').click();
+      await firstCell.filter({ hasNotText: onFirstPage }).waitFor();
+      expect(await tab.button('Next').isDisabled()).toBe(true);
+    }
+  });
+});

@@ -1,0 +1,104 @@
+import { spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { hasHelm, render } from '../../support/helm/helm.js';
+import { one } from '../../support/helm/manifests.js';
+import type { Labels } from '../../support/helm/manifests.js';
+import { patienceMs } from '../../support/cluster/node-process.js';
+import type { NodeProcess } from '../../support/cluster/node-process.js';
+import { describeIf, hasProgram } from '../../support/optional.js';
+
+const program = join(process.env.PROMETHEUS_BIN ?? '', 'prometheus');
+export const promtool = join(process.env.PROMETHEUS_BIN ?? '', 'promtool');
+export const describeWithPrometheus = describeIf(hasHelm && hasProgram(program) && hasProgram(promtool));
+
+/** The labels that the chart's ServiceMonitor gives every target. */
+export const release = { namespace: 'data', job: 'raftdb' };
+
+const intervalMs = 500;
+
+export interface Sample {
+  readonly metric: Labels;
+  readonly value: readonly [time: number, value: string];
+}
+
+/** All alerts of the chart. */
+export function chartRules(): { readonly alert: string; readonly expr: string }[] {
+  const set = { 'metrics.rules.enabled': true, 'metrics.rules.ignoredTokens': 'ci-\\\\d+', 'backup.enabled': true };
+  return one(render({ set }), 'PrometheusRule').spec.groups.flatMap(({ rules }) => rules);
+}
+
+/** A Prometheus server that evaluates the chart's alerts without their `for`. */
+export class Prometheus {
+  private readonly child: ChildProcess;
+  private readonly closed: Promise<unknown>;
+  private log = '';
+
+  constructor(
+    private readonly address: string,
+    { folder, nodes, token }: { folder: string; nodes: readonly NodeProcess[]; token: string },
+  ) {
+    const rules = chartRules().map((rule) => ({ ...rule, for: undefined }));
+    const scrape = {
+      job_name: 'nodes',
+      scheme: 'https',
+      tls_config: { ca_file: 'ca.crt' },
+      authorization: { credentials: token },
+      static_configs: nodes.map(({ id, addresses }) => ({
+        targets: [addresses.http],
+        labels: { ...release, pod: id },
+      })),
+    };
+    const global = { scrape_interval: '1s', evaluation_interval: `${intervalMs}ms` };
+    writeFileSync(join(folder, 'rules.yml'), JSON.stringify({ groups: [{ name: 'raftdb', rules }] }));
+    writeFileSync(
+      join(folder, 'prometheus.yml'),
+      JSON.stringify({ global, rule_files: ['rules.yml'], scrape_configs: [scrape] }),
+    );
+    const args = ['--config.file=prometheus.yml', '--storage.tsdb.path=tsdb', `--web.listen-address=${address}`];
+    this.child = spawn(program, args, { cwd: folder, stdio: ['ignore', 'ignore', 'pipe'] });
+    this.child.stderr?.on('data', (chunk: Buffer) => (this.log += String(chunk)));
+    this.closed = once(this.child, 'close');
+  }
+
+  /** Log lines about rules that could not be evaluated, and annotations that could not be expanded. */
+  get ruleErrors(): string[] {
+    return this.log.split('\n').filter((line) => /Evaluating rule failed|Expanding alert template failed/.test(line));
+  }
+
+  /** Repeats a query, and `provoke` before it, until it has a result. */
+  async until(query: string, provoke?: () => Promise<unknown>): Promise<Sample[]> {
+    const deadline = performance.now() + patienceMs;
+    let failure: unknown;
+    while (performance.now() < deadline && this.child.exitCode === null) {
+      await provoke?.();
+      try {
+        const samples = await this.query(query);
+        if (samples.length > 0) {
+          return samples;
+        }
+      } catch (error) {
+        failure = error;
+      }
+      await sleep(intervalMs / 2);
+    }
+    throw new Error(`no result for ${query}\n${this.log.slice(-1000)}`, { cause: failure });
+  }
+
+  async stop(): Promise<void> {
+    this.child.kill('SIGKILL');
+    await this.closed;
+  }
+
+  private async query(query: string): Promise<Sample[]> {
+    const url = `http://${this.address}/api/v1/query?query=${encodeURIComponent(query)}`;
+    const response = await fetch(url, { signal: AbortSignal.timeout(patienceMs) });
+    if (!response.ok) {
+      throw new Error(await response.text());
+    }
+    return ((await response.json()) as { data: { result: Sample[] } }).data.result;
+  }
+}

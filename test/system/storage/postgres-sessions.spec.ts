@@ -1,0 +1,143 @@
+import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, expect, it } from '@jest/globals';
+import pg from 'pg';
+import { PostgresServer } from '../../support/postgres/postgres-server.js';
+import { connectPostgres } from '../../../src/storage/postgres/connect-postgres.js';
+import { OwnerEpoch } from '../../../src/storage/postgres/owner-epoch.js';
+import { describeWithPostgres } from '../../support/postgres/postgres.js';
+import { PostgresFixture } from '../../support/storage/postgres-fixture.js';
+import { append, entry, hardState, places } from '../../support/storage/samples.js';
+
+/** A server takes its time to start. */
+/** Hundredths of a second, the unit of /proc/net/tcp. */
+const keepAliveWithin = 30 * 100;
+
+let server: PostgresServer;
+let fixture: PostgresFixture;
+
+/** A server with these settings, and a node that is reached as `url` says. */
+async function startServer(settings: readonly string[], url = (own: URL): string => own.href): Promise<void> {
+  server = await PostgresServer.start({ settings });
+  fixture = new PostgresFixture(server, { url: url(new URL(server.url)) });
+}
+
+afterEach(async () => {
+  await fixture.remove();
+  await server.stop();
+});
+
+/** When the system asks the other end of each connection to a port whether it is there, as long as nothing is said. */
+function keepAliveTimers(port: number): readonly number[] {
+  const [, ...rows] = readFileSync('/proc/net/tcp', 'utf8').trim().split('\n');
+  const suffix = `:${port.toString(16).toUpperCase().padStart(4, '0')}`;
+  return rows
+    .map((row) => row.trim().split(/\s+/))
+    .filter(([, , remote = '', , , timer = '']) => remote.endsWith(suffix) && timer.startsWith('02:'))
+    .map(([, , , , , timer = '']) => Number.parseInt(timer.slice('02:'.length), 16));
+}
+
+describeWithPostgres('the sessions of a node', () => {
+  it('outlive a quiet time, however soon the server ends those of others', async () => {
+    await startServer(['idle_session_timeout=300']);
+    const { log } = fixture.start();
+    await log.open('n1');
+    const other = new pg.Client({ connectionString: server.url });
+    other.on('error', () => undefined);
+    const ended = new Promise<void>((resolve) => {
+      other.once('end', resolve);
+    });
+    await other.connect();
+    await ended;
+
+    await log.write(append([entry(1)], hardState(1)));
+
+    expect(keepAliveTimers(Number(new URL(server.url).port)).filter((timer) => timer <= keepAliveWithin)).toHaveLength(
+      2,
+    );
+  });
+
+  it.each([
+    { settings: [], expected: [3, 30, 10, 60_000] },
+    { settings: ['tcp_keepalives_idle=600', 'tcp_user_timeout=1h'], expected: [3, 30, 10, 60_000] },
+    { settings: ['tcp_keepalives_idle=5', 'tcp_keepalives_count=2'], expected: [2, 5, 10, 25_000] },
+  ])('end after at most a minute of silence on a server with $settings', async ({ settings, expected }) => {
+    await startServer(settings);
+    const connecting = { name: 'test', areReplaced: false, ownerEpoch: new OwnerEpoch(), warn: () => undefined };
+    const { log, snapshots } = await connectPostgres(fixture.options, connecting);
+
+    for (const session of [log, snapshots]) {
+      const { rows } = await session.connection.query<{ readonly setting: string }>(
+        "SELECT setting FROM pg_settings WHERE starts_with(name, 'tcp_') ORDER BY name",
+      );
+      await session.close();
+      expect(rows.map(({ setting }) => Number(setting))).toEqual(expected);
+    }
+  });
+
+  it('wait for a database that allows no connections', async () => {
+    await startServer([]);
+    const closed = new PostgresFixture(server, { url: await server.database('maintained') });
+    const { log } = closed.start();
+    await server.query('ALTER DATABASE maintained ALLOW_CONNECTIONS false');
+
+    await expect(log.open('n1')).rejects.toMatchObject({ code: 'DISCONNECTED', isOutage: true });
+
+    await server.query('ALTER DATABASE maintained ALLOW_CONNECTIONS true');
+    expect((await log.open('n1')).identity.bootNumber).toBe(1);
+    await closed.remove();
+  });
+
+  it('wait for a server behind a Unix socket, whose file is gone while it is away', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'raftdb-socket-'));
+    chmodSync(folder, 0o777);
+    const bySocket = (url: URL): string => url.href.replace(url.host, `${encodeURIComponent(folder)}:${url.port}`);
+    try {
+      await startServer([`unix_socket_directories=${folder}`], bySocket);
+      const { log } = fixture.start();
+      await log.open('n1');
+      await log.write(append([entry(1)], hardState(1)));
+      await server.pause();
+
+      await expect(log.write(append([entry(2)]))).rejects.toMatchObject({ code: 'DISCONNECTED', isOutage: true });
+      await expect(log.open('n1')).rejects.toMatchObject({
+        code: 'DISCONNECTED',
+        message: expect.stringMatching(/cannot be reached \(connect ENOENT/),
+      });
+      expect(fixture.failures).toEqual([]);
+
+      await server.resume();
+      expect(places((await log.open('n1')).entries)).toBe('1@1');
+    } finally {
+      rmSync(folder, { recursive: true, force: true });
+    }
+  });
+});
+
+describeWithPostgres('a server that acknowledges before its standbys have a commit', () => {
+  it('is refused where it has standbys to wait for', async () => {
+    await startServer(['synchronous_commit=local', 'synchronous_standby_names=standby']);
+
+    await expect(fixture.start().log.open('n1')).rejects.toMatchObject({
+      code: 'UNUSABLE',
+      message: expect.stringContaining('synchronous_commit=local beside synchronous_standby_names'),
+    });
+  });
+
+  it('is as durable as any where it has none', async () => {
+    await startServer(['synchronous_commit=local']);
+
+    expect((await fixture.start().log.open('n1')).identity.bootNumber).toBe(1);
+    expect(fixture.warnings).toEqual([]);
+  });
+});
+
+describeWithPostgres('a server that repeats a failed sync', () => {
+  it('is taken, with a warning', async () => {
+    await startServer(['data_sync_retry=on']);
+    await fixture.start().log.open('n1');
+
+    expect(fixture.warnings.join()).toContain('data_sync_retry=on');
+  });
+});

@@ -1,0 +1,66 @@
+import assert from 'node:assert/strict';
+import { ListObjectsV2Command } from '@aws-sdk/client-s3';
+import { bucket, startSeaweed } from '../../../support/seaweed.js';
+import { at } from '../../../../src/lib/assert.js';
+import { expose } from '../expose.js';
+import { manual } from '../manual.js';
+import { helmInstall, incarnationOf, install, raftctl } from '../scenario.js';
+import type { Scenario } from '../scenario.js';
+
+export const lostCluster: Scenario = {
+  name: 'lost-cluster',
+  needs: ['host-address'],
+  async run(context) {
+    const { shell, steps, defer } = context;
+    const s3 = await startSeaweed();
+    defer(() => s3.stop());
+    shell.env.S3_ENDPOINT = (await expose(context, s3.env.AWS_ENDPOINT_URL ?? '')).origin;
+    // Not exported: kubectl may need the caller's own AWS credentials.
+    const keys = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'];
+    await shell.run(
+      keys.reduce((command, key) => command.replace(`$${key}`, s3.env[key] ?? ''), at(manual('Back up'), 0)),
+    );
+    await install(context, `${helmInstall} --set backup.keep=2 --wait`);
+    await steps.planned('enable backups; nothing to restore yet', async () => {
+      await shell.run(...manual('Back up', 1), at(manual('Restore'), 0));
+      await shell.until('kubectl logs job/raftdb-restore', /no backup/i);
+      await shell.run('kubectl delete job raftdb-restore --cascade=foreground');
+    });
+    const backUp = manual('Back up', 2);
+    const keptCount = await steps.planned('back up to S3 twice', () => shell.run(...backUp, ...backUp));
+    await steps.planned('a third backup evicts the first', async () => {
+      await shell.run(...backUp);
+      const listed = await s3.client.send(new ListObjectsV2Command({ Bucket: bucket, Prefix: 'raftdb/' }));
+      assert.equal(listed.Contents?.length, 2);
+    });
+    await steps.disaster('recover from the loss of the cluster', keptCount, async () => {
+      await shell.run('helm uninstall raftdb', 'kubectl delete pvc --all');
+      await shell.run(...manual('Recover a lost cluster'));
+    });
+  },
+};
+
+/** With the default memory, so that the backup is larger than the memory of its job. */
+export const fullStore: Scenario = {
+  name: 'full-store',
+  runsAlone: true,
+  async run(context) {
+    const { shell, steps, writer } = context;
+    await install(context, `${helmInstall} --set backup.enabled=true --wait`);
+    const before = await incarnationOf(shell);
+    const count = async (): Promise<number> => Number(await shell.run(`${raftctl} ls fill/ | wc -l`));
+    const keptCount = await steps.fault('fill until refused, then make room', async () => {
+      assert.equal(await writer.fill(), await count());
+      assert.match((await shell.attempt(`${raftctl} status`)).stdout, /STORE_NEARLY_FULL/);
+      await shell.run(`${raftctl} del --prefix fill/50`);
+    });
+    const filled = await count();
+    await steps.planned(`back up ${filled} values of 500 kB to a volume`, () => shell.run(...manual('Back up', 2)));
+    await steps.planned('delete them', () => shell.run(`${raftctl} del --prefix fill/`));
+    await steps.disaster('restore them', keptCount, async () => {
+      await shell.run(...manual('Restore'));
+      assert.equal(await count(), filled);
+    });
+    assert.equal(await incarnationOf(shell), before, 'a node was restarted');
+  },
+};

@@ -1,0 +1,86 @@
+import assert from 'node:assert/strict';
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { manual } from '../manual.js';
+import type { Namespace } from '../namespace.js';
+import { helmUpgrade, incarnationOf, raftctl, untilReady } from '../scenario.js';
+import type { Scenario } from '../scenario.js';
+
+const inShop = 'kubectl exec shop --';
+const generated = `kubectl get secret/raftdb-ca secret/raftdb-root-token configmap/raftdb-ca --output jsonpath='{..data}' | sha256sum`;
+
+/** It takes over ten minutes, the shortest lifetime that Kubernetes gives a token. */
+export const identity: Scenario = {
+  name: 'identity',
+  async run({ shell, steps, writer }) {
+    await steps.planned('secure install; a pod writes only its prefix', async () => {
+      cpSync(new URL('../../../../examples/kubernetes', import.meta.url), join(shell.folder, 'examples/kubernetes'), {
+        recursive: true,
+      });
+      shell.env.NAMESPACE = shell.name;
+      await shell.run(...manual('Install', 1));
+      await shell.until(`${raftctl} get shop/greeting`, /hello/);
+      await untilReady(shell, 3);
+      assert.match(await shell.refused(`${inShop} raftctl put flags/a 1`), /does not allow/);
+      assert.match(await shell.refused(`${inShop} env -u RAFTDB_TOKEN_FILE raftctl ls`), /token/);
+      const usualToken = '--token-file /var/run/secrets/kubernetes.io/serviceaccount/token';
+      assert.match(await shell.refused(`${inShop} raftctl ${usualToken} get shop/greeting`), /another audience/);
+      await shell.refused('kubectl get role raftdb-secrets');
+      const ca = await shell.run('helm test raftdb', `${inShop} cat /var/run/raftdb/ca.crt`);
+      await writer.connect({
+        endpoints: 'https://raftdb:8091',
+        tls: { ca },
+        token: await shell.run(`${raftctl} token create writer --write ''`),
+      });
+    });
+    const holder = await startWork(shell);
+    await steps.planned('change access, renew the certificate, roll back', async () => {
+      const before = [await shell.run(generated), await incarnationOf(shell)];
+      await shell.run(
+        `${helmUpgrade} --set 'access[0].serviceAccount=shop,access[0].write={shop/,flags/}'`,
+        `${inShop} raftctl put flags/a 1`,
+      );
+      await shell.run(...manual('Generated secrets'), 'helm rollback raftdb 1');
+      await shell.until('kubectl logs raftdb-0', /is renewed/);
+      assert.match(await shell.refused(`${inShop} raftctl put flags/a 2`), /does not allow/);
+      assert.deepEqual([await shell.run(generated), await incarnationOf(shell)], before);
+    });
+    await steps.planned('a lock and a watch outlast the first token', async () => {
+      const [, claims = ''] = (await shell.run(`${inShop} cut -d . -f 1,2 /tmp/first-token`)).split('.');
+      const { exp } = JSON.parse(Buffer.from(claims, 'base64url').toString()) as { exp: number };
+      // By then the lock would have expired without a renewal by the next token.
+      await sleep((exp + 20) * 1000 - Date.now());
+      assert.match(
+        await shell.refused(`${inShop} raftctl --token-file /tmp/first-token get shop/greeting`),
+        /has expired/,
+      );
+      assert.deepEqual(await holderOf(shell), holder);
+      await shell.run(`${inShop} raftctl put shop/greeting again`);
+      await shell.until(`${inShop} cat /tmp/watch`, /again/);
+    });
+    await steps.planned('the pod is refused once its entry is removed', async () => {
+      await shell.run(`${helmUpgrade} --set-json 'access=[]'`);
+      assert.match(await shell.refused(`${inShop} raftctl put shop/greeting late`), /no token is bound/);
+      await shell.until(`${inShop} cat /tmp/lock`, /revoked/);
+    });
+  },
+};
+
+/** Leaves a lock and a watch running in the pod. */
+async function startWork(shell: Namespace): Promise<string> {
+  await shell.run(
+    `${inShop} cp /var/run/raftdb/token /tmp/first-token`,
+    `${inShop} sh -c 'raftctl watch shop/greeting >/tmp/watch 2>&1 &'`,
+    `${inShop} sh -c 'raftctl lock shop/job --ttl 15s -- sleep 3600 >/tmp/lock 2>&1 &'`,
+  );
+  await shell.until(
+    `${raftctl} locks --output json`,
+    new RegExp(`kubernetes:system:serviceaccount:${shell.name}:shop`),
+  );
+  return holderOf(shell);
+}
+
+function holderOf(shell: Namespace): Promise<string> {
+  return shell.run(`${raftctl} locks --output json | grep -o '"fence": *[0-9]*'`);
+}

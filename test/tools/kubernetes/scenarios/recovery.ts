@@ -1,0 +1,72 @@
+import assert from 'node:assert/strict';
+import { at } from '../../../../src/lib/assert.js';
+import { manual } from '../manual.js';
+import {
+  eviction,
+  expectRefusal,
+  expectVoters,
+  helmInstall,
+  helmUpgrade,
+  install,
+  raftctl,
+  untilReady,
+} from '../scenario.js';
+import type { Scenario } from '../scenario.js';
+import { writeCertificate } from './security.js';
+
+export const lostVolume: Scenario = {
+  name: 'lost-volume',
+  async run(context) {
+    const { shell, steps } = context;
+    await install(context);
+    await steps.fault('a volume is lost', async () => {
+      await shell.run('kubectl delete pvc data-raftdb-1 --wait=false', 'kubectl delete pod raftdb-1');
+      await shell.until('kubectl logs raftdb-1', /raftctl member replace raftdb-1/);
+    });
+    await steps.planned('restarts and evictions are refused meanwhile', async () => {
+      await expectRefusal(shell, at(manual('Memory'), 0), /would cost the quorum.*raftdb-1/);
+      assert.match(await shell.refused(eviction(shell, 'raftdb-2')), /disruption budget/);
+      // This restarts no pod.
+      await shell.run(`${helmUpgrade} --set metrics.dashboard.enabled=true`);
+    });
+    await steps.planned('replace the volume', async () => {
+      await shell.run(...manual('Replace a lost volume'));
+      await expectVoters(shell, 3);
+    });
+  },
+};
+
+/** With TLS and tokens from the first start. */
+export const lostQuorum: Scenario = {
+  name: 'lost-quorum',
+  async run({ shell, steps, writer }) {
+    const ca = await writeCertificate(shell);
+    const token = await shell.run(
+      at(manual('TLS'), 0),
+      ...manual('Tokens').slice(0, 2),
+      `${helmInstall} --set tls.existingSecret=raftdb-tls --set tokens.existingSecret=raftdb-tokens --wait`,
+      at(manual('Tokens'), 3),
+    );
+    await writer.connect({ endpoints: 'https://raftdb:8091', tls: { ca }, token });
+    const keptCount = await steps.planned('helm test with TLS and tokens', () => shell.run('helm test raftdb'));
+    await steps.disaster('recover from the loss of two volumes', keptCount, async () => {
+      await shell.run(
+        'kubectl delete pvc data-raftdb-1 data-raftdb-2 --wait=false',
+        'kubectl delete pod raftdb-1',
+        'kubectl delete pod raftdb-2',
+      );
+      await shell.until('kubectl get pods raftdb-0 raftdb-1 raftdb-2 --no-headers', /^raftdb-0 +0\/1/);
+      const advice = await shell.run(...manual('Recover from quorum loss'));
+      shell.env.TICKET = /recovery=(\S+)/.exec(advice)?.[1] ?? assert.fail(`no ticket in: ${advice}`);
+      await shell.run(...manual('Recover from quorum loss', 1));
+      await expectVoters(shell, 3);
+    });
+    await steps.planned('the survivor restarts beside the used ticket', async () => {
+      const clusterId = `${raftctl} status --output json | grep -o '"clusterId": *"[^"]*"'`;
+      const before = await shell.run(clusterId);
+      await shell.run('kubectl delete pod raftdb-0');
+      await untilReady(shell, 3);
+      assert.equal(await shell.run(clusterId), before);
+    });
+  },
+};

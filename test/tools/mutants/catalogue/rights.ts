@@ -1,0 +1,56 @@
+import type { Mutant } from '../mutant.js';
+import { byTest } from '../mutant.js';
+
+const spec = 'test/unit/state-machine/rights.spec.ts';
+
+/** Bugs in who may do what. */
+export const rightsMutants: readonly Mutant[] = [
+  {
+    id: 'M77',
+    bug: 'A remembered answer is given to everybody who knows its Idempotency-Key.',
+    edits: [
+      {
+        file: 'src/state-machine/apply/pipeline.ts',
+        before: 'if (refusal !== null) {',
+        after: 'if (refusal !== null && envelope.idempotency === null) {',
+      },
+    ],
+    killers: [byTest(spec, 'find the answers of their own name, and those from before there were tokens')],
+  },
+  {
+    id: 'M78',
+    bug: 'Only the first branch of a transaction needs rights.',
+    edits: [
+      {
+        file: 'src/state-machine/commands/needs.ts',
+        before: '...[...then, ...otherwise].flatMap(operationNeeds)',
+        after: '...then.flatMap(operationNeeds)',
+      },
+    ],
+    killers: [byTest(spec, 'a transaction, with both branches and inner ones')],
+  },
+  {
+    id: 'M79',
+    bug: 'Whoever may read a part of a prefix may list all of it.',
+    edits: [
+      {
+        file: 'src/state-machine/auth/rule-index.ts',
+        before: 'return coveringPrefix(prefixes, need.prefix) !== undefined;',
+        after: 'return prefixes.some((prefix) => need.prefix.startsWith(prefix) || prefix.startsWith(need.prefix));',
+      },
+    ],
+    killers: [byTest(spec, '{"access":"read","prefix":"a"}: false')],
+  },
+  {
+    id: 'M80',
+    bug: 'Every token may renew every lease.',
+    edits: [
+      {
+        file: 'src/state-machine/auth/auth.ts',
+        before: 'owner === (token.binding === undefined ? token.name : actor?.tokenName)',
+        after: "token.name !== ''",
+      },
+    ],
+    killers: [byTest(spec, 'use the leases of their own name, and those from before there were tokens')],
+  },
+];

@@ -1,0 +1,102 @@
+import { describe, expect, it } from '@jest/globals';
+import { readFlags, readNames } from '../../../scripts/bench/command.js';
+import { atLeast, atMost, goalLines, median, percentile, tableLines } from '../../../scripts/bench/figures.js';
+import { goalsOf } from '../../../scripts/bench/goals.js';
+import { keyCounts } from '../../../scripts/bench/growth.js';
+import type { Block } from '../../../scripts/bench/load/block.js';
+import { raftdbDialect } from '../../../scripts/bench/load/requests.js';
+import { get, put, requestsOf } from '../../../scripts/bench/load/workloads.js';
+
+it.each([
+  [0, 1],
+  [50, 51],
+  [99, 100],
+  [100, 100],
+])('%i %% of one to a hundred lie below %i', (percent, value) => {
+  const hundred = Array.from({ length: 100 }, (_, place) => place + 1);
+  expect(percentile(hundred, percent)).toBe(value);
+});
+
+it('the median lies in the middle, and is no number where there is none', () => {
+  expect([median([9, 1, 5]), median([10, 1, 2, 4]), median([])]).toEqual([5, 3, NaN]);
+});
+
+it('a table has a column for each figure, and leaves out what is not known', () => {
+  expect(tableLines('clients', { one: { rate: 1234.5, ms: 1.234 }, many: { rate: 12.34, ms: NaN } })).toEqual([
+    'clients  rate    ms',
+    'one      1235  1.23',
+    'many     12.3      ',
+  ]);
+});
+
+it('a goal is reached at its bound, and left out where nothing was measured', () => {
+  const goals = [
+    atLeast(2, 'a', 2),
+    atLeast(2, 'b', 1.99),
+    atMost(2, 'c', 2),
+    atMost(2, 'd', 2.01),
+    atMost(2, 'e', NaN),
+  ];
+  expect(goalLines(goals)).toEqual([
+    'raftdb divided by  reached  ratio   goal',
+    'a                      yes  2.00x  >= 2x',
+    'b                       NO  1.99x  >= 2x',
+    'c                      yes  2.00x  <= 2x',
+    'd                       NO  2.01x  <= 2x',
+  ]);
+});
+
+describe('the goals of the project', () => {
+  const block = (figures: Partial<Block>): Block => ({ perSecond: 1, p50Ms: 1, p99Ms: 1, cpuUs: NaN, ...figures });
+  const ratioOf = (words: string, ...found: Parameters<typeof goalsOf>): number | undefined =>
+    goalsOf(...found).find(({ name }) => name.includes(words))?.ratio;
+
+  it('compare with etcd, of whatever version, and with our own rates', () => {
+    const results = {
+      'PUT, 64 clients': {
+        raftdb: block({ perSecond: 9000, cpuUs: 200 }),
+        'etcd 3.5.1 (JSON)': block({ perSecond: 3000, cpuUs: 800 }),
+      },
+      'PUT, 64 clients, all nodes': { raftdb: block({ perSecond: 10_800 }) },
+      'POST of 100 keys, 64 clients': { raftdb: block({ perSecond: 450 }) },
+    };
+    const latencies = { count: 1, p50Ms: 1, p99Ms: 6 };
+    const byClock = { raftdb: latencies, 'etcd 3.5.1 (JSON)': { ...latencies, p99Ms: 12 } };
+    expect(ratioOf("PUT, 64 clients: etcd's rate", results, byClock)).toBe(3);
+    expect(ratioOf("etcd's CPU time", results, byClock)).toBe(0.25);
+    expect(ratioOf('over all nodes', results, byClock)).toBe(1.2);
+    expect(ratioOf('our keys a second', results, byClock)).toBe(5);
+    expect(ratioOf('open loop', results, byClock)).toBe(0.5);
+    expect(ratioOf('GET stale', results, byClock)).toBeNaN();
+  });
+});
+
+it.each([
+  [1000, [1000]],
+  [20_000, [1000, 10_000, 20_000]],
+  [3_000_000, [1000, 10_000, 100_000, 1_000_000, 3_000_000]],
+])('a cluster grows up to %i keys in steps of ten', (max, counts) => {
+  expect(keyCounts(max)).toEqual(counts);
+});
+
+it('workloads ask for keys that are there, all over them, with values of the size', () => {
+  const writes = requestsOf(put({ clients: 64, keys: 1000, valueBytes: 4096 }), raftdbDialect);
+  const reads = requestsOf(get({ clients: 64, keys: 1000 }), raftdbDialect);
+  for (const requests of [writes, reads]) {
+    const keys = requests.map(({ path }) => Number(/bench-(\d+)/.exec(path)?.[1]));
+    expect(Math.max(...keys)).toBeLessThan(1000);
+    expect(new Set(keys).size).toBeGreaterThan(500);
+  }
+  expect(writes.every(({ body }) => body?.length === 4096)).toBe(true);
+  expect(reads.every(({ path }) => path.endsWith('level=consistent'))).toBe(true);
+});
+
+it('flags have the kind of their defaults, and others are refused', () => {
+  const defaults = { keys: 7, only: 'a,b', quick: false };
+  expect(readFlags([], defaults)).toEqual(defaults);
+  expect(readFlags(['--keys', '12', '--quick'], defaults)).toEqual({ keys: 12, only: 'a,b', quick: true });
+  expect(() => readFlags(['--keys', '1e3'], defaults)).toThrow('--keys takes a whole number, not "1e3"');
+  expect(() => readFlags(['--clients', '3'], defaults)).toThrow("Unknown option '--clients'");
+  expect(readNames('b,a', ['a', 'b'])).toEqual(['b', 'a']);
+  expect(() => readNames('c', ['a', 'b'])).toThrow('there is no "c", only a, b');
+});
