@@ -1,26 +1,34 @@
-import { setTimeout as pause } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 
-const POLL_INTERVAL_MS = 100;
+/** Far above every timeout that the tests ask for, and above what a busy machine needs, in milliseconds. */
+export const patienceMs = 90_000;
 
-/**
- * Asks again and again, and resolves with the first answer that is not null.
- *
- * @param failure - What to say when there is none in time.
- * @throws Error with the text of `failure`.
- */
-export async function eventually<Answer>(
-  ask: () => Promise<Answer | null>,
-  { timeoutMs, failure }: { readonly timeoutMs: number; readonly failure: () => string },
-): Promise<Answer> {
+interface PollOptions {
+  /** The message of the error after the timeout. */
+  readonly failure: () => string;
+  readonly timeoutMs?: number;
+  readonly intervalMs?: number;
+}
+
+/** Polls a state that raises no event, and resolves with the first result that is not null. An error of `read` ends the wait. */
+export async function eventually<Result>(
+  read: () => Promise<Result | null> | Result | null,
+  { failure, timeoutMs = patienceMs, intervalMs = 20 }: PollOptions,
+): Promise<Result> {
   const untilMs = performance.now() + timeoutMs;
   for (;;) {
-    const answer = await ask();
-    if (answer !== null) {
-      return answer;
+    const result = await read();
+    if (result !== null) {
+      return result;
     }
     if (performance.now() > untilMs) {
       throw new Error(failure());
     }
-    await pause(POLL_INTERVAL_MS);
+    await sleep(intervalMs);
   }
+}
+
+/** As {@link eventually}, for a condition. */
+export async function until(holds: () => Promise<boolean> | boolean, what: string = String(holds)): Promise<void> {
+  await eventually(async () => (await holds()) || null, { failure: () => `timed out waiting for: ${what}` });
 }

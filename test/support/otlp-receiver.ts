@@ -3,7 +3,6 @@ import { createServer } from 'node:http';
 import type { IncomingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { eventually } from './eventually.js';
-import { patienceMs } from './cluster/node-process.js';
 
 type AttributeList = readonly { readonly key: string; readonly value: object }[];
 
@@ -68,8 +67,7 @@ export class OtlpReceiver {
 
   /** Waits for the first span that matches. */
   span(matches: (span: ReceivedSpan) => boolean): Promise<ReceivedSpan> {
-    return eventually(() => Promise.resolve(this.spans.find(matches) ?? null), {
-      timeoutMs: patienceMs,
+    return eventually(() => this.spans.find(matches) ?? null, {
       failure: () => `no span matches among ${[...new Set(this.spans.map(({ name }) => name))].join()}`,
     });
   }

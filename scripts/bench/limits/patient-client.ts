@@ -34,7 +34,7 @@ export class PatientClient {
       this.retries += Number(isTransient);
       return isTransient ? null : last;
     };
-    const reply = await eventually(attempt, { timeoutMs: PATIENCE_MS, failure });
+    const reply = await eventually(attempt, { timeoutMs: PATIENCE_MS, intervalMs: 100, failure });
     if (reply.status !== 200 && reply.status !== tolerated) {
       throw new Error(failure());
     }

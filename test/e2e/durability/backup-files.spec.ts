@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { patienceMs } from '../../support/cluster/node-process.js';
 import { ProcessCluster } from '../../support/cluster/process-cluster.js';
+import { patienceMs } from '../../support/eventually.js';
 import { describeIf, mayRun } from '../../support/optional.js';
 
 const withStrace = describeIf(mayRun('strace', ['-f', 'true']));

@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { chownSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { untilReady } from '../../support/cluster/until-ready.js';
 import { freePorts } from '../../support/ports.js';
 import { checkCapability } from '../../support/optional.js';
 import { expectConsole } from '../../support/browser/served-console.js';
@@ -46,26 +46,6 @@ function start(...args: readonly string[]): ChildProcess {
   return child;
 }
 
-/** Waits until the node is ready. @throws with what it said where it ends instead. */
-async function ready(child: ChildProcess, url: string): Promise<void> {
-  let said = '';
-  child.stdout?.on('data', (text: Buffer) => (said += text.toString()));
-  child.stderr?.on('data', (text: Buffer) => (said += text.toString()));
-  for (;;) {
-    if (child.exitCode !== null || child.signalCode !== null) {
-      throw new Error(`the node ended: ${said}`);
-    }
-    const status = await fetch(`${url}/readyz`).then(
-      (answer) => answer.status,
-      () => 0,
-    );
-    if (status === 200) {
-      return;
-    }
-    await sleep(20);
-  }
-}
-
 it('holds everything that a node needs, and nothing that only development does', async () => {
   for (const name of ['typescript', 'jest', '@nestjs/cli', 'playwright-core']) {
     expect(existsSync(join(root, plan.workingFolder, 'node_modules', name))).toBe(false);
@@ -73,7 +53,7 @@ it('holds everything that a node needs, and nothing that only development does',
   const [http = 0, raft = 0] = await freePorts(2);
   const url = `http://127.0.0.1:${http}`;
   const child = start('-id', 'node01', '-haddr', `127.0.0.1:${http}`, '-raddr', `127.0.0.1:${raft}`);
-  await ready(child, url);
+  await untilReady(url, child);
 
   const written = await fetch(`${url}/key`, { method: 'POST', body: '{"foo": "bar"}' });
   expect(await written.json()).toEqual({ revision: 1 });

@@ -4,10 +4,10 @@ import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { until } from '../../support/eventually.js';
 import { freePorts } from '../../support/ports.js';
 import { expectConsole } from '../../support/browser/served-console.js';
 import { PackageRegistry } from './package-registry.js';
@@ -168,10 +168,4 @@ async function statusOf(url: string): Promise<number> {
     },
     () => 0,
   );
-}
-
-async function until(condition: () => Promise<boolean>): Promise<void> {
-  while (!(await condition())) {
-    await sleep(50);
-  }
 }

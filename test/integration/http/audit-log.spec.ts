@@ -2,8 +2,8 @@ import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { until } from '../../support/eventually.js';
 import { raiseLevel, startHttp } from '../../support/http/http-harness.js';
 import type { HttpHarness } from '../../support/http/http-harness.js';
 
@@ -24,14 +24,9 @@ afterAll(async () => {
 });
 
 async function lines(file: string, count: number): Promise<Record<string, unknown>[]> {
-  for (let looks = 0; looks < 500; looks += 1) {
-    const found = existsSync(file) ? readFileSync(file, 'utf8').trim().split('\n').filter(Boolean) : [];
-    if (found.length >= count) {
-      return found.map((line) => JSON.parse(line) as Record<string, unknown>);
-    }
-    await pause(10);
-  }
-  throw new Error(`${file} does not get ${count} lines`);
+  const read = () => (existsSync(file) ? readFileSync(file, 'utf8').split('\n').filter(Boolean) : []);
+  await until(() => read().length >= count, `${count} lines in ${file}`);
+  return read().map((line) => JSON.parse(line) as Record<string, unknown>);
 }
 
 it('there is a line for each change with who, what and how it ended, and no value', async () => {
@@ -57,10 +52,7 @@ it('there is a line for each change with who, what and how it ended, and no valu
 
 it('a file that was moved away is followed by a new one', async () => {
   renameSync(auditFile, `${auditFile}.1`);
-  await lines(auditFile, 0).catch(() => []);
-  while (!existsSync(auditFile)) {
-    await pause(50);
-  }
+  await until(() => existsSync(auditFile));
   await http.app.inject({ method: 'PUT', url: '/key/z', payload: '1' });
   expect(await lines(auditFile, 1)).toMatchObject([{ on: { key: 'z' } }]);
 });

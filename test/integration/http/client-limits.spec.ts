@@ -4,7 +4,7 @@ import type { Socket } from 'node:net';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import type { LightMyRequestResponse } from 'fastify';
 import { TokenBucket } from 'limiter';
-import { eventually } from '../../support/eventually.js';
+import { until } from '../../support/eventually.js';
 import type { Lease, Lock } from '../../../src/api/answers.js';
 import type { Settings } from '../../../src/config/table/settings.js';
 import { labeledNamesMax } from '../../../src/services/limits/client-counters.js';
@@ -58,10 +58,6 @@ function open(port: number, text: string): Socket {
   socket.write(text);
   sockets.push(socket);
   return socket;
-}
-
-async function until(what: string, holds: () => Promise<boolean> | boolean): Promise<void> {
-  await eventually(async () => (await holds()) || null, { timeoutMs: 60_000, failure: () => `never saw ${what}` });
 }
 
 async function series(): Promise<string[]> {
@@ -185,7 +181,7 @@ describe('the limit on watches', () => {
       await once(node.http.app.getHttpServer(), 'request');
       expect([await poll(), await poll(bearer(node.root))]).toEqual(['watches', 200]);
       socket[ending]();
-      await until(`a free slot after ${ending}`, async () => (await poll()) === 200);
+      await until(async () => (await poll()) === 200, `a free slot after ${ending}`);
     }
   });
 
@@ -196,7 +192,7 @@ describe('the limit on watches', () => {
     const socket = open(await listenOnLoopback(node.http.app), lines.map((line) => `${head(line)}\r\n`).join(''));
     socket.on('data', (chunk: Buffer) => (text += chunk.toString()));
     const statuses = (): string[] => text.match(/(?<=HTTP\/1.1 )\d+/g) ?? [];
-    await until('four responses', () => statuses().length === 4);
+    await until(() => statuses().length === 4, 'four responses');
     expect(statuses()).toEqual(['400', '200', '200', '200']);
     expect([await poll(), await drain()]).toEqual(['watches', 1]);
   });
@@ -204,7 +200,7 @@ describe('the limit on watches', () => {
 
 describe('the limit on lock waits', () => {
   const waiters = (count: number): Promise<void> =>
-    until(`${count} waiters`, () => node.http.app.get(LockService).waitingCount === count);
+    until(() => node.http.app.get(LockService).waitingCount === count, `${count} waiters`);
   const hold = async (): Promise<Lock> => (await node.send('POST', '/lock/a', bearer(node.root), ttl)).json<Lock>();
 
   test('refuses only requests that would wait, until a waiter disconnects', async () => {
@@ -217,7 +213,7 @@ describe('the limit on lock waits', () => {
     const race = await Promise.all([1, 2].map(() => send('POST', '/lock/free?wait=1s', app, ttl)));
     expect(race).toEqual([200, 'lock-waits']);
     socket.destroy();
-    await until('a free slot', async () => (await send('POST', '/lock/a?wait=1ms', app, ttl)) === 409);
+    await until(async () => (await send('POST', '/lock/a?wait=1ms', app, ttl)) === 409, 'a free slot');
   });
 
   test.each(['key', 'lease'])('keeps the position of a waiter that returns with its %s', async (by) => {

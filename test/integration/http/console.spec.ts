@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import type { LightMyRequestResponse } from 'fastify';
-import { eventually } from '../../support/eventually.js';
+import { until } from '../../support/eventually.js';
 import { ConsoleFiles } from '../../../src/http/routes/console/console-files.js';
 import { startHttp } from '../../support/http/http-harness.js';
 import { TokenNode } from '../../support/http/token-node.js';
@@ -83,10 +83,7 @@ test('a node reads nothing at start, says how to build a missing console, and th
     status: 404,
     detail: expect.stringContaining('npm run build'),
   });
-  await eventually(async () => ((await http.app.inject('/ui/')).statusCode === 200 ? true : null), {
-    timeoutMs: 30_000,
-    failure: () => 'the console is still missing',
-  });
+  await until(async () => (await http.app.inject('/ui/')).statusCode === 200);
   await http.close();
 });
 

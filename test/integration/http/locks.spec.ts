@@ -3,7 +3,7 @@ import { request } from 'node:http';
 import type { Socket } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { eventually } from '../../support/eventually.js';
+import { until } from '../../support/eventually.js';
 import { encodeCommand } from '../../../src/state-machine/index.js';
 import { asking, passTime, raiseLevel, startHttp } from '../../support/http/http-harness.js';
 import type { HttpHarness } from '../../support/http/http-harness.js';
@@ -89,9 +89,8 @@ test('whoever waits gets the lock when it is free, in the order of arrival', asy
   expect(await ask('DELETE', `/lock/turn?fence=${String(first.fence)}`)).toMatchObject({ body: { code: 'LOCK_LOST' } });
 });
 
-function untilWatched(isWatched: boolean): Promise<boolean> {
-  const isReached = (): Promise<true | null> => Promise.resolve(http.raft.isWatched === isWatched ? true : null);
-  return eventually(isReached, { timeoutMs: 5000, failure: () => `isWatched is not ${isWatched}` });
+function untilWatched(isWatched: boolean): Promise<void> {
+  return until(() => http.raft.isWatched === isWatched);
 }
 
 test('a node asks to hear of each commit at once while a request waits for a lock there', async () => {
@@ -234,7 +233,6 @@ test('a lock that is granted after its client has disconnected is released', asy
   });
   const before = http.store.revision();
   client.end('{"ttl": "1h"}');
-  const isGranted = () => Promise.resolve(http.store.revision() > before ? true : null);
-  await eventually(isGranted, { timeoutMs: 90_000, failure: () => 'the lock was never granted' });
+  await until(() => http.store.revision() > before, 'the grant');
   expect(await ask('GET', '/lock/gone')).toMatchObject({ body: { code: 'NOT_LOCKED' } });
 });

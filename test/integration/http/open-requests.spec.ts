@@ -3,13 +3,13 @@ import { request } from 'node:http';
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { finished } from 'node:stream/promises';
-import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { RestoreService } from '../../../src/http/routes/backup/restore.service.js';
 import { Deferred } from '../../../src/lib/deferred.js';
 import { LeaseService } from '../../../src/services/lease/lease.service.js';
 import { LockService } from '../../../src/services/lock/lock.service.js';
 import { WatchService } from '../../../src/services/watch/watch.service.js';
+import { until } from '../../support/eventually.js';
 import { bearer, endings, joinToken, TokenNode } from '../../support/http/token-node.js';
 import type { Ending, Headers } from '../../support/http/token-node.js';
 
@@ -46,16 +46,6 @@ function begin(method: string, path: string, headers: Headers): [ClientRequest, 
   return [open, once(open, 'response').then(([response]) => response as IncomingMessage)];
 }
 
-async function until(what: string, holds: () => boolean): Promise<void> {
-  const endMs = performance.now() + deadlineMs;
-  while (!holds()) {
-    if (performance.now() > endMs) {
-      throw new Error(`timed out waiting until ${what}`);
-    }
-    await pause(2);
-  }
-}
-
 async function codeOf(response: Promise<IncomingMessage>): Promise<string> {
   return (JSON.parse(await text(await response)) as { code?: string }).code ?? 'served';
 }
@@ -88,9 +78,9 @@ async function watch(headers: Headers): Promise<Open> {
 
 async function longPoll(headers: Headers): Promise<Open> {
   const watches = node.http.app.get(WatchService);
-  await until('earlier watches have ended', () => watches.readerCount === 0);
+  await until(() => watches.readerCount === 0, 'earlier watches have ended');
   const [, response] = begin('GET', '/watch?key=watched&wait=30s', headers);
-  await until('the poll waits', () => watches.readerCount === 1);
+  await until(() => watches.readerCount === 1, 'the poll waits');
   return { proceed: write, outcome: () => codeOf(response) };
 }
 
@@ -109,13 +99,13 @@ async function download(path: string, headers: Headers): Promise<Open> {
 
 async function lockWait(headers: Headers): Promise<Open> {
   const service = node.http.app.get(LockService);
-  await until('earlier waiters have left', () => service.waitingCount === 0);
+  await until(() => service.waitingCount === 0, 'earlier waiters have left');
   locks += 1;
   const path = `/lock/job-${locks}`;
   const { fence } = (await node.send('POST', path, bearer(node.root), { ttl: '1h' })).json<{ fence: number }>();
   const [open, response] = begin('POST', `${path}?wait=30s`, headers);
   open.end('{"ttl": "1h"}');
-  await until('the request waits for the lock', () => service.waitingCount === 1);
+  await until(() => service.waitingCount === 1, 'the request waits for the lock');
   return {
     proceed: () => node.send('DELETE', `${path}?fence=${fence}`, bearer(node.root)),
     outcome: () => codeOf(response),
@@ -139,7 +129,7 @@ async function keepalive(headers: Headers): Promise<Open> {
     .mockImplementationOnce((...held) => gate.promise.then(() => leases.keepAlive(...held)));
   const [open, response] = begin('POST', `/lease/${lease}/keepalive`, headers);
   open.end();
-  await until('the keepalive has passed the guard', () => start.mock.calls.length > 0);
+  await until(() => start.mock.calls.length > 0, 'the keepalive has passed the guard');
   return {
     proceed: () => {
       gate.resolve(null);
@@ -152,7 +142,7 @@ async function upload(headers: Headers): Promise<Open> {
   const restore = jest.spyOn(node.http.app.get(RestoreService), 'restore');
   const [open, response] = begin('POST', '/restore', headers);
   open.write('r');
-  await until('the restore has begun', () => restore.mock.calls.length > 0);
+  await until(() => restore.mock.calls.length > 0, 'the restore has begun');
   // Its body is read to the end, and replaces no keys.
   const outcome = async (): Promise<string> => (await codeOf(response)).replace('INVALID_BACKUP', 'served');
   return { proceed: () => write().then(() => open.end()), outcome };

@@ -70,8 +70,5 @@ it('a probe by HEAD starts no trace', async () => {
 /** All lines, once there is one with the method of `target`. */
 function linesUpTo(target: string): Promise<typeof lines> {
   const isLogged = (): boolean => lines.some(({ method }) => method === target.split(' ')[0]);
-  return eventually(() => Promise.resolve(isLogged() ? lines : null), {
-    timeoutMs: 20_000,
-    failure: () => `no line for ${target}`,
-  });
+  return eventually(() => (isLogged() ? lines : null), { failure: () => `no line for ${target}` });
 }

@@ -1,7 +1,7 @@
 import { EventEmitter, once } from 'node:events';
 import { connect } from 'node:net';
 import { afterEach, expect, it, jest } from '@jest/globals';
-import { eventually } from '../../support/eventually.js';
+import { until } from '../../support/eventually.js';
 import type { Settings } from '../../../src/config/table/settings.js';
 import { observeRequests } from '../../../src/http/observe-requests.js';
 import { Deferred } from '../../../src/lib/deferred.js';
@@ -208,10 +208,7 @@ async function nextLine(): Promise<Record<string, unknown>> {
 
 async function untilWaiting(): Promise<void> {
   const locks = http.app.get(LockService);
-  await eventually(() => Promise.resolve(locks.waitingCount > 0 ? true : null), {
-    timeoutMs: 20_000,
-    failure: () => 'nobody waits for the lock',
-  });
+  await until(() => locks.waitingCount > 0);
 }
 
 function skipTime(): void {

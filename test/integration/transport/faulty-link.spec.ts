@@ -4,7 +4,8 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { Member } from '../../../src/raft/index.js';
 import { frameHeader } from '../../../src/transport/wire/frame-assembler.js';
 import { encodeHello, ownVersions } from '../../../src/transport/wire/hello.js';
-import { clusterId, eventually, LogLines, TestPeer } from './peers.js';
+import { until } from '../../support/eventually.js';
+import { clusterId, LogLines, TestPeer } from './peers.js';
 
 /** Passes bytes on in both directions, until it is cut: then it takes what arrives, and closes nothing. */
 class Proxy {
@@ -77,7 +78,7 @@ describe('a peer that greets and then reads no more', () => {
     const entries = [{ index: 1, term: 1, kind: 'command' as const, timeMs: 0, proposal: null, data }];
     const position = { prevLogIndex: 0, prevLogTerm: 0, leaderCommit: 0 };
     const envelope = { from: 'a', fromInstance: 'a-disk', to: 'b', term: 1 };
-    await eventually(() => {
+    await until(() => {
       a.transport.send({ type: 'appendEntries', ...envelope, ...position, entries });
       return (a.stats.dropped.get('outboxFull') ?? 0) > 10;
     }, 'messages are dropped');
@@ -97,7 +98,7 @@ describe('a peer that speaks an older version', () => {
     a.transport.send({ type: 'compareStateResponse', ...envelope, round: 1, index: 1, checksum: null });
     a.heartbeat('b');
 
-    await eventually(() => a.stats.framesSent === 1, 'what it knows is sent');
+    await until(() => a.stats.framesSent === 1, 'what it knows is sent');
     expect([...a.stats.dropped]).toEqual([['olderPeer', 1]]);
     older.close();
   });
@@ -149,6 +150,6 @@ describe('a link that is cut without a word', () => {
     await a.sees('b', 'up');
     a.heartbeat('b', 2);
     expect(await b.receives(2)).toMatchObject([{ round: 1 }, { round: 2 }]);
-    await eventually(() => b.stats.connectionsOpen === 1, 'b forgets the dead connection');
+    await until(() => b.stats.connectionsOpen === 1, 'b forgets the dead connection');
   });
 });

@@ -6,7 +6,8 @@ import { frameHeader } from '../../../src/transport/wire/frame-assembler.js';
 import { decodeGreeting, encodeHello, ownVersions } from '../../../src/transport/wire/hello.js';
 import type { Hello } from '../../../src/transport/wire/hello.js';
 import type { PeerMessage } from '../../../src/ports/member-messages.js';
-import { clusterId, dialRaw, eventually, LogLines, readToEnd, TestPeer } from './peers.js';
+import { until } from '../../support/eventually.js';
+import { clusterId, dialRaw, LogLines, readToEnd, TestPeer } from './peers.js';
 
 const secret = 'c0ffee-payload';
 let logger: LogLines;
@@ -81,7 +82,7 @@ describe('bytes that are no greeting', () => {
     socket.write(bytes);
 
     expect(await readToEnd(socket)).toHaveLength(0);
-    await eventually(() => a.stats.connectionsOpen === 0, 'it is forgotten');
+    await until(() => a.stats.connectionsOpen === 0, 'it is forgotten');
     expect(onlyFault(a)).toEqual([['notAPeer', 1]]);
     expect(a.received).toEqual([]);
     expect(logger.with('notAPeer')).toHaveLength(1);
@@ -144,14 +145,14 @@ describe('greetings', () => {
     const frames: number[] = [];
     socket.on('data', (bytes: Buffer) => frames.push(bytes.length));
     socket.write(frame(encodeHello(hello({ versions: { min: 1, max: 1 } }))));
-    await eventually(() => frames.length > 0, 'the greeting is answered');
+    await until(() => frames.length > 0, 'the greeting is answered');
     const envelope = { from: 'a', fromInstance: 'a-disk', to: 'x', term: 1 };
     const findings = { comparedIndex: 0, divergences: [] };
     a.transport.send({ type: 'compareState', ...envelope, round: 1, index: 1, findings });
     a.transport.send({ type: 'compareStateResponse', ...envelope, round: 1, index: 1, checksum: null });
     a.transport.send({ type: 'timeoutNow', ...envelope });
 
-    await eventually(() => a.stats.framesSent === 1, 'what it knows is sent');
+    await until(() => a.stats.framesSent === 1, 'what it knows is sent');
     expect([...a.stats.dropped]).toEqual([['olderPeer', 2]]);
   });
 
@@ -171,7 +172,7 @@ describe('greetings', () => {
     const a = await start();
     a.identify(null);
     const socket = await dial(a);
-    await eventually(() => a.stats.connectionsOpen === 1, 'the connection is accepted');
+    await until(() => a.stats.connectionsOpen === 1, 'the connection is accepted');
     a.identify();
     socket.write(Buffer.concat([frame(encodeHello(hello())), frame(heartbeat())]));
 
@@ -249,7 +250,7 @@ describe('a connection that was greeted', () => {
     const entry = { index: 1, term: 1, kind: 'command' as const, timeMs: 0, proposal: null, data };
     const position = { prevLogIndex: 0, prevLogTerm: 0, leaderCommit: 0, entries: [entry] };
     const envelope = { from: 'a', fromInstance: 'a-disk', to: 'x', term: 1 };
-    await eventually(() => {
+    await until(() => {
       a.transport.send({ type: 'appendEntries', ...envelope, ...position });
       return (a.stats.dropped.get('outboxFull') ?? 0) > 10;
     }, 'messages are dropped');
@@ -267,7 +268,7 @@ describe('a flood of connections', () => {
     a.knows(a.member, b.member);
     await Promise.all([a.sees('b', 'up'), b.sees('a', 'up')]);
     const flood = await Promise.all(Array.from({ length: 300 }, () => dial(a)));
-    await eventually(() => (a.stats.refused.get('tooMany') ?? 0) >= 261, 'the flood is capped');
+    await until(() => (a.stats.refused.get('tooMany') ?? 0) >= 261, 'the flood is capped');
 
     expect(a.stats.connectionsOpen).toBe(40);
     b.heartbeat('a', 5);

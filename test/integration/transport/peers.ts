@@ -16,6 +16,7 @@ import { PeerServer } from '../../../src/transport/links/peer-server.js';
 import { PeerStats } from '../../../src/transport/links/peer-stats.js';
 import { TransportModule } from '../../../src/transport/transport.module.js';
 import type { TransportOptions } from '../../../src/transport/links/transport-options.js';
+import { until } from '../../support/eventually.js';
 
 export const clusterId = 'cluster-a';
 
@@ -28,7 +29,8 @@ const testOptions: TransportOptions = {
   dialTimeoutMs: 2000,
   dialBackoffMaxMs: 100,
   helloTimeoutMs: 5000,
-  frameTimeoutMs: 30_000,
+  // Longer than a test waits, so that it never closes a connection in place of the check under test.
+  frameTimeoutMs: 600_000,
   peerConnectionsMax: 256,
 };
 
@@ -144,28 +146,17 @@ export class TestPeer {
 
   /** Resolves once so many messages arrived here. */
   async receives(count: number): Promise<readonly PeerMessage[]> {
-    await eventually(() => this.received.length >= count, `${this.id} receives ${count} messages`);
+    await until(() => this.received.length >= count, `${this.id} receives ${count} messages`);
     return this.received;
   }
 
   /** Resolves once the connection to `id` is in that state. */
   async sees(id: string, state: 'up' | 'down'): Promise<void> {
-    await eventually(() => this.stats.peers.get(id)?.state === state, `${this.id} sees ${id} ${state}`);
+    await until(() => this.stats.peers.get(id)?.state === state, `${this.id} sees ${id} ${state}`);
   }
 
   async stop(): Promise<void> {
     await this.app.close();
-  }
-}
-
-/** Looks until the condition holds; for states that raise no event. */
-export async function eventually(condition: () => boolean, what: string): Promise<void> {
-  const deadlineMs = performance.now() + 15_000;
-  while (!condition()) {
-    if (performance.now() > deadlineMs) {
-      throw new Error(`never: ${what}`);
-    }
-    await new Promise((resolve) => setTimeout(resolve, 2));
   }
 }
 

@@ -3,7 +3,8 @@ import { Configuration } from '../../../src/raft/index.js';
 import type { PeerMessage } from '../../../src/ports/member-messages.js';
 import type { AppendEntries } from '../../../src/raft/index.js';
 import { Backoff } from '../../../src/lib/backoff.js';
-import { eventually, LogLines, TestPeer } from './peers.js';
+import { until } from '../../support/eventually.js';
+import { LogLines, TestPeer } from './peers.js';
 
 const MIB = 1024 * 1024;
 let logger: LogLines;
@@ -131,7 +132,7 @@ describe('peers that know each other', () => {
     const [a, b] = await pair();
     if (!bothDial) {
       b.knows(b.member);
-      await eventually(() => a.stats.connectionsOpen === 0, 'b leaves');
+      await until(() => a.stats.connectionsOpen === 0, 'b leaves');
     }
     for (let message = 0; message < 4; message += 1) {
       a.transport.send(append(a, 'b', { count: 4, bytes: MIB }));
@@ -197,7 +198,7 @@ describe('a peer that goes away', () => {
     const { port } = b;
     await b.stop();
     await a.sees('b', 'down');
-    await eventually(() => (a.stats.peers.get('b')?.failedDials ?? 0) > 3, 'several dials fail');
+    await until(() => (a.stats.peers.get('b')?.failedDials ?? 0) > 3, 'several dials fail');
 
     const again = await start('b', { bindPort: port });
     again.identify();
@@ -239,14 +240,14 @@ describe('a peer that goes away', () => {
     const [a, b] = await pair();
     a.knows(a.member);
 
-    await eventually(() => b.stats.connectionsOpen === 0, 'a leaves');
+    await until(() => b.stats.connectionsOpen === 0, 'a leaves');
     expect(a.stats.peers.has('b')).toBe(false);
   });
 
   it('can still be answered after it was removed, on the connection that it dialled', async () => {
     const [a, b] = await pair();
     a.knows(a.member);
-    await eventually(() => b.stats.connectionsOpen === 0, 'a leaves');
+    await until(() => b.stats.connectionsOpen === 0, 'a leaves');
     a.heartbeat('b', 5);
 
     expect(await b.receives(1)).toMatchObject([{ type: 'heartbeat', round: 5 }]);
@@ -261,10 +262,10 @@ describe('who is listened to', () => {
     b.identify('cluster-b');
     a.knows(a.member, b.member);
     a.heartbeat('b');
-    await eventually(() => b.greetings.length > 0, 'b is greeted');
+    await until(() => b.greetings.length > 0, 'b is greeted');
 
     expect(b.greetings[0]).toEqual({ clusterId: 'cluster-a', fromNodeId: 'a', expectedInstanceId: 'b-disk' });
-    await eventually(() => a.stats.peers.get('b')?.reason === 'it belongs to another cluster', 'a knows why');
+    await until(() => a.stats.peers.get('b')?.reason === 'it belongs to another cluster', 'a knows why');
     expect(b.stats.refused.get('foreignCluster')).toBeGreaterThan(0);
     expect(b.received).toEqual([]);
   });
@@ -307,7 +308,7 @@ describe('who is listened to', () => {
     expect(b.transport.isDialledBy('a')).toBe(false);
 
     a.knows(a.member, b.member);
-    await eventually(() => b.transport.isDialledBy('a'), 'a dials the instance of b');
+    await until(() => b.transport.isDialledBy('a'), 'a dials the instance of b');
   });
 
   it('a joiner without a cluster refuses and reports, then hears its leader and answers it without an address', async () => {
@@ -316,7 +317,7 @@ describe('who is listened to', () => {
     joiner.identify(null);
     leader.identify();
     leader.knows(leader.member, joiner.member);
-    await eventually(() => joiner.greetings.length > 0, 'the joiner is greeted');
+    await until(() => joiner.greetings.length > 0, 'the joiner is greeted');
 
     expect(joiner.greetings[0]).toEqual({
       clusterId: 'cluster-a',

@@ -3,12 +3,13 @@ import { connect as connectPlain } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { until } from '../../support/eventually.js';
 import { freePorts } from '../../support/ports.js';
 import { issueCertificate, makeAuthority } from '../../../src/tls/issue-certificates.js';
 import type { IssuedCertificate } from '../../../src/tls/issue-certificates.js';
 import { RenewedCertificates } from '../../../src/tls/renewed-certificates.js';
 import type { PeerTls } from '../../../src/transport/links/transport-options.js';
-import { eventually, LogLines, TestPeer } from './peers.js';
+import { LogLines, TestPeer } from './peers.js';
 
 // A busy machine is slow, not wrong.
 jest.setTimeout(60_000);
@@ -88,7 +89,7 @@ describe('members', () => {
     const signer = by === 'own' ? authority : await makeAuthority('other', valid);
     const [a] = await pair(await secure(), await secure({ ...shown, by: signer }));
     await a.sees('b', 'down');
-    await eventually(() => (a.stats.peers.get('b')?.failedDials ?? 0) > 2, 'a dials again');
+    await until(() => (a.stats.peers.get('b')?.failedDials ?? 0) > 2, 'a dials again');
     expect(a.stats.peers.get('b')?.reason).toMatch(reason);
     expect(logger.with('peer b at').filter((line) => line.includes('is down'))).toHaveLength(1);
   });
@@ -100,7 +101,7 @@ describe('members', () => {
     peers = [a];
     a.identify();
     a.knows(a.member, { ...a.member, id: 'b', instanceId: 'b-disk', raftAddr: `127.0.0.1:${port}` });
-    const failsWith = (code: string) => eventually(() => a.stats.peers.get('b')?.reason?.includes(code) === true, code);
+    const failsWith = (code: string) => until(() => a.stats.peers.get('b')?.reason?.includes(code) === true, code);
     for (let round = 0; round < 2; round += 1) {
       await failsWith('ECONNREFUSED');
       const b = await TestPeer.start('b', { logger, bindPort: port, tls });
@@ -116,13 +117,13 @@ describe('members', () => {
     await pair(await secure(), await secure({ by: await makeAuthority('other', valid) }));
     const reason = 'its certificate is not signed by a CA that this node trusts';
     const line = `connection from 127.0.0.1 to the peer port was refused: TLS failed: ${reason}`;
-    await eventually(() => logger.with(line).length === 1, 'a refuses b');
+    await until(() => logger.with(line).length === 1, 'a refuses b');
   });
 
   it('refuse a certificate with a name that is none of theirs', async () => {
     const names = ['*.raftdb.test'];
     const [a] = await pair(await secure({}, { names }), await secure({ names: ['b.clients.test', '127.0.0.1'] }));
-    await eventually(() => logger.with('matches no name in --peer-tls-names').length > 0, 'a refuses b');
+    await until(() => logger.with('matches no name in --peer-tls-names').length > 0, 'a refuses b');
     await a.sees('b', 'up');
   });
 
@@ -133,7 +134,7 @@ describe('members', () => {
     await Promise.all(peers.map((peer) => peer.stop()));
     const [c] = await pair(await secure(), null);
     await c.sees('b', 'down');
-    await eventually(() => logger.with('it does not use TLS').length === 1, 'it is refused');
+    await until(() => logger.with('it does not use TLS').length === 1, 'it is refused');
   });
 
   it('that accept both dial one with TLS that was down by TLS', async () => {
@@ -146,7 +147,7 @@ describe('members', () => {
       peer.knows(peer.member, { ...peer.member, id: 'b', instanceId: 'b-disk', raftAddr: `127.0.0.1:${port}` });
     });
     const failed = (peer: TestPeer): boolean => (peer.stats.peers.get('b')?.failedDials ?? 0) > 2;
-    await eventually(() => diallers.every(failed), 'all have dialled it in vain');
+    await until(() => diallers.every(failed), 'all have dialled it in vain');
     const late = await TestPeer.start('b', { logger, bindPort: port, tls: await secure() });
     peers = [...diallers, late];
     late.identify();
@@ -159,6 +160,6 @@ it('connections that do not become secure count, and make room for others', asyn
   const [a] = await pair(await secure(), null);
   const idle = Array.from({ length: 300 }, () => connectPlain(a.port, '127.0.0.1'));
   idle.forEach((socket) => socket.on('error', () => undefined));
-  await eventually(() => a.stats.refused.has('tooMany'), 'the oldest are closed');
+  await until(() => a.stats.refused.has('tooMany'), 'the oldest are closed');
   idle.forEach((socket) => socket.destroy());
 });

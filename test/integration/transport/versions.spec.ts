@@ -4,7 +4,8 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { frameHeader, frameHeaderBytes } from '../../../src/transport/wire/frame-assembler.js';
 import { ownVersions } from '../../../src/transport/wire/hello.js';
 import { encodeMessage, messageFormatVersion } from '../../../src/transport/wire/message-codec.js';
-import { eventually, LogLines, TestPeer } from './peers.js';
+import { until } from '../../support/eventually.js';
+import { LogLines, TestPeer } from './peers.js';
 import { levelMax } from '../../../src/state-machine/index.js';
 
 /** What a program that is newer would send in place of a payload; called for each frame of one side. */
@@ -100,7 +101,7 @@ describe('programs of different versions', () => {
     const [a, b] = await dialAs(newerHello);
     a.heartbeat('b');
     await a.sees('b', 'down');
-    await eventually(() => logger.with('peer b at').length > 0, 'a logs it');
+    await until(() => logger.with('peer b at').length > 0, 'a logs it');
 
     expect(a.stats.peers.get('b')?.reason).toBe('it speaks no protocol version in common with this program');
     expect(logger.with('peer b at')).toEqual([expect.stringContaining('no protocol version in common')]);
@@ -127,25 +128,25 @@ describe('programs of different versions', () => {
 
     b.transport.requireLevel(1);
     sockets.forEach((socket) => socket.destroy());
-    await eventually(() => b.stats.refused.has('protocolVersion'), 'b refuses the older program');
-    await eventually(() => a.transport.readableLevel('b', 'b-disk') === 0, 'a knows that they share no version');
+    await until(() => b.stats.refused.has('protocolVersion'), 'b refuses the older program');
+    await until(() => a.transport.readableLevel('b', 'b-disk') === 0, 'a knows that they share no version');
   });
 
   it('that share none are known to each other also when one of them has ended', async () => {
     const [a, b] = await dialAs(newerHello);
-    await eventually(() => a.transport.readableLevel('b', 'b-disk') === 0, 'a knows that they share no version');
+    await until(() => a.transport.readableLevel('b', 'b-disk') === 0, 'a knows that they share no version');
     const refusal = a.stats.peers.get('b')?.reason;
 
     await b.stop();
-    await eventually(() => a.stats.peers.get('b')?.reason !== refusal, 'a finds nobody there');
+    await until(() => a.stats.peers.get('b')?.reason !== refusal, 'a finds nobody there');
     expect(a.transport.readableLevel('b', 'b-disk')).toBe(0);
   });
 
   it('that talk in a form to come are cut off, which both sides log, and nothing is delivered', async () => {
     const [a, b] = await dialAs(newerMessages);
     a.heartbeat('b');
-    await eventually(() => (b.stats.faults.get('unknownMessage') ?? 0) > 0, 'b closes the connection');
-    await eventually(() => logger.with('peer b at').some((line) => line.includes('is down')), 'a logs it');
+    await until(() => (b.stats.faults.get('unknownMessage') ?? 0) > 0, 'b closes the connection');
+    await until(() => logger.with('peer b at').some((line) => line.includes('is down')), 'a logs it');
 
     expect(logger.with('(node "a") was closed: unknownMessage')).toHaveLength(1);
     expect(b.received).toEqual([]);

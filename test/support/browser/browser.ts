@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { chromium } from 'playwright-core';
 import type { BrowserContext } from 'playwright-core';
-import { patienceMs } from '../cluster/node-process.js';
+import { patienceMs } from '../eventually.js';
 import { checkProgram, describeIf } from '../optional.js';
 
 /** CHROMIUM, or where Debian puts it. */

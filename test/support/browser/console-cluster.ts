@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect } from '@jest/globals';
 import { exactJson, RaftdbClient } from '../../../packages/client/src/index.js';
 import type { CreatedToken, TokenRule } from '../../../src/api/tokens.js';
+import { patienceMs } from '../eventually.js';
 import { FreshBrowser } from './browser.js';
-import { patienceMs } from '../cluster/node-process.js';
 import { ProcessCluster } from '../cluster/process-cluster.js';
 import { ConsolePage } from './console-page.js';
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect } from '@jest/globals';
 import axe from 'axe-core';
 import type { Locator, Page } from 'playwright-core';
-import { patienceMs } from '../cluster/node-process.js';
+import { patienceMs } from '../eventually.js';
 
 /** A tab with the console, addressed by roles and labels. */
 export class ConsolePage {

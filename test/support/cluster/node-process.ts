@@ -3,15 +3,12 @@ import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { createWriteStream } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { at } from '../../../src/lib/assert.js';
+import { patienceMs, until } from '../eventually.js';
 
 /** The program as it is built. */
 export const program = fileURLToPath(new URL('../../../dist/main.js', import.meta.url));
-
-/** Far above every timeout that the tests ask for, and above what a busy machine needs, in milliseconds. */
-export const patienceMs = 90_000;
 
 export interface NodeAddresses {
   readonly id: string;
@@ -141,13 +138,15 @@ export class NodeProcess {
 
   /** Asks again every few milliseconds until `condition` holds; a refused connection counts as not yet. */
   async until(condition: () => Promise<boolean>, what: string): Promise<void> {
-    const deadline = performance.now() + patienceMs;
-    while (!(await condition().catch(() => false))) {
-      if (performance.now() > deadline || this.child?.exitCode !== null) {
-        throw new Error(`${this.id} is not ${what}; see ${this.logFile}`);
+    const expected = `${this.id} is ${what}; see ${this.logFile}`;
+    await until(async () => {
+      const wasRunning = this.child?.exitCode === null;
+      const holds = await condition().catch(() => false);
+      if (!holds && !wasRunning) {
+        throw new Error(`the process ended before ${expected}`);
       }
-      await sleep(20);
-    }
+      return holds;
+    }, expected);
   }
 
   /** One request. @throws when there is no answer within a generous time: a node always answers. */

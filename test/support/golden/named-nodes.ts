@@ -1,8 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { assert } from '../../../src/lib/assert.js';
+import { patienceMs } from '../eventually.js';
 import { freePorts } from '../ports.js';
-import { NodeProcess, patienceMs } from '../cluster/node-process.js';
+import { NodeProcess } from '../cluster/node-process.js';
 
 const preload = new URL('./dial-names.mjs', import.meta.url);
 

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import type { Locator, Page } from 'playwright-core';
 import { FreshBrowser, describeWithBrowser } from '../../support/browser/browser.js';
+import { patienceMs } from '../../support/eventually.js';
 import { read } from '../../support/http/http-client.js';
-import { patienceMs } from '../../support/cluster/node-process.js';
 import type { NodeProcess } from '../../support/cluster/node-process.js';
 import { ProcessCluster } from '../../support/cluster/process-cluster.js';
 

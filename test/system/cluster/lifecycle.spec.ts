@@ -8,6 +8,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { untilReady } from '../../support/cluster/until-ready.js';
+import { until } from '../../support/eventually.js';
 import { freePorts } from '../../support/ports.js';
 import { NodeProcess, program, raftd } from '../../support/cluster/node-process.js';
 import { itWith } from '../../support/optional.js';
@@ -200,15 +202,11 @@ describe('signals that do not stop a node', () => {
     const { id, http, raft } = node.addresses;
     const words = [process.execPath, program, '-id', id, '-haddr', http, '-raddr', raft, node.dataDir];
     const terminal = spawn('script', ['-qec', `exec ${words.join(' ')}`, node.logFile], { stdio: 'ignore' });
-    while ((await fetch(`${node.url}/readyz`).catch(() => null))?.status !== 200) {
-      await sleep(20);
-    }
+    await untilReady(node.url);
     expect(existsSync(join(node.dataDir, 'log.db-wal'))).toBe(true);
     terminal.kill('SIGKILL');
     // A node that crashes leaves the file.
-    while (existsSync(join(node.dataDir, 'log.db-wal'))) {
-      await sleep(20);
-    }
+    await until(() => !existsSync(join(node.dataDir, 'log.db-wal')));
   });
 });
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { askNode } from '../../support/cluster/ask-node.js';
-import { eventually } from '../../support/eventually.js';
+import { eventually, until } from '../../support/eventually.js';
 import type { ClusterView } from '../../support/cluster/node-cluster.js';
 import { NodeProcess } from '../../support/cluster/launcher.js';
 import { freePorts } from '../../support/ports.js';
@@ -46,7 +46,7 @@ afterAll(async () => {
 it('all certificates and their authority are replaced while clients write, and a node that was away comes back', async () => {
   const [first, second, away] = nodes as [NodeProcess, NodeProcess, NodeProcess];
   // The node that leaves must have heard of both other members.
-  await until('the nodes are level', async () => (await levelViews()) !== null);
+  await until(async () => (await levelViews()) !== null, 'the nodes are level');
   await away.stop(20_000);
   const further = await start(3);
   nodes = [first, second, away, further];
@@ -65,7 +65,7 @@ it('all certificates and their authority are replaced while clients write, and a
       await replace(host, { ...(await made(pair, host)), 'ca.crt': ca });
     }
     // Each of the two ports says it.
-    await until(String(line), () => present.every((node) => linesWith(node, line).length === 2));
+    await until(() => present.every((node) => linesWith(node, line).length === 2), String(line));
     await writers.successes(20);
   }
   await expectRefusal(first, { ...(await made('first', 'client')), 'ca.crt': next });
@@ -73,7 +73,7 @@ it('all certificates and their authority are replaced while clients write, and a
   const late = NodeProcess.start(away.plan);
   nodes = [first, second, late, further];
   const reason = `is down: ${untrusted}`;
-  await until(reason, () => linesWith(late, reason).length === 2);
+  await until(() => linesWith(late, reason).length === 2, reason);
   await replace(late.plan.id, await made('second', late.plan.id));
   await ready(late);
   await writers.stop();
@@ -123,12 +123,7 @@ async function view(node: NodeProcess): Promise<View> {
 }
 
 async function ready({ plan }: NodeProcess): Promise<void> {
-  await until(`${plan.id} is ready`, async () => (await askNode(plan, '/readyz'))?.status === 200);
-}
-
-async function until(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
-  const ask = async (): Promise<true | null> => ((await holds()) ? true : null);
-  await eventually(ask, { timeoutMs, failure: () => `never: ${what}; see ${folder}` });
+  await until(async () => (await askNode(plan, '/readyz'))?.status === 200, `${plan.id} is ready`);
 }
 
 /** What all nodes say of themselves once they have applied the same entries. */
@@ -150,5 +145,5 @@ async function expectRefusal(node: NodeProcess, files: Files): Promise<void> {
   const stranger = new SecureClient(join(folder, 'stranger'));
   expect(await stranger.ask(`${urlOf(node)}/key`)).toMatchObject({ status: 401 });
   await expect(stranger.ask(`https://${node.plan.raftAddr}`)).rejects.toThrow();
-  await until('the peer port says it', () => linesWith(node, `was refused: TLS failed: ${untrusted}`).length === 1);
+  await until(() => linesWith(node, `was refused: TLS failed: ${untrusted}`).length === 1, 'the peer port says it');
 }

@@ -4,10 +4,10 @@ import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { untilReady } from '../../support/cluster/until-ready.js';
 import { freePorts } from '../../support/ports.js';
 import { expectConsole } from '../../support/browser/served-console.js';
 
@@ -56,7 +56,7 @@ it('serves on a machine without Node, called through links, and ends in order', 
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   const url = `http://127.0.0.1:${http}`;
-  await ready(node, url);
+  await untilReady(url, node);
   expect((await fetch(`${url}/key/foo`, { method: 'PUT', body: '"bar"' })).status).toBe(200);
   await expectConsole(url);
   const { stdout } = await run('raftctl', ['--endpoints', url, 'get', 'foo'], { env: { PATH: bin } });
@@ -73,23 +73,5 @@ function killGroup(pid: number | undefined): void {
     process.kill(-Number(pid), 'SIGKILL');
   } catch {
     // Nobody is left.
-  }
-}
-
-/** @throws with what the node said where it ends instead. */
-async function ready(child: ChildProcess, url: string): Promise<void> {
-  let said = '';
-  child.stdout?.on('data', (text: Buffer) => (said += text.toString()));
-  child.stderr?.on('data', (text: Buffer) => (said += text.toString()));
-  const isReady = (): Promise<boolean> =>
-    fetch(`${url}/readyz`).then(
-      ({ ok }) => ok,
-      () => false,
-    );
-  while (!(await isReady())) {
-    if (child.exitCode !== null || child.signalCode !== null) {
-      throw new Error(`the node ended: ${said}`);
-    }
-    await sleep(20);
   }
 }

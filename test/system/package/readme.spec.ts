@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { untilReady } from '../../support/cluster/until-ready.js';
 import { blocksOf, commandsOf } from '../../support/documented-commands.js';
 import { Hosts, hostsEnvironment } from '../../support/cluster/named-cluster.js';
 import { environmentWithoutSettings, program } from '../../support/cluster/node-process.js';
@@ -115,13 +115,6 @@ itWithCurl('README.md: the programs write, watch and lock', async () => {
   expect(shown).toContain("type: 'present'");
 });
 
-async function ready(name: string): Promise<void> {
-  const isReady = (): Promise<boolean> =>
-    fetch(`http://${addressOf(name)}:8091/readyz`).then(
-      ({ ok }) => ok,
-      () => false,
-    );
-  while (!(await isReady())) {
-    await sleep(50);
-  }
+function ready(name: string): Promise<void> {
+  return untilReady(`http://${addressOf(name)}:8091`);
 }

@@ -3,11 +3,10 @@ import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { eventually, patienceMs } from '../../support/eventually.js';
 import { hasHelm, render } from '../../support/helm/helm.js';
 import { one } from '../../support/helm/manifests.js';
 import type { Labels } from '../../support/helm/manifests.js';
-import { patienceMs } from '../../support/cluster/node-process.js';
 import type { NodeProcess } from '../../support/cluster/node-process.js';
 import { describeIf, hasProgram } from '../../support/optional.js';
 
@@ -70,22 +69,21 @@ export class Prometheus {
   }
 
   /** Repeats a query, and `provoke` before it, until it has a result. */
-  async until(query: string, provoke?: () => Promise<unknown>): Promise<Sample[]> {
-    const deadline = performance.now() + patienceMs;
-    let failure: unknown;
-    while (performance.now() < deadline && this.child.exitCode === null) {
-      await provoke?.();
-      try {
-        const samples = await this.query(query);
-        if (samples.length > 0) {
-          return samples;
-        }
-      } catch (error) {
-        failure = error;
+  until(query: string, provoke?: () => Promise<unknown>): Promise<Sample[]> {
+    let lastError = '';
+    const failure = (): string => `no result for ${query}\n${lastError}\n${this.log.slice(-1000)}`;
+    const read = async (): Promise<Sample[] | null> => {
+      if (this.child.exitCode !== null) {
+        throw new Error(failure());
       }
-      await sleep(intervalMs / 2);
-    }
-    throw new Error(`no result for ${query}\n${this.log.slice(-1000)}`, { cause: failure });
+      await provoke?.();
+      const samples = await this.query(query).catch((error: unknown) => {
+        lastError = String(error);
+        return [];
+      });
+      return samples.length > 0 ? samples : null;
+    };
+    return eventually(read, { failure, intervalMs: intervalMs / 2 });
   }
 
   async stop(): Promise<void> {

@@ -17,8 +17,8 @@ import {
   ttlMsMax,
 } from '../../../src/state-machine/index.js';
 import type { Command } from '../../../src/state-machine/index.js';
+import { patienceMs } from '../../support/eventually.js';
 import type { HttpHarness } from '../../support/http/http-harness.js';
-import { patienceMs } from '../../support/cluster/node-process.js';
 import { Inputs } from './inputs.js';
 import { Replicas } from './replicas.js';
 import { drawRequest } from './requests.js';

@@ -5,8 +5,8 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { RaftdbClient } from '../../../../packages/client/src/index.js';
+import { patienceMs, until } from '../../../../test/support/eventually.js';
 import { freePorts } from '../../../../test/support/ports.js';
-import { patienceMs } from '../../../../test/support/cluster/node-process.js';
 import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
 
 /** One copy of the program. */
@@ -29,9 +29,7 @@ class Copy {
       REPORT_TIME: '* * * * * *',
     };
     this.process = spawn(process.execPath, ['examples/nest/dist/main.js'], { env, stdio: 'ignore' });
-    while ((await this.ask('/health')) === null) {
-      await sleep(50);
-    }
+    await until(async () => (await this.ask('/health')) !== null);
   }
 
   async stop(signal: NodeJS.Signals): Promise<void> {
@@ -89,9 +87,7 @@ async function spread(discountPercent: number): Promise<number> {
   const sinceMs = performance.now();
   const isThere = async (copy: Copy): Promise<boolean> =>
     JSON.stringify(await copy.ask('/flags')) === JSON.stringify({ checkout: 'old', discountPercent });
-  while (!(await Promise.all(copies.map(isThere))).every(Boolean)) {
-    await sleep(10);
-  }
+  await until(async () => (await Promise.all(copies.map(isThere))).every(Boolean));
   return performance.now() - sinceMs;
 }
 
@@ -105,9 +101,7 @@ it('changes flags everywhere within a second', async () => {
 });
 
 async function allDone(): Promise<void> {
-  while ((await store.count('orders/open/', { level: 'consistent' })) > 0) {
-    await sleep(50);
-  }
+  await until(async () => (await store.count('orders/open/', { level: 'consistent' })) === 0);
 }
 
 it('does an order once that comes again after it was done', async () => {
@@ -168,9 +162,7 @@ it('lists a replica again that was paused until it dropped out', async () => {
 /** Resolves when some more orders are done: a leader is at work. */
 async function progress(): Promise<void> {
   const before = await store.count('orders/done/');
-  while ((await store.count('orders/done/')) < before + 10) {
-    await sleep(20);
-  }
+  await until(async () => (await store.count('orders/done/')) >= before + 10);
 }
 
 it('does each job once while copies and nodes are killed', async () => {

@@ -16,7 +16,7 @@ import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { ListMultipartUploadsCommand, ListObjectsV2Command, PutObjectCommand } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { eventually } from '../../../../test/support/eventually.js';
+import { until } from '../../../../test/support/eventually.js';
 import { nextEpoch } from '../../../../src/lib/cluster-epoch.js';
 import { Deferred } from '../../../../src/lib/deferred.js';
 import { inJobs } from '../../../../test/support/in-jobs.js';
@@ -255,10 +255,7 @@ describe('a directory', () => {
       mkdirSync(join(folder, 'overlap'), { recursive: true });
       const slow = raftctl(['backup', 'overlap/f', '--endpoints', endpoint, '--timeout', '5m', ...flags]);
       const response = await paused.promise;
-      await eventually(async () => (await names('overlap'))[0] ?? null, {
-        timeoutMs: 60_000,
-        failure: () => 'no draft',
-      });
+      await until(async () => (await names('overlap')).length > 0, 'a draft');
       expect(await raftctl(['backup', 'overlap/f'])).toMatchObject({ code: 0 });
       expected = code === 0 ? whole : readFileSync(file);
       response.end(whole.subarray(-100));

@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { eventually } from '../../../../test/support/eventually.js';
-import { patienceMs } from '../../../../test/support/cluster/node-process.js';
 import type { NodeProcess } from '../../../../test/support/cluster/node-process.js';
 import { checkCapability, checkProgram, describeIf, hasProgram } from '../../../../test/support/optional.js';
 import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
@@ -51,10 +50,7 @@ function lockInTerminal(job: string, flags = ''): void {
 }
 
 function until<Found>(what: string, look: () => Found | null): Promise<Found> {
-  return eventually(() => Promise.resolve(look()), {
-    timeoutMs: patienceMs,
-    failure: () => `No ${what}. Output: ${printed}`,
-  });
+  return eventually(look, { failure: () => `No ${what}. Output: ${printed}` });
 }
 
 const prints = (pattern: RegExp): Promise<RegExpExecArray> => until(String(pattern), () => pattern.exec(printed));

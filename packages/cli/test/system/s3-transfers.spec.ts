@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { PutObjectCommand } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
-import { eventually } from '../../../../test/support/eventually.js';
+import { until } from '../../../../test/support/eventually.js';
 import { makeCertificates } from '../../../../src/commands/make-certificates.js';
 import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
 import { RaftdbClient } from '../../../client/src/index.js';
@@ -117,11 +117,7 @@ describe('a link so slow that the node disconnects', () => {
   async function backUpSlowly(env: Environment): Promise<readonly [Run | undefined, MockS3['uploads']]> {
     const before = await cutOffs();
     const s3 = new MockS3();
-    s3.beforeFirstPart = () =>
-      eventually(async () => (await cutOffs()) > before || null, {
-        timeoutMs: 60_000,
-        failure: () => 'still connected',
-      });
+    s3.beforeFirstPart = () => until(async () => (await cutOffs()) > before);
     let run: Run | undefined;
     await withServer(s3.respond, async (endpoint) => {
       run = await backUp(`http://${endpoint}`, { ...keys, ...env });

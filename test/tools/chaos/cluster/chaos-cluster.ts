@@ -1,8 +1,8 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { at } from '../../../../src/lib/assert.js';
 import type { Random } from '../../../../src/lib/random.js';
+import { eventually } from '../../../support/eventually.js';
 import type { PostgresServer } from '../../../support/postgres/postgres-server.js';
 import type { Network } from '../network/network.js';
 import { jsonOf, send } from '../workload/http-request.js';
@@ -233,15 +233,13 @@ export class ChaosCluster {
 
   /** Waits until the condition holds; an error counts as not yet. @throws Error when it does not for a long time. */
   async until(condition: () => Promise<boolean>, complaint: string): Promise<void> {
-    const deadlineMs = performance.now() + patienceMs;
-    while (!(await condition().catch(() => false))) {
+    const read = async (): Promise<true | null> => {
       if (this.isGivenUp) {
         throw new Error('the run is interrupted');
       }
-      if (performance.now() > deadlineMs) {
-        throw new Error(`${complaint} after ${patienceMs / 1000} s; the logs are in ${this.plan.folder}`);
-      }
-      await sleep(pollMs);
-    }
+      return (await condition().catch(() => false)) || null;
+    };
+    const failure = (): string => `${complaint} after ${patienceMs / 1000} s; the logs are in ${this.plan.folder}`;
+    await eventually(read, { failure, timeoutMs: patienceMs, intervalMs: pollMs });
   }
 }
