@@ -7,7 +7,7 @@ import { urlOf } from '../test/support/cluster/ask-node.js';
 import { buildWhereStale } from '../test/support/cluster/build.js';
 import { notePorts, objectionTo } from '../test/support/postgres/data-owner.js';
 import { NodeCluster, NodeEndedError } from '../test/support/cluster/node-cluster.js';
-import type { NodePlan, NodeProcess } from '../test/support/cluster/launcher.js';
+import type { LaunchedNode, NodePlan } from '../test/support/cluster/launched-node.js';
 import { isPortInUse } from '../test/support/ports.js';
 import { POSTGRES_MISSING, postgresFolder } from '../test/support/postgres/postgres-program.js';
 import { PostgresServer } from '../test/support/postgres/postgres-server.js';
@@ -126,7 +126,7 @@ async function run(cluster: NodeCluster, { stop, data }: { stop: Promise<void>; 
 }
 
 /** Reports nodes that end while nobody asks for it; resolves when none is left. */
-async function reportEnds(nodes: readonly NodeProcess[], stop: Promise<void>): Promise<void> {
+async function reportEnds(nodes: readonly LaunchedNode[], stop: Promise<void>): Promise<void> {
   let isStopping = false;
   void stop.then(() => (isStopping = true));
   await Promise.all(
@@ -145,7 +145,7 @@ async function reportEnds(nodes: readonly NodeProcess[], stop: Promise<void>): P
   );
 }
 
-function logOf(node: NodeProcess): string {
+function logOf(node: LaunchedNode): string {
   const lines = node.lastLogLines(LOG_LINES).map((line) => `  ${line}`);
   return [`The end of ${shown(node.plan.logFile)}:`, ...lines].join('\n');
 }

@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { buildWhereStale, mainFile } from '../test/support/cluster/build.js';
 import { NodeCluster } from '../test/support/cluster/node-cluster.js';
-import type { NodePlan } from '../test/support/cluster/launcher.js';
+import type { NodePlan } from '../test/support/cluster/launched-node.js';
 import { freePorts } from '../test/support/ports.js';
 import { RetryingWriters } from '../test/support/cluster/retrying-writers.js';
 

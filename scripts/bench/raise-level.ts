@@ -8,8 +8,8 @@ import { logFile, snapshotFile } from '../../src/storage/sqlite/data-files.js';
 import { eventually } from '../../test/support/eventually.js';
 import { viewOf } from '../../test/support/cluster/node-cluster.js';
 import type { ClusterView } from '../../test/support/cluster/node-cluster.js';
-import { NodeProcess } from '../../test/support/cluster/launcher.js';
-import type { NodePlan } from '../../test/support/cluster/launcher.js';
+import { LaunchedNode } from '../../test/support/cluster/launched-node.js';
+import type { NodePlan } from '../../test/support/cluster/launched-node.js';
 import { freePorts } from '../../test/support/ports.js';
 import { urlOf } from './systems/raftdb.js';
 import type { RaftdbCluster } from './systems/raftdb.js';
@@ -59,7 +59,7 @@ export async function raiseLevel(cluster: RaftdbCluster, older: string): Promise
 
 /** Starts a node that should end by itself. @returns How it ended, and its last line. */
 async function endOf(plan: NodePlan): Promise<{ readonly end: string; readonly line: string }> {
-  const node = NodeProcess.start(plan);
+  const node = new LaunchedNode(plan);
   const timer = setTimeout(() => {
     node.kill();
   }, PATIENCE_MS);
@@ -71,7 +71,7 @@ async function endOf(plan: NodePlan): Promise<{ readonly end: string; readonly l
 }
 
 /** Resolves when `GET /cluster` of a node shows something. @throws Error when it does not in time. */
-async function untilShown(node: NodeProcess, isShown: (view: ClusterView) => boolean): Promise<void> {
+async function untilShown(node: LaunchedNode, isShown: (view: ClusterView) => boolean): Promise<void> {
   let view: ClusterView | null = null;
   const shown = async (): Promise<true | null> => {
     view = await viewOf(node);

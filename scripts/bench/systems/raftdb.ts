@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { NodeCluster, NodeEndedError, viewOf } from '../../../test/support/cluster/node-cluster.js';
 import type { ClusterView } from '../../../test/support/cluster/node-cluster.js';
-import type { NodePlan, NodeProcess } from '../../../test/support/cluster/launcher.js';
+import type { LaunchedNode, NodePlan } from '../../../test/support/cluster/launched-node.js';
 import { freePorts } from '../../../test/support/ports.js';
 import { raftdbDialect } from '../load/requests.js';
 import { scratchFolder } from '../scratch-folder.js';
@@ -71,7 +71,7 @@ export class RaftdbCluster implements System {
     }
   }
 
-  get nodes(): readonly NodeProcess[] {
+  get nodes(): readonly LaunchedNode[] {
     return this.cluster.nodes;
   }
 
@@ -89,13 +89,13 @@ export class RaftdbCluster implements System {
   }
 
   /** @throws Error when no node knows a leader. */
-  async leader(): Promise<NodeProcess> {
+  async leader(): Promise<LaunchedNode> {
     const leaderId = await this.cluster.leaderId();
     return this.node(leaderId ?? 'leader');
   }
 
   /** @throws Error when there is none of this id. */
-  node(id: string): NodeProcess {
+  node(id: string): LaunchedNode {
     const node = this.nodes.find(({ plan }) => plan.id === id);
     if (node === undefined) {
       throw new Error(`the cluster has no ${id}`);
@@ -142,7 +142,7 @@ export class RaftdbCluster implements System {
   }
 }
 
-export function urlOf({ plan }: NodeProcess): string {
+export function urlOf({ plan }: LaunchedNode): string {
   return `http://${plan.httpAddr}`;
 }
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { askNode } from '../../support/cluster/ask-node.js';
 import { NodeCluster } from '../../support/cluster/node-cluster.js';
-import type { NodePlan } from '../../support/cluster/launcher.js';
+import type { NodePlan } from '../../support/cluster/launched-node.js';
 import { at } from '../../../src/lib/assert.js';
 import { makeCertificates } from '../../../src/commands/make-certificates.js';
 import { freePorts } from '../../support/ports.js';

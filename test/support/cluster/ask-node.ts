@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { request as httpRequest } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
-import type { NodePlan } from './launcher.js';
+import type { NodePlan } from './launched-node.js';
 
 const timeoutMs = 2000;
 

@@ -1,13 +1,13 @@
 import { mkdirSync } from 'node:fs';
 import { askNode } from './ask-node.js';
 import { eventually } from '../eventually.js';
-import { NodeProcess } from './launcher.js';
-import type { NodeEnd, NodePlan } from './launcher.js';
+import { LaunchedNode } from './launched-node.js';
+import type { NodeEnd, NodePlan } from './launched-node.js';
 
 /** A node ended although nobody asked it to. */
 export class NodeEndedError extends Error {
   constructor(
-    readonly node: NodeProcess,
+    readonly node: LaunchedNode,
     readonly end: NodeEnd,
   ) {
     super(`${node.plan.id} ended (${end})`);
@@ -17,17 +17,17 @@ export class NodeEndedError extends Error {
 
 /** Several nodes on this machine, each a process of its own. */
 export class NodeCluster {
-  private processes: NodeProcess[];
+  private processes: LaunchedNode[];
 
   constructor(plans: readonly NodePlan[]) {
     for (const plan of plans) {
       mkdirSync(plan.dataDir, { recursive: true });
     }
-    this.processes = plans.map((plan) => NodeProcess.start(plan));
+    this.processes = plans.map((plan) => new LaunchedNode(plan));
   }
 
   /** The latest process of each node. */
-  get nodes(): readonly NodeProcess[] {
+  get nodes(): readonly LaunchedNode[] {
     return this.processes;
   }
 
@@ -38,7 +38,7 @@ export class NodeCluster {
    */
   async restart(id: string, timeoutMs: number, changes: Partial<NodePlan> = {}): Promise<void> {
     this.processes = this.processes.map((node) =>
-      node.plan.id === id ? NodeProcess.start({ ...node.plan, ...changes }) : node,
+      node.plan.id === id ? new LaunchedNode({ ...node.plan, ...changes }) : node,
     );
     await this.ready(timeoutMs);
   }
@@ -113,7 +113,7 @@ export async function viewOf({ plan }: { readonly plan: NodePlan }): Promise<Clu
   }
 }
 
-async function isReady(node: NodeProcess, timeoutMs: number, signal: AbortSignal): Promise<void> {
+async function isReady(node: LaunchedNode, timeoutMs: number, signal: AbortSignal): Promise<void> {
   const { id, logFile } = node.plan;
   const isOver = async (): Promise<true | null> => {
     if (signal.aborted) {

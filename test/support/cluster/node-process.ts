@@ -1,14 +1,11 @@
-import { execFile, spawn } from 'node:child_process';
-import type { ChildProcess } from 'node:child_process';
-import { once } from 'node:events';
-import { createWriteStream } from 'node:fs';
+import { execFile } from 'node:child_process';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { at } from '../../../src/lib/assert.js';
+import type { Readable } from 'node:stream';
+import { assert } from '../../../src/lib/assert.js';
 import { patienceMs, until } from '../eventually.js';
-
-/** The program as it is built. */
-export const program = fileURLToPath(new URL('../../../dist/main.js', import.meta.url));
+import { mainFile } from './build.js';
+import { environmentWithoutSettings, LaunchedNode } from './launched-node.js';
+import type { LaunchOptions } from './launched-node.js';
 
 export interface NodeAddresses {
   readonly id: string;
@@ -20,11 +17,11 @@ export interface NodeAddresses {
   readonly folder: string;
 }
 
-/** One real raftd process under test: built from src/, with real ports, real files and real signals. */
+/** A node under test, over all its starts: built from src/, with real ports, real files and real signals. */
 export class NodeProcess {
-  private child: ChildProcess | null = null;
-  /** What the last start has printed so far; the log file holds all starts. */
-  private printed: Buffer[] = [];
+  /** Whether its next start prints into pipes, which {@link stopReading} and {@link setReading} need. */
+  isPiped = false;
+  private latest: LaunchedNode | null = null;
 
   /**
    * @param extraArgs - Flags beside the addresses.
@@ -55,75 +52,50 @@ export class NodeProcess {
   }
 
   get pid(): number | null {
-    return this.child?.pid ?? null;
+    return this.latest?.isRunning === true ? (this.latest.pid ?? null) : null;
   }
 
   /** What it has printed since its last start. */
   get output(): string {
-    return Buffer.concat(this.printed).toString();
+    return this.latest?.output ?? '';
   }
 
   start(...args: readonly string[]): void {
-    const { id, http, raft } = this.addresses;
-    this.startAs(['-id', id, '-haddr', http, '-raddr', raft, ...this.extraArgs, ...args, this.dataDir]);
+    this.launch(args);
   }
 
   /** Starts it with these words behind the name of the program alone; they must say the same addresses. */
   startAs(args: readonly string[]): void {
-    const all = [...this.launcher, process.execPath, program, ...args];
-    const child = spawn(at(all, 0), all.slice(1), {
-      stdio: ['ignore', 'pipe', 'pipe'],
-      env: { ...environmentWithoutSettings(), ...this.env },
-    });
-    const log = createWriteStream(this.logFile, { flags: 'a' });
-    child.stdout.pipe(log, { end: false });
-    child.stderr.pipe(log, { end: false });
-    const printed: Buffer[] = [];
-    for (const stream of [child.stdout, child.stderr]) {
-      stream.on('data', (chunk: Buffer) => printed.push(chunk));
-    }
-    this.printed = printed;
-    this.child = child;
+    this.launch([], { args });
   }
 
   /** Closes the pipes that the process prints into, as a log collector does that ends. */
   stopReading(): void {
-    this.child?.stdout?.destroy();
-    this.child?.stderr?.destroy();
+    this.pipe('stdout').destroy();
+    this.pipe('stderr').destroy();
   }
 
-  /** Stops or resumes reading its standard output, as a log collector does that stalls. The log file gets no more of it. */
+  /** Stops or resumes reading its standard output, as a log collector does that stalls. */
   setReading(isReading: boolean): void {
-    this.child?.stdout?.unpipe()[isReading ? 'resume' : 'pause']();
+    this.pipe('stdout')[isReading ? 'resume' : 'pause']();
   }
 
-  /** Sends a signal that the process outlives. */
+  /** Sends a signal, and does not wait. */
   signal(signal: NodeJS.Signals): void {
-    this.child?.kill(signal);
+    this.latest?.child.kill(signal);
   }
 
   /** Sends a signal and waits for the end. @returns Exit code, null where the signal ended it. */
-  async stop(signal: NodeJS.Signals): Promise<number | null> {
-    const { child } = this;
-    if (child === null) {
-      return null;
-    }
-    this.child = null;
-    if (child.exitCode === null && child.signalCode === null) {
-      const ended = once(child, 'exit');
-      child.kill(signal);
-      await ended;
-    }
-    return child.exitCode;
+  stop(signal: NodeJS.Signals): Promise<number | null> {
+    this.signal(signal);
+    return this.exited();
   }
 
-  /** Waits until the process ended by itself. */
+  /** Waits until the process has ended. */
   async exited(): Promise<number | null> {
-    const { child } = this;
-    if (child !== null && child.exitCode === null && child.signalCode === null) {
-      await once(child, 'exit');
-    }
-    return child?.exitCode ?? null;
+    const { latest } = this;
+    await latest?.ended;
+    return latest?.child.exitCode ?? null;
   }
 
   /** Waits until the node says it is ready. @throws when it does not in time, or ended. */
@@ -133,14 +105,14 @@ export class NodeProcess {
 
   /** Waits until the process has printed `text` since its last start; what an earlier one printed does not count. */
   async says(text: string): Promise<void> {
-    await this.until(() => Promise.resolve(Buffer.concat(this.printed).includes(text)), `saying "${text}"`);
+    await this.until(() => Promise.resolve(this.output.includes(text)), `saying "${text}"`);
   }
 
   /** Asks again every few milliseconds until `condition` holds; a refused connection counts as not yet. */
   async until(condition: () => Promise<boolean>, what: string): Promise<void> {
     const expected = `${this.id} is ${what}; see ${this.logFile}`;
     await until(async () => {
-      const wasRunning = this.child?.exitCode === null;
+      const wasRunning = this.pid !== null;
       const holds = await condition().catch(() => false);
       if (!holds && !wasRunning) {
         throw new Error(`the process ended before ${expected}`);
@@ -155,6 +127,22 @@ export class NodeProcess {
     const text = await response.text();
     return { status: response.status, body: text === '' ? null : JSON.parse(text), headers: response.headers };
   }
+
+  private launch(flags: readonly string[], options: LaunchOptions = {}): void {
+    const { id, http: httpAddr, raft: raftAddr } = this.addresses;
+    const { dataDir, logFile, env, isPiped } = this;
+    const launcher = [...this.launcher, process.execPath];
+    this.latest = new LaunchedNode(
+      { id, httpAddr, raftAddr, joinAddr: null, dataDir, logFile, env, launcher, flags: [...this.extraArgs, ...flags] },
+      { ...options, isUnderTest: true, isPiped },
+    );
+  }
+
+  private pipe(name: 'stdout' | 'stderr'): Readable {
+    const pipe = this.latest?.child[name] ?? null;
+    assert(pipe !== null, `${this.id} was started with isPiped`);
+    return pipe;
+  }
 }
 
 /** Runs the program to its end. @returns Its exit code and what it printed. */
@@ -164,13 +152,8 @@ export function raftd(
 ): Promise<{ readonly code: number; readonly output: string }> {
   return new Promise((resolve) => {
     const options = { env: { ...environmentWithoutSettings(), ...env } };
-    execFile(process.execPath, [program, ...args], options, (error, stdout, stderr) => {
+    execFile(process.execPath, [mainFile, ...args], options, (error, stdout, stderr) => {
       resolve({ code: error === null ? 0 : Number(error.code), output: stdout + stderr });
     });
   });
-}
-
-/** Settings of whoever runs the tests must not reach the nodes. */
-export function environmentWithoutSettings(): NodeJS.ProcessEnv {
-  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(RAFTDB|OTEL)_/.test(name)));
 }

@@ -22,6 +22,8 @@ export interface ClusterView {
 export interface ClusterOptions {
   readonly launcher?: (id: string) => readonly string[];
   readonly env?: (id: string, folder: string) => Readonly<Record<string, string>>;
+  /** See `NodeProcess.isPiped`. */
+  readonly isPiped?: boolean;
   /** Called for each node's data directory before anything starts. */
   readonly prepare?: (dataDir: string) => Promise<void>;
 }
@@ -52,6 +54,7 @@ export class ProcessCluster {
       return new NodeProcess({ id, http, raft, folder }, extraArgs, options.launcher?.(id), options.env?.(id, folder));
     });
     for (const node of nodes) {
+      node.isPiped = options.isPiped ?? false;
       await options.prepare?.(node.dataDir);
     }
     const cluster = new ProcessCluster(nodes, folder);

@@ -2,7 +2,6 @@ import { mkdtempSync, readFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { DataSource } from 'typeorm';
 import { freePorts } from '../../support/ports.js';
@@ -39,17 +38,9 @@ async function running(env: Readonly<Record<string, string>> = {}): Promise<Node
   return node;
 }
 
-/** The last line of the node's log that is fatal; what a process wrote last reaches the file a moment after its end. */
-async function lastWords(node: NodeProcess): Promise<string> {
-  for (;;) {
-    const line = readFileSync(node.logFile, 'utf8')
-      .split('\n')
-      .findLast((each) => each.includes('"level":"fatal"'));
-    if (line !== undefined) {
-      return line;
-    }
-    await sleep(20);
-  }
+/** The last line of the node's log that is fatal. */
+function lastWords(node: NodeProcess): string | undefined {
+  return node.output.split('\n').findLast((line) => line.includes('"level":"fatal"'));
 }
 
 function filesOf(node: NodeProcess): string[] {
@@ -76,7 +67,7 @@ describe('a node whose data were changed while it stood still', () => {
     const before = filesOf(node);
     as.start();
     expect(await as.exited()).toBe(5);
-    expect(await lastWords(as)).toMatch(words);
+    expect(lastWords(as)).toMatch(words);
     expect(filesOf(node)).toEqual(before);
   }
 
@@ -130,7 +121,7 @@ describe('a node whose storage fails while it runs', () => {
 
     expect(await node.exited()).toBe(exitCode);
     expect(await write).not.toBe(200);
-    expect(await lastWords(node)).toMatch(words);
+    expect(lastWords(node)).toMatch(words);
 
     await failpoints.disarm();
     node.start();

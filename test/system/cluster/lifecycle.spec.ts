@@ -5,13 +5,13 @@ import { connect, createServer } from 'node:net';
 import { mkdtemp, readFile, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { mainFile } from '../../support/cluster/build.js';
 import { untilReady } from '../../support/cluster/until-ready.js';
 import { until } from '../../support/eventually.js';
 import { freePorts } from '../../support/ports.js';
-import { NodeProcess, program, raftd } from '../../support/cluster/node-process.js';
+import { NodeProcess, raftd } from '../../support/cluster/node-process.js';
 import { itWith } from '../../support/optional.js';
 
 let folder: string;
@@ -53,7 +53,7 @@ it('a node on files runs without TypeORM in its main thread', async () => {
   node.start();
   await node.ready();
   expect(await node.stop('SIGTERM')).toBe(0);
-  const files = (await filesByThread(reports)).find((thread) => thread.includes(program)) ?? [];
+  const files = (await filesByThread(reports)).find((thread) => thread.includes(mainFile)) ?? [];
   const modules = (await Promise.all(files.map((file) => readFile(file, 'utf8')))).join('\n');
   // A bundle names in a comment where each of its parts is from.
   expect(modules).toContain('node_modules/fastify/');
@@ -142,10 +142,7 @@ describe('a node that is told to stop', () => {
     const cut = once(mute, 'close');
     expect(await node.stop('SIGTERM')).toBe(0);
     await cut;
-    // What the process wrote last reaches the file a moment after its end.
-    while (!(await lastLine(node)).includes('stopped')) {
-      await sleep(20);
-    }
+    expect(await lastLine(node)).toContain('stopped');
   });
 
   it('ends with 0 while it waits to join', async () => {
@@ -170,6 +167,7 @@ describe('a command line that is refused', () => {
 describe('a node whose log nobody reads any more', () => {
   it.each(['json', 'pretty'])('goes on without, in the form %s', async (format) => {
     const node = new NodeProcess((await newNode(`unread-${format}`)).addresses, ['-log-format', format]);
+    node.isPiped = true;
     node.start();
     await node.ready();
     node.stopReading();
@@ -200,7 +198,7 @@ describe('signals that do not stop a node', () => {
   itWith('script')('SIGHUP is one that does where the terminal was closed', async () => {
     const node = await newNode('on-a-terminal');
     const { id, http, raft } = node.addresses;
-    const words = [process.execPath, program, '-id', id, '-haddr', http, '-raddr', raft, node.dataDir];
+    const words = [process.execPath, mainFile, '-id', id, '-haddr', http, '-raddr', raft, node.dataDir];
     const terminal = spawn('script', ['-qec', `exec ${words.join(' ')}`, node.logFile], { stdio: 'ignore' });
     await untilReady(node.url);
     expect(existsSync(join(node.dataDir, 'log.db-wal'))).toBe(true);
@@ -218,10 +216,7 @@ it('an error that nobody foresaw is the last line of the log, with the place tha
   await node.ready();
   node.signal('SIGUSR2');
   expect(await node.exited()).toBe(1);
-  // What the process wrote last reaches the file a moment after its end.
-  while (!(await lastLine(node)).includes('unforeseen')) {
-    await sleep(20);
-  }
+  expect(await lastLine(node)).toContain('unforeseen');
   const stack = expect.stringContaining('Error: unforeseen\n    at ');
   expect(JSON.parse(await lastLine(node))).toMatchObject({ level: 'fatal', message: 'unforeseen', stack });
 });

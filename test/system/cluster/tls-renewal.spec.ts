@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { askNode } from '../../support/cluster/ask-node.js';
 import { eventually, until } from '../../support/eventually.js';
 import type { ClusterView } from '../../support/cluster/node-cluster.js';
-import { NodeProcess } from '../../support/cluster/launcher.js';
+import { LaunchedNode } from '../../support/cluster/launched-node.js';
 import { freePorts } from '../../support/ports.js';
 import { RetryingWriters } from '../../support/cluster/retrying-writers.js';
 import { at } from '../../../src/lib/assert.js';
@@ -23,7 +23,7 @@ type View = ClusterView & { readonly revision: number };
 
 let folder: string;
 let ports: readonly number[];
-let nodes: NodeProcess[] = [];
+let nodes: LaunchedNode[] = [];
 let client: SecureClient;
 
 beforeAll(async () => {
@@ -44,7 +44,7 @@ afterAll(async () => {
 });
 
 it('all certificates and their authority are replaced while clients write, and a node that was away comes back', async () => {
-  const [first, second, away] = nodes as [NodeProcess, NodeProcess, NodeProcess];
+  const [first, second, away] = nodes as [LaunchedNode, LaunchedNode, LaunchedNode];
   // The node that leaves must have heard of both other members.
   await until(async () => (await levelViews()) !== null, 'the nodes are level');
   await away.stop(20_000);
@@ -70,7 +70,7 @@ it('all certificates and their authority are replaced while clients write, and a
   }
   await expectRefusal(first, { ...(await made('first', 'client')), 'ca.crt': next });
 
-  const late = NodeProcess.start(away.plan);
+  const late = new LaunchedNode(away.plan);
   nodes = [first, second, late, further];
   const reason = `is down: ${untrusted}`;
   await until(() => linesWith(late, reason).length === 2, reason);
@@ -86,11 +86,11 @@ it('all certificates and their authority are replaced while clients write, and a
   expect(views.map(({ revision }) => revision)).toEqual(nodes.map(() => before + writers.acknowledged.length));
 });
 
-async function start(place: number): Promise<NodeProcess> {
+async function start(place: number): Promise<LaunchedNode> {
   const [id, dataDir] = [`node${place}`, join(folder, `data${place}`)];
   await mkdir(dataDir);
   const files = join(folder, id);
-  return NodeProcess.start({
+  return new LaunchedNode({
     ...{ id, dataDir, logFile: join(folder, `${id}.log`), caFile: join(folder, 'client', 'ca.crt') },
     httpAddr: `localhost:${at(ports, place)}`,
     raftAddr: `localhost:${at(ports, place + 4)}`,
@@ -114,15 +114,15 @@ function authorityOf(authority: string): Promise<string> {
   return readFile(join(folder, authority, 'ca.crt'), 'utf8');
 }
 
-function urlOf({ plan }: NodeProcess): string {
+function urlOf({ plan }: LaunchedNode): string {
   return `https://${plan.httpAddr}`;
 }
 
-async function view(node: NodeProcess): Promise<View> {
+async function view(node: LaunchedNode): Promise<View> {
   return JSON.parse((await client.ask(`${urlOf(node)}/cluster`)).text) as View;
 }
 
-async function ready({ plan }: NodeProcess): Promise<void> {
+async function ready({ plan }: LaunchedNode): Promise<void> {
   await until(async () => (await askNode(plan, '/readyz'))?.status === 200, `${plan.id} is ready`);
 }
 
@@ -133,14 +133,14 @@ async function levelViews(): Promise<View[] | null> {
 }
 
 /** Lines with that text in the log of a node. */
-function linesWith({ plan }: NodeProcess, text: string | RegExp): string[] {
+function linesWith({ plan }: LaunchedNode, text: string | RegExp): string[] {
   return readFileSync(plan.logFile, 'utf8')
     .split('\n')
     .filter((line) => (typeof text === 'string' ? line.includes(text) : text.test(line)));
 }
 
 /** Neither port takes a connection with these files. */
-async function expectRefusal(node: NodeProcess, files: Files): Promise<void> {
+async function expectRefusal(node: LaunchedNode, files: Files): Promise<void> {
   await writeOver(join(folder, 'stranger'), files);
   const stranger = new SecureClient(join(folder, 'stranger'));
   expect(await stranger.ask(`${urlOf(node)}/key`)).toMatchObject({ status: 401 });

@@ -1,7 +1,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
-import { environmentWithoutSettings } from '../../support/cluster/node-process.js';
+import { environmentWithoutSettings } from '../../support/cluster/launched-node.js';
 import { checkCapability, hasProgram } from '../../support/optional.js';
 
 /**

@@ -2,8 +2,10 @@ import { execFile } from 'node:child_process';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { mainFile } from '../../support/cluster/build.js';
+import { environmentWithoutSettings } from '../../support/cluster/launched-node.js';
 import { Hosts, hostsEnvironment } from '../../support/cluster/named-cluster.js';
-import { NodeProcess, environmentWithoutSettings, program } from '../../support/cluster/node-process.js';
+import { NodeProcess } from '../../support/cluster/node-process.js';
 import { programOf, runOnCopy, turnsOf } from '../../support/operations/page.js';
 import type { Block, Turn } from '../../support/operations/page.js';
 
@@ -54,7 +56,7 @@ export class Machines {
     const hosts = new Hosts(folder);
     const names = Array.from({ length: hostsMax }, (_, place) => `host-${String(place + 1).padStart(2, '0')}`);
     hosts.set(Object.fromEntries(names.map((name, place) => [name, address(place + 1)])));
-    this.writeProgram('raftd', `exec '${process.execPath}' '${program}' "$@"`);
+    this.writeProgram('raftd', `exec '${process.execPath}' '${mainFile}' "$@"`);
     this.writeProgram('raftctl', `exec '${process.execPath}' '${raftctl}' "$@"`);
     this.writeProgram('scp', `cp "$1" "${folder}/\${2%:}/"`);
     this.env = { ...hostsEnvironment(hosts), PATH: `${folder}/bin:${process.env.PATH ?? ''}` };

@@ -6,10 +6,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { mainFile } from '../../support/cluster/build.js';
+import { environmentWithoutSettings } from '../../support/cluster/launched-node.js';
 import { untilReady } from '../../support/cluster/until-ready.js';
 import { blocksOf, commandsOf } from '../../support/documented-commands.js';
 import { Hosts, hostsEnvironment } from '../../support/cluster/named-cluster.js';
-import { environmentWithoutSettings, program } from '../../support/cluster/node-process.js';
 import { itWith } from '../../support/optional.js';
 
 const run = promisify(execFile);
@@ -28,7 +29,7 @@ beforeAll(() => {
   hosts.set(Object.fromEntries(names.map((name) => [name, addressOf(name)])));
   const bin = join(folder, 'bin');
   mkdirSync(bin);
-  writeFileSync(join(bin, 'raftd'), `#!/bin/sh\nexec '${process.execPath}' '${program}' "$@"\n`);
+  writeFileSync(join(bin, 'raftd'), `#!/bin/sh\nexec '${process.execPath}' '${mainFile}' "$@"\n`);
   writeFileSync(join(bin, 'hostname'), '#!/bin/sh\necho "$RAFTDB_ID"\n');
   ['raftd', 'hostname'].forEach((name) => {
     chmodSync(join(bin, name), 0o755);

@@ -59,7 +59,7 @@ itWith('script')('a terminal that stalls costs no request', async () => {
 });
 
 async function start(launcher: readonly string[] = []): Promise<void> {
-  cluster = await ProcessCluster.start(1, ['--log-requests', 'all'], { launcher: () => launcher });
+  cluster = await ProcessCluster.start(1, ['--log-requests', 'all'], { launcher: () => launcher, isPiped: true });
   node = cluster.node('node01');
 }
 

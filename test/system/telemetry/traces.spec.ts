@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { metricOf } from '../../../scripts/bench/systems/raftdb.js';
+import { environmentWithoutSettings } from '../../support/cluster/launched-node.js';
 import { freePorts } from '../../support/ports.js';
-import { environmentWithoutSettings } from '../../support/cluster/node-process.js';
 import type { NodeProcess } from '../../support/cluster/node-process.js';
 import { OtlpReceiver } from '../../support/otlp-receiver.js';
 import type { ReceivedSpan } from '../../support/otlp-receiver.js';

@@ -70,7 +70,6 @@ export class ChaosStage {
       smallDisks: plan.smallDisks && server === null,
       server,
       network: this.network,
-      random: this.random.fork(),
       onEnd: (node, end, isExpected) => {
         this.ends.emit('end', end);
         if (!isExpected) {

@@ -1,14 +1,13 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { at } from '../../../../src/lib/assert.js';
-import type { Random } from '../../../../src/lib/random.js';
 import { eventually } from '../../../support/eventually.js';
+import { freePorts } from '../../../support/ports.js';
 import type { PostgresServer } from '../../../support/postgres/postgres-server.js';
 import type { Network } from '../network/network.js';
 import { jsonOf, send } from '../workload/http-request.js';
 import { ChaosNode } from './chaos-node.js';
 import type { WatchEnd } from './chaos-node.js';
-import { restartablePorts } from './ports.js';
 import { SmallDisks } from '../../../support/storage/small-disks.js';
 
 /** The part of `GET /cluster` that is looked at. */
@@ -34,7 +33,6 @@ export interface ClusterPlan {
   /** Holds the data of all nodes, a schema each; null: they are in files. */
   readonly server: PostgresServer | null;
   readonly network: Network;
-  readonly random: Random;
   /** Called when a process ends. */
   readonly onEnd: WatchEnd;
 }
@@ -73,9 +71,9 @@ export class ChaosCluster {
 
   /** Makes the ports, proxies and folders of one more node, without starting it. */
   async prepareNode(): Promise<ChaosNode> {
-    const { folder, network, random, clients, program, flags, server, onEnd } = this.plan;
+    const { folder, network, clients, program, flags, server, onEnd } = this.plan;
     const id = `node${String(this.nodes.length + 1).padStart(2, '0')}`;
-    const ports = await restartablePorts(2, random);
+    const ports = await freePorts(2);
     const [httpPort, raftPort] = [at(ports, 0), at(ports, 1)];
     const disk = join(folder, `${id}.disk`);
     const isSmall = this.plan.smallDisks && (await this.disks.mount(disk));

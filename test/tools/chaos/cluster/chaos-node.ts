@@ -1,10 +1,9 @@
-import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { closeSync, openSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { assert } from '../../../../src/lib/assert.js';
-import { environmentWithoutSettings } from '../../../support/cluster/node-process.js';
 import { Failpoints } from '../../../support/cluster/failpoints.js';
+import { LaunchedNode } from '../../../support/cluster/launched-node.js';
 
 const injectedError = 'a failpoint of the test';
 
@@ -71,18 +70,20 @@ export class ChaosNode {
   start(...flags: readonly string[]): void {
     assert(this.child === null, `${this.id} is down before it is started`);
     const { id, program, httpPort, raftPort, advertisedRaftPort, dataDir, logFile } = this.plan;
-    const addresses = ['-haddr', `127.0.0.1:${httpPort}`, '-raddr', `127.0.0.1:${advertisedRaftPort}`];
-    const bind = ['-raft-bind', `127.0.0.1:${raftPort}`];
-    const log = openSync(logFile, 'a');
-    const child = spawn(
-      process.execPath,
-      [program, '-id', id, ...addresses, ...bind, ...this.plan.flags, ...flags, dataDir],
+    const { child } = new LaunchedNode(
       {
-        stdio: ['ignore', log, log],
-        env: { ...environmentWithoutSettings(), NODE_OPTIONS: '', ...this.failpoints.environment, ...this.plan.env },
+        id,
+        program,
+        dataDir,
+        logFile,
+        httpAddr: `127.0.0.1:${httpPort}`,
+        raftAddr: `127.0.0.1:${advertisedRaftPort}`,
+        joinAddr: null,
+        flags: ['-raft-bind', `127.0.0.1:${raftPort}`, ...this.plan.flags, ...flags],
+        env: { NODE_OPTIONS: '', ...this.failpoints.environment, ...this.plan.env },
       },
+      { isUnderTest: true },
     );
-    closeSync(log);
     this.incarnation += 1;
     this.isEndExpected = false;
     this.isStopping = false;

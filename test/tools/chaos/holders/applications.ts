@@ -3,7 +3,7 @@ import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFileSync, closeSync, openSync } from 'node:fs';
 import { join } from 'node:path';
-import { environmentWithoutSettings } from '../../../support/cluster/node-process.js';
+import { environmentWithoutSettings } from '../../../support/cluster/launched-node.js';
 import { bundleProgram } from '../cluster/bundle-program.js';
 import type { ClientParts } from '../workload/client.js';
 import type { Report } from './reports.js';

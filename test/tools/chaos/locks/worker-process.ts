@@ -2,7 +2,7 @@ import { fork } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
-import { environmentWithoutSettings } from '../../../support/cluster/node-process.js';
+import { environmentWithoutSettings } from '../../../support/cluster/launched-node.js';
 import type { Observation } from '../workload/observation.js';
 import type { Recorder } from '../workload/recorder.js';
 import type { Renewals } from './renewals.js';

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
-import { closeSync, existsSync, fstatSync, openSync, readSync, statSync } from 'node:fs';
+import { closeSync, existsSync, fstatSync, openSync, readSync, statSync, writeSync } from 'node:fs';
 import { settingTable } from '../../../src/config/table/settings.js';
 import { mainFile } from './build.js';
 import { nodeOptionsOf } from './node-options.js';
@@ -34,27 +34,30 @@ export interface NodePlan {
 /** How a process ended, in words: `exit code 1`, `signal SIGKILL`. */
 export type NodeEnd = string;
 
-/** One node that runs as a process of its own. */
-export class NodeProcess {
+export interface LaunchOptions {
+  /** Replaces the arguments that follow from the plan. */
+  readonly args?: readonly string[];
+  /** A node of a test inherits no settings, and ends with the test runner on Ctrl-C. */
+  readonly isUnderTest?: boolean;
+  /** Whether the output reaches the log file through pipes, as it reaches a log collector. It then arrives with a delay. */
+  readonly isPiped?: boolean;
+}
+
+/** One process of a node, with the Node.js options of production. Tests, chaos runs, benchmarks and `npm run cluster` all use it. */
+export class LaunchedNode {
   /** Resolves when the process has ended, for whatever reason. */
   readonly ended: Promise<NodeEnd>;
-  private readonly child: ChildProcess;
+  readonly child: ChildProcess;
   private readonly logStart: number;
   private hasEnded = false;
 
-  private constructor(readonly plan: NodePlan) {
+  /** Starts the process; whether it comes up is for {@link ended} and /readyz to say. */
+  constructor(
+    readonly plan: NodePlan,
+    options: LaunchOptions = {},
+  ) {
     this.logStart = existsSync(plan.logFile) ? statSync(plan.logFile).size : 0;
-    const log = openSync(plan.logFile, 'a');
-    const [command = process.execPath, ...first] = plan.launcher ?? [];
-    const { program = mainFile } = plan;
-    this.child = spawn(command, [...first, ...nodeOptionsOf(program), program, ...argumentsOf(plan)], {
-      stdio: ['ignore', log, log],
-      env: { ...environment(), ...plan.env },
-      // In a group of its own a node does not get the terminal's Ctrl-C: its end is ordered by stop(). Windows would
-      // open a window for it.
-      detached: process.platform !== 'win32',
-    });
-    closeSync(log);
+    this.child = spawnNode(plan, options);
     // Whatever ends this program, no node outlives it.
     const killWithParent = (): void => {
       this.kill();
@@ -73,11 +76,6 @@ export class NodeProcess {
         settle(signal === null ? `exit code ${String(code)}` : `signal ${signal}`);
       });
     });
-  }
-
-  /** Starts the process; whether it comes up is for {@link ended} and /readyz to say. */
-  static start(plan: NodePlan): NodeProcess {
-    return new NodeProcess(plan);
   }
 
   get pid(): number | undefined {
@@ -106,9 +104,14 @@ export class NodeProcess {
     this.child.kill('SIGKILL');
   }
 
+  /** Everything that this process wrote. */
+  get output(): string {
+    return tailOf(this.plan.logFile, this.logStart, Infinity);
+  }
+
   /** The last lines that this process wrote. */
   lastLogLines(count: number): string[] {
-    const text = tailOf(this.plan.logFile, this.logStart).trimEnd();
+    const text = tailOf(this.plan.logFile, this.logStart, TAIL_BYTES_MAX).trimEnd();
     return text === '' ? [] : text.split('\n').slice(-count);
   }
 
@@ -120,12 +123,36 @@ export class NodeProcess {
   }
 }
 
-/** The end of a file from byte `start` on, at most {@link TAIL_BYTES_MAX} of it. */
-function tailOf(file: string, start: number): string {
+/** Settings of whoever runs the tests must not reach the nodes. */
+export function environmentWithoutSettings(): NodeJS.ProcessEnv {
+  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(RAFTDB|OTEL)_/.test(name)));
+}
+
+function spawnNode(plan: NodePlan, options: LaunchOptions): ChildProcess {
+  const { args = argumentsOf(plan), isUnderTest = false, isPiped = false } = options;
+  const [command = process.execPath, ...first] = plan.launcher ?? [];
+  const { program = mainFile } = plan;
+  const log = openSync(plan.logFile, 'a');
+  const output = isPiped ? 'pipe' : log;
+  const child = spawn(command, [...first, ...nodeOptionsOf(program), program, ...args], {
+    stdio: ['ignore', output, output],
+    env: { ...(isUnderTest ? environmentWithoutSettings() : environment()), ...plan.env },
+    // In a group of its own a node does not get the terminal's Ctrl-C: its end is ordered by stop(). Windows would
+    // open a window for it.
+    detached: !isUnderTest && process.platform !== 'win32',
+  });
+  [child.stdout, child.stderr].forEach((pipe) => pipe?.on('data', (chunk: Buffer) => writeSync(log, chunk)));
+  return child.once('close', () => {
+    closeSync(log);
+  });
+}
+
+/** The end of a file from byte `start` on, at most `bytesMax` of it. */
+function tailOf(file: string, start: number, bytesMax: number): string {
   const descriptor = openSync(file, 'r');
   try {
     const { size } = fstatSync(descriptor);
-    const from = Math.max(start, size - TAIL_BYTES_MAX);
+    const from = Math.max(start, size - bytesMax);
     const tail = Buffer.alloc(Math.max(0, size - from));
     const length = readSync(descriptor, tail, 0, tail.length, from);
     return tail.toString('utf8', 0, length);
