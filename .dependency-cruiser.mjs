@@ -92,6 +92,15 @@ const tests = [
   { name: 'support-imports-no-tool', from: { path: '^test/support/' }, to: { path: '^test/tools/' } },
   { name: 'source-imports-no-test', from: { path: source, pathNot: '\\.spec\\.ts$' }, to: { path: '(^|/)test/' } },
   {
+    name: 'units-open-no-sockets',
+    comment: 'A spec with sockets or processes belongs in the integration or e2e tier.',
+    from: { path: ['(^|/)test/unit/', '(^|/)src/.*\\.spec\\.ts$'] },
+    to: {
+      path: ['^(node:)?(child_process|https?|net|tls)$', '^test/support/(cluster/|postgres/|eventually|ports|raftctl)'],
+      dependencyTypesNot: ['type-only'],
+    },
+  },
+  {
     name: 'specs-are-in-a-tier',
     comment: 'Jest would not run this spec.',
     from: { path: '\\.spec\\.ts$', pathNot: [source, `(^|/)test/${tier}/`] },

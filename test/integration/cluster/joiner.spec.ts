@@ -1,11 +1,11 @@
-import { MemberClient } from '../asking/member-client.js';
+import { MemberClient } from '../../../src/cluster/asking/member-client.js';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { IncomingMessage, Server } from 'node:http';
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { Backoff } from '../../lib/backoff.js';
-import { QuietLog } from '../../lib/quiet-log.js';
-import { joinCluster, JoinRefusedError } from './joiner.js';
+import { Backoff } from '../../../src/lib/backoff.js';
+import { QuietLog } from '../../../src/lib/quiet-log.js';
+import { joinCluster, JoinRefusedError } from '../../../src/cluster/joining/joiner.js';
 
 interface Reply {
   readonly status: number;

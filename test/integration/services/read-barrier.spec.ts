@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
-import type { RaftService } from '../../consensus/raft.service.js';
-import type { KeyValueStore } from '../../state-machine/index.js';
-import { Deadline } from '../call/call.js';
-import { linearizable, ReadBarrier } from './read-barrier.js';
+import type { RaftService } from '../../../src/consensus/raft.service.js';
+import type { KeyValueStore } from '../../../src/state-machine/index.js';
+import { Deadline } from '../../../src/services/call/call.js';
+import { linearizable, ReadBarrier } from '../../../src/services/gateway/read-barrier.js';
 
 /** A barrier whose current slice another scan has spent. */
 async function afterLongScan() {
@@ -11,7 +11,7 @@ async function afterLongScan() {
   const store = { isBusy: false, revision: () => 7, step: () => (store.isBusy = false) };
   const raft = { level: 5, read: jest.fn(() => Promise.resolve()) };
   const barrier = new ReadBarrier(raft as unknown as RaftService, store as unknown as KeyValueStore);
-  const call = { client: null, address: '', operation: '', deadline: new Deadline(1000), isGone: () => false };
+  const call = { client: null, address: '', operation: '', deadline: new Deadline(60_000), isGone: () => false };
   const scan = <T>(read: () => T) => barrier.scan(call, linearizable, 0, read);
   await scan(() => (nowMs += 20));
   return { barrier, store, raft, call, scan, advance: (ms: number) => (nowMs += ms) };
@@ -39,7 +39,7 @@ describe('a scan that waits for its slice', () => {
 
   it('is refused after its deadline', async () => {
     const { scan, advance } = await afterLongScan();
-    setImmediate(advance, 1000);
+    setImmediate(advance, 60_000);
     await expect(scan(() => 'page')).rejects.toMatchObject({ code: 'OVERLOADED' });
   });
 

@@ -1,12 +1,17 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { afterEach, expect, jest, test } from '@jest/globals';
-import type { Settings } from '../../config/table/settings.js';
-import type { RaftService } from '../../consensus/raft.service.js';
-import { Deferred } from '../../lib/deferred.js';
-import { Deadline } from '../call/call.js';
-import { BulkWrites } from './bulk-writes.js';
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import type { Settings } from '../../../src/config/table/settings.js';
+import type { RaftService } from '../../../src/consensus/raft.service.js';
+import { Deferred } from '../../../src/lib/deferred.js';
+import { Deadline } from '../../../src/services/call/call.js';
+import { BulkWrites } from '../../../src/services/gateway/bulk-writes.js';
 
 const KIB = 1024;
+
+beforeEach(() => {
+  // Parsing rests after a slow turn, which a busy machine can cause.
+  jest.spyOn(performance, 'now').mockReturnValue(0);
+});
 
 afterEach(() => {
   jest.restoreAllMocks();
@@ -41,8 +46,6 @@ const value = (kib: number) => Buffer.alloc(kib * KIB, 'x');
 const tinyKeys = (kib: number) => Buffer.alloc(kib * KIB, '"abc":1,');
 
 test('a body of tiny keys takes the room of many values of its size, and small writes never wait', async () => {
-  // Parsing rests after a slow turn, which a busy machine can cause.
-  jest.spyOn(performance, 'now').mockReturnValue(0);
   const { send, finish } = setUp();
   void Promise.all([send('a', value(100)), send('b', value(100)), send('c', tinyKeys(100)), send('d', tinyKeys(100))]);
   void send('small', tinyKeys(4));
@@ -73,6 +76,8 @@ test('a write is refused unparsed after half of its timeout, when too many wait,
 });
 
 test('a wide body is not parsed behind a wide entry, and is refused if that lasts', async () => {
+  // This wait reads the clock.
+  jest.restoreAllMocks();
   const { bulk, raft } = setUp();
   const parsesBehindEntry = (body: Uint8Array, timeoutMs = 60_000) =>
     bulk.inTurn({ body, deadline: new Deadline(timeoutMs), isGone: () => false }, 'members', () =>

@@ -3,14 +3,14 @@ import { createServer } from 'node:http';
 import type { Server } from 'node:http';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Logger } from '@nestjs/common';
-import type { Settings } from '../../config/table/settings.js';
-import type { RaftService } from '../../consensus/raft.service.js';
-import type { Exclusion } from '../../consensus/reports/raft-status.js';
-import { Configuration } from '../../raft/index.js';
-import type { Member } from '../../raft/index.js';
-import { MemberClient } from '../asking/member-client.js';
-import type { MembersFile } from './members-file.js';
-import { MembershipWatch } from './membership-watch.js';
+import type { Settings } from '../../../src/config/table/settings.js';
+import type { RaftService } from '../../../src/consensus/raft.service.js';
+import type { Exclusion } from '../../../src/consensus/reports/raft-status.js';
+import { Configuration } from '../../../src/raft/index.js';
+import type { Member } from '../../../src/raft/index.js';
+import { MemberClient } from '../../../src/cluster/asking/member-client.js';
+import type { MembersFile } from '../../../src/cluster/removal/members-file.js';
+import { MembershipWatch } from '../../../src/cluster/removal/membership-watch.js';
 
 /** Looks follow each other at twice this time, in milliseconds. */
 const electionTimeoutMs = 5;

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { TimeSlices } from './time-slices.js';
+import { TimeSlices } from '../../../src/services/call/time-slices.js';
 
 describe('TimeSlices', () => {
   let nowMs = 0;

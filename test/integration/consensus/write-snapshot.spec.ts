@@ -1,8 +1,8 @@
 import { beforeEach, expect, it } from '@jest/globals';
-import { InMemoryDisk } from '../../../test/support/storage/in-memory-stores.js';
-import type { SnapshotStore } from '../../ports/snapshot-store.port.js';
-import { Configuration } from '../../raft/index.js';
-import { writeSnapshot } from './write-snapshot.js';
+import { InMemoryDisk } from '../../support/storage/in-memory-stores.js';
+import type { SnapshotStore } from '../../../src/ports/snapshot-store.port.js';
+import { Configuration } from '../../../src/raft/index.js';
+import { writeSnapshot } from '../../../src/consensus/snapshots/write-snapshot.js';
 
 const KIB = 1024;
 const position = {

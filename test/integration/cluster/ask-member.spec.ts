@@ -1,9 +1,9 @@
-import { MemberClient } from './member-client.js';
+import { MemberClient } from '../../../src/cluster/asking/member-client.js';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { RequestListener, Server } from 'node:http';
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { askMember, textOf } from './ask-member.js';
+import { askMember, textOf } from '../../../src/cluster/asking/ask-member.js';
 
 /** Some of the ports that browsers, and `fetch` with them, refuse. */
 const refusedPorts = [10_080, 6000, 5060, 5061, 6566, 6665, 6666, 6667, 6668, 6669, 6697];

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { gatewayOver } from '../../../test/support/gateway.js';
-import type { RequestOptions } from '../../consensus/raft.service.js';
-import { Keepalives } from './keepalives.js';
+import { gatewayOver } from '../../support/gateway.js';
+import type { RequestOptions } from '../../../src/consensus/raft.service.js';
+import { Keepalives } from '../../../src/services/lease/keepalives.js';
 
 test.each([0, 1])(
   'keepalives in one entry keep their own timeouts, with the short one at position %d',
