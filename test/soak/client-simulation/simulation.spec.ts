@@ -6,6 +6,7 @@ import { totalCoverage } from '../../tools/client-simulation/report.js';
 import type { RunResult } from '../../tools/client-simulation/report.js';
 import { readSeeds } from '../../tools/client-simulation/seeds.js';
 import { workloadOf } from '../../tools/client-simulation/workload.js';
+import { drawnSeed } from '../../tools/drawn-seed.js';
 
 const { coverage: seeds, defects: defectSeeds } = readSeeds();
 
@@ -26,9 +27,8 @@ beforeAll(async () => {
 }, timeoutMs + 10_000);
 
 test('the client passes every check', () => {
-  expect(sound.map(({ seed, violations }) => ({ seed, violations }))).toEqual(
-    seeds.map((seed) => ({ seed, violations: [] })),
-  );
+  expect(sound.map(({ seed }) => seed)).toEqual(seeds);
+  expect(failuresOf(sound)).toEqual([]);
 });
 
 // If this test or a detection fails after a change of timing, run `npm run simulate:client -- --write-seeds`.
@@ -56,6 +56,26 @@ test.each(defects)('the check $check detects that $bug', (defect) => {
   const violations = defective[defects.indexOf(defect)]?.violations ?? [];
   expect(violations.map(({ check }) => check)).toContain(defect.check);
 });
+
+test(
+  'the client passes every check under new seeds',
+  async () => {
+    const newSeeds = Array.from({ length: 5 }, drawnSeed);
+    process.stderr.write(`Replay with: ${replayCommand(newSeeds)}\n`);
+    expect(failuresOf(await simulate(newSeeds))).toEqual([]);
+  },
+  timeoutMs + 10_000,
+);
+
+function failuresOf(results: readonly RunResult[]) {
+  return results
+    .filter(({ violations }) => violations.length > 0)
+    .map(({ seed, violations }) => ({ replay: replayCommand([seed]), violations }));
+}
+
+function replayCommand(runs: readonly number[]): string {
+  return `npm run simulate:client -- ${runs.map((seed) => `--seed ${seed}`).join(' ')}`;
+}
 
 function simulate(runs: readonly (number | string)[]): Promise<RunResult[]> {
   const script = fileURLToPath(new URL('../../tools/client-simulation/simulate.ts', import.meta.url));

@@ -1,6 +1,7 @@
+import { drawnSeed } from '../drawn-seed.js';
 import { runChaos } from './chaos-run.js';
 import type { ChaosResult } from './chaos-run.js';
-import { drawnSeed, replayCommand } from './options.js';
+import { replayCommand } from './options.js';
 import type { ChaosOptions } from './options.js';
 import { summaryOf } from './summary.js';
 

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { projectFolder } from '../../support/cluster/build.js';
+import { drawnSeed } from '../drawn-seed.js';
 import { faultKinds } from './fault-kinds.js';
 import type { FaultKind } from './fault-kinds.js';
 import { holderClientsMin } from './holders/lock-holders.js';
@@ -121,11 +122,6 @@ export function replayCommand({
 
 /** Clients of a run that is given no number. */
 const clientCounts: Readonly<Record<WorkloadKind, number>> = { registers: 6, transfers: 16, locks: 20, holders: 6 };
-
-/** A seed for a run that is given none. */
-export function drawnSeed(): number {
-  return Math.floor(Math.random() * 2 ** 31);
-}
 
 function numberOf(
   text: string | undefined,
