@@ -1,10 +1,18 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
-import { afterAll, afterEach, beforeAll, expect, it } from '@jest/globals';
-import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
+import { afterAll, afterEach, beforeAll, expect, it, jest } from '@jest/globals';
+import { Deferred } from '../../../../src/lib/deferred.js';
+import { ProcessCluster, stableLeader } from '../../../../test/support/cluster/process-cluster.js';
+import { until } from '../../../../test/support/eventually.js';
 import { RaftdbClient } from '../../src/index.js';
+import type { HeldLock, HttpRequest, Transport } from '../../src/index.js';
 import { laneSizes } from '../../src/requests/pool.js';
+import { defaultTransport } from '../../src/transport/default-transport.js';
+import { shiftWallClock } from '../support/wall-clock.js';
+
+const minuteMs = 60_000;
+const patient = { timeoutMs: 60 * minuteMs, attemptMs: minuteMs };
 
 let cluster: ProcessCluster;
 const relays: Server[] = [];
@@ -13,7 +21,7 @@ const open = new Map<Socket, Socket>();
 let openMax = 0;
 
 beforeAll(async () => {
-  cluster = await ProcessCluster.start(3);
+  cluster = await ProcessCluster.start(3, stableLeader);
 });
 
 afterEach(() => {
@@ -21,6 +29,7 @@ afterEach(() => {
   open.clear();
   relays.splice(0).forEach((relay) => relay.close());
   openMax = 0;
+  jest.restoreAllMocks();
 });
 
 afterAll(() => cluster.destroy());
@@ -41,15 +50,38 @@ async function relayTo(url: string): Promise<string> {
   return `127.0.0.1:${(relay.address() as AddressInfo).port}`;
 }
 
+/** The client's own transport, behind a step that may delay or change each request. */
+function transportAfter(prepare: (request: HttpRequest) => HttpRequest | Promise<HttpRequest>): Transport {
+  const transport = defaultTransport(undefined);
+  return { send: async (request) => transport.send(await prepare(request)), close: transport.close.bind(transport) };
+}
+
 it.each([
   ['requests', false, laneSizes.calls],
   ['batches', true, laneSizes.batches],
 ])('writes a burst in %s over few connections, and keeps a lock meanwhile', async (name, batching, connections) => {
   const endpoints = await Promise.all(cluster.nodes.map(({ url }) => relayTo(url)));
-  const store = new RaftdbClient({ endpoints, timeoutMs: 240_000, batching });
-  await store.lock('locks/burst', { ttl: '10s' }, ({ signal }) =>
-    Promise.all(Array.from({ length: 10_000 }, (_, index) => store.put(`${name}/${index}`, index, { signal }))),
-  );
+  const renewed = new Deferred<void>();
+  let blocked = 0;
+  const transport = transportAfter(async (request) => {
+    if (request.method === 'PUT' || (typeof request.body === 'string' && request.body.includes(`${name}/`))) {
+      blocked += 1;
+      await renewed.promise;
+    }
+    return request;
+  });
+  const renewDuringBurst = async (held: HeldLock) => {
+    await until(() => blocked >= connections, 'a burst that uses all its connections');
+    shiftWallClock(25 * minuteMs);
+    await until(() => held.remainingMs > 45 * minuteMs, 'a renewal during the burst');
+    renewed.resolve();
+  };
+  const store = new RaftdbClient({ endpoints, transport, batching, ...patient });
+  await store.lock('locks/burst', { ttl: '1h' }, async (held) => {
+    const { signal } = held;
+    const puts = Array.from({ length: 10_000 }, (_, index) => store.put(`${name}/${index}`, index, { signal }));
+    await Promise.all([...puts, renewDuringBurst(held)]);
+  });
   expect(await store.count(`${name}/`)).toBe(10_000);
   expect(openMax).toBeGreaterThanOrEqual(connections);
   expect(openMax).toBeLessThanOrEqual(connections + 32);
@@ -62,13 +94,17 @@ it.each<[string, (near: Socket) => void]>([
 ])('needs one more attempt when all idle connections %s', async (_how, kill) => {
   const codes: (string | null)[] = [];
   const endpoints = await relayTo(cluster.node('node01').url);
-  const store = new RaftdbClient({ endpoints, attemptMs: 3000, onAttempt: ({ code }) => codes.push(code) });
+  // Only the attempt on a dead connection may time out.
+  const limits: Partial<HttpRequest>[] = [];
+  const transport = transportAfter((request) => ({ ...request, ...limits.pop() }));
+  const store = new RaftdbClient({ endpoints, transport, ...patient, onAttempt: ({ code }) => codes.push(code) });
   await Promise.all(Array.from({ length: 20 }, () => store.count('none/', { level: 'stale' })));
   for (const [near, far] of open) {
     near.unpipe(far);
     kill(near);
   }
   codes.length = 0;
+  limits.push({ patienceMs: 1000 });
   await store.count('none/', { level: 'stale' });
   expect(codes).toEqual(['UNREACHABLE', null]);
   await store.close();

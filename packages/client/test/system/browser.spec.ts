@@ -44,7 +44,7 @@ describeWithBrowser('the client in a browser', () => {
     const page = await pageWithClient(`${cluster.node('node01').url}/livez`);
     const found = await page.evaluate(async () => {
       await store.put('page/a b', 'é');
-      const fence = await store.lock('locks/page', { ttl: '5s' }, async (held) => {
+      const fence = await store.lock('locks/page', { ttl: '1h' }, async (held) => {
         await held.put('page/c', 2);
         return held.fence;
       });
