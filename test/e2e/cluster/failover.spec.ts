@@ -1,19 +1,17 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { read, tryPut } from '../../support/http/http-client.js';
-import { ProcessCluster } from '../../support/cluster/process-cluster.js';
+import { readAll, tryPut } from '../../support/http/http-client.js';
+import { ProcessCluster, stableLeader } from '../../support/cluster/process-cluster.js';
 import { writeUntil } from '../../support/cluster/writers.js';
 
 let cluster: ProcessCluster;
 
-beforeAll(async () => {
-  cluster = await ProcessCluster.start(3);
-});
-
-afterAll(async () => {
-  await cluster.destroy();
-});
-
 describe('a leader that is killed', () => {
+  beforeAll(async () => {
+    cluster = await ProcessCluster.start(3);
+  });
+
+  afterAll(() => cluster.destroy());
+
   it('takes no acknowledged write with it, and comes back with the same state', async () => {
     const { leader, followers } = await cluster.roles(cluster.node('node01'));
     const work = { isOver: false };
@@ -32,7 +30,7 @@ describe('a leader that is killed', () => {
     const acknowledged = (await Promise.all(writers)).flat();
     expect(acknowledged.length).toBeGreaterThan(100);
     for (const node of cluster.nodes) {
-      const values = await Promise.all(acknowledged.map((key) => read(node, key, 'consistent')));
+      const values = await readAll(node, acknowledged, 'consistent');
       expect(values).toEqual(acknowledged);
     }
     expect(new Set(await cluster.settledChecksums()).size).toBe(1);
@@ -63,6 +61,12 @@ describe('a leader that is killed', () => {
 });
 
 describe('a leader that is asked to stop', () => {
+  beforeAll(async () => {
+    cluster = await ProcessCluster.start(3, stableLeader);
+  });
+
+  afterAll(() => cluster.destroy());
+
   it('hands over and ends with 0, and no write fails', async () => {
     const { leader, followers } = await cluster.roles(cluster.node('node01'));
     const [through] = followers;

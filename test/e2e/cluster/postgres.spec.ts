@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { freePorts } from '../../support/ports.js';
 import { PostgresServer } from '../../support/postgres/postgres-server.js';
-import { read } from '../../support/http/http-client.js';
+import { read, readAll } from '../../support/http/http-client.js';
 import { NodeProcess, raftd } from '../../support/cluster/node-process.js';
 import { ProcessCluster } from '../../support/cluster/process-cluster.js';
 import { writeUntil } from '../../support/cluster/writers.js';
@@ -43,7 +43,7 @@ async function keepsWrites(prefix: string, happen: () => Promise<void>): Promise
   const acknowledged = (await Promise.all(writers)).flat();
   expect(acknowledged.length).toBeGreaterThan(20);
   for (const node of cluster.nodes) {
-    const values = await Promise.all(acknowledged.map((key) => read(node, key, 'consistent')));
+    const values = await readAll(node, acknowledged, 'consistent');
     expect(values).toEqual(acknowledged);
   }
   expect(new Set(await cluster.settledChecksums()).size).toBe(1);

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { read, tryPut } from '../../support/http/http-client.js';
+import { read, readAll, tryPut } from '../../support/http/http-client.js';
 import { ProcessCluster } from '../../support/cluster/process-cluster.js';
 
 let cluster: ProcessCluster;
@@ -37,7 +37,7 @@ describe('a cluster that is killed as a whole', () => {
     }
     await Promise.all(cluster.nodes.map((node) => node.ready()));
     for (const node of cluster.nodes) {
-      expect(await Promise.all(keys.map((key) => read(node, key, 'consistent')))).toEqual(keys);
+      expect(await readAll(node, keys, 'consistent')).toEqual(keys);
       expect(await read(node, 'never', 'consistent')).toBeUndefined();
     }
     expect(new Set(await cluster.settledChecksums()).size).toBe(1);

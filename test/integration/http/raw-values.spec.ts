@@ -90,14 +90,14 @@ describe('a raw write', () => {
 
   test('of bytes takes conditions, a time to live and a lease', async () => {
     const lease = String((await ask('POST', '/lease', { ttl: '1h' })).body.lease);
-    await put('life/ttl?ttl=5s', binary);
+    await put('life/ttl?ttl=10m', binary);
     await put(`life/lease?lease=${lease}`, binary);
     expect((await put('life/ttl', binary, { 'if-none-match': '*' })).statusCode).toBe(412);
     expect((await ask('GET', '/key?prefix=life/')).body.items).toMatchObject([
       { ...encoded, lease },
       { ...encoded, remainingMs: expect.any(Number) },
     ]);
-    await passTime(http, 5000);
+    await passTime(http, 600_000);
     await ask('DELETE', `/lease/${lease}`);
     expect((await ask('GET', '/key?prefix=life/')).body.items).toEqual([]);
   });

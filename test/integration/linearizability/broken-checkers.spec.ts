@@ -26,7 +26,6 @@ describeIf(checkCapability('recorded histories in RAFTDB_VECTORS', foreignVector
   () => {
     test.each(brokenCheckers)('and a checker that $mistake', (checker) => {
       const wrong = wrongVerdicts(checker, foreignVectors);
-      console.log(`a checker that ${checker.mistake} is found out by ${wrong.length === 0 ? 'none' : wrong.join(' ')}`);
       expect(wrong.length > 0 || mayHide.includes(checker.mistake)).toBe(true);
     });
   },

@@ -6,7 +6,7 @@ import { exactJson, RaftdbClient } from '../../../packages/client/src/index.js';
 import type { CreatedToken, TokenRule } from '../../../src/api/tokens.js';
 import { patienceMs } from '../eventually.js';
 import { FreshBrowser } from './browser.js';
-import { ProcessCluster } from '../cluster/process-cluster.js';
+import { ProcessCluster, stableLeader } from '../cluster/process-cluster.js';
 import { ConsolePage } from './console-page.js';
 
 const secret = '0123456789abcdef'.repeat(4);
@@ -20,7 +20,14 @@ export function numbered(prefix: string, count: number): string[] {
   return Array.from({ length: count }, (_, index) => prefix + String(index).padStart(5, '0'));
 }
 
-/** Three nodes that require tokens and a browser, shared by the tests of the enclosing suite. */
+interface ConsoleClusterOptions {
+  /** Further flags for the nodes, read when they start. */
+  readonly flags?: () => readonly string[];
+  /** Three nodes that can elect a leader, instead of a stable leader and the follower that serves the console. */
+  readonly hasFailover?: boolean;
+}
+
+/** Nodes that require tokens and a browser, shared by the tests of the enclosing suite. */
 export class ConsoleCluster {
   nodes: ProcessCluster;
   client: RaftdbClient;
@@ -30,17 +37,16 @@ export class ConsoleCluster {
   private folder: string;
   private readonly tabs: ConsolePage[] = [];
 
-  /** @param flags - Further ones for the nodes, asked for when they start. */
-  constructor(flags: () => readonly string[] = () => []) {
+  constructor({ flags = () => [], hasFailover = false }: ConsoleClusterOptions = {}) {
     beforeAll(async () => {
       this.folder = await mkdtemp(join(tmpdir(), 'raftdb-console-'));
       await writeFile(join(this.folder, 'root'), secret, { mode: 0o600 });
-      this.nodes = await ProcessCluster.start(3, [
+      this.nodes = await ProcessCluster.start(hasFailover ? 3 : 2, [
         `--root-token-file=${join(this.folder, 'root')}`,
         `--store-bytes-max=${12 * mebibyte}`,
         `--history-bytes-max=${4 * mebibyte}`,
         // A busy machine must not start elections of its own.
-        '--election-timeout-ms=3000',
+        ...(hasFailover ? ['--election-timeout-ms=3000'] : stableLeader),
         ...flags(),
       ]);
       // The console reads the serving node's own state, which has a write once that node has acknowledged it.

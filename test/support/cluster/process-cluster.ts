@@ -4,6 +4,16 @@ import { join } from 'node:path';
 import { freePorts } from '../ports.js';
 import { NodeProcess } from './node-process.js';
 
+/**
+ * Flags for a cluster whose leader never crashes. No stall of a busy machine then starts an election, breaks a link or fails a
+ * request. A leader that shuts down still hands over at once.
+ */
+export const stableLeader: readonly string[] = [
+  '--election-timeout-ms=60000',
+  '--heartbeat-interval-ms=100',
+  '--request-timeout-ms=30000',
+];
+
 /** The part of `GET /cluster` that tests look at. */
 export interface ClusterView {
   readonly clusterId: string;

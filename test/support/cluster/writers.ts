@@ -6,7 +6,7 @@ export async function writeUntil(node: NodeProcess, prefix: string, isOver: () =
   const acknowledged: string[] = [];
   for (let number = 0; !isOver(); number += 1) {
     const key = `${prefix}-${number}`;
-    if ((await tryPut(node, key, key)) === 'acknowledged') {
+    if ((await tryPut(node, key, key, '3s')) === 'acknowledged') {
       acknowledged.push(key);
     }
   }

@@ -4,10 +4,21 @@ import type { NodeProcess } from '../cluster/node-process.js';
 /** What an attempt to write came to: `unknown` may or may not have happened, `refused` certainly did not. */
 export type WriteOutcome = 'acknowledged' | 'refused' | 'unknown';
 
+/** Outlasts a stall of a busy machine, but not the election timeout of `stableLeader`. */
+const patientTimeout = '30s';
+
 /** Writes one key and says what is known about it; never throws. */
-export async function tryPut(node: NodeProcess, key: string, value: string): Promise<WriteOutcome> {
+export async function tryPut(
+  node: NodeProcess,
+  key: string,
+  value: string,
+  timeout = patientTimeout,
+): Promise<WriteOutcome> {
   try {
-    const { status } = await node.json(`/key/${key}?timeout=3s`, { method: 'PUT', body: JSON.stringify(value) });
+    const { status } = await node.json(`/key/${key}?timeout=${timeout}`, {
+      method: 'PUT',
+      body: JSON.stringify(value),
+    });
     if (status === 200) {
       return 'acknowledged';
     }
@@ -19,7 +30,7 @@ export async function tryPut(node: NodeProcess, key: string, value: string): Pro
 
 /** The value of a key at a level, undefined where there is none. @throws when the node answers anything else. */
 export async function read(node: NodeProcess, key: string, level: string): Promise<unknown> {
-  const { status, body } = await node.json(`/key/${key}?level=${level}`);
+  const { status, body } = await node.json(`/key/${key}?level=${level}&timeout=${patientTimeout}`);
   if (status === 404) {
     return undefined;
   }

@@ -74,7 +74,7 @@ async function change(count: number): Promise<void> {
       isDone =
         number % 7 === 6
           ? (await node.json(`/key/${key}`, { method: 'DELETE' }).catch(() => null))?.status === 200
-          : (await tryPut(node, key, `value ${changeCount}`)) === 'acknowledged';
+          : (await tryPut(node, key, `value ${changeCount}`, '3s')) === 'acknowledged';
     }
   }
 }

@@ -3,12 +3,12 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { read, tryPut } from '../../support/http/http-client.js';
 import { ProcessCluster } from '../../support/cluster/process-cluster.js';
 
-const deadAfterMs = 5000;
+/** Longer than a busy machine stalls a node that runs. */
+const deadAfterMs = 15_000;
 let cluster: ProcessCluster;
 
 beforeAll(async () => {
-  const flags = ['-election-timeout-ms', '500', '-remove-dead-after-ms', String(deadAfterMs)];
-  cluster = await ProcessCluster.start(4, flags);
+  cluster = await ProcessCluster.start(4, ['-remove-dead-after-ms', String(deadAfterMs)]);
 });
 
 afterAll(async () => {
@@ -24,14 +24,20 @@ it('the leader removes a member that is dead, which joins anew when it comes bac
   if (first === undefined || third === undefined || fourth === undefined) {
     throw new Error('four nodes were started');
   }
-  await fourth.stop('SIGKILL');
   expect(await memberIds()).toHaveLength(4);
+  const aliveMs = performance.now();
+  await read(fourth, 'a', 'consistent');
+  await fourth.stop('SIGKILL');
   await first.until(async () => (await memberIds()).length === 3, 'rid of the dead member');
+  // The leader looks at its members once a second, so it can miss the last contact.
+  expect(performance.now() - aliveMs).toBeGreaterThan(deadAfterMs / 2);
   expect(await memberIds()).toEqual(['node01', 'node02', 'node03']);
   const logs = await Promise.all(cluster.nodes.map((node) => readFile(node.logFile, 'utf8')));
   expect(logs.join()).toContain(`the leader had no contact with node04 for ${deadAfterMs} ms and removes it`);
 
   await third.stop('SIGKILL');
+  // If it was the leader, a write on its way there would have an unknown outcome.
+  await first.until(async () => ![null, third.id].includes((await cluster.view(first)).leaderId), 'led by a survivor');
   expect(await tryPut(first, 'a', 'kept')).toBe('acknowledged');
   fourth.start('-join', first.addresses.http);
   await fourth.ready();

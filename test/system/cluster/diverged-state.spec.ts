@@ -49,7 +49,7 @@ async function expectStopped(odd: NodeProcess, others: readonly NodeProcess[]): 
     expect(await readFile(node.logFile, 'utf8')).toMatch(
       new RegExp(`the state of a member differs from the others at index \\d+: ${odd.id} has`),
     );
-    await node.until(async () => (await tryPut(node, `by-${node.id}`, 'x')) === 'acknowledged', 'served');
+    await node.until(async () => (await tryPut(node, `by-${node.id}`, 'x', '3s')) === 'acknowledged', 'served');
     expect(await read(node, 'second', 'consistent')).toBe('sound');
   }
 }

@@ -160,7 +160,7 @@ describe('members that leave', () => {
       const { status, body } = await gone.json(`/key/leave-0?level=${level}`);
       expect([status, body]).toEqual([503, expect.objectContaining({ code: 'NO_MEMBER' })]);
     }
-    expect(await tryPut(gone, 'leave-0', 'late')).toBe('refused');
+    expect(await tryPut(gone, 'leave-0', 'late', '3s')).toBe('refused');
     expect((await gone.json('/livez')).status).toBe(200);
     expect(await readFile(gone.logFile, 'utf8')).toContain(`the cluster has removed ${gone.id}`);
     expect(await cluster.view(other ?? gone)).toMatchObject({ term });

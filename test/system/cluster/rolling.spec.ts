@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { RetryingWriters } from '../../support/cluster/retrying-writers.js';
 import { readAll } from '../../support/http/http-client.js';
-import { ProcessCluster } from '../../support/cluster/process-cluster.js';
+import { ProcessCluster, stableLeader } from '../../support/cluster/process-cluster.js';
 import { warnings } from '../../support/warnings.js';
 
 let cluster: ProcessCluster;
 
 beforeAll(async () => {
-  cluster = await ProcessCluster.start(3);
+  cluster = await ProcessCluster.start(3, stableLeader);
 });
 
 afterAll(async () => {

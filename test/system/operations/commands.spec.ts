@@ -156,7 +156,7 @@ describe('the commands of docs/operations.md, one section after the other', () =
     const isLost = async (): Promise<boolean> =>
       ((await host(1).json('/cluster/recovery')).body as { isQuorumLost: boolean }).isQuorumLost;
     await host(1).until(isLost, 'aware of the loss');
-    expect(await tryPut(host(1), 'refused', 'x')).toBe('refused');
+    expect(await tryPut(host(1), 'refused', 'x', '3s')).toBe('refused');
     expect((await follow('Recover from quorum loss', 1)).at(-1)).toContain('raftd recover --keep node01=host-01:8091 ');
     expect((await follow('Recover from quorum loss', 1)).join('')).toMatch(
       /node01 is the only voter of cluster [0-9a-f]{32}\.2-/,

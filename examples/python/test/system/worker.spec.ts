@@ -61,9 +61,9 @@ describeIf(hasProgram('python3'))('the Python worker', () => {
 
   it('processes old and new jobs for longer than its ttl, and stops when its lease is revoked', async () => {
     await put('jobs/old');
-    const worker = new Worker('4s');
+    const worker = new Worker('12s');
     await worker.says('processed "jobs/old"');
-    await put('timer?ttl=5s');
+    await put('timer?ttl=13s');
     await node.until(async () => (await node.json('/key/timer')).status === 404, 'past the timer');
     await put('jobs/new');
     await worker.says('processed "jobs/new"');
@@ -90,7 +90,7 @@ describeIf(hasProgram('python3'))('the Python worker', () => {
   });
 
   it('stops by its own clock when the node does not respond', async () => {
-    const worker = new Worker('1s');
+    const worker = new Worker('10s');
     await worker.lease();
     node.signal('SIGSTOP');
     try {

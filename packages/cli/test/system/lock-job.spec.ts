@@ -20,6 +20,9 @@ const worker = `trap 'echo got-TERM' TERM; trap '' INT HUP QUIT PIPE
 echo "worker $$."
 for i in $(seq 3000); do [ -e worker ] || break; sleep 0.1; done`;
 
+/** For tests that wait for the expiry. The job starts before the first renewal is due, even on a busy machine. */
+const expiringTtl = '--ttl 20s';
+
 let cluster: ProcessCluster;
 let node: NodeProcess;
 let folder: string;
@@ -138,13 +141,13 @@ onLinux('a job under a lock', () => {
   });
 
   it('is not abandoned when nobody reads the notes of raftctl', async () => {
-    lock('sleep 2 & exit 7', '--ttl 10s');
+    lock('sleep 2 & exit 7', '--ttl 1h');
     child.stderr.destroy();
     expect([await exit(), await isLocked()]).toEqual([7, false]);
   });
 
   it('is killed despite its grace period when the lock cannot be renewed', async () => {
-    lock('sh worker; true', '--ttl 3s --grace 1h');
+    lock('sh worker; true', `${expiringTtl} --grace 1h`);
     const pid = await workerPid();
     process.kill(node.pid ?? NaN, 'SIGSTOP');
     await ends(pid).finally(() => process.kill(node.pid ?? NaN, 'SIGCONT'));
@@ -185,7 +188,7 @@ onLinux('a job under a lock', () => {
 
     it('is killed when Ctrl-Z lasts longer than the lock', async () => {
       start('script', ['-qec', 'sh -i', '/dev/null']);
-      child.stdin.write(`${commandLine('sh worker; true', '--ttl 3s')}\n`);
+      child.stdin.write(`${commandLine('sh worker; true', expiringTtl)}\n`);
       const pid = await workerPid();
       child.stdin.write('\x1a');
       await ends(pid);

@@ -8,7 +8,7 @@ import { withPrefixProxy } from './prefix-proxy.js';
 
 // The first test needs the cluster empty, and the last one kills its nodes.
 describeWithBrowser('the cluster view of the web console', () => {
-  const cluster = new ConsoleCluster();
+  const cluster = new ConsoleCluster({ hasFailover: true });
 
   it('explains each view of an empty cluster', async () => {
     const tab = await cluster.open('cluster');

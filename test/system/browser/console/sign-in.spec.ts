@@ -14,9 +14,9 @@ describeWithBrowser('signing in to the console at an OpenID Connect provider', (
 
   beforeAll(() => once(server.listen(0, '127.0.0.1'), 'listening'));
 
-  const cluster = new ConsoleCluster(() => [
-    `--jwt-issuers=${JSON.stringify({ sso: { url: issuerUrl(), clientId: 'console' } })}`,
-  ]);
+  const cluster = new ConsoleCluster({
+    flags: () => [`--jwt-issuers=${JSON.stringify({ sso: { url: issuerUrl(), clientId: 'console' } })}`],
+  });
 
   beforeAll(async () => {
     // The provider comments on each of its defaults for development.
