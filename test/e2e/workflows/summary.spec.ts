@@ -26,9 +26,9 @@ function summarize(failedSteps: readonly string[], tiers: Record<string, readonl
 
 it('the summary names the ten slowest files of all tiers', () => {
   const files = Array.from({ length: 12 }, (_, seconds) => spec(`${seconds}.spec.ts`, 'passed', [passed], seconds));
-  const { status, lines } = summarize([], { fast: files.slice(0, 6), e2e: files.slice(6) });
+  const { status, lines } = summarize([], { unit: files.slice(0, 6), e2e: files.slice(6) });
   expect(lines.slice(0, 2)).toEqual(['Slowest files:', '11.0 s  11.spec.ts (e2e)']);
-  expect(lines.slice(10)).toEqual(['2.0 s  2.spec.ts (fast)', '12 passed, 0 failed']);
+  expect(lines.slice(10)).toEqual(['2.0 s  2.spec.ts (unit)', '12 passed, 0 failed']);
   expect(status).toBe(0);
 });
 
@@ -48,7 +48,7 @@ it('the summary ends with each failure and the command that runs it', () => {
   expect(status).toBe(1);
 });
 
-it.each(['lint', 'fast', 'e2e'])('the summary counts the failed step %s, which no test explains', (step) => {
-  const { status, lines } = summarize([step], { fast: [spec('a.spec.ts', 'passed', [passed])] });
+it.each(['lint', 'unit', 'e2e'])('the summary counts the failed step %s, which no test explains', (step) => {
+  const { status, lines } = summarize([step], { unit: [spec('a.spec.ts', 'passed', [passed])] });
   expect([status, lines.at(-1)]).toEqual([1, '1 passed, 1 failed']);
 });
