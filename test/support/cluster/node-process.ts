@@ -22,6 +22,7 @@ export class NodeProcess {
   /** Whether its next start prints into pipes, which {@link stopReading} and {@link setReading} need. */
   isPiped = false;
   private latest: LaunchedNode | null = null;
+  private isStopped = false;
 
   /**
    * @param extraArgs - Flags beside the addresses.
@@ -85,10 +86,13 @@ export class NodeProcess {
     this.latest?.child.kill(signal);
   }
 
-  /** Sends a signal and waits for the end. @returns Exit code, null where the signal ended it. */
-  stop(signal: NodeJS.Signals): Promise<number | null> {
+  /** Sends a signal and waits for the end. @returns Exit code; null if the signal ended it, or if it was stopped before. */
+  async stop(signal: NodeJS.Signals): Promise<number | null> {
+    const { isStopped } = this;
+    this.isStopped = true;
     this.signal(signal);
-    return this.exited();
+    const code = await this.exited();
+    return isStopped ? null : code;
   }
 
   /** Waits until the process has ended. */
@@ -132,6 +136,7 @@ export class NodeProcess {
     const { id, http: httpAddr, raft: raftAddr } = this.addresses;
     const { dataDir, logFile, env, isPiped } = this;
     const launcher = [...this.launcher, process.execPath];
+    this.isStopped = false;
     this.latest = new LaunchedNode(
       { id, httpAddr, raftAddr, joinAddr: null, dataDir, logFile, env, launcher, flags: [...this.extraArgs, ...flags] },
       { ...options, isUnderTest: true, isPiped },
