@@ -1,6 +1,9 @@
 import { jest } from '@jest/globals';
+import { Random } from '../../../../src/lib/random.js';
 import { FetchTransport, RaftdbClient } from '../../src/index.js';
 import type { ClientOptions } from '../../src/index.js';
+import { systemRuntime } from '../../src/runtime.js';
+import type { Runtime } from '../../src/runtime.js';
 
 export interface Sent {
   readonly method: string;
@@ -22,7 +25,20 @@ export function scriptedClient(
     const request = { ...init, path: pathname + search, atMs: performance.now() } as Sent;
     return respond(request, sent.push(request));
   });
-  return { client: new RaftdbClient({ endpoints: '127.0.0.1', transport, ...options }), sent };
+  return {
+    client: new RaftdbClient({ endpoints: '127.0.0.1', transport, runtime: scriptedRuntime(), ...options }),
+    sent,
+  };
+}
+
+/** Its jitter is the same in every run. Its alarms do not poll for a suspension, which is slow for thousands of leases under fake timers. */
+export function scriptedRuntime(): Runtime {
+  const random = new Random(1);
+  return {
+    ...systemRuntime,
+    setAlarm: (callback, atMs) => systemRuntime.setTimer(callback, Math.max(0, atMs - systemRuntime.nowMs())),
+    random: () => random.fraction(),
+  };
 }
 
 export function problem(status: number, code: string, members: object = {}): Response {

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { FetchTransport, RaftdbClient } from '../../src/index.js';
 import type { ClientOptions } from '../../src/index.js';
+import { outcomeAfter, scriptedRuntime, useVirtualTime } from '../support/scripted-client.js';
 
 interface Sent {
   readonly url: URL;
@@ -21,7 +22,12 @@ function clientOf(respond: (request: Sent) => Response, options: Partial<ClientO
     sent.push(request);
     return Promise.resolve(respond(request));
   });
-  return new RaftdbClient({ endpoints: '127.0.0.1,127.0.0.2,127.0.0.3', transport, ...options });
+  return new RaftdbClient({
+    endpoints: '127.0.0.1,127.0.0.2,127.0.0.3',
+    transport,
+    runtime: scriptedRuntime(),
+    ...options,
+  });
 }
 
 /** A client that is over its rate for a minute. */
@@ -33,15 +39,13 @@ function limitedClient(body: unknown, options: Partial<ClientOptions> = {}): Raf
 }
 
 /** The result or the error of a call. */
-async function outcomeOf(call: Promise<unknown>): Promise<unknown> {
-  const outcome = call.catch((error: unknown) => error);
-  await jest.advanceTimersByTimeAsync(70_000);
-  return Promise.race([outcome, Promise.resolve('pending')]);
+function outcomeOf(call: Promise<unknown>): Promise<unknown> {
+  return outcomeAfter(70_000, call);
 }
 
 beforeEach(() => {
   sent = [];
-  jest.useFakeTimers({ doNotFake: ['nextTick', 'queueMicrotask'] });
+  useVirtualTime();
 });
 
 afterEach(() => {
@@ -150,7 +154,11 @@ test('a lock is kept while a node hangs and the others refuse watches', async ()
     }
     return pathname === '/watch' ? limited('watches') : Response.json(lock);
   });
-  const client = new RaftdbClient({ endpoints: '127.0.0.1,127.0.0.2,127.0.0.3', transport });
+  const client = new RaftdbClient({
+    endpoints: '127.0.0.1,127.0.0.2,127.0.0.3',
+    transport,
+    runtime: scriptedRuntime(),
+  });
   const stop = new AbortController();
   const locking = client.lock('a', async ({ signal }) => {
     const watches = Array.from({ length: 100 }, () => client.watch({ since: 7, signal: stop.signal }).next());

@@ -1,10 +1,10 @@
 import { runInNewContext } from 'node:vm';
-import { describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import fc from 'fast-check';
 import { exactJson, rawJson } from '../../src/index.js';
 import type { JsonFormat, RaftdbClient } from '../../src/index.js';
 import { jsonOf } from '../../src/values/checked-json.js';
-import { scriptedClient } from '../support/scripted-client.js';
+import { scriptedClient, useVirtualTime } from '../support/scripted-client.js';
 
 class Box {
   constructor(
@@ -61,6 +61,12 @@ const lossy: [string, unknown][] = [
   ['symbol', Symbol('secret')],
   ['Set', { toJSON: () => new Set() }],
 ];
+
+beforeEach(useVirtualTime);
+
+afterEach(() => {
+  jest.useRealTimers();
+});
 
 describe.each([
   ['JSON', JSON],

@@ -1,6 +1,7 @@
-import { expect, it } from '@jest/globals';
+import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { FetchTransport, RaftdbClient } from '../../src/index.js';
 import type { ClientOptions } from '../../src/index.js';
+import { outcomeAfter, useVirtualTime } from '../support/scripted-client.js';
 
 /** Where a read goes if the first node redirects it to plain HTTP. Nothing is sent. */
 async function originsOf(options: ClientOptions): Promise<string[]> {
@@ -9,9 +10,15 @@ async function originsOf(options: ClientOptions): Promise<string[]> {
     origins.push(new URL(url).origin);
     return Promise.resolve(origins.length === 1 ? Response.redirect('http://127.0.0.9', 307) : Response.json({ a: 1 }));
   });
-  await new RaftdbClient({ ...options, transport }).get('a');
+  expect(await outcomeAfter(1000, new RaftdbClient({ ...options, transport }).get('a'))).toBe(1);
   return [...new Set(origins)].sort();
 }
+
+beforeEach(useVirtualTime);
+
+afterEach(() => {
+  jest.useRealTimers();
+});
 
 it.each<[ClientOptions, string[]]>([
   [{ endpoints: '127.0.0.1', tls: { ca: 'pem' } }, ['https://127.0.0.1:8091']],

@@ -1,6 +1,6 @@
-import { describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import type { RaftdbClient } from '../../src/index.js';
-import { problem, scriptedClient } from '../support/scripted-client.js';
+import { outcomeAfter, problem, scriptedClient, useVirtualTime } from '../support/scripted-client.js';
 import type { Sent } from '../support/scripted-client.js';
 
 const bytes = Uint8Array.of(1, 255);
@@ -8,6 +8,12 @@ const bytes = Uint8Array.of(1, 255);
 const bodyOf = (request: Sent): unknown => (request as Sent & { readonly body: unknown }).body;
 
 const invalid = (detail: string): Response => problem(400, 'INVALID_PARAMETER', { detail });
+
+beforeEach(useVirtualTime);
+
+afterEach(() => {
+  jest.useRealTimers();
+});
 
 describe.each([
   ['0.2.0', 'This route takes ttl, lease behind the path.', 'There is no such member here. Known are op, key, value.'],
@@ -46,7 +52,7 @@ describe.each([
     const { client } = scriptedClient((request, number) =>
       number === 1 ? problem(504, 'OUTCOME_UNKNOWN') : respond(request),
     );
-    await expect(client.putRaw('a', Buffer.from('text'))).rejects.toMatchObject({ mayHaveHappened: true });
+    expect(await outcomeAfter(1000, client.putRaw('a', Buffer.from('text')))).toMatchObject({ mayHaveHappened: true });
   });
 });
 

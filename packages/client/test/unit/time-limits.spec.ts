@@ -102,7 +102,9 @@ describe('the queue', () => {
   it('does not count the wait behind rate-limited calls with waitWhenLimited', async () => {
     const { client } = scriptedClient(
       ({ atMs }) =>
-        atMs < 40_000 ? problem(429, 'TOO_MANY_REQUESTS', { limit: 'requests' }) : Response.json({ a: 1 }),
+        atMs < 40_000
+          ? problem(429, 'TOO_MANY_REQUESTS', { limit: 'requests', retryAfter: 4 })
+          : Response.json({ a: 1 }),
       { waitWhenLimited: true },
     );
     const reads = Promise.all(Array.from({ length: many }, () => client.get('a')));

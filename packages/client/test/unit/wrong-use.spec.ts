@@ -1,7 +1,8 @@
-import { describe, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { Readable } from 'node:stream';
 import { RaftdbClient } from '../../src/index.js';
 import type { ClientOptions, HttpRequest, Transport } from '../../src/index.js';
+import { useVirtualTime } from '../support/scripted-client.js';
 
 const asked: HttpRequest[] = [];
 
@@ -33,6 +34,12 @@ async function failure(method: string, ...values: unknown[]): Promise<string> {
     return String(error);
   }
 }
+
+beforeEach(useVirtualTime);
+
+afterEach(() => {
+  jest.useRealTimers();
+});
 
 describe('a wrong argument is refused before anything is sent', () => {
   it.each([
