@@ -9,7 +9,7 @@ import { RaftdbClient } from '../../src/index.js';
 import type { HeldLock, HttpRequest, Transport } from '../../src/index.js';
 import { laneSizes } from '../../src/requests/pool.js';
 import { defaultTransport } from '../../src/transport/default-transport.js';
-import { shiftWallClock } from '../support/wall-clock.js';
+import { shiftWallClock } from '../support/clock.js';
 
 const minuteMs = 60_000;
 const patient = { timeoutMs: 60 * minuteMs, attemptMs: minuteMs };

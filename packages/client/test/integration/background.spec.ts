@@ -1,25 +1,26 @@
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { Deferred } from '../../../../src/lib/deferred.js';
 import { exactJson, FetchTransport } from '../../src/index.js';
 import type { ClientOptions, HttpAnswer, HttpRequest, RaftdbClient } from '../../src/index.js';
 import type { TestServer } from '../../src/testing/test-server.js';
 import { closeClients, connect } from '../support/clients.js';
+import { shiftWallClock, startVirtualClock, stopVirtualClock } from '../support/clock.js';
 import { optionsThrough, optionsWithFullStore, startTestServer } from '../support/in-memory-server.js';
 import { untilAborted } from '../support/waiting.js';
-import { shiftWallClock } from '../support/wall-clock.js';
 
 let server: TestServer;
 let store: RaftdbClient;
 
 beforeEach(async () => {
+  startVirtualClock();
   server = await startTestServer();
   store = connect(server.options());
 });
 
 afterEach(async () => {
-  jest.restoreAllMocks();
   await closeClients();
   await server.stop();
+  stopVirtualClock();
 });
 
 type Backend = (request: HttpRequest) => Promise<HttpAnswer>;
@@ -168,7 +169,7 @@ describe('a copy', () => {
     await store.put('f/long', 'x'.repeat(1000));
     await done.promise;
     // The pauses since the second error are at least 50, 100 and 200 ms.
-    expect(Math.min(seen[4]?.inactiveMs ?? 0, seen[4]?.ageMs ?? 0)).toBeGreaterThan(340);
+    expect(Math.min(seen[4]?.inactiveMs ?? 0, seen[4]?.ageMs ?? 0)).toBeGreaterThanOrEqual(350);
   });
 
   it('fails at a refusal of the store, and stays listed', async () => {

@@ -3,10 +3,10 @@ import { Deferred } from '../../../../src/lib/deferred.js';
 import { exactJson, FetchTransport, RaftdbClient, rawJson } from '../../src/index.js';
 import type { ClientOptions, HttpAnswer, HttpRequest } from '../../src/index.js';
 import type { TestServer } from '../../src/testing/test-server.js';
+import { shiftWallClock, startVirtualClock, stopVirtualClock } from '../support/clock.js';
 import { optionsThrough, startTestServer } from '../support/in-memory-server.js';
 import { problem, silence } from '../support/scripted-client.js';
 import type { Sent } from '../support/scripted-client.js';
-import { steadyRuntime } from '../support/steady-runtime.js';
 
 type Between = (request: HttpRequest, send: () => Promise<HttpAnswer>) => Promise<HttpAnswer>;
 
@@ -15,13 +15,14 @@ let client: RaftdbClient;
 let sent: HttpRequest[];
 
 beforeEach(async () => {
+  startVirtualClock();
   server = await startAtLevel();
 });
 
 afterEach(async () => {
-  jest.useRealTimers();
   await client.close();
   await server.stop();
+  stopVirtualClock();
 });
 
 const isProbe = ({ body }: HttpRequest) => typeof body === 'string' && body.trimEnd() === '{"operations":[]}';
@@ -48,7 +49,7 @@ function connect(between: Between = (_, send) => send(), options: Partial<Client
     sent.push(request);
     return between(request, send);
   });
-  client = new RaftdbClient({ ...through, runtime: steadyRuntime(), ...options });
+  client = new RaftdbClient({ ...through, ...options });
 }
 
 /** Handles the first batch in its own way. */
@@ -269,10 +270,9 @@ test.each<[string, (request: HttpRequest) => Promise<HttpAnswer>]>([
   ['a proxy that serves a page', (request) => respond(request, new Response('{}'))],
   ['a browser that blocks the request', () => Promise.reject(new TypeError('Failed to fetch'))],
 ])('%s gets single requests, until a later probe succeeds', async (_, refuse) => {
-  let [skippedMs, isRefused] = [0, true];
+  let isRefused = true;
   const reports: string[] = [];
   connect((request, send) => (isRefused && request.path.startsWith('/batch') ? refuse(request) : send()), {
-    runtime: steadyRuntime(() => skippedMs),
     onAttempt: ({ route }) => reports.push(route),
   });
   await putAll(5);
@@ -282,7 +282,8 @@ test.each<[string, (request: HttpRequest) => Promise<HttpAnswer>]>([
     0,
     keys(10).map(() => 'key'),
   ]);
-  [skippedMs, isRefused] = [5000, false];
+  isRefused = false;
+  shiftWallClock(5000);
   await putAll(5);
   await putAll(5);
   expect(sent.some(isBatch)).toBe(true);
@@ -293,24 +294,24 @@ describe.each<[string, (request: HttpRequest) => Promise<HttpAnswer>]>([
   ['responds with 502', (request) => respond(request, new Response('no', { status: 502 }))],
   ['serves a page', (request) => respond(request, new Response('<html>'))],
 ])('a proxy that %s for a long body', (_, refuse) => {
-  let skippedMs: number;
   let lengthMax: number;
 
   beforeEach(() => {
-    [skippedMs, lengthMax] = [0, 50];
+    lengthMax = 50;
     const between: Between = (request, send) => {
       const isRefused = typeof request.body === 'string' && request.body.length > lengthMax;
-      skippedMs += isRefused && isBatch(request) ? 20_000 : 0;
+      shiftWallClock(isRefused && isBatch(request) ? 20_000 : 0);
       return isRefused ? refuse(request) : send();
     };
-    connect(between, { timeoutMs: 55_000, runtime: steadyRuntime(() => skippedMs) });
+    connect(between, { timeoutMs: 55_000 });
   });
 
   test('fails one batch of writes, and gets no other until a probe of that size passes', async () => {
     const [, batched] = await outcomes(keys(5).map((key) => client.put(key, key)));
     expect(batched).toMatchObject({ mayHaveHappened: true });
     const isBatchedLater = async () => {
-      [sent, skippedMs] = [[], skippedMs + 300_000];
+      sent = [];
+      shiftWallClock(300_000);
       await putAll(5);
       await putAll(5);
       return sent.some(isBatch);
@@ -327,12 +328,11 @@ describe.each<[string, (request: HttpRequest) => Promise<HttpAnswer>]>([
 });
 
 test('after a batch has timed out in its first attempt, the next one waits for a probe of its size', async () => {
-  let skippedMs = 0;
   const hang = onFirstBatch(() => {
-    skippedMs = 60_000;
+    shiftWallClock(60_000);
     return Promise.reject(new DOMException('no response', 'TimeoutError'));
   });
-  connect(hang, { runtime: steadyRuntime(() => skippedMs) });
+  connect(hang);
   const [, batched] = await outcomes(keys(4).map((key) => client.put(key, key)));
   expect(batched).toMatchObject({ code: 'UNREACHABLE' });
   await putAll(4);
@@ -410,16 +410,14 @@ test.each([
   ['a node is left out of', { code: 'TOO_MANY_REQUESTS', limit: 'requests' }, { revision: expect.any(Number) }],
   ['a proxy counts towards', {}, { code: 'UNREACHABLE', mayHaveHappened: false }],
 ])('the time that a withdrawal loses to the 429 of %s the timeout', async (_name, body, outcome) => {
-  let skippedMs = 0;
-  const runtime = steadyRuntime(() => skippedMs);
   const init = { status: 429, headers: { 'retry-after': '0.001' } };
   const between: Between = (request, send) => {
     const count = sent.filter(isBatch).length;
-    skippedMs += isBatch(request) && count > 1 ? 60_000 : 0;
+    shiftWallClock(isBatch(request) && count > 1 ? 60_000 : 0);
     const refusal = count === 1 ? { code: 'TOO_MANY_REQUESTS', limit: 'requests' } : body;
     return isBatch(request) && count < 3 ? respond(request, Response.json(refusal, init)) : send();
   };
-  connect(between, { waitWhenLimited: true, timeoutMs: 100_000, runtime });
+  connect(between, { waitWhenLimited: true, timeoutMs: 100_000 });
   const [, last] = await outcomes(keys(3).map((key) => client.put(key, key)));
   expect(last).toMatchObject(outcome);
 });
@@ -448,6 +446,7 @@ test('the option turns it off', async () => {
 
 test('concurrent calls end under fake timers', async () => {
   connect();
+  stopVirtualClock();
   jest.useFakeTimers();
   expect(await putAll(600)).toHaveLength(600);
 });

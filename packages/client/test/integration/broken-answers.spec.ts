@@ -2,11 +2,14 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { afterEach, expect, it } from '@jest/globals';
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { startNode } from '../../../../src/index.js';
+import { Deferred } from '../../../../src/lib/deferred.js';
 import { FetchTransport, RaftdbClient } from '../../src/index.js';
-import type { AttemptReport, ClientOptions } from '../../src/index.js';
+import type { AttemptReport, Transport } from '../../src/index.js';
+import { NodeTransport } from '../../src/transport/node-transport.js';
 import { TimeoutError } from '../../src/transport/transport.js';
+import { holdClock, holdingClock, startVirtualClock, stopVirtualClock } from '../support/clock.js';
 import { optionsThrough, startTestServer } from '../support/in-memory-server.js';
 import { pause } from '../support/waiting.js';
 
@@ -15,7 +18,10 @@ type Fault = (response: ServerResponse) => void;
 
 let servers: Server[] = [];
 
+beforeEach(startVirtualClock);
+
 afterEach(() => {
+  stopVirtualClock();
   servers.forEach((server) => {
     server.closeAllConnections();
     server.close();
@@ -46,18 +52,18 @@ const faults: [string, Fault, string][] = [
   ['is an error of a proxy', (response) => response.writeHead(502).end('Bad Gateway'), 'UNEXPECTED_ANSWER'],
 ];
 
-const transports: [string, Partial<ClientOptions>][] = [
-  ['Node', {}],
-  ['fetch', { transport: new FetchTransport() }],
+const transports: [string, Transport][] = [
+  ['Node', new NodeTransport()],
+  ['fetch', new FetchTransport()],
 ];
 
 it.each(
-  transports.flatMap(([name, options]) => faults.map(([what, ...rest]) => [name, what, options, ...rest] as const)),
-)('by %s: a write whose answer %s is sent again as the same', async (_name, _what, options, fault, code) => {
+  transports.flatMap(([name, transport]) => faults.map(([what, ...rest]) => [name, what, transport, ...rest] as const)),
+)('by %s: a write whose answer %s is sent again as the same', async (_name, _what, transport, fault, code) => {
   const { url, keys } = await faulty(fault);
   const reports: AttemptReport[] = [];
   const store = new RaftdbClient({
-    ...options,
+    transport: holdingClock(transport),
     endpoints: url,
     attemptMs: 3000,
     onAttempt: (report) => reports.push(report),
@@ -75,14 +81,19 @@ it('waits for a lock no longer than for other answers if no node is there', asyn
   await expect(store.lock('a', () => 'work')).rejects.toMatchObject({ code: 'UNREACHABLE' });
 });
 
-it.each(transports)('by %s: a last attempt without time does not hide why others failed', async (_name, options) => {
-  const { url } = await faulty(
-    (response) => response.destroy(),
-    () => undefined,
-  );
-  const store = new RaftdbClient({ ...options, endpoints: url, timeoutMs: 3000 });
+it.each(transports)('by %s: a last attempt without time does not hide why others failed', async (_name, transport) => {
+  const askedAgain = new Deferred<unknown>();
+  const { url } = await faulty((response) => response.destroy(), askedAgain.resolve);
+  // Time passes between the attempts, and once the second has arrived.
+  const send: Transport['send'] = (request) => {
+    const response = transport.send(request);
+    void holdClock(Promise.race([Promise.allSettled([response]), askedAgain.promise]));
+    return response;
+  };
+  const close = transport.close.bind(transport);
+  const store = new RaftdbClient({ transport: { send, close }, endpoints: url, timeoutMs: 3000 });
   const error = await store.get('a').catch((reason: unknown) => reason);
-  expect(error).toMatchObject({ code: 'UNREACHABLE', message: expect.not.stringMatching(/no whole answer/) });
+  expect(error).toMatchObject({ code: 'UNREACHABLE', message: expect.not.stringMatching(/no complete response/) });
   await store.close();
 });
 
@@ -100,6 +111,7 @@ it('a last attempt without time says nothing about its node', async () => {
   });
   const store = new RaftdbClient({ ...options, endpoints: ['http://a', 'http://b'], timeoutMs: 1000 });
   await expect(store.get('a')).rejects.toMatchObject({ code: 'UNREACHABLE' });
+  expect(asked).toHaveLength(2);
   await store.get('a');
   expect(asked.at(-1)).not.toBe(asked[0]);
   await store.close();
@@ -140,15 +152,15 @@ async function fetchOfBrowser(...request: Parameters<typeof fetch>): Promise<Res
     : response;
 }
 
-it.each([...transports, ['a browser', { transport: new FetchTransport(fetchOfBrowser) }] as const])(
+it.each([...transports, ['a browser', new FetchTransport(fetchOfBrowser)] as const])(
   'by %s: a redirect is no answer, and followed to no other site',
-  async (_name, options) => {
+  async (_name, transport) => {
     const other = await faulty((response) => response.writeHead(401).end());
     const { url } = await faulty(
       (response) => response.writeHead(307, { location: `${other.url}/key/a` }).end(),
       (response) => response.destroy(),
     );
-    const store = new RaftdbClient({ ...options, endpoints: url, timeoutMs: 1000 });
+    const store = new RaftdbClient({ transport: holdingClock(transport), endpoints: url, timeoutMs: 1000 });
     await expect(store.get('a')).rejects.toMatchObject({ code: 'UNREACHABLE' });
     expect(other.keys).toEqual([]);
     await store.close();
@@ -156,9 +168,10 @@ it.each([...transports, ['a browser', { transport: new FetchTransport(fetchOfBro
 );
 
 it('a node that redirects to the leader is asked to forward', async () => {
-  const leader = await startNode({ routing: 'redirect' });
-  const follower = await startNode({ routing: 'redirect', join: leader.url });
-  const store = new RaftdbClient(follower.url);
+  stopVirtualClock();
+  const leader = await startNode({ routing: 'redirect', dialBackoffMaxMs: 10 });
+  const follower = await startNode({ routing: 'redirect', join: leader.url, dialBackoffMaxMs: 10 });
+  const store = new RaftdbClient({ endpoints: follower.url, timeoutMs: 120_000 });
   const { revision } = await store.put('a', 1);
   expect(await store.getItem('a')).toMatchObject({ modRevision: revision });
   await store.close();
@@ -166,12 +179,17 @@ it('a node that redirects to the leader is asked to forward', async () => {
   await leader.stop();
 });
 
-it.each(transports)('by %s: close() ends a call that a node does not answer', async (_name, options) => {
+it.each(transports)('by %s: close() ends a call that a node does not answer', async (_name, transport) => {
   const asked = new AbortController();
   const { url, keys } = await faulty(() => {
     asked.abort();
   });
-  const store = new RaftdbClient({ ...options, endpoints: url, timeoutMs: 60_000, attemptMs: 60_000 });
+  const store = new RaftdbClient({
+    transport: holdingClock(transport),
+    endpoints: url,
+    timeoutMs: 60_000,
+    attemptMs: 60_000,
+  });
   const call = store.put('a', 1).catch((reason: unknown) => reason);
   await once(asked.signal, 'abort');
   await store.close();
@@ -182,6 +200,7 @@ it.each(transports)('by %s: close() ends a call that a node does not answer', as
 it('close() ends a call between two attempts', async () => {
   const { url, keys } = await faulty((response) => response.writeHead(503, { 'retry-after': '1' }).end());
   const store = new RaftdbClient({
+    transport: holdingClock(new NodeTransport()),
     endpoints: url,
     onAttempt: () => {
       setImmediate(() => void store.close());

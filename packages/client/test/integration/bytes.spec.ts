@@ -5,8 +5,8 @@ import { exactJson, rawJson } from '../../src/index.js';
 import type { HttpAnswer, JsonFormat, RaftdbClient } from '../../src/index.js';
 import type { TestServer } from '../../src/testing/test-server.js';
 import { closeClients, connect } from '../support/clients.js';
+import { startVirtualClock, stopVirtualClock } from '../support/clock.js';
 import { optionsThrough, startTestServer } from '../support/in-memory-server.js';
-import { steadyRuntime } from '../support/steady-runtime.js';
 
 const valueBytesMax = 1024 * 1024;
 const one = Uint8Array.of(1, 255);
@@ -26,6 +26,7 @@ let server: TestServer;
 let store: RaftdbClient;
 
 beforeAll(async () => {
+  startVirtualClock();
   server = await startTestServer();
   store = connect(server.options());
 });
@@ -33,6 +34,7 @@ beforeAll(async () => {
 afterAll(async () => {
   await closeClients();
   await server.stop();
+  stopVirtualClock();
 });
 
 async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
@@ -205,7 +207,7 @@ it('tells bytes from strings behind a proxy that strips headers, and otherwise n
       }
       return send().then(change);
     });
-    const client = connect({ ...through, batching, runtime: steadyRuntime() });
+    const client = connect({ ...through, batching });
     const values = await Promise.all(['bytes', 'alike', 'text', 'object'].map((name) => client.get(`get/${name}`)));
     expect(values).toEqual([one, 'Af8=', 'a b', { a: 'Af8=' }]);
     return requests;

@@ -3,16 +3,21 @@ import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { RaftdbClient } from '../../src/index.js';
 import type { HeldLease, HttpAnswer, HttpRequest } from '../../src/index.js';
 import type { TestServer } from '../../src/testing/test-server.js';
+import { startVirtualClock, stopVirtualClock } from '../support/clock.js';
 import { optionsThrough, startTestServer } from '../support/in-memory-server.js';
 import { pause } from '../support/waiting.js';
 
 let server: TestServer;
 
 beforeEach(async () => {
+  startVirtualClock();
   server = await startTestServer();
 });
 
-afterEach(() => server.stop());
+afterEach(async () => {
+  await server.stop();
+  stopVirtualClock();
+});
 
 /** An answer of the server, or one in its place. */
 function answerOf(status: number, text: string): HttpAnswer {
@@ -38,8 +43,10 @@ it('keeps a lock when the node that renews it falls silent', async () => {
     }
     return answer;
   });
-  const store = new RaftdbClient({ ...options, endpoints: ['http://localhost', 'http://localhost/second'] });
-  await store.lock('l', { ttl: '6s' }, async (held) => {
+  const endpoints = ['http://localhost', 'http://localhost/second'];
+  // With the limits of other calls, the silent node would use up the ttl.
+  const store = new RaftdbClient({ ...options, endpoints, attemptMs: 30_000, timeoutMs: 75_000 });
+  await store.lock('l', { ttl: '30s' }, async (held) => {
     await Promise.race([renewed.signal, held.signal].map((signal) => once(signal, 'abort')));
   });
   await store.close();
@@ -71,7 +78,7 @@ it('ends the wait for a lease whose first answer was lost', async () => {
     return answer;
   });
   const store = new RaftdbClient(options);
-  await expect(store.lease('5s', { signal: ending.signal })).rejects.toThrow('enough');
+  await expect(store.lease('1h', { signal: ending.signal })).rejects.toThrow('enough');
   await store.close();
 });
 
@@ -109,7 +116,7 @@ it('does not count the time of a lease that was given back while a node renewed 
     };
   });
   const store = new RaftdbClient(options);
-  lease = await store.lease('1s');
+  lease = await store.lease('30s');
   await once(givenBack.signal, 'abort');
   // A timer of the lease would end before this one.
   await pause(lease.ttlMs);

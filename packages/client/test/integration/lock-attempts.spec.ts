@@ -1,6 +1,7 @@
-import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { FetchTransport, RaftdbClient } from '../../src/index.js';
 import type { TestServer } from '../../src/testing/test-server.js';
+import { shiftWallClock, startVirtualClock, stopVirtualClock } from '../support/clock.js';
 import {
   optionsThrough,
   optionsWithFullStore,
@@ -14,14 +15,15 @@ let server: TestServer;
 let other: RaftdbClient;
 
 beforeEach(async () => {
+  startVirtualClock();
   server = await startTestServer();
   other = new RaftdbClient(server.options());
 });
 
 afterEach(async () => {
-  jest.restoreAllMocks();
   await other.close();
   await server.stop();
+  stopVirtualClock();
 });
 
 it('releases a lock that was granted while the caller gave up', async () => {
@@ -82,8 +84,7 @@ it('keeps a candidate when a store without a leader becomes unreachable', async 
       return send();
     }
     // Each failure uses up the time of its call.
-    const later = performance.now() + 16_000;
-    jest.spyOn(performance, 'now').mockReturnValue(later);
+    shiftWallClock(16_000);
     return new FetchTransport(() => Promise.resolve(response)).send(request);
   });
   const store = new RaftdbClient(options);

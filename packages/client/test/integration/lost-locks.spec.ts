@@ -5,9 +5,9 @@ import { RaftdbError } from '../../src/index.js';
 import type { HeldLock, RaftdbClient } from '../../src/index.js';
 import type { TestServer } from '../../src/testing/test-server.js';
 import { closeClients, connect } from '../support/clients.js';
+import { shiftWallClock, startVirtualClock, stopVirtualClock } from '../support/clock.js';
 import { optionsThrough, optionsWithOutage, startTestServer } from '../support/in-memory-server.js';
 import { untilAborted } from '../support/waiting.js';
-import { shiftWallClock } from '../support/wall-clock.js';
 
 const hourMs = 3_600_000;
 const forAnHour = { ttl: '1h' };
@@ -17,6 +17,7 @@ let server: TestServer;
 let store: RaftdbClient;
 
 beforeEach(async () => {
+  startVirtualClock();
   server = await startTestServer();
   store = connect(server.options());
 });
@@ -25,6 +26,7 @@ afterEach(async () => {
   jest.restoreAllMocks();
   await closeClients();
   await server.stop();
+  stopVirtualClock();
 });
 
 function clientThrough(between: Parameters<typeof optionsThrough>[1]): RaftdbClient {
@@ -50,8 +52,13 @@ function clientWithLateGrants(ms: number, count = 1): RaftdbClient {
 }
 
 it('rejects after work that blocked for longer than the ttl', async () => {
-  const block = (): unknown => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1000);
-  await expect(store.lock('l', { ttl: '1s' }, block)).rejects.toMatchObject(lost);
+  // Both clocks advance, and no timer fires.
+  const block = (): void => {
+    const laterMs = performance.now() + hourMs;
+    jest.spyOn(performance, 'now').mockReturnValue(laterMs);
+    shiftWallClock(hourMs);
+  };
+  await expect(store.lock('l', forAnHour, block)).rejects.toMatchObject(lost);
 });
 
 it.each<[string, (held: HeldLock) => unknown, unknown]>([

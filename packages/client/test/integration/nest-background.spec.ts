@@ -10,6 +10,7 @@ import type { ClientOptions, JsonFormat } from '../../src/index.js';
 import { LeaderOnly, LiveConfig, OnKeyChange, RaftdbHealth, storedConfig, WithLock } from '../../src/nestjs/index.js';
 import type { KeyChange, LiveConfigOptions } from '../../src/nestjs/index.js';
 import type { TestServer } from '../../src/testing/test-server.js';
+import { startVirtualClock, stopVirtualClock } from '../support/clock.js';
 import { optionsThrough, optionsWithOutage, startTestServer } from '../support/in-memory-server.js';
 import { closeReplicas, startReplica } from '../support/replicas.js';
 
@@ -18,6 +19,7 @@ let store: RaftdbClient;
 let folder: string;
 
 beforeEach(async () => {
+  startVirtualClock();
   server = await startTestServer();
   store = new RaftdbClient({ ...server.options(), json: exactJson });
   folder = mkdtempSync(join(tmpdir(), 'raftdb-nest-'));
@@ -27,6 +29,7 @@ afterEach(async () => {
   await closeReplicas();
   await store.close();
   await server.stop();
+  stopVirtualClock();
   rmSync(folder, { recursive: true });
 });
 

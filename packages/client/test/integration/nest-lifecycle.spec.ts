@@ -1,4 +1,4 @@
-import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { Catch, Controller, Get, Injectable, Scope } from '@nestjs/common';
 import type { ArgumentsHost, ModuleMetadata, Provider } from '@nestjs/common';
 import { APP_FILTER } from '@nestjs/core';
@@ -11,6 +11,7 @@ import { RaftdbClient, RaftdbError } from '../../src/index.js';
 import { attachClient, heldLock, LeaderOnly, OnKeyChange, RaftdbModule, WithLock } from '../../src/nestjs/index.js';
 import type { KeyChange } from '../../src/nestjs/index.js';
 import type { TestServer } from '../../src/testing/test-server.js';
+import { holdClock, startVirtualClock, stopVirtualClock } from '../support/clock.js';
 import { optionsWithOutage, startTestServer } from '../support/in-memory-server.js';
 import { closeReplicas, startReplica } from '../support/replicas.js';
 import { settlesWithin, untilAborted } from '../support/waiting.js';
@@ -52,9 +53,11 @@ beforeAll(async () => {
   server = await startTestServer();
 });
 
+beforeEach(startVirtualClock);
+
 afterEach(async () => {
-  jest.useRealTimers();
   await Promise.all([closeReplicas(), ...apps.splice(0).map((app) => app.close())]);
+  stopVirtualClock();
 });
 
 afterAll(() => server.stop());
@@ -65,7 +68,9 @@ async function serve(...providers: Provider[]): Promise<NestFastifyApplication> 
   // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- Nest declares these options as a class
   const app = compiled.createNestApplication<NestFastifyApplication>(new FastifyAdapter(), { logger: false });
   apps.push(app);
-  return app.init();
+  await holdClock(app.init());
+  await holdClock(Promise.resolve(app.getHttpAdapter().getInstance().ready()));
+  return app;
 }
 
 describe('startup', () => {
@@ -78,12 +83,11 @@ describe('startup', () => {
   });
 
   it('continues during an outage', async () => {
-    jest.useFakeTimers();
     const starting = startReplica(
       Service,
       optionsWithOutage(server, () => true),
     );
-    await jest.advanceTimersByTimeAsync(6000);
+    expect(await settlesWithin(starting, 6000)).toBe(true);
     expect(await (await starting).leading()).toBeUndefined();
   });
 

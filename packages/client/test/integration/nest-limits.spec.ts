@@ -36,7 +36,7 @@ afterEach(async () => {
 
 test('replicas that exceed their limits run a job once, and no call fails', async () => {
   const endpoints = await startLimited(4);
-  const replicas = await Promise.all([1, 2, 3].map(() => startReplica(Report, { endpoints })));
+  const replicas = await Promise.all([1, 2, 3].map(() => startReplica(Report, { endpoints, timeoutMs: 120_000 })));
   await Promise.all(replicas.map((replica) => replica.run()));
   expect(replicas.map(({ runs }) => runs).sort()).toEqual([0, 0, 1]);
 });

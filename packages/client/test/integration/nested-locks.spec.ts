@@ -5,10 +5,10 @@ import { Deferred } from '../../../../src/lib/deferred.js';
 import { RaftdbClient } from '../../src/index.js';
 import { heldLock, LeaderOnly, WithLock } from '../../src/nestjs/index.js';
 import type { TestServer } from '../../src/testing/test-server.js';
+import { shiftWallClock, startVirtualClock, stopVirtualClock } from '../support/clock.js';
 import { startTestServer } from '../support/in-memory-server.js';
 import { closeReplicas, startReplica } from '../support/replicas.js';
 import { untilAborted } from '../support/waiting.js';
-import { shiftWallClock } from '../support/wall-clock.js';
 
 @Injectable()
 class Service {
@@ -45,18 +45,17 @@ let server: TestServer;
 let store: RaftdbClient;
 
 beforeAll(async () => {
+  startVirtualClock();
   server = await startTestServer();
   store = new RaftdbClient(server.options());
 });
 
-afterEach(async () => {
-  jest.restoreAllMocks();
-  await closeReplicas();
-});
+afterEach(closeReplicas);
 
 afterAll(async () => {
   await store.close();
   await server.stop();
+  stopVirtualClock();
 });
 
 async function untilLeading(leader: Leader): Promise<Leader> {

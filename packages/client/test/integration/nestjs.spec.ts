@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, expect, it, jest } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it, jest } from '@jest/globals';
 import { Injectable, Module, Scope } from '@nestjs/common';
 import type { DynamicModule, INestApplicationContext, Type } from '@nestjs/common';
 import { ConfigModule, ConfigService } from '@nestjs/config';
@@ -24,6 +24,7 @@ import {
 } from '../../src/nestjs/index.js';
 import type { KeyChange } from '../../src/nestjs/index.js';
 import type { TestServer } from '../../src/testing/test-server.js';
+import { startVirtualClock, stopVirtualClock } from '../support/clock.js';
 import { optionsThrough, startTestServer } from '../support/in-memory-server.js';
 
 let server: TestServer;
@@ -33,17 +34,22 @@ let apps: INestApplicationContext[] = [];
 
 beforeAll(async () => {
   server = await startTestServer();
-  store = new RaftdbClient(server.options());
   folder = mkdtempSync(join(tmpdir(), 'raftdb-nest-'));
+});
+
+beforeEach(() => {
+  startVirtualClock();
+  store = new RaftdbClient(server.options());
 });
 
 afterEach(async () => {
   await Promise.all(apps.map((app) => app.close()));
   apps = [];
+  await store.close();
+  stopVirtualClock();
 });
 
 afterAll(async () => {
-  await store.close();
   await server.stop();
   rmSync(folder, { recursive: true });
 });
@@ -508,22 +514,19 @@ it('says once what is wrong with stored values', async () => {
 });
 
 it('does not look for the store any more when the application has ended', async () => {
+  stopVirtualClock();
   jest.useFakeTimers();
-  try {
-    const options = { prefix: 'config/', schema: schema.partial(), whenUnreachable: 'empty', timeoutMs: 50 } as const;
-    class Later extends LiveConfig<Partial<Shape>> {}
-    const starting = start([Later.provide(options)], [], nowhere);
-    await jest.advanceTimersByTimeAsync(1000);
-    const app = await starting;
-    expect(app.get(Later).values).toEqual({ color: 'blue' });
-    await jest.advanceTimersByTimeAsync(60_000);
-    const closing = app.close();
-    await jest.advanceTimersByTimeAsync(60_000);
-    await closing;
-    expect(jest.getTimerCount()).toBe(0);
-  } finally {
-    jest.useRealTimers();
-  }
+  const options = { prefix: 'config/', schema: schema.partial(), whenUnreachable: 'empty', timeoutMs: 50 } as const;
+  class Later extends LiveConfig<Partial<Shape>> {}
+  const starting = start([Later.provide(options)], [], nowhere);
+  await jest.advanceTimersByTimeAsync(1000);
+  const app = await starting;
+  expect(app.get(Later).values).toEqual({ color: 'blue' });
+  await jest.advanceTimersByTimeAsync(60_000);
+  const closing = app.close();
+  await jest.advanceTimersByTimeAsync(60_000);
+  await closing;
+  expect(jest.getTimerCount()).toBe(0);
 });
 
 it('starts without the store as it was told', async () => {

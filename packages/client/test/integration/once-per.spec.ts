@@ -11,6 +11,7 @@ import { exactJson, RaftdbClient } from '../../src/index.js';
 import type { ClientOptions, HttpRequest } from '../../src/index.js';
 import { heldLock, WithLock } from '../../src/nestjs/index.js';
 import type { TestServer } from '../../src/testing/test-server.js';
+import { shiftWallClock, startVirtualClock, stopVirtualClock } from '../support/clock.js';
 import {
   optionsThrough,
   optionsWithFullStore,
@@ -19,7 +20,6 @@ import {
 } from '../support/in-memory-server.js';
 import { closeReplicas, startReplica } from '../support/replicas.js';
 import { untilAborted } from '../support/waiting.js';
-import { shiftWallClock } from '../support/wall-clock.js';
 
 const periodMs = 3_600_000;
 const alias = 'l.done/Job.run';
@@ -45,16 +45,17 @@ describe('periods', () => {
   let job: Job;
 
   beforeEach(async () => {
+    startVirtualClock();
     server = await startTestServer();
     store = new RaftdbClient(server.options());
     job = await startReplica(Job, server.options());
   });
 
   afterEach(async () => {
-    jest.restoreAllMocks();
     await closeReplicas();
     await store.close();
     await server.stop();
+    stopVirtualClock();
   });
 
   async function pass(periods: number): Promise<void> {
@@ -237,7 +238,7 @@ describe('periods', () => {
 });
 
 it('runs once at a node whose quota is used up, and records the run after a deletion', async () => {
-  const node = await startNode({ storeBytesMax: 1024 * 1024 });
+  const node = await startNode({ storeBytesMax: 1024 * 1024, dialBackoffMaxMs: 10 });
   const store = new RaftdbClient(node.url);
   try {
     const [first, second] = [
@@ -270,7 +271,7 @@ describe('tokens', () => {
     folder = mkdtempSync(join(tmpdir(), 'raftdb-once-per-'));
     const rootTokenFile = join(folder, 'root-token');
     writeFileSync(rootTokenFile, secret);
-    node = await startNode({ rootTokenFile });
+    node = await startNode({ rootTokenFile, dialBackoffMaxMs: 10 });
     admin = new RaftdbClient({ endpoints: node.url, token: `root.${secret}` });
   });
 

@@ -9,6 +9,7 @@ import { RaftdbModule, serviceInstance } from '../../src/nestjs/index.js';
 import type { ListenAddress, ServiceInstanceOptions } from '../../src/nestjs/index.js';
 import type { TestServer } from '../../src/testing/test-server.js';
 import { closeClients, connect } from '../support/clients.js';
+import { holdClock, startVirtualClock, stopVirtualClock } from '../support/clock.js';
 import {
   optionsThrough,
   optionsWithFullStore,
@@ -21,6 +22,7 @@ let store: RaftdbClient;
 let web: Discovery;
 
 beforeEach(async () => {
+  startVirtualClock();
   server = await startTestServer();
   store = connect(server.options());
   web = await store.discover('services/web');
@@ -29,6 +31,7 @@ beforeEach(async () => {
 afterEach(async () => {
   await closeClients();
   await server.stop();
+  stopVirtualClock();
 });
 
 /** The next list that has so many instances. */
@@ -49,9 +52,9 @@ it('lists the instances of one service, picks each in turn, and drops those that
   const listed = next(3);
   await store.register('services/web2', 0);
   await store.register('services/web/v2', 0);
-  const c = await store.register('services/web', 3, { id: 'c' });
-  await other.register('services/web/', 2, { id: 'b' });
-  await store.namespace('services/').register('web', 1, { id: 'a', signal: controller.signal });
+  const c = await store.register('services/web', 3, { id: 'c', ttl: '1h' });
+  await other.register('services/web/', 2, { id: 'b', ttl: '1h' });
+  await store.namespace('services/').register('web', 1, { id: 'a', ttl: '1h', signal: controller.signal });
   expect(await listed).toEqual(['a', 'b', 'c'].map((id, index) => ({ id, value: index + 1 })));
   expect([1, 2, 3].map(() => web.pick()?.id).sort()).toEqual(['a', 'b', 'c']);
   expect([c.key, c.status.state]).toEqual(['services/web/c', 'active']);
@@ -77,7 +80,7 @@ it.each<[string, (key: string) => Promise<unknown>]>([
   ],
 ])('lists an instance again after %s', async (_name, disturb) => {
   const listed = next(1);
-  const { key } = await store.register('services/web', 1, { id: 'a', ttl: '6s' });
+  const { key } = await store.register('services/web', 1, { id: 'a', ttl: '30s' });
   await listed;
   const back = next(0).then(() => next(1));
   await disturb(key);
@@ -96,7 +99,7 @@ it.each([
       failed.resolve(null);
     }
   };
-  const registration = await client.register('services/web', 1, { onError });
+  const registration = await client.register('services/web', 1, { ttl: '30s', onError });
   isFaulty = true;
   await Promise.all([next(0), server.skip(60_000), failed.promise]);
   expect(client.backgroundStatus()).toMatchObject([
@@ -119,7 +122,7 @@ it('leaves the key to a successor with the same id, also after a lost lease', as
       return send();
     }),
   );
-  const first = await client.register('services/web', 1, { id: 'a', ttl: '6s' });
+  const first = await client.register('services/web', 1, { id: 'a', ttl: '30s' });
   const lease = await leaseOf();
   await store.register('services/web', 2, { id: 'a', ttl: '1h' });
   await store.request('DELETE', `/lease/${lease}`);
@@ -143,7 +146,7 @@ function moduleWith(
   options: Partial<ServiceInstanceOptions>,
   imports: (new () => object)[] = [],
 ) {
-  const providers = [serviceInstance({ service: 'services/web', value: 1, drainDelayMs: 0, ...options })];
+  const providers = [serviceInstance({ service: 'services/web', value: 1, ttl: '1h', drainDelayMs: 0, ...options })];
   return Test.createTestingModule({ imports: [...imports, RaftdbModule.forRoot(client)], providers });
 }
 
@@ -163,9 +166,9 @@ it.each([false, true])(
     class Feature extends Counting {}
     const value = jest.fn((address: ListenAddress) => `http://127.0.0.1:${address?.port}`);
     const module = await moduleWith(server.options(), { value }, [Shared, Feature]).compile();
-    const app = await module.createNestApplication(new FastifyAdapter()).init();
+    const app = await holdClock(module.createNestApplication(new FastifyAdapter()).init());
     expect([await store.count('services/'), value.mock.calls]).toEqual([0, []]);
-    const [instances] = await Promise.all([next(1), app.listen(0, '127.0.0.1')]);
+    const [instances] = await Promise.all([next(1), holdClock(app.listen(0, '127.0.0.1'))]);
     expect(instances).toMatchObject([{ value: await app.getUrl() }]);
     if (isNest10) {
       const order = app as unknown as { getModulesToTriggerHooksOn(): unknown[] };
@@ -193,6 +196,6 @@ it('starts and stops with a mocked client, and without ever listening', async ()
   const mocked = await moduleWith(server.options(), {}).overrideProvider(RaftdbClient).useValue({}).compile();
   await (await mocked.init()).close();
   const module = await moduleWith(server.options(), {}).compile();
-  await (await module.createNestApplication(new FastifyAdapter()).init()).close();
+  await (await holdClock(module.createNestApplication(new FastifyAdapter()).init())).close();
   expect(await store.request('GET', '/lease')).toMatchObject({ leases: [] });
 });

@@ -9,10 +9,19 @@ import { freePort } from '../../../../src/embedded/free-port.js';
 import { FetchTransport, RaftdbClient } from '../../src/index.js';
 import type { ClientOptions } from '../../src/index.js';
 import { RaftdbHealth } from '../../src/nestjs/index.js';
+import { shiftWallClock } from '../support/clock.js';
 import { untilAborted } from '../support/waiting.js';
-import { shiftWallClock } from '../support/wall-clock.js';
 
 const secret = '0123456789abcdef'.repeat(4);
+
+/** A call has ample time for its first attempt, and none for a second. */
+const oneAttempt: Partial<ClientOptions> = {
+  timeoutMs: 120_000,
+  attemptMs: 120_000,
+  onAttempt: () => {
+    shiftWallClock(120_000);
+  },
+};
 
 let folder: string;
 let node: RunningNode;
@@ -26,7 +35,7 @@ beforeAll(async () => {
   const rootTokenFile = join(folder, 'root-token');
   writeFileSync(rootTokenFile, secret);
   const haddr = `localhost:${await freePort()}`;
-  node = await startNode({ haddr, tlsDir: join(certificates, 'localhost'), rootTokenFile });
+  node = await startNode({ haddr, tlsDir: join(certificates, 'localhost'), rootTokenFile, dialBackoffMaxMs: 10 });
 });
 
 afterEach(() => {
@@ -48,7 +57,7 @@ it('speaks to nodes with a private authority, and shows its token', async () => 
   await expect(reader.put('billing/7', 'free')).rejects.toMatchObject({ code: 'FORBIDDEN', mayHaveHappened: false });
   const nobody = new RaftdbClient({ endpoints: node.url, tls: { ca } });
   await expect(nobody.get('billing/7')).rejects.toMatchObject({ code: 'UNAUTHENTICATED' });
-  const stranger = new RaftdbClient({ endpoints: node.url, timeoutMs: 1000, token });
+  const stranger = new RaftdbClient({ endpoints: node.url, ...oneAttempt, token });
   await expect(stranger.get('billing/7')).rejects.toThrow(/certificate/);
   await Promise.all([admin, reader, nobody, stranger].map((client) => client.close()));
 });
@@ -93,7 +102,7 @@ it.each<[string, Partial<ClientOptions>, string]>([
   ['a path in place of the CA', { tls: { ca: 'ca.crt' } }, 'INVALID_PARAMETER'],
   ['a token that is no valid header', { token: 'a\nb' }, 'INVALID_PARAMETER'],
 ])('knows that a write did not happen after %s', async (_name, options, code) => {
-  const client = new RaftdbClient({ endpoints: node.url, timeoutMs: 300, ...options });
+  const client = new RaftdbClient({ endpoints: node.url, ...oneAttempt, ...options });
   await expect(client.put('a', 1)).rejects.toMatchObject({ code, mayHaveHappened: false });
   await client.close();
 });
@@ -103,6 +112,6 @@ it.each([
   ['ECONNRESET', true],
 ])('after %s in fetch, mayHaveHappened is %s', async (code, mayHaveHappened) => {
   const transport = new FetchTransport(() => Promise.reject(new TypeError('fetch failed', { cause: { code } })));
-  const client = new RaftdbClient({ endpoints: node.url, timeoutMs: 1, transport });
+  const client = new RaftdbClient({ endpoints: node.url, ...oneAttempt, transport });
   await expect(client.put('a', 1)).rejects.toMatchObject({ mayHaveHappened });
 });

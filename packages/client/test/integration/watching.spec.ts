@@ -3,6 +3,7 @@ import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { RaftdbClient } from '../../src/index.js';
 import type { WatchEvent } from '../../src/index.js';
 import type { TestServer } from '../../src/testing/test-server.js';
+import { startVirtualClock, stopVirtualClock } from '../support/clock.js';
 import { optionsThrough, startTestServer } from '../support/in-memory-server.js';
 import { pause } from '../support/waiting.js';
 
@@ -10,6 +11,7 @@ let server: TestServer;
 let store: RaftdbClient;
 
 beforeEach(async () => {
+  startVirtualClock();
   server = await startTestServer();
   store = new RaftdbClient(server.options());
 });
@@ -17,6 +19,7 @@ beforeEach(async () => {
 afterEach(async () => {
   await store.close();
   await server.stop();
+  stopVirtualClock();
 });
 
 it('says from where a watch goes on that has missed changes, and leaves out none after that', async () => {

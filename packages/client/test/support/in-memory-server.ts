@@ -1,12 +1,34 @@
 import { FetchTransport } from '../../src/index.js';
-import type { ClientOptions, HttpAnswer, HttpRequest } from '../../src/index.js';
+import type { ClientOptions, HttpAnswer, HttpRequest, Transport } from '../../src/index.js';
 import type { TestServer } from '../../src/testing/test-server.js';
+import { holdClock, holdingClock, isClockVirtual } from './clock.js';
 
-/** As it is published: in the sources there is no server. */
+/** As it is published: in the sources there is no server. On the virtual clock its work takes no time. */
 export async function startTestServer(): Promise<TestServer> {
+  const server = await holdClock(startPublished());
+  const [options, skip] = [server.options.bind(server), server.skip.bind(server)];
+  server.skip = (ms) => holdClock(skip(ms));
+  server.options = () => {
+    const own = options();
+    return isClockVirtual() ? { ...own, transport: holdingClock(withoutTimeLimits(own.transport)) } : own;
+  };
+  return server;
+}
+
+async function startPublished(): Promise<TestServer> {
   const path = '../../dist/testing.js';
   const published = (await import(path)) as { readonly TestServer: typeof TestServer };
   return published.TestServer.start();
+}
+
+/** The transport of a test server would enforce the limits of a request in real time. */
+function withoutTimeLimits(transport: Transport): Transport {
+  return {
+    send: (request) => transport.send({ ...request, patienceMs: Infinity, wholeMs: null }),
+    close: () => {
+      transport.close();
+    },
+  };
 }
 
 /** Options of a client whose requests go through `between`, which may lose them or their answers. Any endpoint is the server. */
