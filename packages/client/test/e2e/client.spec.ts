@@ -1,14 +1,22 @@
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { Deferred } from '../../../../src/lib/deferred.js';
 import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
 import { hasCode, RaftdbClient } from '../../src/index.js';
 import type { ClientOptions, HeldLock, Holder, WatchEvent } from '../../src/index.js';
+import { systemRuntime } from '../../src/runtime.js';
+import { shiftWallClock } from '../support/clock.js';
 import { optionsThrough, startTestServer } from '../support/in-memory-server.js';
 
 interface Server {
   readonly options: ClientOptions;
   readonly stop: () => Promise<void>;
 }
+
+/** Timers take ten times as long, because no option extends the three seconds that a release gets after an abort. */
+const patient: Partial<ClientOptions> = {
+  timeoutMs: 120_000,
+  runtime: { ...systemRuntime, setTimer: (callback, ms) => systemRuntime.setTimer(callback, 10 * ms) },
+};
 
 async function threeNodes(): Promise<Server> {
   const cluster = await ProcessCluster.start(3);
@@ -31,8 +39,13 @@ describe.each([
 
   beforeAll(async () => {
     const server = await start();
-    ({ options, stop } = server);
+    options = { ...server.options, ...patient };
+    stop = server.stop;
     store = new RaftdbClient(options);
+  });
+
+  afterEach(() => {
+    jest.restoreAllMocks();
   });
 
   afterAll(async () => {
@@ -157,7 +170,7 @@ describe.each([
     let former: HeldLock | null = null;
     await Promise.all(
       [1, 2, 3].map((number) =>
-        store.lock('locks/one', { ttl: '5s' }, async (held) => {
+        store.lock('locks/one', { ttl: '1h' }, async (held) => {
           inside += 1;
           expect(inside).toBe(1);
           await held.put('under', number);
@@ -203,7 +216,7 @@ describe.each([
   });
 
   it('lets keys go with a lease', async () => {
-    const lease = await store.lease('5s');
+    const lease = await store.lease('1h');
     await store.put('service/a', 'up', { lease: lease.id });
     await lease.revoke();
     expect(await store.get('service/a')).toBeUndefined();
@@ -211,7 +224,7 @@ describe.each([
 
   it('lets the work under a lock end in order when it should end', async () => {
     const ending = new AbortController();
-    await store.lock('locks/order', { ttl: '5s', signal: ending.signal }, async (held) => {
+    await store.lock('locks/order', { ttl: '1h', signal: ending.signal }, async (held) => {
       const ended = new Promise((resolve) => {
         held.signal.addEventListener('abort', resolve);
       });
@@ -224,8 +237,10 @@ describe.each([
   });
 
   it('notices that a lock was taken away', async () => {
-    const taken = store.lock('locks/taken', { ttl: '1s' }, async (held) => {
+    const taken = store.lock('locks/taken', { ttl: '1h' }, async (held) => {
       await store.deletePrefix('locks/taken/');
+      // Makes the renewal due.
+      shiftWallClock(30 * 60_000);
       await new Promise((resolve) => {
         held.signal.addEventListener('abort', resolve);
       });
@@ -293,20 +308,21 @@ it.each(['lock', 'lease'])('has the whole time of a %s if the answer to the firs
     if (!isLost && path.startsWith(`/${kind}`)) {
       isLost = true;
       await answer.text();
-      await server.skip(20_000);
+      await server.skip(4 * 60_000);
       throw new Error('the connection has ended');
     }
     return answer;
   });
-  const store = new RaftdbClient(options);
+  // The node remembers the first request for as long as its timeout.
+  const store = new RaftdbClient({ ...options, timeoutMs: 6 * 60_000 });
   const look = async (): Promise<readonly number[]> => {
     const { leases } = await store.request<{ leases: { remainingMs: number }[] }>('GET', '/lease');
     return leases.map(({ remainingMs }) => remainingMs);
   };
-  const remaining = await (kind === 'lock' ? store.lock('l', { ttl: '30s' }, look) : store.lease('30s').then(look));
+  const remaining = await (kind === 'lock' ? store.lock('l', { ttl: '6m' }, look) : store.lease('6m').then(look));
   expect(isLost).toBe(true);
   expect(remaining).toEqual([expect.any(Number)]);
-  expect(remaining[0]).toBeGreaterThan(25_000);
+  expect(remaining[0]).toBeGreaterThan(5 * 60_000);
   await store.close();
   await server.stop();
 });

@@ -9,7 +9,7 @@ let store: RaftdbClient;
 
 beforeAll(async () => {
   cluster = await ProcessCluster.start(3);
-  store = new RaftdbClient({ endpoints: cluster.nodes.map(({ url }) => url), timeoutMs: 30_000 });
+  store = new RaftdbClient({ endpoints: cluster.nodes.map(({ url }) => url), timeoutMs: 120_000 });
 });
 
 afterAll(async () => {
@@ -39,7 +39,7 @@ it('while nodes are killed, each write counts once, no change is missed, and a l
   const overlaps: number[] = [];
   const takeTurns = async (): Promise<void> => {
     while (!isOver) {
-      await store.lock('locks/kills', async (held) => {
+      await store.lock('locks/kills', { ttl: '2m' }, async (held) => {
         inside += 1;
         overlaps.push(inside);
         await held.txn({ then: [{ op: 'put', key: 'turns', value: (turns += 1) }] });

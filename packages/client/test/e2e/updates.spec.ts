@@ -110,7 +110,12 @@ it('keeps the lease or the remaining ttl of the key, unless it is given another'
 it('lets a key in its last second expire instead of prolonging it', async () => {
   await store.put('n', 5, { ttl: '1s' });
   await server.skip(1);
-  expect(await store.update('n', increment)).toMatchObject({ value: 1 });
+  let calls = 0;
+  const expiringAtRetry = async (count?: number): Promise<number> => {
+    await server.skip((calls += 1) === 2 ? 1000 : 0);
+    return increment(count);
+  };
+  expect(await store.update('n', expiringAtRetry)).toMatchObject({ value: 1 });
 });
 
 it('returns the stored value if the function changes its argument and returns nothing', async () => {
