@@ -1,18 +1,62 @@
-import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { at } from '../../../src/lib/assert.js';
 import { namedNodes, nameOf, rootTokenEnv } from '../../support/golden/named-nodes.js';
 import type { NamedNode } from '../../support/golden/named-nodes.js';
 import { goldenData } from '../../support/golden/golden-files.js';
-import type { GoldenCluster } from '../../support/golden/read-back.js';
+import { files, parts } from '../../support/golden/level-6.js';
+import type { GoldenCluster, GoldenState } from '../../support/golden/read-back.js';
 import { ask } from '../../support/golden/story.js';
 import { raftd } from '../../support/cluster/node-process.js';
+import { TestIssuer } from '../../support/http/test-issuer.js';
 
 /** Processes start slowly on a busy machine. */
 interface Page {
   readonly items: readonly { readonly key: string; readonly modRevision: number; readonly version: number }[];
+}
+
+let issuer: TestIssuer;
+
+beforeAll(async () => {
+  issuer = await TestIssuer.start();
+});
+
+afterAll(async () => {
+  await issuer.stop();
+});
+
+/** A restore leaves out keys with a lease or a time to live. */
+function restoredItems({ keys }: GoldenState): object[] {
+  return keys
+    .filter(({ key }) => !/^(leased|locks)\//.test(key))
+    .map(({ key, value, isBytes }) => ({
+      key,
+      value: JSON.parse(value) as unknown,
+      ...(isBytes === true && { encoding: 'base64' }),
+    }));
+}
+
+/** From level 6 on, files come back byte for byte, and schemas are listed and enforced. */
+async function expectFilesAndSchemas(node: NamedNode, { schemas }: GoldenState): Promise<void> {
+  if (schemas === undefined) {
+    return;
+  }
+  expect((await node.json('/schema')).body).toMatchObject({
+    schemas: schemas.map(({ scope, text }) => ({ ...scope, schema: JSON.parse(text) as unknown })),
+  });
+  for (const part of parts) {
+    for (const { name, body, isBytes } of files) {
+      const response = await node.get(`/key/${part}/files/${name}?raw=true`);
+      expect(response.headers.get('content-type')).toContain(isBytes ? 'application/octet-stream' : 'text/plain');
+      expect(Buffer.from(await response.arrayBuffer())).toEqual(body);
+    }
+    for (const key of ['limit', 'limits/new', 'tree/db/pool']) {
+      const { body } = await node.json(`/key/${part}/${key}`, { method: 'PUT', body: '101' });
+      expect(body).toMatchObject({ code: 'SCHEMA_VIOLATION', violation: { rule: 'maximum' } });
+    }
+  }
 }
 
 describe.each(goldenData())(
@@ -38,6 +82,7 @@ describe.each(goldenData())(
       cpSync(join(folder, part), root, { recursive: true });
       nodes = await namedNodes(ids, {
         folder: root,
+        args: cluster.state.boundTokens === undefined ? [] : ['--jwt-issuers', issuer.setting()],
         env: hasLeasesAndTokens ? rootTokenEnv(root) : {},
         strangers: ['node04'],
       });
@@ -68,7 +113,7 @@ describe.each(goldenData())(
         }
 
         for (const request of requests) {
-          expect(await ask(first, request)).toMatchObject({ ...request });
+          expect(await ask(first, request, issuer)).toMatchObject({ ...request });
         }
         expect(await stateOf(first)).toMatchObject({ revision: state.revision });
 
@@ -81,6 +126,7 @@ describe.each(goldenData())(
         for (const node of nodes) {
           expect((await node.json('/key/new?level=consistent')).body).toEqual({ new: 'new' });
           expect(await stateOf(node)).toMatchObject({ revision: state.revision + 1 });
+          await expectFilesAndSchemas(node, state);
         }
       },
     );
@@ -96,10 +142,7 @@ describe.each(goldenData())(
         node.start();
         await node.ready();
 
-        // A restore leaves out keys with a lease or a time to live.
-        const items = expected.alone.state.keys
-          .filter(({ key }) => !/^(leased|locks)\//.test(key))
-          .map(({ key, value }) => ({ key, value: JSON.parse(value) as unknown }));
+        const items = restoredItems(expected.alone.state);
         expect((await node.json('/key?limit=1000')).body).toMatchObject({ items });
         expect((await node.json('/cluster')).body).toMatchObject({ level: expected.level });
 
@@ -108,6 +151,19 @@ describe.each(goldenData())(
         node.start();
         await node.ready();
         expect((await node.json('/key/new?level=consistent')).body).toEqual({ new: 'new' });
+        await expectFilesAndSchemas(node, expected.alone.state);
+      });
+
+      it('restore its backup into a running cluster', async () => {
+        nodes = await namedNodes(['running'], { folder: root, env: rootTokenEnv(root) });
+        const node = at(nodes, 0);
+        node.start();
+        await node.ready();
+
+        const body = readFileSync(join(folder, 'alone.backup'));
+        expect(await node.json('/restore', { method: 'POST', body })).toMatchObject({ status: 200 });
+        expect((await node.json('/key?limit=1000')).body).toMatchObject({ items: restoredItems(expected.alone.state) });
+        await expectFilesAndSchemas(node, expected.alone.state);
       });
     }
   },

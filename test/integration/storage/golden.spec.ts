@@ -6,10 +6,16 @@ import { encodeText } from '../../../src/lib/bytes.js';
 import { PostgresServer } from '../../support/postgres/postgres-server.js';
 import { loadState } from '../../../src/consensus/start/load-state.js';
 import type { Stores } from '../../../src/consensus/start/load-state.js';
-import { decodeCommand, encodeCommand, KeyValueStore, rootTokenId } from '../../../src/state-machine/index.js';
+import {
+  decodeCommand,
+  encodeCommand,
+  KeyValueStore,
+  readBatchResults,
+  rootTokenId,
+} from '../../../src/state-machine/index.js';
 import { describeWithPostgres } from '../../support/postgres/postgres.js';
 import { goldenData, goldenFolder } from '../../support/golden/golden-files.js';
-import { readBack } from '../../support/golden/read-back.js';
+import { contentsOf, readBack } from '../../support/golden/read-back.js';
 import type { GoldenCluster, GoldenNode } from '../../support/golden/read-back.js';
 import { LocalSqliteStores } from '../../support/storage/local-sqlite-stores.js';
 import { PostgresFixture } from '../../support/storage/postgres-fixture.js';
@@ -160,4 +166,64 @@ it('the data of version 0.3.0 hold what level 5 adds: a capacity, and several at
     await stores.log.close();
     rmSync(copy, { recursive: true, force: true });
   }
+});
+
+describe('the data of version 0.4.0 hold bytes, batches, schemas and bound tokens in the snapshot and in the log', () => {
+  const batchResults = [
+    ...['written', 'written', 'written', 'written', 'written', 'deleted'],
+    ...['conditionFailed', 'schemaViolation', 'forbidden', 'leaseNotFound', 'lockLost'],
+  ];
+
+  /** What the store has of one part of the story. */
+  function heldOf(store: KeyValueStore, part: string): unknown {
+    const { keys, schemas = [], boundTokens = [] } = contentsOf(store);
+    const batch = store.peek().rememberedResult(`batch-${part}`, 'sso:member');
+    return {
+      bytes: keys.filter(({ key, isBytes }) => isBytes === true && key.includes(part)).length,
+      batch: batch?.kind === 'batch' ? [...readBatchResults(batch.results).values()].map(({ kind }) => kind) : [],
+      schemas: schemas.filter(({ scope }) => JSON.stringify(scope).includes(part)).length,
+      boundTokens: boundTokens.filter(({ name }) => name.startsWith(part)).length,
+    };
+  }
+
+  async function expectBothParts(stores: Stores, id: string): Promise<void> {
+    const whole = { bytes: 6, batch: batchResults, schemas: 3, boundTokens: 2 };
+    const none = { bytes: 0, batch: [], schemas: 0, boundTokens: 0 };
+    const store = new KeyValueStore();
+    // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- the port is met by structure
+    const { snapshot, entries } = (await loadState(stores, store, id).finally(() => stores.log.close())).durable;
+    expect([store.level, heldOf(store, 'snapshot'), heldOf(store, 'tail')]).toEqual([6, whole, none]);
+
+    entries
+      .filter(({ kind, index }) => kind === 'command' && index > (snapshot?.lastIncludedIndex ?? 0))
+      .forEach((entry) => store.apply(entry));
+    expect([heldOf(store, 'snapshot'), heldOf(store, 'tail')]).toEqual([whole, whole]);
+  }
+
+  it.each([
+    ['alone', 'alone'],
+    ['sqlite', 'node03'],
+  ])('in %s/%s', async (part, id) => {
+    const copy = mkdtempSync(join(tmpdir(), 'raftdb-golden-'));
+    cpSync(join(goldenFolder, '0.4.0', part, id), copy, { recursive: true });
+    try {
+      await expectBothParts(new LocalSqliteStores(copy, () => undefined), id);
+    } finally {
+      rmSync(copy, { recursive: true, force: true });
+    }
+  });
+
+  describeWithPostgres('in Postgres', () => {
+    it('under node01', async () => {
+      const server = await PostgresServer.start();
+      const fixture = new PostgresFixture(server);
+      try {
+        const text = readFileSync(join(goldenFolder, '0.4.0/postgres/node01.sql'), 'utf8');
+        await server.query(`CREATE SCHEMA ${fixture.schema}; SET search_path TO ${fixture.schema};\n${text}`);
+        await expectBothParts(fixture.start(), 'node01');
+      } finally {
+        await fixture.remove().finally(() => server.stop());
+      }
+    });
+  });
 });

@@ -25,10 +25,12 @@ import { PostgresServer } from '../postgres/postgres-server.js';
 import { assert, at } from '../../../src/lib/assert.js';
 import type { Stores } from '../../../src/consensus/start/load-state.js';
 import { levelMax } from '../../../src/state-machine/index.js';
+import { TestIssuer } from '../http/test-issuer.js';
 import { LocalSqliteStores } from '../storage/local-sqlite-stores.js';
 import { PostgresFixture } from '../storage/postgres-fixture.js';
 import { Coordination } from './coordination.js';
 import { goldenFolder } from './golden-files.js';
+import { Level6 } from './level-6.js';
 import { namedNodes, nameOf, rootTokenEnv } from './named-nodes.js';
 import type { NamedNode } from './named-nodes.js';
 import { readBack } from './read-back.js';
@@ -39,7 +41,8 @@ import type { AnsweredRequest, Texts } from './story.js';
 
 const ids = ['node01', 'node02', 'node03'] as const;
 const learner = 'node04';
-const args = ['--snapshot-entries', '160', '--log-keep-entries', '5'];
+const issuer = await TestIssuer.start();
+const args = ['--snapshot-entries', '160', '--log-keep-entries', '5', '--jwt-issuers', issuer.setting()];
 /** More than enough entries for a snapshot. */
 const fillsMax = 300;
 
@@ -60,7 +63,7 @@ interface Status {
 }
 
 Logger.overrideLogger(false);
-await main();
+await main().finally(() => issuer.stop());
 
 async function main(): Promise<void> {
   const { version } = JSON.parse(readFileSync(new URL('../../../package.json', import.meta.url), 'utf8')) as {
@@ -79,7 +82,7 @@ async function main(): Promise<void> {
       postgres: await makePostgres({ scratch: join(scratch, 'postgres'), to: join(made, 'postgres') }),
     };
     writeFileSync(join(made, 'expected.json'), `${JSON.stringify(expected, null, 1)}\n`);
-    requireNoTraces(made, [scratch, tmpdir(), hostname(), process.cwd()]);
+    requireNoTraces(made, [scratch, tmpdir(), hostname(), process.cwd(), issuer.url]);
     rmSync(folder, { recursive: true, force: true });
     cpSync(made, folder, { recursive: true });
   } finally {
@@ -157,7 +160,9 @@ async function tellAndStop(nodes: readonly NamedNode[]): Promise<Told> {
     await first.json('/join', { method: 'POST', body: JSON.stringify({ id: learner, ...nameOf(learner) }) });
     const beginning = await tellBeginning(first, texts);
     const coordination = new Coordination(first, texts);
+    const level6 = new Level6(first, texts, issuer);
     await coordination.writeAll('snapshot');
+    await level6.writeAll('snapshot');
     const { appliedIndex } = (await statusOf(first)).raft;
     for (let number = 0; !(await haveSnapshots(nodes, appliedIndex)); number += 1) {
       assert(number < fillsMax, 'a snapshot comes in time');
@@ -166,13 +171,14 @@ async function tellAndStop(nodes: readonly NamedNode[]): Promise<Told> {
     const tailAfterIndex = (await statusOf(first)).raft.appliedIndex;
     await coordination.writeLevelDependent();
     await coordination.writeAll('tail');
+    await level6.writeAll('tail');
     if (last !== first) {
       // The restart keeps its write-ahead log short.
       await last.stop('SIGTERM');
       last.start();
       await last.ready();
     }
-    const requests = [...beginning, ...coordination.requests, ...(await tellEnd(first, texts))];
+    const requests = [...beginning, ...coordination.requests, ...level6.requests, ...(await tellEnd(first, texts))];
     const backup = await first.download('/backup');
     return { texts, requests, backup, tailAfterIndex, checksum: await settled(nodes) };
   } finally {

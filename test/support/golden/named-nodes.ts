@@ -44,12 +44,17 @@ export class NamedNode extends NodeProcess {
   }
 
   async download(path: string): Promise<Buffer> {
+    return Buffer.from(await (await this.get(path)).arrayBuffer());
+  }
+
+  /** Sends the root token, and requires success. */
+  async get(path: string): Promise<Response> {
     const response = await fetch(`${this.url}${path}`, {
       headers: this.rootHeaders,
       signal: AbortSignal.timeout(patienceMs),
     });
     assert(response.ok, `GET ${path} succeeds`);
-    return Buffer.from(await response.arrayBuffer());
+    return response;
   }
 }
 

@@ -2,8 +2,8 @@ import { loadState } from '../../../src/consensus/start/load-state.js';
 import type { Stores } from '../../../src/consensus/start/load-state.js';
 import { decodeConfiguration } from '../../../src/raft/index.js';
 import type { DurableState, Member } from '../../../src/raft/index.js';
-import { KeyValueStore } from '../../../src/state-machine/index.js';
-import type { RangeItem } from '../../../src/state-machine/index.js';
+import { KeyValueStore, schemaLevel } from '../../../src/state-machine/index.js';
+import type { RangeItem, Schema, Token } from '../../../src/state-machine/index.js';
 import type { AnsweredRequest } from './story.js';
 import { kept } from '../kept.js';
 import type { Kept } from '../kept.js';
@@ -15,7 +15,12 @@ export interface GoldenState {
   readonly checksum: string;
   readonly idempotencyEntries: number;
   readonly members: readonly Member[];
+  /** Each value is a JSON text. That of bytes is a base64 string. */
   readonly keys: readonly Kept<RangeItem>[];
+  /** Missing below level 6. */
+  readonly schemas?: readonly Schema[];
+  /** Missing below level 6. */
+  readonly boundTokens?: readonly Token[];
 }
 
 /** What is kept of one node beside the state. */
@@ -73,12 +78,20 @@ export async function readBack(
       checksum: store.checksum(),
       idempotencyEntries: store.peek().idempotency.entryCount,
       members: membersOf(durable),
-      keys: store
-        .read()
-        .keyspace.current.list({ prefix: '', after: null, limit: 10_000 })
-        .items.map((item) => kept(item)),
+      ...contentsOf(store),
     },
   };
+}
+
+export function contentsOf(store: KeyValueStore): Pick<GoldenState, 'keys' | 'schemas' | 'boundTokens'> {
+  const { keyspace, schemas, auth } = store.read();
+  const keys = keyspace.current
+    .list({ prefix: '', after: null, limit: 10_000 })
+    .items.map((item) =>
+      item.isBytes === true ? { ...item, value: `"${Buffer.from(item.value).toString('base64')}"` } : kept(item),
+    );
+  const boundTokens = [...auth.tokens.all()].filter(({ binding }) => binding !== undefined);
+  return store.level < schemaLevel ? { keys } : { keys, schemas: schemas.table.all, boundTokens };
 }
 
 function placeOf({ snapshot, entries, hardState }: DurableState): Omit<GoldenNode, 'id' | 'instanceId' | 'bootNumber'> {

@@ -1,4 +1,5 @@
 import type { NodeProcess } from '../cluster/node-process.js';
+import type { TestIssuer } from '../http/test-issuer.js';
 
 /** One request that has one effect and one answer, however often it is sent. */
 export interface KeyedRequest {
@@ -6,6 +7,8 @@ export interface KeyedRequest {
   readonly path: string;
   readonly body?: string;
   readonly headers: Readonly<Record<string, string>>;
+  /** The request is sent with a new JWT that has these claims. */
+  readonly claims?: Readonly<Record<string, unknown>>;
 }
 
 /** A keyed request with the answer that it got; of a refusal, its code: the words may change. */
@@ -14,7 +17,7 @@ export interface AnsweredRequest extends KeyedRequest {
   readonly answer: unknown;
 }
 
-/** What the data are to hold: the JSON text of each key. */
+/** What the data are to hold: the JSON text of each key. That of bytes is a base64 string. */
 export type Texts = Map<string, string>;
 
 /** Keys that a careless store loses, changes or confuses. */
@@ -128,11 +131,17 @@ export async function tellEnd(node: NodeProcess, texts: Texts): Promise<Answered
 }
 
 /** Sends a request. @throws where the answer is none that a keyed request is remembered with. */
-export async function ask(node: NodeProcess, request: KeyedRequest): Promise<AnsweredRequest> {
-  const { method, path, body, headers } = request;
+export async function ask(node: NodeProcess, request: KeyedRequest, issuer?: TestIssuer): Promise<AnsweredRequest> {
+  const { method, path, body, claims } = request;
+  const headers = { ...request.headers, ...(claims && issuer && { authorization: `Bearer ${issuer.jwt(claims)}` }) };
   const { status, body: answer } = await node.json(path, { method, headers, ...(body === undefined ? {} : { body }) });
   if (status !== 200 && status !== 412) {
     throw new Error(`${method} ${path}: ${status} ${JSON.stringify(answer)}`);
+  }
+  if (path === '/batch') {
+    const { results } = answer as { results: { status: number; code?: string }[] };
+    const stable = results.map((each) => (each.code === undefined ? each : { status: each.status, code: each.code }));
+    return { ...request, status, answer: { results: stable } };
   }
   return { ...request, status, answer: status === 200 ? answer : { code: (answer as { code: unknown }).code } };
 }
