@@ -1,9 +1,11 @@
 import type {
   Actor,
   Command,
+  DeleteCommand,
   Lifetime,
   LockCommand,
   Operation,
+  PutCommand,
   Rule,
   TransactionCondition,
 } from '../../../src/state-machine/index.js';
@@ -43,11 +45,11 @@ export function level(to: number, revisionBump = 0): Command {
   return { kind: 'level', level: to, revisionBump };
 }
 
-export function put(keys: string | readonly string[], value = json(1), lifetime?: Lifetime): Command {
+export function put(keys: string | readonly string[], value = json(1), lifetime?: Lifetime): PutCommand {
   return { kind: 'put', entries: [keys].flat().map((key) => ({ key, value })), condition: null, lifetime };
 }
 
-export function remove(key: string): Command {
+export function remove(key: string): DeleteCommand {
   return { kind: 'delete', key, condition: null };
 }
 

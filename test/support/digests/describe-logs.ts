@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from '@jest/globals';
-import { encodeCommand, KeyValueStore } from '../../../src/state-machine/index.js';
+import { encodeCommand, KeyValueStore, schemaBlock } from '../../../src/state-machine/index.js';
 import type { LogDefinition } from './log.js';
 import { recordedFile } from './logs.js';
 import { generatorDigest, replay } from './replay.js';
 import type { Mode, Recorded } from './replay.js';
 
-const engine = { KeyValueStore, encodeCommand };
+const engine = { KeyValueStore, encodeCommand, schemaBlock };
 
 /** Declares the tests that compare each log with its recorded digests. */
 // eslint-disable-next-line jest/no-export -- the specs of both tiers share these tests

@@ -1,4 +1,11 @@
-import type { Actor, Command, CommandResult, encodeCommand, Fence } from '../../../src/state-machine/index.js';
+import type {
+  Actor,
+  Command,
+  CommandResult,
+  encodeCommand,
+  Fence,
+  SchemaCheck,
+} from '../../../src/state-machine/index.js';
 
 /** A log and how it is digested. A recorded log is frozen: to cover new behavior, add another. */
 export interface LogDefinition {
@@ -14,6 +21,7 @@ export interface LogDefinition {
 export interface Target {
   apply(entry: { readonly index: number; readonly timeMs: number; readonly data: Uint8Array }): CommandResult;
   revision(): number;
+  schemaDigest(): number;
   /** Takes a snapshot and a backup, and reads and releases them only after `work`. */
   whileFrozen(work: () => void): void;
 }
@@ -26,6 +34,7 @@ export interface SendOptions {
   readonly retentionMs?: number;
   readonly actor?: Actor;
   readonly fence?: Fence;
+  readonly check?: SchemaCheck;
 }
 
 /** Encodes commands, and gives each its index and time. */
@@ -42,6 +51,11 @@ export class Log {
     return this.target.revision();
   }
 
+  /** The check of a node that has the current schemas, and finds the writes at these positions invalid. */
+  check(...invalid: number[]): SchemaCheck {
+    return { digest: this.target.schemaDigest(), invalid };
+  }
+
   send(command: Command, options: SendOptions = {}): CommandResult {
     return this.sendBytes(this.encode(command, options));
   }
@@ -56,9 +70,9 @@ export class Log {
   }
 
   encode(command: Command, options: SendOptions = {}): Uint8Array {
-    const { key, fingerprint = 'f', retentionMs = 30_000, actor, fence } = options;
+    const { key, fingerprint = 'f', retentionMs = 30_000, actor, fence, check } = options;
     const idempotency = key === undefined ? null : { key, fingerprint, retentionMs };
-    return this.encoder({ command, idempotency, actor, fence });
+    return this.encoder({ command, idempotency, actor, fence, check });
   }
 
   /** Moves the time of later entries, backwards if `ms` is negative. */

@@ -1,8 +1,16 @@
 import { bulkLogs, largeLogs } from './bulk-logs.js';
 import { directedLogs } from './directed-logs.js';
+import { batchLogs } from './level-6/batch-logs.js';
+import { bindingLogs } from './level-6/binding-logs.js';
+import { bytesLogs } from './level-6/bytes-logs.js';
+import { schemaLogs } from './level-6/schema-logs.js';
+import { upgradeLogs } from './level-6/upgrade-logs.js';
+import { widePutLogs } from './level-6/wide-put-logs.js';
 import { longSeededLogs, seededLogs } from './seeded-logs.js';
 
-export const fastLogs = [...seededLogs, ...directedLogs, ...bulkLogs];
+const level6Logs = [...bytesLogs, ...batchLogs, ...schemaLogs, ...bindingLogs, ...upgradeLogs, ...widePutLogs];
+
+export const fastLogs = [...seededLogs, ...directedLogs, ...bulkLogs, ...level6Logs];
 export const slowLogs = [...longSeededLogs, ...largeLogs];
 
 /** Maps the name of each log to its `Recorded` digests. */

@@ -1,5 +1,6 @@
 import type {
   Actor,
+  BatchWrite,
   Command,
   CommandResult,
   Condition,
@@ -7,11 +8,14 @@ import type {
   Lifetime,
   Operation,
   Rule,
+  Schema,
   Transaction,
   TransactionCondition,
+  Value,
 } from '../../../src/state-machine/index.js';
 import * as make from './builders.js';
 import type { Dice } from './dice.js';
+import { attach, bind, bytesChunk, commitWith, detach, identity, schema } from './level-6/builders.js';
 import type { Log } from './log.js';
 
 /** U+E000 to U+FFFF sort after surrogate pairs in UTF-16, and before them in UTF-8. */
@@ -20,13 +24,22 @@ const folders = ['a/', 'a/b/', 'b/', '\u{1f418}/', '\ufffd/'];
 const prefixes = [...folders, 'a', 'a/\ue000', 'b/\u{10ffff}', 'locks/', 'locks/x/', 'none/', ''];
 const lockNames = ['locks/x', 'locks/\ue000', 'locks/\u{1f418}'];
 const values = ['1', '1.0', '"é"', '"\\u00e9"', 'null', '{"a":1,"b":[2]}', '{ "b": [2], "a": 1 }'];
+/** In hexadecimal. `31` is also the JSON text `1`. */
+const bytesValues = ['', '00', '31', 'fffe', 'c328ff', '80'.repeat(400)];
 const leaseIds = [1, 2, 3, 4, 5, 6, Number.MAX_SAFE_INTEGER];
 const ttlsMs = [1000, 3000, 10_000, 60_000];
 
 /** Two tokens share a name. */
 export const clients: readonly Actor[] = [make.actor('ann'), make.actor('bob'), { tokenId: 'ann2', tokenName: 'ann' }];
 
-/** Draws commands on few keys, leases and locks, so that they often meet. */
+/** Two subjects share a token, and one subject has two tokens. */
+export const identities: readonly Actor[] = [identity('team', 'eve'), identity('team', 'joe'), identity('own', 'eve')];
+
+/**
+ * Draws commands on few keys, leases and locks, so that they often meet.
+ *
+ * What a level adds must not use the dice below that level, or the recorded logs change.
+ */
 export class RandomCommands {
   /** The highest level whose commands are drawn. */
   level = 0;
@@ -53,6 +66,10 @@ export class RandomCommands {
       [3, 32, () => this.lockCommand()],
       [4, 5, () => this.tokenCommand()],
       [5, 3, () => this.quotaCommand()],
+      [6, 14, () => this.singlePut(this.bytes())],
+      [6, 24, () => this.batch()],
+      [6, 8, () => (this.dice.chance(55) ? attach(this.schema()) : detach(this.schema().scope))],
+      [6, 3, () => this.bindingCommand()],
     ];
     const allowed = kinds.filter(([level]) => level <= this.level);
     let rest = this.dice.below(allowed.reduce((sum, [, weight]) => sum + weight, 0));
@@ -86,6 +103,11 @@ export class RandomCommands {
     return dice.chance(10) ? [{ access: 'admin' }] : [{ access: 'write', prefix: 'locks/' }, ...dice.some(6, rule)];
   }
 
+  boundToken(id: string): Command {
+    const binding = id === 'team' ? { issuer: 'sso', group: 'team' } : { issuer: 'sso', subject: 'eve' };
+    return bind(id, binding, this.rules());
+  }
+
   private key(): string {
     const { dice } = this;
     return dice.chance(5) ? make.holderKey(...this.place()) : dice.pick(folders) + dice.pick(names);
@@ -93,6 +115,14 @@ export class RandomCommands {
 
   private value(): Uint8Array {
     return this.dice.chance(20) ? make.padded(2 + this.dice.below(900)) : Buffer.from(this.dice.pick(values));
+  }
+
+  private bytes(): Value {
+    return { value: Buffer.from(this.dice.pick(bytesValues), 'hex'), isBytes: true };
+  }
+
+  private jsonOrBytes(): Value {
+    return this.level >= 6 && this.dice.chance(40) ? this.bytes() : { value: this.value() };
   }
 
   private lease(): number {
@@ -144,7 +174,7 @@ export class RandomCommands {
     const [key, is] = [this.key(), dice.pick(['=', '!='] as const)];
     switch (dice.below(this.level < 3 ? 3 : 5)) {
       case 0:
-        return { key, field: 'value', is, value: this.value() };
+        return { key, field: 'value', is, ...this.jsonOrBytes() };
       case 1:
         return { key, field: 'version', is: dice.pick(['=', '!=', '<', '>']), number: dice.below(3) };
       case 2: {
@@ -165,7 +195,7 @@ export class RandomCommands {
     const op = dice.pick(['put', 'put', 'put', 'delete', 'get', 'get', 'list', 'list', 'deletePrefix', 'txn'] as const);
     switch (op) {
       case 'put':
-        return { op, key: this.key(), value: this.value(), lifetime: this.lifetime() };
+        return { op, key: this.key(), ...this.jsonOrBytes(), lifetime: this.lifetime() };
       case 'deletePrefix':
         return { op, prefix: dice.pick(prefixes.slice(1, -1)) };
       case 'list': {
@@ -186,14 +216,24 @@ export class RandomCommands {
       const id = dice.pick(['r1', 'r2']);
       this.restoreSteps = [
         make.beginRestore(id, dice.pick([0, 3, 500, 500, 500])),
-        make.chunk(id, 0, ['a/1', 'a/\uffff', 'a/\u{1f418}']),
+        (this.level >= 6 ? bytesChunk : make.chunk)(id, 0, ['a/1', 'a/\uffff', 'a/\u{1f418}']),
         make.chunk(id, 1, dice.chance(85) ? ['b/1', 'b/2'] : ['b/2', 'b/1']),
-        dice.chance(80) ? make.commit(id, 2, 5) : { kind: 'restore', id, step: 'abort' },
+        dice.chance(80) ? this.commit(id) : { kind: 'restore', id, step: 'abort' },
       ];
     }
     const [step = make.commit('r1', 0, 0)] = this.restoreSteps;
     this.restoreSteps.splice(0, dice.pick([0, 1, 1, 1, 1, 1, 1, 1, 1, 2]));
     return step;
+  }
+
+  private commit(id: string): Command {
+    return this.level >= 6 && this.dice.chance(70)
+      ? commitWith(
+          id,
+          { chunkCount: 2, keyCount: 5 },
+          this.dice.some(3, () => this.schema()),
+        )
+      : make.commit(id, 2, 5);
   }
 
   private leaseCommand(): Command {
@@ -254,6 +294,40 @@ export class RandomCommands {
       announced,
       { kind: 'quota', step: 'forget', id },
       { kind: 'quota', step: 'expire' },
+    ]);
+  }
+
+  private singlePut({ value, isBytes }: Value): BatchWrite['command'] {
+    return { ...make.put(this.key(), value, this.lifetime()), condition: this.condition(), isBytes };
+  }
+
+  private batch(): Command {
+    const { dice } = this;
+    let position = -1;
+    const writes = dice.some(6, (): BatchWrite => {
+      position += dice.pick([1, 1, 1, 3]);
+      const command = dice.chance(70)
+        ? this.singlePut(this.jsonOrBytes())
+        : { ...make.remove(this.key()), condition: this.condition() };
+      return { position, command, fence: dice.chance(12) ? this.fence() : undefined };
+    });
+    return { kind: 'batch', writes };
+  }
+
+  private schema(): Schema {
+    const { dice } = this;
+    const scope = dice.chance(25) ? { key: dice.pick(['a/', 'b/1']) } : { prefix: dice.pick(prefixes) };
+    return schema(scope, dice.pick(['true', '{"type":"number"}', '{ "title": "é" }']), dice.chance(30));
+  }
+
+  private bindingCommand(): Command {
+    const id = this.dice.pick(identities).tokenId;
+    const created = this.boundToken(id);
+    return this.dice.pick<Command>([
+      created,
+      created,
+      { kind: 'rights', step: 'change', id, rules: this.rules() },
+      { kind: 'rights', step: 'remove', id },
     ]);
   }
 }

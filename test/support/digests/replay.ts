@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Hash } from 'node:crypto';
-import type { CommandResult, encodeCommand, KeyValueStore } from '../../../src/state-machine/index.js';
+import type { CommandResult, encodeCommand, KeyValueStore, schemaBlock } from '../../../src/state-machine/index.js';
 import { Log } from './log.js';
 import type { LogDefinition, Target } from './log.js';
 
@@ -8,6 +8,7 @@ import type { LogDefinition, Target } from './log.js';
 export interface Engine {
   readonly KeyValueStore: typeof KeyValueStore;
   readonly encodeCommand: typeof encodeCommand;
+  readonly schemaBlock: typeof schemaBlock;
 }
 
 /** How a log is replayed. No mode may change the digests. */
@@ -56,6 +57,7 @@ export function generatorDigest(engine: Engine, definition: LogDefinition): stri
       return { kind: 'locked', revision, lease: index, ttlMs: 1000, fence: index };
     },
     revision: () => revision,
+    schemaDigest: () => revision,
     whileFrozen: (work) => {
       work();
     },
@@ -92,15 +94,22 @@ class DigestingTarget implements Target {
     return this.store.revision();
   }
 
+  schemaDigest(): number {
+    return this.store.peek().schemas.table.digest;
+  }
+
   whileFrozen(work: () => void): void {
     const snapshot = this.store.snapshot();
-    const { revision, level, keyCount, blocks, release } = this.store.backup();
+    const { revision, level, keyCount, blocks, schemas, release } = this.store.backup();
     work();
     for (const piece of snapshot) {
       this.hash.update(piece);
     }
     snapshot.release();
     this.hash.update(`backup ${revision} ${level} ${keyCount}`);
+    if (schemas.length > 0) {
+      this.hash.update(this.engine.schemaBlock(schemas));
+    }
     for (const block of blocks) {
       this.hash.update(` ${block.length} `).update(block);
     }

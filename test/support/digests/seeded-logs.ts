@@ -1,8 +1,8 @@
-import type { Actor, Command } from '../../../src/state-machine/index.js';
+import type { Actor, Command, SchemaCheck } from '../../../src/state-machine/index.js';
 import * as make from './builders.js';
 import { Dice } from './dice.js';
 import type { Log, LogDefinition, SendOptions } from './log.js';
-import { clients, RandomCommands } from './random-commands.js';
+import { clients, identities, RandomCommands } from './random-commands.js';
 
 interface Profile extends Pick<LogDefinition, 'idempotencyLimits'> {
   readonly seed: number;
@@ -12,6 +12,8 @@ interface Profile extends Pick<LogDefinition, 'idempotencyLimits'> {
   readonly revisionBump?: number;
   /** Draws the commands of level 5 whatever the level of the store is. */
   readonly exceedsLevel?: boolean;
+  /** Leaves out quota commands, which soon make the store refuse most writes. */
+  readonly isUnlimited?: boolean;
   /** Sent again every 40 commands, since random commands undo it. */
   readonly pinned?: Command;
 }
@@ -32,6 +34,24 @@ export const seededLogs: readonly LogDefinition[] = [
   seeded('levels 0, 3 and 5 with revision bumps', { seed: 10, levels: [0, 3, 5], count: 90, revisionBump: 1000 }),
   seeded('later commands at levels 0 and 1', { seed: 11, levels: [0, 1], count: 60, exceedsLevel: true }),
   seeded('later commands at levels 2 to 5', { seed: 12, levels: [2, 3, 4, 5], count: 60, exceedsLevel: true }),
+  seeded('level 6', { seed: 13, levels: [6], count: 500, isUnlimited: true, pinned: make.requireTokens(false) }),
+  seeded('level 6 with tokens required', {
+    seed: 14,
+    levels: [6],
+    count: 400,
+    isUnlimited: true,
+    pinned: make.requireTokens(true),
+  }),
+  seeded('level 6 at the quota', { seed: 15, levels: [6], count: 400, pinned: make.announce(9000, 2000, 'n3') }),
+  seeded('level 6 with a small idempotency table', {
+    seed: 16,
+    levels: [6],
+    count: 200,
+    isUnlimited: true,
+    idempotencyLimits: smallTable,
+  }),
+  seeded('levels 5 and 6', { seed: 17, levels: [5, 6], count: 150 }),
+  seeded('levels 0, 4 and 6 with revision bumps', { seed: 18, levels: [0, 4, 6], count: 90, revisionBump: 1000 }),
 ];
 
 /** Longer logs, for the system tier. */
@@ -89,6 +109,9 @@ class SeededWriter {
         { actor: make.root },
       );
     }
+    if (commands.level >= 6) {
+      log.sendAll([commands.boundToken('team'), commands.boundToken('own')], { actor: make.root });
+    }
     for (const index of make.range(profile.count)) {
       if (profile.pinned !== undefined && index % 40 === 0) {
         log.send(profile.pinned, { actor: make.root });
@@ -101,6 +124,9 @@ class SeededWriter {
   private writeCommand(): void {
     const { log, dice, commands, retriable } = this;
     const [command, options] = retriable.length > 0 && dice.chance(12) ? this.retry() : this.request();
+    if (command.kind === 'quota' && this.profile.isUnlimited === true) {
+      return;
+    }
     if (dice.chance(2)) {
       const bytes = log.encode(command, options);
       log.sendBytes(
@@ -128,20 +154,31 @@ class SeededWriter {
   private request(): [Command, SendOptions] {
     const { dice, commands } = this;
     const command = commands.next();
-    const isForAdmin = commands.level >= 4 && ['rights', 'restore'].includes(command.kind);
+    const isForAdmin = commands.level >= 4 && ['rights', 'restore', 'schema'].includes(command.kind);
     const options = {
       key: dice.chance(35) ? `k${dice.below(80)}` : undefined,
       fingerprint: `${command.kind}${'step' in command ? command.step : ''}`,
       retentionMs: dice.pick([500, 5000, 30_000]),
       actor: isForAdmin && dice.chance(85) ? make.root : this.actor(),
       fence: commands.level >= 3 && dice.chance(7) ? commands.fence() : undefined,
+      check: commands.level >= 6 && ['put', 'batch', 'transaction'].includes(command.kind) ? this.check() : undefined,
     };
     return [command, options];
+  }
+
+  /** Some nodes know no schemas, or outdated ones. */
+  private check(): SchemaCheck | undefined {
+    const { dice, log } = this;
+    const check = dice.chance(12) ? log.check(dice.below(3)) : log.check();
+    return dice.chance(85) ? check : dice.pick([undefined, { ...check, digest: 1 }]);
   }
 
   private actor(): Actor | undefined {
     const particularRoot = { tokenId: `root.${'a'.repeat(16)}`, tokenName: 'root' };
     const actors = [undefined, make.root, make.root, make.root, particularRoot, ...clients, ...clients];
+    if (this.commands.level >= 6) {
+      actors.push(make.root, make.root, ...identities, ...identities);
+    }
     // Level 0 has no actors, and a snapshot of level 3 does not hold the token name of a waiter.
     return [0, 3].includes(this.commands.level) ? undefined : this.dice.pick(actors);
   }
