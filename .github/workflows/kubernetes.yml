@@ -14,8 +14,8 @@ concurrency:
   cancel-in-progress: true
 
 env:
-  # Version 0.3.0, from which the suite upgrades.
-  PREVIOUS_COMMIT: dab5d9ea7a22c36bca3d53a5a2da504b108057e8
+  # Version 0.4.0, from which the suite upgrades.
+  PREVIOUS_COMMIT: f2e9c35495e6d0793e4243a49e621d5230011263
 
 jobs:
   kind:
