@@ -1,10 +1,12 @@
 import { createHmac, randomUUID } from 'node:crypto';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, jest, test } from '@jest/globals';
+import { refreshGapMs } from '../../../src/services/jwt/issuer.js';
 import { JwtVerifier } from '../../../src/services/jwt/jwt-verifier.js';
 import { inSeconds, newKey, TestIssuer } from '../../support/http/test-issuer.js';
 import { bearer, TokenNode } from '../../support/http/token-node.js';
 import { roleCheckOf } from './roles.js';
 import type { Role } from './roles.js';
+import { skipTime } from './skip-time.js';
 
 let issuer: TestIssuer;
 let node: TokenNode;
@@ -20,6 +22,7 @@ beforeAll(async () => {
 });
 
 beforeEach(() => {
+  skipTime(refreshGapMs);
   // A JWT with an unknown key would wait for the next refresh at each operation.
   for (const each of verifier.issuers) {
     const refresh = each.refresh.bind(each);

@@ -8,6 +8,7 @@ import { refreshGapMs } from '../../../src/services/jwt/issuer.js';
 import { bindingLevel, KeyValueStore } from '../../../src/state-machine/index.js';
 import { newKey, TestIssuer } from '../../support/http/test-issuer.js';
 import { bearer, TokenNode } from '../../support/http/token-node.js';
+import { skipTime } from './skip-time.js';
 
 let issuer: TestIssuer;
 let node: TokenNode;
@@ -84,8 +85,8 @@ test("a new JWT does not escape the limit of its token's name", async () => {
 });
 
 test('a new key is accepted at once, at a bounded rate of refreshes and from no address in a JWT', async () => {
-  const sinceMs = performance.now();
   await start();
+  const sinceMs = performance.now();
   expect(await statusOf(issuer.jwt())).toBe(200);
   [issuer.otherKeys, issuer.key] = [[issuer.key.jwk], newKey()];
   const key = newKey();
@@ -94,7 +95,10 @@ test('a new key is accepted at once, at a bounded rate of refreshes and from no 
     { key, header: { jwk: key.jwk, jku: `${issuer.url}/named`, x5u: `${issuer.url}/named` } },
   );
   const jwts = [issuer.jwt(), issuer.jwt({}, { header: { kid: undefined } }), ...Array<string>(30).fill(foreign)];
+  // Half of each gap remains to be observed. All of it would leave a request little time for the refresh itself.
+  skipTime(refreshGapMs / 2);
   expect(await Promise.all(jwts.map(statusOf))).toEqual(jwts.map((jwt) => (jwt === foreign ? 401 : 200)));
+  skipTime(refreshGapMs / 2);
   expect(await statusOf(foreign)).toBe(401);
   expect(issuer.requests).not.toContain('/named');
   expect(issuer.requests.length / 2).toBeLessThanOrEqual(1.1 + (performance.now() - sinceMs) / refreshGapMs);
@@ -105,8 +109,10 @@ test('while the issuer is down, known keys work and others can be retried', asyn
   await start();
   expect(await statusOf(issuer.jwt())).toBe(503);
   issuer.isDown = false;
+  skipTime(refreshGapMs);
   expect(await statusOf(issuer.jwt())).toBe(200);
   issuer.isDown = true;
+  skipTime(refreshGapMs);
   expect([await statusOf(issuer.jwt({}, { key: newKey() })), await statusOf(issuer.jwt())]).toEqual([503, 200]);
 });
 
