@@ -27,7 +27,7 @@ test.each([
     await app.inject({ method: 'DELETE', url: `/lease/${lease}` });
     replicas.verify();
     replicas.reload();
-    const { body } = await app.inject(`/watch?since=${since}&wait=1s`);
+    const { body } = await app.inject(`/watch?since=${since}&wait=1m`);
     expect(body.match(/(?<="key":")./g)?.join('')).toBe(order);
   } finally {
     await http.close();

@@ -225,7 +225,7 @@ test('batches wait while as many of their writes are pending as the node takes, 
   });
   const first = run(puts(10));
   expect(await proposed.promise).toBe(10);
-  const waiting = run(puts(2));
+  const waiting = run(puts(2), { query: '?timeout=1m' });
   expect((await send(puts(2), { query: '?timeout=20ms' })).json()).toMatchObject({ code: 'OVERLOADED' });
   expect((await node.send('PUT', '/key/single', bearer(node.root), 1)).json()).toEqual({ revision: 1 });
   held.resolve();
@@ -243,7 +243,7 @@ test('the audit log has a line for each write', async () => {
       const found = (await readFile(auditFile, 'utf8').catch(() => '')).split('\n').filter(Boolean);
       return found.length < 2 ? null : found.map((line): unknown => JSON.parse(line));
     },
-    { timeoutMs: 5000, failure: () => 'the audit log lacks lines' },
+    { failure: () => 'the audit log lacks lines' },
   );
   await rm(folder, { recursive: true });
   expect(lines).toMatchObject([

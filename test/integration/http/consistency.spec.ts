@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { Configuration } from '../../../src/raft/index.js';
 import type { Member } from '../../../src/raft/index.js';
 import { startHttp } from '../../support/http/http-harness.js';
@@ -26,7 +26,10 @@ beforeEach(async () => {
   await http.app.inject({ method: 'PUT', url: '/key/a', payload: '1' });
 });
 
-afterEach(() => http.close());
+afterEach(() => {
+  jest.restoreAllMocks();
+  return http.close();
+});
 
 describe('levels', () => {
   test.each([
@@ -99,16 +102,11 @@ describe('timeout', () => {
     ['?timeout=1m', 60_000],
     ['?timeout=70', 70],
   ])('the query %j waits at most %i ms', async (query, timeoutMs) => {
-    // What the way here took is taken off, and that is not for this test to say.
-    const expectAlmostAll = () => {
-      expect(http.raft.lastTimeoutMs).toBeLessThanOrEqual(timeoutMs);
-      expect(http.raft.lastTimeoutMs).toBeGreaterThan(0);
-      expect(http.raft.lastTimeoutMs).toBeGreaterThan(timeoutMs - 1000);
-    };
+    jest.spyOn(performance, 'now').mockReturnValue(Math.ceil(performance.now()));
     await http.app.inject(`/key/a${query}`);
-    expectAlmostAll();
+    expect(http.raft.lastTimeoutMs).toBe(timeoutMs);
     await http.app.inject({ method: 'PUT', url: `/key/a${query}`, payload: '1' });
-    expectAlmostAll();
+    expect(http.raft.lastTimeoutMs).toBe(timeoutMs);
   });
 
   test.each(['0', '0s', '-1', '1h', '1.5s', '11m', 'x', ''])('timeout=%s is refused', async (timeout) => {

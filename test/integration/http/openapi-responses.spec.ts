@@ -136,7 +136,7 @@ test('leases and locks', async () => {
     '/lock/l',
     '/key?prefix=l',
     '/key?delimiter=/',
-    '/watch?lock=l&wait=1s',
+    '/watch?lock=l&wait=1m',
   );
   await expectStatus(409, 'POST /lock/l', { body: { ttl: '1h' } });
   await ok(`DELETE /lock/l?fence=${fence}`);
@@ -148,7 +148,7 @@ test('leases and locks', async () => {
 
 test('polled watches', async () => {
   const queries = ['initial=true', 'since=1&previous=true', 'since=1&keysOnly=true', 'lock=l'];
-  await read('/watch?wait=1ms', ...queries.map((query) => `/watch?wait=1s&${query}`));
+  await read('/watch?wait=1ms', ...queries.map((query) => `/watch?wait=1m&${query}`));
 });
 
 test('a streamed watch', async () => {

@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import { once } from 'node:events';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { encodeText } from '../../../src/lib/bytes.js';
 import { Deferred } from '../../../src/lib/deferred.js';
 import { encodeCommand } from '../../../src/state-machine/index.js';
@@ -93,10 +93,17 @@ describe('what the parser refuses is a problem and closes the connection', () =>
 describe('slow clients', () => {
   let slow: HttpHarness;
   let slowPort: number;
+  let headersTimeout: number;
 
   beforeAll(async () => {
     slow = await startHttp({ httpHeaderTimeoutMs: 100, httpRequestTimeoutMs: 200 });
     slowPort = await listenOnLoopback(slow.app);
+    ({ headersTimeout } = slow.app.getHttpServer());
+  });
+
+  beforeEach(() => {
+    // On a busy machine even complete headers can be read too late, so their timeout applies only where it is the subject.
+    slow.app.getHttpServer().headersTimeout = 0;
   });
 
   afterAll(() => slow.close());
@@ -105,7 +112,10 @@ describe('slow clients', () => {
     ['headers', 'GET /key/a HTTP/1.1\r\nHost: a\r\nX-'],
     ['a body', 'POST /key HTTP/1.1\r\nHost: a\r\nContent-Length: 100\r\n\r\n{"a"'],
     ['a value', 'PUT /key/a HTTP/1.1\r\nHost: a\r\nContent-Length: 100\r\n\r\n{"a"'],
-  ])('%s that do not end: 408', async (_what, bytes) => {
+  ])('%s that do not end: 408', async (what, bytes) => {
+    if (what === 'headers') {
+      slow.app.getHttpServer().headersTimeout = headersTimeout;
+    }
     const answer = await exchange(slowPort, bytes);
     expect(answer.status).toBe(408);
     expect(problemOf(answer)).toMatchObject({ code: 'REQUEST_TIMEOUT' });

@@ -144,7 +144,7 @@ describe('bytes in JSON', () => {
   });
 
   test('are marked in a watch, as a value and as a previous one', async () => {
-    const { body } = await ask('GET', `/watch?key=shown/a&previous=true&since=${first - 1}&wait=1s`);
+    const { body } = await ask('GET', `/watch?key=shown/a&previous=true&since=${first - 1}&wait=1m`);
     const revisions = (version: number) => ({ createRevision: first, modRevision: first + version - 1, version });
     const change = { type: 'put', key: 'shown/a' };
     expect((body.events as { changes?: object[] }[]).flatMap(({ changes = [] }) => changes)).toEqual([

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { Configuration } from '../../../src/raft/index.js';
 import { encodeCommand } from '../../../src/state-machine/index.js';
 import { transactionExamples } from '../../../src/http/routes/kv/txn-examples.js';
@@ -316,9 +316,10 @@ describe('with an Idempotency-Key', () => {
 });
 
 test('waits as long as the request says', async () => {
+  const clock = jest.spyOn(performance, 'now').mockReturnValue(Math.ceil(performance.now()));
   await send({ then: [put('timed')] }, {}, '?timeout=4321');
-  expect(http.raft.lastTimeoutMs).toBeGreaterThan(3000);
-  expect(http.raft.lastTimeoutMs).toBeLessThanOrEqual(4321);
+  clock.mockRestore();
+  expect(http.raft.lastTimeoutMs).toBe(4321);
 });
 
 test('sends clients to the leader if they ask for it', async () => {

@@ -1,8 +1,10 @@
 import { setImmediate } from 'node:timers/promises';
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { encodeText } from '../../../src/lib/bytes.js';
+import { WatchHub } from '../../../src/services/watch/hub/hub.js';
 import { encodeCommand } from '../../../src/state-machine/index.js';
 import type { Command } from '../../../src/state-machine/index.js';
+import { until } from '../../support/eventually.js';
 import { raiseLevel, startHttp } from '../../support/http/http-harness.js';
 import type { HttpHarness } from '../../support/http/http-harness.js';
 import { EventReader } from '../../support/watch/events.js';
@@ -16,6 +18,10 @@ beforeAll(async () => {
   raiseLevel(http.store);
   await http.app.listen(0, '127.0.0.1');
   origin = await http.app.getUrl();
+});
+
+afterEach(() => {
+  jest.restoreAllMocks();
 });
 
 afterAll(() => http.close());
@@ -189,10 +195,17 @@ describe('one answer', () => {
 
   test('is empty when the time is over, with the place that was reached', async () => {
     const revision = await put('b', '1');
-    expect(await get(`?key=a&since=${revision - 1}&wait=50ms`)).toEqual({
-      status: 200,
-      body: { revision, events: [] },
-    });
+    // The wait ends by hand, once the reader has caught up. A real timer could fire before that.
+    const timers = jest.spyOn(globalThis, 'setTimeout');
+    const add = jest.spyOn(WatchHub.prototype, 'add');
+    const waiting = get(`?key=a&since=${revision - 1}&wait=123s`);
+    await watched(1);
+    const [hub, reader] = [add.mock.contexts[0] as WatchHub, add.mock.results[0]?.value as ReturnType<WatchHub['add']>];
+    await until(() => hub.reachedBy(reader) !== null, 'the reader has caught up');
+    const [endWait] = timers.mock.calls.find(([, ms]) => ms === 123_000) ?? [];
+    expect(endWait).toBeDefined();
+    endWait?.();
+    expect(await waiting).toEqual({ status: 200, body: { revision, events: [] } });
   });
 
   test('has everything, however much it is', async () => {
