@@ -1,7 +1,7 @@
 import { createServer } from 'node:http';
 import type { Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { afterEach, describe, expect, it } from '@jest/globals';
+import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { askUntilSteady, roundsInTurns } from '../../../scripts/bench/load/block.js';
 import { answerIn } from '../../../scripts/bench/load/clients.js';
 import type { BenchRequest } from '../../../scripts/bench/load/requests.js';
@@ -16,6 +16,7 @@ const requests: BenchRequest[] = [
 const servers: Server[] = [];
 
 afterEach(() => {
+  jest.restoreAllMocks();
   for (const server of servers.splice(0)) {
     server.close();
     server.closeAllConnections();
@@ -50,6 +51,13 @@ async function serving(answer: (number: number, response: ServerResponse) => voi
   return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, seen, connections };
 }
 
+/** Stops the clock of the load generator, so that its time is over only when the server says so. */
+function manualClock(): { nowMs: number } {
+  const clock = { nowMs: 0 };
+  jest.spyOn(performance, 'now').mockImplementation(() => clock.nowMs);
+  return clock;
+}
+
 /** With a rate of a hundred a second these are twenty requests, one every 10 ms. */
 const load = { requests, clients: 50, seconds: 0.2 };
 
@@ -76,17 +84,21 @@ describe('requests by the clock', () => {
   });
 
   it('count from when they were due, also where they wait for a connection', async () => {
+    const clock = manualClock();
     const { url, connections } = await serving((number, response) => {
-      setTimeout(() => response.end('{}'), number === 0 ? 100 : 0);
+      clock.nowMs += number === 0 ? 150 : 5;
+      response.end('{}');
     });
     const { accepted, served } = await offer({ ...load, url, clients: 1 }, 100);
     expect(connections.most).toBe(1);
-    // The ten that were due in the first 100 ms waited, each less than the one before.
+    // Those that were due in the first 150 ms waited, each less than the one before.
     expect(accepted.p50Ms).toBeGreaterThan(served.p50Ms);
   });
 
   it('may be refused or have no answer, and the client goes on with a new connection', async () => {
+    const clock = manualClock();
     const { url } = await serving((number, response) => {
+      clock.nowMs += 10;
       if (number === 2) {
         response.socket?.destroy();
       } else if (number < 2) {
@@ -98,15 +110,15 @@ describe('requests by the clock', () => {
     });
     const { accepted, unsent, ...rest } = await offer({ ...load, url, clients: 2 }, 100);
     expect(rest).toMatchObject({ refused: { count: 2 }, refusedWithoutRetryAfter: 1, others: 1 });
-    // On a busy machine two connections are not enough for the last requests.
-    expect(accepted.count + unsent).toBe(17);
-    expect(accepted.count).toBeGreaterThan(2);
+    expect([accepted.count, unsent]).toEqual([17, 0]);
   });
 });
 
 it('clients that wait send again once they are answered, until time is over', async () => {
+  const clock = manualClock();
   const { url, seen, connections } = await serving((_number, response) => {
-    setTimeout(() => response.end('{}'), 20);
+    clock.nowMs += 20;
+    response.end('{}');
   });
   const { accepted } = await offer({ ...load, url, clients: 4 });
   expect(connections.most).toBe(4);
