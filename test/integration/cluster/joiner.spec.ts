@@ -61,7 +61,7 @@ function start(...targets: readonly string[]) {
     self,
     signal: stop.signal,
     client: MemberClient.plain,
-    log: new QuietLog({ log: (line) => lines.push(line), warn: () => undefined }, performance),
+    log: new QuietLog({ log: (line) => lines.push(line), warn: () => undefined }, { now: () => 0 }),
     backoff: new Backoff({ firstMs: 1, maxMs: 4 }, Math),
   });
   return { result, lines, stop };

@@ -12,8 +12,15 @@ import { MemberClient } from '../../../src/cluster/asking/member-client.js';
 import type { MembersFile } from '../../../src/cluster/removal/members-file.js';
 import { MembershipWatch } from '../../../src/cluster/removal/membership-watch.js';
 
-/** Looks follow each other at twice this time, in milliseconds. */
-const electionTimeoutMs = 5;
+/** Also the timeout of each request to a member. */
+const electionTimeoutMs = 60_000;
+
+/** Shortens the interval alone, to 10 ms. */
+class FrequentWatch extends MembershipWatch {
+  protected override lookEvery(intervalMs: number): void {
+    super.lookEvery((5 * intervalMs) / electionTimeoutMs);
+  }
+}
 
 let leader: Server;
 let watch: MembershipWatch;
@@ -76,7 +83,7 @@ beforeEach(async () => {
   };
   const file = { hasPlace: false, hasNoPlaceFor: () => false };
   const options = { electionTimeoutMs, join: [], haddr: 'n2.test:1' };
-  watch = new MembershipWatch(
+  watch = new FrequentWatch(
     raft as unknown as RaftService,
     file as unknown as MembersFile,
     options as unknown as Settings,
