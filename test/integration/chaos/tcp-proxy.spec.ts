@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { Random } from '../../../src/lib/random.js';
 import { Link, passing } from '../../tools/chaos/network/link.js';
@@ -211,4 +211,6 @@ describe('TcpProxy', () => {
 /** That something does not arrive has no event: time in which it would have. */
 async function aWhile(): Promise<void> {
   await sleep(50);
+  // After a stall the timer fires before the sockets are read.
+  await nextTurn();
 }
