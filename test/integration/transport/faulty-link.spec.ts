@@ -131,8 +131,9 @@ async function deafPeer(versions = ownVersions): Promise<{ member: Member; close
 describe('a link that is cut without a word', () => {
   it('is noticed, and dialled again once it is healed', async () => {
     const logger = new LogLines();
-    const a = await TestPeer.start('a', { logger });
-    const b = await TestPeer.start('b', { logger });
+    // Only these timeouts end a connection that was dialled while the link was cut.
+    const a = await TestPeer.start('a', { logger, dialTimeoutMs: 2000 });
+    const b = await TestPeer.start('b', { logger, helloTimeoutMs: 5000 });
     peers.push(a, b);
     proxy = await Proxy.to(b.port);
     a.identify();

@@ -26,10 +26,10 @@ const testOptions: TransportOptions = {
   bindPort: 0,
   frameBytesMax: 8 * 1024 * 1024,
   outboxBytesMax: 64 * 1024 * 1024,
-  dialTimeoutMs: 2000,
   dialBackoffMaxMs: 100,
-  helloTimeoutMs: 5000,
-  // Longer than a test waits, so that it never closes a connection in place of the check under test.
+  // Longer than a test waits, so that they never close a connection in place of the check under test.
+  dialTimeoutMs: 600_000,
+  helloTimeoutMs: 600_000,
   frameTimeoutMs: 600_000,
   peerConnectionsMax: 256,
 };

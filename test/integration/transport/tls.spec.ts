@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { connect as connectPlain } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { until } from '../../support/eventually.js';
 import { freePorts } from '../../support/ports.js';
 import { issueCertificate, makeAuthority } from '../../../src/tls/issue-certificates.js';
@@ -10,9 +10,6 @@ import type { IssuedCertificate } from '../../../src/tls/issue-certificates.js';
 import { RenewedCertificates } from '../../../src/tls/renewed-certificates.js';
 import type { PeerTls } from '../../../src/transport/links/transport-options.js';
 import { LogLines, TestPeer } from './peers.js';
-
-// A busy machine is slow, not wrong.
-jest.setTimeout(60_000);
 
 const dayMs = 24 * 3_600_000;
 const valid = { notBefore: new Date(Date.now() - dayMs), notAfter: new Date(Date.now() + dayMs) };
