@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { freePorts } from '../../support/ports.js';
 import { NodeProcess, raftd } from '../../support/cluster/node-process.js';
 import { read } from '../../support/http/http-client.js';
-import { ProcessCluster } from '../../support/cluster/process-cluster.js';
+import { ProcessCluster, stableLeader } from '../../support/cluster/process-cluster.js';
 
 const bump = 1_000_000_000;
 const keyCount = 3000;
@@ -17,7 +17,8 @@ let savedRevision: number;
 
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'raftdb-backup-'));
-  cluster = await ProcessCluster.start(3);
+  // Requests outlast an election that a stall causes or prolongs.
+  cluster = await ProcessCluster.start(3, ['--request-timeout-ms=30000']);
   const { leader } = await cluster.roles(cluster.node('node01'));
   for (let first = 0; first < keyCount; first += 1000) {
     const entries = Array.from({ length: 1000 }, (_, n) => [`k${first + n}`, `${'x'.repeat(200)}${first + n}`]);
@@ -117,7 +118,7 @@ describe('raftd restore', () => {
         http: `127.0.0.1:${ports[2 * position] ?? 0}`,
         raft: `127.0.0.1:${ports[2 * position + 1] ?? 0}`,
       };
-      return new NodeProcess({ id: `new0${position + 1}`, folder, ...addresses });
+      return new NodeProcess({ id: `new0${position + 1}`, folder, ...addresses }, stableLeader);
     }) as [NodeProcess, NodeProcess];
     const flags = ['-id', first.id, '-haddr', first.addresses.http, '-raddr', first.addresses.raft, first.dataDir];
     const { code, output } = await restoreData(file, '--bump-revision', '500', ...flags);

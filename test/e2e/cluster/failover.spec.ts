@@ -7,7 +7,8 @@ let cluster: ProcessCluster;
 
 describe('a leader that is killed', () => {
   beforeAll(async () => {
-    cluster = await ProcessCluster.start(3);
+    // Requests outlast an election that a stall causes or prolongs.
+    cluster = await ProcessCluster.start(3, ['--request-timeout-ms=30000']);
   });
 
   afterAll(() => cluster.destroy());

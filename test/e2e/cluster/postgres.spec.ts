@@ -13,7 +13,8 @@ let cluster: ProcessCluster;
 beforeAll(async () => {
   // A server of our own, since it is stopped; each node has a schema of its own in it.
   server = await PostgresServer.start({ settings: [] });
-  cluster = await ProcessCluster.start(3, [], { env: variables });
+  // Requests outlast an election that a stall causes or prolongs.
+  cluster = await ProcessCluster.start(3, ['--request-timeout-ms=30000'], { env: variables });
 });
 
 afterAll(async () => {
@@ -22,7 +23,7 @@ afterAll(async () => {
 });
 
 function variables(): Record<string, string> {
-  return { RAFTDB_STORAGE: 'postgres', RAFTDB_POSTGRES_URL: server.url, RAFTDB_POSTGRES_TIMEOUT_MS: '3000' };
+  return { RAFTDB_STORAGE: 'postgres', RAFTDB_POSTGRES_URL: server.url };
 }
 
 /** Writes through two nodes while something happens to the third or to the server; nothing acknowledged is lost. */

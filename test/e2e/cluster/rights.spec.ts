@@ -5,7 +5,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { joinSecretFrom } from '../../../src/services/auth/credentials.js';
 import type { NodeProcess } from '../../support/cluster/node-process.js';
-import { ProcessCluster } from '../../support/cluster/process-cluster.js';
+import { ProcessCluster, stableLeader } from '../../support/cluster/process-cluster.js';
 
 const rootSecret = '0123456789abcdef'.repeat(4);
 const root = { authorization: `Bearer root.${rootSecret}` };
@@ -52,7 +52,7 @@ async function statusesDuring(node: NodeProcess, work: Promise<unknown>): Promis
 }
 
 it('a running cluster gets tokens while clients write, and nobody comes in without one afterwards', async () => {
-  cluster = await ProcessCluster.start(3, flags.slice(0, 0));
+  cluster = await ProcessCluster.start(3, stableLeader);
   const [first, second, third] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
   let isOver = false;
   let headers: Record<string, string> = {};
@@ -101,6 +101,9 @@ it('a running cluster gets tokens while clients write, and nobody comes in witho
 
 it('a node that was down meanwhile lets nobody in either, at no moment', async () => {
   const [first, , third] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
+  // No election would replace a killed leader.
+  const transfer = { method: 'POST', headers: root, body: JSON.stringify({ id: first.id }) };
+  expect((await first.json('/cluster/leader', transfer)).status).toBe(200);
   const gone = await tokenOf(first, 'gone', [{ access: 'read', prefix: '' }]);
   await third.stop('SIGKILL');
   const [id = ''] = gone.split('.');
@@ -132,7 +135,7 @@ it('a revoked token ends its watches at every node', async () => {
 });
 
 it('a new cluster with a root token lets nobody in without one, and its nodes join by themselves', async () => {
-  const guarded = ProcessCluster.start(3, flags);
+  const guarded = ProcessCluster.start(3, [...flags, ...stableLeader]);
   const other = await guarded;
   try {
     for (const node of other.nodes) {
@@ -155,7 +158,9 @@ it('no secret is in files, logs, metrics, settings or backups', async () => {
       Buffer.from(await (await fetch(`${node.url}${path}`, { headers })).arrayBuffer()),
     ),
   );
-  await Promise.all(cluster.nodes.map((each) => each.stop('SIGTERM')));
+  // The node that saw the secrets flushes its output. The last leader would wait in vain for a successor.
+  await node.stop('SIGTERM');
+  await Promise.all(cluster.nodes.map((each) => each.stop('SIGKILL')));
   const stored = join(node.dataDir, '..');
   for (const name of await readdir(stored, { recursive: true, withFileTypes: true })) {
     if (name.isFile()) {

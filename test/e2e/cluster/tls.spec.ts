@@ -2,7 +2,6 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { askNode } from '../../support/cluster/ask-node.js';
 import { NodeCluster } from '../../support/cluster/node-cluster.js';
 import type { NodePlan } from '../../support/cluster/launched-node.js';
 import { at } from '../../../src/lib/assert.js';
@@ -58,8 +57,10 @@ it('a cluster moves to TLS node by node, while clients write', async () => {
   await writers.stop();
   expect(writers.failed).toEqual([]);
   const { plan } = at(cluster.nodes, 0);
-  const found = await askNode(plan, '/key?prefix=writer&countOnly=true&level=consistent');
-  expect(JSON.parse(found?.text ?? '')).toMatchObject({ count: writers.acknowledged.length });
+  const found = await client.ask(
+    `https://${plan.httpAddr}/key?prefix=writer&countOnly=true&level=consistent&timeout=10s`,
+  );
+  expect(JSON.parse(found.text)).toMatchObject({ count: writers.acknowledged.length });
   // Without TLS there is no way in any more.
-  expect(await askNode({ httpAddr: plan.httpAddr }, '/livez')).toMatchObject({ status: 400 });
+  expect(await client.ask(`http://${plan.httpAddr}/livez`)).toMatchObject({ status: 400 });
 });
