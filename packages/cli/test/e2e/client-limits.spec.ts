@@ -30,11 +30,14 @@ test('import, backup, restore and export complete at one request per second', as
 
 test('a limit is announced once, and --timeout ends the retries', async () => {
   const body = JSON.stringify({ code: 'TOO_MANY_REQUESTS', detail: 'Over the limit.', limit: 'requests' });
+  // The second pause would outlast the timeout, but not the default of 15 s.
+  const pauses = ['1', '10'];
+  let requests = 0;
   await withServer(
-    (_request, response) => response.writeHead(429, { 'retry-after': '1' }).end(body),
+    (_request, response) => response.writeHead(429, { 'retry-after': pauses[requests++] ?? '1' }).end(body),
     async (endpoint) => {
-      const { code, errors } = await raftctl('get', 'a', '--endpoints', endpoint, '--timeout', '2s');
-      expect(code).toBe(5);
+      const { code, errors } = await raftctl('get', 'a', '--endpoints', endpoint, '--timeout', '10s');
+      expect([code, requests]).toEqual([5, 2]);
       expect(errors.match(/Backing off/g)).toHaveLength(1);
       expect(errors).toContain('Over the limit.');
     },
