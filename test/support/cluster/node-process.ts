@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { assert } from '../../../src/lib/assert.js';
-import { patienceMs, until } from '../eventually.js';
+import { eventually, patienceMs } from '../eventually.js';
 import { mainFile } from './build.js';
 import { environmentWithoutSettings, LaunchedNode } from './launched-node.js';
 import type { LaunchOptions } from './launched-node.js';
@@ -114,15 +114,16 @@ export class NodeProcess {
 
   /** Asks again every few milliseconds until `condition` holds; a refused connection counts as not yet. */
   async until(condition: () => Promise<boolean>, what: string): Promise<void> {
-    const expected = `${this.id} is ${what}; see ${this.logFile}`;
-    await until(async () => {
+    const failure = (): string => `${this.id} is not ${what}; see ${this.logFile}`;
+    const read = async (): Promise<true | null> => {
       const wasRunning = this.pid !== null;
       const holds = await condition().catch(() => false);
       if (!holds && !wasRunning) {
-        throw new Error(`the process ended before ${expected}`);
+        throw new Error(failure());
       }
-      return holds;
-    }, expected);
+      return holds || null;
+    };
+    await eventually(read, { failure });
   }
 
   /** One request. @throws when there is no answer within a generous time: a node always answers. */
