@@ -70,13 +70,14 @@ describe('a node that was away', () => {
     const away = followers[0] ?? leader;
     await away.stop('SIGKILL');
     let written = 0;
-    const work = { isOver: false };
-    const writing = (async () => {
-      for (; !work.isOver; written += 1) {
+    const writeWhile = async (goesOn: () => boolean) => {
+      for (; goesOn(); written += 1) {
         await tryPut(leader, `away-${written % 300}`, `value ${written}`);
       }
-    })();
-    await leader.until(() => Promise.resolve(written > 1000), 'written to');
+    };
+    await writeWhile(() => written <= 1000);
+    const work = { isOver: false };
+    const writing = writeWhile(() => !work.isOver);
     away.start();
     await away.ready();
     await away.until(async () => {
