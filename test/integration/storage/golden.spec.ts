@@ -13,18 +13,27 @@ import {
   readBatchResults,
   rootTokenId,
 } from '../../../src/state-machine/index.js';
-import { describeWithPostgres } from '../../support/postgres/postgres.js';
+import { describeWithPostgres, hasPostgres } from '../../support/postgres/postgres.js';
 import { goldenData, goldenFolder } from '../../support/golden/golden-files.js';
 import { contentsOf, readBack } from '../../support/golden/read-back.js';
 import type { GoldenCluster, GoldenNode } from '../../support/golden/read-back.js';
 import { LocalSqliteStores } from '../../support/storage/local-sqlite-stores.js';
 import { PostgresFixture } from '../../support/storage/postgres-fixture.js';
 
-/** A server takes its time to start. */
 /** What each start opens: the same data, by a process of its own. */
 type Start = () => Stores;
 
 const all = goldenData();
+
+let server: PostgresServer;
+
+if (hasPostgres) {
+  beforeAll(async () => {
+    server = await PostgresServer.start();
+  });
+
+  afterAll(() => server.stop());
+}
 
 /** The data are what they were, can be written, and can be opened once more. */
 async function isUsable(start: Start, { state }: GoldenCluster, node: GoldenNode, hasTokens: boolean): Promise<void> {
@@ -94,16 +103,6 @@ describe.each(all)('data that version $expected.version left', ({ folder, expect
   });
 
   describeWithPostgres('in Postgres', () => {
-    let server: PostgresServer;
-
-    beforeAll(async () => {
-      server = await PostgresServer.start();
-    });
-
-    afterAll(async () => {
-      await server.stop();
-    });
-
     it.each(postgres.nodes)('under $id are read, written and read again', async (node) => {
       const fixture = new PostgresFixture(server);
       const text = readFileSync(join(folder, 'postgres', `${node.id}.sql`), 'utf8');
@@ -215,14 +214,13 @@ describe('the data of version 0.4.0 hold bytes, batches, schemas and bound token
 
   describeWithPostgres('in Postgres', () => {
     it('under node01', async () => {
-      const server = await PostgresServer.start();
       const fixture = new PostgresFixture(server);
       try {
         const text = readFileSync(join(goldenFolder, '0.4.0/postgres/node01.sql'), 'utf8');
         await server.query(`CREATE SCHEMA ${fixture.schema}; SET search_path TO ${fixture.schema};\n${text}`);
         await expectBothParts(fixture.start(), 'node01');
       } finally {
-        await fixture.remove().finally(() => server.stop());
+        await fixture.remove();
       }
     });
   });
