@@ -25,15 +25,17 @@ const withBundledNest = {
 
 /** The folder of a spec is its tier. docs/testing.md says when each tier runs. */
 function tier(name, otherFolders = []) {
-  const folders = [`test/${name}`, `{packages,examples}/*/test/${name}`, ...otherFolders];
-  return { ...common, displayName: name, testMatch: folders.map((folder) => `<rootDir>/${folder}/**/*.spec.ts`) };
+  // Jest does not escape <rootDir> correctly, so a bracket in the path would hide every spec.
+  const root = import.meta.dirname.replace(/\W/g, '.');
+  const folders = [`test/${name}`, `(packages|examples)/[a-z-]+/test/${name}`, ...otherFolders];
+  return { ...common, displayName: name, testRegex: folders.map((folder) => `^${root}/${folder}/.*[.]spec[.]ts$`) };
 }
 
 /** @type {import('jest').Config} */
 export default {
   projects: [
     {
-      ...tier('unit', ['src', 'packages/*/src']),
+      ...tier('unit', ['src', '(packages|examples)/[a-z-]+/src']),
       ...withBundledNest,
       // This tier needs no build.
       moduleNameMapper: {
