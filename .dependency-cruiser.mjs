@@ -89,7 +89,7 @@ const tests = [
     from: { pathNot: `(^|/)test/${tier}/` },
     to: { path: `(^|/)test/${tier}/` },
   },
-  { name: 'support-imports-no-tool', from: { path: '^test/support/' }, to: { path: '^test/tools/' } },
+  { name: 'support-imports-no-tool', from: { path: '(^|/)test/support/' }, to: { path: '^test/tools/' } },
   { name: 'source-imports-no-test', from: { path: source, pathNot: '\\.spec\\.ts$' }, to: { path: '(^|/)test/' } },
   {
     name: 'units-open-no-sockets',

@@ -1,7 +1,7 @@
 import { IncomingMessage, ServerResponse } from 'node:http';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it } from '@jest/globals';
-import { BATCH_REQUESTS_MAX, inBatches } from './in-batches.js';
+import { BATCH_REQUESTS_MAX, inBatches } from '../../../src/http/limits/in-batches.js';
 
 function server(): { started: unknown[]; receive: (url: string) => { destroyed: boolean } } {
   const started: unknown[] = [];
