@@ -15,13 +15,14 @@ export async function eventually<Result>(
   read: () => Promise<Result | null> | Result | null,
   { failure, timeoutMs = patienceMs, intervalMs = 20 }: PollOptions,
 ): Promise<Result> {
-  const untilMs = performance.now() + timeoutMs;
+  // Tests freeze or fake the other clocks.
+  const untilSeconds = process.uptime() + timeoutMs / 1000;
   for (;;) {
     const result = await read();
     if (result !== null) {
       return result;
     }
-    if (performance.now() > untilMs) {
+    if (process.uptime() > untilSeconds) {
       throw new Error(failure());
     }
     await sleep(intervalMs);
@@ -29,6 +30,6 @@ export async function eventually<Result>(
 }
 
 /** As {@link eventually}, for a condition. */
-export async function until(holds: () => Promise<boolean> | boolean, what: string = String(holds)): Promise<void> {
+export async function until(holds: () => Promise<boolean> | boolean, what = String(holds)): Promise<void> {
   await eventually(async () => (await holds()) || null, { failure: () => `timed out waiting for: ${what}` });
 }

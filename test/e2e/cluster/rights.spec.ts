@@ -158,9 +158,7 @@ it('no secret is in files, logs, metrics, settings or backups', async () => {
       Buffer.from(await (await fetch(`${node.url}${path}`, { headers })).arrayBuffer()),
     ),
   );
-  // The node that saw the secrets flushes its output. The last leader would wait in vain for a successor.
-  await node.stop('SIGTERM');
-  await Promise.all(cluster.nodes.map((each) => each.stop('SIGKILL')));
+  await Promise.all(cluster.nodes.map((each) => each.stop('SIGTERM')));
   const stored = join(node.dataDir, '..');
   for (const name of await readdir(stored, { recursive: true, withFileTypes: true })) {
     if (name.isFile()) {

@@ -159,7 +159,7 @@ export function raftd(
   return new Promise((resolve) => {
     const options = { env: { ...environmentWithoutSettings(), ...env } };
     execFile(process.execPath, [mainFile, ...args], options, (error, stdout, stderr) => {
-      resolve({ code: error === null ? 0 : Number(error.code), output: stdout + stderr });
+      resolve({ code: error === null ? 0 : Number(error.code ?? NaN), output: stdout + stderr });
     });
   });
 }

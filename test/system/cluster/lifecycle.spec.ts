@@ -199,8 +199,8 @@ describe('signals that do not stop a node', () => {
     const node = await newNode('on-a-terminal');
     const { id, http, raft } = node.addresses;
     const words = [process.execPath, mainFile, '-id', id, '-haddr', http, '-raddr', raft, node.dataDir];
-    const terminal = spawn('script', ['-qec', `exec ${words.join(' ')}`, node.logFile], { stdio: 'ignore' });
-    await untilReady(node.url);
+    const terminal = spawn('script', ['-qec', `exec '${words.join("' '")}'`, node.logFile], { stdio: 'ignore' });
+    await untilReady(node.url, terminal);
     expect(existsSync(join(node.dataDir, 'log.db-wal'))).toBe(true);
     terminal.kill('SIGKILL');
     // A node that crashes leaves the file.
