@@ -10,6 +10,7 @@ import type { HeldLock, HttpRequest, Transport } from '../../src/index.js';
 import { laneSizes } from '../../src/requests/pool.js';
 import { defaultTransport } from '../../src/transport/default-transport.js';
 import { shiftWallClock } from '../support/clock.js';
+import { withSend } from '../support/with-send.js';
 
 const minuteMs = 60_000;
 const patient = { timeoutMs: 60 * minuteMs, attemptMs: minuteMs };
@@ -53,7 +54,7 @@ async function relayTo(url: string): Promise<string> {
 /** The client's own transport, behind a step that may delay or change each request. */
 function transportAfter(prepare: (request: HttpRequest) => HttpRequest | Promise<HttpRequest>): Transport {
   const transport = defaultTransport(undefined);
-  return { send: async (request) => transport.send(await prepare(request)), close: transport.close.bind(transport) };
+  return withSend(transport, async (request) => transport.send(await prepare(request)));
 }
 
 it.each([

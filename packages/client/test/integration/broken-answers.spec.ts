@@ -12,6 +12,7 @@ import { TimeoutError } from '../../src/transport/transport.js';
 import { holdClock, holdingClock, startVirtualClock, stopVirtualClock } from '../support/clock.js';
 import { optionsThrough, startTestServer } from '../support/in-memory-server.js';
 import { pause } from '../support/waiting.js';
+import { withSend } from '../support/with-send.js';
 
 /** Ends or damages an answer. */
 type Fault = (response: ServerResponse) => void;
@@ -90,8 +91,7 @@ it.each(transports)('by %s: a last attempt without time does not hide why others
     void holdClock(Promise.race([Promise.allSettled([response]), askedAgain.promise]));
     return response;
   };
-  const close = transport.close.bind(transport);
-  const store = new RaftdbClient({ transport: { send, close }, endpoints: url, timeoutMs: 3000 });
+  const store = new RaftdbClient({ transport: withSend(transport, send), endpoints: url, timeoutMs: 3000 });
   const error = await store.get('a').catch((reason: unknown) => reason);
   expect(error).toMatchObject({ code: 'UNREACHABLE', message: expect.not.stringMatching(/no complete response/) });
   await store.close();

@@ -1,6 +1,7 @@
 import { clearInterval as clearRealInterval, setInterval as setRealInterval } from 'node:timers';
 import { jest } from '@jest/globals';
 import type { Transport } from '../../src/index.js';
+import { withSend } from './with-send.js';
 
 /** Events that do not hold the clock, such as those of a watch, get ten turns of the event loop for each virtual second. */
 const stepMsMax = 100;
@@ -38,12 +39,9 @@ export function holdClock<Result>(work: Promise<Result>): Promise<Result> {
 
 /** A transport whose responses begin in no virtual time. Long polls are exempt, because they may wait for a timer of another client. */
 export function holdingClock(transport: Transport): Transport {
-  return {
-    send: (request) => (/[?&]wait=/.test(request.path) ? transport.send(request) : holdClock(transport.send(request))),
-    close: () => {
-      transport.close();
-    },
-  };
+  return withSend(transport, (request) =>
+    /[?&]wait=/.test(request.path) ? transport.send(request) : holdClock(transport.send(request)),
+  );
 }
 
 /** Moves `Date.now()` and nothing else, as a suspension of the machine does. On the real clock, `jest.restoreAllMocks()` undoes it. */

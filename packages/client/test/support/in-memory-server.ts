@@ -2,6 +2,7 @@ import { FetchTransport } from '../../src/index.js';
 import type { ClientOptions, HttpAnswer, HttpRequest, Transport } from '../../src/index.js';
 import type { TestServer } from '../../src/testing/test-server.js';
 import { holdClock, holdingClock, isClockVirtual } from './clock.js';
+import { withSend } from './with-send.js';
 
 /** As it is published: in the sources there is no server. On the virtual clock its work takes no time. */
 export async function startTestServer(): Promise<TestServer> {
@@ -23,12 +24,7 @@ async function startPublished(): Promise<TestServer> {
 
 /** The transport of a test server would enforce the limits of a request in real time. */
 function withoutTimeLimits(transport: Transport): Transport {
-  return {
-    send: (request) => transport.send({ ...request, patienceMs: Infinity, wholeMs: null }),
-    close: () => {
-      transport.close();
-    },
-  };
+  return withSend(transport, (request) => transport.send({ ...request, patienceMs: Infinity, wholeMs: null }));
 }
 
 /** Options of a client whose requests go through `between`, which may lose them or their answers. Any endpoint is the server. */
@@ -40,12 +36,7 @@ export function optionsThrough(
   const base = new URL(endpoints);
   return {
     endpoints,
-    transport: {
-      send: (request) => between(request, () => transport.send({ ...request, base })),
-      close: () => {
-        transport.close();
-      },
-    },
+    transport: withSend(transport, (request) => between(request, () => transport.send({ ...request, base }))),
   };
 }
 
