@@ -35,6 +35,10 @@ if (hasPostgres) {
   afterAll(() => server.stop());
 }
 
+async function loadSchema({ schema }: PostgresFixture, file: string): Promise<void> {
+  await server.query(`CREATE SCHEMA ${schema}; SET search_path TO ${schema};\n${readFileSync(file, 'utf8')}`);
+}
+
 /** The data are what they were, can be written, and can be opened once more. */
 async function isUsable(start: Start, { state }: GoldenCluster, node: GoldenNode, hasTokens: boolean): Promise<void> {
   const first = start();
@@ -105,8 +109,7 @@ describe.each(all)('data that version $expected.version left', ({ folder, expect
   describeWithPostgres('in Postgres', () => {
     it.each(postgres.nodes)('under $id are read, written and read again', async (node) => {
       const fixture = new PostgresFixture(server);
-      const text = readFileSync(join(folder, 'postgres', `${node.id}.sql`), 'utf8');
-      await server.query(`CREATE SCHEMA ${fixture.schema}; SET search_path TO ${fixture.schema};\n${text}`);
+      await loadSchema(fixture, join(folder, 'postgres', `${node.id}.sql`));
       try {
         await isUsable(() => fixture.start(), postgres, node, hasTokens);
       } finally {
@@ -216,8 +219,7 @@ describe('the data of version 0.4.0 hold bytes, batches, schemas and bound token
     it('under node01', async () => {
       const fixture = new PostgresFixture(server);
       try {
-        const text = readFileSync(join(goldenFolder, '0.4.0/postgres/node01.sql'), 'utf8');
-        await server.query(`CREATE SCHEMA ${fixture.schema}; SET search_path TO ${fixture.schema};\n${text}`);
+        await loadSchema(fixture, join(goldenFolder, '0.4.0/postgres/node01.sql'));
         await expectBothParts(fixture.start(), 'node01');
       } finally {
         await fixture.remove();

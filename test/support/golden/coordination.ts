@@ -29,7 +29,7 @@ export class Coordination {
   async writeAll(part: string): Promise<void> {
     const owner = await this.createToken(part);
     const key = `txn/${part}`;
-    const { revision } = (await this.send('PUT', `/key/${key}`, owner, 1)) as { revision: number };
+    const { revision } = (await this.node.send('PUT', `/key/${key}`, owner, 1)) as { revision: number };
     const body = JSON.stringify({
       if: [{ key, value: 1 }],
       then: [
@@ -40,15 +40,15 @@ export class Coordination {
     const headers = { ...owner, 'idempotency-key': `txn-${part}` };
     this.requests.push(await ask(this.node, { method: 'POST', path: '/txn', body, headers }));
 
-    const { lease } = (await this.send(
+    const { lease } = (await this.node.send(
       'POST',
       '/lease',
       { ...owner, 'idempotency-key': `lease-${part}` },
       { ttl },
     )) as Grant;
-    await this.send('PUT', `/key/leased/${part}?lease=${lease}`, owner, 1);
-    await this.send('POST', `/lease/${lease}/keepalive`, owner);
-    await this.send('PUT', `/key/leased/${part}-ttl?ttl=${ttl}`, owner, 1);
+    await this.node.send('PUT', `/key/leased/${part}?lease=${lease}`, owner, 1);
+    await this.node.send('POST', `/lease/${lease}/keepalive`, owner);
+    await this.node.send('PUT', `/key/leased/${part}-ttl?ttl=${ttl}`, owner, 1);
     this.texts.set(key, '2').set(`leased/${part}`, '1').set(`leased/${part}-ttl`, '1');
 
     const holder = await this.acquire(part, owner);
@@ -66,19 +66,19 @@ export class Coordination {
     await this.leaveAfterGrant(owner);
 
     const { lease, fence } = await this.acquire('foreign', owner);
-    await this.send('PUT', `/key/leased/foreign?lease=${lease}`, owner, 1);
+    await this.node.send('PUT', `/key/leased/foreign?lease=${lease}`, owner, 1);
     const headers = await this.createToken('other', 'locks/');
     const { status } = await this.node.json(`/lock/locks/foreign?fence=${fence}`, { method: 'DELETE', headers });
     assert(status === 403, 'a release needs permission for the keys of its lease');
 
-    const unsorted = (await this.send('POST', '/lease', owner, { ttl })) as Grant;
+    const unsorted = (await this.node.send('POST', '/lease', owner, { ttl })) as Grant;
     for (const name of ['c', 'a', 'b']) {
-      await this.send('PUT', `/key/leased/unsorted/${name}?lease=${unsorted.lease}`, owner, 1);
+      await this.node.send('PUT', `/key/leased/unsorted/${name}?lease=${unsorted.lease}`, owner, 1);
     }
-    await this.send('DELETE', `/lease/${unsorted.lease}`, owner);
+    await this.node.send('DELETE', `/lease/${unsorted.lease}`, owner);
 
     for (const prefix of ['locks/twice/', 'locks/foreign/', 'leased/foreign']) {
-      const page = (await this.send('GET', `/key?prefix=${prefix}`, owner)) as {
+      const page = (await this.node.send('GET', `/key?prefix=${prefix}`, owner)) as {
         items: { key: string; value: unknown }[];
       };
       page.items.forEach(({ key, value }) => this.texts.set(key, JSON.stringify(value)));
@@ -91,8 +91,8 @@ export class Coordination {
     const earlier = await this.addWaiter('twice', owner);
     const later = await this.addWaiter('twice', owner);
     later.connection.abort();
-    await this.send('GET', '/lock/locks/twice', owner);
-    await this.send('DELETE', `/lock/locks/twice?fence=${fence}`, owner);
+    await this.node.send('GET', '/lock/locks/twice', owner);
+    await this.node.send('DELETE', `/lock/locks/twice?fence=${fence}`, owner);
     assert((await earlier.status) === 200, 'the grant came before the later attempt left; run this again');
     this.waiterCount -= 2;
   }
@@ -120,23 +120,13 @@ export class Coordination {
   }
 
   private async acquire(name: string, token: Headers): Promise<Grant> {
-    return (await this.send('POST', `/lock/locks/${name}`, token, JSON.parse(lockBody))) as Grant;
+    return (await this.node.send('POST', `/lock/locks/${name}`, token, JSON.parse(lockBody))) as Grant;
   }
 
   private async createToken(name: string, prefix = ''): Promise<Headers> {
-    const { token } = (await this.send('POST', '/token', {}, { name, rules: [{ prefix, access: 'write' }] })) as {
+    const { token } = (await this.node.send('POST', '/token', {}, { name, rules: [{ prefix, access: 'write' }] })) as {
       token: string;
     };
     return { authorization: `Bearer ${token}` };
-  }
-
-  private async send(method: string, path: string, headers: Headers, body?: unknown): Promise<unknown> {
-    const response = await this.node.json(path, {
-      method,
-      headers,
-      body: body === undefined ? null : JSON.stringify(body),
-    });
-    assert(response.status < 300, `${method} ${path} succeeds: ${JSON.stringify(response.body)}`);
-    return response.body;
   }
 }

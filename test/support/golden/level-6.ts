@@ -54,7 +54,7 @@ export class Level6 {
 
     // Only the history and a remembered response keep these bytes.
     const key = `${part}/replaced`;
-    const { revision } = (await this.send('POST', '/txn', { then: [{ op: 'put', key, ...bytes }] })) as {
+    const { revision } = (await this.node.send('POST', '/txn', {}, { then: [{ op: 'put', key, ...bytes }] })) as {
       revision: number;
     };
     const body = JSON.stringify({
@@ -71,16 +71,21 @@ export class Level6 {
 
   /** One value is older than its schema and breaks it. The tail detaches a schema of the snapshot. */
   private async attachSchemas(part: Part): Promise<void> {
-    await this.send('PUT', `/key/${part}/limits/older`, 500);
-    await this.send('PUT', `/schema?prefix=${part}/limits/`, limit);
-    await this.send('PUT', `/schema?key=${part}/limit`, { ...limit, title: '\u{1f418}' });
-    await this.send('PUT', `/schema?prefix=${part}/tree/&nested=true`, {
-      properties: { db: { properties: { pool: limit } } },
-    });
+    await this.node.send('PUT', `/key/${part}/limits/older`, {}, 500);
+    await this.node.send('PUT', `/schema?prefix=${part}/limits/`, {}, limit);
+    await this.node.send('PUT', `/schema?key=${part}/limit`, {}, { ...limit, title: '\u{1f418}' });
+    await this.node.send(
+      'PUT',
+      `/schema?prefix=${part}/tree/&nested=true`,
+      {},
+      {
+        properties: { db: { properties: { pool: limit } } },
+      },
+    );
     await (part === 'snapshot'
-      ? this.send('PUT', '/schema?key=detached', limit)
-      : this.send('DELETE', '/schema?key=detached'));
-    await this.send('PUT', `/key/${part}/tree/db/pool`, 10);
+      ? this.node.send('PUT', '/schema?key=detached', {}, limit)
+      : this.node.send('DELETE', '/schema?key=detached', {}));
+    await this.node.send('PUT', `/key/${part}/tree/db/pool`, {}, 10);
     this.texts.set(`${part}/limits/older`, '500').set(`${part}/tree/db/pool`, '10');
   }
 
@@ -88,7 +93,12 @@ export class Level6 {
   private async bindTokens(part: Part): Promise<void> {
     const rules = [`${part}/`, 'leased/', 'locks/'].map((prefix) => ({ prefix, access: 'write' }));
     for (const kind of ['subject', 'group']) {
-      await this.send('POST', '/token', { name: `${part}-${kind}`, rules, binding: { issuer: 'sso', [kind]: part } });
+      await this.node.send(
+        'POST',
+        '/token',
+        {},
+        { name: `${part}-${kind}`, rules, binding: { issuer: 'sso', [kind]: part } },
+      );
     }
     for (const claims of [{ sub: part }, memberOf(part)]) {
       await this.record({ method: 'GET', path: '/token/self', headers: {}, claims });
@@ -125,12 +135,6 @@ export class Level6 {
 
   private async record(request: KeyedRequest): Promise<void> {
     this.requests.push(await ask(this.node, request, this.issuer));
-  }
-
-  private async send(method: string, path: string, body?: unknown): Promise<unknown> {
-    const response = await this.node.json(path, { method, body: body === undefined ? null : JSON.stringify(body) });
-    assert(response.status < 300, `${method} ${path} succeeds: ${JSON.stringify(response.body)}`);
-    return response.body;
   }
 }
 

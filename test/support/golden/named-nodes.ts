@@ -43,6 +43,18 @@ export class NamedNode extends NodeProcess {
     });
   }
 
+  /** Sends JSON, and requires success. @returns The body of the response. */
+  async send(
+    method: string,
+    path: string,
+    headers: Readonly<Record<string, string>>,
+    body?: unknown,
+  ): Promise<unknown> {
+    const response = await this.json(path, { method, headers, body: body === undefined ? null : JSON.stringify(body) });
+    assert(response.status < 300, `${method} ${path} succeeds: ${JSON.stringify(response.body)}`);
+    return response.body;
+  }
+
   async download(path: string): Promise<Buffer> {
     return Buffer.from(await (await this.get(path)).arrayBuffer());
   }
