@@ -1,14 +1,13 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { readAll, tryPut } from '../../support/http/http-client.js';
-import { ProcessCluster, stableLeader } from '../../support/cluster/process-cluster.js';
+import { patientRequests, ProcessCluster, stableLeader } from '../../support/cluster/process-cluster.js';
 import { writeUntil } from '../../support/cluster/writers.js';
 
 let cluster: ProcessCluster;
 
 describe('a leader that is killed', () => {
   beforeAll(async () => {
-    // Requests outlast an election that a stall causes or prolongs.
-    cluster = await ProcessCluster.start(3, ['--request-timeout-ms=30000']);
+    cluster = await ProcessCluster.start(3, patientRequests);
   });
 
   afterAll(() => cluster.destroy());

@@ -3,7 +3,7 @@ import { freePorts } from '../../support/ports.js';
 import { PostgresServer } from '../../support/postgres/postgres-server.js';
 import { read, readAll } from '../../support/http/http-client.js';
 import { NodeProcess, raftd } from '../../support/cluster/node-process.js';
-import { ProcessCluster } from '../../support/cluster/process-cluster.js';
+import { patientRequests, ProcessCluster } from '../../support/cluster/process-cluster.js';
 import { writeUntil } from '../../support/cluster/writers.js';
 import { describeWithPostgres } from '../../support/postgres/postgres.js';
 
@@ -13,8 +13,7 @@ let cluster: ProcessCluster;
 beforeAll(async () => {
   // A server of our own, since it is stopped; each node has a schema of its own in it.
   server = await PostgresServer.start({ settings: [] });
-  // Requests outlast an election that a stall causes or prolongs.
-  cluster = await ProcessCluster.start(3, ['--request-timeout-ms=30000'], { env: variables });
+  cluster = await ProcessCluster.start(3, patientRequests, { env: variables });
 });
 
 afterAll(async () => {

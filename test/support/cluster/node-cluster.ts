@@ -4,6 +4,9 @@ import { eventually } from '../eventually.js';
 import { LaunchedNode } from './launched-node.js';
 import type { NodeEnd, NodePlan } from './launched-node.js';
 
+/** Benchmarks measure the nodes meanwhile, and each poll opens a connection. */
+const intervalMs = 100;
+
 /** A node ended although nobody asked it to. */
 export class NodeEndedError extends Error {
   constructor(
@@ -85,7 +88,7 @@ export class NodeCluster {
       return isSettled ? views.map((view) => view?.checksum ?? '') : null;
     };
     const failure = (): string => `the nodes have not applied the same entries after ${timeoutMs / 1000} s`;
-    return eventually(settled, { timeoutMs, failure });
+    return eventually(settled, { timeoutMs, intervalMs, failure });
   }
 }
 
@@ -123,5 +126,5 @@ async function isReady(node: LaunchedNode, timeoutMs: number, signal: AbortSigna
     return answer?.status === 200 ? true : null;
   };
   const failure = (): string => `${id} is not ready after ${timeoutMs / 1000} s; its log is ${logFile}`;
-  await eventually(isOver, { timeoutMs, failure });
+  await eventually(isOver, { timeoutMs, intervalMs, failure });
 }

@@ -4,6 +4,9 @@ import { join } from 'node:path';
 import { freePorts } from '../ports.js';
 import { NodeProcess } from './node-process.js';
 
+/** Flags with which requests outlast an election that a stall causes or prolongs. */
+export const patientRequests: readonly string[] = ['--request-timeout-ms=30000'];
+
 /**
  * Flags for a cluster whose leader never crashes. No stall of a busy machine then starts an election, breaks a link or fails a
  * request. A leader that shuts down still hands over at once.
@@ -11,7 +14,7 @@ import { NodeProcess } from './node-process.js';
 export const stableLeader: readonly string[] = [
   '--election-timeout-ms=60000',
   '--heartbeat-interval-ms=100',
-  '--request-timeout-ms=30000',
+  ...patientRequests,
 ];
 
 /** The part of `GET /cluster` that tests look at. */
