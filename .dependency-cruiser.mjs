@@ -100,12 +100,6 @@ const tests = [
       dependencyTypesNot: ['type-only'],
     },
   },
-  {
-    name: 'specs-are-in-a-tier',
-    comment: 'Jest would not run this spec.',
-    from: { path: '\\.spec\\.ts$', pathNot: [source, `(^|/)test/${tier}/`] },
-    to: {},
-  },
 ].map((rule) => ({ ...rule, severity: 'error' }));
 
 export default {

@@ -1,6 +1,7 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from '@jest/globals';
+import { projectFiles } from '../../support/project-files.js';
 
 interface Link {
   readonly source: string;
@@ -8,8 +9,7 @@ interface Link {
   readonly anchor: string | undefined;
 }
 
-const ignored = /^(node_modules|build|dist|coverage|\.(?!github$).*)$/;
-const files = filesIn('.');
+const files = projectFiles();
 
 it('every relative link in a Markdown file leads to a file and a heading that exist', () => {
   const links = files
@@ -37,12 +37,6 @@ it('every page and section that the chart or the source code names exists', () =
   expect(links.length).toBeGreaterThan(20);
   expect(links.filter(isBroken)).toEqual([]);
 });
-
-function filesIn(folder: string): string[] {
-  return readdirSync(folder, { withFileTypes: true })
-    .filter(({ name }) => !ignored.test(name))
-    .flatMap((entry) => (entry.isDirectory() ? filesIn(join(folder, entry.name)) : [join(folder, entry.name)]));
-}
 
 function proseOf(file: string): string {
   return readFileSync(file, 'utf8').replace(/^ *```.*?^ *```/gms, '');
