@@ -1,6 +1,7 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, expect, test } from '@jest/globals';
+import { printReplay } from '../../support/replay.js';
 import { defects } from '../../tools/client-simulation/defects.js';
 import { totalCoverage } from '../../tools/client-simulation/report.js';
 import type { RunResult } from '../../tools/client-simulation/report.js';
@@ -61,7 +62,7 @@ test(
   'the client passes every check under new seeds',
   async () => {
     const newSeeds = Array.from({ length: 5 }, drawnSeed);
-    process.stderr.write(`Replay with: ${replayCommand(newSeeds)}\n`);
+    printReplay(replayCommand(newSeeds));
     expect(failuresOf(await simulate(newSeeds))).toEqual([]);
   },
   timeoutMs + 10_000,

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { printReplay } from '../../support/replay.js';
 import { CompiledCopy } from '../../tools/mutants/compiled-copy.js';
 import { hunt } from '../../tools/mutants/hunt.js';
 import { readKillingSeeds } from '../../tools/mutants/killing-seeds.js';
@@ -17,6 +18,7 @@ describe('the simulator', () => {
   let copy: CompiledCopy;
 
   beforeAll(() => {
+    printReplay('npm run test:only -- test/soak/mutants/mutants.spec.ts');
     copy = new CompiledCopy();
   });
 

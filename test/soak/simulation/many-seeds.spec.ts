@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { printReplay } from '../../support/replay.js';
 import { drawnSeed } from '../../tools/drawn-seed.js';
 import { addRun, noRuns, runSeedsInJobs } from '../../tools/simulation/batch.js';
 
@@ -33,7 +34,7 @@ describe('a simulated cluster', () => {
     async () => {
       const from = drawnSeed();
       // A violation has its own, shorter command. This one is for a run that hangs or crashes.
-      process.stderr.write(`Replay with: npm run simulate -- --from ${from} --seeds ${newSeeds} --events ${events}\n`);
+      printReplay(`npm run simulate -- --from ${from} --seeds ${newSeeds} --events ${events}`);
       const failures: (string | null)[] = [];
       await runSeedsInJobs({ from, until: from + newSeeds, step: 1, events }, jobs, ({ failure }) =>
         failures.push(failure),

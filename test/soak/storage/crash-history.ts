@@ -4,6 +4,7 @@ import type { Random } from '../../../src/lib/random.js';
 import type { LogWrite, StoredLog } from '../../../src/ports/log-store.port.js';
 import type { SnapshotStore } from '../../../src/ports/snapshot-store.port.js';
 import type { LogIndex, Term } from '../../../src/raft/index.js';
+import { printReplay } from '../../support/replay.js';
 import { chunksAt, entries, hardState, places, takeSnapshot } from '../../support/storage/samples.js';
 import { InMemoryDisk } from '../../support/storage/in-memory-stores.js';
 import type { StartedStores } from '../../support/storage/store-fixture.js';
@@ -42,6 +43,12 @@ export function crashPoints(usual: number): number {
 
 /** Others by RAFTDB_TEST_CRASH_SEED. */
 export const crashSeed = Number(process.env.RAFTDB_TEST_CRASH_SEED ?? 2024);
+
+/** @param spec - The name of a file in this folder. */
+export function printCrashReplay(spec: string, points: number): void {
+  const variables = `RAFTDB_TEST_CRASH_SEED=${crashSeed} RAFTDB_TEST_CRASH_POINTS=${points}`;
+  printReplay(`${variables} npm run test:only -- test/soak/storage/${spec}`);
+}
 
 /** Draws a step that a node could take from where its data are: appends, conflicts, votes, compactions, snapshots. */
 export function drawStep(random: Random, state: FoundState): CrashStep {

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { PostgresServer } from '../../support/postgres/postgres-server.js';
 import { Random } from '../../../src/lib/random.js';
 import { describeWithPostgres } from '../../support/postgres/postgres.js';
-import { crashPoints, crashSeed } from './crash-history.js';
+import { crashPoints, crashSeed, printCrashReplay } from './crash-history.js';
 import { PostgresCrashHistory, moments } from './postgres-crash-history.js';
 import type { CrashCounts } from './postgres-crash-history.js';
 import { PostgresFixture } from '../../support/storage/postgres-fixture.js';
@@ -22,6 +22,7 @@ let server: PostgresServer;
 let unwatch: () => void;
 
 beforeAll(async () => {
+  printCrashReplay('random-crash-points-postgres.spec.ts', points);
   server = await PostgresServer.start();
   unwatch = watchDrivers();
 });

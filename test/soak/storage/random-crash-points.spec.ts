@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { Random } from '../../../src/lib/random.js';
-import { CrashModel, crashPoints, crashSeed, drawStep, findState, judge } from './crash-history.js';
+import { CrashModel, crashPoints, crashSeed, drawStep, findState, judge, printCrashReplay } from './crash-history.js';
 import type { FoundState } from './crash-history.js';
 import { LocalSqliteStores } from '../../support/storage/local-sqlite-stores.js';
 import { watchDrivers, watchStatements } from '../../support/storage/watch-statements.js';
@@ -18,6 +18,7 @@ const stepsMax = 25;
 let unwatch: () => void;
 
 beforeAll(() => {
+  printCrashReplay('random-crash-points.spec.ts', points);
   unwatch = watchDrivers();
 });
 

@@ -1,10 +1,12 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
+import { printReplay } from '../../../../test/support/replay.js';
 import { RaftdbClient } from '../../src/index.js';
 
 let cluster: ProcessCluster;
 
 beforeAll(async () => {
+  printReplay('npm run test:only -- packages/client/test/soak/burst.spec.ts');
   cluster = await ProcessCluster.start(3);
 });
 
