@@ -16,6 +16,8 @@ const { output } = await build({
   root: join(root, 'packages', 'console'),
   base: './',
   logLevel: 'warn',
+  // Vite does not apply the console's tsconfig.json if the path of the checkout has a bracket.
+  oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
   resolve: {
     alias: [
       { find: 'raftdb-client', replacement: join(client, 'index.ts') },
