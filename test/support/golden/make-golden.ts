@@ -82,7 +82,9 @@ async function main(): Promise<void> {
       postgres: await makePostgres({ scratch: join(scratch, 'postgres'), to: join(made, 'postgres') }),
     };
     writeFileSync(join(made, 'expected.json'), `${JSON.stringify(expected, null, 1)}\n`);
-    requireNoTraces(made, [scratch, tmpdir(), hostname(), process.cwd(), issuer.url]);
+    // A shorter name occurs in random bytes by chance.
+    const hostNames = hostname().length < 4 ? [] : [hostname()];
+    requireNoTraces(made, [scratch, tmpdir(), ...hostNames, process.cwd(), issuer.url]);
     rmSync(folder, { recursive: true, force: true });
     cpSync(made, folder, { recursive: true });
   } finally {
