@@ -94,7 +94,9 @@ describeWithPostgres('three nodes on Postgres', () => {
     const intruder = new NodeProcess(addresses, [], [], variables());
     intruder.start();
     expect(await intruder.exited()).toBe(3);
-    expect((await first.json('/readyz')).status).toBe(200);
+    // Readiness also needs a leader, and a stall of the machine can start an election at any time.
+    expect(await phaseOf(first)).toBe('running');
+    await first.ready();
     expect((await first.json('/key/after', { method: 'PUT', body: '1' })).status).toBe(200);
   });
 });

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { until } from '../../support/eventually.js';
+import { untilReady } from '../../support/cluster/until-ready.js';
 import { freePorts } from '../../support/ports.js';
 import { expectConsole } from '../../support/browser/served-console.js';
 import { PackageRegistry } from './package-registry.js';
@@ -129,7 +129,7 @@ it.each([
     started.push(npm);
     const output = outputOf(npm);
     const url = `http://127.0.0.1:${http}`;
-    await until(async () => (await statusOf(`${url}/readyz`)) === 200);
+    await untilReady(url, npm);
     expect(await statusOf(`${url}/docs/swagger-ui-bundle.js`)).toBe(200);
     await expectConsole(url);
     expect(readdirSync(join(project, cwd, dataDir))).toContain('log.db');

@@ -2,14 +2,14 @@ import { statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { read } from '../../support/http/http-client.js';
-import { ProcessCluster } from '../../support/cluster/process-cluster.js';
+import { ProcessCluster, stableLeader } from '../../support/cluster/process-cluster.js';
 
 let cluster: ProcessCluster;
 
 /** A reserve that no volume of this machine has free: as little room as there is on a full one. */
 beforeAll(async () => {
   const { bavail, bsize } = await statfs(tmpdir());
-  cluster = await ProcessCluster.start(3, ['-storage-reserve-bytes', String(2 * bavail * bsize)]);
+  cluster = await ProcessCluster.start(3, [...stableLeader, '-storage-reserve-bytes', String(2 * bavail * bsize)]);
 });
 
 afterAll(async () => {
