@@ -93,7 +93,7 @@ export class LockLoad {
   }
 
   private async until(isDone: () => boolean, failure: string): Promise<void> {
-    const isOver = (): Promise<true | null> => Promise.resolve(this.failures.length > 0 || isDone() || null);
+    const isOver = (): boolean => this.failures.length > 0 || isDone();
     await eventually(isOver, { timeoutMs: PATIENCE_MS, failure: () => failure });
     if (this.failures.length > 0) {
       throw new Error(`locks have failed:\n${this.failures.join('\n')}`);

@@ -10,16 +10,19 @@ interface PollOptions {
   readonly intervalMs?: number;
 }
 
-/** Polls a state that raises no event, and resolves with the first result that is not null. An error of `read` ends the wait. */
+/** What a poll returns until the awaited state is reached. */
+type Pending = false | null | undefined;
+
+/** Polls a state that raises no event, and resolves with the first result. An error of `read` ends the wait. */
 export async function eventually<Result>(
-  read: () => Promise<Result | null> | Result | null,
+  read: () => Promise<Result | Pending> | Result | Pending,
   { failure, timeoutMs = patienceMs, intervalMs = 20 }: PollOptions,
 ): Promise<Result> {
   // Tests freeze or fake the other clocks.
   const untilSeconds = process.uptime() + timeoutMs / 1000;
   for (;;) {
     const result = await read();
-    if (result !== null) {
+    if (result !== false && result !== null && result !== undefined) {
       return result;
     }
     if (process.uptime() > untilSeconds) {
@@ -31,5 +34,5 @@ export async function eventually<Result>(
 
 /** As {@link eventually}, for a condition. */
 export async function until(holds: () => Promise<boolean> | boolean, what = String(holds)): Promise<void> {
-  await eventually(async () => (await holds()) || null, { failure: () => `timed out waiting for: ${what}` });
+  await eventually(holds, { failure: () => `timed out waiting for: ${what}` });
 }

@@ -67,7 +67,7 @@ export class OtlpReceiver {
 
   /** Waits for the first span that matches. */
   span(matches: (span: ReceivedSpan) => boolean): Promise<ReceivedSpan> {
-    return eventually(() => this.spans.find(matches) ?? null, {
+    return eventually(() => this.spans.find(matches), {
       failure: () => `no span matches among ${[...new Set(this.spans.map(({ name }) => name))].join()}`,
     });
   }

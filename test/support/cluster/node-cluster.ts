@@ -118,12 +118,12 @@ export async function viewOf({ plan }: { readonly plan: NodePlan }): Promise<Clu
 
 async function isReady(node: LaunchedNode, timeoutMs: number, signal: AbortSignal): Promise<void> {
   const { id, logFile } = node.plan;
-  const isOver = async (): Promise<true | null> => {
+  const isOver = async (): Promise<boolean> => {
     if (signal.aborted) {
       return true;
     }
     const answer = await askNode(node.plan, '/readyz');
-    return answer?.status === 200 ? true : null;
+    return answer?.status === 200;
   };
   const failure = (): string => `${id} is not ready after ${timeoutMs / 1000} s; its log is ${logFile}`;
   await eventually(isOver, { timeoutMs, intervalMs, failure });

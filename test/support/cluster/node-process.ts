@@ -115,13 +115,13 @@ export class NodeProcess {
   /** Asks again every few milliseconds until `condition` holds; a refused connection counts as not yet. */
   async until(condition: () => Promise<boolean>, what: string): Promise<void> {
     const failure = (): string => `${this.id} is not ${what}; see ${this.logFile}`;
-    const read = async (): Promise<true | null> => {
+    const read = async (): Promise<boolean> => {
       const wasRunning = this.pid !== null;
       const holds = await condition().catch(() => false);
       if (!holds && !wasRunning) {
         throw new Error(failure());
       }
-      return holds || null;
+      return holds;
     };
     await eventually(read, { failure });
   }

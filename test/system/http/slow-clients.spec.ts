@@ -54,7 +54,7 @@ afterEach(async () => {
 });
 
 async function until(holds: () => boolean): Promise<void> {
-  await eventually(() => Promise.resolve(holds() || null), {
+  await eventually(holds, {
     timeoutMs: 20_000,
     failure: () => `never ${String(holds)}`,
   });

@@ -73,7 +73,7 @@ it('keeps a watch, a lease, a lock, a lock wait and a burst across the expiry of
   await burst();
   const { next } = await store.lock('l', { ttl: '1h' }, async (held) => {
     const turn = rival.lock('l', { ttl: '1h' }, () => 'granted');
-    await eventually(async () => (await admin.request<LockPage>('GET', '/lock')).locks[0]?.waiters === 1 || null, {
+    await eventually(async () => (await admin.request<LockPage>('GET', '/lock')).locks[0]?.waiters === 1, {
       failure: () => 'nobody waits',
       timeoutMs: 60_000,
     });

@@ -231,11 +231,11 @@ export class ChaosCluster {
 
   /** Waits until the condition holds; an error counts as not yet. @throws Error when it does not for a long time. */
   async until(condition: () => Promise<boolean>, complaint: string): Promise<void> {
-    const read = async (): Promise<true | null> => {
+    const read = async (): Promise<boolean> => {
       if (this.isGivenUp) {
         throw new Error('the run is interrupted');
       }
-      return (await condition().catch(() => false)) || null;
+      return condition().catch(() => false);
     };
     const failure = (): string => `${complaint} after ${patienceMs / 1000} s; the logs are in ${this.plan.folder}`;
     await eventually(read, { failure, timeoutMs: patienceMs, intervalMs: pollMs });
