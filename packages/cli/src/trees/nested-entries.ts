@@ -1,13 +1,44 @@
+import { validateKey } from '../../../../src/state-machine/commands/keys.js';
 import { valueDepthMax } from '../../../../src/state-machine/commands/values.js';
 import { compactJson, rawJson } from '../../../client/src/exact-json.js';
+import { canBeFolder, isSegment } from '../../../client/src/values/key-tree.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import type { Entry } from '../moving/entry.js';
 import type { ImportFile } from '../moving/import-file.js';
 import { jsonMembers } from '../moving/json-members.js';
+import type { Output } from '../output/output.js';
 
-/** The leaves of a JSON object, named by their paths as `LiveConfig` reads them. An array or an empty object is one value. */
-export async function* nestedEntries(file: ImportFile, path: readonly string[] = []): AsyncGenerator<Entry, void> {
-  if (path.length > valueDepthMax) {
+interface Member {
+  readonly name: string;
+  /** The names from the top level down to this one. */
+  readonly path: readonly string[];
+  readonly text: string;
+}
+
+/**
+ * The leaves of a JSON object, named by their paths below the prefix as `LiveConfig` reads them. An array is one value, and so is an
+ * object that is empty or has a name that cannot be part of a key.
+ */
+export async function* nestedEntries(
+  file: ImportFile,
+  prefix: string,
+  output: Pick<Output, 'note'>,
+): AsyncGenerator<Entry, void> {
+  let hasWarned = false;
+  for await (const member of membersOf(file, [])) {
+    // The top level has no key in which it could be stored whole.
+    if (!hasWarned && !isSegment(member.name)) {
+      hasWarned = true;
+      output.note(
+        `Warning: top-level names with a slash, such as ${JSON.stringify(member.name)}, reach applications as nested objects. To keep them, store the file as one document with \`raftctl config apply\`.`,
+      );
+    }
+    yield* leavesOf(member, file, prefix);
+  }
+}
+
+async function* membersOf(file: ImportFile, parent: readonly string[]): AsyncGenerator<Member, void> {
+  if (parent.length > valueDepthMax) {
     throw new CommandFailure(`${file.name} is nested deeper than ${valueDepthMax} levels.`, exitCodes.wrongUse);
   }
   const names = new Set<string>();
@@ -15,16 +46,30 @@ export async function* nestedEntries(file: ImportFile, path: readonly string[] =
     if (name === null) {
       throw notAMapping(file);
     }
-    const key = [...path, name].join('/');
+    const path = [...parent, name];
     if (names.has(name)) {
-      throw duplicateKey(key);
+      throw duplicateKey(path.join('/'));
     }
     names.add(name);
-    if (/^\{\s*"/.test(text)) {
-      yield* nestedEntries({ name: file.name, chunks: () => [Buffer.from(text)] }, [...path, name]);
-    } else {
-      yield { key, json: compactJson(rawJson(text)) };
+    yield { name, path, text };
+  }
+}
+
+async function* leavesOf({ path, text }: Member, file: ImportFile, prefix: string): AsyncGenerator<Entry, void> {
+  const key = path.join('/');
+  const members: Member[] = [];
+  if (text.startsWith('{')) {
+    for await (const member of membersOf({ name: file.name, chunks: () => [Buffer.from(text)] }, path)) {
+      members.push(member);
     }
+  }
+  const names = members.map(({ name }) => name);
+  if (canBeFolder(names) && names.every((name) => validateKey(`${prefix}${key}/${name}`).kind === 'valid')) {
+    for (const member of members) {
+      yield* leavesOf(member, file, prefix);
+    }
+  } else {
+    yield { key, json: compactJson(rawJson(text)) };
   }
 }
 

@@ -44,7 +44,7 @@ export async function readTree(path: string, options: TreeOptions, output: Outpu
     const source = options.format === 'export' ? await detectSource(file) : (options.format ?? (await detect(file)));
     const entries = isExport(source)
       ? readEntries(file, { ...options, source })
-      : nestedEntries(source === 'yaml' ? await asJson(file, output) : file);
+      : nestedEntries(source === 'yaml' ? await asJson(file, output) : file, options.prefix, output);
     return await collect(entries, source, place);
   } finally {
     await file.close?.();

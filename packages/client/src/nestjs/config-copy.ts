@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { JsonFormat } from '../json-format.js';
 import { isBytes } from '../values/bytes.js';
 import { parseWithBytes, withBase64 } from '../values/wire-form.js';
-import { treeBelow } from './config-tree.js';
+import { treeBelow } from '../values/key-tree.js';
 
 export type Entries = readonly (readonly [key: string, value: unknown])[];
 

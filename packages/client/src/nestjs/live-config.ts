@@ -6,7 +6,7 @@ import type { Scope } from '../lifetime/scope.js';
 import { KeyCopy } from '../watching/key-copy.js';
 import type { WatchEvent } from '../watching/watch.js';
 import type { LiveConfigOptions } from './config-options.js';
-import { entriesBelow } from './config-tree.js';
+import { entriesBelow } from '../values/key-tree.js';
 import { followKeys, logFailure, namesOf } from './followed-keys.js';
 import { lifecycleOf } from './mock-client.js';
 import { keepCopy, valuesAtStart } from './stored-config.js';

@@ -11,7 +11,7 @@ import { ConfigCopy } from './config-copy.js';
 import type { Entries } from './config-copy.js';
 import { checked } from './config-options.js';
 import type { StoredConfigOptions } from './config-options.js';
-import { entriesBelow, treeBelow } from './config-tree.js';
+import { entriesBelow, treeBelow } from '../values/key-tree.js';
 import { namesOf } from './followed-keys.js';
 import { formatOf, lifecycleOf } from './mock-client.js';
 import { ValidKeys, writesOf } from './valid-keys.js';

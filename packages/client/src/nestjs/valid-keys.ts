@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { checked } from './config-options.js';
 import type { StoredConfigOptions } from './config-options.js';
-import { treeBelow } from './config-tree.js';
+import { treeBelow } from '../values/key-tree.js';
 
 /** The keys that one revision has written or deleted. */
 export type Write = readonly string[];

@@ -78,13 +78,24 @@ it.each([
   expect(flags.status).toEqual({ kind: 'configuration', name: 'f/', state: 'active', error: null, inactiveMs: 0 });
 });
 
-it('withholds the deletion of a required key, and a key that is also a folder', async () => {
+it('withholds the deletion of a required key, and a folder in place of a number', async () => {
   const flags = await start();
   await latest(flags);
   await store.delete('f/percent');
   await store.put('f/mark/below', 1);
   expect(await latest(flags)).toEqual({ percent: 5, killSwitch: false });
   expect(flags.status.withheldKeys).toEqual(['f/mark/below', 'f/percent']);
+});
+
+it('merges a folder into the object of the same name, while it runs and at the start', async () => {
+  await store.put('f/db', { host: 'a', port: 1 });
+  const flags = await start({ copyFile });
+  await store.put('f/db/port', 2);
+  expect((await latest(flags)).db).toEqual({ host: 'a', port: 2 });
+  expect((await start()).values.db).toEqual({ host: 'a', port: 2 });
+  await store.delete('f/db/port');
+  expect((await latest(flags)).db).toEqual({ host: 'a', port: 1 });
+  expect(logged).toEqual([]);
 });
 
 it('shows no part of an invalid transaction, but takes a later write of one of its keys', async () => {

@@ -505,10 +505,11 @@ it('says once what is wrong with stored values', async () => {
     yield { type: 'progress', revision: 1 };
     told.resolve(null);
   };
-  const colors = new LiveConfig(client, { prefix: 'colors/' }, { values: {}, stored: {} });
+  const options = { prefix: 'colors/', schema: z.object({ red: z.boolean().optional() }) };
+  const colors = new LiveConfig(client, options, { values: {}, stored: {} });
   await told.promise;
   expect(colors.values).toEqual({});
-  expect(lines).toEqual([expect.stringMatching(/^colors\/red has a value/)]);
+  expect(lines).toEqual([expect.stringMatching(/colors\/red: .*received object/)]);
 });
 
 it('does not look for the store any more when the application has ended', async () => {
