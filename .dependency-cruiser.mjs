@@ -29,7 +29,7 @@ const rooms = {
     ...['idempotency', 'quota', 'schemas', 'leases', 'auth', 'locks', 'kv', 'restore'],
     ...['state.ts', 'snapshot', 'apply'],
   ],
-  'state-machine/keyspace': ['records', 'history'],
+  'state-machine/keyspace': ['records', 'history', 'versions'],
   consensus: ['callers', 'reports', 'contract', 'members', 'snapshots', 'comparison', 'loop', 'start'],
   storage: ['errors', 'entities', 'migrations', 'sql', 'sqlite', 'postgres'],
   transport: ['wire', 'links'],

@@ -132,6 +132,7 @@ export class Metrics {
   readonly leases = this.gauge('leases', 'Number of leases on this node, including those of locks.');
   readonly lockWaits = this.gauge('lock_waits', 'Requests that wait for locks at this node.');
   readonly historyBytes = this.gauge('history_bytes', 'Memory of the history of all keys.');
+  readonly versionBytes = this.gauge('version_bytes', 'Memory of the lasting versions of keys with their own schema.');
   readonly historyOldest = this.gauge('history_oldest_revision', 'The oldest revision that can be read.');
   readonly comparedIndex = this.gauge(
     'state_compared_index',

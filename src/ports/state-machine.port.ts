@@ -12,7 +12,7 @@ export interface StateSize {
   readonly records: number;
   /** Estimated size of the records in memory. */
   readonly bytes: number;
-  /** Size of the history, which a snapshot holds too. */
+  /** Size of the history and the lasting versions, which a snapshot holds too. */
   readonly historyBytes: number;
 }
 

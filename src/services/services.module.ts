@@ -71,6 +71,7 @@ export class ServicesModule {
     metrics.onScrape(() => {
       metrics.keys.set(store.peek().keyspace.keyCount);
       metrics.historyBytes.set(store.peek().keyspace.history.bytes);
+      metrics.versionBytes.set(store.peek().keyspace.versionBytes);
       if (!store.isBusy) {
         metrics.historyOldest.set(store.read().keyspace.oldestRevision);
       }

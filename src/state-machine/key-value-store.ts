@@ -107,7 +107,7 @@ export class KeyValueStore {
     return {
       records: keyspace.keyCount + idempotency.entryCount,
       bytes: memoryBytes,
-      historyBytes: keyspace.history.bytes,
+      historyBytes: keyspace.history.bytes + keyspace.versionBytes,
     };
   }
 

@@ -80,7 +80,7 @@ export class State implements LogContext {
     this.restore = new Restore(this, { keyspace, quota, schemas, leases });
   }
 
-  /** The estimated memory of everything but the history, in bytes. */
+  /** The estimated memory of everything but the history and the lasting versions, in bytes. */
   get memoryBytes(): number {
     return this.quota.dataBytes + this.idempotency.memoryBytes + this.restore.stagedBytes;
   }
@@ -102,6 +102,7 @@ export class State implements LogContext {
     if (!hadHistory || revisionBump > 0) {
       this.keyspace.restartAfter(revisionBump);
     }
+    this.keyspace.trackVersions(this.schemas.table.keys);
     return { kind: 'levelRaised', level: this.level, revision: this.keyspace.revision };
   }
 

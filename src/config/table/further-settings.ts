@@ -247,7 +247,7 @@ export const furtherSettings = {
     },
     historyBytesMax: {
       ...integer({ unit: 'bytes', min: 0, max: 16 * GIB, default: 64 * MIB, withMemory: 'shrinks' }),
-      help: 'Memory for replaced and deleted values, which clients can still read by their revision. The setting of the leader applies to the cluster: use the same value on every member, because a smaller one discards history permanently. Snapshots contain the history. The default is limited by the member with the least memory.',
+      help: 'Memory for replaced and deleted values, which clients can still read by their revision. The setting of the leader applies to the cluster: use the same value on every member, because a smaller one discards history permanently. The lasting versions of keys with their own schema get half as much in addition, at most 32 MiB. Snapshots contain both. The default is limited by the member with the least memory.',
     },
     logKeepEntries: {
       ...integer({ unit: 'entries', min: 0, max: 100_000_000, default: 5000 }),

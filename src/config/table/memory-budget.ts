@@ -6,8 +6,8 @@ import type { NumberName, SettingName, Settings } from './settings.js';
 const runtimeBytes = 224 * MIB;
 
 /**
- * The share of {@link usableBytes} that each limit gets by default. What the shares leave is for fragmentation and for the old
- * values that a snapshot or a backup still reads (ADR 25).
+ * The share of {@link usableBytes} that each limit gets by default. What the shares leave is for lasting versions (half
+ * the history), for fragmentation, and for the old values that a snapshot or a backup still reads (ADR 25).
  */
 const shares = {
   storeBytesMax: 0.52,

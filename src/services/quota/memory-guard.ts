@@ -97,7 +97,8 @@ export class MemoryGuard implements OnApplicationShutdown {
   }
 
   private hasShrunk(isUrgent: boolean): boolean {
-    const heldBytes = this.store.peek().memoryBytes + this.store.peek().keyspace.history.bytes + this.raft.logBytes;
+    const { bytes, historyBytes } = this.store.size();
+    const heldBytes = bytes + historyBytes + this.raft.logBytes;
     const isIdle = heldBytes === this.lastHeldBytes && this.reclaiming === undefined;
     this.lastHeldBytes = heldBytes;
     this.highestHeldBytes = Math.max(this.highestHeldBytes, heldBytes);

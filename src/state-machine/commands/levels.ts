@@ -14,7 +14,7 @@
  *   programs cannot apply.
  * - 6: bytes values (ADR 30), batches (ADR 31), schemas (ADR 32), bound tokens (ADR 33), and corrections to remembered releases,
  *   leases without an owner and the author of an expiry.
- * - 7: puts that keep the lifetime of their key (ADR 34).
+ * - 7: puts that keep the lifetime of their key (ADR 34), and lasting versions (ADR 35).
  */
 export const levelMax = 7;
 
@@ -74,3 +74,6 @@ export const anonymousExpiryLevel = 6;
 
 /** A put can have a `KeptLifetime`. */
 export const keptLifetimeLevel = 7;
+
+/** A key with a schema of its own has lasting versions. */
+export const versionsLevel = 7;

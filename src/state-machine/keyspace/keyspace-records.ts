@@ -1,5 +1,5 @@
 import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
-import { historyLevel } from '../commands/levels.js';
+import { historyLevel, versionsLevel } from '../commands/levels.js';
 import { repeatable, requireIntact } from '../tables/snapshot-records.js';
 import type { SnapshotRecords } from '../tables/snapshot-records.js';
 import { changeAt, readChange } from './history/change-format.js';
@@ -10,6 +10,7 @@ import { toOrderedForm } from './records/key-order.js';
 import { RecordReader } from './records/key-record.js';
 import { hashRecord } from './records/record-hash.js';
 import type { FrozenKeys } from './records/versioned-map.js';
+import { readVersion } from './versions/version.js';
 
 /*
  * The records of the keyspace in a snapshot:
@@ -18,6 +19,7 @@ import type { FrozenKeys } from './records/versioned-map.js';
  *   history   bytesMax u53, oldest revision u53, number of changes u53, number of clocks u32, and for each sinceRevision u53 and
  *             epochMs u53
  *   change    see change-format.ts; oldest first
+ *   version   see version.ts; after the schemas, which name the tracked keys
  */
 
 export interface FrozenKeyspace {
@@ -26,16 +28,22 @@ export interface FrozenKeyspace {
   /** Both are empty below `historyLevel`. */
   readonly history: SnapshotRecords;
   readonly changes: SnapshotRecords;
+  readonly versions: SnapshotRecords;
   /** Lets the keyspace reuse the memory of replaced records and dropped changes. */
   readonly release: () => void;
 }
 
-export function freezeKeyspace(keys: FrozenKeys, history: FrozenHistory | null): FrozenKeyspace {
+export function freezeKeyspace(
+  keys: FrozenKeys,
+  history: FrozenHistory | null,
+  versions: SnapshotRecords,
+): FrozenKeyspace {
   return {
     keyCount: keys.keyCount,
     keys: keyRecords(keys),
     history: { items: history === null ? [] : [history], write: writeHistory },
     changes: { items: history?.changes ?? [], write: writeChange },
+    versions,
     release: () => {
       keys.release();
       history?.changes.release();
@@ -103,6 +111,20 @@ export class KeyspaceLoader {
       history.addRead(change, records.slotOf(form), record ?? key);
       offset = end;
     }
+  }
+
+  /** Unlike `Keyspace.trackVersions`, it adds no versions. */
+  trackVersions(keys: readonly string[]): void {
+    if (this.header.level >= versionsLevel) {
+      this.parts.versions.track(keys);
+    }
+  }
+
+  loadVersion(page: ByteReader): void {
+    const { versions } = this.parts;
+    const version = readVersion(page);
+    requireIntact(versions.isTracked(version.key), 'a version has no schema');
+    versions.add(version);
   }
 
   /** Checks that nothing is missing. */

@@ -1,6 +1,6 @@
 import type { PackedEntries } from '../../lib/packed-entries.js';
 import type { HistoryCommand } from '../commands/commands.js';
-import { historyLevel, sortedDeletionLevel } from '../commands/levels.js';
+import { historyLevel, sortedDeletionLevel, versionsLevel } from '../commands/levels.js';
 import { isKept } from '../commands/lifetimes.js';
 import type { LeaseId, Lifetime, PutLifetime } from '../commands/lifetimes.js';
 import type { StoredValue } from '../commands/results.js';
@@ -24,6 +24,8 @@ import type { LockHolders } from './records/lock-holders.js';
 import { VersionedMap } from './records/versioned-map.js';
 import type { FrozenKeys } from './records/versioned-map.js';
 import { StagedKeys } from './staged-keys.js';
+import { VersionTable } from './versions/version-table.js';
+import type { Version } from './versions/version.js';
 
 /** The size of the history, and what leaders have said about it. */
 export interface HistoryStatus {
@@ -36,7 +38,7 @@ export interface HistoryStatus {
 }
 
 /**
- * The keys, their history and the revision. Commands change them through a {@link Mutation}.
+ * The keys, their history, their lasting versions and the revision. Commands change them through a {@link Mutation}.
  *
  * Values are views, valid until the next change. While the keyspace {@link isBusy}, only sizes and expiry times may be read.
  */
@@ -48,7 +50,9 @@ export class Keyspace {
     private readonly context: LogContext,
     private readonly keeps: 'keys' | 'digests' = 'keys',
   ) {
-    this.parts = { revision: 0, records: this.newRecords(), history: new History(), deferred: new DeferredChanges() };
+    const history = new History();
+    const versions = new VersionTable(history);
+    this.parts = { revision: 0, records: this.newRecords(), history, versions, deferred: new DeferredChanges() };
   }
 
   /** Grows by one with each command that changes keys, and by more with a restore or a recovery. */
@@ -79,10 +83,16 @@ export class Keyspace {
     return this.parts.history;
   }
 
-  /** Covers keys and history. The revision is hashed with the other counters of the state. */
+  /** The memory of the lasting versions, which is additional to that of the history. */
+  get versionBytes(): number {
+    return this.parts.versions.bytes;
+  }
+
+  /** Covers keys, history and versions. The revision is hashed with the other counters of the state. */
   get checksum(): Hash64 {
     const sum = new Checksum();
     sum.add(this.parts.records.checksum);
+    sum.add(this.parts.versions.checksum);
     if (this.hasHistory) {
       sum.add(this.parts.history.checksum);
     }
@@ -141,7 +151,7 @@ export class Keyspace {
 
   /** Reads revisions from {@link oldestRevision} on. */
   get past(): Past {
-    return new Past(this.parts.records, this.parts.history);
+    return new Past(this.parts.records, this.parts.history, this.parts.versions);
   }
 
   /** A view in which writes are collected before they take effect in `mutation`. */
@@ -209,13 +219,27 @@ export class Keyspace {
   }
 
   configureHistory({ bytesMax, sinceRevision, epochMs }: HistoryCommand): void {
-    const { history } = this.parts;
+    const { history, versions } = this.parts;
     history.setBytesMax(bytesMax);
     history.clock.set({ sinceRevision, epochMs });
+    versions.trim();
+    versions.correctClock({ sinceRevision, epochMs });
   }
 
-  /** Skips `count` revisions, and begins a new history there if the level has one. */
+  /** Keeps lasting versions of exactly these keys, if the level allows it. Those of a new key begin with its current value. */
+  trackVersions(keys: readonly string[]): void {
+    if (this.context.level >= versionsLevel) {
+      const { versions } = this.parts;
+      versions.addFirst(versions.track(keys).flatMap((key) => this.currentVersion(key) ?? []));
+    }
+  }
+
+  /**
+   * Skips `count` revisions, and begins a new history there if the level has one. It discards all lasting versions, so call
+   * {@link trackVersions} afterwards.
+   */
   restartAfter(count: number): void {
+    this.parts.versions.track([]);
     this.parts.revision = Math.min(this.revision + count, Number.MAX_SAFE_INTEGER);
     if (this.hasHistory) {
       this.parts.history.restart(this.revision);
@@ -227,7 +251,7 @@ export class Keyspace {
     return new StagedKeys(this.newRecords());
   }
 
-  /** Replaces all keys, and begins a new history at `revision`. */
+  /** Replaces all keys, and restarts at `revision` like {@link restartAfter}. */
   replaceKeys({ records }: StagedKeys, revision: number): void {
     this.parts.records = records;
     this.restartAfter(revision - this.revision);
@@ -245,7 +269,8 @@ export class Keyspace {
 
   /** For a snapshot. Copies no keys or values. */
   freeze(): FrozenKeyspace {
-    return freezeKeyspace(this.freezeKeys(), this.hasHistory ? this.parts.history.freeze() : null);
+    const { history, versions } = this.parts;
+    return freezeKeyspace(this.freezeKeys(), this.hasHistory ? history.freeze() : null, versions.freeze());
   }
 
   /** Begins to fill this keyspace, which must be empty, from a snapshot. */
@@ -260,6 +285,17 @@ export class Keyspace {
       return { lease };
     }
     return expiresMs === null ? undefined : { ttlMs: expiresMs - this.context.timeMs };
+  }
+
+  /** It has an author and a time if the history still knows them. */
+  private currentVersion(key: string): Version | null {
+    const content = this.get(key);
+    if (content === undefined) {
+      return null;
+    }
+    const revision = content.modRevision;
+    const { tokenName = '', timeMs = null } = this.past.originOf(key, revision) ?? {};
+    return { key, revision, content, tokenName, timeMs, epochMs: this.parts.history.clock.epochOf(revision) };
   }
 
   private get hasHistory(): boolean {

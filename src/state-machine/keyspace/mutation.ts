@@ -5,12 +5,14 @@ import type { LeaseId } from '../commands/lifetimes.js';
 import type { DeletionReason } from '../commands/results.js';
 import type { KeyWrite, TransactionCondition } from '../commands/transactions.js';
 import { inBatches, inRuns, keysPerStep } from './deferred-changes.js';
-import { changeKinds } from './history/change-format.js';
+import { changeKinds, deletionReasons } from './history/change-format.js';
 import type { ChangeContext } from './history/history.js';
 import type { KeyspaceParts } from './keyspace-parts.js';
 import type { LeasedKeys } from './leased-keys.js';
 import { writesExtra } from './records/key-cost.js';
+import { fromOrderedForm } from './records/key-order.js';
 import type { RecordExtra } from './records/key-record.js';
+import type { Version } from './versions/version.js';
 
 /** {@link Mutation.deleteKeysInSteps} deletes up to this many keys at once. */
 export const directDeletionsMax = 2000;
@@ -80,6 +82,7 @@ export class Mutation implements CommandOrigin {
 
   put(write: KeyWrite): void {
     this.parts.records.write({ key: write.key, value: write.value, extra: this.extraOf(write) }, this.revision);
+    this.recordWrite(write.key);
     this.noteChanged(1);
   }
 
@@ -104,23 +107,25 @@ export class Mutation implements CommandOrigin {
       true,
     );
     records.holders.noteGranted(key, this.timeMs);
+    this.recordWrite(key);
     this.noteChanged(1);
   }
 
   /** @returns The number of deleted keys, as do the other deletions. */
   delete(key: string): number {
+    this.recordDeletion(key);
     return this.noteChanged(Number(this.parts.records.delete(key)));
   }
 
   /** Always deferred. */
   deletePrefix(prefix: string): number {
     const { records, deferred } = this.parts;
-    deferred.add(records.prefixDeletion(prefix));
+    deferred.add(this.deletePrefixInSteps(prefix));
     return this.noteChanged(records.count(prefix));
   }
 
   deleteKeys({ forms }: LeasedKeys): number {
-    return this.noteChanged(this.parts.records.deleteForms(forms));
+    return this.noteChanged(this.deleteForms(forms));
   }
 
   /** Deferred if there are more than {@link directDeletionsMax} keys. */
@@ -129,14 +134,13 @@ export class Mutation implements CommandOrigin {
     if (forms.length <= directDeletionsMax) {
       return this.deleteKeys(keys);
     }
-    const { records, deferred } = this.parts;
-    deferred.add(inBatches(forms, (batch) => records.deleteForms(batch)));
+    this.parts.deferred.add(inBatches(forms, (batch) => this.deleteForms(batch)));
     return this.noteChanged(forms.length);
   }
 
   /** Deletes keys whose time to live is over, the earliest first. */
   deleteExpired(countMax: number): number {
-    return this.noteChanged(this.parts.records.deleteExpired(this.timeMs, countMax));
+    return this.noteChanged(this.deleteForms(this.parts.records.expiredForms(this.timeMs, countMax)));
   }
 
   /** Runs `work` after the changes that were deferred so far; at once if there are none. */
@@ -147,6 +151,7 @@ export class Mutation implements CommandOrigin {
   private write(entries: Entries, extra: RecordExtra | null): void {
     for (const { key, value } of entries) {
       this.parts.records.write({ key, value, extra }, this.revision);
+      this.recordWrite(key);
     }
   }
 
@@ -158,11 +163,55 @@ export class Mutation implements CommandOrigin {
     if (entries instanceof PackedEntries && extra === null) {
       const packed = records.packed(entries);
       yield* inRuns(entries.length, (first, until) => packed.writeFrom(first, until, this.revision));
+      // Packed writes do not decode their keys, so the tracked keys are looked up instead.
+      for (const key of this.parts.versions.keys()) {
+        this.recordWrite(key);
+      }
     } else {
       yield* inBatches(entries, (batch) => {
         this.write(batch, extra);
       });
     }
+  }
+
+  private deleteForms(forms: readonly string[]): number {
+    for (const form of forms) {
+      this.recordDeletion(fromOrderedForm(form));
+    }
+    return this.parts.records.deleteForms(forms);
+  }
+
+  private *deletePrefixInSteps(prefix: string): Generator<void, void> {
+    const { records, versions } = this.parts;
+    for (const key of versions.keys()) {
+      if (key.startsWith(prefix)) {
+        this.recordDeletion(key);
+      }
+    }
+    yield* records.prefixDeletion(prefix);
+  }
+
+  /** Adds a lasting version if the key is tracked and this command has written it. */
+  private recordWrite(key: string): void {
+    const { records, versions } = this.parts;
+    const stored = versions.isTracked(key) ? records.get(key) : undefined;
+    if (stored?.modRevision === this.revision) {
+      this.addVersion(key, stored);
+    }
+  }
+
+  /** Adds a lasting version if the key is tracked and exists, so call it before the key is deleted. */
+  private recordDeletion(key: string): void {
+    const { records, versions } = this.parts;
+    if (versions.isTracked(key) && records.modRevision(key) !== null) {
+      this.addVersion(key, deletionReasons[this.context.deletionKind]);
+    }
+  }
+
+  private addVersion(key: string, content: Version['content']): void {
+    const { versions, history } = this.parts;
+    const { revision, tokenName, timeMs } = this.context;
+    versions.add({ key, revision, content, tokenName, timeMs, epochMs: history.clock.epochOf(revision) });
   }
 
   private extraOf(write: Pick<KeyWrite, 'lifetime' | 'isBytes'>): RecordExtra | null {

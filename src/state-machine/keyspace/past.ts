@@ -1,12 +1,15 @@
 import type { DeletionReason, KeyChange, KeyChanges, StoredValue } from '../commands/results.js';
 import { jsonLength } from '../json/value-json.js';
 import { deletionReasonOf, isDeletion, keyAt, kindAt, readChange, revisionAt } from './history/change-format.js';
+import type { ChangeHead } from './history/change-format.js';
 import type { Place } from './history/change-memory.js';
 import { storedOf } from './history/history.js';
 import type { History } from './history/history.js';
 import { PastView } from './past-view.js';
 import { toOrderedForm } from './records/key-order.js';
 import type { VersionedMap } from './records/versioned-map.js';
+import type { VersionTable } from './versions/version-table.js';
+import { toKeyChange } from './versions/version.js';
 
 /** A change for those who follow all changes. Values are views, valid until the next change. */
 export class FollowedChange {
@@ -44,22 +47,23 @@ export class Past {
   constructor(
     private readonly keys: VersionedMap,
     private readonly history: History,
+    private readonly versions: VersionTable,
   ) {}
 
   at(revision: number): PastView {
     return new PastView(this.keys, this.history, revision);
   }
 
-  /** The time of the log at which an existing key changed in `revision`; null if the history does not have that change. */
-  timeOfChange(key: string, revision: number): number | null {
+  /** When and by whom an existing key was changed in `revision`; null if the history does not have that change. */
+  originOf(key: string, revision: number): ChangeHead | null {
     const { keys, history } = this;
     const slot = keys.slotOf(toOrderedForm(key));
     const newest = slot === undefined ? 0 : history.newestOf(slot);
     const change = newest === 0 ? null : history.read(history.firstAfter(revision - 1, newest));
-    return change?.revision === revision ? change.timeMs : null;
+    return change?.revision === revision ? change : null;
   }
 
-  /** The changes of a key, newest first. @param page - Only changes before this revision; null: all. */
+  /** The changes of a key with its lasting versions, newest first. @param page - Only changes before this revision; null: all. */
   changes(
     key: string,
     page: { readonly before: number | null; readonly limit: number; readonly bytesMax: number },
@@ -86,7 +90,17 @@ export class Past {
     }
   }
 
+  /** Both sources hold the latest changes without a gap, so the history can only add older ones. */
   private *changesOf(key: string, before: number | null): Generator<KeyChange, void> {
+    let oldest = before;
+    for (const version of this.versions.versionsOf(key, before)) {
+      oldest = version.revision;
+      yield toKeyChange(version);
+    }
+    yield* this.changesInHistory(key, oldest);
+  }
+
+  private *changesInHistory(key: string, before: number | null): Generator<KeyChange, void> {
     const { history, keys } = this;
     const form = toOrderedForm(key);
     const slot = keys.slotOf(form);

@@ -175,9 +175,7 @@ export class Restore {
     keyspace.replaceKeys(staging.keys, targetRevision);
     // Their keys are gone, which the next keepalive must report.
     leases.clear();
-    if (schemas !== undefined) {
-      this.features.schemas.replaceAll(schemas);
-    }
+    this.features.schemas.replaceAll(schemas ?? this.features.schemas.table.all);
     return { kind: 'written', revision: targetRevision };
   }
 

@@ -56,6 +56,11 @@ export class SchemaTable {
     return (this.checksum.high >>> 11) * 2 ** 32 + (this.checksum.low >>> 0);
   }
 
+  /** The keys that have a schema of their own, in the order of {@link all}. */
+  get keys(): string[] {
+    return [...this.byKey.keys()];
+  }
+
   get usedBytes(): number {
     return this.bytes + this.all.length * overheadBytes;
   }

@@ -43,7 +43,7 @@ export class Schemas {
     const before = this.current;
     const { revision } = this.keyspace;
     if (command.step === 'detach') {
-      this.current = before.without(command.scope);
+      this.activate(before.without(command.scope));
       return { kind: 'deleted', revision, deleted: before.all.length - this.current.all.length };
     }
     const after = before.with(command.schema);
@@ -54,12 +54,12 @@ export class Schemas {
     if (refusal !== null) {
       return refusal;
     }
-    this.current = after;
+    this.activate(after);
     return { kind: 'written', revision };
   }
 
   replaceAll(schemas: readonly Schema[]): void {
-    this.current = new SchemaTable(schemas);
+    this.activate(new SchemaTable(schemas));
   }
 
   /** One record with all schemas in the format of schema-codec.ts, unless there are none. */
@@ -70,6 +70,11 @@ export class Schemas {
 
   /** @throws MalformedBytesError. */
   load(page: ByteReader): void {
-    this.replaceAll(readSchemas(page));
+    this.current = new SchemaTable(readSchemas(page));
+  }
+
+  private activate(table: SchemaTable): void {
+    this.current = table;
+    this.keyspace.trackVersions(table.keys);
   }
 }

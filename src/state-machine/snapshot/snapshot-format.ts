@@ -21,6 +21,7 @@ import { keyBytesMax } from '../commands/keys.js';
  *   tokenSummary, tokens (level 4)     auth/auth.ts
  *   capacities (level 5)               quota/quota.ts
  *   schemas (level 6)                  schemas/schemas.ts
+ *   versions (level 7)                 keyspace/versions/version.ts
  *
  * The checksum is that of the state and covers every record. A reader computes it again from what it has read, and so
  * finds any damage.
@@ -59,4 +60,5 @@ export const pageKinds = {
   tokens: 11,
   capacities: 12,
   schemas: 13,
+  versions: 14,
 } as const;

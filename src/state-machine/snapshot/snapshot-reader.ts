@@ -151,6 +151,10 @@ export class SnapshotReader {
         break;
       case pageKinds.schemas:
         schemas.load(page);
+        this.header.keyspace.trackVersions(schemas.table.keys);
+        break;
+      case pageKinds.versions:
+        this.header.keyspace.loadVersion(page);
         break;
       default:
         throw new NewerFormatError(`a snapshot has a page of an unknown type: ${kind}`);

@@ -53,6 +53,7 @@ function* parts(state: FrozenState): Generator<Uint8Array, void> {
   yield* pages(page, pageKinds.tokens, auth.tokens);
   yield* pages(page, pageKinds.capacities, state.quota);
   yield* pages(page, pageKinds.schemas, state.schemas);
+  yield* pages(page, pageKinds.versions, keyspace.versions);
 }
 
 /** Writes records into pages. Yields the length of each page, then the page. */

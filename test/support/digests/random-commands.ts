@@ -50,7 +50,7 @@ export class RandomCommands {
 
   constructor(
     private readonly dice: Dice,
-    private readonly log: Log,
+    private readonly log: Pick<Log, 'revision'>,
   ) {}
 
   next(): Command {
@@ -70,6 +70,8 @@ export class RandomCommands {
       [6, 24, () => this.batch()],
       [6, 8, () => (this.dice.chance(55) ? attach(this.schema()) : detach(this.schema().scope))],
       [6, 3, () => this.bindingCommand()],
+      [7, 10, () => ({ ...make.put(this.key(), this.value()), lifetime: { ifCreated: this.lifetime() } })],
+      [7, 20, () => attach(schema({ key: this.key() }))],
     ];
     const allowed = kinds.filter(([level]) => level <= this.level);
     let rest = this.dice.below(allowed.reduce((sum, [, weight]) => sum + weight, 0));

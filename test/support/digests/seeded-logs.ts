@@ -52,6 +52,14 @@ export const seededLogs: readonly LogDefinition[] = [
   }),
   seeded('levels 5 and 6', { seed: 17, levels: [5, 6], count: 150 }),
   seeded('levels 0, 4 and 6 with revision bumps', { seed: 18, levels: [0, 4, 6], count: 90, revisionBump: 1000 }),
+  seeded('levels 6 and 7', { seed: 19, levels: [6, 7], count: 350, isUnlimited: true, pinned: make.history(100_000) }),
+  seeded('level 7 with little room for versions', {
+    seed: 50,
+    levels: [7],
+    count: 500,
+    isUnlimited: true,
+    pinned: make.history(12_000),
+  }),
 ];
 
 /** Longer logs, for the system tier. */

@@ -28,7 +28,11 @@ export const changeKinds = { created: 1, replaced: 2, deleted: 3, expired: 4, re
 export type ChangeKind = (typeof changeKinds)[keyof typeof changeKinds];
 export type DeletionKind = 3 | 4 | 5;
 
-const deletionReasons: Readonly<Record<DeletionKind, DeletionReason>> = { 3: 'deleted', 4: 'expired', 5: 'revoked' };
+export const deletionReasons: Readonly<Record<DeletionKind, DeletionReason>> = {
+  3: 'deleted',
+  4: 'expired',
+  5: 'revoked',
+};
 
 /** Null if the change deleted nothing. */
 export function deletionReasonOf(kind: ChangeKind): DeletionReason | null {

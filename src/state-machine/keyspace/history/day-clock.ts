@@ -34,8 +34,13 @@ export class DayClock {
 
   /** Milliseconds since 1970; null if no leader has said it yet. */
   timeOfDay({ revision, timeMs }: { readonly revision: number; readonly timeMs: number }): number | null {
-    const segment = this.list.findLast(({ sinceRevision }) => sinceRevision < revision);
-    return segment === undefined ? null : segment.epochMs + timeMs;
+    const epochMs = this.epochOf(revision);
+    return epochMs === null ? null : epochMs + timeMs;
+  }
+
+  /** The `epochMs` that applies to a revision; null if there is none yet. */
+  epochOf(revision: number): number | null {
+    return this.list.findLast(({ sinceRevision }) => sinceRevision < revision)?.epochMs ?? null;
   }
 
   /** Adds all that it knows to a hash. */

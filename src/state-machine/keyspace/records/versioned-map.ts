@@ -209,9 +209,9 @@ export class VersionedMap {
     return count - this.keyCount;
   }
 
-  /** Deletes keys that have expired at `nowMs`, the earliest first. @returns Their number. */
-  deleteExpired(nowMs: number, countMax: number): number {
-    return this.deleteForms(this.index.expired(nowMs, countMax));
+  /** The forms of the keys that have expired at `nowMs`, the earliest first. */
+  expiredForms(nowMs: number, countMax: number): readonly string[] {
+    return this.index.expired(nowMs, countMax);
   }
 
   /**
