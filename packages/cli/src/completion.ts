@@ -60,7 +60,9 @@ async function candidates(program: Command, before: readonly string[], current: 
   if (command.options.some(({ long, required }) => required && long === before.at(-1))) {
     return [];
   }
-  const takesKey = ['key', 'prefix', 'destination'].includes(command.registeredArguments[given]?.name() ?? '');
+  const takesKey = ['key', 'other-key', 'prefix', 'destination'].includes(
+    command.registeredArguments[given]?.name() ?? '',
+  );
   return takesKey ? keysFrom(program.opts(), current) : visibleNames(command);
 }
 

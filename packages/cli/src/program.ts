@@ -1,5 +1,6 @@
 import { Command, Option } from 'commander';
 import { addBackupCommands } from './commands/backup.js';
+import { addConfigCommands } from './commands/config.js';
 import { addCopyCommands } from './commands/copy.js';
 import { addKeyCommands } from './commands/keys.js';
 import { addLeaseCommands } from './commands/lease.js';
@@ -45,6 +46,8 @@ export function makeProgram(version: string): Command {
   addKeyCommands(program);
   addCopyCommands(program);
   addWatchCommands(program);
+  program.commandsGroup('Configuration:');
+  addConfigCommands(program);
   addSchemaCommands(program);
   program.commandsGroup('Locks and leaders:');
   addLockCommands(program);

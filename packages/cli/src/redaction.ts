@@ -14,11 +14,16 @@ export function redactUsageError(message: string, command: Command): string {
     return message.replace(/ (argument|value) '.*' is invalid/s, ' $1 is invalid');
   }
   if (kind === 'option' && command.registeredArguments.some((argument) => argument.name() === 'value')) {
-    const example = `raftctl ${command.name()} ${command.registeredArguments[0]?.name().toUpperCase() ?? ''} -- VALUE`;
+    const operands = command.registeredArguments.map((argument) => argument.name().toUpperCase());
+    const example = [fullName(command), ...operands].join(' ').replace(/VALUE.*/, '-- VALUE');
     return `error: unknown option. Put -- before a value that begins with a dash: ${example}${suggestion}\n`;
   }
   const [name = ''] = given.split('=');
   return `error: unknown ${kind} ${plainWord.test(name) ? `'${name}'` : hidden}${suggestion}\n`;
+}
+
+function fullName(command: Command): string {
+  return command.parent === null ? command.name() : `${fullName(command.parent)} ${command.name()}`;
 }
 
 /**

@@ -75,14 +75,20 @@ export function addKeyCommands(program: Command): void {
   program
     .command('history <key>')
     .description('show the latest changes of a key, newest first')
-    .action(
-      withClient(async ({ client, output }, key = '') => {
-        await printList(output, client.history(key), {
-          head: ['REVISION', 'CHANGE', 'TIME', 'TOKEN', 'VALUE'],
-          rowOf: ({ revision, type, time, token, value }) => [revision, type, time, token, textIn(value)],
-        });
-      }),
-    );
+    .option('--diff', 'show which members each write changed, instead of whole values')
+    .action(withClient(history));
+}
+
+async function history(context: Context<{ readonly diff?: boolean }>, key = ''): Promise<void> {
+  if (context.options.diff === true) {
+    const { printChanges } = await import('../config/versions.js');
+    await printChanges(context, key);
+    return;
+  }
+  await printList(context.output, context.client.history(key), {
+    head: ['REVISION', 'CHANGE', 'TIME', 'TOKEN', 'VALUE'],
+    rowOf: ({ revision, type, time, token, value }) => [revision, type, time, token, textIn(value)],
+  });
 }
 
 function addReading(command: Command): Command {
@@ -106,7 +112,7 @@ const get: Parameters<typeof withClient<GetFlags>>[0] = async (context, key = ''
   await (output.isJson ? output.result(item, () => '') : printValue(item.value, context));
 };
 
-function found<Result>(key: string, result: Result | undefined): Result {
+export function found<Result>(key: string, result: Result | undefined): Result {
   if (result === undefined) {
     throw new CommandFailure(`There is no key ${JSON.stringify(key)}.`, exitCodes.notFound);
   }

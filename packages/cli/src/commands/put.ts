@@ -65,7 +65,7 @@ async function put(context: Context<PutFlags>, key = '', argument?: string): Pro
 }
 
 /** `put flags/percent 10` sends a string, which is the usual way to violate a schema. */
-function suggestJson(error: unknown): never {
+export function suggestJson(error: unknown): never {
   if (!hasCode(error, 'SCHEMA_VIOLATION') || stringRules.has((error.details.violation as SchemaViolation).rule)) {
     throw error;
   }
@@ -77,7 +77,7 @@ function suggestJson(error: unknown): never {
 }
 
 /** @returns The argument itself, or the contents of the input that it names. */
-async function givenValue({ options, output }: Context<PutFlags>, argument?: string): Promise<string | Buffer> {
+export async function givenValue({ options, output }: Context<PutFlags>, argument?: string): Promise<string | Buffer> {
   if (options.file !== undefined) {
     if (argument !== undefined) {
       throw new CommandFailure('Pass either a value or --file, not both.', exitCodes.wrongUse);

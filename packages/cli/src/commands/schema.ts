@@ -74,7 +74,7 @@ async function readSchema(file: string, output: Output): Promise<JsonSchema> {
   const name = nameOf(file);
   const text = decodeText(await readInput(file, { mebibytesMax: 1, remedy: 'Split the schema by prefix.' }), name);
   if (isYaml(file, text)) {
-    const { yamlToJson } = await import('../trees/yaml-to-json.js');
+    const { yamlToJson } = await import('../documents/yaml-to-json.js');
     return JSON.parse(yamlToJson({ name, text }, output)) as JsonSchema;
   }
   checkedJson(text, name);

@@ -6,7 +6,7 @@ import { checkedJson, decodeText } from '../input.js';
 import type { Entry, Skipped } from '../moving/entry.js';
 import { fileEntry } from '../moving/read-entries.js';
 import { withoutPath } from '../redaction.js';
-import { beyondLimit } from './limits.js';
+import { beyondLimit } from '../documents/limits.js';
 
 /** A Kubernetes volume has its files in `..TIMESTAMP`, and links each visible name to them through `..data`. */
 const ignoredNames = /^(?:\.git|\.hg|\.svn|\.DS_Store|\.\.data(?:_tmp)?|\.\.\d{4}_[\d_.]+)$/;

@@ -10,7 +10,7 @@ import { readEntries, storable } from '../moving/read-entries.js';
 import type { ReadOptions } from '../moving/read-entries.js';
 import type { Output } from '../output/output.js';
 import { directoryEntries } from './directory-entries.js';
-import { beyondLimit, treeLimits } from './limits.js';
+import { beyondLimit, fileMebibytesMax, treeLimits } from '../documents/limits.js';
 import { duplicateKey, nestedEntries, notAMapping } from './nested-entries.js';
 
 export interface TreeOptions extends Omit<ReadOptions, 'source'> {
@@ -84,11 +84,11 @@ async function asJson(file: ImportFile, output: Output): Promise<ImportFile> {
   for await (const chunk of file.chunks()) {
     chunks.push(chunk);
     bytes += chunk.length;
-    if (bytes > treeLimits.yamlMebibytesMax * 2 ** 20) {
-      throw beyondLimit(name, `${treeLimits.yamlMebibytesMax} MiB for YAML`);
+    if (bytes > fileMebibytesMax.yaml * 2 ** 20) {
+      throw beyondLimit(name, `${fileMebibytesMax.yaml} MiB for YAML`);
     }
   }
-  const { yamlToJson } = await import('./yaml-to-json.js');
+  const { yamlToJson } = await import('../documents/yaml-to-json.js');
   const json = yamlToJson({ name, text: decodeText(Buffer.concat(chunks), name) }, output);
   if (!json.startsWith('{')) {
     throw notAMapping(file);

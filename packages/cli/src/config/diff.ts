@@ -1,0 +1,96 @@
+import { compactJson, exactJson, rawJson } from '../../../client/src/exact-json.js';
+import { isBytes } from '../../../client/src/values/bytes.js';
+import { jsonOf, treeOf } from '../documents/json-tree.js';
+import type { JsonTree } from '../documents/json-tree.js';
+import { inLine } from '../output/escape.js';
+import { counted } from '../output/output.js';
+import { pathText, pointerOf } from './paths.js';
+import type { Path } from './paths.js';
+
+/** One difference between two values. A concealed one has neither `previous` nor `value`. */
+export interface Change {
+  readonly type: 'added' | 'changed' | 'deleted';
+  readonly path: Path;
+  readonly previous?: unknown;
+  readonly value?: unknown;
+}
+
+/** Values as the client returns them. Undefined is a missing key. */
+export interface Versions {
+  readonly previous: unknown;
+  readonly value: unknown;
+}
+
+type Side = JsonTree | Uint8Array | undefined;
+
+const signs = { added: '+', changed: '~', deleted: '-' } as const;
+
+/** Ignores whitespace, escapes and the order of members. Numbers are compared by their text. */
+export function diff({ previous, value }: Versions, { concealed }: { readonly concealed: boolean }): Change[] {
+  const [before, after] = [previous, value].map((each) =>
+    each === undefined || isBytes(each) ? each : treeOf(exactJson.stringify(each)),
+  );
+  // A new or deleted document is listed member by member.
+  const absent = [before, after].some((side) => side instanceof Map && side.size > 0)
+    ? new Map<string, JsonTree>()
+    : undefined;
+  const changes = compare(before ?? absent, after ?? absent, []);
+  return concealed ? changes.map(({ type, path }) => ({ type, path })) : changes;
+}
+
+export function changeLine({ type, path, previous, value }: Change): string {
+  const values = [previous, value]
+    .filter((each) => each !== undefined)
+    .map((each) => (isBytes(each) ? `(${counted(each.length, 'byte')})` : compactJson(each)));
+  return inLine(`${signs[type]} ${pathText(path)}: ${values.length === 0 ? '(concealed)' : values.join(' -> ')}`);
+}
+
+/** For `-o json`, where a path is always a JSON Pointer. */
+export function changeJson(change: Change): unknown {
+  return { ...change, path: pointerOf(change.path) };
+}
+
+function compare(before: Side, after: Side, path: Path): Change[] {
+  if (before instanceof Map && after instanceof Map) {
+    const names = new Set([...before.keys(), ...after.keys()]);
+    return [...names].flatMap((name) => compare(before.get(name), after.get(name), [...path, name]));
+  }
+  if (Array.isArray(before) && Array.isArray(after)) {
+    return compareArrays(before, after, path);
+  }
+  if (isEqual(before, after)) {
+    return [];
+  }
+  const type = before === undefined ? 'added' : after === undefined ? 'deleted' : 'changed';
+  const [previous, value] = [before, after].map((side) =>
+    side === undefined || isBytes(side) ? side : rawJson(jsonOf(side)),
+  );
+  return [{ type, path, previous, value }];
+}
+
+/** The common end is left out, so that one insertion or removal is one change. */
+function compareArrays(before: readonly JsonTree[], after: readonly JsonTree[], path: Path): Change[] {
+  const [old, next] = [[...before], [...after]];
+  while (old.length > 0 && isEqual(old.at(-1), next.at(-1))) {
+    old.pop();
+    next.pop();
+  }
+  const longer = old.length > next.length ? old : next;
+  return longer.flatMap((_, index) => compare(old[index], next[index], [...path, String(index)]));
+}
+
+function isEqual(one: Side, other: Side): boolean {
+  if (one instanceof Map && other instanceof Map) {
+    return one.size === other.size && [...one].every(([name, member]) => isEqual(member, other.get(name)));
+  }
+  if (Array.isArray(one) && Array.isArray(other)) {
+    return one.length === other.length && one.every((element, index) => isEqual(element, other[index]));
+  }
+  return isBytes(one) && isBytes(other)
+    ? Buffer.compare(one, other) === 0
+    : withPlainEscapes(one) === withPlainEscapes(other);
+}
+
+function withPlainEscapes(side: Side): Side {
+  return typeof side === 'string' && side.includes('\\') ? JSON.stringify(JSON.parse(side)) : side;
+}

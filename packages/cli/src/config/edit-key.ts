@@ -1,0 +1,92 @@
+import type { Item } from '../../../client/src/index.js';
+import type { Context } from '../command.js';
+import { DryRun } from '../dry-run.js';
+import { CommandFailure, exitCodes } from '../exit-codes.js';
+import { lifetimeOf } from '../moving/expiring-keys.js';
+import { counted } from '../output/output.js';
+import { changeJson, changeLine, diff } from './diff.js';
+import type { Change, Versions } from './diff.js';
+import { KeySchemas } from './key-schemas.js';
+
+export interface EditFlags {
+  readonly dryRun?: boolean;
+}
+
+interface Edit {
+  readonly key: string;
+  /** Returns the new value, or a promise of it. `previous` is undefined for a missing key. */
+  readonly valueFrom: (previous: unknown) => unknown;
+  readonly onConflict: 'retry' | 'fail';
+  /** Whether there is nothing to write. Default: if the diff is empty. */
+  readonly isSame?: (versions: Versions) => boolean;
+}
+
+interface Outcome {
+  readonly changed: boolean;
+  readonly changes: readonly Change[];
+  /** Of the key afterwards; 0 if it is missing. */
+  readonly revision: number;
+}
+
+/** Changes a key by one conditional write that keeps its TTL or lease, and prints the difference. */
+export async function editKey(context: Context<EditFlags>, edit: Edit): Promise<void> {
+  const { client, output, options } = context;
+  const { key } = edit;
+  const dryRun = options.dryRun === true;
+  const item = await client.getItem(key, { level: 'consistent' });
+  const schemas = await KeySchemas.load(client);
+  const concealed = schemas.conceals(key);
+  const outcome = await carryOut(context, edit, { item, concealed });
+  const name = JSON.stringify(key);
+  if (!schemas.hasOwn(key)) {
+    output.note(
+      `Warning: ${name} has no schema of its own, so writes to other keys will displace its history. For lasting versions, attach one with \`raftctl schema set\`, even {}.`,
+    );
+  }
+  if (item !== undefined && lifetimeOf(item) === 'expiring') {
+    output.note(`Warning: ${name} keeps its TTL or lease, and expires with it. \`raftctl put\` makes a key permanent.`);
+  }
+  await output.result({ key, dryRun, concealed, ...outcome, changes: outcome.changes.map(changeJson) }, () =>
+    [...outcome.changes.map(changeLine), summaryOf(name, outcome, dryRun)].join('\n'),
+  );
+}
+
+async function carryOut(
+  { client, options }: Context<EditFlags>,
+  { key, valueFrom, onConflict, isSame }: Edit,
+  { item, concealed }: { readonly item: Item | undefined; readonly concealed: boolean },
+): Promise<Outcome> {
+  let planned: Omit<Outcome, 'revision'> = { changed: false, changes: [] };
+  const plan = async (previous: unknown): Promise<unknown> => {
+    const versions = { previous, value: await valueFrom(previous) };
+    const changes = diff(versions, { concealed });
+    planned = { changed: !(isSame?.(versions) ?? changes.length === 0), changes };
+    return versions.value;
+  };
+  if (options.dryRun === true) {
+    // An unchanged value is checked too: the schema may be newer than it.
+    await new DryRun(client).put(key, await plan(item?.value));
+    return { ...planned, revision: item?.modRevision ?? 0 };
+  }
+  let attempts = 0;
+  const { revision } = await client.update(key, async (previous) => {
+    attempts += 1;
+    if (attempts > 1 && onConflict === 'fail') {
+      throw new CommandFailure(
+        `Another client changed ${JSON.stringify(key)} meanwhile, so nothing was written. Review the difference with --dry-run.`,
+        exitCodes.refused,
+      );
+    }
+    const value = await plan(previous);
+    return planned.changed ? value : undefined;
+  });
+  return { ...planned, revision };
+}
+
+function summaryOf(name: string, { changed, changes, revision }: Outcome, dryRun: boolean): string {
+  if (!changed) {
+    return `${name} is unchanged at revision ${revision}`;
+  }
+  const count = changes.length === 0 ? 'only the formatting differs' : counted(changes.length, 'change');
+  return dryRun ? `Would write ${name}: ${count}` : `Wrote ${name} at revision ${revision}: ${count}`;
+}

@@ -1,0 +1,41 @@
+import { isConcealed } from '../../../../src/api/concealed.js';
+import type { AttachedSchema } from '../../../../src/api/schemas.js';
+import { hasCode } from '../../../client/src/index.js';
+import type { CallOptions, RaftdbClient } from '../../../client/src/index.js';
+
+/** The schemas that the token may read. Whoever may read a key may read its own schema, so none is missed for a value that was read. */
+export class KeySchemas {
+  private readonly concealing: readonly AttachedSchema[];
+
+  private constructor(private readonly all: readonly AttachedSchema[]) {
+    this.concealing = all.filter(({ schema }) => isConcealed(schema));
+  }
+
+  /** Fails unless the schemas are known, so that no error reveals a value. Nodes before 0.4.0 have none. */
+  static async load(client: RaftdbClient, options?: CallOptions): Promise<KeySchemas> {
+    try {
+      return new KeySchemas(await client.listSchemas(options));
+    } catch (error) {
+      if (hasCode(error, 'NOT_FOUND')) {
+        return new KeySchemas([]);
+      }
+      throw error;
+    }
+  }
+
+  hasOwn(key: string): boolean {
+    return this.all.some((schema) => 'key' in schema && schema.key === key);
+  }
+
+  covers(key: string): boolean {
+    return this.all.some((schema) => appliesTo(schema, key));
+  }
+
+  conceals(key: string): boolean {
+    return this.concealing.some((schema) => appliesTo(schema, key));
+  }
+}
+
+function appliesTo(schema: AttachedSchema, key: string): boolean {
+  return 'key' in schema ? schema.key === key : key.startsWith(schema.prefix);
+}

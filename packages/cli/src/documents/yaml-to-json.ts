@@ -1,0 +1,183 @@
+import { isAlias, isMap, isScalar, isSeq, parseAllDocuments, visit } from 'yaml';
+import type { Document, ErrorCode, Node, Scalar, YAMLMap } from 'yaml';
+import { valueDepthMax } from '../../../../src/state-machine/commands/values.js';
+import { exactJson, rawJson } from '../../../client/src/exact-json.js';
+import { messageOf } from '../../../client/src/message-of.js';
+import { CommandFailure, exitCodes } from '../exit-codes.js';
+import type { Output } from '../output/output.js';
+import { beyondLimit, treeLimits } from './limits.js';
+import { SourceText } from './source-text.js';
+import type { SourceDocument } from './source-text.js';
+
+const aliasesMax = 10_000;
+const expandedValuesMax = 2_000_000;
+const parseOptions = {
+  merge: true,
+  stringKeys: true,
+  intAsBigInt: true,
+  // JSON has no form for `!!binary`, `!!set` and the like.
+  resolveKnownTags: false,
+  // A pretty error quotes its line, which may hold a secret.
+  prettyErrors: false,
+  // The library's check takes quadratic time.
+  uniqueKeys: false,
+} as const;
+
+/** In place of messages that quote the source, or speak of the library's options. */
+const causes: Readonly<Partial<Record<ErrorCode, string>>> = {
+  NON_STRING_KEY: 'Keys must be strings',
+  BAD_DQ_ESCAPE: 'Invalid escape sequence',
+  BAD_SCALAR_START: 'A value starts with a reserved character',
+  TAG_RESOLVE_FAILED: 'Unresolved tag',
+};
+
+/** Converts a file with one YAML document to JSON text. @throws CommandFailure */
+export function yamlToJson(
+  file: { readonly name: string; readonly text: string },
+  output: Pick<Output, 'note'>,
+): string {
+  const source = new SourceText(file, output);
+  const [first, second] = yamlDocuments(source);
+  if (first === undefined) {
+    throw source.failure(0, 'the document is empty.');
+  }
+  if (second !== undefined) {
+    throw source.failure(second.offset, 'a second YAML document begins. Put each in its own file.');
+  }
+  return first.toJson();
+}
+
+/** The documents that are not empty. Numbers keep all their digits. @throws CommandFailure */
+export function yamlDocuments(source: SourceText): SourceDocument[] {
+  const documents: readonly Document.Parsed[] = parseAllDocuments(source.text, parseOptions);
+  const [problem] = documents.flatMap(({ errors, warnings }) => [...errors, ...warnings]);
+  if (problem !== undefined) {
+    // What follows a colon is a part of the source.
+    const cause = causes[problem.code] ?? problem.message.replace(/\b: .*/s, '');
+    throw source.failure(
+      problem.pos[0],
+      `invalid YAML. ${cause}. Check the indentation, and quote special characters.`,
+    );
+  }
+  return documents
+    .filter(({ contents }) => !isScalar(contents) || contents.value !== null)
+    .map((document) => ({ offset: document.range[0], toJson: () => convert(document, source) }));
+}
+
+function convert(document: Document.Parsed, source: SourceText): string {
+  const anchors = new Map<string | undefined, Node>();
+  visit(document, {
+    Node: (role, node, ancestors) => {
+      anchors.set(node.anchor, node);
+      if (isAlias(node)) {
+        const target = anchors.get(node.source);
+        if (target === undefined || ancestors.includes(target)) {
+          const problem = target === undefined ? 'has no anchor before it' : 'refers to its own parent';
+          throw source.failure(node.range?.[0], `an alias ${problem}. Quote a string that begins with *.`);
+        }
+      } else if (isMap(node)) {
+        refuseDuplicates(node, source);
+      } else if (!isSeq(node)) {
+        convertScalar(node, role === 'key', source);
+      }
+    },
+  });
+  return jsonOf(resolveAliases(document, source.name), source.name);
+}
+
+function refuseDuplicates({ items }: YAMLMap, source: SourceText): void {
+  const names = new Set<unknown>();
+  for (const { value, range } of items.map(({ key }) => key).filter(isScalar)) {
+    if (names.has(value) && value !== '<<') {
+      throw source.duplicate(range?.[0], value);
+    }
+    names.add(value);
+  }
+}
+
+function convertScalar(scalar: Scalar, isKey: boolean, source: SourceText): void {
+  const { value, type, tag } = scalar;
+  const offset = scalar.range?.[0];
+  source.checkString(offset, value);
+  if (typeof value === 'number' || typeof value === 'bigint') {
+    checkNumber(scalar, source);
+    scalar.value = rawJson(numberJson(scalar, source));
+  } else if (typeof value === 'string' && type === 'PLAIN' && tag === undefined) {
+    if (isKey && /^\s/.test(value)) {
+      throw source.failure(
+        offset,
+        'a key begins with a no-break space or a similar character. Indent with plain spaces.',
+      );
+    }
+    if (!isKey && /^(?:yes|no|on|off)$/i.test(value)) {
+      source.warn(offset, 'yes, no, on and off are strings in YAML 1.2. Write true or false, or quote the value.');
+    }
+  }
+}
+
+/** Finds what was probably meant as a string, such as a postal code or a commit hash. */
+function checkNumber({ value, source: text = '', range }: Scalar, source: SourceText): void {
+  const offset = range?.[0];
+  if (/^[-+]?0\d/.test(text)) {
+    throw source.failure(offset, 'a number with a leading zero is ambiguous. Quote it, or remove the zero.');
+  }
+  if (/\d/.test(text) && !Number.isFinite(Number(value))) {
+    throw source.failure(offset, 'JavaScript would read this number as Infinity. Quote it to store a string.');
+  }
+  if (/^(?=.{7})\d+e\d+$/.test(text)) {
+    source.warn(offset, 'this value is a number with an exponent. If it is a commit hash, quote it.');
+  }
+}
+
+function numberJson({ value, source: text = '', range }: Scalar, source: SourceText): string {
+  if (typeof value === 'bigint' && text !== '-0') {
+    return value.toString();
+  }
+  const parts = /^(?:\+|(-))?(\d*)(?:(\.\d+)|\.)?(e[-+]?\d+)?$/i.exec(text);
+  if (parts === null) {
+    throw source.failure(range?.[0], 'JSON has no such number. Quote it to store a string.');
+  }
+  const [, sign = '', whole = '', fraction = '', exponent = ''] = parts;
+  return sign + (whole === '' ? '0' : whole) + fraction + exponent;
+}
+
+function resolveAliases(document: Document.Parsed, name: string): unknown {
+  try {
+    return document.toJS({ mapAsMap: true, maxAliasCount: aliasesMax });
+  } catch (error) {
+    const reason = messageOf(error).replace(/: .*/s, '');
+    throw invalid(`${name} has an unusable alias. ${reason}. Quote a string that begins with *.`);
+  }
+}
+
+/** Aliases can make a small document huge or deep, so size and depth are checked on the way. */
+function jsonOf(root: unknown, name: string): string {
+  let characters = 0;
+  let values = 0;
+  const textOf = (value: unknown, depth: number): string => {
+    if (depth > valueDepthMax) {
+      throw invalid(`${name} is nested deeper than ${valueDepthMax} levels.`);
+    }
+    values += 1;
+    if (values > expandedValuesMax) {
+      throw beyondLimit(name, `${expandedValuesMax} values once its aliases are expanded`);
+    }
+    if (value instanceof Map) {
+      return `{${Array.from(value, ([key, member]) => `${textOf(key, depth)}:${textOf(member, depth + 1)}`).join(',')}}`;
+    }
+    if (Array.isArray(value)) {
+      return `[${value.map((element) => textOf(element, depth + 1)).join(',')}]`;
+    }
+    const text = exactJson.stringify(value);
+    characters += text.length;
+    if (characters > treeLimits.mebibytesMax * 2 ** 20) {
+      throw beyondLimit(name, `${treeLimits.mebibytesMax} MiB once its aliases are expanded`);
+    }
+    return text;
+  };
+  return textOf(root, 0);
+}
+
+function invalid(message: string): CommandFailure {
+  return new CommandFailure(message, exitCodes.wrongUse);
+}

@@ -1,0 +1,31 @@
+import { transactionOperationsMax } from '../../../src/state-machine/commands/transactions.js';
+import type { CallOptions, Operation, RaftdbClient } from '../../client/src/index.js';
+
+/**
+ * Writes that fail as real ones would, but change nothing. A node checks the permissions, sizes and schemas of both branches of a
+ * transaction, and never runs the `else` of one without conditions. The quota is not checked.
+ */
+export class DryRun {
+  constructor(private readonly client: RaftdbClient) {}
+
+  put(key: string, value: unknown, options?: CallOptions): Promise<void> {
+    return this.putMany([[key, value]], options);
+  }
+
+  putRaw(key: string, contents: Uint8Array, options?: CallOptions): Promise<void> {
+    return this.put(key, contents, options);
+  }
+
+  putMany(values: readonly (readonly [string, unknown])[], options?: CallOptions): Promise<void> {
+    return this.check(
+      values.map(([key, value]) => ({ op: 'put', key, value })),
+      options,
+    );
+  }
+
+  async check(operations: readonly Operation[], options?: CallOptions): Promise<void> {
+    for (let from = 0; from < operations.length; from += transactionOperationsMax) {
+      await this.client.txn({ else: operations.slice(from, from + transactionOperationsMax) }, options);
+    }
+  }
+}

@@ -1,0 +1,201 @@
+import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { rawJson } from '../../../client/src/index.js';
+import { applyFiles, diffKeys, getMember, setMember } from '../../src/config/documents.js';
+import type { ApplyFlags, SetFlags } from '../../src/config/documents.js';
+import { rollBack } from '../../src/config/versions.js';
+import { InProcess } from '../support/in-process.js';
+
+let cli: InProcess;
+
+beforeAll(async () => {
+  cli = await InProcess.start();
+});
+afterAll(() => cli.stop());
+beforeEach(() => cli.clear());
+
+const apply = (texts: readonly string[], flags: ApplyFlags = {}) =>
+  cli.run(flags, (context) =>
+    applyFiles(
+      context,
+      'app',
+      texts.map((text, index) => cli.file(`${index}.yaml`, text)),
+    ),
+  );
+const set = (path: string, value: string, flags: SetFlags = { json: true }) =>
+  cli.run(flags, (context) => setMember(context, { key: 'app', path }, value));
+const get = (path: string) => cli.run({}, (context) => getMember(context, { key: 'app', path }));
+const compare = (from: string, to: string) => cli.run({}, (context) => diffKeys(context, { from, to }));
+const rollback = (to: number) => cli.run({ to }, (context) => rollBack(context, 'app'));
+const put = async (json: string) => (await cli.client.put('app', rawJson(json))).revision;
+const ending = (code: number, text: string) => ({ code, errors: expect.stringContaining(text) });
+
+function writeBeforeNextPut(json: string): void {
+  const spy = jest.spyOn(cli.client, 'put').mockImplementation(async (...given) => {
+    spy.mockRestore();
+    await put(json);
+    return cli.client.put(...given);
+  });
+}
+
+describe('config apply', () => {
+  it('merges objects, replaces arrays, and deletes only by the null of a later file', async () => {
+    await put('{"old":1}');
+    await apply([
+      '{kept: null, gone: 1, db: {id: 12345678901234567890, hosts: [a, b]}}',
+      '{gone: null, db: {hosts: [null], __proto__: 2.50}}',
+    ]);
+    expect(await cli.stored()).toEqual({
+      app: '{"kept":null,"db":{"id":12345678901234567890,"hosts":[null],"__proto__":2.50}}',
+    });
+  });
+
+  it('writes nothing if only the order and the escapes differ', async () => {
+    const revision = await put('{"a": "\\u00e9", "b": 1}');
+    expect((await apply(['{b: 1, a: é}'])).out).toBe(`"app" is unchanged at revision ${revision}`);
+  });
+
+  it('warns unless the key has a schema of its own', async () => {
+    await cli.client.putSchema({ prefix: 'app' }, {});
+    expect(await apply(['{}'])).toMatchObject(ending(0, 'no schema of its own'));
+    expect(await cli.stored()).toEqual({ app: '{}' });
+    await cli.client.putSchema({ key: 'app' }, {});
+    expect((await apply(['{}'])).errors).toBe('');
+  });
+
+  it.each([{}, { app: { a: 1 } }, { app: { a: 200 } }])(
+    'checks the schema in a dry run on the store %j',
+    async (keys) => {
+      await cli.client.putMany({ other: 1, ...keys });
+      await cli.client.putSchema({ key: 'app' }, { properties: { a: { maximum: 100 } } });
+      const before = await cli.client.page();
+      expect(await apply(['a: 200'], { dryRun: true })).toMatchObject(ending(4, 'maximum'));
+      expect((await apply(['a: 2'], { dryRun: true })).out).toContain('Would write "app": 1 change');
+      expect(await cli.client.page()).toEqual(before);
+    },
+  );
+
+  it('changes nothing if a later file is bad', async () => {
+    expect(await apply(['a: 1', ''])).toMatchObject(ending(2, '1.yaml, line 1: the document is empty'));
+    expect(await cli.stored()).toEqual({});
+  });
+
+  it('keeps a TTL or a lease, and says so', async () => {
+    await cli.client.put('app', {}, { ttl: '1h' });
+    expect(await apply(['a: 1'])).toMatchObject(ending(0, 'keeps its TTL'));
+    expect((await cli.client.getItem('app'))?.remainingMs).toBeGreaterThan(0);
+    const { id } = await cli.client.lease('1h');
+    await cli.client.put('app', {}, { lease: id });
+    await apply(['a: 1']);
+    expect(await cli.client.getItem('app')).toMatchObject({ lease: id, version: 4 });
+  });
+});
+
+it('fails apply and rollback after a concurrent write, and repeats set', async () => {
+  const first = await put('{}');
+  writeBeforeNextPut('{"other":1}');
+  expect(await apply(['a: 1'])).toMatchObject(ending(4, 'Another client'));
+  writeBeforeNextPut('{"other":2}');
+  expect(await rollback(first)).toMatchObject(ending(4, 'Another client'));
+  writeBeforeNextPut('{"other":3}');
+  await set('a', '1');
+  expect(await cli.stored()).toEqual({ app: '{"other":3,"a":1}' });
+});
+
+describe('config set and get', () => {
+  it.each([
+    ['{"9":1.0,"1":1e2}', 'a.b', '{"9":1.0,"1":1e2,"a":{"b":2.50}}'],
+    ['{}', '__proto__.x', '{"__proto__":{"x":2.50}}'],
+    ['{}', '/~1a.b/~01/', '{"/a.b":{"~1":{"":2.50}}}'],
+    ['{"a":1,"a.b":1}', 'a.b', '{"a":1,"a.b":2.50}'],
+    ['{"a":{"b":1},"a.b":1}', 'a.b', '{"a":{"b":2.50},"a.b":1}'],
+    ['{"a":[0,1]}', 'a.0', '{"a":[2.50,1]}'],
+    ['{"a":[0]}', 'a.-', '{"a":[0,2.50]}'],
+  ])('find in %s the path %s', async (before, path, after) => {
+    await put(before);
+    await set(path, '2.50');
+    expect(await cli.stored()).toEqual({ app: after });
+    expect((await get(path.replace('-', '1'))).out).toBe('2.50');
+  });
+
+  it.each([
+    ['{"a":1}', 'a.b', 4, 'a is not an object'],
+    ['{"a":[]}', 'a.1', 4, 'no such index'],
+    ['{"a":[1]}', 'a[0]', 2, 'db.hosts.0'],
+    ['{}', '', 2, 'path is empty'],
+    ['"text"', 'a', 4, 'not a JSON object'],
+  ])('refuse in %s the path "%s"', async (before, path, code, message) => {
+    await put(before);
+    expect(await set(path, '1')).toMatchObject(ending(code, message));
+    expect(await cli.stored()).toEqual({ app: before });
+  });
+
+  it('suggest --json where a string replaces a number', async () => {
+    await put('{"a":1,"b":1}');
+    await cli.client.putSchema({ key: 'app' }, { properties: { a: { type: 'integer' } } });
+    expect(await set('a', '2', {})).toMatchObject(ending(4, '--json'));
+    expect(await set('b', '2', {})).toMatchObject(ending(0, '--json'));
+    expect((await get('')).out).toBe('{\n  "a": 1,\n  "b": "2"\n}');
+    expect(await get('constructor')).toMatchObject(ending(3, 'no member'));
+  });
+});
+
+describe('a diff', () => {
+  it('has one line for each change', async () => {
+    await put('{"id":9007199254740993,"list":[1,2,3],"a.b":null,"db":{}}');
+    await cli.client.put('other', { id: 9007199254740992, list: [1, 9, 2, 3], db: { url: 'x\n' } });
+    expect((await compare('app', 'other')).out.split('\n')).toEqual([
+      '~ id: 9007199254740993 -> 9007199254740992',
+      '+ list.1: 9',
+      '- /a.b: null',
+      '+ db.url: "x\\n"',
+      '4 changes from "app" to "other"',
+    ]);
+  });
+
+  it('shows only paths if either key is concealed', async () => {
+    await cli.client.putSchema({ key: 'app' }, { properties: { password: { writeOnly: true } } });
+    await cli.client.put('other', { a: 'secret' });
+    const first = await put('{"a":"secret1"}');
+    const runs = [
+      await apply(['a: secret2']),
+      await set('a', '"secret3"'),
+      await rollback(first),
+      await compare('app', 'other'),
+      await compare('other', 'app'),
+    ];
+    expect(runs.map(({ out }) => out.split('\n')[0])).toEqual(runs.map(() => '~ a: (concealed)'));
+    expect(JSON.stringify(runs)).not.toContain('secret');
+  });
+
+  it('shows nothing if the schemas cannot be read', async () => {
+    jest.spyOn(cli.client, 'listSchemas').mockRejectedValueOnce(new Error('refused'));
+    expect(await apply(['a: secret'])).toEqual({ code: 1, out: '', errors: 'refused' });
+  });
+});
+
+describe('rollback', () => {
+  it.each([rawJson('{ "b": 1.0, "a": 2 }'), null, Uint8Array.of(255)])(
+    'restores value %# exactly, also after a deletion',
+    async (value) => {
+      const { revision } = await cli.client.put('app', value);
+      const original = await cli.stored();
+      for (const change of [() => put('{"a":2,"b":1.0}'), () => cli.client.delete('app')]) {
+        await change();
+        await rollback(revision);
+        expect(await cli.stored()).toEqual(original);
+      }
+    },
+  );
+
+  it('refuses a deletion, an unknown revision, and a value that breaks the present schema', async () => {
+    const first = await put('1');
+    await cli.client.delete('app');
+    const last = await put('2');
+    await cli.client.putSchema({ key: 'app' }, { minimum: 2 });
+    expect(await rollback(first)).toMatchObject(ending(4, 'minimum'));
+    expect(await rollback(first + 1)).toMatchObject(ending(4, 'never deletes'));
+    expect(await rollback(0)).toMatchObject(ending(3, 'no value'));
+    expect(await rollback(last + 1)).toMatchObject(ending(3, 'last changed'));
+    expect(await cli.stored()).toEqual({ app: '2' });
+  });
+});
