@@ -1,5 +1,6 @@
 import { transactionOperationsMax } from '../../../src/state-machine/commands/transactions.js';
 import type { CallOptions, Operation, RaftdbClient } from '../../client/src/index.js';
+import { failureOf } from './exit-codes.js';
 
 /**
  * Writes that fail as real ones would, but change nothing. A node checks the permissions, sizes and schemas of both branches of a
@@ -28,4 +29,9 @@ export class DryRun {
       await this.client.txn({ else: operations.slice(from, from + transactionOperationsMax) }, options);
     }
   }
+}
+
+/** `import --dry-run` also serves callers who may not write, so it only warns if the cluster does not check its writes. */
+export function uncheckedWarning(error: unknown): string {
+  return `Warning: the schemas were not checked, and the import itself would fail: ${failureOf(error).message}`;
 }

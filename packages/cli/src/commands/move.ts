@@ -1,35 +1,46 @@
 import { InvalidArgumentError, Option } from 'commander';
 import type { Command } from 'commander';
 import { withClient } from '../command.js';
+import { documentOption, formats } from '../documents/formats.js';
 import { isDirectory } from '../input.js';
 import { exportKeys } from '../moving/export.js';
 import type { TreeFlags } from '../trees/import-tree.js';
 
 const importNotes = `
 Without --prefix, the file is the output of raftctl export, etcdctl get -w json or consul kv export.
-With --prefix app/, the file db/port of a directory, or port in db of a YAML or JSON file, becomes the key app/db/port.`;
+With --prefix app/, the file db/port of a directory, or port in db of a YAML or JSON file, becomes the key app/db/port.
+To store a file as one document instead, use raftctl config apply.`;
 
 export function addMoveCommands(program: Command): void {
   program
     .command('import <file>')
-    .description('import an export, a directory, or nested YAML or JSON; - is standard input')
+    .description('import an export, a directory, or a configuration file; - is standard input')
     .option('--prefix <folder>', 'import under this folder, and write only the keys that differ', folderName)
     .option('--prune', 'delete the keys under --prefix that the source lacks, except those with a lease or TTL')
     .addOption(
       new Option('--format <format>', 'with --prefix: how to read the file (default: detected)').choices([
-        'yaml',
-        'json',
+        ...formats,
         'export',
       ]),
     )
+    .addOption(documentOption())
+    .option(
+      '--exclude <pattern>',
+      'skip these files of a directory, as .gitignore would; repeatable',
+      (pattern, earlier: readonly string[] | undefined) => [...(earlier ?? []), pattern],
+    )
+    .option('--diff', 'with --prefix: also show the old and new values')
     .option('--json', 'store files and etcd or Consul values that are valid JSON as JSON, not as strings')
-    .option('--partial', 'accept an etcd export that was cut short by --limit, or has only empty values')
-    .option('--dry-run', 'validate without writing; with --prefix, show the difference to the store')
+    .option('--partial', 'accept an etcd export that was cut short by --limit, or would empty stored values')
+    .option(
+      '--dry-run',
+      'validate, also against the schemas, without writing; with --prefix, show the difference to the store',
+    )
     .addHelpText('after', importNotes)
     .action(
       withClient<TreeFlags>(async (context, file = '') => {
-        const { prefix, prune, format } = context.options;
-        if ((prefix ?? prune ?? format) !== undefined || isDirectory(file)) {
+        const { prefix, prune, format, document, exclude, diff } = context.options;
+        if ((prefix ?? prune ?? format ?? document ?? exclude ?? diff) !== undefined || isDirectory(file)) {
           const { importTree } = await import('../trees/import-tree.js');
           await importTree(context, file);
         } else {

@@ -42,7 +42,8 @@ export function changeLine({ type, path, previous, value }: Change): string {
   const values = [previous, value]
     .filter((each) => each !== undefined)
     .map((each) => (isBytes(each) ? `(${counted(each.length, 'byte')})` : compactJson(each)));
-  return inLine(`${signs[type]} ${pathText(path)}: ${values.length === 0 ? '(concealed)' : values.join(' -> ')}`);
+  const place = path.length === 0 ? '' : `${pathText(path)}: `;
+  return inLine(`${signs[type]} ${place}${values.length === 0 ? '(concealed)' : values.join(' -> ')}`);
 }
 
 /** For `-o json`, where a path is always a JSON Pointer. */

@@ -1,7 +1,7 @@
 import { isConcealed } from '../../../../src/api/concealed.js';
 import type { AttachedSchema } from '../../../../src/api/schemas.js';
 import { hasCode } from '../../../client/src/index.js';
-import type { CallOptions, RaftdbClient } from '../../../client/src/index.js';
+import type { RaftdbClient } from '../../../client/src/index.js';
 
 /** The schemas that the token may read. Whoever may read a key may read its own schema, so none is missed for a value that was read. */
 export class KeySchemas {
@@ -12,9 +12,9 @@ export class KeySchemas {
   }
 
   /** Fails unless the schemas are known, so that no error reveals a value. Nodes before 0.4.0 have none. */
-  static async load(client: RaftdbClient, options?: CallOptions): Promise<KeySchemas> {
+  static async load(client: RaftdbClient): Promise<KeySchemas> {
     try {
-      return new KeySchemas(await client.listSchemas(options));
+      return new KeySchemas(await client.listSchemas());
     } catch (error) {
       if (hasCode(error, 'NOT_FOUND')) {
         return new KeySchemas([]);

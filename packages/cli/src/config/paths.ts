@@ -26,7 +26,7 @@ export function parsePath(text: string, document: JsonTree): Path {
 /** Dotted where that is unambiguous, and otherwise a JSON Pointer. */
 export function pathText(path: Path): string {
   if (path.length === 0) {
-    return '(whole value)';
+    return 'the document';
   }
   return path.every((name) => /^[\p{L}\p{N}_$@-]+$/u.test(name)) ? path.join('.') : pointerOf(path);
 }

@@ -104,10 +104,7 @@ function convertScalar(scalar: Scalar, isKey: boolean, source: SourceText): void
     scalar.value = rawJson(numberJson(scalar, source));
   } else if (typeof value === 'string' && type === 'PLAIN' && tag === undefined) {
     if (isKey && /^\s/.test(value)) {
-      throw source.failure(
-        offset,
-        'a key begins with a no-break space or a similar character. Indent with plain spaces.',
-      );
+      source.warn(offset, 'a key begins with a no-break space or a similar character. Indent with plain spaces.');
     }
     if (!isKey && /^(?:yes|no|on|off)$/i.test(value)) {
       source.warn(offset, 'yes, no, on and off are strings in YAML 1.2. Write true or false, or quote the value.');

@@ -2,6 +2,7 @@ import { transactionOperationsMax } from '../../../../src/state-machine/commands
 import { hasCode } from '../../../client/src/index.js';
 import type { RaftdbClient } from '../../../client/src/index.js';
 import { rawJson } from '../../../client/src/exact-json.js';
+import type { DryRun } from '../dry-run.js';
 import { foreignText } from './entry.js';
 import type { Entry, Origin, Skipped } from './entry.js';
 
@@ -21,14 +22,14 @@ export class BatchWriter {
   private hasBytes = false;
 
   constructor(
-    private readonly client: RaftdbClient,
+    private readonly client: RaftdbClient | DryRun,
     private readonly source: Origin,
     private readonly signal: AbortSignal,
   ) {}
 
   async add(entry: Entry): Promise<void> {
     const isBytes = 'bytes' in entry;
-    const length = entry.key.length + (isBytes ? Math.ceil(entry.bytes.length / 3) * 4 : entry.json.length);
+    const length = lengthOf(entry);
     // A batch with bytes is written by a transaction.
     const keysMax = isBytes || this.hasBytes ? transactionOperationsMax : batchKeysMax;
     if (this.batch.size >= keysMax || this.characters + length > batchCharactersMax) {
@@ -91,6 +92,11 @@ export class BatchWriter {
   }
 }
 
-function valueOf(entry: Entry): unknown {
+/** About how many characters the entry takes in a request. */
+export function lengthOf(entry: Entry): number {
+  return entry.key.length + ('bytes' in entry ? Math.ceil(entry.bytes.length / 3) * 4 : entry.json.length);
+}
+
+export function valueOf(entry: Entry): unknown {
   return 'json' in entry ? rawJson(entry.json) : entry.bytes;
 }

@@ -1,7 +1,8 @@
+import type { Format } from '../documents/formats.js';
 import type { Source } from './detect-source.js';
 
 /** What entries are read from: an export, or a tree. */
-export type Origin = Source | 'directory' | 'yaml' | 'json';
+export type Origin = Source | 'directory' | Format;
 
 /** A key with a JSON text or with bytes. */
 export type Entry = { readonly key: string; readonly json: string } | { readonly key: string; readonly bytes: Buffer };
@@ -18,7 +19,7 @@ export interface Skipped {
  */
 export const bytesSuffix = '\0base64';
 
-/** The default of `value-bytes-max`. A dry run writes nothing, so it cannot learn the cluster's limit. */
+/** The default of `value-bytes-max`. The dry run of an export assumes it, because it must also work without a cluster. */
 const defaultValueBytesMax = 2 ** 20;
 
 export function isExport(source: Origin): source is Source {

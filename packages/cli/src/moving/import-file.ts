@@ -25,6 +25,12 @@ export async function openImportFile(path: string): Promise<ImportFile> {
   return (await handle.stat()).isFile() ? onDisk(name, handle) : spool(name, handle.createReadStream());
 }
 
+export function inMemory(name: string, text: string): ImportFile {
+  const bytes = Buffer.from(text);
+  const chunkAt = (_: unknown, index: number): Buffer => bytes.subarray(index * chunkBytes, (index + 1) * chunkBytes);
+  return { name, chunks: () => Array.from({ length: Math.ceil(bytes.length / chunkBytes) }, chunkAt) };
+}
+
 async function spool(name: string, pipe: AsyncIterable<Uint8Array>): Promise<ImportFile> {
   const pending: Uint8Array[] = [];
   let bytes = 0;

@@ -1,5 +1,8 @@
 import { Readable } from 'node:stream';
+import { RaftdbError } from '../../../client/src/index.js';
 import type { Context } from '../command.js';
+import { KeySchemas } from '../config/key-schemas.js';
+import { DryRun, uncheckedWarning } from '../dry-run.js';
 import { partialFailure } from '../exit-codes.js';
 import { jsonArray, writeAll } from '../output/listing.js';
 import { counted, write } from '../output/output.js';
@@ -8,10 +11,11 @@ import { showProgress } from '../output/progress.js';
 import { BatchWriter } from './batch-writer.js';
 import { detectSource } from './detect-source.js';
 import type { Source } from './detect-source.js';
+import { guardStoredValues } from './empty-values.js';
 import { beyondDefaultLimit } from './entry.js';
 import type { Entry, Skipped } from './entry.js';
 import { openImportFile } from './import-file.js';
-import { readEntries } from './read-entries.js';
+import { lacksValues, readEntries } from './read-entries.js';
 import type { ReadOptions } from './read-entries.js';
 
 export interface ImportFlags extends Omit<ReadOptions, 'source'> {
@@ -41,6 +45,12 @@ export async function importKeys(context: Context<ImportFlags>, path: string): P
     for await (const entry of entries()) {
       counts['why' in entry ? 'skipped' : 'storable'] += 1;
     }
+    if (await lacksValues(file, { ...options, source })) {
+      await guardStoredValues(context, entries());
+    }
+    if (isDryRun) {
+      await checkSchemas(context, entries(), source);
+    }
     const { written, refused } = isDryRun
       ? { written: counts.storable, refused: [] }
       : await writeEntries(context, entries(), { source, total: counts.storable });
@@ -54,6 +64,31 @@ export async function importKeys(context: Context<ImportFlags>, path: string): P
 async function* withDefaultLimit(entries: Entries, source: Source): Entries {
   for await (const entry of entries) {
     yield 'why' in entry ? entry : (beyondDefaultLimit(entry, source) ?? entry);
+  }
+}
+
+/** Sends only the keys that have a schema, because a dry run enters the log. An export can also be validated without a cluster. */
+async function checkSchemas(
+  { client, output, interruption }: Context<ImportFlags>,
+  entries: Entries,
+  source: Source,
+): Promise<void> {
+  try {
+    const schemas = await KeySchemas.load(client);
+    const signal = interruption();
+    const writer = new BatchWriter(new DryRun(client), source, signal);
+    for await (const entry of entries) {
+      signal.throwIfAborted();
+      if (!('why' in entry) && schemas.covers(entry.key)) {
+        await writer.add(entry);
+      }
+    }
+    await writer.flush();
+  } catch (error) {
+    if (!(error instanceof RaftdbError) || error.code === 'SCHEMA_VIOLATION') {
+      throw error;
+    }
+    output.note(uncheckedWarning(error));
   }
 }
 

@@ -34,6 +34,24 @@ export async function* readEntries(file: ImportFile, options: ReadOptions): Asyn
   }
 }
 
+/** Whether the file looks like the output of `etcdctl get --keys-only`, and `--partial` does not allow that. */
+export async function lacksValues(file: ImportFile, { source, partial }: ReadOptions): Promise<boolean> {
+  if (source !== 'etcd' || partial === true) {
+    return false;
+  }
+  let keys = 0;
+  for await (const { name, text } of jsonMembers(file, 'kvs')) {
+    if (name === 'kvs' && text !== 'null') {
+      if ('value' in recordOf(text)) {
+        return false;
+      }
+      keys += 1;
+    }
+  }
+  // etcd omits an empty value, so a single key without one proves nothing.
+  return keys > 1;
+}
+
 function raftdbEntry({ name, text }: JsonMember): Entry | Skipped {
   if (name?.endsWith(bytesSuffix) !== true) {
     return storable({ key: name ?? '', json: text });
@@ -43,7 +61,6 @@ function raftdbEntry({ name, text }: JsonMember): Entry | Skipped {
 }
 
 async function* etcdEntries(file: ImportFile, options: ReadOptions): AsyncGenerator<Entry | Skipped, void> {
-  const counts = { keys: 0, values: 0 };
   for await (const { name, text } of jsonMembers(file, 'kvs')) {
     if (!etcdMembers.includes(name)) {
       throw unknownFormat(`An etcd export has no member ${JSON.stringify(name)}`);
@@ -54,17 +71,8 @@ async function* etcdEntries(file: ImportFile, options: ReadOptions): AsyncGenera
       );
     }
     if (name === 'kvs' && text !== 'null') {
-      const record = recordOf(text);
-      counts.keys += 1;
-      counts.values += 'value' in record ? 1 : 0;
-      yield etcdEntry(record, options);
+      yield etcdEntry(recordOf(text), options);
     }
-  }
-  // etcd omits an empty value, so a single key without one proves nothing.
-  if (counts.keys > 1 && counts.values === 0 && options.partial !== true) {
-    throw invalid(
-      'The etcd export has no values. Export again without --keys-only, or add --partial to import empty values.',
-    );
   }
 }
 

@@ -1,15 +1,79 @@
 import { transactionOperationsMax } from '../../../../src/state-machine/commands/transactions.js';
-import type { RaftdbClient } from '../../../client/src/index.js';
+import { hasCode } from '../../../client/src/index.js';
+import type { Operation, RaftdbClient } from '../../../client/src/index.js';
 import type { Context } from '../command.js';
+import { DryRun, uncheckedWarning } from '../dry-run.js';
 import { CommandFailure, exitCodes, partialFailure } from '../exit-codes.js';
-import { BatchWriter } from '../moving/batch-writer.js';
-import type { Origin, Skipped } from '../moving/entry.js';
+import { BatchWriter, lengthOf, valueOf } from '../moving/batch-writer.js';
+import type { Entry, Origin, Skipped } from '../moving/entry.js';
 import { counted } from '../output/output.js';
 import { showProgress } from '../output/progress.js';
 import type { Difference, KeyRevision } from './difference.js';
 
-/** Deletes only after every write has succeeded, so that a renamed key is never lost. */
+/** The default of `body-bytes-max`. A larger import is not tried as one request. */
+const transactionCharactersMax = 2 * 2 ** 20;
+
+/** In one transaction if the difference fits, and otherwise in steps. */
 export async function applyDifference(
+  context: Context<unknown>,
+  difference: Difference,
+  source: Origin,
+): Promise<void> {
+  if (!(await maybeApplyAtOnce(context, difference, source))) {
+    await applyInSteps(context, difference, source);
+  }
+}
+
+/** Fails where a schema or a size limit would refuse the import, and changes nothing. */
+export async function checkDifference(
+  { client, output, interruption }: Context<unknown>,
+  { added, changed, deleted }: Difference,
+  source: Origin,
+): Promise<void> {
+  const signal = interruption();
+  const dryRun = new DryRun(client);
+  const writer = new BatchWriter(dryRun, source, signal);
+  try {
+    for (const entry of [...added, ...changed]) {
+      await writer.add(entry);
+    }
+    await writer.flush();
+    await dryRun.check(deletesOf(deleted), { signal });
+  } catch (error) {
+    if (!hasCode(error, 'FORBIDDEN')) {
+      throw error;
+    }
+    output.note(uncheckedWarning(error));
+  }
+  failIfRefused(writer.refused);
+}
+
+async function maybeApplyAtOnce(context: Context<unknown>, difference: Difference, source: Origin): Promise<boolean> {
+  const { added, changed, deleted } = difference;
+  const writes = [...added, ...changed];
+  const operations = writes.length + deleted.length;
+  const characters = writes.reduce((sum, entry) => sum + lengthOf(entry), 0);
+  if (operations === 0 || operations > transactionOperationsMax || characters > transactionCharactersMax) {
+    return false;
+  }
+  try {
+    await commit(context.client, { writes, deleted }, context.interruption());
+    return true;
+  } catch (error) {
+    if (hasCode(error, 'VALUE_TOO_LARGE', 'UPGRADE_PENDING')) {
+      // The steps store a large text in a more compact form. They must not begin if a key would still be refused.
+      await checkDifference(context, difference, source);
+      return false;
+    }
+    if (hasCode(error, 'BODY_TOO_LARGE')) {
+      return false;
+    }
+    throw error;
+  }
+}
+
+/** Deletes only after every write has succeeded, so that a renamed key is never lost. */
+async function applyInSteps(
   { client, output, interruption }: Context<unknown>,
   { added, changed, deleted }: Difference,
   source: Origin,
@@ -28,7 +92,7 @@ export async function applyDifference(
     failIfRefused(writer.refused);
     while (pruned < deleted.length) {
       const keys = deleted.slice(pruned, pruned + transactionOperationsMax);
-      await deleteUnchanged(client, keys, signal);
+      await commit(client, { writes: [], deleted: keys }, signal);
       pruned += keys.length;
       progress.add(keys.length);
     }
@@ -50,11 +114,18 @@ function failIfRefused(refused: readonly Skipped[]): void {
   }
 }
 
-async function deleteUnchanged(client: RaftdbClient, keys: readonly KeyRevision[], signal: AbortSignal): Promise<void> {
-  const { succeeded } = await client.txn(
-    { if: keys, then: keys.map(({ key }) => ({ op: 'delete', key })) },
-    { signal },
-  );
+function deletesOf(keys: readonly KeyRevision[]): Operation[] {
+  return keys.map(({ key }) => ({ op: 'delete', key }));
+}
+
+/** One transaction, on the condition that the keys to delete are unchanged. */
+async function commit(
+  client: RaftdbClient,
+  { writes, deleted }: { readonly writes: readonly Entry[]; readonly deleted: readonly KeyRevision[] },
+  signal: AbortSignal,
+): Promise<void> {
+  const puts = writes.map((entry): Operation => ({ op: 'put', key: entry.key, value: valueOf(entry) }));
+  const { succeeded } = await client.txn({ if: deleted, then: [...puts, ...deletesOf(deleted)] }, { signal });
   if (!succeeded) {
     throw new CommandFailure(
       'Another client changed a key that was to be pruned. Review the difference with --dry-run.',

@@ -15,18 +15,26 @@ export interface Difference {
   readonly deleted: readonly KeyRevision[];
   /** Keys with a lease or a TTL that pruning spares. They belong to running programs, as locks and registrations do. */
   readonly kept: readonly string[];
+  /** With `--diff`, the stored values of the changed and deleted keys. */
+  readonly previous: ReadonlyMap<string, unknown>;
 }
 
 export async function differenceTo(
   client: RaftdbClient,
-  { prefix, source, entries, skipped }: Tree,
-  { prune = false }: { readonly prune?: boolean },
+  { prefix, source, entries, skipped, excludes }: Tree,
+  { prune, diff }: { readonly prune?: boolean; readonly diff?: boolean },
 ): Promise<Difference> {
   const missing = new Map(entries);
   const skippedKeys = new Set(skipped.map(({ key }) => key));
   const changed: Entry[] = [];
   const deleted: KeyRevision[] = [];
   const kept: string[] = [];
+  const previous = new Map<string, unknown>();
+  const remember = ({ key, value }: Item): void => {
+    if (diff === true) {
+      previous.set(key, value);
+    }
+  };
   for await (const item of currentItems(client, prefix)) {
     const { key, modRevision, value } = item;
     const entry = entries.get(key);
@@ -35,14 +43,16 @@ export async function differenceTo(
     if (entry !== undefined) {
       if (expires || !isStoredAs(entry, value, source)) {
         changed.push(entry);
+        remember(item);
       }
-    } else if (prune && expires) {
+    } else if (prune === true && expires) {
       kept.push(key);
-    } else if (prune && !skippedKeys.has(key)) {
+    } else if (prune === true && !skippedKeys.has(key) && excludes?.(key) !== true) {
       deleted.push({ key, modRevision });
+      remember(item);
     }
   }
-  return { added: [...missing.values()], changed, deleted, kept };
+  return { added: [...missing.values()], changed, deleted, kept, previous };
 }
 
 /** `list` would read later pages at a revision, which shows neither leases nor TTLs. */

@@ -14,11 +14,13 @@ const ignoredNames = /^(?:\.git|\.hg|\.svn|\.DS_Store|\.\.data(?:_tmp)?|\.\.\d{4
 /** One entry for each file, named by its path. Whatever cannot be read is an error, because `--prune` would delete its key. */
 export async function* directoryEntries(
   directory: string,
-  { json = false }: { readonly json?: boolean },
+  { json = false, isExcluded }: { readonly json?: boolean; readonly isExcluded: (path: string) => boolean },
 ): AsyncGenerator<Entry | Skipped, void> {
   const root = await realpath(directory);
   async function* walk(folder: string, ancestors: readonly string[]): AsyncGenerator<Entry | Skipped, void> {
-    const names = (await readdir(join(root, folder))).filter((name) => !ignoredNames.test(name));
+    const names = (await readdir(join(root, folder))).filter(
+      (name) => !ignoredNames.test(name) && !isExcluded(folder + name),
+    );
     for (const name of names.sort()) {
       const key = folder + name;
       const path = join(directory, key);
@@ -28,7 +30,7 @@ export async function* directoryEntries(
       }
       const stats = await stat(target);
       if (stats.isDirectory()) {
-        yield* walk(`${key}/`, [...ancestors, target]);
+        yield* isExcluded(`${key}/`) ? [] : walk(`${key}/`, [...ancestors, target]);
       } else if (!stats.isFile()) {
         yield { key, why: 'it is not a regular file' };
       } else if (stats.size > valueBytesMax) {

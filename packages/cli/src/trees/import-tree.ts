@@ -1,10 +1,16 @@
 import type { Context } from '../command.js';
+import { changeJson, changeLine, diff } from '../config/diff.js';
+import type { Change } from '../config/diff.js';
+import { KeySchemas } from '../config/key-schemas.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { asFolder } from '../input.js';
-import { beyondDefaultLimit, isExport } from '../moving/entry.js';
+import { valueOf } from '../moving/batch-writer.js';
+import { guardStoredValues } from '../moving/empty-values.js';
+import { isExport } from '../moving/entry.js';
 import { inLine } from '../output/escape.js';
 import { counted } from '../output/output.js';
-import { applyDifference } from './apply-difference.js';
+import { applyDifference, checkDifference } from './apply-difference.js';
+import { deeperFolder } from './deeper-folder.js';
 import { differenceTo } from './difference.js';
 import type { Difference } from './difference.js';
 import { readTree } from './read-tree.js';
@@ -13,7 +19,10 @@ import type { Tree, TreeOptions } from './read-tree.js';
 export interface TreeFlags extends Partial<TreeOptions> {
   readonly dryRun?: boolean;
   readonly prune?: boolean;
+  readonly diff?: boolean;
 }
+
+type ChangesByKey = ReadonlyMap<string, readonly Change[]>;
 
 /** `raftctl import --prefix`: compares the source with the store, and writes only the difference. */
 export async function importTree(context: Context<TreeFlags>, path: string): Promise<void> {
@@ -23,17 +32,13 @@ export async function importTree(context: Context<TreeFlags>, path: string): Pro
     checkPrunable(tree);
   }
   const difference = await differenceTo(client, tree, options);
-  if (options.dryRun === true) {
-    for (const entry of [...difference.added, ...difference.changed]) {
-      const large = beyondDefaultLimit(entry, tree.source);
-      if (large !== null) {
-        output.note(`Warning: the cluster may refuse ${JSON.stringify(large.key)}: ${large.why}`);
-      }
-    }
-  } else {
-    await applyDifference(context, difference, tree.source);
+  refuseDeeperNames(tree, difference);
+  if (tree.lacksValues === true) {
+    await guardStoredValues(context, difference.changed);
   }
-  await report(context, tree, difference);
+  const values = options.diff === true ? changedValues(tree, difference, await KeySchemas.load(client)) : undefined;
+  await (options.dryRun === true ? checkDifference : applyDifference)(context, difference, tree.source);
+  await report(context, tree, { ...difference, values });
 }
 
 function prefixOf({ prefix, prune, partial }: TreeFlags): string {
@@ -45,7 +50,7 @@ function prefixOf({ prefix, prune, partial }: TreeFlags): string {
   }
   if (prefix === undefined) {
     throw wrongUse(
-      'A directory or --format needs a prefix. Add one such as --prefix app/, or --prefix "" for the root.',
+      'A directory, --format, --document, --exclude and --diff need a prefix. Add one such as --prefix app/, or --prefix "" for the root.',
     );
   }
   return asFolder(prefix);
@@ -63,8 +68,40 @@ function checkPrunable({ prefix, source, entries }: Tree): void {
   }
 }
 
-/** Names keys but no values: these may be secrets, and the output often goes to a CI log. */
-async function report({ options, output }: Context<TreeFlags>, tree: Tree, difference: Difference): Promise<void> {
+function refuseDeeperNames({ prefix, entries }: Tree, { added, deleted }: Difference): void {
+  if (deleted.length === 0) {
+    return;
+  }
+  const namesOf = (keys: Iterable<{ readonly key: string }>): string[] =>
+    Array.from(keys, ({ key }) => key.slice(prefix.length));
+  const folder = deeperFolder({ source: namesOf(entries.values()), added: namesOf(added), deleted: namesOf(deleted) });
+  if (folder !== undefined) {
+    throw wrongUse(
+      `--prune would delete the keys of ${JSON.stringify(prefix)}, and store their names under ${JSON.stringify(prefix + folder)}. To copy one folder over another, use \`raftctl cp --prefix --overwrite FROM TO\`. If the deeper names are intended, import without --prune and delete the old keys with \`raftctl del\`.`,
+    );
+  }
+}
+
+function changedValues(
+  { entries }: Tree,
+  { added, changed, deleted, previous }: Difference,
+  schemas: KeySchemas,
+): ChangesByKey {
+  return new Map(
+    [...added, ...changed, ...deleted].map(({ key }) => {
+      const entry = entries.get(key);
+      const versions = { previous: previous.get(key), value: entry && valueOf(entry) };
+      return [key, diff(versions, { concealed: schemas.conceals(key) })];
+    }),
+  );
+}
+
+/** Shows values only with `--diff`: they may be secrets, and the output often goes to a CI log. */
+async function report(
+  { options, output }: Context<TreeFlags>,
+  tree: Tree,
+  { values, ...difference }: Difference & { readonly values: ChangesByKey | undefined },
+): Promise<void> {
   const { source, entries, skipped } = tree;
   const { kept } = difference;
   for (const { key, why } of skipped) {
@@ -79,11 +116,14 @@ async function report({ options, output }: Context<TreeFlags>, tree: Tree, diffe
   const unchanged = entries.size - added.length - changed.length;
   const verb = options.dryRun === true ? 'Would import' : 'Imported';
   const counts = `${added.length} added, ${changed.length} changed, ${deleted.length} deleted, ${unchanged} unchanged`;
-  await output.result({ source, keys: entries.size, leftOut: skipped, added, changed, deleted, kept, unchanged }, () =>
+  const result = { source, keys: entries.size, leftOut: skipped, added, changed, deleted, kept, unchanged };
+  const diffs = values && Array.from(values, ([key, changes]) => ({ key, changes: changes.map(changeJson) }));
+  const textOf = (key: string): string => [inLine(key), ...(values?.get(key) ?? []).map(changeLine)].join('\n  ');
+  await output.result({ ...result, diffs }, () =>
     [
-      ...added.map((key) => `+ ${inLine(key)}`),
-      ...changed.map((key) => `~ ${inLine(key)}`),
-      ...deleted.map((key) => `- ${inLine(key)}`),
+      ...added.map((key) => `+ ${textOf(key)}`),
+      ...changed.map((key) => `~ ${textOf(key)}`),
+      ...deleted.map((key) => `- ${textOf(key)}`),
       `${verb} ${counted(entries.size, 'key')} from ${source}: ${counts}`,
     ].join('\n'),
   );

@@ -1,21 +1,28 @@
+import ignore from 'ignore';
+import type { DocumentFlags, Format } from '../documents/formats.js';
+import { beyondLimit, treeLimits } from '../documents/limits.js';
+import { mergeFiles, readConfigFile } from '../documents/read-document.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
-import { decodeText, isDirectory, isYaml, nameOf, textDecoder } from '../input.js';
+import { isDirectory, nameOf } from '../input.js';
 import { detectSource } from '../moving/detect-source.js';
+import type { Source } from '../moving/detect-source.js';
 import { isExport } from '../moving/entry.js';
 import type { Entry, Origin, Skipped } from '../moving/entry.js';
-import { openImportFile } from '../moving/import-file.js';
+import { inMemory, openImportFile } from '../moving/import-file.js';
 import type { ImportFile } from '../moving/import-file.js';
 import { jsonMembers } from '../moving/json-members.js';
-import { readEntries, storable } from '../moving/read-entries.js';
+import { lacksValues, readEntries, storable } from '../moving/read-entries.js';
 import type { ReadOptions } from '../moving/read-entries.js';
 import type { Output } from '../output/output.js';
 import { directoryEntries } from './directory-entries.js';
-import { beyondLimit, fileMebibytesMax, treeLimits } from '../documents/limits.js';
-import { duplicateKey, nestedEntries, notAMapping } from './nested-entries.js';
+import { warnOfIgnoredFiles } from './git-ignored.js';
+import { duplicateKey, nestedEntries } from './nested-entries.js';
 
-export interface TreeOptions extends Omit<ReadOptions, 'source'> {
+export interface TreeOptions extends Omit<ReadOptions, 'source'>, Omit<DocumentFlags, 'format'> {
   readonly prefix: string;
-  readonly format?: 'yaml' | 'json' | 'export';
+  readonly format?: Format | 'export';
+  /** Patterns as in `.gitignore`. */
+  readonly exclude?: readonly string[];
 }
 
 /** What a prefix should contain. All keys include the prefix. */
@@ -25,36 +32,69 @@ export interface Tree {
   readonly entries: ReadonlyMap<string, Entry>;
   /** Only an export has these. In any other source, a key that cannot be stored is an error. */
   readonly skipped: readonly Skipped[];
+  /** Whether `--exclude` leaves this key alone. */
+  readonly excludes?: (key: string) => boolean;
+  /** It is an etcd export that may be from `--keys-only`. */
+  readonly lacksValues?: boolean;
 }
 
 /** Reads and validates a whole directory or file. @throws CommandFailure */
 export async function readTree(path: string, options: TreeOptions, output: Output): Promise<Tree> {
-  const place = { name: nameOf(path), prefix: options.prefix };
+  const { prefix, format, document } = options;
   if (isDirectory(path)) {
-    if (options.format !== undefined) {
-      throw new CommandFailure(
-        `${path} is a directory, whose files are not parsed. Remove --format.`,
-        exitCodes.wrongUse,
-      );
+    return readDirectory(path, options, output);
+  }
+  if (options.exclude !== undefined) {
+    throw new CommandFailure('--exclude applies only to a directory.', exitCodes.wrongUse);
+  }
+  if (format === 'export') {
+    const file = await openImportFile(path);
+    try {
+      return await readExport(file, { ...options, source: await detectSource(file) });
+    } finally {
+      await file.close?.();
     }
-    return collect(directoryEntries(path, options), 'directory', place);
   }
-  const file = await openImportFile(path);
-  try {
-    const source = options.format === 'export' ? await detectSource(file) : (options.format ?? (await detect(file)));
-    const entries = isExport(source)
-      ? readEntries(file, { ...options, source })
-      : nestedEntries(source === 'yaml' ? await asJson(file, output) : file, options.prefix, output);
-    return await collect(entries, source, place);
-  } finally {
-    await file.close?.();
+  const name = nameOf(path);
+  const parsed = await readConfigFile(path, { format }, output);
+  if (format === undefined && parsed.format === 'json') {
+    const file = inMemory(name, parsed.documents[0]?.toJson() ?? '');
+    const source = await foreignSource(file);
+    if (source !== null) {
+      return readExport(file, { ...options, source });
+    }
   }
+  const file = inMemory(name, mergeFiles([parsed], { document }));
+  return collect(nestedEntries(file, prefix, output), parsed.format, { name, prefix });
 }
 
-async function detect(file: ImportFile): Promise<Origin> {
-  if (isYaml(file.name, await startOf(file))) {
-    return 'yaml';
+async function readDirectory(path: string, options: TreeOptions, output: Output): Promise<Tree> {
+  const { prefix, format, document, exclude = [] } = options;
+  if ((format ?? document) !== undefined) {
+    const flag = format === undefined ? '--document' : '--format';
+    throw new CommandFailure(`${path} is a directory, whose files are not parsed. Remove ${flag}.`, exitCodes.wrongUse);
   }
+  // Git would match nothing for `./name`, and the file would be published.
+  const patterns = ignore({ ignorecase: false, allowRelativePaths: true }).add(
+    exclude.map((each) => each.replace(/^\.\//, '/')),
+  );
+  const isExcluded = (name: string): boolean => name !== '' && patterns.ignores(name);
+  const tree = await collect(directoryEntries(path, { ...options, isExcluded }), 'directory', { name: path, prefix });
+  await warnOfIgnoredFiles(
+    path,
+    Array.from(tree.entries.keys(), (key) => key.slice(prefix.length)),
+    output,
+  );
+  return { ...tree, excludes: (key) => isExcluded(key.slice(prefix.length)) };
+}
+
+async function readExport(file: ImportFile, options: TreeOptions & ReadOptions): Promise<Tree> {
+  const tree = await collect(readEntries(file, options), options.source, { name: file.name, prefix: options.prefix });
+  return { ...tree, lacksValues: await lacksValues(file, options) };
+}
+
+/** Null for nested JSON. @throws CommandFailure if it could as well be the output of `raftctl export`. */
+async function foreignSource(file: ImportFile): Promise<Source | null> {
   const source = await detectSource(file);
   if (source !== 'raftdb') {
     return source;
@@ -62,38 +102,12 @@ async function detect(file: ImportFile): Promise<Origin> {
   for await (const { name } of jsonMembers(file)) {
     if (/[/\0]/.test(name ?? '')) {
       throw new CommandFailure(
-        `${file.name} may be an export, because it has the member ${JSON.stringify(name)}. Add --format export to store each member as one value, or --format json to split objects into keys.`,
+        `${file.name} may be an export, because it has the member ${JSON.stringify(name)}. Add --format export to store each member as one value, or --format json to split objects into keys. To copy a folder within a cluster, use \`raftctl cp --prefix\`.`,
         exitCodes.wrongUse,
       );
     }
   }
-  return 'json';
-}
-
-async function startOf(file: ImportFile): Promise<string> {
-  for await (const chunk of file.chunks()) {
-    return textDecoder(chunk, file.name)(chunk);
-  }
-  return '';
-}
-
-async function asJson(file: ImportFile, output: Output): Promise<ImportFile> {
-  const { name } = file;
-  const chunks: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const chunk of file.chunks()) {
-    chunks.push(chunk);
-    bytes += chunk.length;
-    if (bytes > fileMebibytesMax.yaml * 2 ** 20) {
-      throw beyondLimit(name, `${fileMebibytesMax.yaml} MiB for YAML`);
-    }
-  }
-  const { yamlToJson } = await import('../documents/yaml-to-json.js');
-  const json = yamlToJson({ name, text: decodeText(Buffer.concat(chunks), name) }, output);
-  if (!json.startsWith('{')) {
-    throw notAMapping(file);
-  }
-  return { name, chunks: () => [Buffer.from(json)] };
+  return null;
 }
 
 async function collect(

@@ -186,20 +186,27 @@ describe('import --prefix', () => {
     expect(await stored()).toEqual({ 'a/old': '1' });
   });
 
-  it('does not prune a key that was written after the comparison', async () => {
-    await client.put('a/old', 1);
-    writeFiles({ 'new.json': '{"new":1}' });
-    writeBeforeNextTransaction('a/old');
-    const output = Object.assign(new Output(false), { note: jest.fn() });
-    const context = {
-      client,
-      output,
-      options: { prefix: 'a', prune: true },
-      interruption: () => new AbortController().signal,
-    };
-    await expect(importTree(context, join(folder, 'new.json'))).rejects.toMatchObject({ exitCode: 6 });
-    expect(await stored()).toEqual({ 'a/new': '1', 'a/old': '"concurrent"' });
-  });
+  it.each([
+    [127, 4, 0],
+    [128, 6, 128],
+  ])(
+    'does not prune a key that was written after the comparison, beside %i new keys',
+    async (count, exitCode, written) => {
+      await client.put('a/old', 1);
+      writeFiles({ 'new.json': JSON.stringify(Object.fromEntries(numbered(count).map(([, index]) => [index, 1]))) });
+      writeBeforeNextTransaction('a/old');
+      const output = Object.assign(new Output(false), { note: jest.fn() });
+      const context = {
+        client,
+        output,
+        options: { prefix: 'a', prune: true },
+        interruption: () => new AbortController().signal,
+      };
+      await expect(importTree(context, join(folder, 'new.json'))).rejects.toMatchObject({ exitCode });
+      expect(await stored()).toMatchObject({ 'a/old': '"concurrent"' });
+      expect(await client.count('a/')).toBe(written + 1);
+    },
+  );
 });
 
 describe('schema', () => {

@@ -31,7 +31,6 @@ it.each<[string, string | Buffer, string]>([
   ['a.yaml', 'a: 1\nb: "\\Usecret12"', 'escape'],
   ['a.yaml', 'a: 1\nb: !secret!', 'tag'],
   ['a.yaml', 'a: 1\nb: *secret', 'alias'],
-  ['a.yaml', 'a:\n\u00a0\u00a0b: 1', 'no-break'],
   ['a.yaml', '\n- secret', 'not a YAML mapping'],
   ['a.yaml', 'a: 1\n---\na: 2', '--document'],
   ['a.env', 'A=1\nsecret', 'NAME=value'],
@@ -48,6 +47,7 @@ it.each(['a.json', 'a.yaml', 'a.env', 'a.properties'])('refuses an empty %s', (n
 });
 
 it.each([
+  ['a.yaml', 'a:\n\u00a0\u00a0b: 1', 'no-break'],
   ['a.yaml', 'commit: 12345e6', 'commit hash'],
   ['a.json', '{"a": 1e999}', 'Infinity'],
   ['a.env', 'A=1\nA=2', 'twice'],

@@ -173,7 +173,6 @@ it.each<[string, object, string]>([
   ['etcdctl -w protobuf', Buffer.of(0x0a, 0x1a, 0x08, 0xb2), '-w json'],
   ['an etcd watch', { Header: header, Events: [], Created: false }, 'etcd watch'],
   ['the kvs of etcd alone', [{ key: 'YQ==', mod_revision: 2, value: 'YQ==' }], "is not Consul's"],
-  ['etcdctl --keys-only', { header, kvs: [{ key: 'YQ==' }, { key: 'Yg==' }], count: 2 }, '--keys-only'],
   ['one Consul entry', { Key: 'a', Value: 'YQ==', ModifyIndex: 9 }, 'one Consul entry'],
   ['a Consul transaction', { Results: [{ KV: { Key: 'a' } }], Errors: null }, 'Consul transaction'],
   ['plain words that are valid base64', [{ key: 'a', value: 'blue' }], 'looks like plain text'],

@@ -1,0 +1,60 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
+import { endOf, startIn } from '../../../../test/support/raftctl.js';
+import type { Run } from '../../../../test/support/raftctl.js';
+
+const secret = 's'.repeat(32);
+const folder = mkdtempSync(join(tmpdir(), 'raftctl-config-'));
+let cluster: ProcessCluster;
+
+beforeAll(async () => {
+  writeFileSync(join(folder, 'root'), secret);
+  cluster = await ProcessCluster.start(1, ['--root-token-file', join(folder, 'root')]);
+});
+
+afterAll(async () => {
+  await cluster.destroy();
+  rmSync(folder, { recursive: true });
+});
+
+function raftctl(command: string, input = '', token = secret): Promise<Run> {
+  const child = startIn(folder, command.split(' '), {
+    RAFTDB_ENDPOINTS: cluster.node('node01').url,
+    RAFTDB_TOKEN: token,
+  });
+  child.stdin.end(input);
+  return endOf(child);
+}
+
+it('applies, promotes, shows who changed what, and rolls back', async () => {
+  writeFileSync(join(folder, 'defaults.yaml'), 'percent: 10\nname: shop');
+  const applied = JSON.parse((await raftctl('config apply prod defaults.yaml -o json')).out) as { revision: number };
+  expect(applied).toMatchObject({ changed: true, changes: [{ type: 'added', path: '/percent', value: 10 }, {}] });
+  await raftctl('config apply staging defaults.yaml -', '{"percent": 50}');
+  await raftctl('cp staging prod --overwrite');
+  expect((await raftctl('history prod --diff')).out).toMatch(
+    /^revision \d+: changed by root.*\n {2}~ percent: 10 -> 50\nrevision \d+: created/,
+  );
+  await raftctl(`rollback prod --to ${applied.revision}`);
+  expect((await raftctl('config get prod percent')).out).toBe('10\n');
+});
+
+it('conceals values from a read-only token, and fails its dry run even without a change', async () => {
+  await raftctl('schema set db -', 'writeOnly: true');
+  await raftctl('config set db password -', 'hidden\n');
+  const reader = (await raftctl('token create reader --read db')).out.trim();
+  const [created] = JSON.parse((await raftctl('history db --diff -o json', '', reader)).out) as { changes: unknown }[];
+  expect(created?.changes).toEqual([{ type: 'added', path: '/password' }]);
+  expect(created).not.toHaveProperty('value');
+  expect(await raftctl('config apply db - --dry-run', 'password: hidden', reader)).toMatchObject({
+    code: 4,
+    errors: expect.stringContaining('permissions'),
+  });
+  expect(await raftctl('import - --prefix db/ --dry-run', 'a: 1', reader)).toMatchObject({
+    code: 0,
+    errors: expect.stringContaining('schemas were not checked'),
+  });
+});

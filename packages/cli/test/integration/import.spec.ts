@@ -1,0 +1,113 @@
+import { execFileSync } from 'node:child_process';
+import { dirname } from 'node:path';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { describeIf, hasProgram } from '../../../../test/support/optional.js';
+import { importKeys } from '../../src/moving/import.js';
+import { importTree } from '../../src/trees/import-tree.js';
+import type { TreeFlags } from '../../src/trees/import-tree.js';
+import { InProcess } from '../support/in-process.js';
+
+let cli: InProcess;
+
+beforeAll(async () => {
+  cli = await InProcess.start();
+});
+afterAll(() => cli.stop());
+beforeEach(() => cli.clear());
+
+const importPath = (path: string, flags: TreeFlags = {}) =>
+  cli.run({ prefix: 'a/', ...flags }, (context) => importTree(context, path));
+const importJson = (value: object, flags?: TreeFlags) => importPath(cli.file('a.json', JSON.stringify(value)), flags);
+const importExport = (value: object, flags = {}) =>
+  cli.run(flags, (context) => importKeys(context, cli.file('a.json', JSON.stringify(value))));
+const ending = (code: number, text: string) => ({ code, errors: expect.stringContaining(text) });
+const keysOf = (names: string, prefix = '') => Object.fromEntries(names.split(' ').map((name) => [prefix + name, 1]));
+
+describe('--prune', () => {
+  it.each([
+    ['x db/y', 'staging/x staging/db/y'],
+    ['x y z', 'env/staging/x env/staging/new'],
+    ['x y', 'staging/x staging/y other/z'],
+    ['x y staging/x staging/y', 'staging/x staging/y'],
+  ])('refuses to replace %s with %s in any format', async (stored, source) => {
+    await cli.client.putMany(keysOf(stored, 'a/'));
+    const before = await cli.stored();
+    for (const format of ['export', 'json', 'yaml'] as const) {
+      expect(await importJson(keysOf(source), { prune: true, format })).toMatchObject(ending(2, 'raftctl cp'));
+    }
+    expect(await cli.stored()).toEqual(before);
+  });
+
+  it.each([
+    ['x y', 'db/z'],
+    ['x y name', 'db/x db/y name'],
+    ['x db/x db/y', 'db/x db/y'],
+    ['db/x', 'x'],
+    ['blue/x', 'green/x'],
+  ])('replaces %s with %s in one revision', async (stored, source) => {
+    const { revision } = await cli.client.putMany(keysOf(stored, 'a/'));
+    await importJson(keysOf(source), { prune: true, format: 'export' });
+    expect(Object.keys(await cli.stored())).toEqual(Object.keys(keysOf(source, 'a/')));
+    expect((await cli.client.page()).revision).toBe(revision + 1);
+  });
+});
+
+it('checks every key against its schema in a dry run, with or without a prefix', async () => {
+  const names = Array.from({ length: 200 }, (_, index) => `k${index}`).join(' ');
+  await cli.client.putSchema({ prefix: 'a/' }, { maximum: 1 });
+  const flags = { dryRun: true };
+  expect(await importJson(keysOf(names), flags)).toMatchObject({ code: 0 });
+  expect(await importJson({ ...keysOf(names), z: 2 }, flags)).toMatchObject(ending(4, 'a/z'));
+  expect(await importExport({ ...keysOf(names, 'a/'), 'a/z': 2 }, flags)).toMatchObject(ending(4, 'a/z'));
+  expect(await cli.stored()).toEqual({});
+});
+
+it.each([true, false])('writes nothing beside a value that is too large (dry run: %s)', async (dryRun) => {
+  expect(await importJson({ a: 1, b: 'x'.repeat(2 ** 20) }, { dryRun })).toMatchObject(ending(4, 'Cannot store "a/b"'));
+  expect(await cli.stored()).toEqual({});
+});
+
+it('shows values with --diff, unless a schema conceals them', async () => {
+  await cli.client.putMany({ 'a/x': 1, 'a/old': null });
+  await cli.client.putSchema({ prefix: 'a/db/' }, { writeOnly: true });
+  const { out } = await importJson({ x: 2, db: { password: 'secret' } }, { diff: true, prune: true, dryRun: true });
+  expect(out).toContain('+ a/db/password\n  + (concealed)\n~ a/x\n  ~ 1 -> 2\n- a/old\n  - null\n');
+});
+
+it.each([
+  ['a.properties', 'x: #1', {}],
+  ['.env', 'x="#1"', {}],
+  ['a.json', '{"x": "#1", /* y */}', {}],
+  ['a.yaml', 'y: 1\n---\nx: "#1"', { document: [2] }],
+])('reads %s as config apply does', async (name, text, flags) => {
+  await importPath(cli.file(name, text), flags);
+  expect(await cli.stored()).toEqual({ 'a/x': '"#1"' });
+});
+
+it('imports an etcd export without values, unless it would empty a stored value', async () => {
+  const etcd = { header: { cluster_id: 1 }, kvs: [{ key: btoa('x') }, { key: btoa('y') }] };
+  expect(await importJson(etcd)).toMatchObject(ending(0, '--keys-only'));
+  await cli.client.putMany({ x: '', y: 1, 'a/y': 1 });
+  expect(await importJson(etcd)).toMatchObject(ending(2, 'would empty "a/y"'));
+  expect(await importExport(etcd)).toMatchObject(ending(2, 'would empty "y"'));
+  await importJson(etcd, { partial: true });
+  expect(await cli.stored()).toEqual({ x: '""', y: '1', 'a/x': '""', 'a/y': '""' });
+});
+
+it('neither writes nor prunes what --exclude matches', async () => {
+  const [first = ''] = ['x', '.env', 'db/k.pem', 'tmp/y'].map((name) => cli.file(`plain/${name}`, ''));
+  expect(await importPath(dirname(first), { dryRun: true })).toMatchObject(ending(0, '".env"'));
+  await cli.client.putMany(keysOf('a/tmp/old a/old a/ a// a/../x'));
+  const run = await importPath(dirname(first), { prune: true, exclude: ['./.env', '*.pem', 'tmp/'] });
+  expect([run.errors, await cli.stored()]).toEqual(['', { 'a/x': '""', 'a/tmp/old': '1' }]);
+});
+
+describeIf(hasProgram('git'))('in a Git repository', () => {
+  it('warns of the files that a parent directory ignores', async () => {
+    const root = dirname(cli.file('repository/.gitignore', 'local/'));
+    execFileSync('git', ['init', '-q', root], { env: { PATH: process.env.PATH } });
+    cli.file('repository/config/local/é', '');
+    const run = await importPath(dirname(cli.file('repository/config/x', '')));
+    expect(run).toMatchObject(ending(0, '1 file that Git ignores: "local/é"'));
+  });
+});
