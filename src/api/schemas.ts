@@ -1,7 +1,7 @@
 /** What a schema is attached to: one key, or every key with a prefix. */
 export type SchemaScope = { readonly key: string } | { readonly prefix: string };
 
-/** A JSON Schema of draft 2020-12. */
+/** A JSON Schema of draft 2020-12. One that declares draft-07 is converted when it is attached. */
 export type JsonSchema = boolean | Readonly<Record<string, unknown>>;
 
 export type AttachedSchema = SchemaScope & {
@@ -19,6 +19,8 @@ export interface SchemaViolation {
   readonly key: string;
   /** A JSON Pointer into the value; empty for the value itself. */
   readonly path: string;
+  /** The name that is unknown, invalid or missing in the object at `path`. */
+  readonly member?: string;
   /** The keyword, such as `maximum`. `limit` if the value could not be checked. */
   readonly rule: string;
   /** Such as `must be integer`. */
@@ -34,6 +36,6 @@ export interface SchemaReport {
   readonly violations: readonly SchemaViolation[];
   /** Null if all values were checked. Otherwise pass it as `after` in a dry run. */
   readonly next: string | null;
-  /** Parts of the schema that have no effect, such as a misspelled keyword. */
+  /** Parts of the schema that have no effect, such as a misspelled keyword, or that refuse valid keys of a tree. */
   readonly warnings: readonly string[];
 }

@@ -5,6 +5,10 @@ export const violationSchema = z
   .object({
     key: z.string(),
     path: z.string().meta({ description: 'A JSON Pointer into the value. Empty for the value itself.' }),
+    member: z
+      .string()
+      .optional()
+      .meta({ description: 'The name that is unknown, invalid or missing in the object at `path`.' }),
     rule: z.string().meta({ description: 'The keyword, or `limit` if the value could not be validated.' }),
     message: z.string(),
     scope: z.object({ key: z.string().optional(), prefix: z.string().optional() }),

@@ -1,9 +1,18 @@
 import { Ajv2020, MissingRefError } from 'ajv/dist/2020.js';
 import type { Options, Schema, ValidateFunction } from 'ajv/dist/2020.js';
+import { dialect } from './engine.js';
+import { replaceKeywords } from './keywords.js';
 import { linearPatterns } from './linear-patterns.js';
-import { isMultipleOf } from './multiple-of.js';
+import type { Pattern, PatternLookup } from './linear-patterns.js';
 
-const dialect = 'https://json-schema.org/draft/2020-12/schema';
+/** The memory of a compiled schema, as measured on Node.js 20. Code is held as source and as bytecode. */
+const estimatedBytes = {
+  base: 3072,
+  perSchemaCharacter: 8,
+  perContainer: 48,
+  perFunction: 1024,
+  perCodeCharacter: 2,
+} as const;
 
 /** Ajv keeps an object for each alternative that has failed, and references can multiply their number. */
 const keptErrorsMax = 100_000;
@@ -30,22 +39,34 @@ export interface CompiledSchema {
   readonly validate: ValidateFunction;
   /** About parts that have no effect. */
   readonly warnings: readonly string[];
+  readonly patterns: readonly Pattern[];
+  /** An estimate of its memory, without the patterns. */
+  readonly bytes: number;
 }
 
 /** Each schema gets an instance of Ajv, so that none sees the `$id` of another. @throws Error that says why it is unusable. */
-export function compileSchema(text: string): CompiledSchema {
+export function compileSchema(text: string, sharedPattern: PatternLookup): CompiledSchema {
   const schema = requireSchema(JSON.parse(text));
   const warnings = new Set<string>();
   const warn = (message: unknown): void => void warnings.add(String(message).replace('strict mode: ', ''));
   const ignore = (): void => undefined;
+  const { regExp, patterns } = linearPatterns(sharedPattern);
+  const { base, perSchemaCharacter, perContainer, perFunction, perCodeCharacter } = estimatedBytes;
+  let bytes = base + text.length * perSchemaCharacter + (text.match(/[[{]/g)?.length ?? 0) * perContainer;
+  const finishCode = (generated: string): string => {
+    const code = limitErrors(generated);
+    bytes += perFunction + code.length * perCodeCharacter;
+    return code;
+  };
   const ajv = new Ajv2020({
     ...options,
     logger: { log: ignore, warn, error: ignore },
-    code: { regExp: linearPatterns(), process: limitErrors, optimize: false },
+    code: { regExp, process: finishCode, optimize: false },
   });
-  correctKeywords(ajv, warn);
+  replaceKeywords(ajv);
   try {
-    return { validate: ajv.compile(schema), warnings: [...warnings] };
+    const validate = ajv.compile(schema);
+    return { validate, warnings: [...warnings], patterns: [...patterns.values()], bytes };
   } catch (error) {
     throw error instanceof MissingRefError
       ? new Error(`a $ref must point into the schema itself, since nothing is fetched (${error.missingRef})`)
@@ -56,7 +77,7 @@ export function compileSchema(text: string): CompiledSchema {
 function requireSchema(schema: unknown): Schema {
   const { $schema = dialect, $async } = Object(schema) as Record<string, unknown>;
   if ($schema !== dialect && $schema !== `${dialect}#`) {
-    throw new Error(`$schema must be ${dialect}, or be left out`);
+    throw new Error(`$schema must be ${dialect} or http://json-schema.org/draft-07/schema#, or be left out`);
   }
   // Ajv would return a promise, which passes for success.
   if ($async !== undefined) {
@@ -67,33 +88,6 @@ function requireSchema(schema: unknown): Schema {
     throw new Error(metaValidator.errorsText(metaValidator.errors?.slice(0, 1), { dataVar: 'schema' }));
   }
   return schema as Schema;
-}
-
-/** Where Ajv departs from the specification. */
-function correctKeywords(ajv: Ajv2020, warn: (message: string) => void): void {
-  ajv.removeKeyword('id').addKeyword('$anchor');
-  ajv.removeKeyword('multipleOf').addKeyword({
-    keyword: 'multipleOf',
-    type: 'number',
-    errors: false,
-    validate: (divisor: number, value: number) => isMultipleOf(value, divisor),
-    error: { message: ({ schema: divisor }) => `must be a multiple of ${String(divisor)}` },
-  });
-  // Ajv would resolve it to the root.
-  ajv.removeKeyword('$dynamicRef').addKeyword({
-    keyword: '$dynamicRef',
-    code: () => {
-      throw new Error('$dynamicRef is not supported: use $ref');
-    },
-  });
-  ajv.removeKeyword('format').addKeyword({
-    keyword: 'format',
-    code: ({ schema: format, parentSchema }) => {
-      if (!('pattern' in parentSchema)) {
-        warn(`format "${String(format)}" is not checked: use a pattern`);
-      }
-    },
-  });
 }
 
 function limitErrors(code: string): string {

@@ -1,5 +1,8 @@
 import type { SchemaViolation } from '../../api/schemas.js';
 
+/** The draft of every stored schema. */
+export const dialect = 'https://json-schema.org/draft/2020-12/schema';
+
 /** A longer value is not parsed: it could take twenty times as much memory. */
 export const checkedBytesMax = 1024 * 1024;
 
@@ -13,7 +16,7 @@ export interface Candidate {
 }
 
 /** Why a value is invalid; null if it is valid. */
-export type Verdict = Pick<SchemaViolation, 'path' | 'rule' | 'message'> | null;
+export type Verdict = Pick<SchemaViolation, 'path' | 'member' | 'rule' | 'message'> | null;
 
 export type Compilation = { readonly warnings: readonly string[] } | { readonly error: string };
 

@@ -3,6 +3,9 @@ import { oneLine } from '../../lib/one-line.js';
 import { compileSchema } from './compile-schema.js';
 import { checkedBytesMax, tooCostly } from './engine.js';
 import type { Candidate, Compilation, Verdict } from './engine.js';
+import { SchemaCache } from './schema-cache.js';
+
+type Failure = ErrorObject<string, Record<string, unknown>>;
 
 /** A call begins no further candidate after this time, so that each has nearly the whole limit of a call. */
 const sliceMs = 20;
@@ -13,15 +16,15 @@ const shownAlternativesMax = 3;
 
 /** The work of an `Engine`, which has the contracts. Nothing here bounds its time. */
 export class Evaluator {
-  private readonly compiled = new Map<string, ValidateFunction>();
+  constructor(private readonly cache = new SchemaCache()) {}
 
   compile(schema: string): Compilation {
     try {
-      const { validate, warnings } = compileSchema(schema);
+      const compiled = this.cache.get(schema) ?? compileSchema(schema, (source) => this.cache.pattern(source));
       // V8 compiles the function at its first call, and a reference to itself without an end shows there.
-      validate(null);
-      this.compiled.set(schema, validate);
-      return { warnings: warnings.slice(0, warningsMax).map(shortened) };
+      compiled.validate(null);
+      this.cache.keep(schema, compiled);
+      return { warnings: compiled.warnings.slice(0, warningsMax).map(shortened) };
     } catch (error) {
       const { name, message } = error as Error;
       return { error: name === 'RangeError' ? 'it is too complex, or its references form a loop' : shortened(message) };
@@ -29,25 +32,20 @@ export class Evaluator {
   }
 
   check(schema: string, candidates: readonly Candidate[]): Verdict[] {
-    const validate = this.compiled.get(schema);
+    const compiled = this.cache.get(schema);
+    if (compiled === undefined) {
+      return [];
+    }
     const verdicts: Verdict[] = [];
     const untilMs = performance.now() + sliceMs;
     for (const candidate of candidates) {
-      if (validate === undefined || (verdicts.length > 0 && performance.now() > untilMs)) {
+      if (verdicts.length > 0 && performance.now() > untilMs) {
         break;
       }
-      verdicts.push(verdictOf(validate, candidate));
+      verdicts.push(verdictOf(compiled.validate, candidate));
     }
+    this.cache.keep(schema, compiled);
     return verdicts;
-  }
-
-  /** Frees the memory of all compiled schemas but one. */
-  keepOnly(schema: string): void {
-    for (const other of this.compiled.keys()) {
-      if (other !== schema) {
-        this.compiled.delete(other);
-      }
-    }
   }
 }
 
@@ -78,24 +76,45 @@ function hasInfinity(value: unknown): boolean {
     : value === Infinity || value === -Infinity;
 }
 
-/** The last error decides. Those before it say why its alternatives have failed. */
-function describe(errors: readonly ErrorObject[], depth: number): Verdict {
+/**
+ * The last error decides. Those before it say why its alternatives have failed, and of these an unknown or missing name comes first.
+ * A verdict quotes names and the schema, but never a value, which may be a secret.
+ */
+function describe(errors: readonly Failure[], depth: number): Verdict {
   const decisive = errors.at(-1);
-  const path = decisive?.instancePath ?? '';
+  if (decisive === undefined) {
+    return { path: '', rule: '', message: 'is invalid' };
+  }
+  const { instancePath: path, keyword: rule } = decisive;
+  const rank = (error: Failure): number => (memberOf(error) === undefined ? 1 : 0);
   const reasons = errors
-    .slice(0, Math.min(shownAlternativesMax, errors.length - 1))
+    .slice(0, -1)
+    .sort((one, other) => rank(one) - rank(other))
+    .slice(0, shownAlternativesMax)
     .map((error) => `${error.instancePath.slice(path.length)} ${messageOf(error)}`.trim());
-  const message = decisive === undefined ? 'is invalid' : messageOf(decisive);
+  const message = messageOf(decisive);
+  const segments = path.split('/').slice(1);
+  // Above the value, a name is a part of the key.
+  const member = segments.length < depth ? undefined : memberOf(decisive);
   return {
-    path: shortened(['', ...path.split('/').slice(1 + depth)].join('/')),
-    rule: decisive?.keyword ?? '',
+    path: shortened(['', ...segments.slice(depth)].join('/')),
+    ...(member !== undefined && { member: shortened(member) }),
+    rule,
     message: shortened(reasons.length === 0 ? message : `${message} (${reasons.join('; ')})`),
   };
 }
 
-function messageOf({ message = '', params }: ErrorObject<string, Record<string, unknown>>): string {
-  const named = params.additionalProperty ?? params.unevaluatedProperty ?? params.allowedValues ?? params.allowedValue;
+function memberOf({ params }: Failure): string | undefined {
+  return (refusedName(params) ?? params.missingProperty) as string | undefined;
+}
+
+function messageOf({ message = '', params }: Failure): string {
+  const named = refusedName(params) ?? params.allowedValues ?? params.allowedValue;
   return named === undefined ? message : `${message}: ${JSON.stringify(named)}`;
+}
+
+function refusedName(params: Failure['params']): unknown {
+  return params.additionalProperty ?? params.unevaluatedProperty ?? params.propertyName;
 }
 
 function shortened(text: string): string {

@@ -7,21 +7,57 @@ const expandedLengthMax = 50_000;
 /** An escape, a character class, a counted repetition, or one character. */
 const tokens = /\\[pPux]\{\w+\}|\\.|\[(?:\\.|[^\]\\])*\]|\{(\d+)(?:,(\d*))?\}|./gs;
 
-/** Ajv's regular expressions for one schema. They match in linear time. */
-export function linearPatterns(): NonNullable<CodeOptions['regExp']> {
-  const compiled = new Map<string, RE2JS>();
+/** The memory of a compiled pattern, as measured on Node.js 20. */
+const estimatedBytes = { base: 6144, perInstruction: 128, perUnicodeClass: 16_384 } as const;
+
+/** Finds a pattern that another schema has compiled. */
+export type PatternLookup = (source: string) => Pattern | undefined;
+
+/** Ajv's regular expressions for one schema. `patterns` collects those that Ajv asks for. */
+export function linearPatterns(sharedPattern: PatternLookup): {
+  readonly regExp: NonNullable<CodeOptions['regExp']>;
+  readonly patterns: ReadonlyMap<string, Pattern>;
+} {
+  const patterns = new Map<string, Pattern>();
   let length = 0;
-  const engine = (pattern: string): { test(text: string): boolean; toString(): string } => {
-    length += compiled.has(pattern) ? 0 : expandedLength(pattern);
+  const engine = (source: string): Pattern => {
+    length += patterns.has(source) ? 0 : expandedLength(source);
     if (!(length <= expandedLengthMax)) {
       throw new Error('its patterns repeat too much; use minLength and maxLength instead of large counts');
     }
-    const expression = compiled.get(pattern) ?? compile(pattern);
-    compiled.set(pattern, expression);
-    // Ajv takes expressions with the same string for the same one.
-    return { test: (text) => expression.test(text), toString: () => pattern };
+    const pattern = patterns.get(source) ?? sharedPattern(source) ?? new Pattern(source);
+    patterns.set(source, pattern);
+    return pattern;
   };
-  return Object.assign(engine, { code: 're2js' });
+  return { regExp: Object.assign(engine, { code: 're2js' }), patterns };
+}
+
+/** A regular expression that matches in linear time. */
+export class Pattern {
+  private readonly expression: RE2JS;
+  private readonly programBytes: number;
+
+  constructor(readonly source: string) {
+    const { base, perInstruction, perUnicodeClass } = estimatedBytes;
+    this.expression = compile(source);
+    const unicodeClasses = source.match(/\\p/gi)?.length ?? 0;
+    this.programBytes = base + this.expression.programSize() * perInstruction + unicodeClasses * perUnicodeClass;
+  }
+
+  /** An estimate of its memory. That grows by up to 8 MiB, since re2js builds an automaton while it matches. */
+  get bytes(): number {
+    const { dfa } = this.expression.re2();
+    return this.programBytes + dfa.maxMem - dfa.memBudget;
+  }
+
+  test(text: string): boolean {
+    return this.expression.test(text);
+  }
+
+  /** Ajv takes expressions with the same string for the same one. */
+  toString(): string {
+    return this.source;
+  }
 }
 
 function expandedLength(pattern: string): number {

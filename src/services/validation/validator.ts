@@ -18,6 +18,10 @@ export const validationBusy = new Problem(
   'Validation against a schema did not finish in time; nothing was changed. Retry, or write less in one request.',
 );
 
+export function invalidSchema(reason: string): Problem {
+  return new Problem('INVALID_SCHEMA', `The schema cannot be used: ${reason}. Nothing was changed.`);
+}
+
 type KeyedValue = Value & { readonly key: string };
 
 /** Validates values. The schemas share the time of one engine equally, so that a costly one cannot block the keys of the others. */
@@ -39,7 +43,7 @@ export class Validator implements OnApplicationShutdown {
       throw validationBusy;
     }
     if ('error' in compilation) {
-      throw new Problem('INVALID_SCHEMA', `The schema cannot be used: ${compilation.error}. Nothing was changed.`);
+      throw invalidSchema(compilation.error);
     }
     return compilation.warnings;
   }
