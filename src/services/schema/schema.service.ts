@@ -4,7 +4,7 @@ import { sizeText } from '../../lib/size-text.js';
 import { KeyValueStore, schemaLevel, schemasBytesMax, schemasMax } from '../../state-machine/index.js';
 import type { Idempotency, Schema } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';
-import type { Call } from '../call/call.js';
+import type { Call, Deadline } from '../call/call.js';
 import { Problem } from '../call/problem.js';
 import { Gateway } from '../gateway/gateway.js';
 import { linearizable, ReadBarrier } from '../gateway/read-barrier.js';
@@ -12,6 +12,8 @@ import type { Freshness } from '../gateway/read-barrier.js';
 import { refuseWith } from '../gateway/refusals.js';
 import { checkDeadline } from '../validation/check-command.js';
 import { Validator } from '../validation/validator.js';
+import { convertDraft07 } from './draft-07.js';
+import { nestedWarnings } from './nested-warnings.js';
 import { StoredValueCheck } from './stored-value-check.js';
 
 /** Attaches, tries, lists and removes schemas. Every method can throw `Problem` or `ConsensusError`. */
@@ -27,8 +29,8 @@ export class SchemaService {
   ) {}
 
   /** The present values are checked afterwards, so that no invalid one can arrive unreported. */
-  async attach(call: Call, schema: Schema, idempotency: Idempotency | null): Promise<SchemaReport> {
-    const warnings = await this.validator.compile(schema, checkDeadline(call, idempotency));
+  async attach(call: Call, given: Schema, idempotency: Idempotency | null): Promise<SchemaReport> {
+    const { schema, warnings } = await this.prepare(given, checkDeadline(call, idempotency));
     const command = { kind: 'schema', step: 'attach', schema } as const;
     await this.gateway.propose(
       call,
@@ -41,9 +43,9 @@ export class SchemaService {
   }
 
   /** @param after - Empty: from the first key. */
-  async dryRun(call: Call, schema: Schema, after: string): Promise<SchemaReport> {
+  async dryRun(call: Call, given: Schema, after: string): Promise<SchemaReport> {
     await this.barrier.wait(call, linearizable, schemaLevel);
-    const warnings = await this.validator.compile(schema, call.deadline);
+    const { schema, warnings } = await this.prepare(given, call.deadline);
     return { ...(await this.stored.run(call, schema, after)), warnings };
   }
 
@@ -62,6 +64,14 @@ export class SchemaService {
         this.access.refusal(call, [{ access: 'read', ...scope }]) === null;
       return render(auth.tokens.required ? schemas.table.all.filter(mayRead) : schemas.table.all);
     });
+  }
+
+  /** Returns the schema as it is stored, once it has compiled. */
+  private async prepare(given: Schema, deadline: Deadline): Promise<{ schema: Schema; warnings: string[] }> {
+    const { text, warnings } = convertDraft07(given.text);
+    const schema = { ...given, text };
+    const compilerWarnings = await this.validator.compile(schema, deadline);
+    return { schema, warnings: [...(schema.isNested ? nestedWarnings(text) : []), ...warnings, ...compilerWarnings] };
   }
 }
 

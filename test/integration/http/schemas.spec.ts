@@ -1,4 +1,6 @@
+import { readFileSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, jest, test } from '@jest/globals';
+import { parse } from 'yaml';
 import { schemaBytesMax, schemaLevel } from '../../../src/state-machine/index.js';
 import { backupFile } from '../../tools/fuzz/backups.js';
 import { bearer, TokenNode } from '../../support/http/token-node.js';
@@ -143,6 +145,29 @@ test.each([
   ['key=a', 'BODY_TOO_LARGE', { title: 'a'.repeat(schemaBytesMax) }],
 ])('PUT /schema?%s: %s', async (query, code, body) => {
   expect(await send(`PUT /schema?${query}`, body)).toMatchObject({ code });
+});
+
+test("the chart's schema is stored as 2020-12, which earlier releases evaluate, and checks the chart's values", async () => {
+  const values = parse(readFileSync('helm/values.yaml', 'utf8')) as object;
+  expect(await send('PUT /schema?key=chart', readFileSync('helm/values.schema.json'))).toMatchObject({ warnings: [] });
+  expect((await send('GET /schema')).schemas).toContainEqual({
+    key: 'chart',
+    nested: false,
+    schema: expect.objectContaining({ $schema: 'https://json-schema.org/draft/2020-12/schema' }),
+  });
+  expect(await send('PUT /key/chart', values)).toMatchObject({ status: 200 });
+  expect(await send('PUT /key/chart', { ...values, image: { tga: 'latest' } })).toMatchObject({
+    detail: expect.stringContaining('"chart" at /image must NOT have additional properties: "tga"'),
+    violation: { path: '/image', member: 'tga' },
+  });
+  await send('DELETE /schema?key=chart');
+});
+
+test('only a nested schema gets a warning for required', async () => {
+  const dryRun = (nested: boolean) =>
+    send(`PUT /schema?prefix=a/&dry-run=true&nested=${nested}`, { required: ['a', 'b'] });
+  expect(await dryRun(true)).toMatchObject({ warnings: [expect.stringContaining('each key is checked alone')] });
+  expect(await dryRun(false)).toMatchObject({ warnings: [] });
 });
 
 test('schemas need their feature level', async () => {

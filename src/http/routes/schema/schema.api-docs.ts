@@ -17,7 +17,7 @@ import {
 
 const jsonSchema = z.union([z.record(z.string(), z.unknown()), z.boolean()]).meta({
   id: 'JsonSchema',
-  description: 'A JSON Schema of draft 2020-12.',
+  description: 'A JSON Schema of draft 2020-12. One that declares draft-07 is converted when it is attached.',
   examples: [{ type: 'integer', minimum: 0, maximum: 100 }],
 });
 
@@ -29,7 +29,9 @@ const reportSchema = z
       .string()
       .nullable()
       .meta({ description: 'Null if all values were checked. Otherwise pass it as `after` in a dry run.' }),
-    warnings: z.array(z.string()).meta({ description: 'Parts of the schema that have no effect.' }),
+    warnings: z
+      .array(z.string())
+      .meta({ description: 'Parts of the schema that have no effect, or that refuse valid keys of a tree.' }),
   })
   .meta({ id: 'SchemaReport' });
 
