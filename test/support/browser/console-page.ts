@@ -106,9 +106,17 @@ export class ConsolePage {
     return cells.allTextContents();
   }
 
-  async save(text: string): Promise<void> {
-    await this.value.fill(text);
+  /** Saves a text, or the present edit, and confirms the review. */
+  async save(text?: string): Promise<void> {
+    if (text !== undefined) {
+      await this.value.fill(text);
+    }
     await this.button('Save').click();
+    await this.confirm();
+  }
+
+  async confirm(): Promise<void> {
+    await this.button('Save changes').click();
   }
 
   /** The next such request takes effect, but the page learns only that its outcome is unknown. */

@@ -1,10 +1,12 @@
 import type { VNode } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { CopyError, copyKeys, copyLimits } from 'raftdb-client';
 import { asError, describeError } from '../lib/errors.js';
 import { formatBytes, formatCount, plural } from '../lib/format.js';
 import { hrefOf } from '../lib/route.js';
 import { visibleText } from '../lib/visible-text.js';
+import { concealedKeys } from '../schemas/concealment.js';
+import { useSchemas } from '../schemas/use-schemas.js';
 import { useSession } from '../session/session.js';
 import { Dialog, DialogButton } from '../ui/dialog.js';
 import type { Closable } from '../ui/dialog.js';
@@ -65,6 +67,7 @@ function CopyDialog({ kind, name, move, onClose }: CopyProps & Closable): VNode 
     <Dialog title={label} submit={{ label, isDisabled: to === name, run, remedy }} onClose={onClose}>
       <TextInput label="Destination" required={!prefix} value={typed} onValue={setTyped} />
       <Summary kind={kind} name={name} move={move} to={to} />
+      <ExposureWarning kind={kind} name={name} to={to} />
       <Checkbox checked={overwrite} onChecked={setOverwrite}>
         Overwrite keys that exist at the destination
       </Checkbox>
@@ -94,6 +97,18 @@ function Summary({ kind, name, move, to }: CopyProps & { readonly to: string }):
       {kind === 'folder' && `, up to ${keysMax} keys and ${formatBytes(copyLimits.bytesMax)}`}. Leases and remaining
       TTLs carry over; history and schemas do not. {hasDraft && <strong>Your unsaved edits are not included.</strong>}
     </p>
+  );
+}
+
+function ExposureWarning({ kind, name, to }: Selection & { readonly to: string }): VNode | null {
+  const { data: schemas } = useSchemas();
+  const concealed = useMemo(() => concealedKeys(schemas ?? []), [schemas]);
+  const sources = [...concealed].filter((key) => (kind === 'key' ? key === name : key.startsWith(name)));
+  const exposed = sources.map((key) => to + key.slice(name.length)).find((key) => !concealed.has(key));
+  return exposed === undefined ? null : (
+    <Notice tone="warning" title="A concealed value will be visible at the destination">
+      To keep it concealed, first attach a schema with writeOnly to <UserText text={exposed} />.
+    </Notice>
   );
 }
 

@@ -4,6 +4,9 @@ import { formatBytes, formatCount, formatDuration } from '../lib/format.js';
 import { hrefOf } from '../lib/route.js';
 import { fileOf, typeOf } from '../lib/value.js';
 import { LeaseButton } from '../locks/lease-dialog.js';
+import { Concealable, ConcealButton, RevealScope } from '../schemas/concealable.js';
+import { Concealment } from '../schemas/concealment.js';
+import type { Visibility } from '../schemas/concealment.js';
 import { useSession } from '../session/session.js';
 import { usePoll } from '../session/use-poll.js';
 import { Dialog, DialogButton } from '../ui/dialog.js';
@@ -20,22 +23,32 @@ import { History } from './history/history.js';
 import { followKey, isEditable } from './stored-key.js';
 import type { KeyProps, StoredKey } from './stored-key.js';
 
+interface PanelData {
+  readonly stored: StoredKey | null;
+  readonly visibility: Visibility;
+}
+
 export function KeyPanel({ name, showsHistory }: { readonly name: string; readonly showsHistory: boolean }): VNode {
   const { client, permissions } = useSession();
   const [intervalMs, setIntervalMs] = useState(1000);
-  const load = async (signal: AbortSignal, known: StoredKey | null | undefined): Promise<StoredKey | null> => {
-    const stored = await followKey(client, name, { known: permissions.canList(name) ? known : null, signal });
+  const concealment = useMemo(() => new Concealment(), [client]);
+  const load = async (signal: AbortSignal, previous: PanelData | undefined): Promise<PanelData> => {
+    const stored = await followKey(client, name, {
+      known: permissions.canList(name) ? previous?.stored : null,
+      signal,
+    });
+    const visibilityOf = await concealment.read(client, stored?.modRevision ?? 0, signal);
     // A large value that keeps changing is costly to send and to lay out.
     setIntervalMs((stored?.value.length ?? 0) > 64 * 1024 ? 10_000 : 1000);
-    return stored;
+    return { stored, visibility: visibilityOf(name) };
   };
   const poll = usePoll(load, [], intervalMs);
   return (
     <Loaded poll={poll}>
-      {(stored) => {
+      {({ stored, visibility }) => {
         const key = { name, stored, onWritten: poll.refresh };
         return (
-          <>
+          <RevealScope visibility={visibility}>
             {stored ? (
               <KeyFacts stored={stored} />
             ) : (
@@ -54,8 +67,14 @@ export function KeyPanel({ name, showsHistory }: { readonly name: string; readon
               </nav>
               <KeyActions {...key} />
             </div>
-            {showsHistory ? <History {...key} /> : <Editor {...key} />}
-          </>
+            {showsHistory ? (
+              <History {...key} />
+            ) : (
+              <Concealable>
+                <Editor {...key} />
+              </Concealable>
+            )}
+          </RevealScope>
         );
       }}
     </Loaded>
@@ -67,6 +86,7 @@ function KeyActions(key: KeyProps): VNode {
   const { permissions } = useSession();
   return (
     <div class="row actions">
+      <ConcealButton />
       {stored && <DownloadButton name={name} value={stored.value} />}
       {isEditable(permissions, name, stored) && (
         <DialogButton class="link" dialog={(close) => <UploadDialog {...key} onClose={close} />}>

@@ -5,6 +5,9 @@ import { previewBytesMax, previewOf, transferBytesOf } from '../keys/previews.js
 import { readKey } from '../keys/stored-key.js';
 import type { StoredKey } from '../keys/stored-key.js';
 import { hrefOf } from '../lib/route.js';
+import { ConcealedPreview } from '../schemas/concealable.js';
+import { Concealment } from '../schemas/concealment.js';
+import type { Visibility } from '../schemas/concealment.js';
 import { useSession } from '../session/session.js';
 import { usePoll } from '../session/use-poll.js';
 import type { Closable } from '../ui/dialog.js';
@@ -34,7 +37,7 @@ export function LeaseKeys({ keys, onClose }: Closable & { readonly keys: readonl
         label="Attached keys"
         rows={names}
         keyOf={(key) => key}
-        columns={{ Key: link, Value: (key) => data && valueCell(data.get(key)) }}
+        columns={{ Key: link, Value: (key) => data && valueCell(data.found.get(key), data.visibilityOf(key)) }}
       />
       <Pager pages={pages} next={until < keys.length ? until : null} />
     </div>
@@ -45,7 +48,7 @@ async function readKeys(
   client: RaftdbClient,
   names: readonly string[],
   signal: AbortSignal,
-): Promise<Map<string, StoredKey | null>> {
+): Promise<{ found: Map<string, StoredKey | null>; visibilityOf: (key: string) => Visibility }> {
   const found = new Map<string, StoredKey | null>();
   let bytes = 0;
   for (const name of names) {
@@ -60,12 +63,15 @@ async function readKeys(
       }
     }
   }
-  return found;
+  return { found, visibilityOf: await new Concealment().read(client, 0, signal) };
 }
 
-function valueCell(stored: StoredKey | null | undefined): VNode {
+function valueCell(stored: StoredKey | null | undefined, visibility: Visibility): VNode {
   if (!stored) {
     return <span class="muted">Not loaded</span>;
+  }
+  if (visibility !== 'visible') {
+    return <ConcealedPreview />;
   }
   const isLock = stored.lock !== undefined;
   return (

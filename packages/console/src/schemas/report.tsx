@@ -45,7 +45,7 @@ export function Report({ report: { checked, violations, next, warnings }, dryRun
         )}
       </Notice>
       {warnings.length > 0 && (
-        <Notice tone="warning" title="Parts of the schema have no effect">
+        <Notice tone="warning" title="Parts of the schema may not work as intended">
           {warnings.map((warning) => (
             <p>{visibleText(warning)}</p>
           ))}

@@ -147,7 +147,7 @@ function SchemaFields({ scope, edit, readOnly, onChange }: FieldsProps): VNode {
     <>
       <CodeField
         label="JSON Schema"
-        placeholder='A JSON Schema (2020-12), such as {"type": "integer", "maximum": 100}'
+        placeholder='A JSON Schema (2020-12 or draft-07), such as {"type": "integer", "maximum": 100}'
         mode="json"
         text={edit.text}
         readOnly={readOnly}

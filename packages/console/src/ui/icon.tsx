@@ -10,6 +10,7 @@ const paths = {
   leases: `${circle}M12 7v5l3 2`,
   tokens: 'M12 3l8 3v6c0 4-3 7-8 9c-5-2-8-5-8-9V6z',
   value: 'M6 3h8l4 4v14H6zM10 12h4M10 16h4',
+  concealed: 'M2 12c5-9 15-9 20 0c-5 9-15 9-20 0M12 9a3 3 0 1 0 0 6a3 3 0 0 0 0-6M4 4l16 16',
   good: `${circle}M8 12l3 3l5-6`,
   warning: 'M12 4l9 16H3zM12 10v4M12 17h.01',
   critical: `${circle}M9 9l6 6M15 9l-6 6`,

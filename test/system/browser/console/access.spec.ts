@@ -66,7 +66,7 @@ describeWithBrowser('access to the web console', () => {
     await tab.signIn(rootToken);
     await tab.follow('Locks');
     await tab.page.goBack();
-    await tab.button('Save').click();
+    await tab.save();
     await tab.sees('Saved as revision');
     expect(await cluster.client.get('app/draft')).toBe('unsaved');
   });

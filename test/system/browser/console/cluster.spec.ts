@@ -92,7 +92,7 @@ describeWithBrowser('the cluster view of the web console', () => {
     await tab.save(JSON.stringify('m'.repeat(40_000)));
     await tab.page.getByRole('alert').getByText('The store is full', { exact: true }).waitFor();
     await cluster.client.deletePrefix('filler/');
-    await tab.button('Save').click();
+    await tab.save();
     await tab.sees('Saved as revision');
   });
 

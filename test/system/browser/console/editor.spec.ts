@@ -100,6 +100,7 @@ describeWithBrowser('the editor of the web console', () => {
     const tab = await cluster.open('keys?key=big');
     await tab.code();
     await tab.press('Control+End', 'ArrowLeft', 'Backspace', 'w', 'Control+s');
+    await tab.confirm();
     await tab.sees('Saved as revision');
     expect((await cluster.client.get('big')) === `${value.slice(1)}w`).toBe(true);
     await tab.look('large-value');
@@ -123,9 +124,10 @@ describeWithBrowser('the editor of the web console', () => {
       await cluster.client.put('app/flag', 2);
       await route.fulfill({ status: 504, headers, json: { code: 'OUTCOME_UNKNOWN', detail: '' } });
     });
-    await tab.button('Save').click();
+    await tab.save();
     await tab.sees('The outcome is unknown');
     await tab.look('unknown-outcome');
+    await tab.sees('changed in the meantime');
     await tab.button('Save').click();
     await tab.sees('It already has your value');
   });

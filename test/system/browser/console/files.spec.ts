@@ -69,7 +69,7 @@ describeWithBrowser('files in the web console', () => {
     await tab.auditEverywhere('bytes');
     await tab.page.getByLabel('Expiry').selectOption('ttl');
     await tab.page.getByLabel('Time to live', { exact: true }).fill('1h');
-    await tab.button('Save').click();
+    await tab.save();
     await tab.sees('Saved as revision');
     await tab.upload(Buffer.from(png.with(1001, 0x41)));
     await tab.button('Save file').click();

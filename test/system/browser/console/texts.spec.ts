@@ -45,6 +45,7 @@ describeWithBrowser('texts in the web console', () => {
     await tab.code();
     await tab.press('Control+a', 'Delete', 'Control+z', 'Control+Home', 'ArrowDown', 'End', '!', 'Enter');
     await tab.press('n', 'e', 'w', 'Control+Enter');
+    await tab.confirm();
     await tab.sees('Saved as revision');
     expect(await cluster.client.getItem(key)).toMatchObject({ value: saved, remainingMs: expect.any(Number) });
   });
@@ -55,6 +56,8 @@ describeWithBrowser('texts in the web console', () => {
     const tab = await cluster.open('keys?key=escaped');
     await tab.page.getByLabel('Expiry').selectOption('never');
     await tab.button('Save').click();
+    await tab.sees('The key will never expire');
+    await tab.confirm();
     await tab.sees('Saved as revision');
     expect(await cluster.textOf('escaped')).toBe(json);
   });
@@ -73,8 +76,10 @@ describeWithBrowser('texts in the web console', () => {
     await tab.follow('Value');
     await tab.code();
     await tab.press('Control+Home', 'x');
-    await cluster.client.put('compared', yaml);
     await tab.press('Control+s');
+    await cluster.client.put('compared', yaml);
+    await tab.confirm();
+    await tab.button('Overwrite').waitFor();
     await tab.dialog.locator('td.added').getByText('x', { exact: true }).waitFor();
     expect(await tab.dialog.locator('td.added').count()).toBe(4);
     await tab.audit('text-conflict');
@@ -88,6 +93,7 @@ describeWithBrowser('texts in the web console', () => {
     const tab = await cluster.open('keys?key=long');
     await tab.code();
     await tab.press('Control+End', 'z', 'Control+s');
+    await tab.confirm();
     await tab.sees('Saved as revision');
     expect((await cluster.client.get('long')) === `${lines('new: ')}z`).toBe(true);
     await tab.follow('History');
@@ -102,17 +108,19 @@ describeWithBrowser('texts in the web console', () => {
   it('says where JSON is invalid and saves it as text, and only warns of invalid YAML', async () => {
     await cluster.client.put('typed', { pool: 1 });
     const tab = await cluster.open('keys?key=typed');
-    await tab.save('{\n  "pool": 1\n  "host": "a"\n}');
+    await tab.value.fill('{\n  "pool": 1\n  "host": "a"\n}');
+    await tab.button('Save').click();
     await tab.sees('comma expected at line 3, column 3');
     await tab.auditEverywhere('json-error');
     await tab.button('Save as text').click();
+    await tab.confirm();
     await tab.sees('Saved as revision');
     expect(await cluster.client.get('typed')).toBe('{\n  "pool": 1\n  "host": "a"\n}');
     await tab.mode.selectOption('yaml');
     await tab.value.fill('a: 1\nb: 2\na: 3\n');
     await tab.sees('At line 3, column 1: Map keys must be unique');
     await tab.audit('yaml-warning');
-    await tab.button('Save').click();
+    await tab.save();
     await tab.sees('Saved as revision');
     expect(await cluster.client.get('typed')).toBe('a: 1\nb: 2\na: 3\n');
   });
@@ -124,7 +132,7 @@ describeWithBrowser('texts in the web console', () => {
     expect([await tab.code(), await tab.button('Save').isDisabled()]).toEqual(['10', true]);
     await tab.mode.selectOption('json');
     await tab.sees('Saving changes the type from string to JSON');
-    await tab.button('Save').click();
+    await tab.save();
     await tab.sees('Saved as revision');
     expect(await cluster.client.get('percent')).toBe(10);
   });
@@ -152,6 +160,7 @@ describeWithBrowser('texts in the web console', () => {
     const tab = await cluster.open('keys?key=full');
     await tab.code();
     await tab.press('Control+End', 'y', 'Control+s');
+    await tab.confirm();
     await tab.sees('Nothing was changed. The limit is');
     await tab.entry('full').getByText('unsaved').waitFor();
     await tab.look('too-large');
@@ -166,9 +175,11 @@ describeWithBrowser('texts in the web console', () => {
     await tab.code();
     await tab.press('Control+End', 'x');
     await cluster.client.put(button, 'theirs\n');
+    await tab.sees('changed in the meantime');
     await tab.press('Control+Enter');
     await tab.button(button).click();
     await tab.dialog.waitFor({ state: 'detached' });
+    await tab.button('Save').waitFor();
     await tab.value.blur();
     await tab.page.getByText('changed in the meantime').waitFor({ state: 'detached' });
     expect([await tab.code(), await tab.button('Save').isDisabled()]).toEqual([text, true]);
@@ -220,6 +231,7 @@ describeWithBrowser('texts in the web console', () => {
     await tab.entry('plain').click();
     await tab.sees('Syntax highlighting did not load');
     await tab.press('Control+Home', 'x', 'Control+Enter');
+    await tab.confirm();
     await tab.sees('Saved as revision');
     expect(await cluster.client.get('plain')).toBe('\uFEFFxa\r\n\0b\nc\r\n');
     await tab.audit('plain-field');

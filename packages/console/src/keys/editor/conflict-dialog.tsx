@@ -12,13 +12,15 @@ import type { Draft } from './drafts.js';
 interface ConflictProps extends Closable {
   readonly draft: Draft;
   readonly current: StoredKey | null;
-  readonly onSave: (write: Write) => Promise<void>;
+  readonly onSave: (write: Write) => void;
 }
 
 /** Overwriting is conditional too, on the revision that this dialog shows. */
 export function ConflictDialog({ draft, current, onSave, onClose }: ConflictProps): VNode {
   const write = useMemo(() => writeOf(draft.edit), [draft.edit]);
-  const run = (): Promise<void> => onSave({ ...write, base: current });
+  const run = (): void => {
+    onSave({ ...write, base: current });
+  };
   const discard = (): void => {
     draft.discard();
     onClose();

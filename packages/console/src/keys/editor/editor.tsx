@@ -13,9 +13,9 @@ import { isEditable, saveKey } from '../stored-key.js';
 import type { KeyProps, SaveResult, StoredKey, Write } from '../stored-key.js';
 import { BytesPreview } from './bytes-preview.js';
 import { ConflictDialog } from './conflict-dialog.js';
-import { inMode } from './content.js';
-import { useDraft, writeOf } from './drafts.js';
+import { useDraft } from './drafts.js';
 import type { Draft, Edit } from './drafts.js';
+import { ReviewDialog } from './review-dialog.js';
 import { SaveAsText, ValueField } from './value-field.js';
 
 export function Editor({ name, stored, onWritten }: KeyProps): VNode {
@@ -23,59 +23,79 @@ export function Editor({ name, stored, onWritten }: KeyProps): VNode {
   const draft = useDraft(name, stored);
   const action = useAction();
   const [result, setResult] = useState<SaveResult | null>(null);
+  const [isReviewing, setReviewing] = useState(false);
   const canWrite = isEditable(permissions, name, stored);
-  const save = async (write: Write): Promise<void> => {
-    const outcome = await saveKey(client, name, write);
-    await onWritten();
-    if (outcome.kind === 'saved') {
-      draft.discard();
-    }
-    setResult(outcome);
+  const closeDialog = (): void => {
+    setReviewing(false);
+    setResult(null);
+  };
+  // The dialog closes first, so that an error appears beside the text to correct.
+  const save = (write: Write): void => {
+    closeDialog();
+    action.run(async () => {
+      const outcome = await saveKey(client, name, write);
+      await onWritten();
+      if (outcome.kind === 'saved') {
+        draft.discard();
+      }
+      setResult(outcome);
+    });
+  };
+  const review = (mode?: 'text'): void => {
+    action.run(() => {
+      if (mode === undefined) {
+        requireSyntax(draft.edit);
+      } else {
+        draft.setMode(mode);
+      }
+      const isOutdated = draft.edit.base?.modRevision !== stored?.modRevision;
+      setResult(isOutdated ? { kind: 'conflict', current: stored } : null);
+      setReviewing(!isOutdated);
+    });
   };
   const submit = (event: Event): void => {
     event.preventDefault();
     if (draft.isDirty) {
-      action.run(() => save(writeOf(draft.edit)));
-    }
-  };
-  const saveAsText = (): void => {
-    const { content } = draft.edit;
-    if (!(content instanceof Uint8Array)) {
-      draft.setMode('text');
-      action.run(() => save(writeOf({ ...draft.edit, content: inMode(content, 'text') })));
+      review();
     }
   };
   return (
     <>
       <form class="stack editor" onSubmit={submit} onFocusOut={draft.release}>
-        <DraftValue draft={draft} canWrite={canWrite} isBusy={action.isBusy} />
+        <DraftValue draft={draft} canWrite={canWrite} action={action} />
         {canWrite ? <Controls draft={draft} action={action} /> : <WhyReadOnly lock={stored?.lock} />}
         <ErrorNotice error={action.error}>
-          <SaveAsText error={action.error} onClick={saveAsText} />
+          <SaveAsText
+            error={action.error}
+            onClick={() => {
+              review('text');
+            }}
+          />
         </ErrorNotice>
         {!action.isBusy && <EditState draft={draft} stored={stored} result={result} />}
       </form>
+      {isReviewing && <ReviewDialog name={name} edit={draft.edit} onSave={save} onClose={closeDialog} />}
       {result?.kind === 'conflict' && (
-        <ConflictDialog
-          draft={draft}
-          current={result.current}
-          onSave={save}
-          onClose={() => {
-            setResult(null);
-          }}
-        />
+        <ConflictDialog draft={draft} current={result.current} onSave={save} onClose={closeDialog} />
       )}
     </>
   );
 }
 
+/** @throws InvalidJsonError. */
+function requireSyntax({ content }: Edit): void {
+  if (!(content instanceof Uint8Array) && content.mode === 'json') {
+    requireJson(content.text);
+  }
+}
+
 interface DraftValueProps {
   readonly draft: Draft;
   readonly canWrite: boolean;
-  readonly isBusy: boolean;
+  readonly action: Action;
 }
 
-function DraftValue({ draft, canWrite, isBusy }: DraftValueProps): VNode {
+function DraftValue({ draft, canWrite, action }: DraftValueProps): VNode {
   const { content } = draft.edit;
   if (content instanceof Uint8Array) {
     return <BytesPreview bytes={content} />;
@@ -85,7 +105,8 @@ function DraftValue({ draft, canWrite, isBusy }: DraftValueProps): VNode {
     <>
       <ValueField
         content={content}
-        readOnly={!canWrite || isBusy}
+        readOnly={!canWrite || action.isBusy}
+        error={action.error}
         onContent={(changed) => {
           draft.change({ content: changed });
         }}

@@ -25,9 +25,13 @@ export function NewKeyDialog({ place, onClose }: Closable & { readonly place: st
   const [content, setContent] = useState<Content>({ mode: 'json', text: '' });
   const [upload, setUpload] = useState<Upload | null>(null);
   const [ttl, setTtl] = useState('');
+  const [refusal, setRefusal] = useState<unknown>();
   const create = async (typed: Content): Promise<void> => {
     const write = { base: null, lifetime: { ttl: ttl.trim() || undefined }, ...(upload ?? { value: jsonOf(typed) }) };
-    const result = await saveKey(client, name, write);
+    const result = await saveKey(client, name, write).catch((error: unknown) => {
+      setRefusal(error);
+      throw error;
+    });
     if (result.kind === 'conflict') {
       const advice = alreadySaved(result.current, write) ?? 'Choose another name, or edit it from the tree.';
       throw new Error(`This key exists. ${advice}`);
@@ -60,6 +64,7 @@ export function NewKeyDialog({ place, onClose }: Closable & { readonly place: st
       {upload === null && (
         <ValueField
           content={content}
+          error={refusal}
           onContent={setContent}
           onMode={(mode) => {
             setContent(inMode(content, mode));

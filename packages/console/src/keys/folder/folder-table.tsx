@@ -2,6 +2,7 @@ import type { VNode } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { formatBytes } from '../../lib/format.js';
 import { hrefOf } from '../../lib/route.js';
+import { ConcealedPreview } from '../../schemas/concealable.js';
 import { useSession } from '../../session/session.js';
 import { usePoll } from '../../session/use-poll.js';
 import { Empty, Loaded } from '../../ui/notice.js';
@@ -55,7 +56,10 @@ export function FolderTable({ prefix }: { readonly prefix: string }): VNode {
   );
 }
 
-function valueCell({ kind, preview }: ListedEntry): VNode {
+function valueCell({ kind, preview, isConcealed }: ListedEntry): VNode {
+  if (isConcealed) {
+    return <ConcealedPreview />;
+  }
   return preview === undefined ? (
     <span class="muted">{kind === 'folder' ? 'Folder' : 'Not loaded'}</span>
   ) : (

@@ -1,5 +1,6 @@
 import type { FolderOptions, FolderPage, RaftdbClient } from 'raftdb-client';
 import { valueFrom } from '../../lib/value.js';
+import { Concealment } from '../../schemas/concealment.js';
 import type { Connection } from '../../session/connection.js';
 import { compareNames } from '../names.js';
 import { previewBytesMax, previewOf, transferBytesOf } from '../previews.js';
@@ -8,6 +9,7 @@ import type { Entry } from '../tree/folder.js';
 export interface ListedEntry extends Pick<Entry, 'kind' | 'name' | 'modRevision'> {
   /** Missing for a folder, and for a value that was not read. */
   readonly preview?: string | undefined;
+  readonly isConcealed?: boolean;
 }
 
 /** A larger page is not polled with its values. */
@@ -15,6 +17,7 @@ const pageBytesMax = 256 * 1024;
 
 /** One page of a folder with previews of its values, to be read repeatedly. */
 export class Listing {
+  private readonly concealment = new Concealment();
   private isLarge = false;
   private bytesLeft = previewBytesMax;
   private known = new Map<string, ListedEntry>();
@@ -35,7 +38,11 @@ export class Listing {
       );
     }
     this.known = new Map(entries.map((entry) => [entry.name, entry]));
-    return { entries: entries.sort((one, other) => compareNames(one.name, other.name)), next };
+    entries.sort((one, other) => compareNames(one.name, other.name));
+    const newest = Math.max(0, ...entries.map(({ modRevision }) => modRevision ?? 0));
+    const visibilityOf = await this.concealment.read(this.connection.client, newest, signal);
+    const isConcealed = ({ kind, name }: ListedEntry): boolean => kind === 'key' && visibilityOf(name) !== 'visible';
+    return { entries: entries.map((entry) => ({ ...entry, isConcealed: isConcealed(entry) })), next };
   }
 
   private async readPage(signal: AbortSignal): Promise<FolderPage> {

@@ -3,6 +3,7 @@ import { useMemo, useState } from 'preact/hooks';
 import { plural } from '../../lib/format.js';
 import { isSameValue, typeOf } from '../../lib/value.js';
 import type { Value } from '../../lib/value.js';
+import { Concealable } from '../../schemas/concealable.js';
 import { UserText } from '../../ui/user-text.js';
 import { comparedBytesMax, diffRows } from './diff.js';
 import type { Cell, DiffRow } from './diff.js';
@@ -12,9 +13,22 @@ export interface Side {
   readonly value: Value | undefined;
 }
 
+interface DiffProps {
+  readonly before: Side;
+  readonly after: Side;
+}
+
 const rowsPerStep = 300;
 
-export function DiffView({ before, after }: { readonly before: Side; readonly after: Side }): VNode {
+export function DiffView(sides: DiffProps): VNode {
+  return (
+    <Concealable>
+      <DiffTable {...sides} />
+    </Concealable>
+  );
+}
+
+function DiffTable({ before, after }: DiffProps): VNode {
   const [shown, setShown] = useState(rowsPerStep);
   const rows = useMemo(() => diffRows({ before: before.value, after: after.value }), [before.value, after.value]);
   const remark = useMemo(() => remarkOn(rows, [before.value, after.value]), [rows]);

@@ -3,18 +3,21 @@ import { json } from '@codemirror/lang-json';
 import { yaml } from '@codemirror/lang-yaml';
 import { bracketMatching, syntaxHighlighting } from '@codemirror/language';
 import { searchKeymap } from '@codemirror/search';
-import { Compartment, EditorState } from '@codemirror/state';
+import { Compartment, EditorState, StateEffect, StateField } from '@codemirror/state';
 import type { Extension } from '@codemirror/state';
-import { EditorView, highlightSpecialChars, keymap, lineNumbers, placeholder } from '@codemirror/view';
+import { Decoration, EditorView, highlightSpecialChars, keymap, lineNumbers, placeholder } from '@codemirror/view';
 import { classHighlighter } from '@lezer/highlight';
 import { StyleModule } from 'style-mod';
 import { codePointName } from '../../../lib/visible-text.js';
 import type { Content } from '../content.js';
+import type { TextRange } from '../violation-range.js';
 
 export interface CodeProps extends Content {
   readonly label: string;
   readonly placeholder: string;
   readonly readOnly: boolean;
+  /** The part that breaks a schema. */
+  readonly mark?: TextRange | undefined;
   /** Called for the user's edits only. Lines end with LF. */
   readonly onText: (text: string) => void;
 }
@@ -29,10 +32,29 @@ StyleModule.mount = (_root, modules): void => {
 
 const languages = { json: json(), yaml: yaml(), text: [] };
 
+const setMark = StateEffect.define<TextRange | undefined>();
+
+const markField = StateField.define({
+  create: () => Decoration.none,
+  update: (decorations, { effects, docChanged, newDoc }) => {
+    const effect = effects.find((each): each is StateEffect<TextRange | undefined> => each.is(setMark));
+    if (effect?.value === undefined) {
+      return effect || docChanged ? Decoration.none : decorations;
+    }
+    const { from, until } = effect.value;
+    return Decoration.set([
+      Decoration.line({ class: 'violation-line' }).range(newDoc.lineAt(from).from),
+      Decoration.mark({ class: 'violation' }).range(from, until),
+    ]);
+  },
+  provide: (field) => EditorView.decorations.from(field),
+});
+
 /** Tab is not bound, so it moves the focus. */
 const basics = [
   lineNumbers(),
   history(),
+  markField,
   bracketMatching(),
   syntaxHighlighting(classHighlighter),
   highlightSpecialChars({
@@ -54,16 +76,20 @@ export class CodeEditor {
     private props: CodeProps,
   ) {
     this.view = new EditorView({ parent, state: this.newState(0) });
+    this.showMark();
   }
 
   update(props: CodeProps): void {
-    const { text, mode, readOnly } = this.props;
+    const { text, mode, readOnly, mark } = this.props;
     this.props = props;
     if (props.text !== text) {
       // A new state has no undo history, from which a discarded edit could return.
       this.view.setState(this.newState(Math.min(this.view.state.selection.main.head, props.text.length)));
     } else if (props.mode !== mode || props.readOnly !== readOnly) {
       this.view.dispatch({ effects: this.settings.reconfigure(settingsOf(props)) });
+    }
+    if (props.mark !== mark) {
+      this.showMark();
     }
   }
 
@@ -74,6 +100,12 @@ export class CodeEditor {
 
   destroy(): void {
     this.view.destroy();
+  }
+
+  private showMark(): void {
+    const { mark } = this.props;
+    const scrolling = mark ? [EditorView.scrollIntoView(mark.from, { yMargin: 60 })] : [];
+    this.view.dispatch({ effects: [setMark.of(mark), ...scrolling] });
   }
 
   private newState(cursor: number): EditorState {
