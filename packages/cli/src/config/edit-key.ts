@@ -1,7 +1,7 @@
 import type { Item } from '../../../client/src/index.js';
 import type { Context } from '../command.js';
 import { DryRun } from '../dry-run.js';
-import { CommandFailure, exitCodes } from '../exit-codes.js';
+import { CommandFailure, exitCodes, failureOf } from '../exit-codes.js';
 import { lifetimeOf } from '../moving/expiring-keys.js';
 import { counted } from '../output/output.js';
 import { changeJson, changeLine, diff } from './diff.js';
@@ -65,7 +65,7 @@ async function carryOut(
   };
   if (options.dryRun === true) {
     // An unchanged value is checked too: the schema may be newer than it.
-    await new DryRun(client).put(key, await plan(item?.value));
+    await new DryRun(client).put(key, await plan(item?.value)).catch(withoutOperation);
     return { ...planned, revision: item?.modRevision ?? 0 };
   }
   let attempts = 0;
@@ -81,6 +81,12 @@ async function carryOut(
     return planned.changed ? value : undefined;
   });
   return { ...planned, revision };
+}
+
+/** A node names the refused operation of the dry run's transaction, which the user never wrote. */
+function withoutOperation(error: unknown): never {
+  const { message, exitCode } = failureOf(error);
+  throw message.startsWith('else[0]') ? new CommandFailure(message.replace(/^\S+: /, ''), exitCode) : error;
 }
 
 function summaryOf(name: string, { changed, changes, revision }: Outcome, dryRun: boolean): string {

@@ -41,6 +41,9 @@ export function propertiesDocuments(source: SourceText): SourceDocument[] {
       if (escapes?.includes('\\u') === true) {
         throw source.failure(offset, '\\u needs four hexadecimal digits. Write a backslash as \\\\.');
       }
+      if (/^(["']).*\1$/.test(line.value)) {
+        source.warn(offset, 'in a .properties file, the quotes are part of the value.');
+      }
       groups.at(-1)?.push({ offset, name: line.key, value: line.value });
     } else if (line instanceof Comment && /^[#!]---\s*$/.test(line.comment)) {
       groups.push([]);

@@ -79,6 +79,9 @@ class JsonChecker implements JSONVisitor {
   };
 
   readonly onError = (error: ParseErrorCode, offset: number): never => {
+    if (/^-?(?:NaN|Infinity)\b/.test(this.source.text.slice(offset))) {
+      throw this.source.failure(offset, 'JSON has no NaN or Infinity. Write null, or quote it to store a string.');
+    }
     const code = printParseErrorCode(error);
     const cause = causes[code] ?? code.replace(/\B[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
     throw this.source.failure(offset, `invalid JSON. ${cause}.`);

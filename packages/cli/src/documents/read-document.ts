@@ -47,6 +47,9 @@ export function parseFile(
   if (source.text.includes('\0')) {
     throw source.failure(source.text.indexOf('\0'), 'the text contains a NUL character. Save it as UTF-8.');
   }
+  if (source.text.trimStart().startsWith('```')) {
+    throw source.failure(source.text.indexOf('`'), 'the text is in a Markdown code block. Remove the ``` lines.');
+  }
   const documents = parsers[format](source);
   if (documents.length === 0) {
     throw source.failure(0, 'the document is empty. If that is intended, write {} in a YAML or JSON file.');

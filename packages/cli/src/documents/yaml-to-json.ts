@@ -28,6 +28,7 @@ const causes: Readonly<Partial<Record<ErrorCode, string>>> = {
   NON_STRING_KEY: 'Keys must be strings',
   BAD_DQ_ESCAPE: 'Invalid escape sequence',
   BAD_SCALAR_START: 'A value starts with a reserved character',
+  RESOURCE_EXHAUSTION: 'The document is nested too deeply',
   TAG_RESOLVE_FAILED: 'Unresolved tag',
 };
 
@@ -49,6 +50,11 @@ export function yamlToJson(
 
 /** The documents that are not empty. Numbers keep all their digits. @throws CommandFailure */
 export function yamlDocuments(source: SourceText): SourceDocument[] {
+  // Text from a web page can be valid YAML with another structure than it seems to have.
+  const falseSpace = source.text.search(/^[ -]*(?:\w[\w.-]*:)?(?! )\p{Zs}/mu);
+  if (falseSpace !== -1) {
+    source.warn(falseSpace, 'YAML reads a no-break space as text. Use plain spaces to indent, and after a colon.');
+  }
   const documents: readonly Document.Parsed[] = parseAllDocuments(source.text, parseOptions);
   const [problem] = documents.flatMap(({ errors, warnings }) => [...errors, ...warnings]);
   if (problem !== undefined) {
@@ -67,6 +73,11 @@ export function yamlDocuments(source: SourceText): SourceDocument[] {
 function convert(document: Document.Parsed, source: SourceText): string {
   const anchors = new Map<string | undefined, Node>();
   visit(document, {
+    Pair: (_, { key, value }) => {
+      if (isScalar(key) && key.type === 'PLAIN' && key.value === '<<' && !isMergeable(value, anchors)) {
+        throw source.failure(key.range?.[0], '<< merges only mappings. Quote it to use it as a name.');
+      }
+    },
     Node: (role, node, ancestors) => {
       anchors.set(node.anchor, node);
       if (isAlias(node)) {
@@ -83,6 +94,13 @@ function convert(document: Document.Parsed, source: SourceText): string {
     },
   });
   return jsonOf(resolveAliases(document, source.name), source.name);
+}
+
+/** An alias without an anchor passes, because it gets its own message. */
+function isMergeable(value: unknown, anchors: ReadonlyMap<string | undefined, Node>): boolean {
+  const resolve = (node: unknown): unknown => (isAlias(node) ? anchors.get(node.source) : node);
+  const target = resolve(value);
+  return (isSeq(target) ? target.items.map(resolve) : [target]).every((node) => node === undefined || isMap(node));
 }
 
 function refuseDuplicates({ items }: YAMLMap, source: SourceText): void {
@@ -102,14 +120,13 @@ function convertScalar(scalar: Scalar, isKey: boolean, source: SourceText): void
   if (typeof value === 'number' || typeof value === 'bigint') {
     checkNumber(scalar, source);
     scalar.value = rawJson(numberJson(scalar, source));
-  } else if (typeof value === 'string' && type === 'PLAIN' && tag === undefined) {
-    if (isKey && /^\s/.test(value)) {
-      source.warn(offset, 'a key begins with a no-break space or a similar character. Indent with plain spaces.');
-    }
-    if (!isKey && /^(?:yes|no|on|off)$/i.test(value)) {
-      source.warn(offset, 'yes, no, on and off are strings in YAML 1.2. Write true or false, or quote the value.');
-    }
+  } else if (!isKey && type === 'PLAIN' && tag === undefined && isFormerBoolean(value)) {
+    source.warn(offset, 'yes, no, on and off are strings in YAML 1.2. Write true or false, or quote the value.');
   }
+}
+
+function isFormerBoolean(value: unknown): boolean {
+  return typeof value === 'string' && /^(?:yes|no|on|off)$/i.test(value);
 }
 
 /** Finds what was probably meant as a string, such as a postal code or a commit hash. */

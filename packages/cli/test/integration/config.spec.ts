@@ -74,6 +74,11 @@ describe('config apply', () => {
     },
   );
 
+  it('checks the size in a dry run', async () => {
+    const run = await apply([`a: ${'x'.repeat(2 ** 20)}`], { dryRun: true });
+    expect(run).toMatchObject({ code: 4, errors: expect.stringMatching(/^A value must be at most/) });
+  });
+
   it('changes nothing if a later file is bad', async () => {
     expect(await apply(['a: 1', ''])).toMatchObject(ending(2, '1.yaml, line 1: the document is empty'));
     expect(await cli.stored()).toEqual({});

@@ -33,6 +33,9 @@ it.each<[string, string | Buffer, string]>([
   ['a.yaml', 'a: 1\nb: *secret', 'alias'],
   ['a.yaml', '\n- secret', 'not a YAML mapping'],
   ['a.yaml', 'a: 1\n---\na: 2', '--document'],
+  ['a.json', '{\n"a": -Infinity}', 'no NaN'],
+  ['a.properties', '\n```\na=1\n```', 'Markdown'],
+  ['a.yaml', 'a: &a secret\n<<: [*a]', 'only mappings'],
   ['a.env', 'A=1\nsecret', 'NAME=value'],
   ['a.env', 'A=1\nB="secret\nC="2"', 'not closed'],
   ['a.env', 'A=1\nB=secret#1', 'ambiguous'],
@@ -48,6 +51,8 @@ it.each(['a.json', 'a.yaml', 'a.env', 'a.properties'])('refuses an empty %s', (n
 
 it.each([
   ['a.yaml', 'a:\n\u00a0\u00a0b: 1', 'no-break'],
+  ['a.yaml', 'a:\n  b:\u00a01', 'no-break'],
+  ['a.properties', 'a="b"', 'quotes'],
   ['a.yaml', 'commit: 12345e6', 'commit hash'],
   ['a.json', '{"a": 1e999}', 'Infinity'],
   ['a.env', 'A=1\nA=2', 'twice'],
