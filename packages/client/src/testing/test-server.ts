@@ -26,7 +26,9 @@ export class TestServer {
   private constructor(private readonly node: InMemoryNode) {}
 
   static async start(): Promise<TestServer> {
-    return new TestServer(await InMemoryNode.start());
+    const server = new TestServer(await InMemoryNode.start());
+    await untilHistoryIsKept(server.options());
+    return server;
   }
 
   /** What a client needs to speak to this server. Each client takes options of its own. */
@@ -49,5 +51,22 @@ export class TestServer {
 
   async stop(): Promise<void> {
     await this.node.stop();
+  }
+}
+
+/** A new node accepts writes a moment before it has a feature level, and keeps no history of them. A read of the history awaits the level. */
+async function untilHistoryIsKept({ endpoints, transport }: TestServerOptions): Promise<void> {
+  const request = {
+    method: 'GET',
+    base: new URL(endpoints),
+    path: '/key/any?history=true',
+    headers: {},
+    body: null,
+  } as const;
+  try {
+    const response = await transport.send({ ...request, signal: null, patienceMs: Infinity, wholeMs: null });
+    await response.text();
+  } finally {
+    transport.close();
   }
 }
