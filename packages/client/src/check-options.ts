@@ -28,6 +28,7 @@ const checks = {
   delimiter: [(value) => isText(value) && value !== '', "a non-empty string, such as '/'"],
   dryRun: yesOrNo,
   endpoints: texts,
+  force: yesOrNo,
   id: [(value) => isText(value) && /^[^/]+$/.test(value as string), 'a non-empty string without a slash'],
   idempotencyKey: text,
   ifMissing: yesOrNo,

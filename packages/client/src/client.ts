@@ -28,10 +28,9 @@ import type { SenderOptions } from './requests/sender.js';
 import type { TokenProvider } from './requests/token-source.js';
 import { systemRuntime } from './runtime.js';
 import type { Runtime } from './runtime.js';
-import { publishedSchema } from './schemas/published-schema.js';
 import type { PublishableSchema } from './schemas/published-schema.js';
 import { SchemaRequests } from './schemas/schema-requests.js';
-import type { PublishOptions, SchemaOptions } from './schemas/schema-requests.js';
+import type { PublishDocumentOptions, SchemaOptions } from './schemas/schema-requests.js';
 import { defaultTransport, tokenFileReader } from './transport/default-transport.js';
 import type { TlsOptions, Transport } from './transport/transport.js';
 import { UpdateTime } from './updating/update-time.js';
@@ -283,13 +282,20 @@ export class RaftdbClient extends Reader {
   }
 
   /**
-   * As {@link putSchema}, for the Zod schema of the keys below a prefix, as `LiveConfig` takes it. Missing keys, refinements and
-   * coerced values are left for the application to check.
+   * As {@link putSchema}, for the Zod schema that `LiveConfig` takes. Refinements and coerced values are left for the application to check.
+   *
+   * @param scope - `{ key }` for a document, in which the store then refuses unknown and missing names. A string is the prefix of a
+   *   folder, whose keys are checked one at a time.
+   * @throws RaftdbError `SCHEMA_VIOLATION` if the stored document breaks the schema, except with `force` or `dryRun`.
    */
-  async publishSchema(prefix: string, schema: PublishableSchema, options: PublishOptions = {}): Promise<SchemaReport> {
-    requireText('A prefix', prefix);
-    checkOptions('publishSchema', options, ['dryRun', 'after', ...callNames]);
-    return this.putSchema({ prefix }, publishedSchema(schema), { ...options, nested: true });
+  async publishSchema(
+    scope: SchemaScope | string,
+    schema: PublishableSchema,
+    options: PublishDocumentOptions = {},
+  ): Promise<SchemaReport> {
+    checkOptions('publishSchema', options, ['force', 'dryRun', 'after', ...callNames]);
+    const requests = new SchemaRequests(this.requester, this.keyNames);
+    return requests.publish(typeof scope === 'string' ? { prefix: scope } : scope, schema, options);
   }
 
   /** The schemas whose key or prefix this client may read. */

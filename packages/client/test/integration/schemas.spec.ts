@@ -107,3 +107,74 @@ describe('a published Zod schema', () => {
     expect(await outcomeOf(store.put(`flags/${key}`, value))).toBe(outcome);
   });
 });
+
+describe('the published schema of a document', () => {
+  const named = z.object({ inner: z.object({ a: z.int() }) }).meta({ id: 'named' });
+  const tree = z.object({
+    get children() {
+      return z.array(tree);
+    },
+  });
+  const plain = z.object({ a: z.int(), b: z.int().default(1), c: z.int().catch(1) });
+  const [unknown, missing] = ['additionalProperties', 'required'];
+
+  it.each<[string, z.ZodType, unknown, string]>([
+    ['defaults', plain, { a: 1 }, 'stored'],
+    ['a typo', plain, { a: 1, bb: 1 }, unknown],
+    ['a missing name', plain, {}, missing],
+    ['a refined object', plain.refine(() => false).describe('text'), { a: 1, x: 1 }, unknown],
+    ['a transformed object', plain.transform(({ a }) => a), { a: 1, x: 1 }, unknown],
+    ['an omitted object', z.object({ db: plain.prefault({ a: 1, c: 1 }) }), {}, 'stored'],
+    ['a nested typo', z.object({ db: plain.default({ a: 1, b: 1, c: 1 }) }), { db: { a: 1, x: 1 } }, unknown],
+    ['a nested missing name', z.object({ db: plain.optional() }), { db: {} }, missing],
+    ['a typo in an array', z.array(plain), [{ a: 1, x: 1 }], unknown],
+    ['a record', z.record(z.string(), plain), { '/any': { a: 1 } }, 'stored'],
+    ['a typo in a record', z.record(z.string(), plain), { any: { a: 1, x: 1 } }, unknown],
+    ['a loose object', plain.loose(), { a: 1, x: 1 }, 'stored'],
+    ['a typo in a union', plain.nullable(), { a: 1, x: 1 }, 'anyOf'],
+    ['a typo in a recursive object', tree, { children: [{ children: [], x: 1 }] }, unknown],
+    ['a reference', z.object({ one: named.describe('text') }), { one: { inner: { a: 1 } } }, 'stored'],
+    ['a typo in a reference', z.object({ one: named.describe('text') }), { one: { inner: { a: 1 }, x: 1 } }, unknown],
+    ['an intersection', plain.and(z.object({ x: z.int() })), { a: 1, x: 1 }, 'stored'],
+    ['a loose intersection', plain.and(z.looseObject({})), { a: 1, x: 1 }, 'stored'],
+    [
+      'an intersection with a reference',
+      named.and(z.object({ inner: z.object({ x: z.int() }), y: z.int() })),
+      { inner: { a: 1, x: 1 }, y: 1 },
+      'stored',
+    ],
+  ])('judges %s', async (key, schema, value, outcome) => {
+    expect(await store.publishSchema({ key }, schema)).toMatchObject({ warnings: [] });
+    expect(await outcomeOf(store.put(key, value))).toBe(outcome);
+  });
+
+  const secret = z.string().meta({ writeOnly: true });
+
+  it.each<[string, z.ZodType]>([
+    ['plain', secret],
+    ['trimmed', secret.trim().optional()],
+    ['coerced', z.coerce.string().meta({ writeOnly: true })],
+    ['caught', z.object({ secret }).catch({ secret: '' })],
+    ['preprocessed', z.preprocess((value) => value, z.object({ secret }))],
+    ['piped', z.string().pipe(secret)],
+  ])('keeps writeOnly on a %s member', async (name, member) => {
+    const app = store.namespace(`${name}/`);
+    await app.publishSchema({ key: 'config' }, z.object({ member }));
+    expect(JSON.stringify(await app.listSchemas())).toContain('"writeOnly":true');
+  });
+
+  it('is refused if the stored document breaks it, unless it is forced', async () => {
+    const [app, scope] = [store.namespace('forced/'), { key: 'config' }];
+    await app.put('config', { a: 1, obsolete: 1 });
+    const violation = { key: 'config', rule: unknown };
+    await expect(app.publishSchema(scope, plain)).rejects.toMatchObject({
+      code: 'SCHEMA_VIOLATION',
+      message: expect.stringContaining('"obsolete"'),
+      details: { violation },
+    });
+    expect(await app.publishSchema(scope, plain, { dryRun: true })).toMatchObject({ violations: [violation] });
+    expect(await app.listSchemas()).toEqual([]);
+    expect(await app.publishSchema(scope, plain, { force: true })).toMatchObject({ violations: [violation] });
+    expect(await app.listSchemas()).toMatchObject([{ ...scope, nested: false }]);
+  });
+});
