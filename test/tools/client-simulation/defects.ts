@@ -281,7 +281,9 @@ export const defects: readonly Defect[] = [
   {
     name: 'unchecked-configuration',
     bug: 'a configuration takes a write that its schema refuses',
-    edits: [{ file: `${client}/nestjs/valid-keys.ts`, before: 'candidate), options)', after: 'candidate), {})' }],
+    edits: [
+      { file: `${client}/nestjs/config/valid-keys.ts`, before: 'candidate), options)', after: 'candidate), {})' },
+    ],
     check: 'configuration',
     workload: 'services',
   },

@@ -50,6 +50,11 @@ export interface LoopOption {
   readonly loop?: BackgroundLoop | undefined;
 }
 
+interface Problem {
+  readonly error: unknown;
+  readonly sinceMs: number;
+}
+
 /** The first and the longest pause between attempts, in milliseconds. A lease has little time, and a lock attempt is a write. */
 const pausesMs: Readonly<Record<BackgroundKind, readonly [first: number, longest: number]>> = {
   watch: [100, 1000],
@@ -71,6 +76,9 @@ const refusalPauseMs = 10_000;
 const lateTokenMsMax = 30_000;
 const lateTokenPauseMs = 1000;
 
+/** The status shows a backlog that is older than this, in milliseconds. */
+const backlogMsMax = 1000;
+
 /** Owns the backoff, the status and the error reports of work that reconnects by itself. */
 export class BackgroundLoop {
   private state: Exclude<BackgroundState, 'closed'> = 'starting';
@@ -84,7 +92,9 @@ export class BackgroundLoop {
   recoveredMs = -Infinity;
   /** Errors since the last success. */
   failureCount = 0;
-  private problem: { readonly error: unknown; readonly sinceMs: number } | null = null;
+  /** When the oldest event arrived that the owner has not applied yet; null if there is none. */
+  backlogSinceMs: number | null = null;
+  private problem: Problem | null = null;
   private withheldKeys: readonly string[] = [];
 
   constructor(
@@ -102,18 +112,24 @@ export class BackgroundLoop {
 
   private condition(): BackgroundStatus {
     const { kind, name } = this.options;
-    const { problem, scope } = this;
+    const { scope } = this;
     const nowMs = scope.runtime.nowMs();
+    const problem = this.problem ?? this.backlogAt(nowMs);
     if (scope.isEnded && this.state !== 'failed') {
       return { kind, name, state: 'closed', error: null, inactiveMs: 0 };
     }
-    if (this.state !== 'active') {
+    if (this.state !== 'active' && (this.state !== 'starting' || problem === null)) {
       const inactiveMs = nowMs - Math.min(this.inactiveSinceMs, problem?.sinceMs ?? Infinity);
       return { kind, name, state: this.state, error: this.error, inactiveMs };
     }
     return problem === null
       ? { kind, name, state: 'active', error: null, inactiveMs: 0 }
       : { kind, name, state: 'retrying', error: problem.error, inactiveMs: nowMs - problem.sinceMs };
+  }
+
+  private backlogAt(nowMs: number): Problem | null {
+    const sinceMs = this.backlogSinceMs ?? nowMs;
+    return nowMs - sinceMs > backlogMsMax ? { error: new Error('Changes are waiting to be applied.'), sinceMs } : null;
   }
 
   /** The store has responded as expected. */

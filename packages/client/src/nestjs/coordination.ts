@@ -199,7 +199,7 @@ export class Coordination implements BeforeApplicationShutdown, OnApplicationShu
         isTold = true;
         resolve();
       };
-      void followKeys(this.client, copy, { prefix, scope, loop, onEvent }).then(resolve);
+      void followKeys(this.client, copy, { selected: { prefixes: prefix }, scope, loop, onEvent }).then(resolve);
     });
   }
 }

@@ -5,27 +5,28 @@ import type { Scope } from '../lifetime/scope.js';
 import { messageOf } from '../message-of.js';
 import { isInterruption } from '../requests/verdict.js';
 import type { KeyCopy } from '../watching/key-copy.js';
+import type { Selected } from '../watching/selection.js';
 import type { WatchEvent } from '../watching/watch.js';
 
 interface Following {
-  readonly prefix: string;
+  readonly selected: Selected;
   /** Ended here when the client is closed. */
   readonly scope: Scope;
   /** A persistent one of that scope. */
   readonly loop: BackgroundLoop;
   /** Hears of each event that the copy has taken, with the keys that it has changed. The next event waits for it. */
-  readonly onEvent: (changed: readonly string[], event: WatchEvent) => Promise<void>;
+  readonly onEvent: (changed: readonly string[], event: WatchEvent) => Promise<void> | void;
 }
 
-/** Lets a copy follow all keys that begin with a prefix, until the scope ends or the client is closed. Never rejects. */
+/** Lets a copy follow the selected keys, until the scope ends or the client is closed. Never rejects. */
 export async function followKeys(
   client: RaftdbClient,
   copy: KeyCopy,
-  { prefix, scope, loop, onEvent }: Following,
+  { selected, scope, loop, onEvent }: Following,
 ): Promise<void> {
   const { signal } = scope;
   const options = {
-    prefixes: prefix,
+    ...selected,
     initial: true,
     progress: true,
     signal,
@@ -37,7 +38,7 @@ export async function followKeys(
       await onEvent(copy.take(event), event);
     }
   } catch (error) {
-    // The loop outlasts every error of the store, so this is an invalid prefix or the end of the scope.
+    // The loop outlasts every error of the store, so this is an invalid selection or the end of the scope.
     loop.setProblem(error);
     return;
   }

@@ -1,9 +1,16 @@
-export type { LiveConfigOptions, Schema, StandardSchema, StoredConfigOptions } from './config-options.js';
+export type {
+  LiveConfigOptions,
+  LiveDocumentOptions,
+  Schema,
+  StandardSchema,
+  StoredConfigOptions,
+  StoredDocumentOptions,
+} from './config/config-options.js';
 export type { KeyChange, KeyChangeOptions } from './coordination.js';
 export { LeaderOnly, OnKeyChange, WithLock } from './decorators.js';
 export type { LockName } from './decorators.js';
 export { heldLock } from './held-lock.js';
-export { LiveConfig } from './live-config.js';
+export { LiveConfig } from './config/live-config.js';
 export type { WithLockOptions } from './locked-calls.js';
 export { RaftdbHealth } from './raftdb-health.js';
 export type { HealthOptions, HealthResult } from './raftdb-health.js';
@@ -11,5 +18,5 @@ export { RaftdbModule } from './raftdb.module.js';
 export type { RaftdbModuleOptions } from './raftdb.module.js';
 export { serviceInstance } from './service-instance.js';
 export type { ListenAddress, ServiceInstanceOptions } from './service-instance.js';
-export { storedConfig } from './stored-config.js';
+export { storedConfig } from './config/stored-config.js';
 export { attachClient } from './wrap-method.js';

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { RaftdbClient } from '../../src/index.js';
 import { LiveConfig, RaftdbHealth, storedConfig } from '../../src/nestjs/index.js';
 import type { LiveConfigOptions } from '../../src/nestjs/index.js';
-import { ValidKeys } from '../../src/nestjs/valid-keys.js';
+import { ValidKeys } from '../../src/nestjs/config/valid-keys.js';
 import type { TestServer } from '../../src/testing/test-server.js';
 import { startTestServer } from '../support/in-memory-server.js';
 
@@ -110,7 +110,7 @@ it('shows no part of an invalid transaction, but takes a later write of one of i
   const seen: unknown[] = [];
   flags.onChange(({ db }) => seen.push(db));
   await store.put('f/percent', 'bad');
-  await store.put('f/db/port', 2);
+  await Promise.all([new Promise((resolve) => flags.onChange(resolve)), store.put('f/db/port', 2)]);
   await latest(flags);
   expect(seen).toEqual([
     { host: 'b', port: 2 },
@@ -168,6 +168,8 @@ it('publishes no values between two writes that it takes in one step', async () 
   await store.put('f/percent', 'bad');
   await store.putMany({ 'f/db/host': 'b', 'f/db/port': 'second' });
   await store.put('f/db/port', 2);
+  await latest(running);
+  // The schema sees the published values only at its next call.
   await latest(running);
   expect([...seen].slice(1)).toEqual(['{"host":"a","port":1}', '{"host":"b","port":2}']);
 });

@@ -489,6 +489,7 @@ it('says once what is wrong with stored values', async () => {
   };
   (await start([])).useLogger({ log: note, warn: note, error: note });
   const told = new Deferred<null>();
+  const reported = new Deferred<unknown>();
   const client = new RaftdbClient(nowhere);
   client.watch = async function* <Value>(): AsyncGenerator<WatchEvent<Value>, void> {
     await Promise.resolve();
@@ -501,11 +502,13 @@ it('says once what is wrong with stored values', async () => {
         { ...item, key: 'colors/red/dark' },
       ],
     };
+    await reported.promise;
     // Nothing happens for a while.
     yield { type: 'progress', revision: 1 };
+    await new Promise(setImmediate);
     told.resolve(null);
   };
-  const options = { prefix: 'colors/', schema: z.object({ red: z.boolean().optional() }) };
+  const options = { prefix: 'colors/', schema: z.object({ red: z.boolean().optional() }), onError: reported.resolve };
   const colors = new LiveConfig(client, options, { values: {}, stored: {} });
   await told.promise;
   expect(colors.values).toEqual({});

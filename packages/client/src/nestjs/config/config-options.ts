@@ -1,5 +1,3 @@
-import { deepCopy } from '../values/deep-copy.js';
-
 /** What libraries such as Zod, Valibot and ArkType have in common: https://standardschema.dev */
 export interface StandardSchema<Values> {
   readonly '~standard': {
@@ -8,13 +6,12 @@ export interface StandardSchema<Values> {
 }
 
 type SchemaResult<Values> =
-  | { readonly value: Values; readonly issues?: undefined }
-  | {
-      readonly issues: readonly {
-        readonly message: string;
-        readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
-      }[];
-    };
+  { readonly value: Values; readonly issues?: undefined } | { readonly issues: readonly SchemaIssue[] };
+
+export interface SchemaIssue {
+  readonly message: string;
+  readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
+}
 
 /** Checks values and returns them in their final form, or throws. */
 export type Schema<Values> = StandardSchema<Values> | ((value: unknown) => Values | Promise<Values>);
@@ -43,25 +40,21 @@ export interface LiveConfigOptions<Values> extends StoredConfigOptions<Values> {
   readonly onError?: ((error: unknown) => void) | undefined;
 }
 
-/** @throws Error that names each value that does not fit. */
-export async function checked<Values>(
-  value: unknown,
-  { schema, prefix }: StoredConfigOptions<Values>,
-): Promise<Values> {
-  if (schema === undefined) {
-    return value as Values;
-  }
-  // Schemas of ArkType are functions too.
-  if (!('~standard' in schema)) {
-    return schema(deepCopy(value));
-  }
-  const result = await schema['~standard'].validate(deepCopy(value));
-  if (result.issues === undefined) {
-    return result.value;
-  }
-  const faults = result.issues.map(({ message, path = [] }) => {
-    const names = path.map((part) => String(typeof part === 'object' ? part.key : part));
-    return `${prefix}${names.join('/')}: ${message}`;
-  });
-  throw new Error(`The stored configuration is invalid. ${faults.join('; ')}`);
+export interface StoredDocumentOptions<Values> extends Omit<StoredConfigOptions<Values>, 'prefix'> {
+  /** Holds the values as one JSON document. If that is invalid or deleted at the start, its last ten versions are tried. */
+  readonly key: string;
+}
+
+export interface LiveDocumentOptions<Values>
+  extends StoredDocumentOptions<Values>, Pick<LiveConfigOptions<Values>, 'onError'> {}
+
+export type ConfigOptions<Values> = StoredDocumentOptions<Values> | StoredConfigOptions<Values>;
+
+export function isDocument<Values>(options: ConfigOptions<Values>): options is StoredDocumentOptions<Values> {
+  return typeof (options as Partial<StoredDocumentOptions<Values>>).key === 'string';
+}
+
+/** The key or the prefix. */
+export function nameOf(options: ConfigOptions<unknown>): string {
+  return isDocument(options) ? options.key : options.prefix;
 }

@@ -1,16 +1,21 @@
 import { setImmediate } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { checked } from './config-options.js';
+import { treeBelow } from '../../values/key-tree.js';
+import { blamedPaths, checked } from './checked.js';
 import type { StoredConfigOptions } from './config-options.js';
-import { treeBelow } from '../values/key-tree.js';
-
-/** The keys that one revision has written or deleted. */
-export type Write = readonly string[];
+import { blamedKeys, DisjointWrites } from './writes.js';
+import type { Write } from './writes.js';
 
 type Keys = ReadonlyMap<string, unknown>;
 
 /** So many of the newest withheld writes are tried in every combination. Each further one doubles the validations. */
 const combinedWritesMax = 4;
+
+/** Each validation reads all keys, so an unlimited search among many invalid writes would take quadratic time. */
+const validationsMax = 256;
+
+/** So many withheld writes stay separate when newer ones overlap them. Each gets a copy of the newer ones' keys. */
+const extendedWritesMax = 16;
 
 const busyMsMax = 10;
 
@@ -23,6 +28,7 @@ export class ValidKeys<Values> {
   /** Oldest first. */
   private withheld: readonly Write[] = [];
   private stored: Keys;
+  private validationsLeft = 0;
   private yieldedMs = performance.now();
   /** Why the stored keys are invalid; null if they are valid. */
   error: unknown = null;
@@ -32,6 +38,7 @@ export class ValidKeys<Values> {
     private readonly options: StoredConfigOptions<Values>,
     public taken: Keys,
     public values: Values,
+    private readonly signal?: AbortSignal,
   ) {
     this.stored = taken;
   }
@@ -42,43 +49,59 @@ export class ValidKeys<Values> {
   }
 
   /**
-   * Takes the writes that stay valid, and the withheld ones that they correct. The work grows with the new writes, not with the withheld ones.
+   * Takes the writes that stay valid, and the withheld ones that they correct.
    *
-   * @param writes - All since the last call, oldest first.
+   * @param writes - All since the last call, oldest first. No two share a key.
    */
   async update(stored: Keys, writes: readonly Write[]): Promise<void> {
     this.stored = stored;
-    const written = new Set(writes.flat());
-    const isTouched = (write: Write): boolean => write.some((key) => written.has(key));
-    // An older write would take the values of a newer one for the keys that they share, so it needs all of that one.
-    const older = this.withheld.map((write) =>
-      isTouched(write) ? [...write, ...writes.filter((newer) => overlap(write, newer)).flat()] : write,
-    );
-    const touched = [...writes, ...older.filter(isTouched)];
-    this.setWithheld([...older, ...writes]);
+    this.validationsLeft = validationsMax;
+    const writeOf = new Map(writes.flatMap((write) => write.map((key) => [key, write] as const)));
+    const isTouched = (write: Write): boolean => write.some((key) => writeOf.has(key));
+    const older = extended(this.withheld.filter(isTouched), writeOf);
+    this.setWithheld([...this.withheld.filter((write) => !isTouched(write)), ...older, ...writes]);
     const failure = this.withheld.length === 0 ? null : await this.attempt(this.withheld);
     this.error = failure === null ? null : failure.error;
     if (this.withheld.length > 1) {
-      await this.takeValid(touched);
-      while (await this.takeCombination(this.withheld.slice(-combinedWritesMax))) {
+      const invalid = this.withheld.length > combinedWritesMax ? await this.takeUnsuspected() : new Set();
+      const mayBeValid = (write: Write): boolean => !write.some((key) => invalid.has(key));
+      await this.takeValid([...writes, ...older].filter(mayBeValid));
+      // The newest writes get their turn even if the bisection was cut short.
+      this.validationsLeft += 2 ** combinedWritesMax;
+      while (await this.takeCombination(this.withheld.filter(mayBeValid).slice(-combinedWritesMax))) {
         // What was taken may have made others valid.
+        await this.yieldIfDue();
       }
     }
   }
 
-  /** Finds the valid writes among invalid ones by bisection. */
+  private get maySearch(): boolean {
+    return this.validationsLeft > 0 && this.signal?.aborted !== true;
+  }
+
+  /** Takes all writes that the error does not point to. @returns The keys with invalid values; none if the error was misleading. */
+  private async takeUnsuspected(): Promise<ReadonlySet<string>> {
+    const { invalid, suspected } = blamedKeys(this.options.prefix, this.withheld.flat(), blamedPaths(this.error));
+    const others = this.withheld.filter((write) => !write.some((key) => suspected.has(key)));
+    return suspected.size === 0 || others.length === 0 || (await this.attempt(others)) === null ? invalid : new Set();
+  }
+
+  /** Finds the valid writes among invalid ones by bisection. Large parts come first, in case the search is cut short. */
   private async takeValid(writes: readonly Write[]): Promise<void> {
-    const isPending = writes.some((write) => write.some((key) => this.differs(key)));
-    if (isPending && (await this.attempt(writes)) !== null && writes.length > 1) {
-      const middle = Math.ceil(writes.length / 2);
-      await this.takeValid(writes.slice(0, middle));
-      await this.takeValid(writes.slice(middle));
+    const parts = [writes];
+    for (const part of parts) {
+      const pending = this.maySearch ? part.filter((write) => write.some((key) => this.differs(key))) : [];
+      if (pending.length > 0 && (await this.attempt(pending)) !== null && pending.length > 1) {
+        const middle = Math.ceil(pending.length / 2);
+        parts.push(pending.slice(0, middle), pending.slice(middle));
+      }
+      await this.yieldIfDue();
     }
   }
 
   /** Finds writes that have become valid, or are so only together, such as a certificate and its key. @returns Whether it took any. */
   private async takeCombination(writes: readonly Write[]): Promise<boolean> {
-    for (let bits = 1; bits < 2 ** writes.length; bits += 1) {
+    for (let bits = 1; bits < 2 ** writes.length && this.maySearch; bits += 1) {
       if ((await this.attempt(writes.filter((_write, index) => (bits >> index) % 2 === 1))) === null) {
         return true;
       }
@@ -89,6 +112,7 @@ export class ValidKeys<Values> {
   /** Takes writes if the result is valid. @returns Null if it is. */
   private async attempt(writes: readonly Write[]): Promise<{ readonly error: unknown } | null> {
     const { options, stored } = this;
+    this.validationsLeft -= 1;
     const candidate = new Map(this.taken);
     for (const key of writes.flat()) {
       if (stored.has(key)) {
@@ -121,7 +145,7 @@ export class ValidKeys<Values> {
   }
 
   /** A long search must not delay the renewal of locks. */
-  private async yieldIfDue(): Promise<void> {
+  async yieldIfDue(): Promise<void> {
     if (performance.now() - this.yieldedMs > busyMsMax) {
       await setImmediate();
       this.yieldedMs = performance.now();
@@ -134,19 +158,11 @@ export class ValidKeys<Values> {
   }
 }
 
-function overlap(left: Write, right: Write): boolean {
-  const keys = new Set(right);
-  return left.some((key) => keys.has(key));
-}
-
-/** Groups keys by the revision of their last write. A listing does not show when a key was deleted, so all deletions count as one write. */
-export function writesOf(keys: Iterable<string>, revisionOf: (key: string) => number | undefined): Write[] {
-  const byRevision = new Map<number, string[]>();
-  for (const key of new Set(keys)) {
-    const revision = revisionOf(key) ?? 0;
-    const write = byRevision.get(revision) ?? [];
-    write.push(key);
-    byRevision.set(revision, write);
-  }
-  return [...byRevision].sort(([left], [right]) => left - right).map(([, write]) => write);
+/** An older write would take the values of a newer one for the keys that they share, so it needs all of that one. */
+function extended(older: readonly Write[], newerOf: ReadonlyMap<string, Write>): Write[] {
+  const groups = older.length > extendedWritesMax ? [older] : older.map((write) => [write]);
+  return groups.flatMap((group) => {
+    const newer = new Set(group.flat().map((key) => newerOf.get(key) ?? []));
+    return new DisjointWrites([...group, ...[...newer].filter((write) => write.length > 0)]).all();
+  });
 }
