@@ -1,13 +1,14 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { bytesLevel, levelMax } from '../../src/state-machine/index.js';
+import { bytesLevel, levelMax, schemaLevel } from '../../src/state-machine/index.js';
 import { mainFile, projectFolder } from '../../test/support/cluster/build.js';
 import { RetryingWriters } from '../../test/support/cluster/retrying-writers.js';
 import { askEverything } from './ask-everything.js';
 import { builtClient } from './built-client.js';
 import { checkBytesReadable, checkBytesRefused } from './bytes-upgrade.js';
 import { command, readNames, UsageError } from './command.js';
+import { EditedDocument } from './edited-document.js';
 import { verifyWrites } from './kills.js';
 import { LockLoad } from './lock-load.js';
 import { raiseLevel } from './raise-level.js';
@@ -49,6 +50,7 @@ export const upgrade = command(defaults, async ({ from, order, kill, writes }) =
     reads.catch(() => undefined);
     const level = await cluster.level();
     let locks = level < LOCKS_LEVEL ? null : new LockLoad(urls, { old: await builtClient(from), new: current });
+    const document = level < schemaLevel ? null : new EditedDocument(urls, current);
     const step = async (what: string, change: () => Promise<void>): Promise<void> => {
       await writers.successes(writes);
       const fromMs = performance.now();
@@ -56,6 +58,7 @@ export const upgrade = command(defaults, async ({ from, order, kill, writes }) =
       await writers.successes(WRITERS);
       const pauseMs = Math.round(writers.longestPauseMs({ fromMs, untilMs: performance.now() }));
       const answered = await askEverything(cluster);
+      await document?.edit();
       await locks?.progress();
       console.log(`${what}: ${pauseMs} ms without a write at most, ${answered} requests answered as they should be`);
     };

@@ -10,7 +10,7 @@ import { KnownData } from './known-data.js';
 import type { MemoryGroup } from './memory-groups.js';
 import { samplePeaks } from './memory-peaks.js';
 import { PatientClient } from './patient-client.js';
-import { checkReplicas, fill, stepNames, steps } from './steps.js';
+import { checkReplicas, fill, fillVersions, stepNames, steps } from './steps.js';
 import type { Scene } from './steps.js';
 
 /** What a node should hold. */
@@ -35,7 +35,7 @@ interface Row {
 export async function fullStore(size: Size): Promise<Required<Findings>> {
   const { 'memory-mib': memoryMib, 'slow-clients': slowClients } = size;
   const chosen = readNames(size.steps, ['fill', ...stepNames]);
-  const plan = Object.entries<Step>({ fill, ...steps }).filter(([name]) => ['fill', ...chosen].includes(name));
+  const plan = Object.entries<Step>({ fill: fillAll, ...steps }).filter(([name]) => ['fill', ...chosen].includes(name));
   const valueSizes = size['value-bytes'].split(',').map((text) => wholeNumber('value-bytes', text));
   const { groups, cap, shape } = cappedNodes(size);
   const tables: Record<string, Record<string, Row>> = {};
@@ -51,6 +51,11 @@ export async function fullStore(size: Size): Promise<Required<Findings>> {
     goals.push(...goalsOf(Object.values(rows), { memoryMib, valueBytes, stepCount: plan.length }));
   }
   return { tables, goals };
+}
+
+async function fillAll(scene: Scene): Promise<void> {
+  await fillVersions(scene);
+  await fill(scene);
 }
 
 /** Ends at the first step that fails. */

@@ -44,6 +44,18 @@ export async function fill(scene: Scene): Promise<void> {
   });
 }
 
+/** Writes more than 32 MiB of lasting versions, which is their largest budget. */
+export async function fillVersions({ client }: Scene): Promise<void> {
+  const keys = Array.from({ length: 100 }, (_, number) => `config/${number}`);
+  for (const key of keys) {
+    await client.send({ method: 'PUT', path: `/schema?key=${key}`, body: '{}' });
+  }
+  const body = JSON.stringify(Object.fromEntries(keys.map((key) => [key, 'v'.repeat(512)])));
+  for (let round = 0; round < 330; round += 1) {
+    await client.send({ method: 'POST', path: '/key', body });
+  }
+}
+
 /** Checks that all nodes run and have one state, with as many keys as were acknowledged. */
 export async function checkReplicas({ cluster, client, data }: Scene): Promise<void> {
   const { count } = await client.get<{ count: number }>(`/key?prefix=${PREFIX}&countOnly=true&level=consistent`);
