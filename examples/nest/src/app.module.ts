@@ -34,7 +34,7 @@ const endpoints = process.env.RAFTDB_ENDPOINTS ?? 'localhost:8091,localhost:8092
   controllers: [FlagsController, HealthController, OrdersController, ReplicasController],
   providers: [
     DailyReport,
-    Flags.provide({ prefix: 'flags/', schema: flagSchema, whenUnreachable: 'empty' }),
+    Flags.provide({ key: 'flags/shop', schema: flagSchema, whenUnreachable: 'empty' }),
     listedReplica,
     OrderQueue,
   ],

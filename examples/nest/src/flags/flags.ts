@@ -6,5 +6,5 @@ export const flagSchema = z.object({
   discountPercent: z.number().min(0).max(50).default(0),
 });
 
-/** Feature flags. `flags/checkout` in the store is `checkout` here, a moment after it was written. */
+/** Feature flags. They follow the document in the key `flags/shop`. */
 export class Flags extends LiveConfig<z.infer<typeof flagSchema>> {}

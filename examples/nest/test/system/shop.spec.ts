@@ -83,7 +83,7 @@ afterAll(async () => {
 
 /** Changes a flag. @returns How long it took until every copy had it, in milliseconds. */
 async function spread(discountPercent: number): Promise<number> {
-  await store.put('flags/discountPercent', discountPercent);
+  await store.put('flags/shop', { discountPercent });
   const sinceMs = performance.now();
   const isThere = async (copy: Copy): Promise<boolean> =>
     JSON.stringify(await copy.ask('/flags')) === JSON.stringify({ checkout: 'old', discountPercent });

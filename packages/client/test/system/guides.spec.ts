@@ -58,24 +58,33 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-itWithCurl('configuration: flags follow writes and imports, and a bad value is refused', async () => {
+itWithCurl('configuration: publish, apply, catch a typo, promote, review and undo', async () => {
   const page = pageOf('configuration');
-  const [change = '', publish = '', invalid = '', importing = '', file = ''] = commandsOf(page);
-  const [put = '', show = ''] = change.split('\n');
+  const [publish = '', apply = '', check = '', corrected = '', promote = '', review = '', undo = ''] = commandsOf(page);
+  const [flags = '', rollout = ''] = blocksOf(page, { language: 'yaml' });
+  const untilShows = (maintenance: boolean, percent: number) =>
+    untilPrints('curl localhost:3000/flags', new RegExp(`"maintenance":${maintenance},.*"percent":${percent}\\}`));
+  await Promise.all([save('flags.yaml', flags), save('rollout.yaml', rollout)]);
   await startReplicas('configuration', 1);
-  await shell(put);
-  await untilPrints(show, /"maintenance":false,"checkout":\{"percent":10/);
+  await untilShows(false, 0);
 
-  expect(await shell(publish.replace('npm run build\nnode dist', 'node configuration'))).toContain('violations: []');
-  await expect(shell(invalid)).rejects.toMatchObject({ code: 4, stderr: expect.stringContaining('maximum') });
+  await shell(publish.replace('npm run build\nnode dist', 'node configuration'));
+  await shell(apply);
+  await untilShows(false, 10);
 
-  const [yaml = ''] = blocksOf(page, { language: 'yaml' });
-  await save('flags.yaml', yaml);
-  await node.json('/key/flags/obsolete', { method: 'PUT', body: '1' });
-  expect(await shell(importing)).toMatch(/Would import.*Imported .* 1 added, 1 changed, 1 deleted/s);
-  await untilPrints(show, /"maintenance":true,"checkout":\{"percent":25/);
-  await shell(file);
-  expect((await node.json('/key/files/flags.yaml')).body).toEqual({ 'files/flags.yaml': yaml });
+  for (const command of [check, corrected]) {
+    await expect(shell(command)).rejects.toMatchObject({ code: 4, stderr: expect.stringContaining('precent') });
+  }
+  await save('rollout.yaml', rollout.replace('precent', 'percent'));
+  await shell(corrected);
+  expect(await shell(promote)).toContain('~ checkout.percent: 10 -> 50');
+  await untilShows(false, 50);
+
+  const history = await shell(review);
+  expect(history).toMatch(/changed.*maintenance: false -> true.*changed.*10 -> 50.*created/s);
+  await untilShows(true, 50);
+  await shell(undo.replace('REVISION', /revision (\d+): created/.exec(history)?.[1] ?? ''));
+  await untilShows(false, 10);
 });
 
 itWithCurl('locks and jobs: two replicas run the job once', async () => {
