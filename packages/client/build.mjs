@@ -137,7 +137,11 @@ for (const [format, ending] of [
   const clientBeside = {
     name: 'client-beside',
     setup({ onResolve }) {
-      onResolve({ filter: /^\.\.?\/(client|errors)\.js$/ }, () => ({ path: `./index.${ending}`, external: true }));
+      onResolve({ filter: /\/(client|errors)\.js$/ }, ({ resolveDir, path }) =>
+        dirname(join(resolveDir, path)) === join(here, 'src')
+          ? { path: `./index.${ending}`, external: true }
+          : undefined,
+      );
     },
   };
   await build({
