@@ -60,7 +60,7 @@ function follow(
       version: 1,
     }));
   return new Promise((resolve) => {
-    client.watch = async function* ({ signal } = {}): AsyncGenerator<WatchEvent<never>, void> {
+    client.watch = async function* ({ signal }): AsyncGenerator<WatchEvent<never>, void> {
       yield { type: 'present', revision: 1, items: putsOf(stored, 1) };
       await nextTurn();
       for (const [index, write] of writes.entries()) {

@@ -54,6 +54,7 @@ afterAll(async () => {
 
 it('starts a replica with a read-only token on the newest valid one of the last ten versions', async () => {
   const depths = new Set<number>();
+  const refusal = expect.stringMatching(/is invalid|was deleted/);
   let runs = 0;
   const property = fc.asyncProperty(fc.array(step, { maxLength: 16, size: 'max' }), async (steps) => {
     const key = `config/${(runs += 1)}/pool`;
@@ -65,7 +66,7 @@ it('starts a replica with a read-only token on the newest valid one of the last 
       depths.add(depth);
       expect(await startReplica(key)).toEqual(
         depth === -1 || depth >= 10
-          ? expect.stringMatching(/is invalid|was deleted/)
+          ? refusal
           : { values: versions[depth], withheldKeys: depth === 0 ? undefined : [key] },
       );
     }
