@@ -8,6 +8,7 @@ import { growth } from './bench/growth.js';
 import { kills } from './bench/kills.js';
 import { leases } from './bench/leases.js';
 import { limits } from './bench/limits.js';
+import { liveConfig } from './bench/live-config.js';
 import { memory } from './bench/memory.js';
 import { overload } from './bench/overload.js';
 import { rights } from './bench/rights.js';
@@ -57,6 +58,8 @@ Flags are shown with their defaults.
              --only renewals,free,turns --blocks 3 --seconds 4 --leases 10000
   client     the client package, beside a bare client of node:http, and a burst of puts under a lock
              --blocks 7 --seconds 2 --burst 100000
+  config     what it costs an application with a LiveConfig when all keys of its folder are rewritten; --from FOLDER takes that build's client
+             --keys 1000,10000 --only burst,copy,invalid,trickle --seconds-max 60
   console    PUT under full load while Chromium shows the web console, beside an empty tab
              --blocks 7 --seconds 3
   tree       listings by delimiter, of large folders beside small ones
@@ -85,6 +88,7 @@ const commands: Readonly<Record<string, Command>> = {
   watch,
   leases,
   client,
+  config: liveConfig,
   console: webConsole,
   tree,
   start,
