@@ -44,7 +44,7 @@ export async function fill(scene: Scene): Promise<void> {
   });
 }
 
-/** Writes more than 32 MiB of lasting versions, which is their largest budget. */
+/** Writes more than 32 MiB of lasting versions, which is their largest budget. They stay when their keys are deleted. */
 export async function fillVersions({ client }: Scene): Promise<void> {
   const keys = Array.from({ length: 100 }, (_, number) => `config/${number}`);
   for (const key of keys) {
@@ -54,6 +54,7 @@ export async function fillVersions({ client }: Scene): Promise<void> {
   for (let round = 0; round < 330; round += 1) {
     await client.send({ method: 'POST', path: '/key', body });
   }
+  await client.send({ method: 'DELETE', path: '/key?prefix=config/', body: null });
 }
 
 /** Checks that all nodes run and have one state, with as many keys as were acknowledged. */
