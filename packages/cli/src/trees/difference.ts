@@ -15,6 +15,8 @@ export interface Difference {
   readonly deleted: readonly KeyRevision[];
   /** Keys with a lease or a TTL that pruning spares. They belong to running programs, as locks and registrations do. */
   readonly kept: readonly string[];
+  /** Keys that stay below an imported key, and so take precedence over its value in `LiveConfig`. */
+  readonly overriding: readonly string[];
   /** With `--diff`, the stored values of the changed and deleted keys. */
   readonly previous: ReadonlyMap<string, unknown>;
 }
@@ -29,6 +31,7 @@ export async function differenceTo(
   const changed: Entry[] = [];
   const deleted: KeyRevision[] = [];
   const kept: string[] = [];
+  const others: string[] = [];
   const previous = new Map<string, unknown>();
   const remember = ({ key, value }: Item): void => {
     if (diff === true) {
@@ -50,9 +53,14 @@ export async function differenceTo(
     } else if (prune === true && !skippedKeys.has(key) && excludes?.(key) !== true) {
       deleted.push({ key, modRevision });
       remember(item);
+    } else {
+      others.push(key);
     }
   }
-  return { added: [...missing.values()], changed, deleted, kept, previous };
+  const overriding = others.filter((key) =>
+    [...key.matchAll(/\//g)].some(({ index }) => entries.has(key.slice(0, index))),
+  );
+  return { added: [...missing.values()], changed, deleted, kept, overriding, previous };
 }
 
 /** `list` would read later pages at a revision, which shows neither leases nor TTLs. */

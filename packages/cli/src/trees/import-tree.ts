@@ -27,7 +27,11 @@ type ChangesByKey = ReadonlyMap<string, readonly Change[]>;
 /** `raftctl import --prefix`: compares the source with the store, and writes only the difference. */
 export async function importTree(context: Context<TreeFlags>, path: string): Promise<void> {
   const { client, options, output } = context;
-  const tree = await readTree(path, { ...options, prefix: prefixOf(options) }, output);
+  const tree = await readTree(
+    path,
+    { ...options, prefix: prefixOf(options), staysFolder: (key) => staysFolder(context, key) },
+    output,
+  );
   if (options.prune === true) {
     checkPrunable(tree);
   }
@@ -54,6 +58,21 @@ function prefixOf({ prefix, prune, partial }: TreeFlags): string {
     );
   }
   return asFolder(prefix);
+}
+
+/** Without `--prune`, the keys of an existing folder would remain, and override a mapping that is stored whole. */
+async function staysFolder({ client, options, output }: Context<TreeFlags>, key: string): Promise<boolean> {
+  const read = { level: 'consistent' } as const;
+  const stays =
+    options.prune !== true &&
+    (await client.count(`${key}/`, read)) > 0 &&
+    (await client.getItem(key, read)) === undefined;
+  if (stays) {
+    output.note(
+      `Warning: ${JSON.stringify(key)} is stored as a folder, so its names with a slash reach applications as nested objects. Add --prune to store it as one value.`,
+    );
+  }
+  return stays;
 }
 
 function checkPrunable({ prefix, source, entries }: Tree): void {
@@ -103,12 +122,17 @@ async function report(
   { values, ...difference }: Difference & { readonly values: ChangesByKey | undefined },
 ): Promise<void> {
   const { source, entries, skipped } = tree;
-  const { kept } = difference;
+  const { kept, overriding } = difference;
   for (const { key, why } of skipped) {
     output.note(`Skipped ${JSON.stringify(key)}: ${why}`);
   }
   if (kept.length > 0) {
     output.note(`Kept ${counted(kept.length, 'key')} with a lease or TTL, such as ${JSON.stringify(kept[0])}.`);
+  }
+  if (overriding.length > 0) {
+    output.note(
+      `Warning: in applications, imported values are overridden by ${counted(overriding.length, 'key')} below them, such as ${JSON.stringify(overriding[0])}. --prune deletes such keys.`,
+    );
   }
   const added = difference.added.map(({ key }) => key);
   const changed = difference.changed.map(({ key }) => key);

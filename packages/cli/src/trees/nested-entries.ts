@@ -8,6 +8,12 @@ import type { ImportFile } from '../moving/import-file.js';
 import { jsonMembers } from '../moving/json-members.js';
 import type { Output } from '../output/output.js';
 
+export interface Destination {
+  readonly prefix: string;
+  /** Whether the mapping at this key must be split although it has a name with a slash. */
+  readonly staysFolder?: (key: string) => Promise<boolean>;
+}
+
 interface Member {
   readonly name: string;
   /** The names from the top level down to this one. */
@@ -21,7 +27,7 @@ interface Member {
  */
 export async function* nestedEntries(
   file: ImportFile,
-  prefix: string,
+  destination: Destination,
   output: Pick<Output, 'note'>,
 ): AsyncGenerator<Entry, void> {
   let hasWarned = false;
@@ -33,7 +39,7 @@ export async function* nestedEntries(
         `Warning: top-level names with a slash, such as ${JSON.stringify(member.name)}, reach applications as nested objects. To keep them, store the file as one document with \`raftctl config apply\`.`,
       );
     }
-    yield* leavesOf(member, file, prefix);
+    yield* leavesOf(member, file, destination);
   }
 }
 
@@ -55,7 +61,11 @@ async function* membersOf(file: ImportFile, parent: readonly string[]): AsyncGen
   }
 }
 
-async function* leavesOf({ path, text }: Member, file: ImportFile, prefix: string): AsyncGenerator<Entry, void> {
+async function* leavesOf(
+  { path, text }: Member,
+  file: ImportFile,
+  destination: Destination,
+): AsyncGenerator<Entry, void> {
   const key = path.join('/');
   const members: Member[] = [];
   if (text.startsWith('{')) {
@@ -64,9 +74,11 @@ async function* leavesOf({ path, text }: Member, file: ImportFile, prefix: strin
     }
   }
   const names = members.map(({ name }) => name);
-  if (canBeFolder(names) && names.every((name) => validateKey(`${prefix}${key}/${name}`).kind === 'valid')) {
+  const fullKey = destination.prefix + key;
+  const areKeys = names.length > 0 && names.every((name) => validateKey(`${fullKey}/${name}`).kind === 'valid');
+  if (areKeys && (canBeFolder(names) || (await destination.staysFolder?.(fullKey)) === true)) {
     for (const member of members) {
-      yield* leavesOf(member, file, prefix);
+      yield* leavesOf(member, file, destination);
     }
   } else {
     yield { key, json: compactJson(rawJson(text)) };

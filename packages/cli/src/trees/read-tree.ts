@@ -17,9 +17,9 @@ import type { Output } from '../output/output.js';
 import { directoryEntries } from './directory-entries.js';
 import { warnOfIgnoredFiles } from './git-ignored.js';
 import { duplicateKey, nestedEntries } from './nested-entries.js';
+import type { Destination } from './nested-entries.js';
 
-export interface TreeOptions extends Omit<ReadOptions, 'source'>, Omit<DocumentFlags, 'format'> {
-  readonly prefix: string;
+export interface TreeOptions extends Omit<ReadOptions, 'source'>, Omit<DocumentFlags, 'format'>, Destination {
   readonly format?: Format | 'export';
   /** Patterns as in `.gitignore`. */
   readonly exclude?: readonly string[];
@@ -65,7 +65,7 @@ export async function readTree(path: string, options: TreeOptions, output: Outpu
     }
   }
   const file = inMemory(name, mergeFiles([parsed], { document }));
-  return collect(nestedEntries(file, prefix, output), parsed.format, { name, prefix });
+  return collect(nestedEntries(file, options, output), parsed.format, { name, prefix });
 }
 
 async function readDirectory(path: string, options: TreeOptions, output: Output): Promise<Tree> {

@@ -52,6 +52,20 @@ describe('--prune', () => {
   });
 });
 
+it('updates an existing folder whose names have a slash, until --prune stores it whole', async () => {
+  const limits = { '/login': 2, other: 2 };
+  await cli.client.putMany(keysOf('/login other', 'a/limits/'));
+  expect(await importJson({ limits })).toMatchObject(ending(0, 'Add --prune'));
+  expect(Object.keys(await cli.stored())).toEqual(['a/limits//login', 'a/limits/other']);
+  expect(await importJson({ limits }, { prune: true })).toMatchObject({ code: 0, errors: '' });
+  expect(Object.keys(await cli.stored())).toEqual(['a/limits']);
+});
+
+it('warns of a stored key that overrides an imported value', async () => {
+  await cli.client.putMany(keysOf('db/port dbx/port', 'a/'));
+  expect(await importJson({ db: 'off' })).toMatchObject(ending(0, '1 key below them, such as "a/db/port"'));
+});
+
 it('checks every key against its schema in a dry run, with or without a prefix', async () => {
   const names = Array.from({ length: 200 }, (_, index) => `k${index}`).join(' ');
   await cli.client.putSchema({ prefix: 'a/' }, { maximum: 1 });

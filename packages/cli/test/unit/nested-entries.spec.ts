@@ -6,7 +6,7 @@ async function split(tree: object): Promise<{ entries: Map<string, unknown>; not
   const entries = new Map<string, unknown>();
   const notes: string[] = [];
   const file = { name: 'app.json', chunks: () => [Buffer.from(JSON.stringify(tree))] };
-  for await (const entry of nestedEntries(file, 'app/', { note: (text) => void notes.push(text) })) {
+  for await (const entry of nestedEntries(file, { prefix: 'app/' }, { note: (text) => void notes.push(text) })) {
     entries.set(entry.key, 'json' in entry ? JSON.parse(entry.json) : entry.bytes);
   }
   return { entries, notes };
