@@ -60,7 +60,7 @@ function follow(
       version: 1,
     }));
   return new Promise((resolve) => {
-    client.watch = async function* ({ signal }): AsyncGenerator<WatchEvent<never>, void> {
+    client.watch = async function* (watched): AsyncGenerator<WatchEvent<never>, void> {
       yield { type: 'present', revision: 1, items: putsOf(stored, 1) };
       await nextTurn();
       for (const [index, write] of writes.entries()) {
@@ -71,7 +71,7 @@ function follow(
         }
       }
       resolve(config);
-      await untilAborted(signal ?? AbortSignal.abort());
+      await untilAborted(watched?.signal ?? AbortSignal.abort());
     };
     const config = new LiveConfig(client, options, { values: stored, stored });
   });
