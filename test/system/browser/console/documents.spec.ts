@@ -2,7 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { rawJson } from '../../../../packages/client/src/index.js';
 import type { Lease } from '../../../../src/api/answers.js';
 import { describeWithBrowser } from '../../../support/browser/browser.js';
-import { ConsoleCluster } from '../../../support/browser/console-cluster.js';
+import { ConsoleCluster, mebibyte } from '../../../support/browser/console-cluster.js';
 import type { ConsolePage } from '../../../support/browser/console-page.js';
 
 const document = { maintenance: false, db: { host: 'db-01', pool: 10 }, regions: ['eu', 'us'] };
@@ -67,6 +67,30 @@ describeWithBrowser('documents in the web console', () => {
     // CodeMirror renders only the lines near those in view.
     expect(await tab.page.locator('.violation-line').textContent()).toBe('"db": {}');
     await tab.look('violation-new-key');
+  });
+
+  it('pages through versions that are older than the shared history, and rolls a deleted key back to one', async () => {
+    const key = 'shop/lasting';
+    await cluster.client.putSchema({ key }, schema);
+    const { revision } = await cluster.client.put(key, document);
+    for (let pool = 11; pool <= 21; pool += 1) {
+      await cluster.client.put(key, { ...document, db: { ...document.db, pool } });
+    }
+    await cluster.client.delete(key);
+    for (let count = 0; count < 7; count += 1) {
+      await cluster.client.put('busy', 'x'.repeat(mebibyte - 2));
+    }
+    await expect(cluster.client.get(key, { revision })).rejects.toMatchObject({ code: 'REVISION_GONE' });
+    const tab = await cluster.open(`keys?key=${key}&tab=history`);
+    await tab.sees('Deleted by root');
+    await tab.button('Next').click();
+    await tab.sees('Created by root');
+    expect(await tab.page.locator('.history time').count()).toBe(3);
+    await tab.look('lasting-versions');
+    await tab.page.getByRole('button', { name: 'Roll back to' }).last().click();
+    await tab.button('Roll back').click();
+    await tab.button('Delete key').waitFor();
+    expect(await cluster.client.get(key)).toEqual(document);
   });
 
   describe('a secret', () => {

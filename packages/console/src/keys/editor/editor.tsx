@@ -222,7 +222,7 @@ function EditState({
   if (draft.edit.base?.modRevision !== revision) {
     return (
       <Notice tone="warning" title="The key has changed in the meantime">
-        {draft.isDirty ? 'Saving shows both versions side by side first.' : 'Leave the field to see the new value.'}
+        {draft.isDirty ? 'Saving shows both versions first.' : 'Leave the field to see the new value.'}
       </Notice>
     );
   }

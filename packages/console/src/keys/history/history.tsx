@@ -20,7 +20,15 @@ import type { Version, Versions } from './versions.js';
 export function History({ name, stored, onWritten }: KeyProps): VNode {
   const { client } = useSession();
   const pages = usePages<number>();
-  const poll = usePoll((signal) => readVersions(client, name, { before: pages.cursor, signal }), [pages.cursor], null);
+  const load = async (signal: AbortSignal): Promise<Versions> => {
+    const page = await readVersions(client, name, { before: pages.cursor, signal });
+    // The panel must decide whether to conceal a newer value before it is shown here.
+    if ((page.versions[0]?.revision ?? 0) > (stored?.modRevision ?? 0)) {
+      await onWritten();
+    }
+    return page;
+  };
+  const poll = usePoll(load, [pages.cursor], null);
   const showLatest = async (): Promise<void> => {
     pages.setTrail([]);
     await onWritten();
