@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
@@ -99,6 +99,17 @@ it.each([
   expect(await new RaftdbHealth(store).isHealthy('s', 20_000)).toEqual({
     s: { status: 'up', message: expect.stringContaining(key) },
   });
+});
+
+it('prefers the copy to the defaults if the store has forgotten the document', async () => {
+  await load({ schema, copyFile });
+  expect([await load({ schema, copyFile }), logged]).toEqual([{ percent: 0 }, []]);
+  writeFileSync(copyFile, '{"percent":77}');
+  const settings = await start({ copyFile });
+  await until(() => settings.ageMs < Infinity);
+  expect([settings.values, settings.status.withheldKeys]).toEqual([{ percent: 77 }, [key]]);
+  expect(logged).toEqual([expect.stringContaining('from the copy')]);
+  expect(readFileSync(copyFile, 'utf8')).toBe('{"percent":77}');
 });
 
 it('tries ten large versions over several pages, and then the copy', async () => {

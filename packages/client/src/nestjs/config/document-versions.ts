@@ -22,12 +22,17 @@ export interface Choice<Values> {
   readonly error: unknown;
 }
 
-/** The newest valid version in the store. A key without a value or a history counts as `{}`. @throws RaftdbError */
+interface StoredChoice<Values> extends Choice<Values> {
+  /** The key has neither a value nor a history. It was never written, or the store has forgotten it. */
+  readonly isUnknown?: boolean;
+}
+
+/** The newest valid version in the store. @throws RaftdbError */
 export async function readDocument<Values>(
   client: RaftdbClient,
   options: StoredDocumentOptions<Values>,
   call: CallOptions,
-): Promise<Choice<Values>> {
+): Promise<StoredChoice<Values>> {
   const value = await client.get(options.key, call);
   const current = await newestValid([{ value }], options);
   if (current.valid !== null) {
@@ -37,8 +42,7 @@ export async function readDocument<Values>(
   if (past.valid !== null || past.error !== null) {
     return past;
   }
-  const empty = value === undefined ? await newestValid([{ value: {} }], options) : current;
-  return empty.valid === null ? current : empty;
+  return { ...current, isUnknown: value === undefined };
 }
 
 /** @param versions - Newest first. @throws Only what reading them throws. */

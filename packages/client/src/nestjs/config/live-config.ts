@@ -4,6 +4,7 @@ import type { FactoryProvider, OnApplicationShutdown } from '@nestjs/common';
 import { RaftdbClient } from '../../client.js';
 import type { BackgroundLoop, BackgroundStatus } from '../../lifetime/background-loop.js';
 import type { Scope } from '../../lifetime/scope.js';
+import { asSentence } from '../../message-of.js';
 import { KeyCopy } from '../../watching/key-copy.js';
 import type { WatchEvent } from '../../watching/watch.js';
 import { followKeys, logFailure, namesOf } from '../followed-keys.js';
@@ -167,8 +168,8 @@ export class LiveConfig<Values extends object> implements OnApplicationShutdown 
   #log(error: unknown): void {
     logFailure(this.#logger, this.#loop, error, (reason) =>
       error === this.#state.error
-        ? `${reason} Keeping the previous values of ${namesOf(this.#state.withheldKeys)}.`
-        : `${nameOf(this.#options)} cannot be watched: ${reason} Keeping the previous values.`,
+        ? `${asSentence(reason)} Keeping the previous values of ${namesOf(this.#state.withheldKeys)}.`
+        : `${nameOf(this.#options)} cannot be watched: ${asSentence(reason)} Keeping the previous values.`,
     );
   }
 }

@@ -1,10 +1,11 @@
+import { isDeepStrictEqual } from 'node:util';
 import { Logger } from '@nestjs/common';
 import type { Item } from '../../../../../src/api/answers.js';
 import { RaftdbClient } from '../../client.js';
 import type { ClientOptions } from '../../client.js';
 import { hasCode } from '../../errors.js';
 import { BackgroundLoop } from '../../lifetime/background-loop.js';
-import { messageOf } from '../../message-of.js';
+import { asSentence, messageOf } from '../../message-of.js';
 import type { CallOptions } from '../../requests/call.js';
 import { isInterruption } from '../../requests/verdict.js';
 import { entriesBelow, treeBelow } from '../../values/key-tree.js';
@@ -15,7 +16,8 @@ import { ConfigCopy } from './config-copy.js';
 import { isDocument, nameOf } from './config-options.js';
 import type { ConfigOptions, StoredConfigOptions, StoredDocumentOptions } from './config-options.js';
 import type { StartValues } from './config-source.js';
-import { readDocument } from './document-versions.js';
+import { newestValid, readDocument } from './document-versions.js';
+import type { Version } from './document-versions.js';
 import { ValidKeys } from './valid-keys.js';
 import { writesOf } from './writes.js';
 
@@ -64,19 +66,37 @@ async function loadDocument<Values>(
   if (choice === null) {
     return null;
   }
-  const { valid, error } = choice;
-  try {
-    const stored = valid === null ? await copyOf(client, options).read() : valid.value;
-    const values = valid === null ? await checked(stored, options) : valid.values;
-    if (error !== null) {
-      const source = valid === null ? `the copy in ${copyFileOf(options)}` : `revision ${String(valid.revision)}`;
-      logger.error(
-        `Starting with the last valid version of ${namesOf([options.key])}, from ${source}. ${messageOf(error)}`,
-      );
-    }
-    return { values, stored, taken: new Map([[options.key, stored]]), error };
-  } catch {
-    throw error;
+  const isUnknown = choice.isUnknown === true;
+  const used = choice.valid ?? (await newestValid(substitutes(client, options, isUnknown), options)).valid;
+  if (used === null) {
+    throw choice.error;
+  }
+  const { values, value: stored, revision } = used;
+  const error = isUnknown && isDeepStrictEqual(stored, {}) ? null : choice.error;
+  if (error !== null) {
+    const source = revision === undefined ? `the copy in ${copyFileOf(options)}` : `revision ${revision}`;
+    logger.error(
+      `Starting with the last valid version of ${namesOf([options.key])}, from ${source}. ${messageOf(error)}`,
+    );
+  }
+  return { values, stored, taken: new Map([[options.key, stored]]), error };
+}
+
+/** A key that the store does not know counts as `{}`. The copy comes first, because it shows that the key once had a value. */
+async function* substitutes(
+  client: RaftdbClient,
+  options: ConfigOptions<unknown>,
+  isUnknown: boolean,
+): AsyncGenerator<Version, void> {
+  if (options.copyFile !== undefined) {
+    yield {
+      value: await copyOf(client, options)
+        .read()
+        .catch(() => undefined),
+    };
+  }
+  if (isUnknown) {
+    yield { value: {} };
   }
 }
 
@@ -113,7 +133,9 @@ async function validPart<Values>(
       stored,
       writesOf([...stored.keys(), ...keys.taken.keys()], (key) => revisions.get(key)),
     );
-    logger.error(`${messageOf(error)} Starting with the last valid values of ${namesOf(keys.withheldKeys)}.`);
+    logger.error(
+      `${asSentence(messageOf(error))} Starting with the last valid values of ${namesOf(keys.withheldKeys)}.`,
+    );
     return keys;
   }
 }
@@ -155,7 +177,7 @@ function read<Result>(
           empty: 'Starting without them.',
           copy: 'Starting with the last known values.',
         };
-        logger.warn(`The values of ${name} cannot be read: ${messageOf(error)} ${next[action]}`);
+        logger.warn(`The values of ${name} cannot be read: ${asSentence(messageOf(error))} ${next[action]}`);
         if (action !== 'wait') {
           return null;
         }
