@@ -116,7 +116,7 @@ function documentOf(key: string, value: unknown): JsonTree {
   const tree = isBytes(value) ? null : treeOf(exactJson.stringify(value));
   if (tree === null || typeof tree === 'string') {
     throw new CommandFailure(
-      `${JSON.stringify(key)} is not a JSON object or array. Read it with \`raftctl get\`, or replace it with \`raftctl config apply\`.`,
+      `${JSON.stringify(key)} is not a JSON object or array, but a single value such as the text of a file. Read it with \`raftctl get\`, or replace it with \`raftctl config apply\`.`,
       exitCodes.refused,
     );
   }

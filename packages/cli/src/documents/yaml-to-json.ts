@@ -29,7 +29,7 @@ const causes: Readonly<Partial<Record<ErrorCode, string>>> = {
   BAD_DQ_ESCAPE: 'Invalid escape sequence',
   BAD_SCALAR_START: 'A value starts with a reserved character',
   RESOURCE_EXHAUSTION: 'The document is nested too deeply',
-  TAG_RESOLVE_FAILED: 'Unresolved tag',
+  TAG_RESOLVE_FAILED: 'Unresolved tag. A string that begins with ! needs quotes',
 };
 
 /** Converts a file with one YAML document to JSON text. @throws CommandFailure */
