@@ -22,6 +22,9 @@ import { KeySchemas } from './key-schemas.js';
 import { parsePath, pathText, pointerOf, valueAt, withValue } from './paths.js';
 import type { Path } from './paths.js';
 
+/** A longer document is stored without whitespace, so that indentation does not push it over the default limit of a value. */
+const indentedBytesMax = 256 * 1024;
+
 export interface ApplyFlags extends EditFlags, DocumentFlags {}
 
 export interface SetFlags extends EditFlags {
@@ -40,7 +43,7 @@ export async function applyFiles(context: Context<ApplyFlags>, key: string, path
   for (const path of paths) {
     files.push(await readConfigFile(path, options, output));
   }
-  const document = rawJson(compactJson(rawJson(mergeFiles(files, options))));
+  const document = storedForm(treeOf(mergeFiles(files, options)));
   await editKey(context, { key, valueFrom: () => document, onConflict: 'fail' });
 }
 
@@ -80,7 +83,7 @@ export async function setMember(
     const document = documentOf(key, previous === undefined ? {} : previous);
     const path = parsePath(text, document);
     target = { path, replaced: valueAt(document, path) };
-    return rawJson(jsonOf(withValue(document, path, treeOf(value))));
+    return storedForm(withValue(document, path, treeOf(value)));
   };
   await editKey(context, { key, valueFrom, onConflict: 'retry' }).catch((error: unknown) => {
     if (isString && isViolationAt(target.path, error)) {
@@ -106,6 +109,13 @@ export async function diffKeys(
   await output.result({ from, to, concealed, changes: changes.map(changeJson) }, () =>
     [...changes.map(changeLine), summary].join('\n'),
   );
+}
+
+/** The console shows the stored text, and marks differences and violations by line. */
+function storedForm(document: JsonTree): unknown {
+  const compact = jsonOf(document);
+  const indented = compact.length > indentedBytesMax ? compact : jsonOf(document, '\n');
+  return rawJson(Buffer.byteLength(indented) > indentedBytesMax ? compact : indented);
 }
 
 async function existingItem(client: RaftdbClient, key: string): Promise<Item> {

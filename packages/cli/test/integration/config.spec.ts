@@ -3,6 +3,7 @@ import { rawJson } from '../../../client/src/index.js';
 import { applyFiles, diffKeys, getMember, setMember } from '../../src/config/documents.js';
 import type { ApplyFlags, SetFlags } from '../../src/config/documents.js';
 import { rollBack } from '../../src/config/versions.js';
+import { jsonOf, treeOf } from '../../src/documents/json-tree.js';
 import { InProcess } from '../support/in-process.js';
 
 let cli: InProcess;
@@ -27,6 +28,7 @@ const get = (path: string) => cli.run({}, (context) => getMember(context, { key:
 const compare = (from: string, to: string) => cli.run({}, (context) => diffKeys(context, { from, to }));
 const rollback = (to: number) => cli.run({ to }, (context) => rollBack(context, 'app'));
 const put = async (json: string) => (await cli.client.put('app', rawJson(json))).revision;
+const indented = (json: string) => jsonOf(treeOf(json), '\n');
 const ending = (code: number, text: string) => ({ code, errors: expect.stringContaining(text) });
 
 function writeBeforeNextPut(json: string): void {
@@ -38,6 +40,12 @@ function writeBeforeNextPut(json: string): void {
 }
 
 describe('config apply', () => {
+  it('stores a member on each line, unless the document is large', async () => {
+    await apply(['a: 1']);
+    expect(await cli.stored()).toEqual({ app: '{\n  "a": 1\n}' });
+    expect(await apply([`a: ${'x'.repeat(2 ** 20 - '{"a":""}'.length)}`])).toMatchObject({ code: 0 });
+  });
+
   it('merges objects, replaces arrays, and deletes only by the null of a later file', async () => {
     await put('{"old":1}');
     await apply([
@@ -45,7 +53,7 @@ describe('config apply', () => {
       '{gone: null, db: {hosts: [null], __proto__: 2.50}}',
     ]);
     expect(await cli.stored()).toEqual({
-      app: '{"kept":null,"db":{"id":12345678901234567890,"hosts":[null],"__proto__":2.50}}',
+      app: indented('{"kept":null,"db":{"id":12345678901234567890,"hosts":[null],"__proto__":2.50}}'),
     });
   });
 
@@ -103,7 +111,7 @@ it('fails apply and rollback after a concurrent write, and repeats set', async (
   expect(await rollback(first)).toMatchObject(ending(4, 'Another client'));
   writeBeforeNextPut('{"other":3}');
   await set('a', '1');
-  expect(await cli.stored()).toEqual({ app: '{"other":3,"a":1}' });
+  expect(await cli.stored()).toEqual({ app: indented('{"other":3,"a":1}') });
 });
 
 describe('config set and get', () => {
@@ -118,7 +126,7 @@ describe('config set and get', () => {
   ])('find in %s the path %s', async (before, path, after) => {
     await put(before);
     await set(path, '2.50');
-    expect(await cli.stored()).toEqual({ app: after });
+    expect(await cli.stored()).toEqual({ app: indented(after) });
     expect((await get(path.replace('-', '1'))).out).toBe('2.50');
   });
 
