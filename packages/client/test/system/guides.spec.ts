@@ -83,7 +83,7 @@ itWithCurl('configuration: publish, apply, catch a typo, promote, review and und
   const history = await shell(review);
   expect(history).toMatch(/changed.*maintenance: false -> true.*changed.*10 -> 50.*created/s);
   await untilShows(true, 50);
-  await shell(undo.replace('REVISION', /revision (\d+): created/.exec(history)?.[1] ?? ''));
+  await shell(undo.replace('REVISION', String(/\d+(?=: created)/.exec(history))));
   await untilShows(false, 10);
 });
 
