@@ -104,7 +104,15 @@ export class NodeProcess {
 
   /** Waits until the node says it is ready. @throws when it does not in time, or ended. */
   async ready(): Promise<void> {
-    await this.until(async () => (await this.json('/readyz')).status === 200, 'ready');
+    let latest: unknown = 'no response';
+    const isReady = async (): Promise<boolean> => {
+      const { status, body } = await this.json('/readyz');
+      latest = body;
+      return status === 200;
+    };
+    await this.until(isReady, 'ready').catch((cause: unknown) => {
+      throw new Error(`${this.id} is not ready: ${JSON.stringify(latest)}`, { cause });
+    });
   }
 
   /** Waits until the process has printed `text` since its last start; what an earlier one printed does not count. */
@@ -114,7 +122,7 @@ export class NodeProcess {
 
   /** Asks again every few milliseconds until `condition` holds; a refused connection counts as not yet. */
   async until(condition: () => Promise<boolean>, what: string): Promise<void> {
-    const failure = (): string => `${this.id} is not ${what}; see ${this.logFile}`;
+    const failure = (): string => `${this.id} is not ${what}; its log ends with:\n${this.output.slice(-4000)}`;
     const read = async (): Promise<boolean> => {
       const wasRunning = this.pid !== null;
       const holds = await condition().catch(() => false);
