@@ -11,8 +11,10 @@ export async function isPortInUse(address: { host: string; port: number }): Prom
 /**
  * Where free ports are looked for: below those that the system gives to outgoing connections, and to whoever asks it for any
  * port. Those of a node that is down for a while are still its own when it comes back.
+ *
+ * `fetch` and browsers refuse some ports, the highest of which is 10080: https://fetch.spec.whatwg.org/#port-blocking
  */
-const range = { from: 10_000, until: 32_000 };
+const range = { from: 10_081, until: 32_000 };
 
 /** Ports of 127.0.0.1 at which nothing listens, all different. Nobody else who asks here gets them until this process ends. */
 export async function freePorts(count: number): Promise<number[]> {
