@@ -39,7 +39,7 @@ class Lock {
     }
     const holder = executed.store.read().locks.holder(this.name);
     if (this.holder !== null && holder?.fence !== this.holder.fence) {
-      this.noteLoss(this.holder.lease, command);
+      this.noteLoss(this.holder.lease, executed);
     }
     if (command.kind === 'lock') {
       this.noteStep(command, executed);
@@ -62,9 +62,10 @@ class Lock {
   }
 
   /** Whoever lost the lock comes behind the others; a request that only stopped waiting keeps its turn. */
-  private noteLoss(lease: LeaseId, command: Executed['envelope']['command']): void {
+  private noteLoss(lease: LeaseId, { envelope: { command }, result }: Executed): void {
     const isLeft = command.kind === 'lock' && command.step === 'leave' && command.lease === lease;
-    if (!isLeft) {
+    // A stale attempt can leave just as the lease expires, without being the cause of the loss.
+    if (!isLeft || result.kind !== 'deleted') {
       this.requests.delete(lease);
     }
   }
