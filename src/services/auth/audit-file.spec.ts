@@ -32,6 +32,20 @@ function beforeNextWrite(action: () => void): void {
   });
 }
 
+it.each(['moved', 'deleted'])('writes no line to a file that was %s just before', async (how) => {
+  const file = new AuditFile(path, jest.fn());
+  for (const n of [1, 2, 3]) {
+    file.append({ n });
+    await file.flush();
+    expect(readFileSync(path, 'utf8')).toBe(`{"n":${n}}\n`);
+    renameSync(path, `${path}.1`);
+    if (how === 'deleted') {
+      rmSync(`${path}.1`);
+    }
+  }
+  await file.close();
+});
+
 it('repeats a batch whose file was deleted during the write', async () => {
   beforeNextWrite(() => {
     rmSync(path);

@@ -34,8 +34,8 @@ export class AuditFile {
     private readonly path: string,
     private readonly onError: (error: Error) => void,
   ) {
-    this.flush();
-    this.timer = setInterval(this.flush.bind(this), idleCheckMs).unref();
+    void this.flush();
+    this.timer = setInterval(() => void this.flush(), idleCheckMs).unref();
   }
 
   /** Never waits. After records were lost, the next line has their number in `droppedBefore`. */
@@ -49,7 +49,13 @@ export class AuditFile {
     this.waitingBytes += Buffer.byteLength(line);
     this.waitingRecords += 1 + this.dropped;
     this.dropped = 0;
-    this.flush();
+    void this.flush();
+  }
+
+  /** Resolves once no write is in progress. Until then, deleting the file can repeat its last lines in the next one. */
+  flush(): Promise<void> {
+    this.flushing ??= this.writeWaiting();
+    return this.flushing;
   }
 
   /** Resolves once the waiting lines are written. */
@@ -58,10 +64,6 @@ export class AuditFile {
     clearInterval(this.timer);
     await this.flushing;
     await this.current?.handle.close().catch(this.onError);
-  }
-
-  private flush(): void {
-    this.flushing ??= this.writeWaiting();
   }
 
   private async writeWaiting(): Promise<void> {

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -55,14 +55,6 @@ it('a file that was moved away is followed by a new one', async () => {
   await until(() => existsSync(auditFile));
   await http.app.inject({ method: 'PUT', url: '/key/z', payload: '1' });
   expect(await lines(auditFile, 1)).toMatchObject([{ on: { key: 'z' } }]);
-});
-
-it('no line goes to a file that was rotated and deleted just before', async () => {
-  for (const key of ['first', 'second']) {
-    rmSync(auditFile);
-    await http.app.inject({ method: 'PUT', url: `/key/${key}`, payload: '1' });
-    expect(await lines(auditFile, 1)).toMatchObject([{ on: { key } }]);
-  }
 });
 
 it('a waiter has a second line once it gets the lock', async () => {

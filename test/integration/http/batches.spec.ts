@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { TokenBucket } from 'limiter';
-import { eventually } from '../../support/eventually.js';
 import type { BatchResult } from '../../../src/api/batches.js';
 import type { Settings } from '../../../src/config/table/settings.js';
 import { NoLeaderError } from '../../../src/consensus/callers/consensus.errors.js';
 import { Deferred } from '../../../src/lib/deferred.js';
+import { AuditLog } from '../../../src/services/auth/audit-log.js';
 import { batchLevel } from '../../../src/state-machine/index.js';
 import { bearer, TokenNode } from '../../support/http/token-node.js';
 
@@ -238,15 +238,11 @@ test('the audit log has a line for each write', async () => {
   const auditFile = join(folder, 'audit.log');
   await start({ auditFile });
   await run([put('a'), get('a'), { op: 'delete', key: 'b', ifRevision: 7 }]);
-  const lines = await eventually(
-    async () => {
-      const found = (await readFile(auditFile, 'utf8').catch(() => '')).split('\n').filter(Boolean);
-      return found.length < 2 ? null : found.map((line): unknown => JSON.parse(line));
-    },
-    { failure: () => 'the audit log lacks lines' },
-  );
+  // An open log would create its file again while the folder is being removed.
+  await node.http.app.get(AuditLog).onApplicationShutdown();
+  const lines = (await readFile(auditFile, 'utf8')).trimEnd().split('\n');
   await rm(folder, { recursive: true });
-  expect(lines).toMatchObject([
+  expect(lines.map((line): unknown => JSON.parse(line))).toMatchObject([
     { action: 'put', on: { key: 'a' }, outcome: 'done', revision: 1, token: { name: 'root' } },
     { action: 'delete', on: { key: 'b' }, outcome: 'CONDITION_FAILED' },
   ]);
