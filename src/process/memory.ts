@@ -4,10 +4,9 @@ import { measureMemory } from 'node:vm';
  * The parts of its memory from which a node acts.
  *
  * - `high`: it collects garbage early and compacts its records.
- * - `severe`: it does so even while it applies a large entry.
  * - `critical`: it gives up backups that keep old values in memory.
  */
-const pressureLevels = { high: 0.7, severe: 0.87, critical: 0.97 } as const;
+const pressureLevels = { high: 0.7, critical: 0.97 } as const;
 
 /** Whether the resident memory of this process has reached a level. This never decides the result of a command. */
 export function isMemoryPressure(level: keyof typeof pressureLevels, memoryBytes: number): boolean {

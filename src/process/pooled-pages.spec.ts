@@ -1,14 +1,10 @@
 import { expect, it } from '@jest/globals';
 import { PooledPages } from './pooled-pages.js';
 
-/** In samples of this size, the node is applying a large entry. */
-const busyMib = 51;
-
 it.each([
   ['once after the heap has shrunk', [50, 150, 50, 50, 50, 50, 50], [2]],
   ['nothing within the tolerance', [50, 114, 50], []],
   ['only when the heap is small', [300, 150, 90], [2]],
-  ['only after a large entry', [150, busyMib, 50], [2]],
   ['at most once a minute', [150, 50, 150, 50, 50], [1, 4]],
 ])('releases %s', (_name, heapMib, expected) => {
   const released: number[] = [];
@@ -16,7 +12,7 @@ it.each([
   const heap = { bytes: () => (heapMib[sample] ?? 0) * 2 ** 20, release: () => released.push(sample) };
   const pages = new PooledPages(64 * 2 ** 20, heap);
   for (; sample < heapMib.length; sample += 1) {
-    pages.maybeRelease(sample * 20_000, () => heapMib[sample] === busyMib);
+    pages.maybeRelease(sample * 20_000);
   }
   expect(released).toEqual(expected);
 });

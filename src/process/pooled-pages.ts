@@ -35,11 +35,11 @@ export class PooledPages {
   ) {}
 
   /** To be called often: V8 does not report the pool, so it is estimated from the largest heap that was seen. */
-  maybeRelease(nowMs: number, mayPostpone: () => boolean): void {
+  maybeRelease(nowMs: number): void {
     const bytes = this.heap.bytes();
     this.highestBytes = Math.max(this.highestBytes, bytes);
     const isAffordable = bytes <= heapBytesMax && nowMs - this.releasedMs >= releaseIntervalMs;
-    if (isAffordable && this.highestBytes - bytes > this.toleratedBytes && !mayPostpone()) {
+    if (isAffordable && this.highestBytes - bytes > this.toleratedBytes) {
       this.heap.release();
       this.highestBytes = 0;
       this.releasedMs = nowMs;

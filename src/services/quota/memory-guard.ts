@@ -42,7 +42,7 @@ export class MemoryGuard implements OnApplicationShutdown {
     const pages = PooledPages.exist ? new PooledPages(this.settings.memoryBytes * pooledPart) : null;
     this.timer ??= setInterval(() => {
       this.check();
-      pages?.maybeRelease(performance.now(), () => this.mayPostpone());
+      pages?.maybeRelease(performance.now());
     }, intervalMs).unref();
   }
 
@@ -72,7 +72,7 @@ export class MemoryGuard implements OnApplicationShutdown {
     if (this.reclaiming === undefined) {
       this.reclaim();
     }
-    if (!this.isCollecting && (this.hasShrunk(isHigh) || (isHigh && this.hasAllocated() && !this.mayPostpone()))) {
+    if (!this.isCollecting && (this.hasShrunk(isHigh) || (isHigh && this.hasAllocated()))) {
       void this.collect();
     }
   }
@@ -110,13 +110,6 @@ export class MemoryGuard implements OnApplicationShutdown {
     const { total_heap_size: heapBytes, external_memory: externalBytes } = getHeapStatistics();
     this.lowestAllocatedBytes = Math.min(this.lowestAllocatedBytes, heapBytes + externalBytes);
     return heapBytes + externalBytes - this.lowestAllocatedBytes >= this.settings.memoryBytes * garbagePart;
-  }
-
-  /** Small writes wait while a large entry is applied, and a collection would prolong that. */
-  private mayPostpone(): boolean {
-    return (
-      (this.raft.isWithinEntry || this.raft.hasWideEntry) && !isMemoryPressure('severe', this.settings.memoryBytes)
-    );
   }
 
   private async collect(): Promise<void> {
