@@ -12,10 +12,22 @@ const imports = {
   storage: ['ports', 'raft', 'process', 'config', 'metrics', 'lib'],
   transport: ['ports', 'raft', 'tls', 'config', 'metrics', 'lib'],
   consensus: ['ports', 'raft', 'process', 'config', 'metrics', 'lib'],
-  services: ['api', 'consensus', 'state-machine', 'process', 'metrics', 'config', 'lib'],
+  services: ['api', 'consensus', 'ports', 'state-machine', 'process', 'metrics', 'config', 'lib'],
   cluster: ['services', 'api', 'consensus', 'state-machine', 'tls', 'config', 'lib'],
   telemetry: ['services', 'process', 'metrics', 'config', 'lib'],
-  http: ['telemetry', 'cluster', 'services', 'api', 'consensus', 'state-machine', 'metrics', 'tls', 'config', 'lib'],
+  http: [
+    'telemetry',
+    'cluster',
+    'services',
+    'api',
+    'consensus',
+    'ports',
+    'state-machine',
+    'metrics',
+    'tls',
+    'config',
+    'lib',
+  ],
 };
 
 /**

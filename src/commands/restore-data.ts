@@ -9,6 +9,8 @@ import type { Settings } from '../config/table/settings.js';
 import { foundingHardState, foundingMembers, foundingPosition, newClusterId } from '../consensus/start/founding.js';
 import { storageOptions } from '../consensus/consensus.module.js';
 import type { SnapshotPlan } from '../consensus/contract/loop-effects.js';
+import { MonotonicClock } from '../consensus/loop/monotonic-clock.js';
+import { SliceScheduler } from '../consensus/loop/slice-scheduler.js';
 import { writeSnapshot } from '../consensus/snapshots/write-snapshot.js';
 import { runOffline, withStores } from './offline.js';
 import { sizeText } from '../lib/size-text.js';
@@ -122,7 +124,7 @@ function writeData(store: KeyValueStore, settings: Settings): Promise<string> {
   return withStores(storageOptions(settings), async ({ log, snapshots }) => {
     const opened = await log.open(settings.id);
     requireEmpty(opened);
-    await writeSnapshot(snapshots, foundingPlan(store, { settings, opened }));
+    await writeSnapshot(snapshots, foundingPlan(store, { settings, opened }), new SliceScheduler(new MonotonicClock()));
     const clusterId = newClusterId();
     await log.setClusterId(clusterId, { reset: foundingPosition, entries: [], hardState: foundingHardState });
     return clusterId;

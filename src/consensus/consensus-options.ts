@@ -1,5 +1,5 @@
 import type { Settings } from '../config/table/settings.js';
-import { bulkCostMax, unappliedCostMax } from '../lib/write-cost.js';
+import { unappliedCostMax } from '../lib/write-cost.js';
 import type { CoreConfig } from '../raft/index.js';
 import type { StoredIdentity } from '../ports/log-store.port.js';
 import type { StateMachine } from '../ports/state-machine.port.js';
@@ -49,7 +49,6 @@ export function coreConfig(settings: Settings, identity: StoredIdentity, stateMa
     applyBytesMax,
     logBytesMax: settings.logBytesMax,
     ...commandRules(stateMachine),
-    bulkCostMax,
     unappliedCostMax,
     promoteLagEntriesMax: settings.promoteLagEntriesMax,
     commitPersistTicks: ticks(commitPersistMs),

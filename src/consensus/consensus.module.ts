@@ -4,6 +4,7 @@ import { bindAddress } from '../lib/address.js';
 import type { Settings } from '../config/table/settings.js';
 import { assert } from '../lib/assert.js';
 import { Clock } from '../ports/clock.port.js';
+import { Scheduler } from '../ports/scheduler.port.js';
 import { StateMachine } from '../ports/state-machine.port.js';
 import { KeyValueStore } from '../state-machine/index.js';
 import { StorageModule } from '../storage/storage.module.js';
@@ -14,6 +15,7 @@ import { TransportModule } from '../transport/transport.module.js';
 import type { TransportOptions } from '../transport/links/transport-options.js';
 import { EventLog } from './reports/event-log.js';
 import { MonotonicClock } from './loop/monotonic-clock.js';
+import { SliceScheduler } from './loop/slice-scheduler.js';
 import { NodeMetrics } from './node-metrics.js';
 import { NodeLifecycle } from './node-lifecycle.js';
 import { RaftService } from './raft.service.js';
@@ -41,6 +43,7 @@ export class ConsensusModule {
       imports: [storage, transport],
       providers: [
         { provide: Clock, useValue: clock },
+        { provide: Scheduler, useValue: new SliceScheduler(clock) },
         { provide: KeyValueStore, useFactory: () => new KeyValueStore() },
         { provide: StateMachine, useExisting: KeyValueStore },
         EventLog,
@@ -49,7 +52,7 @@ export class ConsensusModule {
         NodeMetrics,
         PeerMetrics,
       ],
-      exports: [KeyValueStore, NodeLifecycle, RaftService, transport],
+      exports: [KeyValueStore, NodeLifecycle, RaftService, Scheduler, transport],
     };
   }
 }

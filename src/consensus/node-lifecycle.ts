@@ -14,6 +14,7 @@ import { isFull, isOutage } from '../ports/outage.js';
 import { PeerTransport } from '../ports/peer-transport.port.js';
 import type { ForeignGreeting } from '../ports/peer-transport.port.js';
 import type { InstanceId, NodeId } from '../raft/index.js';
+import { Scheduler } from '../ports/scheduler.port.js';
 import { SnapshotStore } from '../ports/snapshot-store.port.js';
 import { StateMachine } from '../ports/state-machine.port.js';
 import { FoundingRefusedError, damagedData } from './callers/consensus.errors.js';
@@ -76,6 +77,7 @@ export class NodeLifecycle {
     private readonly transport: PeerTransport,
     private readonly stateMachine: StateMachine,
     private readonly clock: Clock,
+    private readonly scheduler: Scheduler,
     private readonly freeSpace: FreeSpace,
     private readonly events: EventLog,
     private readonly metrics: Metrics,
@@ -284,6 +286,7 @@ export class NodeLifecycle {
         transport: this.transport,
         stateMachine: this.stateMachine,
         clock: this.clock,
+        scheduler: this.scheduler,
         freeSpace: this.freeSpace,
         events: this.events,
         metrics: this.metrics,

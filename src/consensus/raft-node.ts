@@ -10,6 +10,7 @@ import type { LogWrite } from '../ports/log-store.port.js';
 import type { Divergence, PeerMessage } from '../ports/member-messages.js';
 import { isFull } from '../ports/outage.js';
 import type { PeerTransport } from '../ports/peer-transport.port.js';
+import type { Scheduler } from '../ports/scheduler.port.js';
 import type { StateMachine } from '../ports/state-machine.port.js';
 import type { LogIndex, NodeId, SnapshotTask, StatusChange } from '../raft/index.js';
 import { logLimits, proposalOrigin, RaftCore } from '../raft/index.js';
@@ -36,6 +37,7 @@ export interface NodeParts {
   readonly transport: PeerTransport;
   readonly stateMachine: StateMachine;
   readonly clock: Clock;
+  readonly scheduler: Scheduler;
   readonly freeSpace: FreeSpace;
   readonly events: EventLog;
   readonly metrics: Metrics;
@@ -72,12 +74,17 @@ export class RaftNode implements LoopEffects {
     private readonly parts: NodeParts,
     loaded: LoadedState,
   ) {
-    const { settings, stores, stateMachine, clock, freeSpace, metrics } = parts;
+    const { settings, stores, stateMachine, clock, scheduler, freeSpace, metrics } = parts;
     const { identity, durable } = loaded;
     const config = coreConfig(settings, identity, stateMachine);
     this.core = new RaftCore(config, new Random(randomInt(2 ** 32)), durable);
     const { submit, fail } = this;
-    const room = { freeSpace, reserveBytes: settings.storageReserveBytes, memoryBytes: settings.memoryBytes };
+    const room = {
+      scheduler,
+      freeSpace,
+      reserveBytes: settings.storageReserveBytes,
+      memoryBytes: settings.memoryBytes,
+    };
     this.snapshots = new SnapshotWorker(stores.snapshots, stateMachine, { submit, fail, metrics }, room);
     this.loop = new RaftLoop({
       core: this.core,

@@ -39,6 +39,8 @@ export type ReadLevel = 'stale' | 'default' | 'consistent';
 export interface RequestOptions {
   /** Milliseconds from now after which the caller no longer waits. */
   readonly timeoutMs: number;
+  /** Milliseconds from now for which the leader may hold a bulk write back. Default: `timeoutMs`. */
+  readonly queueMs?: number;
   /** How many writes or reads of clients the metrics count for it. Default: 1. */
   readonly operations?: number;
 }
@@ -321,24 +323,6 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
     return this.lifecycle.node?.core.state.log.bytes ?? 0;
   }
 
-  /** Whether new writes would wait behind a wide entry (ADR 29). */
-  get hasWideEntry(): boolean {
-    return this.lifecycle.node?.core.state.hasWideEntry ?? false;
-  }
-
-  /** Whether this node has proposed or received a write that it has not applied yet. */
-  get hasPendingWrites(): boolean {
-    const { node } = this.lifecycle;
-    return (
-      node !== null && (node.loop.proposals.size > 0 || node.core.state.log.lastIndex > node.core.state.applyingIndex)
-    );
-  }
-
-  /** Whether an entry is being applied in steps. */
-  get isWithinEntry(): boolean {
-    return this.lifecycle.node?.loop.isWithinEntry ?? false;
-  }
-
   /** The members as far as this node knows. */
   get configuration(): Configuration {
     return this.lifecycle.node?.core.state.configuration ?? Configuration.empty;
@@ -375,7 +359,8 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
     metered = (caller: Caller<unknown>): Caller<unknown> => caller,
   ): Promise<unknown> {
     return this.ask((node, caller: Caller<unknown>, deadlineMs) => {
-      node.loop.proposals.add(content, metered(caller), deadlineMs);
+      const queueUntilMs = this.clock.nowMs() + (options.queueMs ?? options.timeoutMs);
+      node.loop.proposals.add(content, metered(caller), deadlineMs, queueUntilMs);
     }, options);
   }
 

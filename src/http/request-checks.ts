@@ -3,6 +3,7 @@ import { SETTINGS } from '../config/config.module.js';
 import type { Settings } from '../config/table/settings.js';
 import { RaftService } from '../consensus/raft.service.js';
 import { Metrics } from '../metrics/metrics.js';
+import { Scheduler } from '../ports/scheduler.port.js';
 import { JwtVerifier } from '../services/jwt/jwt-verifier.js';
 import { problemAnswer } from './answers/problem-answer.js';
 import type { AnswerSender } from './answers/send-answer.js';
@@ -51,7 +52,8 @@ export function addRequestChecks(app: NestFastifyApplication, adapter: HttpAdapt
     route.onRequest = [route.onRequest ?? [], ofRoute].flat().filter((check) => check !== null);
   });
 
-  guardBodies(instance, sender, { budget: budgets.request, timeoutMs: settings.httpRequestTimeoutMs });
+  const scheduler = app.get(Scheduler, { strict: false });
+  guardBodies(instance, sender, { budget: budgets.request, scheduler, timeoutMs: settings.httpRequestTimeoutMs });
 }
 
 function requireCertificate(sender: AnswerSender): RequestCheck {

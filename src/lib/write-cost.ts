@@ -7,12 +7,6 @@ export const bulkCostMax = 8 * 2 ** 20;
 /** The cost of the bulk writes that may be in the log unapplied. A small write waits until they are sent, stored and applied. */
 export const unappliedCostMax = bulkCostMax / 2;
 
-/**
- * The longest wait of a bulk write at each of its two queues. Together they stay below `retentionMarginMs`, or a retry could outlast
- * the record of its first attempt and be applied again.
- */
-export const bulkWaitMsMax = 10_000;
-
 /** A key takes about as much time to apply, and as much memory while it is decoded, as this many bytes of a value. */
 const keyCostBytes = 400;
 

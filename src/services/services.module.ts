@@ -7,7 +7,7 @@ import { Authenticator } from './auth/authenticator.js';
 import { NodeSecrets } from './auth/node-secrets.js';
 import { OpenRequests } from './auth/open-requests.js';
 import { Visitors } from './auth/visitors.js';
-import { BulkWrites } from './gateway/bulk-writes.js';
+import { Admission } from './gateway/admission.js';
 import { Gateway } from './gateway/gateway.js';
 import { ReadBarrier } from './gateway/read-barrier.js';
 import { JwtVerifier } from './jwt/jwt-verifier.js';
@@ -35,9 +35,9 @@ import { WatchService } from './watch/watch.service.js';
 
 const exported = [
   Access,
+  Admission,
   AuditLog,
   Authenticator,
-  BulkWrites,
   ClientLimits,
   Gateway,
   HistoryNotes,

@@ -34,6 +34,9 @@ export const bulkShapes = {
   }),
 } satisfies Record<string, () => BulkShape>;
 
+/** These have more than 10,000 keys, beside which no latency is promised. */
+export const widestShapeNames: readonly string[] = ['small-keys', 'tiny-keys', 'shuffled-keys'];
+
 export const bulkShapeNames = Object.keys(bulkShapes) as (keyof typeof bulkShapes)[];
 
 function overwriting(request: BenchRequest): BulkShape {

@@ -7,7 +7,7 @@ import { metricOf, urlOf, withRaftdb } from '../systems/raftdb.js';
 import type { RaftdbCluster } from '../systems/raftdb.js';
 import { smallPut, underBulkLoad } from './bulk-load.js';
 import type { BulkFigures } from './bulk-load.js';
-import { bulkShapeNames, bulkShapes } from './bulk-requests.js';
+import { bulkShapeNames, bulkShapes, widestShapeNames } from './bulk-requests.js';
 import type { BulkShape } from './bulk-requests.js';
 import { cappedNodes } from './capped-nodes.js';
 import type { MemoryCap } from './capped-nodes.js';
@@ -35,7 +35,7 @@ interface Row extends BulkFigures {
   readonly newTerms: number;
 }
 
-/** Fills three nodes of limited memory, and sends them the requests that are largest once decoded. A kill sets the exit code. */
+/** Fills three nodes of limited memory, and sends them the requests that are largest once decoded. A kill or an election sets the exit code. */
 export async function bulk(size: Size): Promise<Required<Findings>> {
   const { groups, cap, shape } = cappedNodes(size);
   const memoryMib = size['memory-mib'];
@@ -44,12 +44,14 @@ export async function bulk(size: Size): Promise<Required<Findings>> {
     console.log(`${name} from ${size.connections} connections ...`);
     rows[name] = await withRaftdb(shape, (cluster) => measure(cluster, bulkShapes[name](), { size, groups }));
   }
-  if (Object.values(rows).some(({ kills }) => kills > 0)) {
+  if (Object.values(rows).some(({ kills, newTerms }) => kills + newTerms > 0)) {
     process.exitCode = 1;
   }
   const goals = Object.entries(rows).flatMap(([name, row]) => [
     atMost(1, `${name}, peak memory: ${memoryMib} MiB`, Math.max(row.leaderPeakMib, row.followerPeakMib) / memoryMib),
-    atMost(1, `${name}, longest small PUT: ${SMALL_PUT_MS_MAX} ms`, row.smallPutMaxMs / SMALL_PUT_MS_MAX),
+    ...(widestShapeNames.includes(name)
+      ? []
+      : [atMost(1, `${name}, longest small PUT: ${SMALL_PUT_MS_MAX} ms`, row.smallPutMaxMs / SMALL_PUT_MS_MAX)]),
     atLeast(1, `${name}, successful requests: one for each connection`, row.succeeded / size.connections),
   ]);
   return { tables: { [`bulk requests to a full store of ${memoryMib} MiB (${cap})`]: rows }, goals };

@@ -14,7 +14,7 @@ interface Settled {
 
 function newPending(countMax = 10): {
   pending: PendingProposals;
-  ask: (deadlineMs?: number, firstByte?: number) => Settled;
+  ask: (deadlineMs?: number, firstByte?: number, queueUntilMs?: number) => Settled;
 } {
   const pending = new PendingProposals('me.1', {
     countMax,
@@ -22,7 +22,7 @@ function newPending(countMax = 10): {
     isUrgent: (command) => command[0] === urgent,
     retryMs: 2000,
   });
-  const ask = (deadlineMs = 100, firstByte = 0): Settled => {
+  const ask = (deadlineMs = 100, firstByte = 0, queueUntilMs = deadlineMs): Settled => {
     const settled: Settled = { value: undefined, code: null };
     const caller = {
       resolve: (value: unknown): void => {
@@ -32,7 +32,7 @@ function newPending(countMax = 10): {
         settled.code = error.code;
       },
     };
-    pending.add({ kind: 'command', data: new Uint8Array(10).fill(firstByte, 0, 1) }, caller, deadlineMs);
+    pending.add({ kind: 'command', data: new Uint8Array(10).fill(firstByte, 0, 1) }, caller, deadlineMs, queueUntilMs);
     return settled;
   };
   return { pending, ask };
@@ -62,9 +62,9 @@ describe('PendingProposals', () => {
     expect(pending.takeBatch().proposals).toHaveLength(1);
   });
 
-  it('gives a held write up within the margin of idempotent retries, however long its caller waits', () => {
+  it('gives a held write up before its time to queue ends, however long its caller waits', () => {
     const { pending, ask } = newPending();
-    const caller = ask(600_000);
+    const caller = ask(600_000, 0, 11_000);
     let nowMs = 0;
     while (caller.code === null && nowMs < 600_000) {
       const { proposals } = pending.takeBatch();

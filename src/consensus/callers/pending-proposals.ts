@@ -1,5 +1,4 @@
 import { Numbered } from '../../lib/numbered.js';
-import { bulkWaitMsMax } from '../../lib/write-cost.js';
 import type {
   Entry,
   LogIndex,
@@ -37,8 +36,8 @@ interface Waiting {
   readonly observer: ProposalObserver | undefined;
   readonly deadlineMs: number;
   readonly bytes: number;
-  /** When the leader first returned it after holding it back. */
-  returnedMs: number | null;
+  /** Until when the leader may hold it back. */
+  readonly queueUntilMs: number;
   /** The term in which it is appended or never; null before it is proposed. */
   term: Term | null;
   /** Index of its entry, null while that is not known. */
@@ -54,7 +53,7 @@ export interface ProposalLimits {
   readonly bytesMax: number;
   /** Whether a command is taken above the limits too. */
   readonly isUrgent: (command: Uint8Array) => boolean;
-  /** A command that the leader has held back and returned is proposed again if its caller waits at least this much longer. */
+  /** A command that the leader has held back and returned is proposed again if it may queue at least this much longer. */
   readonly retryMs: number;
 }
 
@@ -89,7 +88,7 @@ export class PendingProposals {
   ) {}
 
   /** Adds a caller; rejects it at once where too many wait, or if the node has stopped. */
-  add(content: Content, caller: Caller<unknown>, deadlineMs: number): void {
+  add(content: Content, caller: Caller<unknown>, deadlineMs: number, queueUntilMs = deadlineMs): void {
     if (this.isClosed) {
       caller.reject(new ShuttingDownError('the node has stopped; the request was not proposed'));
       return;
@@ -102,7 +101,7 @@ export class PendingProposals {
     this.bytesWaiting += bytes;
     const observer = content.kind === 'command' ? content.observer : undefined;
     this.isObserved ||= observer !== undefined;
-    this.queued.push({ content, caller, observer, deadlineMs, bytes, returnedMs: null, term: null, index: null });
+    this.queued.push({ content, caller, observer, deadlineMs, bytes, queueUntilMs, term: null, index: null });
   }
 
   /** Whether a further command would be refused, however short it is. */
@@ -249,10 +248,8 @@ export class PendingProposals {
   }
 
   /** Null if it may be proposed again. Held past its deadline, it would end with an unknown outcome. */
-  private heldTooLong(waiting: Waiting): ConsensusError | null {
-    waiting.returnedMs ??= this.nowMs;
-    const untilMs = Math.min(waiting.deadlineMs, waiting.returnedMs + bulkWaitMsMax);
-    return untilMs - this.nowMs < this.limits.retryMs
+  private heldTooLong({ queueUntilMs }: Waiting): ConsensusError | null {
+    return queueUntilMs - this.nowMs < this.limits.retryMs
       ? new OverloadedError('large writes arrive faster than the cluster stores them')
       : null;
   }

@@ -10,8 +10,6 @@ export interface SnapshotPlan {
   readonly pieces: SnapshotPieces;
   /** Whether writes are about to wait for this snapshot, so that pausing for them gains nothing. */
   readonly isUrgent?: () => boolean;
-  /** Whether requests wait behind a large entry that is being applied: the snapshot then leaves the processor to it. */
-  readonly isInTheWay?: () => boolean;
   /** The snapshot takes at most about this many bytes. */
   readonly bytesMax?: number;
 }

@@ -11,6 +11,7 @@ import { idempotencyLimits } from '../../state-machine/index.js';
 import { StorageError } from '../../storage/errors/storage.errors.js';
 import type { RaftInput } from '../contract/raft-input.js';
 import { Metrics } from '../../metrics/metrics.js';
+import { SliceScheduler } from '../loop/slice-scheduler.js';
 import { SnapshotWorker } from './snapshot-worker.js';
 
 class SettableSpace extends FreeSpace {
@@ -56,7 +57,12 @@ beforeEach(async () => {
       },
       metrics: new Metrics(),
     },
-    { freeSpace: space, reserveBytes: 800, memoryBytes: 64 * 2 ** 20 },
+    {
+      freeSpace: space,
+      reserveBytes: 800,
+      memoryBytes: 64 * 2 ** 20,
+      scheduler: new SliceScheduler({ nowMs: () => 0 }),
+    },
   );
 });
 

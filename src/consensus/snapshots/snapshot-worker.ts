@@ -5,6 +5,7 @@ import { sizeText } from '../../lib/size-text.js';
 import type { Metrics } from '../../metrics/metrics.js';
 import type { FreeSpace } from '../../ports/free-space.port.js';
 import { isFull } from '../../ports/outage.js';
+import type { Scheduler } from '../../ports/scheduler.port.js';
 import type { SnapshotStore } from '../../ports/snapshot-store.port.js';
 import type { StateMachine, StateRestore } from '../../ports/state-machine.port.js';
 import type { SnapshotMetadata, SnapshotTask } from '../../raft/index.js';
@@ -33,7 +34,7 @@ export class SnapshotWorker {
   /**
    * @param submit - Takes the input that ends a task.
    * @param fail - Called once the store fails: the node cannot go on.
-   * @param room - The free space, how much of it is reserved, and the memory of the node.
+   * @param room - The free space, how much of it is reserved, and the memory and the time of the node.
    */
   constructor(
     private readonly store: SnapshotStore,
@@ -47,6 +48,7 @@ export class SnapshotWorker {
       readonly freeSpace: FreeSpace;
       readonly reserveBytes: number;
       readonly memoryBytes: number;
+      readonly scheduler: Scheduler;
     },
   ) {
     this.disk = new SnapshotRoom(store, room);
@@ -152,7 +154,9 @@ export class SnapshotWorker {
   private async write(plan: SnapshotPlan): Promise<SnapshotMetadata | null> {
     try {
       const { bytesMax = Infinity } = plan;
-      const metadata = await writeSnapshot(this.store, plan, (chunk) => this.disk.require(chunk, bytesMax));
+      const metadata = await writeSnapshot(this.store, plan, this.room.scheduler, (chunk) =>
+        this.disk.require(chunk, bytesMax),
+      );
       await unlessFull(this.disk.release());
       return metadata;
     } catch (error) {

@@ -111,7 +111,6 @@ export class Snapshotter {
       },
       pieces: this.parts.stateMachine.snapshot(),
       bytesMax: this.startedBytes,
-      isInTheWay: () => this.applier.isWithinEntry,
       isUrgent: () => log.bytes > this.parts.limits.logBytesMax * logLimits.bulk,
     });
   }

@@ -1,8 +1,8 @@
 import { performance } from 'node:perf_hooks';
 import { ByteWriter } from '../../lib/bytes.js';
+import type { Scheduler } from '../../ports/scheduler.port.js';
 import type { SnapshotStore } from '../../ports/snapshot-store.port.js';
 import type { SnapshotMetadata } from '../../raft/index.js';
-import { LoopShare } from '../contract/loop-share.js';
 import type { SnapshotPlan } from '../contract/loop-effects.js';
 
 /** Bytes of a chunk at most: a row of the store, a message to a follower, and no longer than the state machine reads. */
@@ -10,9 +10,6 @@ const chunkBytesMax = 256 * 1024;
 
 /** Milliseconds of work between two pauses for requests. */
 const WORK_MS = 1;
-
-/** Beside a large entry, the snapshot pauses as if it had worked this long. */
-const YIELD_MS = 50;
 
 /**
  * Writes a state of this node, with pauses for requests, and makes it the newest snapshot, durable when the promise
@@ -23,12 +20,13 @@ const YIELD_MS = 50;
 export async function writeSnapshot(
   store: SnapshotStore,
   plan: SnapshotPlan,
+  scheduler: Scheduler,
   beforeChunk: (chunk: number) => Promise<void> = () => Promise.resolve(),
 ): Promise<SnapshotMetadata> {
   let chunkCount = 0;
   let byteCount = 0;
   await store.begin('local');
-  for await (const chunk of chunksOf(plan)) {
+  for await (const chunk of chunksOf(plan, scheduler)) {
     await beforeChunk(chunkCount);
     await store.write('local', chunkCount, chunk);
     chunkCount += 1;
@@ -40,8 +38,7 @@ export async function writeSnapshot(
 }
 
 /** Joins the pieces to chunks, with pauses. Each chunk overwrites the one before it. */
-async function* chunksOf({ pieces, isUrgent, isInTheWay }: SnapshotPlan): AsyncGenerator<Uint8Array, void> {
-  const share = new LoopShare();
+async function* chunksOf({ pieces, isUrgent }: SnapshotPlan, scheduler: Scheduler): AsyncGenerator<Uint8Array, void> {
   const chunk = new ByteWriter(chunkBytesMax);
   let workMs = 0;
   for (const [piece, pieceMs] of timed(pieces)) {
@@ -52,8 +49,9 @@ async function* chunksOf({ pieces, isUrgent, isInTheWay }: SnapshotPlan): AsyncG
     chunk.raw(piece);
     workMs += pieceMs;
     if (workMs >= WORK_MS) {
-      const restMs = isUrgent?.() === true ? 0 : workMs;
-      await share.rest(isInTheWay?.() === true ? YIELD_MS : restMs);
+      await new Promise<void>((resume) => {
+        scheduler.pause(isUrgent?.() === true ? 0 : workMs, resume);
+      });
       workMs = 0;
     }
   }

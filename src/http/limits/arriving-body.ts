@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
+import type { Scheduler } from '../../ports/scheduler.port.js';
 import { Problem } from '../../services/call/problem.js';
-import type { TimeSlices } from '../../services/call/time-slices.js';
 import { PROVEN_BYTES, ranks, SMALL_BODY_BYTES } from '../answers/flow/byte-budget.js';
 import type { ByteBudget, Transfer, Waiter } from '../answers/flow/byte-budget.js';
 
@@ -26,8 +26,7 @@ export interface BodyLimits {
   readonly budget: ByteBudget;
   /** Oldest first. */
   readonly waiting: Set<ArrivingBody>;
-  /** Complete bodies that wait to be parsed. */
-  readonly parsing: TimeSlices;
+  readonly scheduler: Scheduler;
   readonly timeoutMs: number;
   readonly lateProblem: Problem;
 }
@@ -78,7 +77,7 @@ export class ArrivingBody implements Transfer, Waiter {
   /** Frees the room. Call it when the response is over. */
   release(): void {
     this.stopReading();
-    this.limits.parsing.cancel(this.deliver);
+    this.limits.scheduler.cancel('parse', this.deliver);
     this.pieces = [];
     this.hold(0);
   }
@@ -102,16 +101,16 @@ export class ArrivingBody implements Transfer, Waiter {
   };
 
   private readonly complete = (): void => {
-    const { budget, parsing } = this.limits;
+    const { budget, scheduler } = this.limits;
     this.stopReading();
     if (this.movedBytes <= SMALL_BODY_BYTES) {
       this.deliver();
-    } else if (this.blockedBytes === 0 && budget.isFull && parsing.queuedCount >= WAITING_BODIES_MIN) {
+    } else if (this.blockedBytes === 0 && budget.isFull && scheduler.queuedCount('parse') >= WAITING_BODIES_MIN) {
       // It came in one piece, without asking for room.
       this.refuse(noRoom);
     } else {
       this.hold(this.movedBytes);
-      parsing.start(this.deliver);
+      scheduler.enqueue('parse', this.deliver);
     }
   };
 

@@ -1,7 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { Problem } from '../../services/call/problem.js';
-import { TimeSlices } from '../../services/call/time-slices.js';
 import { SMALL_BODY_BYTES } from '../answers/flow/byte-budget.js';
 import { problemAnswer } from '../answers/problem-answer.js';
 import type { AnswerSender } from '../answers/send-answer.js';
@@ -19,10 +18,10 @@ const ARRIVED_TYPE = 'application/x-arrived';
 export function guardBodies(
   instance: FastifyInstance,
   sender: AnswerSender,
-  { budget, timeoutMs }: Pick<BodyLimits, 'budget' | 'timeoutMs'>,
+  { budget, scheduler, timeoutMs }: Pick<BodyLimits, 'budget' | 'scheduler' | 'timeoutMs'>,
 ): void {
   const lateProblem = new Problem('REQUEST_TIMEOUT', `Send the whole body within ${timeoutMs} ms.`);
-  const limits: BodyLimits = { budget, timeoutMs, lateProblem, waiting: new Set(), parsing: new TimeSlices() };
+  const limits: BodyLimits = { budget, timeoutMs, lateProblem, waiting: new Set(), scheduler };
   instance.addContentTypeParser(ARRIVED_TYPE, (_request, payload, done) => {
     done(null, payload.read(payload.readableLength));
   });

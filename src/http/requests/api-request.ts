@@ -2,9 +2,9 @@ import { randomBytes } from 'node:crypto';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { createParamDecorator } from '@nestjs/common';
 import type { ExecutionContext } from '@nestjs/common';
-import type { FastifyRequest } from 'fastify';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { Credentials } from '../../services/auth/credentials.js';
-import { Deadline } from '../../services/call/call.js';
+import { Deadline, queueMsMax } from '../../services/call/call.js';
 import type { Call, Caller, Client } from '../../services/call/call.js';
 import type { Timeline } from '../../services/call/timeline.js';
 import { QueryParser } from './query-parameters.js';
@@ -55,6 +55,7 @@ export class ApiRequest extends HttpCaller implements Call {
   constructor(
     request: FastifyRequest,
     readonly query: QueryParameters,
+    private readonly reply: Pick<FastifyReply, 'elapsedTime'>,
   ) {
     super(request);
   }
@@ -109,9 +110,22 @@ export class ApiRequest extends HttpCaller implements Call {
     return this.request.isMember;
   }
 
-  /** Starts at its first use, after the body was parsed. @throws Problem INVALID_PARAMETER for a wrong `timeout`. */
+  /** Milliseconds since its headers arrived. */
+  get elapsedMs(): number {
+    return this.reply.elapsedTime;
+  }
+
+  /**
+   * Starts at its first use, after the body has arrived. A retry that states its age waits no longer for a leader than in a queue.
+   *
+   * @throws Problem INVALID_PARAMETER for a wrong `timeout`.
+   */
   get deadline(): Deadline {
-    return (this.startedDeadline ??= new Deadline(this.query.timeoutMs(this.request.defaultTimeoutMs)));
+    if (this.startedDeadline === null) {
+      const limitMs = this.headers['idempotency-age'] === undefined ? Infinity : queueMsMax;
+      this.startedDeadline = new Deadline(Math.min(this.query.timeoutMs(this.request.defaultTimeoutMs), limitMs));
+    }
+    return this.startedDeadline;
   }
 
   get timeline(): Timeline | undefined {
@@ -131,7 +145,7 @@ export class ApiRequest extends HttpCaller implements Call {
 export const ParsedRequest = createParamDecorator((_data: unknown, context: ExecutionContext): ApiRequest => {
   // `switchToHttp` would create three closures for each request.
   const request = context.getArgByIndex<FastifyRequest>(0);
-  return new ApiRequest(request, queryParserOf(context.getHandler()).parse(request.url));
+  return new ApiRequest(request, queryParserOf(context.getHandler()).parse(request.url), context.getArgByIndex(1));
 });
 
 const noBody = new Uint8Array(0);

@@ -33,9 +33,7 @@ export interface CoreConfig {
   readonly remedyOf: (command: Uint8Array) => 'purge' | 'revocation' | null;
   /** The cost of a bulk write; 0 for a command that is never held back. Pure. */
   readonly bulkCostOf: (command: Uint8Array) => number;
-  /** An entry of this cost is wide. */
-  readonly bulkCostMax: number;
-  /** A leader holds bulk writes back while those that it has not applied, or a voter not stored, cost this much. At most `bulkCostMax`. */
+  /** A leader holds bulk writes back while those that it has not applied, or a voter not stored, cost this much. */
   readonly unappliedCostMax: number;
   /** A learner is promoted when it lags by at most this many entries. */
   readonly promoteLagEntriesMax: number;

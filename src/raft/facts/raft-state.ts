@@ -1,5 +1,5 @@
 import type { Random } from '../../lib/random.js';
-import { BulkQueue } from './bulk-queue.js';
+import { BulkWindow } from './bulk-window.js';
 import type { CoreConfig } from './core-config.js';
 import { RaftLog } from './raft-log.js';
 import type { Configuration } from './configuration.js';
@@ -96,7 +96,7 @@ export class RaftState {
   /** Tick at which this node became leader, and time of the log then, less what does not count since. */
   leaderClock = { tick: 0, timeMs: 0 };
   readonly forwardLedger = new ForwardLedger();
-  readonly bulk = new BulkQueue();
+  readonly bulk = new BulkWindow();
 
   // Followers.
   /** Clients follow the changes on this node. */
@@ -105,8 +105,6 @@ export class RaftState {
   receiving: ReceivingSnapshot | null = null;
   /** A commit index, and the tick at which it was known. It is replaced once it is applied. */
   applyMark = { index: 0, tick: 0 };
-  /** The last entry that alone costs `bulkCostMax`. */
-  wideEntryIndex: LogIndex = 0;
   /** Time of the last entry of the log, kept over compaction. */
   lastEntryTimeMs: number;
 
@@ -162,11 +160,6 @@ export class RaftState {
     }
     const committed = log.configurationAsOf(commitIndex);
     return committed.isVoter(config.nodeId) && committed.knows(config.nodeId, config.instanceId);
-  }
-
-  /** Whether the log has a wide entry that is not applied yet. */
-  get hasWideEntry(): boolean {
-    return this.lastApplied < Math.min(this.wideEntryIndex, this.log.lastIndex);
   }
 
   get isLeader(): boolean {

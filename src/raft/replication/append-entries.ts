@@ -2,7 +2,7 @@ import { assert } from '../../lib/assert.js';
 import type { AppendEntries, Heartbeat } from '../facts/messages.js';
 import type { RaftState } from '../facts/raft-state.js';
 import type { Entry, LogIndex, NodeId, Term } from '../facts/types.js';
-import { needsPause, noteReceived } from './back-pressure.js';
+import { needsPause } from './window.js';
 
 /**
  * Appends what the leader sent and answers once it is durable (Raft paper §5.3, AppendEntries RPC).
@@ -77,7 +77,6 @@ function appendNew(state: RaftState, entries: readonly Entry[]): void {
   }
   for (const entry of entries.slice(firstNew)) {
     state.log.append(entry);
-    noteReceived(state, entry);
   }
   state.lastEntryTimeMs = state.log.entry(state.log.lastIndex)?.timeMs ?? state.lastEntryTimeMs;
 }

@@ -1,9 +1,9 @@
-import type { HeldProposal } from '../facts/bulk-queue.js';
+import type { HeldProposal } from '../facts/bulk-window.js';
 import { proposalOrigin } from '../facts/core-config.js';
 import type { Proposal, ProposalRefusal, Propose, ProposeResponse } from '../facts/messages.js';
 import type { RaftState } from '../facts/raft-state.js';
 import type { LogIndex } from '../facts/types.js';
-import { bulkAllowance } from './back-pressure.js';
+import { bulkAllowance } from './window.js';
 import { appendAsLeader } from './leader-log.js';
 import { hasLogRoom } from './log-room.js';
 import { noteAwaited } from './replicate.js';
@@ -87,10 +87,6 @@ export function appendHeld(state: RaftState): void {
     reportHeld(state, held, decided);
     if (decided.kind === 'accepted') {
       bulk.noteAppended(decided.index, held.cost, state.now);
-      if (held.cost >= state.config.bulkCostMax) {
-        state.wideEntryIndex = decided.index;
-        bulk.wide = { sinceTick: state.now, busyTick: state.now };
-      }
       allowance = currentAllowance();
     }
   }

@@ -1,3 +1,4 @@
+import { retentionMarginMs } from '../../api/retries.js';
 import type { Timeline } from './timeline.js';
 
 /** Who makes a request, whatever protocol it came by. */
@@ -32,18 +33,31 @@ export interface Client {
   readonly jwt?: { readonly boundName: string; readonly endsMs: number };
 }
 
+/**
+ * How long a write may queue on its way into the log, in all queues together. A retry that outlasted the record of its first attempt
+ * would be applied again. The last third of the margin is left for the network and for the leader's window.
+ */
+export const queueMsMax = (retentionMarginMs * 2) / 3;
+
 /** When the time of a request is over. Everything that the request waits for shares it. */
 export class Deadline {
-  private readonly endMs: number;
+  private readonly startMs = performance.now();
 
-  /** @param timeoutMs - Milliseconds from now. */
-  constructor(timeoutMs: number) {
-    this.endMs = performance.now() + timeoutMs;
-  }
+  /** @param totalMs - Milliseconds from now. */
+  constructor(private readonly totalMs: number) {}
 
   /** Milliseconds that are left, at least 1. */
   get timeoutMs(): number {
-    return Math.max(1, this.endMs - performance.now());
+    return this.leftOf(this.totalMs);
+  }
+
+  /** The part of them for which a write may still queue. */
+  get queueMs(): number {
+    return this.leftOf(Math.min(this.totalMs, queueMsMax));
+  }
+
+  private leftOf(ms: number): number {
+    return Math.max(1, this.startMs + ms - performance.now());
   }
 }
 

@@ -1,7 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { gatewayOver } from '../../../test/support/gateway.js';
 import { KeyValueStore } from '../../state-machine/index.js';
-import { proposalDelayMs } from './proposal-delay.js';
 
 const raft = {
   proposeOwn: (data: Uint8Array): Promise<unknown> =>
@@ -28,14 +27,4 @@ describe('the result of a command', () => {
     const own = { command: { kind: 'rights', step: 'root', digest: 'no digest', replaces: false } } as const;
     await expect(gatewayOver(raft).proposeOwn(own, options, { noted: () => 'done' })).rejects.toThrow('malformed');
   });
-});
-
-it.each([
-  ['a few large values', 2, 5000, 3, 2],
-  ['a wide put', 24, 5000, 3, 182],
-  ['a wide put on a single node', 24, 5000, 1, 2],
-  ['a wide put with a short timeout', 24, 700, 3, 102],
-  ['the widest put', 900, 60_000, 3, 752],
-])('the delay before proposing is bounded for %s', (_name, costMib, timeoutMs, memberCount, delayMs) => {
-  expect(proposalDelayMs({ putCost: costMib * 2 ** 20, timeoutMs, memberCount })).toBeCloseTo(delayMs);
 });

@@ -1,4 +1,3 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import { Inject, Injectable } from '@nestjs/common';
 import { SETTINGS } from '../../config/config.module.js';
 import { budgetOf } from '../../config/table/memory-budget.js';
@@ -24,7 +23,6 @@ import type { Call, Client } from '../call/call.js';
 import { checkDeadline, needsCheck, violationProblem, violationsOf } from '../validation/check-command.js';
 import type { Violations } from '../validation/check-command.js';
 import { validationBusy, Validator } from '../validation/validator.js';
-import { promptBytesMax, proposalDelayMs } from './proposal-delay.js';
 import { ReadBarrier } from './read-barrier.js';
 import { isSharedRefusal, refusalProblem, upgradePending } from './refusals.js';
 import type { SharedRefusal } from './refusals.js';
@@ -183,15 +181,8 @@ export class Gateway {
     if (refusal !== null) {
       return Promise.resolve(refusal);
     }
-    const data = encodeCommand(envelope);
-    const propose = (): Promise<CommandResult> =>
-      this.raft.propose(data, optionsOf(call, envelope.command), call.timeline) as Promise<CommandResult>;
-    if (data.length <= promptBytesMax) {
-      return propose();
-    }
-    const putCost = envelope.command.kind === 'put' ? this.store.bulkCostOf(data) : 0;
-    const memberCount = this.raft.configuration.members.length;
-    return pause(proposalDelayMs({ putCost, timeoutMs: call.deadline.timeoutMs, memberCount })).then(propose);
+    const options = optionsOf(call, envelope.command);
+    return this.raft.propose(encodeCommand(envelope), options, call.timeline) as Promise<CommandResult>;
   }
 }
 
@@ -205,7 +196,9 @@ interface ClientWork<R> {
 }
 
 function optionsOf({ deadline }: Call, command: Command): RequestOptions {
-  return command.kind === 'batch' ? { timeoutMs: deadline.timeoutMs, operations: command.writes.length } : deadline;
+  return command.kind === 'batch'
+    ? { timeoutMs: deadline.timeoutMs, queueMs: deadline.queueMs, operations: command.writes.length }
+    : deadline;
 }
 
 function isUnauthenticated({ kind }: CommandResult): boolean {

@@ -3,10 +3,10 @@ import { Injectable } from '@nestjs/common';
 import { OverloadedError, ReadTimeoutError, StartingError } from '../../consensus/callers/consensus.errors.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { ReadLevel } from '../../consensus/raft.service.js';
+import { Scheduler } from '../../ports/scheduler.port.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 import { Deadline } from '../call/call.js';
 import type { Call } from '../call/call.js';
-import { TimeSlices } from '../call/time-slices.js';
 import { upgradePending } from './refusals.js';
 
 /** How current the state must be for a read. */
@@ -30,11 +30,11 @@ const pollingIntervalMs = 20;
 export class ReadBarrier {
   /** Shared by all reads that wait for a busy store. */
   private settling: Promise<void> | null = null;
-  private readonly scans = new TimeSlices(() => this.raft.hasPendingWrites);
 
   constructor(
     private readonly raft: RaftService,
     private readonly store: KeyValueStore,
+    private readonly scheduler: Scheduler,
   ) {}
 
   /** Resolves in the turn in which the store may be read. @throws Problem UPGRADE_PENDING below `featureLevel`. */
@@ -70,13 +70,16 @@ export class ReadBarrier {
       const isReadable = !this.store.isBusy && this.store.revision() >= revision;
       return isReadable ? read() : this.scan(call, freshness, featureLevel, read);
     };
-    if (this.scans.mayRunNow()) {
-      return attempt();
-    }
-    call.timeline?.enter('read');
     return new Promise((resolve, reject) => {
+      const run = (): void => {
+        resolve(attempt());
+      };
+      if (this.scheduler.tryRun(run)) {
+        return;
+      }
+      call.timeline?.enter('read');
       const refuse = (): void => {
-        this.scans.cancel(step);
+        this.scheduler.cancel('scan', step);
         reject(new OverloadedError('too many large reads are pending on this node'));
       };
       const timer = setTimeout(refuse, call.deadline.timeoutMs);
@@ -86,10 +89,10 @@ export class ReadBarrier {
         if (call.deadline.timeoutMs <= 1 || call.isGone()) {
           refuse();
         } else {
-          resolve(attempt());
+          run();
         }
       };
-      this.scans.run(step);
+      this.scheduler.enqueue('scan', step);
     });
   }
 

@@ -1,21 +1,18 @@
-import { Inject, Injectable } from '@nestjs/common';
-import { SETTINGS } from '../../config/config.module.js';
-import type { Settings } from '../../config/table/settings.js';
+import { Injectable } from '@nestjs/common';
 import { RaftService } from '../../consensus/raft.service.js';
 import { assert } from '../../lib/assert.js';
-import { bulkWaitMsMax } from '../../lib/write-cost.js';
 import { batchLevel, KeyValueStore, needsOf, readBatchResults } from '../../state-machine/index.js';
 import type { BatchCommand, BatchResult, BatchWrite, Idempotency } from '../../state-machine/index.js';
 import { describeCommand, endOf } from '../auth/audit-entry.js';
 import { AuditLog } from '../auth/audit-log.js';
 import type { Call } from '../call/call.js';
-import { Problem } from '../call/problem.js';
+import type { Problem } from '../call/problem.js';
+import { Admission } from '../gateway/admission.js';
 import { Gateway } from '../gateway/gateway.js';
 import type { Handlers } from '../gateway/gateway.js';
 import { ReadBarrier } from '../gateway/read-barrier.js';
 import { refusalProblem, upgradePending } from '../gateway/refusals.js';
 import { requiredLevel } from '../gateway/required-level.js';
-import { WriteTurns } from '../gateway/write-turns.js';
 import { ClientLimits } from '../limits/client-limits.js';
 import { violationProblem } from '../validation/check-command.js';
 import type { Violations } from '../validation/check-command.js';
@@ -24,7 +21,7 @@ import type { WriteResult } from './key.service.js';
 /** Null: the attempt that took effect left this write out. */
 export type WriteOutcome = WriteResult | Problem | null;
 
-interface Admission {
+interface BatchSummary {
   /** Of the operations that are not skipped, and of the writes among them. */
   readonly count: number;
   readonly writeCount: number;
@@ -37,17 +34,9 @@ const handlers: Handlers<BatchCommand, ReadonlyMap<number, BatchResult>> = {
   batch: ({ results }) => readBatchResults(results),
 };
 
-const busy = new Problem(
-  'OVERLOADED',
-  'Too many writes of batches are pending; nothing was changed. Retry after the time in Retry-After.',
-);
-
 /** Admits batches and replicates their writes (ADR 31). `KeyService.getEach` serves their reads. */
 @Injectable()
 export class BatchService {
-  /** Batches have room of their own, so that a few of them do not crowd out the writes and locks of other clients. */
-  private readonly turns: WriteTurns;
-
   constructor(
     private readonly raft: RaftService,
     private readonly store: KeyValueStore,
@@ -55,20 +44,8 @@ export class BatchService {
     private readonly barrier: ReadBarrier,
     private readonly limits: ClientLimits,
     private readonly audit: AuditLog,
-    @Inject(SETTINGS) { proposalsPendingMax }: Settings,
-  ) {
-    this.turns = new WriteTurns({
-      costMax: proposalsPendingMax,
-      countMax: Infinity,
-      waitersMax: proposalsPendingMax,
-      // A large batch also waits at both queues of bulk writes, and all three must end within the margin of a retry.
-      waitMsMax: bulkWaitMsMax / 2,
-      refuse: (writes) => {
-        raft.noteRefusal(writes);
-        return busy;
-      },
-    });
-  }
+    private readonly admission: Admission,
+  ) {}
 
   /**
    * Checks the feature level without waiting for it, since clients have an alternative, and charges the operations to their client. Writes
@@ -76,7 +53,7 @@ export class BatchService {
    *
    * @throws Problem UPGRADE_PENDING, TOO_MANY_REQUESTS; ConsensusError.
    */
-  async admit(call: Call, { count, writeCount, idempotency, isUncertain }: Admission): Promise<void> {
+  async admit(call: Call, { count, writeCount, idempotency, isUncertain }: BatchSummary): Promise<void> {
     if (this.raft.level < batchLevel) {
       await this.barrier.catchUp(call.deadline);
     }
@@ -109,7 +86,9 @@ export class BatchService {
     let violations: Violations | undefined;
     const onViolations = (found: Violations): void => void (violations = found);
     const proposal = { command: { kind: 'batch', writes }, idempotency, onViolations } as const;
-    const applied = this.turns.take(call, writes.length, () => this.gateway.propose(call, proposal, handlers));
+    const applied = this.admission.admitBatch(call, writes.length, () =>
+      this.gateway.propose(call, proposal, handlers),
+    );
     if (this.audit.isOn) {
       await Promise.all(writes.map((write) => this.auditWrite(call, write, applied)));
     }

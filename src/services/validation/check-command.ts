@@ -15,12 +15,9 @@ export type Violations = ReadonlyMap<number, SchemaViolation>;
 /** The values for one turn of the event loop, by their schemas. */
 type Part = Map<Schema, WrittenValue[]>;
 
-/** With the waits of `bulkWaitMsMax` this stays below `retentionMarginMs`, or a retry could outlast the record of its first attempt. */
-const retriedCheckMsMax = 4000;
-
 /** Until when a write may wait for the validator. */
 export function checkDeadline({ deadline }: Call, idempotency: Idempotency | null): Deadline {
-  return idempotency === null ? deadline : new Deadline(Math.min(deadline.timeoutMs, retriedCheckMsMax));
+  return idempotency === null ? deadline : new Deadline(deadline.queueMs);
 }
 
 /** Whether a command needs {@link violationsOf}. A wide put always does: its check spares every node a search of its keys. */

@@ -3,6 +3,7 @@ import type { OnModuleDestroy } from '@nestjs/common';
 import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
+import { Scheduler } from '../../ports/scheduler.port.js';
 import { KeyValueStore, lockNeed } from '../../state-machine/index.js';
 import type { Need } from '../../state-machine/index.js';
 import { Access, accessProblem } from '../auth/access.js';
@@ -16,9 +17,6 @@ import type { WatchRequest } from './watch-begin.js';
 
 /** Pause between two looks at readers and leader, in milliseconds. */
 const tickMs = 1000;
-
-/** A delay below this is one turn of the event loop, in milliseconds: timers are not more exact. */
-const turnMs = 1;
 
 /** A watch that is authorized and knows where it begins. The protocol adds its outlet to the hub. */
 export interface AdmittedWatch {
@@ -49,18 +47,13 @@ export class WatchService implements OnModuleDestroy {
     private readonly begin: WatchBegin,
     private readonly access: Access,
     private readonly open: OpenRequests,
+    scheduler: Scheduler,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {
     this.hub = new WatchHub({
       store,
       nowMs: () => performance.now(),
-      later: (work, delayMs) => {
-        if (delayMs < turnMs) {
-          setImmediate(work);
-        } else {
-          setTimeout(work, delayMs);
-        }
-      },
+      scheduler,
       onWatched: (isWatched) => {
         raft.noteWatched('keys', isWatched);
       },

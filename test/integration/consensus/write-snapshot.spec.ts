@@ -2,9 +2,11 @@ import { beforeEach, expect, it } from '@jest/globals';
 import { InMemoryDisk } from '../../support/storage/in-memory-stores.js';
 import type { SnapshotStore } from '../../../src/ports/snapshot-store.port.js';
 import { Configuration } from '../../../src/raft/index.js';
+import { SliceScheduler } from '../../../src/consensus/loop/slice-scheduler.js';
 import { writeSnapshot } from '../../../src/consensus/snapshots/write-snapshot.js';
 
 const KIB = 1024;
+const scheduler = new SliceScheduler({ nowMs: () => 0 });
 const position = {
   lastIncludedIndex: 7,
   lastIncludedTerm: 2,
@@ -29,7 +31,7 @@ function pieceOf(length: number): Uint8Array {
 
 it('puts pieces together to chunks of 256 KiB at most, in their order', async () => {
   const pieces = [64, 64, 64, 64, 100, 150, 10, 300, 1].map((kib) => pieceOf(kib * KIB));
-  const metadata = await writeSnapshot(store, { position, pieces });
+  const metadata = await writeSnapshot(store, { position, pieces }, scheduler);
   const chunks = disk.snapshots[0]?.chunks ?? [];
   expect(chunks.map((chunk) => chunk.length / KIB)).toEqual([256, 250, 10, 300, 1]);
   expect(Buffer.concat(chunks).equals(Buffer.concat(pieces))).toBe(true);
@@ -59,7 +61,7 @@ it('lets others go on between two pieces that take long', async () => {
       yield pieceOf(KIB);
     }
   }
-  await writeSnapshot(store, { position, pieces: slowPieces() });
+  await writeSnapshot(store, { position, pieces: slowPieces() }, scheduler);
   clearImmediate(timer);
   expect(new Set(turnsAtPiece).size).toBe(4);
 });

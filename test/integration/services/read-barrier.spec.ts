@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
+import { SliceScheduler } from '../../../src/consensus/loop/slice-scheduler.js';
 import type { RaftService } from '../../../src/consensus/raft.service.js';
 import type { KeyValueStore } from '../../../src/state-machine/index.js';
 import { Deadline } from '../../../src/services/call/call.js';
@@ -10,7 +11,11 @@ async function afterLongScan() {
   jest.spyOn(performance, 'now').mockImplementation(() => nowMs);
   const store = { isBusy: false, revision: () => 7, step: () => (store.isBusy = false) };
   const raft = { level: 5, read: jest.fn(() => Promise.resolve()) };
-  const barrier = new ReadBarrier(raft as unknown as RaftService, store as unknown as KeyValueStore);
+  const barrier = new ReadBarrier(
+    raft as unknown as RaftService,
+    store as unknown as KeyValueStore,
+    new SliceScheduler({ nowMs: () => nowMs }),
+  );
   const call = { client: null, address: '', operation: '', deadline: new Deadline(60_000), isGone: () => false };
   const scan = <T>(read: () => T) => barrier.scan(call, linearizable, 0, read);
   await scan(() => (nowMs += 20));

@@ -85,9 +85,7 @@ describe('every reader gets exactly the changes that it asked for', () => {
       store: watched.store,
       // Time passes with each look, so that work is cut at every place.
       nowMs: () => (nowMs += random.chance(0.3) ? 2 : 0),
-      later: (work) => {
-        tasks.push(work);
-      },
+      scheduler: { pause: (_workedMs, resume) => void tasks.push(resume) },
       onWatched: () => undefined,
       sizes: { batch: 300, part: 500 },
     });

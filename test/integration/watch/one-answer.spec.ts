@@ -23,9 +23,7 @@ beforeEach(() => {
     store: watched.store,
     // A turn is over after a piece of work or two.
     nowMs: () => (nowMs += 2),
-    later: (work) => {
-      tasks.push(work);
-    },
+    scheduler: { pause: (_workedMs, resume) => void tasks.push(resume) },
     onWatched: () => undefined,
   });
 });

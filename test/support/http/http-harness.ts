@@ -5,6 +5,8 @@ import { Test } from '@nestjs/testing';
 import { SETTINGS } from '../../../src/config/config.module.js';
 import { loadSettings } from '../../../src/config/reading/load-settings.js';
 import type { Settings } from '../../../src/config/table/settings.js';
+import { MonotonicClock } from '../../../src/consensus/loop/monotonic-clock.js';
+import { SliceScheduler } from '../../../src/consensus/loop/slice-scheduler.js';
 import { NodeLifecycle } from '../../../src/consensus/node-lifecycle.js';
 import { RaftService } from '../../../src/consensus/raft.service.js';
 import { configureHttp } from '../../../src/http/configure-http.js';
@@ -12,6 +14,7 @@ import { createHttpAdapter } from '../../../src/http/http-adapter.js';
 import { HttpModule } from '../../../src/http/http.module.js';
 import { setUpExplorer } from '../../../src/http/openapi/openapi.js';
 import { MetricsModule } from '../../../src/metrics/metrics.module.js';
+import { Scheduler } from '../../../src/ports/scheduler.port.js';
 import { inlineEngine } from '../../../src/services/validation/inline-engine.js';
 import { Validator } from '../../../src/services/validation/validator.js';
 import { encodeCommand, KeyValueStore, levelMax } from '../../../src/state-machine/index.js';
@@ -117,10 +120,11 @@ function rootModule(settings: Settings, raft: SingleNodeRaft, store: KeyValueSto
       { provide: RaftService, useValue: raft },
       { provide: NodeTls, useValue: NodeTls.none },
       { provide: KeyValueStore, useValue: store },
+      { provide: Scheduler, useValue: new SliceScheduler(new MonotonicClock()) },
       // Only needed by what the application calls at its start.
       { provide: NodeLifecycle, useValue: {} },
     ],
-    exports: [SETTINGS, RaftService, KeyValueStore, NodeLifecycle, NodeTls],
+    exports: [SETTINGS, RaftService, KeyValueStore, NodeLifecycle, NodeTls, Scheduler],
   };
   return {
     module: TestedModule,

@@ -47,7 +47,6 @@ export function coreConfig(nodeId: NodeId, changes: Partial<CoreConfig> = {}): C
     isUrgent: () => false,
     remedyOf: () => null,
     bulkCostOf: () => 0,
-    bulkCostMax: 1,
     unappliedCostMax: 1,
     promoteLagEntriesMax: 10,
     commitPersistTicks: 5,

@@ -321,7 +321,6 @@ export class SimProcess {
       instanceId,
       bootNumber,
       ...commandRules(this.stateMachine),
-      bulkCostMax: 2 * bulkCost,
       unappliedCostMax: 2 * bulkCost,
       ...timing,
       tickMs,

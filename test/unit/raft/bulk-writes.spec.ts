@@ -6,7 +6,6 @@ import { TestNode } from '../../support/raft/raft-node.js';
 
 const config = {
   bulkCostOf: (data: Uint8Array) => ({ some: 20, bulk: 1000, wide: 4000 })[decodeText(data).slice(0, 4)] ?? 0,
-  bulkCostMax: 4000,
   unappliedCostMax: 2000,
   logBytesMax: 4000,
 };
@@ -84,30 +83,13 @@ describe('a leader', () => {
     expect(outcomes(node)).toEqual(['3 accepted']);
   });
 
-  it('rests after a wide entry for most of the time that it held others back', () => {
+  it('appends an entry that exceeds its window, and the next one as soon as that is applied', () => {
     const node = leader();
     node.propose('wide', 'bulk');
     node.tick(4);
-    expect(node.state.hasWideEntry).toBe(true);
+    expect(outcomes(node)).toEqual(['1 accepted']);
     acknowledge(node);
-    expect(node.state.hasWideEntry).toBe(false);
-    node.tick(2);
-    node.propose('small');
-    expect(outcomes(node)).toEqual(['1 accepted', '3 accepted']);
-    node.tick(1);
     expect(outcomes(node)).toEqual(['2 accepted']);
-  });
-
-  it('rests only once for each wide entry, however often a follower asks for a pause', () => {
-    const node = leader();
-    node.propose('wide', 'bulk');
-    node.tick(4);
-    acknowledge(node);
-    node.tick(2);
-    answerHeartbeat(node, 'b', true);
-    node.tick(1);
-    answerHeartbeat(node, 'b', false);
-    expect(outcomes(node)).toEqual(['1 accepted', '2 accepted']);
   });
 
   it('holds no more than half of its log in memory', () => {
@@ -200,9 +182,9 @@ describe('a leader', () => {
 });
 
 describe('a follower asks for a pause', () => {
-  function follower(text: string, logBytesMax = config.logBytesMax): TestNode {
+  function follower(text: string): TestNode {
     const node = new TestNode('b', {
-      config: { ...config, logBytesMax },
+      config,
       isManual: true,
       durable: durableState({ configuration: members('a b c') }),
     });
@@ -222,13 +204,6 @@ describe('a follower asks for a pause', () => {
     const node = follower('bulk');
     expect(asks(node)).toBe(false);
     node.tick(node.state.config.heartbeatIntervalTicks);
-    expect(asks(node)).toBe(true);
-    node.settle();
-    expect(asks(node)).toBe(false);
-  });
-
-  it('at once for an entry that is all that the leader allows, until it is applied', () => {
-    const node = follower('wide'.padEnd(5000), 100_000);
     expect(asks(node)).toBe(true);
     node.settle();
     expect(asks(node)).toBe(false);

@@ -1,4 +1,5 @@
 import type { ServerResponse } from 'node:http';
+import type { Deadline } from '../../../services/call/call.js';
 import { Problem } from '../../../services/call/problem.js';
 import { joinBody, lengthOf, Postponed } from '../answer.js';
 import type { BodyText } from '../answer.js';
@@ -37,13 +38,13 @@ export function copyIfRoom(socket: Socket, bytes: Uint8Array): Uint8Array | Post
  * @throws Problem OVERLOADED, before the write has begun.
  */
 export async function withRoom<Result>(
-  { socket, deadline }: { readonly socket: Socket; readonly deadline: { readonly timeoutMs: number } },
+  { socket, deadline }: { readonly socket: Socket; readonly deadline: Deadline },
   bytes: number,
   write: () => Promise<Result>,
 ): Promise<Result> {
   const outflow = Outflow.of(socket);
   // Half of the time is kept for the write, whose outcome would otherwise be unknown.
-  if (!reserveRoom(socket, bytes) && (await outflow?.waitAtMost(bytes, deadline.timeoutMs / 2)) === false) {
+  if (!reserveRoom(socket, bytes) && (await outflow?.waitAtMost(bytes, deadline.queueMs / 2)) === false) {
     throw noRoomProblem;
   }
   try {

@@ -154,12 +154,12 @@ export class RestoreService {
   }
 
   /** From the client's key, or one of this request: the last step may be sent more than once. */
-  private idempotency({ method, query, headers }: ApiRequest, id: string, digest: Uint8Array): Idempotency {
+  private idempotency({ method, query, headers, elapsedMs }: ApiRequest, id: string, digest: Uint8Array): Idempotency {
     const retentionMs = this.settings.idempotencyRetentionMs;
     const wanted = { resource: '/restore', retentionMs };
     const fingerprint = Buffer.from(digest).toString('base64url');
     return (
-      idempotencyOf({ method, query, headers, body: digest }, wanted) ?? {
+      idempotencyOf({ method, query, headers, elapsedMs, body: digest }, wanted) ?? {
         key: `restore-${id}`,
         fingerprint,
         retentionMs,

@@ -2,7 +2,7 @@ import { Controller, Inject, Post } from '@nestjs/common';
 import { ApiTags } from '@nestjs/swagger';
 import { SETTINGS } from '../../../config/config.module.js';
 import type { Settings } from '../../../config/table/settings.js';
-import { BulkWrites } from '../../../services/gateway/bulk-writes.js';
+import { Admission } from '../../../services/gateway/admission.js';
 import type { Freshness } from '../../../services/gateway/read-barrier.js';
 import { BatchService } from '../../../services/kv/batch.service.js';
 import { KeyService } from '../../../services/kv/key.service.js';
@@ -25,9 +25,6 @@ import { BatchResults } from './batch-results.js';
 import { ApiRunBatch } from './batch.api-docs.js';
 import { refuseCondition } from './conditions.js';
 
-/** A smaller body is parsed without a turn among the bulk writes, for which a batch of reads should not wait. */
-const promptBodyBytesMax = 64 * 1024;
-
 /** Independent reads and writes in one request (ADR 31). */
 @ApiTags('keys')
 @ApiRequestId()
@@ -36,7 +33,7 @@ export class BatchController {
   constructor(
     private readonly batches: BatchService,
     private readonly keys: KeyService,
-    private readonly bulk: BulkWrites,
+    private readonly admission: Admission,
     private readonly routing: LeaderRouting,
     private readonly cluster: ClusterIdentity,
     @Inject(SETTINGS) private readonly settings: Settings,
@@ -47,15 +44,14 @@ export class BatchController {
   @Traits({ access: 'token' })
   runBatch(@ParsedRequest() request: ApiRequest): Promise<Answer> {
     refuseCondition(request, 'give each write its own ifRevision');
-    const run = (): Promise<Answer> => {
+    return this.admission.admitBody(request, 'batch', () => {
       const batch = batchOf(request, this.settings.valueBytesMax);
       const freshness = freshnessOf(request.query);
       const respond = (): Promise<Answer> => this.run(request, batch, freshness);
       return hasWrites(batch)
         ? this.routing.serve(request, respond)
         : this.routing.serveRead(request, freshness, respond);
-    };
-    return request.body.length <= promptBodyBytesMax ? run() : this.bulk.inTurn(request, 'members', run);
+    });
   }
 
   private async run(request: ApiRequest, batch: Batch, freshness: Freshness): Promise<Answer> {

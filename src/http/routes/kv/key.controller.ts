@@ -3,7 +3,7 @@ import { ApiTags } from '@nestjs/swagger';
 import { SETTINGS } from '../../../config/config.module.js';
 import type { Settings } from '../../../config/table/settings.js';
 import type { Freshness } from '../../../services/gateway/read-barrier.js';
-import { BulkWrites } from '../../../services/gateway/bulk-writes.js';
+import { Admission } from '../../../services/gateway/admission.js';
 import { KeyService } from '../../../services/kv/key.service.js';
 import type { KeyWriteOptions, ReadAt, WriteResult } from '../../../services/kv/key.service.js';
 import type { Value } from '../../../state-machine/index.js';
@@ -47,7 +47,7 @@ import { ReadHeaders } from './read-headers.js';
 export class KeyController {
   constructor(
     private readonly keys: KeyService,
-    private readonly bulk: BulkWrites,
+    private readonly admission: Admission,
     private readonly routing: LeaderRouting,
     private readonly readHeaders: ReadHeaders,
     private readonly cluster: ClusterIdentity,
@@ -59,7 +59,7 @@ export class KeyController {
   @Traits({ access: 'token', isWrite: true })
   writeKeys(@ParsedRequest() request: ApiRequest): Promise<Answer> {
     refuseCondition(request);
-    return this.bulk.inTurn(request, 'members', () => {
+    return this.admission.admitBody(request, 'keys', () => {
       const put = { entries: membersOf(request.body, this.settings.valueBytesMax), lifetime: lifetimeOf(request) };
       return this.write(request, severalKeys, (options) => this.keys.put(request, put, options));
     });
@@ -132,7 +132,7 @@ export class KeyController {
   putKey(@ParsedRequest() request: ApiRequest): Promise<Answer> {
     const { key, preconditions } = oneKey(request);
     const raw = request.query.flag('raw') ? rawBodyOf(request) : undefined;
-    return this.bulk.inTurn(request, 'value', () => {
+    return this.admission.admitBody(request, 'value', () => {
       const { valueBytesMax } = this.settings;
       const { value, isBytes }: Value =
         raw === undefined ? { value: valueOf(request.body, valueBytesMax) } : rawValueOf(raw, valueBytesMax);

@@ -2,7 +2,7 @@ import { Controller, Inject, Post } from '@nestjs/common';
 import { ApiTags } from '@nestjs/swagger';
 import { SETTINGS } from '../../../config/config.module.js';
 import type { Settings } from '../../../config/table/settings.js';
-import { BulkWrites } from '../../../services/gateway/bulk-writes.js';
+import { Admission } from '../../../services/gateway/admission.js';
 import { TxnService } from '../../../services/kv/txn.service.js';
 import type { Result } from '../../../state-machine/index.js';
 import { Answer, ApiRequestId, joinBody, LeaderRouting, ParsedRequest, Traits, withRoom } from '../../index.js';
@@ -22,7 +22,7 @@ import { ApiRunTransaction } from './txn.api-docs.js';
 export class TxnController {
   constructor(
     private readonly transactions: TxnService,
-    private readonly bulk: BulkWrites,
+    private readonly admission: Admission,
     private readonly routing: LeaderRouting,
     private readonly cluster: ClusterIdentity,
     @Inject(SETTINGS) private readonly settings: Settings,
@@ -33,7 +33,7 @@ export class TxnController {
   @Traits({ access: 'token', isWrite: true })
   runTransaction(@ParsedRequest() request: ApiRequest): Promise<Answer> {
     refuseCondition(request, 'name the conditions of a transaction in its `if`');
-    return this.bulk.inTurn(request, 'members', () => this.parseAndRun(request));
+    return this.admission.admitBody(request, 'keys', () => this.parseAndRun(request));
   }
 
   private parseAndRun(request: ApiRequest): Promise<Answer> {

@@ -12,7 +12,7 @@ const durationHeaders = {
 } as const;
 
 /** The parts of a request that identify it. Fingerprints are replicated, so every version must hash the same bytes. */
-type Fingerprinted = Pick<ApiRequest, 'method' | 'query' | 'headers' | 'body'>;
+type Fingerprinted = Pick<ApiRequest, 'method' | 'query' | 'headers' | 'body' | 'elapsedMs'>;
 
 /** A body that is stored as it is. */
 export interface RawBody {
@@ -45,7 +45,9 @@ export function idempotencyOf(request: Fingerprinted, write: Write): Idempotency
   if (typeof key !== 'string' || !isIdempotencyKey(key)) {
     throw new Problem('INVALID_PARAMETER', 'Idempotency-Key is 1 to 255 visible ASCII characters.');
   }
-  if ((durationIn(request, 'Idempotency-Age') ?? -Infinity) > write.retentionMs - retentionMarginMs) {
+  // A retry also ages, by whole seconds, while its body arrives or waits for a buffer.
+  const ageMs = (durationIn(request, 'Idempotency-Age') ?? -Infinity) + request.elapsedMs - (request.elapsedMs % 1000);
+  if (ageMs > write.retentionMs - retentionMarginMs) {
     throw new Problem(
       'OUTCOME_UNKNOWN',
       'This retry was refused, because the result of its first attempt may have expired (--idempotency-retention-ms). Read back before you write again.',

@@ -13,8 +13,8 @@ import { credentialsOf } from '../shared/request-credentials.js';
 export function retriesOf(request: ApiRequest, resource: string, retentionMs: number): TokenRetries | null {
   const key = String(request.headers['idempotency-key'] ?? '');
   const headers = { ...request.headers, 'idempotency-key': key === '' ? undefined : digestOf(key) };
-  const { method, query, body } = request;
-  const idempotency = idempotencyOf({ method, query, body, headers }, { resource, retentionMs });
+  const { method, query, body, elapsedMs } = request;
+  const idempotency = idempotencyOf({ method, query, body, elapsedMs, headers }, { resource, retentionMs });
   const caller = credentialsOf(request);
   if (idempotency === null || caller === null) {
     return null;

@@ -1,4 +1,5 @@
 import { assert } from '../../../lib/assert.js';
+import type { Scheduler } from '../../../ports/scheduler.port.js';
 import { Position } from './position.js';
 import { Reader } from './reader.js';
 import type { Outlet } from './reader.js';
@@ -6,9 +7,10 @@ import { Stream } from './stream.js';
 import type { Batch, EventSizes, FollowedStore } from './stream.js';
 import { normalized, signatureOf } from './subscription.js';
 import type { Subscription } from './subscription.js';
-import { Turns } from './turns.js';
-import type { TurnParts } from './turns.js';
 import { UpToDateStreams } from './up-to-date-streams.js';
+
+/** The hub pauses after working this long, in milliseconds. */
+const pieceMs = 5;
 
 /** Changes that are looked at, and readers that are written to, between two looks at the clock. */
 const changesPerLook = 256;
@@ -22,7 +24,9 @@ const progressMs = 15_000;
 /** So does one that has heard nothing while this part of the history went by. */
 const progressPart = 1 / 3;
 
-export interface HubParts extends TurnParts {
+export interface HubParts {
+  readonly nowMs: () => number;
+  readonly scheduler: Pick<Scheduler, 'pause'>;
   readonly store: FollowedStore;
   /** Called when the first reader comes and when the last one goes. */
   readonly onWatched: (isWatched: boolean) => void;
@@ -62,10 +66,9 @@ export class WatchHub {
   private halfSent: Stream | null = null;
 
   private readonly sizes: EventSizes;
-  private readonly turns: Turns;
+  private isScheduled = false;
 
   constructor(private readonly parts: HubParts) {
-    this.turns = new Turns(parts, (isOver) => this.doNext(isOver));
     this.sizes = parts.sizes ?? { batch: 64 * 1024, part: 1024 * 1024 };
     this.front = new Position(parts.store.revision());
   }
@@ -134,12 +137,12 @@ export class WatchHub {
    * make the batches of writes smaller.
    */
   wake(): void {
-    if (this.streams.size === 0 || this.turns.isScheduled || this.parts.store.isBusy) {
+    if (this.streams.size === 0 || this.isScheduled || this.parts.store.isBusy) {
       return;
     }
     this.lookForChanges(() => true);
     if (this.busy.size > 0 || this.front.revision !== this.parts.store.revision()) {
-      this.turns.schedule();
+      this.schedule();
     }
   }
 
@@ -192,16 +195,35 @@ export class WatchHub {
 
   private goOn(stream: Stream): void {
     this.busy.add(stream);
-    this.turns.schedule();
+    this.schedule();
   }
 
-  private doNext(isOver: () => boolean): 'now' | 'later' | 'done' {
-    if (this.parts.store.isBusy) {
-      // `wake` follows when the command is complete.
-      return 'done';
+  /** @param workedMs - Since the last rest. There is none within a batch, or the last of many readers would wait for several. */
+  private schedule(workedMs = 0): void {
+    if (!this.isScheduled) {
+      this.isScheduled = true;
+      const carriedMs = this.halfSent === null ? 0 : workedMs;
+      this.parts.scheduler.pause(workedMs - carriedMs, () => {
+        this.work(carriedMs);
+      });
     }
-    const hasMore = this.lookForChanges(isOver) || this.serveNext(isOver);
-    return !hasMore ? 'done' : this.halfSent === null ? 'later' : 'now';
+  }
+
+  /** A pause follows the last piece too, so that the next changes gather into one batch. */
+  private work(carriedMs: number): void {
+    const { nowMs, store } = this.parts;
+    const sinceMs = nowMs();
+    const isOver = (): boolean => nowMs() - sinceMs >= pieceMs;
+    // If the store is busy, `wake` follows when its command is complete.
+    const doNext = (): boolean => !store.isBusy && (this.lookForChanges(isOver) || this.serveNext(isOver));
+    const hasWorked = doNext();
+    for (let hasMore = hasWorked; hasMore && !isOver();) {
+      hasMore = doNext();
+    }
+    this.isScheduled = false;
+    if (hasWorked) {
+      this.schedule(carriedMs + nowMs() - sinceMs);
+    }
   }
 
   /** Finds the streams that want the changes since the last look. @returns Whether there were any changes. */
@@ -265,7 +287,7 @@ export class WatchHub {
     }
   }
 
-  /** Serves one stream until it waits for something, others have their turn or time is over. @returns Whether there was any. */
+  /** Serves one stream until it waits for something, gives way to others or time is over. @returns Whether there was any. */
   private serveNext(isOver: () => boolean): boolean {
     const [first] = this.busy;
     const stream = this.halfSent !== null && this.busy.has(this.halfSent) ? this.halfSent : first;
@@ -323,7 +345,7 @@ export class WatchHub {
       this.wakeFollowers(stream);
     }
     if (stream.batch !== null) {
-      // At once: otherwise every busy stream would hold a batch until its next turn.
+      // At once: otherwise every busy stream would hold a batch until it is served again.
       const next = this.send(stream, stream.batch, isOver);
       return next === 'again' && !isAtEnd ? 'later' : next;
     }

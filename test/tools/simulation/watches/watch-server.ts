@@ -39,11 +39,13 @@ export class WatchServer {
     this.hub = new WatchHub({
       store: stateMachine.store,
       nowMs: () => this.nowMs(),
-      later: (work, delayMs) => {
-        const virtualMs = (delayMs / hubMsPerTimeout) * this.timeoutMs;
-        world.timeline.after(virtualMs + 0.05, () => {
-          process.readStale(work);
-        });
+      scheduler: {
+        pause: (workedMs, work) => {
+          const virtualMs = (workedMs / hubMsPerTimeout) * this.timeoutMs;
+          world.timeline.after(virtualMs + 0.05, () => {
+            process.readStale(work);
+          });
+        },
       },
       onWatched: (isWatched) => {
         process.submit({ type: 'watched', isWatched });

@@ -1,29 +1,21 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import type { Settings } from '../../../src/config/table/settings.js';
+import { SliceScheduler } from '../../../src/consensus/loop/slice-scheduler.js';
 import type { RaftService } from '../../../src/consensus/raft.service.js';
 import { Deferred } from '../../../src/lib/deferred.js';
 import { Deadline } from '../../../src/services/call/call.js';
-import { BulkWrites } from '../../../src/services/gateway/bulk-writes.js';
+import { Admission } from '../../../src/services/gateway/admission.js';
 
 const KIB = 1024;
 
-beforeEach(() => {
-  // Parsing rests after a slow turn, which a busy machine can cause.
-  jest.spyOn(performance, 'now').mockReturnValue(0);
-});
-
-afterEach(() => {
-  jest.restoreAllMocks();
-});
-
-function setUp(proposalsPendingMax = 384) {
+function setUp(proposalsPendingMax = 384, scheduler = new SliceScheduler({ nowMs: () => 0 })) {
   const settings = { proposalsPendingMax, proposalsPendingBytesMax: 2048 * KIB } as Settings;
-  const raft = { noteRefusal: () => undefined, hasWideEntry: false };
-  const bulk = new BulkWrites(raft as unknown as RaftService, settings);
+  const raft = { noteRefusal: () => undefined };
+  const admission = new Admission(raft as unknown as RaftService, scheduler, settings);
   const running = new Map<string, Deferred<void>>();
   const send = (name: string, body: Uint8Array, { timeoutMs = 60_000, isGone = false } = {}) =>
-    bulk.inTurn({ body, deadline: new Deadline(timeoutMs), isGone: () => isGone }, 'members', () => {
+    admission.admitBody({ body, deadline: new Deadline(timeoutMs), isGone: () => isGone }, 'keys', () => {
       const done = new Deferred<void>();
       running.set(name, done);
       return done.promise;
@@ -36,10 +28,12 @@ function setUp(proposalsPendingMax = 384) {
     }
     running.clear();
     await nextTurn();
-    await nextTurn();
+    while (scheduler.queuedCount('parse') > 0) {
+      await nextTurn();
+    }
     return names;
   };
-  return { bulk, raft, send, finish };
+  return { admission, send, finish };
 }
 
 const value = (kib: number) => Buffer.alloc(kib * KIB, 'x');
@@ -75,19 +69,22 @@ test('a write is refused unparsed after half of its timeout, when too many wait,
   expect(await gone).toMatchObject(overloaded);
 });
 
-test('a wide body is not parsed behind a wide entry, and is refused if that lasts', async () => {
-  // This wait reads the clock.
-  jest.restoreAllMocks();
-  const { bulk, raft } = setUp();
-  const parsesBehindEntry = (body: Uint8Array, timeoutMs = 60_000) =>
-    bulk.inTurn({ body, deadline: new Deadline(timeoutMs), isGone: () => false }, 'members', () =>
-      Promise.resolve(raft.hasWideEntry),
-    );
-  raft.hasWideEntry = true;
-  expect(await parsesBehindEntry(value(1024))).toBe(true);
-  await expect(parsesBehindEntry(tinyKeys(200), 40)).rejects.toMatchObject({ code: 'OVERLOADED' });
-  const patient = parsesBehindEntry(tinyKeys(200));
-  await nextTurn();
-  raft.hasWideEntry = false;
-  expect(await patient).toBe(false);
+test('a write that has room, but finds the event loop busy until its deadline, returns the room', async () => {
+  const scheduler = new SliceScheduler({ nowMs: () => 0 });
+  scheduler.enqueue = () => undefined;
+  const { send, finish } = setUp(2, scheduler);
+  void send('first', value(10));
+  const late = send('late', value(10), { timeoutMs: 10 }).catch((error: unknown) => error);
+  await finish();
+  expect(await late).toMatchObject({ code: 'OVERLOADED' });
+  void send('a', value(10));
+  expect(await finish()).toEqual(['a']);
+});
+
+test('batches do not wait for bulk writes, and one that fails returns its room', async () => {
+  const { admission, send } = setUp(2);
+  const call = { deadline: new Deadline(10), isGone: () => false };
+  void send('bulk', value(10));
+  await expect(admission.admitBatch(call, 2, () => Promise.reject(new Error('lost')))).rejects.toThrow('lost');
+  expect(await admission.admitBatch(call, 2, () => Promise.resolve('written'))).toBe('written');
 });

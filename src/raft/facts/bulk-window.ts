@@ -18,16 +18,12 @@ export interface BulkEntry {
 }
 
 /** The bulk proposals of a leader, from their arrival until it has applied them and its voters have stored them. */
-export class BulkQueue {
+export class BulkWindow {
   /** Oldest first. */
   readonly held = new Set<HeldProposal>();
   heldBytes = 0;
   /** When the last one was appended. */
   appendedTick = 0;
-  /** The end of the rest after the latest wide entry. */
-  restUntilTick = 0;
-  /** A wide entry that the voters may still be applying: when it was appended, and when they were last seen busy. */
-  wide: { readonly sinceTick: number; busyTick: number } | null = null;
   /** The cost of the entries that are appended and not released. */
   appendedCost = 0;
   /** The last entry that was released. */
@@ -64,8 +60,6 @@ export class BulkQueue {
     this.appended.length = 0;
     this.appendedCost = 0;
     this.releasedIndex = 0;
-    this.wide = null;
-    this.restUntilTick = 0;
     const held = [...this.held];
     this.held.clear();
     this.heldBytes = 0;

@@ -1,8 +1,6 @@
-import { smallWriteBytesMax } from '../../lib/write-cost.js';
-import type { BulkEntry } from '../facts/bulk-queue.js';
+import type { BulkEntry } from '../facts/bulk-window.js';
 import type { Progress } from '../facts/progress.js';
 import type { RaftState } from '../facts/raft-state.js';
-import type { Entry } from '../facts/types.js';
 import { logLimits, logPart } from './log-room.js';
 
 /** A follower delays bulk writes for at most this many election timeouts in a row. */
@@ -10,9 +8,6 @@ const busyTimeoutsMax = 30;
 
 /** During a pause, bulk writes may cost this part of the log in each election timeout. */
 const tricklePart = 1 / 128;
-
-/** The rest after a wide entry, as a part of the time that it took, or of an election timeout. */
-const restPart = 3 / 4;
 
 /**
  * The highest cost of a bulk write that this leader may append now, without making small ones wait on any voter (ADR 29). During a
@@ -24,21 +19,12 @@ export function bulkAllowance(state: RaftState): number {
   const isBusy =
     bulk.appendedCost >= config.unappliedCostMax ||
     state.configuration.voterIds.some((id) => isWaitedFor(state, state.progress.get(id)));
-  followWideEntry(state, isBusy);
-  if (!isBusy && state.now >= bulk.restUntilTick && logPart(state) <= logLimits.bulk) {
+  if (!isBusy && logPart(state) <= logLimits.bulk) {
     return Infinity;
   }
   const timeouts = (state.now - bulk.appendedTick) / config.electionTimeoutTicks;
   const roomPart = logLimits.trickle - logPart(state);
   return Math.min(timeouts * tricklePart, roomPart) * config.logBytesMax;
-}
-
-/** Call it for each entry that a follower appends. */
-export function noteReceived(state: RaftState, { kind, data, index }: Entry): void {
-  const { bulkCostOf, bulkCostMax } = state.config;
-  if (kind === 'command' && data.length > smallWriteBytesMax && bulkCostOf(data) >= bulkCostMax) {
-    state.wideEntryIndex = index;
-  }
 }
 
 /**
@@ -53,25 +39,7 @@ export function needsPause(state: RaftState): boolean {
     return logPart(state) > logLimits.urgent;
   }
   const isApplyingLate = state.now - state.applyMark.tick >= state.config.heartbeatIntervalTicks;
-  return isApplyingLate || state.hasWideEntry || logPart(state) > logLimits.bulk;
-}
-
-/**
- * Begins one rest when the voters have applied a wide entry. They parse the next bodies, collect garbage and continue their snapshots
- * then. Beside the next entry, that work would double the time for which small writes wait.
- */
-function followWideEntry({ bulk, config, now }: RaftState, isBusy: boolean): void {
-  const { wide } = bulk;
-  if (wide === null) {
-    return;
-  }
-  if (isBusy) {
-    wide.busyTick = now;
-  } else {
-    bulk.restUntilTick =
-      wide.busyTick + Math.min(wide.busyTick - wide.sinceTick, config.electionTimeoutTicks) * restPart;
-    bulk.wide = null;
-  }
+  return isApplyingLate || logPart(state) > logLimits.bulk;
 }
 
 /**

@@ -1,0 +1,117 @@
+import type { Clock } from '../../ports/clock.port.js';
+import { Scheduler } from '../../ports/scheduler.port.js';
+import type { StepKind } from '../../ports/scheduler.port.js';
+
+/** No further step begins in a turn of the event loop once its steps have taken this long, or are this many. */
+const slice = { ms: 10, steps: 64 } as const;
+
+/** After a full slice, steps rest for this part of its time, because a small write needs several turns. */
+const stepRest = { part: 1 / 2, msMax: 100 } as const;
+
+/** While there are other events, background work takes a quarter of the time. */
+const backgroundRest = { part: 3, msMax: 10 } as const;
+
+/** A shorter turn has handled no event. */
+const idleTurnMs = 0.1;
+
+/** Gives costly steps one slice of each turn of the event loop. Steps that are due together would otherwise add up to an election timeout. */
+export class SliceScheduler extends Scheduler {
+  private readonly queues: Record<StepKind, Set<() => void>> = { parse: new Set(), scan: new Set() };
+  private lastKind: StepKind = 'scan';
+  /** Whether a slice, or the rest after it, is in progress. */
+  private isActive = false;
+  private spentMs = 0;
+  /** When the step began that {@link spentMs} does not include yet. */
+  private stepSinceMs: number | null = null;
+
+  constructor(private readonly clock: Clock) {
+    super();
+  }
+
+  override enqueue(kind: StepKind, step: () => void): void {
+    this.queues[kind].add(step);
+    this.beginSlice();
+  }
+
+  override tryRun(step: () => void): boolean {
+    if (this.size > 0 || this.stepSinceMs !== null || this.spentMs >= slice.ms) {
+      return false;
+    }
+    this.beginSlice();
+    this.stepSinceMs = this.clock.nowMs();
+    step();
+    this.endStep();
+    return true;
+  }
+
+  override cancel(kind: StepKind, step: () => void): void {
+    this.queues[kind].delete(step);
+  }
+
+  override queuedCount(kind: StepKind): number {
+    return this.queues[kind].size;
+  }
+
+  override pause(workedMs: number, resume: () => void): void {
+    const sinceMs = this.clock.nowMs();
+    setImmediate(() => {
+      const othersMs = this.clock.nowMs() - sinceMs;
+      const leftMs = Math.min(workedMs * backgroundRest.part, backgroundRest.msMax) - othersMs;
+      if (othersMs < idleTurnMs || leftMs < 1) {
+        resume();
+      } else {
+        setTimeout(resume, leftMs);
+      }
+    });
+  }
+
+  private get size(): number {
+    return this.queues.parse.size + this.queues.scan.size;
+  }
+
+  /** Node.js runs the promises of one callback before the next callback, which can therefore time them. */
+  private beginSlice(): void {
+    if (!this.isActive) {
+      this.isActive = true;
+      for (let left = Math.min(this.size, slice.steps); left > 0; left -= 1) {
+        setImmediate(this.runNext);
+      }
+      setImmediate(this.endSlice);
+    }
+  }
+
+  private readonly runNext = (): void => {
+    this.endStep();
+    const otherKind = this.lastKind === 'scan' ? 'parse' : 'scan';
+    const kind = this.queuedCount(otherKind) > 0 ? otherKind : this.lastKind;
+    const [step] = this.queues[kind];
+    if (step !== undefined && this.spentMs < slice.ms) {
+      this.cancel(kind, step);
+      this.lastKind = kind;
+      this.stepSinceMs = this.clock.nowMs();
+      step();
+    }
+  };
+
+  private endStep(): void {
+    this.spentMs += this.stepSinceMs === null ? 0 : this.clock.nowMs() - this.stepSinceMs;
+    this.stepSinceMs = null;
+  }
+
+  private readonly endSlice = (): void => {
+    this.endStep();
+    if (this.spentMs < slice.ms) {
+      this.endRest();
+    } else {
+      setTimeout(this.endRest, Math.min(this.spentMs * stepRest.part, stepRest.msMax));
+    }
+  };
+
+  private readonly endRest = (): void => {
+    this.isActive = false;
+    this.spentMs = 0;
+    if (this.size > 0) {
+      this.beginSlice();
+    }
+  };
+}
