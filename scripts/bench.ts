@@ -9,6 +9,7 @@ import { kills } from './bench/kills.js';
 import { leases } from './bench/leases.js';
 import { limits } from './bench/limits.js';
 import { liveConfig } from './bench/live-config.js';
+import { lone } from './bench/lone.js';
 import { memory } from './bench/memory.js';
 import { overload } from './bench/overload.js';
 import { rights } from './bench/rights.js';
@@ -33,6 +34,9 @@ Flags are shown with their defaults.
   compare    this build beside the builds in --from FOLDER,FOLDER and etcd (by h2load and npm etcd3), as ratios; needs wrk
              --only write64,write256,read64,gets256,puts1,puts64,puts256 --rounds 6 --seconds 10 --warm-up 6
              --node PROGRAM runs nodes and clients with another Node.js; --no-etcd; --bare adds servers without Raft; --chart FILE.svg draws the rates
+  lone       one call at a time, with the CPU time of each main thread: cold and warm writes beside a minimal replicated store (the floor),
+             their callbacks, promises and allocations, locks and watches beside npm etcd3, and idle nodes; --from FOLDER,FOLDER adds builds
+             --only writes,counts,lock,watch,idle --warm-after 10000 --calls 1000 --seconds 10
   growth     rates and memory by number of keys, size of values and number of nodes
              --only keys,values,nodes --keys-max 1000000 --blocks 3 --seconds 2
   memory     memory of empty, filled and busy nodes, beside etcd
@@ -78,6 +82,7 @@ Flags are shown with their defaults.
 const commands: Readonly<Record<string, Command>> = {
   suite,
   compare,
+  lone,
   growth,
   memory,
   limits,

@@ -1,10 +1,9 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
-import { basename, resolve } from 'node:path';
-import { projectFolder } from '../../test/support/cluster/build.js';
 import { builtClientUrl } from './built-client.js';
 import { command, readNames, UsageError } from './command.js';
+import { buildsIn, programIn } from './compare/builds.js';
 import { chartOf } from './compare/chart.js';
 import { ClientProgram } from './compare/client-program.js';
 import { comparedWorkloads } from './compare/compared-workloads.js';
@@ -85,24 +84,6 @@ export const compare = command(defaults, async (flags) => {
     await Promise.all(systemsOf(contenders).map((system) => system.stop()));
   }
 });
-
-/** Checkouts by name, that of this checkout first. @param from - Folders, separated by commas. */
-function buildsIn(from: string): Map<string, string> {
-  const builds = new Map([['raftdb', projectFolder]]);
-  for (const folder of from.split(',').filter((each) => each !== '')) {
-    const program = programIn(folder);
-    if (!existsSync(program)) {
-      throw new UsageError(`there is no ${program}: run npm ci and npm run build in ${folder}`);
-    }
-    const name = `raftdb ${basename(resolve(folder))}`;
-    builds.set(builds.has(name) ? `raftdb ${folder}` : name, folder);
-  }
-  return builds;
-}
-
-function programIn(folder: string): string {
-  return resolve(folder, 'dist', 'main.js');
-}
 
 async function etcdContenders(node: string): Promise<Contender[]> {
   const system = await startEtcd();

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 
 /** Linux counts the processor time of a process in hundredths of a second. */
 const TICK_US = 10_000;
@@ -11,6 +11,18 @@ export function cpuTimeUs(pids: readonly number[]): number {
     return Number(fields[11]) + Number(fields[12]);
   });
   return ticks.length === 0 ? NaN : ticks.reduce((sum, each) => sum + each, 0) * TICK_US;
+}
+
+/** The thread ids of a process. That of its main thread is the process id. */
+export function threadsOf(pid: number): number[] {
+  return existsSync(`/proc/${pid}/task`) ? readdirSync(`/proc/${pid}/task`).map(Number) : [pid];
+}
+
+/** The exact processor time of threads, and how often they have slept and woken; NaN without /proc. */
+export function threadUsage(threads: readonly number[]): Record<'cpuUs' | 'wakeUps', number> {
+  const total = (file: string, figure: RegExp): number =>
+    threads.reduce((sum, id) => sum + Number(figure.exec(textOf(`/proc/${id}/task/${id}/${file}`))?.[1]), 0);
+  return { cpuUs: total('schedstat', /^(\d+)/) / 1000, wakeUps: total('status', /^voluntary_ctxt_switches:\s+(\d+)/m) };
 }
 
 /** Of a process in MiB; NaN without /proc. */

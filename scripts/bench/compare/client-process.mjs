@@ -1,25 +1,27 @@
 /*
- * A program that makes concurrent calls with a client package: `etcd3`, or the file of a built `raftdb-client`. It is plain JavaScript, so
+ * A program that makes calls with a client package: `etcd3`, `node:http`, or the file of a built `raftdb-client`. It is plain JavaScript, so
  * that any version of Node.js runs it. Each message from its parent asks for one block.
  */
-const [module] = process.argv.slice(2);
-const { Etcd3, RaftdbClient } = await import(module);
+import { setTimeout as pause } from 'node:timers/promises';
+import { connect } from './client-calls.mjs';
 
-/** With the quotes of JSON, 256 bytes. */
-const value = '.'.repeat(254);
+const client = await import(process.argv[2]);
+
 /** Keeping the latency of every call would take time from the calls. */
 const sampledEvery = 7;
+const seriesKeys = 100;
 const stores = new Map();
 
 process.on('disconnect', () => process.exit());
-process.on('message', async ({ url, group, clients, isApart, seconds, keys }) => {
+process.on('message', async (block) => process.send(await ('seconds' in block ? runLoops(block) : runSeries(block))));
+process.send('ready');
+
+async function runLoops({ url, group, clients, isApart, seconds, keys }) {
   const latenciesMs = [];
   const sinceMs = performance.now();
   let [started, count] = [0, 0];
   const loop = async (_, index) => {
-    const name = `${url} ${isApart ? index : 0}`;
-    stores.set(name, stores.get(name) ?? connect(url));
-    const call = stores.get(name)[group];
+    const call = storeOf(url, isApart ? index : 0)[group];
     for (let nowMs = sinceMs; nowMs < sinceMs + seconds * 1000; count += 1) {
       const sentMs = nowMs;
       started += 1;
@@ -34,15 +36,28 @@ process.on('message', async ({ url, group, clients, isApart, seconds, keys }) =>
     }
   };
   await Promise.all(Array.from({ length: clients }, loop));
-  process.send({ count, seconds: (performance.now() - sinceMs) / 1000, latenciesMs });
-});
-process.send('ready');
+  return { count, seconds: (performance.now() - sinceMs) / 1000, latenciesMs };
+}
 
-function connect(url) {
-  if (module === 'etcd3') {
-    const etcd = new Etcd3({ hosts: url, grpcOptions: { 'grpc.enable_http_proxy': 0 } });
-    return { put: (key) => etcd.put(key).value(`"${value}"`).exec(), get: (key) => etcd.get(key).string() };
+async function runSeries({ url, group, calls, pauseMs }) {
+  const call = storeOf(url, 0)[group];
+  const latenciesMs = [];
+  while (latenciesMs.length < calls) {
+    if (pauseMs !== undefined) {
+      await pause(pauseMs);
+    }
+    const sentMs = performance.now();
+    const result = await call(`lone/${latenciesMs.length % seriesKeys}`);
+    if (!result) {
+      throw new Error(`a ${group} has no result`);
+    }
+    latenciesMs.push((result.endMs ?? performance.now()) - sentMs);
   }
-  const store = new RaftdbClient(url);
-  return { put: (key) => store.put(key, value), get: (key) => store.get(key, { level: 'consistent' }) };
+  return latenciesMs;
+}
+
+function storeOf(url, index) {
+  const name = `${url} ${index}`;
+  stores.set(name, stores.get(name) ?? connect(client, url));
+  return stores.get(name);
 }

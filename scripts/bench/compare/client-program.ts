@@ -14,6 +14,14 @@ interface Counted {
   readonly latenciesMs: readonly number[];
 }
 
+/** Calls that are made one after another. */
+export interface Series {
+  readonly group: 'put' | 'lock' | 'watch';
+  readonly calls: number;
+  /** Before each call. */
+  readonly pauseMs?: number;
+}
+
 const keys = Array.from({ length: KEYS }, (_, index) => keyOf(index));
 
 /** One process that uses a client package, as an application does. It lasts for all blocks, so that its code stays compiled. */
@@ -23,20 +31,29 @@ export class ClientProgram {
   private readonly ready: Promise<unknown>;
 
   /** @param module - What the process imports. @param node - The Node.js that runs it. */
-  constructor(module: string, node: string) {
-    this.child = fork(new URL('client-process.mjs', import.meta.url), [module], { execPath: node, execArgv: [] });
+  constructor(module: string, node: string, env: NodeJS.ProcessEnv = {}) {
+    this.child = fork(new URL('client-process.mjs', import.meta.url), [module], {
+      execPath: node,
+      execArgv: [],
+      env: { ...process.env, ...env },
+    });
     this.ready = once(this.child, 'message');
     this.ended = once(this.child, 'exit').then(() => Promise.reject(new Error(`the process with ${module} has ended`)));
     this.ended.catch(() => undefined);
   }
 
+  /** @returns Its process id, once it has loaded the package. */
+  async started(): Promise<number> {
+    await Promise.race([this.ready, this.ended]);
+    return this.child.pid ?? NaN;
+  }
+
   /** Calls the leader for some seconds. @throws Error if a call fails. */
   async run(system: System, { group, clients, isApart }: ComparedWorkload, seconds: number): Promise<Block> {
-    await Promise.race([this.ready, this.ended]);
+    await this.started();
     const [url] = await system.urls();
     const cpuBefore = cpuTimeUs(system.pids);
-    this.child.send({ url, group, clients, isApart, seconds, keys });
-    const [counted] = (await Promise.race([once(this.child, 'message'), this.ended])) as [Counted];
+    const counted = await this.ask<Counted>({ url, group, clients, isApart, seconds, keys });
     const { p50Ms, p99Ms } = latenciesOf(counted.latenciesMs);
     return {
       perSecond: counted.count / counted.seconds,
@@ -46,7 +63,19 @@ export class ClientProgram {
     };
   }
 
+  /** @returns The latency of each call, in milliseconds. @throws Error if a call fails. */
+  async runSeries(url: string, series: Series): Promise<number[]> {
+    await this.started();
+    return this.ask({ url, ...series });
+  }
+
   stop(): void {
     this.child.kill();
+  }
+
+  private async ask<Result>(block: object): Promise<Result> {
+    this.child.send(block);
+    const [result] = (await Promise.race([once(this.child, 'message'), this.ended])) as [Result];
+    return result;
   }
 }

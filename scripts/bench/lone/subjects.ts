@@ -1,0 +1,78 @@
+import { builtClientUrl } from '../built-client.js';
+import { buildsIn, programIn } from '../compare/builds.js';
+import { ClientProgram } from '../compare/client-program.js';
+import { startFloor } from '../systems/bare.js';
+import { startEtcd } from '../systems/etcd.js';
+import { RaftdbCluster } from '../systems/raftdb.js';
+import type { System } from '../systems/system.js';
+
+/** A client process with a cluster of its own, so that both start cold. */
+export interface Subject {
+  readonly name: string;
+  readonly program: ClientProgram;
+  /** Of the leader. */
+  readonly url: string;
+  readonly pids: Readonly<Record<'client' | 'leader' | 'follower', number>>;
+}
+
+interface Selection {
+  /** Folders of other builds, separated by commas. */
+  readonly from: string;
+  /** What runs beside the builds and their clients. */
+  readonly beside: readonly (keyof typeof references)[];
+  readonly env?: Readonly<Record<string, string>>;
+}
+
+interface Plan {
+  readonly client: string;
+  readonly start: (env: Selection['env']) => Promise<System | null>;
+}
+
+const references = {
+  'raftdb by node:http': { client: 'node:http', start: (env) => RaftdbCluster.start({ env }) },
+  floor: { client: 'node:http', start: startFloor },
+  'npm etcd3': { client: 'etcd3', start: startEtcd },
+} satisfies Record<string, Plan>;
+
+/** Starts the subjects, this build first, and stops them when the work is done. */
+export async function withSubjects<Result>(
+  { from, beside, env }: Selection,
+  work: (subjects: readonly Subject[]) => Promise<Result>,
+): Promise<Result> {
+  const plans = new Map<string, Plan>();
+  for (const [name, folder] of buildsIn(from)) {
+    plans.set(name, {
+      client: builtClientUrl(folder),
+      start: () => RaftdbCluster.start({ program: programIn(folder), env }),
+    });
+  }
+  beside.forEach((name) => plans.set(name, references[name]));
+  const systems: System[] = [];
+  const subjects: Subject[] = [];
+  try {
+    for (const [name, { client, start }] of plans) {
+      const system = await start(env);
+      if (system === null) {
+        console.log(`${name} is left out: its server is not on the PATH.`);
+        continue;
+      }
+      systems.push(system);
+      subjects.push(await subjectOf(name, system, new ClientProgram(client, process.execPath, env)));
+    }
+    return await work(subjects);
+  } finally {
+    subjects.forEach(({ program }) => {
+      program.stop();
+    });
+    await Promise.all(systems.map((system) => system.stop()));
+  }
+}
+
+async function subjectOf(name: string, system: System, program: ClientProgram): Promise<Subject> {
+  const [url = ''] = await system.urls();
+  // The main thread of etcd says nothing about its work.
+  const nodes = name === 'npm etcd3' ? [] : system.pids;
+  const leader = (system instanceof RaftdbCluster ? (await system.leader()).pid : nodes[0]) ?? NaN;
+  const follower = nodes.find((pid) => pid !== leader) ?? NaN;
+  return { name, program, url, pids: { client: await program.started(), leader, follower } };
+}
