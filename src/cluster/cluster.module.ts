@@ -1,6 +1,6 @@
 import { Module } from '@nestjs/common';
 import { ServicesModule } from '../services/services.module.js';
-import { Admission } from './admission.js';
+import { ClusterEntry } from './cluster-entry.js';
 import { AlarmWatch } from './alarms/alarm-watch.js';
 import { FullWatch } from './alarms/full-watch.js';
 import { MemberClient } from './asking/member-client.js';
@@ -14,7 +14,7 @@ import { RecoveryWatch } from './rescue/recovery-watch.js';
 import { RescueService } from './rescue/rescue.service.js';
 
 const exported = [
-  Admission,
+  ClusterEntry,
   Bootstrap,
   ClusterService,
   LevelWatch,

@@ -3,7 +3,7 @@ import type { ConsoleLogger } from '@nestjs/common';
 import { Logger } from '@nestjs/common';
 import type { MicroserviceOptions } from '@nestjs/microservices';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import { Admission } from '../cluster/admission.js';
+import { ClusterEntry } from '../cluster/cluster-entry.js';
 import { MembershipWatch } from '../cluster/removal/membership-watch.js';
 import { RecoveryWatch } from '../cluster/rescue/recovery-watch.js';
 import type { Restart } from '../cluster/rescue/recovery-watch.js';
@@ -120,7 +120,7 @@ export async function startOn(host: NodeHost, shown?: Shown): Promise<void> {
     .get(MembershipWatch)
     .whenToJoinAnew.then((instanceId): Restart => ({ kind: 'rejoin', instanceId }));
   void Promise.race([removed, app.get(RecoveryWatch).whenToRestart]).then((cause) => restart(app, host, cause));
-  await app.get(Admission).enter();
+  await app.get(ClusterEntry).enter();
   if (await untilServing(app)) {
     logger.log(`ready: requests are answered at ${tls.scheme}://${settings.haddr}`, 'Node');
   }

@@ -2,7 +2,7 @@ import { duplexPair } from 'node:stream';
 import type { Duplex } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import { Admission } from '../cluster/admission.js';
+import { ClusterEntry } from '../cluster/cluster-entry.js';
 import { LeaseClock } from '../services/lease/lease-clock.js';
 import { inlineEngine } from '../services/validation/inline-engine.js';
 import { Validator } from '../services/validation/validator.js';
@@ -36,7 +36,7 @@ export class InMemoryNode {
     app.get(Validator).engine = inlineEngine();
     await app.init();
     await app.getHttpAdapter().getInstance().ready();
-    await app.get(Admission).enter();
+    await app.get(ClusterEntry).enter();
     await untilServing(app);
     return new InMemoryNode(app);
   }

@@ -5,7 +5,7 @@ import type { Duplex } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { Logger } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import type * as admission from '../../../../src/cluster/admission.js';
+import type * as clusterEntry from '../../../../src/cluster/cluster-entry.js';
 import type * as creation from '../../../../src/commands/create-node.js';
 import type * as monotonic from '../../../../src/consensus/loop/monotonic-clock.js';
 import type * as options from '../../../../src/embedded/start-options.js';
@@ -78,7 +78,7 @@ async function createApplication(
   given: options.StartOptions,
 ): Promise<{ app: NestFastifyApplication; enter: () => Promise<void> }> {
   const { createNode, untilServing } = await built<typeof creation>('commands/create-node');
-  const { Admission } = await built<typeof admission>('cluster/admission');
+  const { ClusterEntry } = await built<typeof clusterEntry>('cluster/cluster-entry');
   const { MonotonicClock } = await built<typeof monotonic>('consensus/loop/monotonic-clock');
   const { settingsOf } = await built<typeof options>('embedded/start-options');
   const { createLogger } = await built<typeof logging>('process/node-logger');
@@ -107,7 +107,7 @@ async function createApplication(
   await app.init();
   await app.getHttpAdapter().getInstance().ready();
   const enter = async (): Promise<void> => {
-    await app.get(Admission).enter();
+    await app.get(ClusterEntry).enter();
     await untilServing(app);
   };
   return { app, enter };

@@ -24,7 +24,7 @@ import { RecoveryWatch } from './rescue/recovery-watch.js';
 
 /** How a node becomes a member: by its data, by joining through `-join`, or by bootstrapping a cluster. */
 @Injectable()
-export class Admission implements BeforeApplicationShutdown {
+export class ClusterEntry implements BeforeApplicationShutdown {
   private readonly logger = new Logger('Node');
   private readonly stopping = new AbortController();
 
