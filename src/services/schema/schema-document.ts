@@ -1,4 +1,5 @@
 import { unescape } from 'node:querystring';
+import { decodePointerSegment } from '../../api/json-pointer.js';
 
 export type Keywords = Record<string, unknown>;
 
@@ -92,7 +93,7 @@ export function isObject(value: unknown): value is Keywords {
 
 /** Decodes a segment of a JSON Pointer in a URI (RFC 6901 §6). */
 function nameOfSegment(segment: string): string {
-  return unescape(segment).replaceAll('~1', '/').replaceAll('~0', '~');
+  return decodePointerSegment(unescape(segment));
 }
 
 /** Without the fragment. */

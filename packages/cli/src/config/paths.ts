@@ -1,3 +1,4 @@
+import { decodePointerSegment } from '../../../../src/api/json-pointer.js';
 import type { JsonTree } from '../documents/json-tree.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 
@@ -10,10 +11,7 @@ export function parsePath(text: string, document: JsonTree): Path {
     if (/~(?![01])/.test(text)) {
       throw new CommandFailure('In a JSON Pointer, write ~ as ~0, and a / in a name as ~1.', exitCodes.wrongUse);
     }
-    return text
-      .split('/')
-      .slice(1)
-      .map((name) => name.replaceAll('~1', '/').replaceAll('~0', '~'));
+    return text.split('/').slice(1).map(decodePointerSegment);
   }
   const words = text.split('.');
   const path = valueAt(document, words) === undefined ? withDottedNames(document, words) : words;

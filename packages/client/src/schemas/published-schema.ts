@@ -1,4 +1,5 @@
 import { isConcealed } from '../../../../src/api/concealed.js';
+import { decodePointerSegment } from '../../../../src/api/json-pointer.js';
 import type { JsonSchema } from '../../../../src/api/schemas.js';
 import { isPlainObject } from '../values/deep-copy.js';
 
@@ -114,7 +115,7 @@ function reachable(schemas: readonly unknown[], root: Keywords): Keywords[] {
 
 /** Zod refers only to the root and its `$defs`. */
 function referenced(reference: string, root: Keywords): unknown {
-  const name = reference.slice('#/$defs/'.length).replaceAll('~1', '/').replaceAll('~0', '~');
+  const name = decodePointerSegment(reference.slice('#/$defs/'.length));
   return reference === '#' ? root : (root.$defs as Keywords | undefined)?.[name];
 }
 

@@ -1,6 +1,7 @@
 import { parseTree } from 'jsonc-parser';
 import type { Node } from 'jsonc-parser';
 import type { SchemaViolation } from 'raftdb-client';
+import { decodePointerSegment } from '../../../../../src/api/json-pointer.js';
 
 export interface TextRange {
   readonly from: number;
@@ -20,7 +21,7 @@ export function violationRange(
     return undefined;
   }
   for (const segment of path.split('/').slice(1)) {
-    const child = childOf(node, segment.replaceAll('~1', '/').replaceAll('~0', '~'));
+    const child = childOf(node, decodePointerSegment(segment));
     if (child === undefined) {
       return rangeOf(node);
     }

@@ -1,0 +1,4 @@
+/** The member name or index that one segment of a JSON Pointer stands for (RFC 6901 §4). */
+export function decodePointerSegment(segment: string): string {
+  return segment.replaceAll('~1', '/').replaceAll('~0', '~');
+}
