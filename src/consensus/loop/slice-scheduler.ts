@@ -24,7 +24,7 @@ export class SliceScheduler extends Scheduler {
   /** When the step began that {@link spentMs} does not include yet. */
   private stepSinceMs: number | null = null;
 
-  constructor(private readonly clock: Clock) {
+  constructor(private readonly clock: Pick<Clock, 'nowMs'>) {
     super();
   }
 
