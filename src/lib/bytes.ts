@@ -130,8 +130,8 @@ export function putAscii(bytes: Uint8Array, start: number, text: string): boolea
   return seen < 0x80;
 }
 
-// No DataView here: native code would have to create one for each run of bytes, and most runs have few numbers.
-function putU32(bytes: Uint8Array, start: number, value: number): void {
+/** Big-endian. It uses no DataView: native code would have to create one for each run of bytes, and most runs have few numbers. */
+export function putU32(bytes: Uint8Array, start: number, value: number): void {
   bytes[start] = value >>> 24;
   bytes[start + 1] = value >>> 16;
   bytes[start + 2] = value >>> 8;
@@ -139,12 +139,8 @@ function putU32(bytes: Uint8Array, start: number, value: number): void {
 }
 
 function getU32(bytes: Uint8Array, start: number): number {
-  const low = (byteAt(bytes, start + 1) << 16) | (byteAt(bytes, start + 2) << 8) | byteAt(bytes, start + 3);
-  return byteAt(bytes, start) * 0x100_0000 + low;
-}
-
-function byteAt(bytes: Uint8Array, index: number): number {
-  return bytes[index] ?? 0;
+  const low = ((bytes[start + 1] ?? 0) << 16) | ((bytes[start + 2] ?? 0) << 8) | (bytes[start + 3] ?? 0);
+  return (bytes[start] ?? 0) * 0x100_0000 + low;
 }
 
 export function equalBytes(left: Uint8Array, right: Uint8Array): boolean {
@@ -233,7 +229,7 @@ export class ByteWriter {
     }
     this.u32(until - from).reserve(until - from);
     for (let index = from; index < until; index += 1) {
-      this.bytes[this.length + index - from] = byteAt(bytes, index);
+      this.bytes[this.length + index - from] = bytes[index] ?? 0;
     }
     this.length += until - from;
     return this;
@@ -302,7 +298,7 @@ export class ByteReader {
   constructor(private readonly bytes: Uint8Array) {}
 
   u8(): number {
-    return byteAt(this.bytes, this.advance(1));
+    return this.bytes[this.advance(1)] ?? 0;
   }
 
   /** Reads 0 or 1. */
@@ -338,8 +334,13 @@ export class ByteReader {
     return this.raw(this.u32());
   }
 
-  text(): string {
-    const from = this.advance(this.u32());
+  /** Also throws if the text is longer than `bytesMax` or not UTF-8. */
+  text(bytesMax = Infinity): string {
+    const length = this.u32();
+    const from = this.advance(length);
+    if (length > bytesMax) {
+      throw new MalformedBytesError(`a text has ${length} bytes, at most ${bytesMax} are allowed`);
+    }
     return decodeTextAt(this.bytes, { from, until: this.offset });
   }
 

@@ -5,8 +5,7 @@ import type { ForeignGreeting, LocalIdentity } from '../ports/peer-transport.por
 import type { PeerMessage } from '../ports/member-messages.js';
 import type { Configuration, InstanceId, NodeId } from '../raft/index.js';
 import { AcceptedLinks } from './links/accepted-links.js';
-import { peerPattern } from './links/frame-socket.js';
-import type { FrameSocket, OutboundFrame } from './links/frame-socket.js';
+import type { FrameSocket } from './links/frame-socket.js';
 import { levelOf, versionsAt } from './wire/hello.js';
 import type { ChannelKind } from './wire/hello.js';
 import { encodeMessage, isKnownTo } from './wire/message-codec.js';
@@ -186,8 +185,7 @@ export class TcpPeerTransport extends PeerTransport implements OnApplicationShut
       this.stats.countDropped('tooLong');
       return;
     }
-    const data: OutboundFrame = { payload };
-    link.sendMessage({ pattern: peerPattern, data });
+    link.sendMessage(payload);
   }
 
   private noRoute({ type, to }: PeerMessage): void {

@@ -4,14 +4,14 @@ import type { Type } from '@nestjs/common';
 import { TcpSocket } from '@nestjs/microservices';
 import { MalformedBytesError } from '../../lib/bytes.js';
 import type { NodeId } from '../../raft/index.js';
-import { FrameAssembler, frameHeader, frameHeaderBytes } from '../wire/frame-assembler.js';
+import { FrameAssembler, frameHeader, frameHeaderBytes, wholeFrame } from '../wire/frame-assembler.js';
 import type { Handshake, Verdict } from './handshake.js';
 import { helloBytesMax } from '../wire/hello.js';
 import type { Hello } from '../wire/hello.js';
 import type { LinkFault, RefusalReason } from '../wire/link-fault.js';
 import { LinkProbe } from './link-probe.js';
 import type { PeerStats } from './peer-stats.js';
-import { closeGraceMs } from './transport-options.js';
+import { closeGraceMs, socketBytesMax } from './transport-options.js';
 import type { TransportOptions } from './transport-options.js';
 
 /** The Nest pattern of every message of a peer. */
@@ -33,13 +33,6 @@ export interface InboundFrame {
 export interface InboundPacket {
   readonly pattern: string;
   readonly data: InboundFrame;
-}
-
-/** A message as it travels through Nest on its way out. */
-export interface OutboundFrame {
-  readonly payload: Uint8Array;
-  /** Called when the kernel has taken the frame or the frame was dropped, never synchronously. */
-  readonly onSent?: () => void;
 }
 
 /** Why a connection ended. `closed`: one of the sides closed it without an error. */
@@ -89,14 +82,13 @@ export function frameSocketClass(setup: (socket: Socket) => LinkSetup): Type<Fra
 export class FrameSocket extends TcpSocket {
   /** The other side; null before its greeting was accepted. */
   peer: Hello | null = null;
-  /** Bytes that were given to the socket and not yet taken by the kernel. */
-  pendingBytes = 0;
   /** Address of the other side, for a log line; empty before the connection is up. */
   remote = '';
   private phase: 'greeting' | 'open' | 'closing' = 'greeting';
   private cause: LinkEnd | null = null;
   private readonly assembler = new FrameAssembler(helloBytesMax);
   private readonly probe: LinkProbe;
+  private readonly uncork: () => void = this.socket.uncork.bind(this.socket);
   private helloTimer: NodeJS.Timeout | null = null;
   private frameTimer: NodeJS.Timeout | null = null;
   private frameStartedMs: number | null = null;
@@ -133,6 +125,11 @@ export class FrameSocket extends TcpSocket {
   /** Whether messages may be sent and delivered. */
   get isOpen(): boolean {
     return this.phase === 'open';
+  }
+
+  /** Whether further messages should wait. If so, the socket emits `drain` once the kernel has taken everything. */
+  get isCongested(): boolean {
+    return this.socket.writableLength >= socketBytesMax && this.socket.writableNeedDrain;
   }
 
   /** Closes the connection because of a fault of the other side, and counts it. */
@@ -172,19 +169,16 @@ export class FrameSocket extends TcpSocket {
     }
   }
 
-  protected override handleSend(packet: { readonly data: OutboundFrame }): void {
-    const { payload, onSent } = packet.data;
+  protected override handleSend(payload: Uint8Array): void {
     const { stats, options } = this.setup;
-    if (!this.isOpen || (this.pendingBytes > 0 && this.pendingBytes + payload.length > options.outboxBytesMax)) {
+    const unsentBytes = this.socket.writableLength;
+    if (!this.isOpen || (unsentBytes > 0 && unsentBytes + payload.length > options.outboxBytesMax)) {
       stats.countDropped(this.isOpen ? 'outboxFull' : 'closed');
-      if (onSent !== undefined) {
-        process.nextTick(onSent);
-      }
       return;
     }
     stats.framesSent += 1;
     stats.bytesSent += frameHeaderBytes + payload.length;
-    this.write(payload, onSent);
+    this.write(payload);
   }
 
   protected override handleData(chunk: Buffer): void {
@@ -264,26 +258,17 @@ export class FrameSocket extends TcpSocket {
   }
 
   /** Everything that is written in one turn of the event loop is sent by one system call. */
-  private write(payload: Uint8Array, onSent?: () => void): void {
-    const bytes = frameHeaderBytes + payload.length;
-    this.pendingBytes += bytes;
+  private write(payload: Uint8Array): void {
     if (this.socket.writableCorked === 0) {
       this.socket.cork();
-      process.nextTick(() => {
-        this.socket.uncork();
-      });
+      process.nextTick(this.uncork);
     }
-    const done = (): void => {
-      this.pendingBytes -= bytes;
-      onSent?.();
-    };
-    const header = frameHeader(payload);
     if (payload.length <= joinedBytesMax) {
-      this.socket.write(Buffer.concat([header, payload]), done);
+      this.socket.write(wholeFrame(payload));
       return;
     }
-    this.socket.write(header);
-    this.socket.write(payload, done);
+    this.socket.write(frameHeader(payload));
+    this.socket.write(payload);
   }
 
   /** The deadline of a frame is absolute: bytes that trickle in do not move it. */

@@ -2,20 +2,14 @@ import type { LocalIdentity } from '../../ports/peer-transport.port.js';
 import type { PeerMessage } from '../../ports/member-messages.js';
 import { Backoff } from '../../lib/backoff.js';
 import { DialledClient } from './dialled-client.js';
-import type { InboundPacket, LinkEnd } from './frame-socket.js';
+import type { FrameSocket, InboundPacket, LinkEnd } from './frame-socket.js';
 import { diallerHandshake } from './handshake.js';
 import type { ChannelKind, Hello, ProtocolVersions } from '../wire/hello.js';
 import { encodeMessage, isKnownTo } from '../wire/message-codec.js';
 import { Outbox } from './outbox.js';
 import type { PeerTarget } from './peer-directory.js';
 import type { PeerStats } from './peer-stats.js';
-import {
-  dialBackoffFirstMs,
-  outboxAgeMaxMs,
-  outboxMessagesMax,
-  socketBytesMax,
-  stableAfterMs,
-} from './transport-options.js';
+import { dialBackoffFirstMs, outboxAgeMaxMs, outboxMessagesMax, stableAfterMs } from './transport-options.js';
 import type { TransportOptions } from './transport-options.js';
 
 /** Shared by all connections that this node dials. */
@@ -101,9 +95,13 @@ export class PeerChannel {
       return;
     }
     this.lastUsedMs = performance.now();
+    const link = this.writableLink();
+    if (link !== null && this.outbox.length === 0) {
+      this.transmit(link, message);
+      return;
+    }
     this.outbox.push(message, this.lastUsedMs);
     this.start();
-    this.flush();
   }
 
   /** The peer is reachable again: dials at once instead of after the pause. */
@@ -132,8 +130,8 @@ export class PeerChannel {
         role: 'dialled',
         handshake: diallerHandshake({ own, versions: versions() }, this.setup.target, this.setup.kind),
         owner: {
-          opened: () => {
-            this.opened();
+          opened: (link) => {
+            this.opened(link);
           },
           ended: (_link, end) => {
             this.ended(end);
@@ -142,14 +140,9 @@ export class PeerChannel {
         options,
         stats,
       },
-      {
-        received: (packet) => {
-          this.lastUsedMs = performance.now();
-          this.context.receive(packet);
-        },
-        sent: () => {
-          this.flush();
-        },
+      (packet) => {
+        this.lastUsedMs = performance.now();
+        this.context.receive(packet);
       },
     );
     this.client = client;
@@ -157,7 +150,7 @@ export class PeerChannel {
     client.dial();
   }
 
-  private opened(): void {
+  private opened(link: FrameSocket): void {
     if (this.state !== 'dialling') {
       return;
     }
@@ -168,6 +161,9 @@ export class PeerChannel {
     if (this.setup.idleMs !== null) {
       this.watchIdle(this.setup.idleMs);
     }
+    link.on('drain', () => {
+      this.flush();
+    });
     this.flush();
     this.setup.onUp();
   }
@@ -198,30 +194,34 @@ export class PeerChannel {
     this.setup.onDown(end);
   }
 
-  /** Keeps little in the socket, so that a message behind a slow connection can still be dropped. */
   private flush(): void {
     const nowMs = performance.now();
-    while (this.state === 'up' && this.client !== null && this.client.unsentBytes < socketBytesMax) {
+    for (let link = this.writableLink(); link !== null; link = this.writableLink()) {
       const message = this.outbox.shift(nowMs);
       if (message === undefined) {
         return;
       }
-      if (!this.isUnderstood(message)) {
-        this.context.stats.countDropped('olderPeer');
-        continue;
-      }
-      const payload = encodeMessage(message);
-      if (payload.length > this.context.options.frameBytesMax) {
-        this.setup.onTooLong(message, payload.length);
-        continue;
-      }
-      this.client.post(payload);
+      this.transmit(link, message);
     }
   }
 
-  private isUnderstood({ type }: PeerMessage): boolean {
-    const { peer } = this;
-    return peer !== null && isKnownTo(peer.versions, type);
+  /** Null while messages must wait. Little is kept in the socket, so that a message behind a slow connection can still be dropped. */
+  private writableLink(): FrameSocket | null {
+    const link = this.client?.link;
+    return this.state === 'up' && link?.isCongested === false ? link : null;
+  }
+
+  private transmit(link: FrameSocket, message: PeerMessage): void {
+    if (link.peer === null || !isKnownTo(link.peer.versions, message.type)) {
+      this.context.stats.countDropped('olderPeer');
+      return;
+    }
+    const payload = encodeMessage(message);
+    if (payload.length > this.context.options.frameBytesMax) {
+      this.setup.onTooLong(message, payload.length);
+      return;
+    }
+    link.sendMessage(payload);
   }
 
   private watchIdle(idleMs: number): void {

@@ -1,15 +1,26 @@
 import { crc32 } from 'node:zlib';
-import { BytePool, ByteWriter } from '../../lib/bytes.js';
+import { putU32 } from '../../lib/bytes.js';
 import type { LinkFault } from './link-fault.js';
 
 /** Length u32, then crc32 u32 of the payload; the crc starts from the length, so that it covers both. */
 export const frameHeaderBytes = 8;
 
-const headerMemory = new BytePool(1024);
-
 /** The header that belongs in front of `payload`. */
-export function frameHeader(payload: Uint8Array): Uint8Array {
-  return new ByteWriter(frameHeaderBytes, headerMemory).u32(payload.length).u32(crc32(payload, payload.length)).take();
+export function frameHeader(payload: Uint8Array): Buffer {
+  return putHeader(Buffer.allocUnsafe(frameHeaderBytes), payload);
+}
+
+/** The header, followed by a copy of `payload`. */
+export function wholeFrame(payload: Uint8Array): Buffer {
+  const frame = Buffer.allocUnsafe(frameHeaderBytes + payload.length);
+  frame.set(payload, frameHeaderBytes);
+  return putHeader(frame, payload);
+}
+
+function putHeader(frame: Buffer, payload: Uint8Array): Buffer {
+  putU32(frame, 0, payload.length);
+  putU32(frame, 4, crc32(payload, payload.length));
+  return frame;
 }
 
 /**

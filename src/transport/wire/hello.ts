@@ -1,7 +1,7 @@
 import { ByteReader, ByteWriter, MalformedBytesError } from '../../lib/bytes.js';
 import type { LocalIdentity } from '../../ports/peer-transport.port.js';
 import type { InstanceId, NodeId } from '../../raft/index.js';
-import { nameBytesMax, readName, readText } from './bounded-text.js';
+import { nameBytesMax, readName } from './bounded-text.js';
 import { refusalReasons } from './link-fault.js';
 import type { RefusalReason } from './link-fault.js';
 
@@ -136,7 +136,7 @@ function readHello(reader: ByteReader, versions: ProtocolVersions): Hello {
   const nodeId = readName(reader);
   const instanceId = readName(reader);
   const toNodeId = readName(reader);
-  const toInstanceId = readText(reader, nameBytesMax);
+  const toInstanceId = reader.text(nameBytesMax);
   const channel = channels[reader.u8()];
   if (channel === undefined) {
     throw new MalformedBytesError('the channel has an unknown type');

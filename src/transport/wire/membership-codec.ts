@@ -1,7 +1,7 @@
 import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
 import { Configuration, decodeConfiguration } from '../../raft/index.js';
 import type { Entry, JoinRequest, Member, MembershipChange, SnapshotMetadata } from '../../raft/index.js';
-import { addressBytesMax, nameBytesMax, readName, readText } from './bounded-text.js';
+import { addressBytesMax, nameBytesMax, readName } from './bounded-text.js';
 import { check, readChoice, readList } from './field-readers.js';
 
 /** Members of one configuration at most; a Raft cluster is far smaller. */
@@ -69,7 +69,7 @@ export function readChange(reader: ByteReader): MembershipChange {
     case 'join':
       return { kind, member: readJoinRequest(reader), replace: reader.flag() };
     case 'promote':
-      return { kind, id: readName(reader), instanceId: readText(reader, nameBytesMax) };
+      return { kind, id: readName(reader), instanceId: reader.text(nameBytesMax) };
     case 'remove':
       return { kind, id: readName(reader) };
   }
@@ -90,9 +90,9 @@ export function checkConfigurationEntry(entry: Entry): void {
 function readMember(reader: ByteReader): Member {
   return {
     id: readName(reader),
-    instanceId: readText(reader, nameBytesMax),
-    httpAddr: readText(reader, addressBytesMax),
-    raftAddr: readText(reader, addressBytesMax),
+    instanceId: reader.text(nameBytesMax),
+    httpAddr: reader.text(addressBytesMax),
+    raftAddr: reader.text(addressBytesMax),
     role: readChoice(reader, roles),
     promote: reader.flag(),
   };
@@ -101,13 +101,13 @@ function readMember(reader: ByteReader): Member {
 function readJoinRequest(reader: ByteReader): JoinRequest {
   const id = readName(reader);
   const hasInstance = reader.flag();
-  const instanceId = readText(reader, nameBytesMax);
+  const instanceId = reader.text(nameBytesMax);
   check(hasInstance || instanceId === '', 'a flag agrees with its text');
   return {
     id,
     instanceId: hasInstance ? instanceId : null,
-    httpAddr: readText(reader, addressBytesMax),
-    raftAddr: readText(reader, addressBytesMax),
+    httpAddr: reader.text(addressBytesMax),
+    raftAddr: reader.text(addressBytesMax),
     promote: reader.flag(),
   };
 }

@@ -2,7 +2,7 @@ import type { PeerMessageType } from '../../ports/member-messages.js';
 import type { ProposalRefusal, ReadConfirmation } from '../../raft/index.js';
 import { appendEntriesCodec } from './append-entries-codec.js';
 import type { BodyCodec } from './body-codec.js';
-import { nameBytesMax, originBytesMax, readText } from './bounded-text.js';
+import { nameBytesMax, originBytesMax } from './bounded-text.js';
 import { compareStateCodec, compareStateResponseCodec, stateDivergedCodec } from './comparison-codec.js';
 import { check, readChoice, readList, readProposalId } from './field-readers.js';
 import { readChange, readSnapshot, writeChange, writeSnapshot } from './membership-codec.js';
@@ -175,7 +175,7 @@ export const bodyCodecs: { readonly [T in PeerMessageType]: BodyCodec<T> } = {
       type: 'proposeResponse',
       ...envelope,
       proposedTerm: reader.u53(),
-      origin: readText(reader, originBytesMax),
+      origin: reader.text(originBytesMax),
       accepted: readList(reader, (items) => ({ sequence: items.u53(), index: items.u53() })),
       refused: readList(reader, (items) => ({ sequence: items.u53(), reason: readChoice(items, refusals) })),
     }),
@@ -218,7 +218,7 @@ export const bodyCodecs: { readonly [T in PeerMessageType]: BodyCodec<T> } = {
       writer.text(target ?? '');
     },
     read: (reader, envelope) => {
-      const target = readText(reader, nameBytesMax);
+      const target = reader.text(nameBytesMax);
       return { type: 'leadershipTransferRequest', target: target === '' ? null : target, ...envelope };
     },
   },
