@@ -54,7 +54,7 @@ export class WorkerClient extends StorageClient {
     values: CallValues<Name>,
     moved: readonly Uint8Array[],
   ): Promise<CallResult<Name>> {
-    return this.post(name, values, { moved: moved.flatMap(transferable) }) as Promise<CallResult<Name>>;
+    return this.post(name, values, { moved }) as Promise<CallResult<Name>>;
   }
 
   protected async disconnect(): Promise<void> {
@@ -84,11 +84,11 @@ export class WorkerClient extends StorageClient {
   private post(
     name: RequestName,
     values: readonly unknown[],
-    { take, moved = [] }: { readonly take?: PendingRequest['take']; readonly moved?: readonly ArrayBuffer[] } = {},
+    { take, moved = [] }: { readonly take?: PendingRequest['take']; readonly moved?: readonly Uint8Array[] } = {},
   ): Promise<unknown> {
     const outcome = new Deferred<unknown>();
     const id = this.pending.add({ outcome, take });
-    this.worker?.postMessage(packRequest({ id, name, values } as WorkerRequest), moved.length > 0 ? moved : undefined);
+    this.worker?.postMessage(packRequest({ id, name, values } as WorkerRequest), transferable(moved));
     return outcome.promise;
   }
 

@@ -23,21 +23,22 @@ const { port1: closedPort } = new MessageChannel();
 closedPort.close();
 
 port.on('message', (packed: PackedRequest) => {
-  const request = unpackRequest(packed);
-  answer(request).then(
-    (result) => {
-      const done = result === undefined ? request.id : ({ kind: 'done', id: request.id, result } as const);
-      reply(done, result instanceof Uint8Array ? transferable(result) : []);
-      freeWritten(request);
-    },
-    (error: unknown) => {
-      reply({ kind: 'failed', id: request.id, error: toWireError(error) });
-    },
-  );
+  void serve(unpackRequest(packed));
 });
 
+async function serve(request: WorkerRequest): Promise<void> {
+  const { id } = request;
+  try {
+    const result = await answer(request);
+    reply(result === undefined ? id : { kind: 'done', id, result }, result instanceof Uint8Array ? [result] : []);
+  } catch (error) {
+    reply({ kind: 'failed', id, error: toWireError(error) });
+  }
+  freeWritten(request);
+}
+
 /** Calls the tables in the same turn in which the message arrives, so that calls keep their order. */
-async function answer(request: WorkerRequest): Promise<unknown> {
+function answer(request: WorkerRequest): Promise<unknown> | null {
   if (request.name === 'open') {
     return open(request.id, ...request.values);
   }
@@ -58,12 +59,12 @@ async function open(requestId: number, nodeId: NodeId): Promise<OpenedLog> {
   tables = current;
   // Large chunks and batches are transferred to the main thread, not copied: nothing here reads them again.
   current.snapshots.onVerification = async (step) => {
-    reply({ kind: 'verification', step }, step.kind === 'chunk' ? transferable(step.data) : []);
+    reply({ kind: 'verification', step }, step.kind === 'chunk' ? [step.data] : []);
     await window.enter();
   };
   try {
     return await current.open(nodeId, (batch) => {
-      reply({ kind: 'batch', id: requestId, batch }, transferable(batch.payload));
+      reply({ kind: 'batch', id: requestId, batch }, [batch.payload]);
     });
   } catch (error) {
     if (isFirst) {
@@ -82,8 +83,8 @@ function freeWritten(request: WorkerRequest): void {
       : request.name === 'writeLog'
         ? request.values[0].batches.map(({ payload }) => payload)
         : [];
-  const buffers = written.flatMap(transferable);
-  if (buffers.length > 0) {
+  const buffers = transferable(written);
+  if (buffers !== undefined) {
     closedPort.postMessage(null, buffers);
   }
 }
@@ -92,7 +93,7 @@ function warn(message: string): void {
   reply({ kind: 'warning', message });
 }
 
-/** Sends a copy of the message. Only the buffers in `moved` are transferred. */
-function reply(message: WorkerReply, moved: readonly ArrayBuffer[] = []): void {
-  port?.postMessage(message, moved.length > 0 ? moved : undefined);
+/** Sends a copy of the message. Only large buffers in `moved` are transferred. */
+function reply(message: WorkerReply, moved: readonly Uint8Array[] = []): void {
+  port?.postMessage(message, transferable(moved));
 }

@@ -115,8 +115,17 @@ export function fromWireError({ code, message, stack }: WireError): StorageError
 /** Copying a smaller buffer to the other thread costs less than transferring it. */
 const transferredBytesMin = 64 * 1024;
 
-/** The buffer of a large view that covers all of it, which should be transferred to the other thread. Empty for other views. */
-export function transferable({ buffer, byteLength }: Uint8Array): ArrayBuffer[] {
-  const isWhole = buffer instanceof ArrayBuffer && buffer.byteLength === byteLength;
-  return isWhole && byteLength >= transferredBytesMin ? [buffer] : [];
+/** The buffers to transfer to the other thread: those that a large view covers entirely. Undefined if there are none. */
+export function transferable(views: readonly Uint8Array[]): ArrayBuffer[] | undefined {
+  let buffers: ArrayBuffer[] | undefined;
+  for (const view of views) {
+    if (
+      view.length >= transferredBytesMin &&
+      view.buffer instanceof ArrayBuffer &&
+      view.buffer.byteLength === view.length
+    ) {
+      (buffers ??= []).push(view.buffer);
+    }
+  }
+  return buffers;
 }
