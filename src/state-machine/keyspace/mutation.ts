@@ -175,7 +175,7 @@ export class Mutation implements CommandOrigin {
   }
 
   private deleteForms(forms: readonly string[]): number {
-    for (const form of forms) {
+    for (const form of this.parts.versions.isTracking ? forms : []) {
       this.recordDeletion(fromOrderedForm(form));
     }
     return this.parts.records.deleteForms(forms);

@@ -53,8 +53,12 @@ export class VersionTable {
     return this.tracked.keys();
   }
 
+  get isTracking(): boolean {
+    return this.tracked.size > 0;
+  }
+
   isTracked(key: string): boolean {
-    return this.tracked.size > 0 && this.tracked.has(key);
+    return this.isTracking && this.tracked.has(key);
   }
 
   /** Tracks exactly these keys, and discards the versions of all others. @returns Those that were not tracked before. */
