@@ -63,6 +63,5 @@ EXPOSE 8089 8091
 VOLUME ["/var/lib/raftdb"]
 STOPSIGNAL SIGTERM
 # No HEALTHCHECK: the address is an argument of the node, so whoever starts it asks /livez and /readyz there.
-# V8 helps itself with four threads by default; with few processors they take them from the one that answers requests.
-# Its memory reducer takes a lightly loaded node for idle, and discards optimized code.
+# src/process/heap-flags.ts defines and explains these options.
 ENTRYPOINT ["node", "--v8-pool-size=1", "--no-memory-reducer", "dist/main.js"]

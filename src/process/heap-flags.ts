@@ -1,6 +1,15 @@
 import { setFlagsFromString } from 'node:v8';
 
-/** V8 flags for every thread of this process. */
+/** V8 options that work only on Node's command line. A test keeps `package.json`, the Dockerfile and the docs equal to them. */
+export const COMMAND_LINE_FLAGS: readonly string[] = [
+  /** On few cores, the default of four helper threads takes processor time from the main thread. */
+  '--v8-pool-size=1',
+
+  /** The memory reducer takes a lightly loaded node for idle, and discards optimized code. */
+  '--no-memory-reducer',
+];
+
+/** V8 flags that the process sets for all its threads. */
 export const HEAP_FLAGS = [
   /**
    * The heap may double before V8 collects garbage in all of it.

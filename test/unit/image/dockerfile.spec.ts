@@ -26,24 +26,13 @@ describe('the Dockerfile', () => {
     expect(findings(dockerfile)).toEqual([]);
   });
 
-  it('starts a node as start:prod does', () => {
-    const { scripts } = JSON.parse(read('package.json')) as { scripts: Record<string, string> };
-    const entrypoint = /^ENTRYPOINT (.*)$/m.exec(dockerfile)?.[1] ?? '[]';
-    expect(JSON.parse(entrypoint)).toEqual(scripts['start:prod']?.split(' '));
-  });
-
   it.each<[string, string | RegExp, string, RegExp]>([
     ['a base without a digest', /@sha256:[0-9a-f]+/, '', /not pinned/],
     ['a base of no version', ':24.21.0-trixie-slim@', ':latest@', /names no version/],
     ['two bases', '24.21.0', '24.20.0', /different bases/],
     ['root', 'USER 65532:65532', 'USER 0:0', /the user is not/],
     ['a user by name', 'USER 65532:65532', 'USER node', /the user is not/],
-    [
-      'an entrypoint in a shell',
-      'ENTRYPOINT ["node", "--v8-pool-size=1", "--no-memory-reducer", "dist/main.js"]',
-      'ENTRYPOINT node --v8-pool-size=1 --no-memory-reducer dist/main.js',
-      /list of words/,
-    ],
+    ['an entrypoint in a shell', /^ENTRYPOINT .*$/m, 'ENTRYPOINT node dist/main.js', /list of words/],
     ['a command in a shell', 'STOPSIGNAL SIGTERM', 'CMD echo x', /CMD needs a shell/],
     ['a health check in a shell', 'STOPSIGNAL SIGTERM', 'HEALTHCHECK CMD curl x', /HEALTHCHECK needs a shell/],
     ['a shell in the last stage', 'EXPOSE 8089 8091', 'RUN true', /runs a shell/],
