@@ -50,19 +50,24 @@ export interface NodeParts {
 /** Interval in milliseconds at which callers whose deadline has passed are rejected. */
 const expireIntervalMs = 50;
 
+/** Timers count whole milliseconds, so they fire up to this much early. */
+const timerErrorMs = 1;
+
 /**
  * The loop of one node with its stores, its peers and the clock, from the start or the return of the storage until it stops or fails.
  *
  * The effects of the loop are its methods.
  */
 export class RaftNode implements LoopEffects {
-  readonly core: RaftCore;
   readonly loop: RaftLoop;
+  private readonly raftCore: RaftCore;
   /** Time spent on applying since its latest pause. */
   private applyingMs = 0;
   private readonly logger = new Logger('Raft');
   private readonly snapshots: SnapshotWorker;
-  private readonly timer: NodeJS.Timeout;
+  private timer: NodeJS.Timeout | undefined;
+  /** When the timer fires, by `performance.now()`: unlike the node's clock, timers stand still while the machine is suspended. */
+  private timerDueMs = Infinity;
   private readonly storageWatch: StorageWatch;
   private readonly gathering: Gathering;
   private isStopped = false;
@@ -77,7 +82,7 @@ export class RaftNode implements LoopEffects {
     const { settings, stores, stateMachine, clock, scheduler, freeSpace, metrics } = parts;
     const { identity, durable } = loaded;
     const config = coreConfig(settings, identity, stateMachine);
-    this.core = new RaftCore(config, new Random(randomInt(2 ** 32)), durable);
+    this.raftCore = new RaftCore(config, new Random(randomInt(2 ** 32)), durable);
     const { submit, fail } = this;
     const room = {
       scheduler,
@@ -87,7 +92,7 @@ export class RaftNode implements LoopEffects {
     };
     this.snapshots = new SnapshotWorker(stores.snapshots, stateMachine, { submit, fail, metrics }, room);
     this.loop = new RaftLoop({
-      core: this.core,
+      core: this.raftCore,
       stateMachine,
       effects: this,
       ticker: new Ticker(clock, settings.tickMs),
@@ -107,14 +112,23 @@ export class RaftNode implements LoopEffects {
         this.submit({ type: 'message', message });
       }
     });
-    this.timer = setInterval(() => {
-      this.tick();
-    }, settings.tickMs);
+    parts.transport.requireLevel(stateMachine.level);
     this.storageWatch = new StorageWatch(freeSpace, settings.storageReserveBytes, (isStorageFull) => {
       this.submit({ type: 'storage', isFull: isStorageFull });
     });
     // Applies committed entries, which can end the node: everything that it stops is there now.
-    this.submit({ type: 'tick' });
+    this.tick();
+  }
+
+  /** The core for readers outside the loop. Its time is current also while the loop sleeps. */
+  get core(): RaftCore {
+    const wasAsleep = this.loop.isAsleep;
+    this.loop.catchUp();
+    if (wasAsleep !== this.loop.isAsleep) {
+      // After a suspension of the machine, the timer would be late.
+      this.scheduleTick();
+    }
+    return this.raftCore;
   }
 
   /** Gives the loop an input; an error of the loop ends the node. */
@@ -123,7 +137,11 @@ export class RaftNode implements LoopEffects {
       return;
     }
     try {
+      const wasAsleep = this.loop.isAsleep;
       this.loop.submit(input);
+      if (wasAsleep) {
+        this.scheduleTick();
+      }
     } catch (error) {
       this.fail(error);
     }
@@ -168,7 +186,7 @@ export class RaftNode implements LoopEffects {
   /** Ends the node: waiting callers get an error, and further inputs are ignored. */
   stop(): void {
     this.isStopped = true;
-    clearInterval(this.timer);
+    clearTimeout(this.timer);
     this.storageWatch.stop();
     this.loop.proposals.close();
     this.loop.reads.close();
@@ -179,7 +197,7 @@ export class RaftNode implements LoopEffects {
     const { metrics, stores } = this.parts;
     const sinceMs = performance.now();
     // The way through a follower's disk is the longer one, so a leader lets the messages of this turn leave first.
-    const written = this.core.state.isLeader
+    const written = this.raftCore.state.isLeader
       ? Promise.resolve().then(() => stores.log.write(write))
       : stores.log.write(write);
     written.then(() => {
@@ -229,6 +247,7 @@ export class RaftNode implements LoopEffects {
   }
 
   noteApplied(): void {
+    this.parts.transport.requireLevel(this.parts.stateMachine.level);
     this.parts.onApplied();
   }
 
@@ -266,19 +285,34 @@ export class RaftNode implements LoopEffects {
    * and it may be larger or be compacted sooner. Its probes tell it to send the entries again, or its snapshot.
    */
   private isLogOverfull(): boolean {
-    const { log, commitIndex } = this.core.state;
+    const { log, commitIndex } = this.raftCore.state;
     return log.bytes > followerLogBytes(this.parts.settings) * logLimits.revocation && commitIndex > log.snapshotIndex;
   }
 
-  private tick(): void {
+  private readonly tick = (): void => {
     this.submit({ type: 'tick' });
     const nowMs = this.parts.clock.nowMs();
-    if (nowMs >= this.nextExpiryMs) {
+    if (nowMs >= this.nextExpiryMs && this.loop.hasCallers) {
       this.nextExpiryMs = nowMs + expireIntervalMs;
       this.loop.proposals.expire(nowMs);
       this.loop.reads.expire(nowMs);
       this.loop.progress.expire(nowMs);
-      this.parts.transport.requireLevel(this.parts.stateMachine.level);
+    }
+    this.timerDueMs = Infinity;
+    this.scheduleTick();
+  };
+
+  /** Never postpones the timer: an early tick is harmless, and cheaper than a new timer for each heartbeat. */
+  private scheduleTick(): void {
+    if (this.isStopped) {
+      return;
+    }
+    const delayMs = Math.max(0, this.loop.sleep());
+    const dueMs = performance.now() + delayMs;
+    if (dueMs + timerErrorMs < this.timerDueMs) {
+      clearTimeout(this.timer);
+      this.timerDueMs = dueMs;
+      this.timer = setTimeout(this.tick, Math.ceil(delayMs) + timerErrorMs);
     }
   }
 }

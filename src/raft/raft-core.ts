@@ -3,6 +3,7 @@ import { countOwnVote } from './election/campaign.js';
 import { transferLeadership } from './election/leadership-transfer.js';
 import type { CoreConfig } from './facts/core-config.js';
 import { validateCoreConfig } from './facts/core-config.js';
+import { idleTicks } from './idle-ticks.js';
 import { checkInvariants } from './invariants.js';
 import { changeRefusal, removeSilent } from './membership/change-membership.js';
 import type { SilentMember } from './membership/change-membership.js';
@@ -53,6 +54,17 @@ export class RaftCore {
   /** The time that this node would write into an entry now, in milliseconds; null if it does not lead. */
   get logTimeMs(): number | null {
     return this.state.isLeader ? logTime(this.state) : null;
+  }
+
+  /** See {@link idleTicks}. */
+  get idleTicks(): number {
+    return idleTicks(this.state);
+  }
+
+  /** At most {@link idleTicks} ticks have passed. No Ready follows. */
+  skip(ticks: number): void {
+    this.state.now += ticks;
+    this.state.commitHandedTick = this.state.now;
   }
 
   /** `ticks` ticks have passed. Many at once mean that the process was suspended. */

@@ -61,6 +61,15 @@ export class StateComparison {
     this.alarms = new DivergenceAlarms(parts.core, parts.effects);
   }
 
+  /** For how many of the next ticks {@link proceed} has nothing to do, unless another input arrives. */
+  get idleTicks(): number {
+    const { core, intervalTicks } = this.parts;
+    if (this.end !== null || this.round?.hasNews === true) {
+      return 0;
+    }
+    return intervalTicks === 0 ? Infinity : this.nextTick - core.state.now - 1;
+  }
+
   /** Takes a message of another member. Questions and findings count from the leader of this term alone, answers from members. */
   step(message: ComparisonMessage): void {
     const { messenger } = this.parts;

@@ -59,6 +59,8 @@ export class RaftLoop {
   private readonly handler: ReadyHandler;
   private readonly inputs: RaftInput[] = [];
   private isRunning = false;
+  /** The ticks that {@link sleep} has found idle and the core has not counted yet. */
+  private idleTicks = 0;
 
   constructor(private readonly parts: LoopParts) {
     const { core, stateMachine, effects, limits } = parts;
@@ -105,11 +107,44 @@ export class RaftLoop {
       return;
     }
     this.isRunning = true;
+    this.catchUp();
+    this.idleTicks = 0;
     for (let next = this.inputs.shift(); next !== undefined; next = this.inputs.shift()) {
       this.take(next);
     }
     // Stays set after an error: a loop that threw takes no further input.
     this.isRunning = false;
+  }
+
+  /**
+   * Lets the driver leave out the ticks in which nothing would happen. Any input ends the sleep.
+   *
+   * @returns Milliseconds until the next `tick` input is due.
+   */
+  sleep(): number {
+    const { core, ticker } = this.parts;
+    const isBusy = this.hasCallers || this.snapshotter.hasFailed;
+    this.idleTicks = isBusy ? 0 : Math.min(core.idleTicks, this.comparison.idleTicks);
+    return ticker.msUntil(this.idleTicks + 1);
+  }
+
+  get isAsleep(): boolean {
+    return this.idleTicks > 0;
+  }
+
+  /** Advances the time of a sleeping core, at most to the end of the sleep. It has no other effect. */
+  catchUp(): void {
+    if (this.isAsleep) {
+      const ticks = this.parts.ticker.takeElapsed(this.idleTicks);
+      this.idleTicks -= ticks;
+      this.parts.core.skip(ticks);
+    }
+  }
+
+  /** Whether any caller on this node waits for an outcome. */
+  get hasCallers(): boolean {
+    // eslint-disable-next-line @typescript-eslint/dot-notation -- `size` leaves out the readers that wait for a revision.
+    return this.proposals.size + this.reads.size + this.reads['revisionWaits'].length > 0 || !this.progress.isEmpty;
   }
 
   /** See {@link Applier.termStart}. */

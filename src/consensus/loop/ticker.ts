@@ -13,11 +13,15 @@ export class Ticker {
     this.startMs = clock.nowMs();
   }
 
-  /** Whole ticks since the last call. */
-  takeElapsed(): number {
-    const total = Math.floor((this.clock.nowMs() - this.startMs) / this.tickMs);
-    const elapsed = total - this.counted;
-    this.counted = total;
+  /** Takes the whole ticks that have elapsed. Those above `ticksMax` are left for the next call. */
+  takeElapsed(ticksMax = Infinity): number {
+    const elapsed = Math.min(ticksMax, Math.floor((this.clock.nowMs() - this.startMs) / this.tickMs) - this.counted);
+    this.counted += elapsed;
     return elapsed;
+  }
+
+  /** Milliseconds until `ticks` ticks can be taken; negative if they are overdue. */
+  msUntil(ticks: number): number {
+    return this.startMs + (this.counted + ticks) * this.tickMs - this.clock.nowMs();
   }
 }

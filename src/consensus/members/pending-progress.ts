@@ -23,6 +23,10 @@ export class PendingProgress {
     private readonly messenger: Pick<MemberMessenger, 'send'>,
   ) {}
 
+  get isEmpty(): boolean {
+    return this.queued.length === 0 && this.asked.size === 0;
+  }
+
   /** Adds a caller; {@link ask} sends the question. */
   add(resolve: Waiting['resolve'], deadlineMs: number): void {
     this.queued.push({ resolve, deadlineMs });

@@ -82,6 +82,11 @@ export class ForwardedReads {
     this.lastBatch = bootNumber * 0x1_0000_0000;
   }
 
+  get isEmpty(): boolean {
+    const { sent, unsent } = this;
+    return sent.quorum === null && sent.contact === null && unsent.quorum.length + unsent.contact.length === 0;
+  }
+
   add(ids: readonly number[], confirmation: ReadConfirmation): void {
     for (const id of ids) {
       this.unsent[confirmation].push(id);

@@ -1,6 +1,7 @@
 import { assert } from '../../lib/assert.js';
 import type { Configuration } from '../facts/configuration.js';
 import { encodeConfiguration } from '../facts/configuration.js';
+import { majorityValue } from '../facts/majority-quorum.js';
 import { releaseEarlyReads } from './serve-reads.js';
 import type { RaftState } from '../facts/raft-state.js';
 import type { Entry, EntryKind, LogIndex, ProposalId } from '../facts/types.js';
@@ -64,6 +65,12 @@ export function skipSilence(state: RaftState, ticks: number): void {
 }
 
 function hearsQuorum(state: RaftState): boolean {
-  const { voterIds, quorumSize } = state.configuration;
-  return voterIds.filter((id) => state.isRecentlyActive(id)).length >= quorumSize;
+  return state.isRecent(quorumHeardTick(state));
+}
+
+/** The latest tick since which this leader has received messages from a quorum. It always hears itself. */
+export function quorumHeardTick(state: RaftState): number {
+  return majorityValue(state.configuration.voterIds, (id) =>
+    id === state.config.nodeId ? Infinity : (state.progress.get(id)?.lastHeardTick ?? -Infinity),
+  );
 }

@@ -123,13 +123,16 @@ export function noteAwaited(state: RaftState, id: NodeId, index: LogIndex): void
  */
 function announceCommit(state: RaftState, id: NodeId, progress: Progress): void {
   const { announcedCommit } = progress;
-  const isNews = progress.state === 'replicate' && Math.min(state.commitIndex, progress.matchIndex) > announcedCommit;
   const isAwaited =
     state.now < progress.watchedUntilTick ||
     Math.max(progress.awaitedIndex, state.log.configurationIndex) > announcedCommit;
-  if (isNews && (isAwaited || state.now > state.commitTick)) {
+  if (hasUnannouncedCommit(state, progress) && (isAwaited || state.now > state.commitTick)) {
     sendHeartbeat(state, id, 0);
   }
+}
+
+export function hasUnannouncedCommit(state: RaftState, progress: Progress): boolean {
+  return progress.state === 'replicate' && Math.min(state.commitIndex, progress.matchIndex) > progress.announcedCommit;
 }
 
 /** @param round - 0: only announces the commit index and needs no answer. */

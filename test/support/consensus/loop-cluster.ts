@@ -8,7 +8,7 @@ import { Random } from '../../../src/lib/random.js';
 import { Clock } from '../../../src/ports/clock.port.js';
 import { RaftCore, proposalOrigin } from '../../../src/raft/index.js';
 import type { Divergence, PeerMessage } from '../../../src/ports/member-messages.js';
-import type { Configuration, DurableState, NodeId } from '../../../src/raft/index.js';
+import type { Configuration, CoreConfig, DurableState, NodeId } from '../../../src/raft/index.js';
 import { coreConfig, durableState } from '../raft/raft-builders.js';
 import { TextStateMachine } from './text-state-machine.js';
 
@@ -80,19 +80,20 @@ export class LoopNode {
   readonly loop: RaftLoop;
   /** Why it stopped; null: it runs. */
   failure: unknown = null;
-  private readonly clock = new ManualClock();
+  readonly clock = new ManualClock();
 
   constructor(
     readonly id: NodeId,
     given: {
       readonly configuration: Configuration;
       readonly checksumIntervalTicks: number;
+      readonly config?: Partial<CoreConfig>;
       readonly durable?: DurableState;
       readonly send: (message: PeerMessage) => void;
     },
   ) {
     const { configuration, checksumIntervalTicks, durable = durableState({ configuration }) } = given;
-    const config = coreConfig(id);
+    const config = coreConfig(id, given.config);
     this.effects = new InstantEffects(given.send);
     this.core = new RaftCore(config, new Random(id.charCodeAt(0)), durable);
     this.loop = new RaftLoop({

@@ -1,0 +1,44 @@
+import type { RaftState } from './facts/raft-state.js';
+import { quorumHeardTick } from './replication/leader-log.js';
+import { hasUnannouncedCommit } from './replication/replicate.js';
+
+/**
+ * How many of the next ticks only advance the time, unless another input arrives. Call it after a Ready.
+ *
+ * Only the timers of a node without work are computed. Any work in progress gives 0, so a new rule that depends on time needs no more
+ * than a condition here.
+ */
+export function idleTicks(state: RaftState): number {
+  if (hasWork(state) || (state.isLeader && hasLeaderWork(state))) {
+    return 0;
+  }
+  const { heartbeatIntervalTicks, electionTimeoutTicks } = state.config;
+  const deadlineTick = state.isLeader
+    ? Math.min(
+        state.heartbeatTick + heartbeatIntervalTicks,
+        Math.min(state.quorumCheckTick, quorumHeardTick(state)) + electionTimeoutTicks,
+      )
+    : state.electionTimerTick + state.electionDeadlineTicks;
+  return Math.max(0, deadlineTick - state.now - 1);
+}
+
+function hasWork(state: RaftState): boolean {
+  return (
+    state.log.writes.oldestTick !== null ||
+    state.handedHardState.commitIndex !== state.commitIndex ||
+    state.isStorageFull ||
+    !state.forwardedReads.isEmpty
+  );
+}
+
+function hasLeaderWork(state: RaftState): boolean {
+  return (
+    state.leadershipTransfer !== null ||
+    state.bulk.held.size > 0 ||
+    state.configuration.members.some(({ id, role, promote }) => {
+      const progress = state.progress.get(id);
+      const isOwed = progress !== undefined && (progress.snapshot !== null || hasUnannouncedCommit(state, progress));
+      return isOwed || (role === 'learner' && promote);
+    })
+  );
+}
