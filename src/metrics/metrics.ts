@@ -1,3 +1,4 @@
+import type { RecordableHistogram } from 'node:perf_hooks';
 import { Injectable } from '@nestjs/common';
 import { Counter, Gauge, Registry, collectDefaultMetrics } from 'prom-client';
 import { Histogram } from './histogram.js';
@@ -208,7 +209,27 @@ export class Metrics {
   );
 
   constructor() {
-    collectDefaultMetrics({ register: this.registry });
+    // EventLoopMonitor replaces the monitor of prom-client, which cannot be turned off.
+    collectDefaultMetrics({ register: this.registry, eventLoopMonitoringPrecision: 2 ** 31 - 1 });
+  }
+
+  /** Replaces prom-client's statistics of the event loop. @param delays - In nanoseconds; each scrape resets them. */
+  reportEventLoopDelays(delays: RecordableHistogram): void {
+    for (const statistic of ['min', 'max', 'mean', 'stddev', 50, 90, 99] as const) {
+      const isPercentile = typeof statistic === 'number';
+      const label = isPercentile ? `p${statistic}` : statistic;
+      const name = `nodejs_eventloop_lag_${label}_seconds`;
+      this.registry.removeSingleMetric(name);
+      const gauge = new Gauge({
+        name,
+        help: `The ${label} of the recorded event loop delays.`,
+        registers: [this.registry],
+      });
+      this.onScrape(() => {
+        gauge.set((isPercentile ? delays.percentile(statistic) : delays[statistic]) / 1e9);
+      });
+    }
+    this.onScrape(delays.reset.bind(delays));
   }
 
   /** Calls `collect` each time before the metrics are read. */

@@ -4,11 +4,13 @@ import type { OnApplicationShutdown } from '@nestjs/common';
 import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
+import { EventLoopMonitor } from '../../metrics/event-loop-monitor.js';
 import { collectGarbage, isMemoryPressure } from '../../process/memory.js';
 import { PooledPages } from '../../process/pooled-pages.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 
-const intervalMs = 50;
+/** Intervals between checks. An idle event loop allocates less in its interval than a busy one in its own. */
+const intervalsMs = { busy: 50, idle: 250 } as const;
 
 /** Under pressure, garbage is collected whenever this part of the memory has been allocated. */
 const garbagePart = 1 / 40;
@@ -22,7 +24,7 @@ const shrunkBytesMin = 16 * 2 ** 20;
 /** Returns unused memory to the operating system: early while the node is near its limit, otherwise when it is idle. */
 @Injectable()
 export class MemoryGuard implements OnApplicationShutdown {
-  private timer: NodeJS.Timeout | undefined;
+  private checkedMs = 0;
   private reclaiming: NodeJS.Immediate | undefined;
   private isCollecting = false;
   /** The extremes since the last collection: of what V8 has allocated, and of what state and log hold. */
@@ -34,16 +36,20 @@ export class MemoryGuard implements OnApplicationShutdown {
   constructor(
     private readonly raft: RaftService,
     private readonly store: KeyValueStore,
+    private readonly eventLoop: EventLoopMonitor,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
   /** To be called before the data are loaded. */
   start(): void {
     const pages = PooledPages.exist ? new PooledPages(this.settings.memoryBytes * pooledPart) : null;
-    this.timer ??= setInterval(() => {
-      this.check();
-      pages?.maybeRelease(performance.now());
-    }, intervalMs).unref();
+    this.eventLoop.onSample = (nowMs, isBusy) => {
+      if (nowMs - this.checkedMs >= (isBusy ? intervalsMs.busy : intervalsMs.idle)) {
+        this.checkedMs = nowMs;
+        this.check();
+        pages?.maybeRelease(nowMs);
+      }
+    };
   }
 
   /**
@@ -58,7 +64,7 @@ export class MemoryGuard implements OnApplicationShutdown {
   }
 
   onApplicationShutdown(): void {
-    clearInterval(this.timer);
+    this.eventLoop.onSample = () => undefined;
     clearImmediate(this.reclaiming);
   }
 

@@ -12,7 +12,7 @@ import { Watch } from '../call/watch.js';
 import { Gateway } from '../gateway/gateway.js';
 import { quotaRemedy } from '../gateway/refusals.js';
 
-const intervalMs = 100;
+const intervalMs = 250;
 
 /** The alarm holds from the first part of the quota. It is logged again only after usage fell below the second. */
 const alarmParts = { raised: 0.8, rearmed: 0.75 } as const;
