@@ -65,9 +65,11 @@ export class RaftNode implements LoopEffects {
   private applyingMs = 0;
   private readonly logger = new Logger('Raft');
   private readonly snapshots: SnapshotWorker;
-  private timer: NodeJS.Timeout | undefined;
-  /** When the timer fires, by `performance.now()`: unlike the node's clock, timers stand still while the machine is suspended. */
-  private timerDueMs = Infinity;
+  /** One timer for the next tick of a loop that has work, and one for the end of its sleep. */
+  private readonly tickTimer: NodeJS.Timeout;
+  private wakeTimer: NodeJS.Timeout | undefined;
+  /** When `wakeTimer` fires, by `performance.now()`: unlike the node's clock, timers stand still while the machine is suspended. */
+  private wakeMs = Infinity;
   private readonly storageWatch: StorageWatch;
   private readonly gathering: Gathering;
   private isStopped = false;
@@ -113,6 +115,7 @@ export class RaftNode implements LoopEffects {
       }
     });
     parts.transport.requireLevel(stateMachine.level);
+    this.tickTimer = setTimeout(this.tick, settings.tickMs);
     this.storageWatch = new StorageWatch(freeSpace, settings.storageReserveBytes, (isStorageFull) => {
       this.submit({ type: 'storage', isFull: isStorageFull });
     });
@@ -186,7 +189,8 @@ export class RaftNode implements LoopEffects {
   /** Ends the node: waiting callers get an error, and further inputs are ignored. */
   stop(): void {
     this.isStopped = true;
-    clearTimeout(this.timer);
+    clearTimeout(this.tickTimer);
+    clearTimeout(this.wakeTimer);
     this.storageWatch.stop();
     this.loop.proposals.close();
     this.loop.reads.close();
@@ -298,21 +302,29 @@ export class RaftNode implements LoopEffects {
       this.loop.reads.expire(nowMs);
       this.loop.progress.expire(nowMs);
     }
-    this.timerDueMs = Infinity;
     this.scheduleTick();
   };
 
-  /** Never postpones the timer: an early tick is harmless, and cheaper than a new timer for each heartbeat. */
   private scheduleTick(): void {
     if (this.isStopped) {
       return;
     }
-    const delayMs = Math.max(0, this.loop.sleep());
-    const dueMs = performance.now() + delayMs;
-    if (dueMs + timerErrorMs < this.timerDueMs) {
-      clearTimeout(this.timer);
-      this.timerDueMs = dueMs;
-      this.timer = setTimeout(this.tick, Math.ceil(delayMs) + timerErrorMs);
+    const sleepMs = this.loop.sleep();
+    if (sleepMs === null) {
+      this.tickTimer.refresh();
+      return;
+    }
+    const wakeMs = performance.now() + sleepMs;
+    // An early tick is harmless, and cheaper than a new timer for each heartbeat.
+    if (wakeMs + timerErrorMs < this.wakeMs) {
+      clearTimeout(this.wakeTimer);
+      this.wakeMs = wakeMs;
+      this.wakeTimer = setTimeout(this.wake, Math.ceil(sleepMs) + timerErrorMs);
     }
   }
+
+  private readonly wake = (): void => {
+    this.wakeMs = Infinity;
+    this.tick();
+  };
 }

@@ -1,5 +1,5 @@
 import type { RaftState } from './facts/raft-state.js';
-import { quorumHeardTick } from './replication/leader-log.js';
+import { hearsQuorum } from './replication/leader-log.js';
 import { hasUnannouncedCommit } from './replication/replicate.js';
 
 /**
@@ -14,12 +14,10 @@ export function idleTicks(state: RaftState): number {
   }
   const { heartbeatIntervalTicks, electionTimeoutTicks } = state.config;
   const deadlineTick = state.isLeader
-    ? Math.min(
-        state.heartbeatTick + heartbeatIntervalTicks,
-        Math.min(state.quorumCheckTick, quorumHeardTick(state)) + electionTimeoutTicks,
-      )
+    ? Math.min(state.heartbeatTick + heartbeatIntervalTicks, state.quorumCheckTick + electionTimeoutTicks)
     : state.electionTimerTick + state.electionDeadlineTicks;
-  return Math.max(0, deadlineTick - state.now - 1);
+  // Without a quorum the time of the log stands still.
+  return state.isLeader && !hearsQuorum(state, deadlineTick) ? 0 : Math.max(0, deadlineTick - state.now - 1);
 }
 
 function hasWork(state: RaftState): boolean {

@@ -39,8 +39,8 @@ function checkRole(state: RaftState): void {
 function checkLeader(state: RaftState): void {
   assert(state.leaderId === state.config.nodeId, 'a leader knows that it leads');
   assert(state.receiving?.isInstalling !== true, 'a leader receives no snapshot');
-  for (const [id, progress] of state.progress) {
-    assert(progress.nextIndex > progress.matchIndex, `nextIndex of ${id} follows its matchIndex`);
-    assert(progress.matchIndex <= state.log.lastIndex, `${id} stores no more than its leader`);
-  }
+  state.progress.forEach(({ nextIndex, matchIndex }) => {
+    assert(nextIndex > matchIndex, 'nextIndex follows matchIndex');
+    assert(matchIndex <= state.log.lastIndex, 'a follower stores no more than its leader');
+  });
 }

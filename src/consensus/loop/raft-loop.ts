@@ -1,6 +1,6 @@
 import type { PeerMessage } from '../../ports/member-messages.js';
 import type { StateMachine } from '../../ports/state-machine.port.js';
-import type { RaftCore } from '../../raft/index.js';
+import type { RaftCore, ReadConfirmation } from '../../raft/index.js';
 import { Applier } from '../contract/applier.js';
 import type { TermStart } from '../contract/applier.js';
 import { LogWriter } from './log-writer.js';
@@ -119,13 +119,13 @@ export class RaftLoop {
   /**
    * Lets the driver leave out the ticks in which nothing would happen. Any input ends the sleep.
    *
-   * @returns Milliseconds until the next `tick` input is due.
+   * @returns Milliseconds until the next `tick` input is due; null if the next tick is needed.
    */
-  sleep(): number {
+  sleep(): number | null {
     const { core, ticker } = this.parts;
     const isBusy = this.hasCallers || this.snapshotter.hasFailed;
     this.idleTicks = isBusy ? 0 : Math.min(core.idleTicks, this.comparison.idleTicks);
-    return ticker.msUntil(this.idleTicks + 1);
+    return this.isAsleep ? ticker.msUntil(this.idleTicks + 1) : null;
   }
 
   get isAsleep(): boolean {
@@ -174,10 +174,10 @@ export class RaftLoop {
       core.tick(elapsed);
       this.settle();
     }
-    this.step(input);
-    this.settle();
-    if (input.type === 'tick' || input.type === 'flush') {
-      this.flush();
+    // A tick without callers has nothing to add to that Ready.
+    if (input.type !== 'tick' || elapsed === 0 || this.hasCallers) {
+      this.step(input);
+      this.settle();
     }
     this.snapshotter.maybeStart();
     this.comparison.proceed();
@@ -188,6 +188,7 @@ export class RaftLoop {
     switch (input.type) {
       case 'tick':
       case 'flush':
+        this.flush();
         return;
       case 'message':
         this.stepMessage(input.message);
@@ -294,13 +295,17 @@ export class RaftLoop {
     for (const { id, change } of changes) {
       core.changeMembership(id, change);
     }
-    for (const confirmation of ['quorum', 'contact'] as const) {
-      const group = this.reads.takeGroup(confirmation);
-      if (group !== null) {
-        core.readIndex([group], confirmation);
-      }
+    if (this.reads.size > 0) {
+      this.flushReads('quorum');
+      this.flushReads('contact');
     }
     this.progress.ask();
-    this.settle();
+  }
+
+  private flushReads(confirmation: ReadConfirmation): void {
+    const group = this.reads.takeGroup(confirmation);
+    if (group !== null) {
+      this.parts.core.readIndex([group], confirmation);
+    }
   }
 }

@@ -20,8 +20,8 @@ export class Ticker {
     return elapsed;
   }
 
-  /** Milliseconds until `ticks` ticks can be taken; negative if they are overdue. */
+  /** Milliseconds until `ticks` ticks can be taken. */
   msUntil(ticks: number): number {
-    return this.startMs + (this.counted + ticks) * this.tickMs - this.clock.nowMs();
+    return Math.max(0, this.startMs + (this.counted + ticks) * this.tickMs - this.clock.nowMs());
   }
 }

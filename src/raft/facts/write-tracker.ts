@@ -16,7 +16,7 @@ interface OutstandingWrite {
  * with the later write, although the earlier one reached the same index.
  */
 export class WriteTracker {
-  private outstanding: OutstandingWrite[] = [];
+  private readonly outstanding: OutstandingWrite[] = [];
   private lastSequence = 0;
   private handed: LogIndex;
   private durable: LogIndex;
@@ -57,10 +57,12 @@ export class WriteTracker {
 
   /** The write `sequence` is durable, and so are all before it. */
   complete(sequence: number): void {
-    const done = this.outstanding.filter((write) => write.sequence <= sequence);
-    assert(done.length > 0, 'a write completes once, in order');
-    this.outstanding = this.outstanding.slice(done.length);
-    this.durable = Math.max(this.durable, ...done.map((write) => write.lastIndex));
+    const { outstanding } = this;
+    assert((outstanding[0]?.sequence ?? Infinity) <= sequence, 'a write completes once, in order');
+    for (let write = outstanding[0]; write !== undefined && write.sequence <= sequence; write = outstanding[0]) {
+      this.durable = Math.max(this.durable, write.lastIndex);
+      outstanding.shift();
+    }
   }
 
   /** Entries at `from` and above were removed in memory. */

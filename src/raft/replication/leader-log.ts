@@ -1,10 +1,9 @@
 import { assert } from '../../lib/assert.js';
 import type { Configuration } from '../facts/configuration.js';
 import { encodeConfiguration } from '../facts/configuration.js';
-import { majorityValue } from '../facts/majority-quorum.js';
 import { releaseEarlyReads } from './serve-reads.js';
 import type { RaftState } from '../facts/raft-state.js';
-import type { Entry, EntryKind, LogIndex, ProposalId } from '../facts/types.js';
+import type { Entry, EntryKind, LogIndex, NodeId, ProposalId } from '../facts/types.js';
 import { advanceCommitIndex } from './commit.js';
 import { syncProgress } from './replicate.js';
 
@@ -42,7 +41,7 @@ export function appendConfiguration(
 
 /** Commits what a quorum stores, and lets the reads go on that waited for the first commit of the term. */
 export function noteCommitted(state: RaftState): void {
-  if (advanceCommitIndex(state)) {
+  if (state.commitIndex < state.log.lastIndex && advanceCommitIndex(state)) {
     releaseEarlyReads(state);
   }
 }
@@ -64,13 +63,11 @@ export function skipSilence(state: RaftState, ticks: number): void {
   }
 }
 
-function hearsQuorum(state: RaftState): boolean {
-  return state.isRecent(quorumHeardTick(state));
-}
-
-/** The latest tick since which this leader has received messages from a quorum. It always hears itself. */
-export function quorumHeardTick(state: RaftState): number {
-  return majorityValue(state.configuration.voterIds, (id) =>
-    id === state.config.nodeId ? Infinity : (state.progress.get(id)?.lastHeardTick ?? -Infinity),
-  );
+/** Whether a quorum was heard within the election timeout before `tick`. */
+export function hearsQuorum(state: RaftState, tick = state.now): boolean {
+  const { voterIds, quorumSize } = state.configuration;
+  const { nodeId, electionTimeoutTicks } = state.config;
+  const isHeard = (id: NodeId): boolean =>
+    id === nodeId || tick - (state.progress.get(id)?.lastHeardTick ?? -Infinity) < electionTimeoutTicks;
+  return voterIds.filter(isHeard).length >= quorumSize;
 }

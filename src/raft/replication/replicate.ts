@@ -5,9 +5,11 @@ import { Progress } from '../facts/progress.js';
 
 /** Sends every follower what its window has room for, or the new commit index where it has to learn it. */
 export function replicateToAll(state: RaftState): void {
-  for (const id of state.otherMembers) {
-    replicateTo(state, id);
-  }
+  state.configuration.members.forEach(({ id }) => {
+    if (id !== state.config.nodeId) {
+      replicateTo(state, id);
+    }
+  });
 }
 
 /** Asks a follower where its log ends, or sends the next batches, or moves it to a snapshot. */
@@ -47,7 +49,7 @@ export function broadcastHeartbeat(state: RaftState): void {
 
 export function progressOf(state: RaftState, id: NodeId): Progress {
   const progress = state.progress.get(id);
-  assert(progress !== undefined, `the leader keeps the progress of ${id}`);
+  assert(progress !== undefined, 'the leader keeps the progress of each member');
   return progress;
 }
 
@@ -122,11 +124,14 @@ export function noteAwaited(state: RaftState, id: NodeId, index: LogIndex): void
  * where the members change, else with the next entries, or after a tick where none went out (ADR 15).
  */
 function announceCommit(state: RaftState, id: NodeId, progress: Progress): void {
+  if (!hasUnannouncedCommit(state, progress)) {
+    return;
+  }
   const { announcedCommit } = progress;
   const isAwaited =
     state.now < progress.watchedUntilTick ||
     Math.max(progress.awaitedIndex, state.log.configurationIndex) > announcedCommit;
-  if (hasUnannouncedCommit(state, progress) && (isAwaited || state.now > state.commitTick)) {
+  if (isAwaited || state.now > state.commitTick) {
     sendHeartbeat(state, id, 0);
   }
 }

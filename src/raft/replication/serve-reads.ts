@@ -72,7 +72,7 @@ export function abandonForwardedReads(state: RaftState): void {
 
 /** Sends the waiting reads of this follower's callers to the leader, in one message for each kind. */
 export function forwardReads(state: RaftState): void {
-  if (state.isLeader || state.leaderId === null) {
+  if (state.forwardedReads.isEmpty || state.isLeader || state.leaderId === null) {
     return;
   }
   const overdueTick = state.now - 2 * state.config.heartbeatIntervalTicks;

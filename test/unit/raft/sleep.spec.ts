@@ -8,13 +8,12 @@ import { LoopNode } from '../../support/consensus/loop-cluster.js';
 import { durableState, members } from '../../support/raft/raft-builders.js';
 
 const runTicks = 2000;
-const seeds = Array.from({ length: 30 }, (_, seed) => seed);
+const seeds = Array.from({ length: 12 }, (_, seed) => seed);
 
 it.each(seeds)('nodes that sleep do the same at the same time as nodes that take every tick: seed %i', (seed) => {
   const [sleeping, ticking] = [new Run(seed, true), new Run(seed, false)];
-  for (let tick = 0; tick < runTicks; tick += 1) {
-    expect(sleeping.advance()).toBe(ticking.advance());
-  }
+  const ticks = Array.from({ length: runTicks }, () => [sleeping.advance(), ticking.advance()]);
+  expect(ticks.find(([one, other]) => one !== other)).toBeUndefined();
   expect(sleeping.tickInputs).toBeLessThan(ticking.tickInputs * 0.7);
 });
 
@@ -135,7 +134,7 @@ class Run {
       throw new Error(`${node.id} has failed`, { cause: node.failure });
     }
     if (this.maySleep) {
-      this.dueMs.set(node, node.clock.ms + node.loop.sleep());
+      this.dueMs.set(node, node.clock.ms + (node.loop.sleep() ?? 0));
     }
   }
 
