@@ -157,11 +157,6 @@ export class RaftLoop {
     return this.snapshotter.hasFailed;
   }
 
-  /** See {@link Applier.isWithinEntry}. */
-  get isWithinEntry(): boolean {
-    return this.applier.isWithinEntry;
-  }
-
   /** See {@link Applier.digest}. */
   get digest(): Applier['digest'] {
     return this.applier.digest;
