@@ -3,12 +3,12 @@ import { encodeText } from '../../../src/lib/bytes.js';
 import { Random } from '../../../src/lib/random.js';
 import type { RaftInput } from '../../../src/consensus/contract/raft-input.js';
 import type { PeerMessage } from '../../../src/ports/member-messages.js';
-import type { Configuration } from '../../../src/raft/index.js';
+import { Configuration } from '../../../src/raft/index.js';
 import { LoopNode } from '../../support/consensus/loop-cluster.js';
 import { durableState, members } from '../../support/raft/raft-builders.js';
 
 const runTicks = 2000;
-const seeds = Array.from({ length: 12 }, (_, seed) => seed);
+const seeds = Array.from({ length: 24 }, (_, seed) => seed);
 
 it.each(seeds)('nodes that sleep do the same at the same time as nodes that take every tick: seed %i', (seed) => {
   const [sleeping, ticking] = [new Run(seed, true), new Run(seed, false)];
@@ -33,7 +33,8 @@ class Run {
     private readonly maySleep: boolean,
   ) {
     this.random = new Random(seed);
-    const configuration = seed % 10 === 0 ? members('a') : members('a b c', 'd');
+    const given = seed % 10 === 0 ? members('a') : members('a b c', 'd');
+    const configuration = new Configuration(given.members.map((member) => ({ ...member, promote: seed % 4 === 1 })));
     this.nodes = configuration.members.map(({ id }) => this.start(id, configuration, seed % 3 === 0));
   }
 
@@ -105,7 +106,7 @@ class Run {
         this.cutUntil.set(node.id, this.now + this.draw(100));
         break;
       case 2:
-        this.give(node, { type: 'transferLeadership', target: null });
+        this.give(node, { type: 'transferLeadership', target: 'abc'.charAt(this.draw(3) - 1) });
         break;
       case 3:
         this.give(node, { type: 'storage', isFull: true });
