@@ -249,7 +249,9 @@ export class RaftdbClient extends Reader {
         name,
         hasChangingToken: this.requester.lifecycle.hasChangingToken,
       });
-      return runWithLock(this.requester, { ...options, name: keyNames.full(name), keyNames, scope, loop }, work);
+      const { ttl, value, waitMs, onWait } = options;
+      const candidate = { name: keyNames.full(name), keyNames, scope, loop, ttl, value, waitMs, onWait };
+      return runWithLock(this.requester, candidate, work);
     });
   }
 

@@ -49,7 +49,6 @@ interface Content {
   /** The body is the contents of a file instead of JSON. */
   readonly raw?: true;
   readonly type?: string;
-  readonly operation?: Call['operation'];
 }
 
 /** The limit of the nodes. */
@@ -83,7 +82,7 @@ export class Writer {
       return { revision: answer.revision };
     }
     const operation = putOperation({ key: full, options, under: this.under }, content.body, this.requester.format);
-    const written = this.putAtPath(full, { ...content, operation }, options);
+    const written = this.putAtPath(full, content, options, operation);
     if (options.keepTtl === true) {
       return written.catch(explainKeepTtl);
     }
@@ -213,11 +212,17 @@ export class Writer {
     return this.requester.withValues<Body>(call);
   }
 
-  private putAtPath(key: string, { body, raw, type, operation }: Content, options: PutOptions): Promise<Written> {
+  private putAtPath(
+    key: string,
+    { body, raw, type }: Content,
+    options: PutOptions,
+    operation?: Call['operation'],
+  ): Promise<Written> {
     const conditions = conditionHeaders(options);
+    const { ttl, lease, keepTtl } = lifetimeOf(options);
     return this.write<Written>(options, {
       method: 'PUT',
-      path: pathOf(key) + this.queryOf({ raw, ...lifetimeOf(options) }),
+      path: pathOf(key) + this.queryOf({ raw, ttl, lease, keepTtl }),
       body,
       operation,
       targets: { keys: [key] },
@@ -284,12 +289,14 @@ export class Writer {
 }
 
 function conditionHeaders({ ifRevision, ifMissing }: Condition): Readonly<Record<string, string>> {
-  return {
-    ...(ifRevision === undefined || ifRevision === 0
-      ? {}
-      : { 'if-match': ifRevision === '*' ? '*' : `"${ifRevision}"` }),
-    ...(ifMissing === true || ifRevision === 0 ? { 'if-none-match': '*' } : {}),
-  };
+  const headers: Record<string, string> = {};
+  if (ifRevision !== undefined && ifRevision !== 0) {
+    headers['if-match'] = ifRevision === '*' ? '*' : `"${ifRevision}"`;
+  }
+  if (ifMissing === true || ifRevision === 0) {
+    headers['if-none-match'] = '*';
+  }
+  return headers;
 }
 
 function conditionsOf(key: string, { ifRevision, ifMissing }: Condition): Transaction['if'] {

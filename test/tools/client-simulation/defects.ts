@@ -23,7 +23,7 @@ export const defects: readonly Defect[] = [
     edits: [
       {
         file: `${client}/locking/lock.ts`,
-        before: "working.end(lostError('The lock was released, because its work has ended.'));",
+        before: "working.endWith(() => lostError('The lock was released, because its work has ended.'));",
         after: '',
       },
     ],

@@ -18,8 +18,8 @@ export class Scope {
   private controller: AbortController | null = null;
   private readonly owned = new Set<Cancel>();
   private hasEnded = false;
-  /** Why the scope has ended. */
-  reason: unknown;
+  private makeReason: (() => unknown) | undefined;
+  private madeReason: unknown;
 
   /** @param checkClock - Ends the scope if its time is over. Called whenever somebody asks whether it has ended. */
   constructor(
@@ -50,6 +50,11 @@ export class Scope {
     return this.controller.signal;
   }
 
+  /** Why the scope has ended. */
+  get reason(): unknown {
+    return (this.madeReason ??= this.makeReason?.());
+  }
+
   get isEnded(): boolean {
     this.checkExpiry();
     return this.hasEnded;
@@ -75,11 +80,16 @@ export class Scope {
 
   /** Only the first call has an effect. */
   end(reason?: unknown): void {
+    this.endWith(() => reason ?? (defaultReason ??= AbortSignal.abort().reason));
+  }
+
+  /** As {@link end}, for an error that is seldom read: its stack trace is taken on demand. */
+  endWith(makeReason: () => unknown): void {
     if (this.hasEnded) {
       return;
     }
     this.hasEnded = true;
-    this.reason = reason ?? (defaultReason ??= AbortSignal.abort().reason);
+    this.makeReason = makeReason;
     this.controller?.abort(this.reason);
     for (const cancel of this.owned) {
       cancel();

@@ -57,8 +57,11 @@ export class HeldLease {
     this.ttlMs = ttlMs;
     this.safe = new Scope(runtime, [], () => this.checkClock());
     this.renewing = new Scope(runtime);
-    // It rejects only because `renewing` has ended.
-    this.keepRenewing(renew).catch(() => undefined);
+    // Most locks are released before their first renewal, so until then this alarm is all that runs.
+    this.renewing.setAlarm(() => {
+      // It rejects only because `renewing` has ended.
+      this.keepRenewing(renew).catch(() => undefined);
+    }, this.renewalDueMs);
   }
 
   /** Aborts before the lease may have ended. What goes on after that may meet another holder. Reading it checks the clock. */
@@ -129,18 +132,21 @@ export class HeldLease {
     return this.sinceMs + this.ttlMs * (1 - marginPart);
   }
 
+  private get renewalDueMs(): number {
+    return this.sinceMs + Math.min(this.ttlMs * renewalPart, renewalMsMax);
+  }
+
   private async keepRenewing(renew: Renewal): Promise<never> {
     const { renewing: scope, ttlMs } = this;
     const loop = new BackgroundLoop(scope, { kind: 'lease', name: this.id });
     this.extendFrom(this.sinceMs);
     for (;;) {
-      const dueMs = this.sinceMs + Math.min(ttlMs * renewalPart, renewalMsMax);
-      await scope.wait<null>((resolve) => scope.runtime.setAlarm(resolve.bind(null, null), dueMs));
       this.checkClock();
       const limits = { patienceMs: ttlMs * responsePart, untilMs: this.safeUntilMs, signal: scope.signal };
       await this.requester
         .runRenewal(this.renewOnce.bind(this, renew), limits)
         .catch((error: unknown) => loop.recover(error, scope));
+      await scope.wait<null>((resolve) => scope.runtime.setAlarm(resolve.bind(null, null), this.renewalDueMs));
     }
   }
 

@@ -19,12 +19,13 @@ export async function keepAlive(requester: Requester, id: string, limits: Renewa
 export async function release(
   requester: Requester,
   owner: Scope,
-  { ttlMs, ...target }: Pick<Call, 'path' | 'headers'> & { readonly ttlMs: number },
+  { path, headers, ttlMs }: Pick<Call, 'path' | 'headers'> & { readonly ttlMs: number },
 ): Promise<void> {
   await requester.lifecycle.cleanUp(owner, (signal) =>
     requester.timed({
-      ...target,
       method: 'DELETE',
+      path,
+      headers,
       lane: 'releases',
       idempotencyKey: requester.newIdempotencyKey(),
       timeoutMs: Math.min(ttlMs, requester.timeoutMs),

@@ -58,7 +58,7 @@ export class LockRequest {
     }
   }
 
-  private async send(waitMs: number, options: Pick<Call, 'signal' | 'headers'>): Promise<Grant> {
+  private async send(waitMs: number, { signal, headers }: Pick<Call, 'signal' | 'headers'>): Promise<Grant> {
     const { body, idempotencyKey } = this;
     const { runtime } = this.requester.lifecycle;
     const endMs = runtime.nowMs() + waitMs;
@@ -71,11 +71,23 @@ export class LockRequest {
     };
     const prepare = (next: Call): Call =>
       leftMs === waitMs ? next : { ...next, path: next.path.replace(/\?wait=\d+/, `?wait=${leftMs}`) };
-    const call = { method: 'POST', path, body, idempotencyKey, waitMs, onFailure, prepare, ...options } as const;
     const lane = waitMs === 0 ? 'locks' : 'streams';
-    const { body: lock, sentMs, clusterId } = await this.requester.timed<Lock>({ ...call, lane });
-    const headers = clusterId === null ? undefined : { [clusterIdHeader]: clusterId };
-    return { ...lock, sinceMs: sentMs + lock.waitedMs, headers };
+    const call: Call = {
+      method: 'POST',
+      path,
+      body,
+      idempotencyKey,
+      waitMs,
+      onFailure,
+      prepare,
+      lane,
+      signal,
+      headers,
+    };
+    const { body: lock, sentMs, clusterId } = await this.requester.timed<Lock>(call);
+    const { name, fence, lease, ttlMs, waitedMs } = lock;
+    const fenceHeaders = clusterId === null ? undefined : { [clusterIdHeader]: clusterId };
+    return { name, fence, lease, ttlMs, waitedMs, sinceMs: sentMs + waitedMs, headers: fenceHeaders };
   }
 }
 

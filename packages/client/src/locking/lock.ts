@@ -108,7 +108,7 @@ export async function runWithLock<Result>(
   } finally {
     lease.stop();
     // Whatever the work has left running learns of it before the next holder can start.
-    working.end(lostError('The lock was released, because its work has ended.'));
+    working.endWith(() => lostError('The lock was released, because its work has ended.'));
     await releaseLock(requester, candidate.scope, grant);
   }
 }

@@ -92,6 +92,8 @@ export class NodeTransport implements Transport {
         protocol === 'https:'
           ? { request: httpsRequest, agent: httpsAgent(this.tls) }
           : { request: httpRequest, agent: httpAgent(this.connect) };
+      // An agent serves one endpoint. Node would build its name three times for each request, with all certificates in it.
+      way.agent.getName = (): string => authority;
       place = { authority, host, port, prefix, ...way };
       this.places.set(base, place);
     }
