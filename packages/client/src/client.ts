@@ -32,6 +32,7 @@ import type { PublishableSchema } from './schemas/published-schema.js';
 import { SchemaRequests } from './schemas/schema-requests.js';
 import type { PublishDocumentOptions, SchemaOptions } from './schemas/schema-requests.js';
 import { defaultTransport, tokenFileReader } from './transport/default-transport.js';
+import { withAbortSignals } from './transport/transport.js';
 import type { TlsOptions, Transport } from './transport/transport.js';
 import { UpdateTime } from './updating/update-time.js';
 import { UpdateQueues } from './updating/updates.js';
@@ -116,9 +117,9 @@ export class RaftdbClient extends Reader {
       batching = true,
       onAttempt,
       json = JSON,
-      transport = defaultTransport(tls),
       runtime = systemRuntime,
     } = given;
+    const transport = given.transport === undefined ? defaultTransport(tls) : withAbortSignals(given.transport);
     const endpoints = new Endpoints(given.endpoints, tls, runtime);
     const credentials = credentialsOf(given);
     const lifecycle = new Lifecycle(runtime, credentials.tokenProvider !== undefined);

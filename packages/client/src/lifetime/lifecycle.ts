@@ -44,9 +44,9 @@ export class Lifecycle {
   /**
    * Runs requests that release something, also while the client closes.
    *
-   * @param owner - Once it has ended, somebody is waiting to stop, and the signal of `requests` aborts after a few seconds without any success.
+   * @param owner - Once it has ended, somebody is waiting to stop, and the scope of `requests` ends after a few seconds without any success.
    */
-  cleanUp<Result>(owner: Scope, requests: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
+  cleanUp<Result>(owner: Scope, requests: (scope: Scope) => Promise<Result>): Promise<Result> {
     const scope = this.requests.child();
     const giveUp = (): void => {
       const leftMs = this.lastReleaseMs + cleanUpMsMax - this.runtime.nowMs();
@@ -59,8 +59,8 @@ export class Lifecycle {
     };
     scope.own(owner.onEnd(() => scope.setTimer(giveUp, cleanUpMsMax)));
     return this.running.add(
-      scope.run(async ({ signal }) => {
-        const result = await requests(signal);
+      scope.run(async () => {
+        const result = await requests(scope);
         this.lastReleaseMs = this.runtime.nowMs();
         return result;
       }),

@@ -1,8 +1,9 @@
 import type { Cancel, Runtime } from '../runtime.js';
 import { onAbort } from './signals.js';
+import type { Signal } from './signals.js';
 
 /** The Nest module is bundled with its own copy of this class, so it passes the client a signal. */
-type Parent = Scope | AbortSignal | null | undefined;
+type Parent = Signal | null | undefined;
 
 /** The reason of `end()` without one, as `abort()` has it. It is shared because its stack trace costs more than the rest of a scope. */
 let defaultReason: unknown;
@@ -60,11 +61,20 @@ export class Scope {
     return this.hasEnded;
   }
 
+  /** With {@link throwIfAborted}, it makes a scope a {@link Signal}. */
+  get aborted(): boolean {
+    return this.isEnded;
+  }
+
+  throwIfAborted(): void {
+    this.throwIfEnded();
+  }
+
   /** Ends the scope now if its time, or that of a parent, is over. */
   checkExpiry(): void {
     if (!this.hasEnded) {
       this.checkClock?.();
-      const ended = this.parents.find((parent) => (parent instanceof Scope ? parent.isEnded : parent?.aborted));
+      const ended = this.parents.find((parent) => parent?.aborted);
       if (ended) {
         this.end(ended.reason);
       }
@@ -146,7 +156,7 @@ export class Scope {
    * @param listen - Subscribes to the event, which must not occur before it returns. Its subscription is cancelled however the wait ends.
    * @throws The reason of the signal or of the scope, whichever ends first.
    */
-  wait<Result>(listen: (resolve: (result: Result) => void) => Cancel, signal?: AbortSignal): Promise<Result> {
+  wait<Result>(listen: (resolve: (result: Result) => void) => Cancel, signal?: Signal): Promise<Result> {
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted();
       this.throwIfEnded();
@@ -157,7 +167,7 @@ export class Scope {
         });
         outcome();
       };
-      const fail = (source: Scope | AbortSignal) => (): void => {
+      const fail = (source: Signal) => (): void => {
         settle(reject.bind(null, source.reason));
       };
       if (signal !== undefined) {
@@ -173,7 +183,7 @@ export class Scope {
   }
 
   /** @throws As {@link wait}. */
-  async sleep(ms: number, signal?: AbortSignal): Promise<void> {
+  async sleep(ms: number, signal?: Signal): Promise<void> {
     await this.wait<undefined>((resolve) => this.runtime.setTimer(resolve.bind(null, undefined), ms), signal);
   }
 
@@ -184,7 +194,7 @@ export class Scope {
   }
 
   /** Whether `work` resolves or rejects within `ms`. @throws As {@link wait}. */
-  settlesWithin(work: Promise<unknown>, ms: number, signal?: AbortSignal): Promise<boolean> {
+  settlesWithin(work: Promise<unknown>, ms: number, signal?: Signal): Promise<boolean> {
     const settled = Promise.allSettled([work]);
     return this.wait((resolve) => {
       void settled.then(resolve.bind(null, true));

@@ -1,5 +1,13 @@
 import type { Cancel } from '../runtime.js';
 
+/** What ends a call: a signal of the program, or a `Scope`, which then need not make one. */
+export type Signal = AbortSignal | ScopeSignal;
+
+interface ScopeSignal extends Pick<AbortSignal, 'aborted' | 'reason' | 'throwIfAborted'> {
+  readonly signal: AbortSignal;
+  onEnd(callback: () => void): Cancel;
+}
+
 interface Subscribers {
   readonly callbacks: Set<() => void>;
   readonly listener: () => void;
@@ -10,10 +18,10 @@ const subscribersOf = new WeakMap<AbortSignal, Subscribers>();
 /**
  * Calls `callback` when the signal aborts, or at once if it has.
  *
- * All callbacks of a signal share one listener. Node searches a signal's listeners linearly and warns after ten, and a program may pass
+ * All callbacks of an `AbortSignal` share one listener. Node searches a signal's listeners linearly and warns after ten, and a program may pass
  * one signal to thousands of calls.
  */
-export function onAbort(signal: AbortSignal | null | undefined, callback: () => void): Cancel {
+export function onAbort(signal: Signal | null | undefined, callback: () => void): Cancel {
   if (signal === null || signal === undefined) {
     return doNothing;
   }
@@ -21,10 +29,13 @@ export function onAbort(signal: AbortSignal | null | undefined, callback: () => 
     callback();
     return doNothing;
   }
-  const { callbacks, listener } = subscribersOf.get(signal) ?? subscribe(signal);
   const subscriber = (): void => {
     callback();
   };
+  if (!('addEventListener' in signal)) {
+    return signal.onEnd(subscriber);
+  }
+  const { callbacks, listener } = subscribersOf.get(signal) ?? subscribe(signal);
   callbacks.add(subscriber);
   return () => {
     if (callbacks.delete(subscriber) && callbacks.size === 0) {
@@ -32,6 +43,11 @@ export function onAbort(signal: AbortSignal | null | undefined, callback: () => 
       signal.removeEventListener('abort', listener);
     }
   };
+}
+
+/** For code outside the client. */
+export function abortSignalOf(signal: Signal): AbortSignal {
+  return 'addEventListener' in signal ? signal : signal.signal;
 }
 
 /** Resolves when the signal aborts; at once if it has. */

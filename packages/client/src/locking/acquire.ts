@@ -92,7 +92,7 @@ async function ask(
   const leftMs = (): number => Math.max(0, endMs - scope.runtime.nowMs());
   for (let waits = isTaken; ;) {
     try {
-      return await request.ask(waits ? Math.round(Math.min(waitPieceMs, leftMs())) : 0, scope.signal);
+      return await request.ask(waits ? Math.round(Math.min(waitPieceMs, leftMs())) : 0, scope);
     } catch (error) {
       scope.throwIfEnded();
       if (leftMs() === 0 || !canWaitAfter(error, loop)) {

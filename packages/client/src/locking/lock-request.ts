@@ -2,6 +2,7 @@ import type { Holder, Lock } from '../../../../src/api/answers.js';
 import { hasCode, RaftdbError } from '../errors.js';
 import { pathOf, queryOf } from '../keys.js';
 import type { Scope } from '../lifetime/scope.js';
+import type { Signal } from '../lifetime/signals.js';
 import { clusterIdHeader } from '../requests/call.js';
 import type { Call } from '../requests/call.js';
 import type { RenewalLimits, Requester } from '../requests/requester.js';
@@ -30,7 +31,7 @@ export class LockRequest {
   }
 
   /** Asks for the lock, and waits at most `waitMs` for it. @throws RaftdbError; the reason of the signal. */
-  async ask(waitMs: number, signal: AbortSignal): Promise<Grant> {
+  async ask(waitMs: number, signal: Signal): Promise<Grant> {
     try {
       const grant = await this.send(waitMs, { signal });
       // At nodes of version 0.2.0, an abandoned attempt can withdraw a waiter's grant until another one confirms it.

@@ -1,6 +1,6 @@
 import { hasCode, RaftdbError } from '../errors.js';
 import { survivesInPath } from '../keys.js';
-import { Scope } from '../lifetime/scope.js';
+import type { Scope } from '../lifetime/scope.js';
 import type { Namespace } from '../namespace.js';
 import type { Call } from '../requests/call.js';
 import type { Requester } from '../requests/requester.js';
@@ -61,11 +61,11 @@ export class HeldLock extends Writer {
   }
 
   protected override async sendWrite<Body>(call: Call): Promise<Body> {
-    const { lost } = this;
-    const scope = call.signal === undefined ? null : new Scope(this.work.runtime, [call.signal, lost]);
+    const { safe } = this.lease;
+    const scope = call.signal === undefined ? null : safe.child(call.signal);
     const headers = { ...this.grant.headers, ...call.headers };
     try {
-      return await super.sendWrite<Body>({ ...call, headers, signal: scope?.signal ?? lost });
+      return await super.sendWrite<Body>({ ...call, headers, signal: scope ?? safe });
     } catch (error) {
       // The reason of the caller's signal can be the loss of another lock.
       if (hasCode(error, 'LOCK_LOST') && error.status !== null) {

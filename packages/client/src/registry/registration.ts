@@ -116,7 +116,9 @@ export class Registration {
   private async revoke(): Promise<void> {
     await Promise.all([this.lease?.revoke(), ...[...this.written].map((lease) => lease.revoke())]);
     if (this.wasListed) {
-      await (this.removal ??= this.lifecycle.cleanUp(this.lifecycle.work, (signal) => this.deleteIfDetached(signal)));
+      await (this.removal ??= this.lifecycle.cleanUp(this.lifecycle.work, ({ signal }) =>
+        this.deleteIfDetached(signal),
+      ));
     }
   }
 

@@ -1,5 +1,6 @@
 import type { BatchResult } from '../../../../src/api/batches.js';
 import type { RaftdbError } from '../errors.js';
+import type { Signal } from '../lifetime/signals.js';
 import type { Lane } from './pool.js';
 
 /** Limits of one call. */
@@ -13,7 +14,8 @@ export interface CallOptions {
 export type Method = 'GET' | 'PUT' | 'POST' | 'PATCH' | 'DELETE';
 
 /** What a feature asks of the store. The requester turns it into attempts. */
-export interface Call extends CallOptions {
+export interface Call extends Omit<CallOptions, 'signal'> {
+  readonly signal?: Signal | undefined;
   readonly method: Method;
   /** Path and query. */
   readonly path: string;

@@ -1,6 +1,7 @@
 import { RaftdbError } from '../errors.js';
 import type { Scope } from '../lifetime/scope.js';
 import { onAbort } from '../lifetime/signals.js';
+import type { Signal } from '../lifetime/signals.js';
 import type { Cancel } from '../runtime.js';
 import type { Deadline } from './deadline.js';
 import { LinkedList } from './linked-list.js';
@@ -70,7 +71,7 @@ export class Pool {
   }
 
   /** Calls `send` once a connection is free. Rejects without calling it if the signal aborts or the deadline comes first. */
-  run<Result>(send: () => Promise<Result>, deadline: QueueLimit, signal: AbortSignal | undefined): Promise<Result> {
+  run<Result>(send: () => Promise<Result>, deadline: QueueLimit, signal: Signal | undefined): Promise<Result> {
     if (this.used < this.size) {
       return this.occupy(send);
     }

@@ -2,7 +2,7 @@ import { retentionMarginMs } from '../../../../src/api/retries.js';
 import type { JsonFormat } from '../json-format.js';
 import type { Scope } from '../lifetime/scope.js';
 import { NotSentError } from '../transport/transport.js';
-import type { HttpAnswer, HttpRequest, Transport } from '../transport/transport.js';
+import type { HttpAnswer, HttpRequest, ScopedRequest, ScopedTransport } from '../transport/transport.js';
 import { routeOf } from './call.js';
 import type { AttemptReport, Call } from './call.js';
 import type { Deadline } from './deadline.js';
@@ -13,7 +13,7 @@ import { verdictOf } from './verdict.js';
 import type { Failure, Verdict } from './verdict.js';
 
 export interface SenderOptions {
-  readonly transport: Transport;
+  readonly transport: ScopedTransport;
   readonly json: JsonFormat;
   /** Sent with every request. */
   readonly headers: Readonly<Record<string, string>>;
@@ -135,7 +135,7 @@ export class Sender {
     return new Upload(this.scope.child(call.signal), { open, probe, deadline });
   }
 
-  private requestOf({ call, parser, deadline, endpoint, sentMs }: Attempt, upload: Upload | null): HttpRequest {
+  private requestOf({ call, parser, deadline, endpoint, sentMs }: Attempt, upload: Upload | null): ScopedRequest {
     const { method, path, body, signal = null } = call;
     const { patienceMs, wholeMs } = deadline.limitsAt(sentMs);
     const request = {

@@ -1,4 +1,5 @@
 import type { Scope } from '../lifetime/scope.js';
+import type { Signal } from '../lifetime/signals.js';
 import { messageOf } from '../message-of.js';
 import { NotSentError } from '../transport/transport.js';
 
@@ -27,7 +28,7 @@ export class TokenSource {
   ) {}
 
   /** @throws NotSentError if there is none within `limitMs`. */
-  async current(limitMs: number, signal: AbortSignal | undefined): Promise<string> {
+  async current(limitMs: number, signal: Signal | undefined): Promise<string> {
     const nowMs = this.scope.runtime.nowMs();
     if (nowMs - this.startedMs >= rereadMs || (this.token === null && this.reading === null)) {
       this.read(nowMs);
@@ -43,7 +44,7 @@ export class TokenSource {
   }
 
   /** Takes note of a 401. @returns False if the provider still gives the same token, which makes the refusal final. */
-  async isReplaced(refused: string, limitMs: number, signal: AbortSignal | undefined): Promise<boolean> {
+  async isReplaced(refused: string, limitMs: number, signal: Signal | undefined): Promise<boolean> {
     if (this.token === refused) {
       this.token = null;
       this.reading = null;

@@ -1,8 +1,8 @@
 import { FetchTransport } from './fetch-transport.js';
-import type { Transport } from './transport.js';
+import type { ScopedTransport } from './transport.js';
 
 /** A browser has its own authorities and certificates. */
-export function defaultTransport(): Transport {
+export function defaultTransport(): ScopedTransport {
   return new FetchTransport();
 }
 

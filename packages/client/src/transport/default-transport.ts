@@ -1,10 +1,10 @@
 import { accessSync, constants, promises } from 'node:fs';
 import { isBareRootSecret } from '../../../../src/api/tokens.js';
 import { NodeTransport } from './node-transport.js';
-import type { TlsOptions, Transport } from './transport.js';
+import type { ScopedTransport, TlsOptions } from './transport.js';
 
 /** The transport of a client that is given none. The build for browsers has default-transport.browser.ts in its place. */
-export function defaultTransport(tls: TlsOptions | undefined): Transport {
+export function defaultTransport(tls: TlsOptions | undefined): ScopedTransport {
   return new NodeTransport(tls);
 }
 

@@ -1,7 +1,7 @@
 import { Scope } from '../lifetime/scope.js';
 import { systemRuntime } from '../runtime.js';
 import { linesOf, Patience } from './transport.js';
-import type { HttpAnswer, HttpRequest, Transport } from './transport.js';
+import type { HttpAnswer, ScopedRequest, Transport } from './transport.js';
 
 /** HTTP by `fetch`: in browsers and other places without Node's client. */
 export class FetchTransport implements Transport {
@@ -10,7 +10,7 @@ export class FetchTransport implements Transport {
   /** @param fetch - Default: that of the place where the program runs. */
   constructor(private readonly fetch: typeof globalThis.fetch = (...request) => globalThis.fetch(...request)) {}
 
-  async send({ method, base, path, headers, body, signal, ...limits }: HttpRequest): Promise<HttpAnswer> {
+  async send({ method, base, path, headers, body, signal, ...limits }: ScopedRequest): Promise<HttpAnswer> {
     const scope = new Scope(systemRuntime, [signal, this.closing.signal]);
     const patience = new Patience(limits, (error) => {
       scope.end(error);

@@ -7,10 +7,10 @@ import { pipeline } from 'node:stream/promises';
 import { keyPairIn, trustAnchorsIn } from '../../../../src/tls/pem.js';
 import { onAbort } from '../lifetime/signals.js';
 import { linesOf, NotSentError, Patience } from './transport.js';
-import type { HttpAnswer, HttpRequest, TlsOptions, Transport } from './transport.js';
+import type { HttpAnswer, HttpRequest, ScopedRequest, ScopedTransport, TlsOptions } from './transport.js';
 
 /** HTTP by Node's own client: `fetch` takes no authority, and refuses some ports. */
-export class NodeTransport implements Transport {
+export class NodeTransport implements ScopedTransport {
   private readonly places = new Map<URL, Place>();
 
   /** @param connect - Opens a connection in another way than by a port. */
@@ -19,7 +19,7 @@ export class NodeTransport implements Transport {
     private readonly connect?: () => Duplex,
   ) {}
 
-  send(sent: HttpRequest): Promise<HttpAnswer> {
+  send(sent: ScopedRequest): Promise<HttpAnswer> {
     const { base, body, signal } = sent;
     return new Promise((resolve, reject) => {
       const request = this.open(sent, (response) => {
@@ -68,7 +68,7 @@ export class NodeTransport implements Transport {
 
   /** @throws NotSentError if a header or a TLS option is invalid. */
   private open(
-    { method, base, path, headers, body }: HttpRequest,
+    { method, base, path, headers, body }: ScopedRequest,
     onResponse: (response: IncomingMessage) => void,
   ): ClientRequest {
     try {

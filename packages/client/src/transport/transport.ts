@@ -1,3 +1,5 @@
+import { abortSignalOf } from '../lifetime/signals.js';
+import type { Signal } from '../lifetime/signals.js';
 import { messageOf } from '../message-of.js';
 import { systemRuntime } from '../runtime.js';
 import type { Cancel, Runtime } from '../runtime.js';
@@ -35,6 +37,27 @@ export interface Transport {
   send(request: HttpRequest): Promise<HttpAnswer>;
   /** Ends all requests and closes the connections. */
   close(): void;
+}
+
+/** A request as the client makes it. */
+export interface ScopedRequest extends Omit<HttpRequest, 'signal'> {
+  readonly signal: Signal | null;
+}
+
+/** A transport that needs no `AbortSignal`, as the built-in ones. */
+export interface ScopedTransport {
+  readonly send: (request: ScopedRequest) => Promise<HttpAnswer>;
+  close(): void;
+}
+
+/** Adapts a transport of the program. */
+export function withAbortSignals(transport: Transport): ScopedTransport {
+  return {
+    send: (request) => transport.send({ ...request, signal: request.signal && abortSignalOf(request.signal) }),
+    close: () => {
+      transport.close();
+    },
+  };
 }
 
 /** Certificates in PEM form. */
