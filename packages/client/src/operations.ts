@@ -92,7 +92,8 @@ function writeJson(op: string, { key, options, under }: WriteTarget, value: stri
   if (ifRevision !== undefined && (!isRevision || (ifMissing === true && ifRevision !== 0))) {
     return null;
   }
-  return `${JSON.stringify({ op, key, ...lifetimeOf(options), ifRevision, ...under }).slice(0, -1)}${value}}`;
+  const { ttl, lease, keepTtl } = lifetimeOf(options);
+  return `${JSON.stringify({ op, key, ttl, lease, keepTtl, ifRevision, ...under }).slice(0, -1)}${value}}`;
 }
 
 /** Whether a value can neither make a node refuse the whole body, nor add members or operations of its own. */

@@ -1,5 +1,7 @@
 import type { WriteTargets } from '../call.js';
 
+type Follow<Write> = (write: Write, earlier: Write | undefined) => void;
+
 /** Finds the unfinished writes that concern the same keys as a new one. */
 export class PendingWrites<Write> {
   /** The latest write of each key, and the latest deletion of each prefix. A prefix counts as a key too, which orders nested ones. */
@@ -8,36 +10,34 @@ export class PendingWrites<Write> {
   /** For each length of a pending prefix, the keys by their beginning. Comparing each key with each prefix would be quadratic in a burst. */
   private readonly indexes = new Map<number, Map<string, Set<string>>>();
 
-  /** @returns The latest earlier write of each target. */
-  add(write: Write, { keys, prefixes = [] }: WriteTargets): Write[] {
-    const earlier = new Set<Write | undefined>();
-    for (const prefix of prefixes) {
+  /** Calls `follow` with the latest earlier write of each target. It can name a write more than once, and the new one itself. */
+  add(write: Write, { keys, prefixes }: WriteTargets, follow: Follow<Write>): void {
+    prefixes?.forEach((prefix) => {
       const index = this.indexFor(prefix.length);
-      index.get(prefix)?.forEach((key) => earlier.add(this.keys.get(key)));
+      for (const key of index.get(prefix) ?? []) {
+        follow(write, this.keys.get(key));
+      }
       index.delete(prefix);
-      earlier.add(this.prefixes.get(prefix));
+      follow(write, this.prefixes.get(prefix));
       this.prefixes.set(prefix, write);
-    }
-    for (const key of keys.concat(prefixes)) {
+    });
+    for (const key of prefixes?.concat(keys) ?? keys) {
       for (const [length, index] of this.indexes) {
-        earlier.add(this.prefixes.get(key.slice(0, length)));
+        follow(write, this.prefixes.get(key.slice(0, length)));
         addTo(index, key, length);
       }
-      earlier.add(this.keys.get(key));
+      follow(write, this.keys.get(key));
       this.keys.set(key, write);
     }
-    return [...earlier].filter((each): each is Write => each !== undefined && each !== write);
   }
 
-  delete(write: Write, { keys, prefixes = [] }: WriteTargets): void {
-    for (const key of keys.concat(prefixes)) {
+  delete(write: Write, { keys, prefixes }: WriteTargets): void {
+    for (const key of prefixes?.concat(keys) ?? keys) {
       if (this.keys.get(key) === write) {
         this.deleteKey(key);
       }
     }
-    for (const prefix of prefixes.filter((each) => this.prefixes.get(each) === write)) {
-      this.prefixes.delete(prefix);
-    }
+    prefixes?.filter((each) => this.prefixes.get(each) === write).forEach((each) => this.prefixes.delete(each));
     if (this.indexes.size > 0 && this.prefixes.size === 0) {
       this.indexes.clear();
     }

@@ -59,10 +59,7 @@ export class WriteOrder {
       return this.outlet.send(call, parser);
     }
     const write: Write = { targets, blockerCount: 0, followers: [], isSettled: false, waiting: null };
-    for (const earlier of this.pending.add(write, targets)) {
-      earlier.followers.push(write);
-      write.blockerCount += 1;
-    }
+    this.pending.add(write, targets, follow);
     const result = write.blockerCount === 0 ? this.outlet.send(call, parser) : this.wait(write, call, parser);
     const settle = (): void => {
       this.settle(write);
@@ -128,5 +125,13 @@ export class WriteOrder {
       result.catch(() => undefined);
       write = write.followers.find(({ blockerCount }) => blockerCount === 1);
     }
+  }
+}
+
+/** Makes the newest write wait for an earlier one, once. */
+function follow(write: Write, earlier: Write | undefined): void {
+  if (earlier !== undefined && earlier !== write && earlier.followers.at(-1) !== write) {
+    earlier.followers.push(write);
+    write.blockerCount += 1;
   }
 }
