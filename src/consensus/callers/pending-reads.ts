@@ -68,6 +68,11 @@ export class PendingReads {
     return this.queued.length + this.askedCount + this.applyWaits.length;
   }
 
+  /** Whether no reader waits, not even for a revision. */
+  get isEmpty(): boolean {
+    return this.size + this.revisionWaits.length === 0;
+  }
+
   /** Takes the readers that wait to be asked for, as one group; null where there are none. */
   takeGroup(confirmation: ReadConfirmation): number | null {
     const readers = this.queued.filter((reader) => reader.confirmation === confirmation);

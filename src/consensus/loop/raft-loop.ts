@@ -143,8 +143,7 @@ export class RaftLoop {
 
   /** Whether any caller on this node waits for an outcome. */
   get hasCallers(): boolean {
-    // eslint-disable-next-line @typescript-eslint/dot-notation -- `size` leaves out the readers that wait for a revision.
-    return this.proposals.size + this.reads.size + this.reads['revisionWaits'].length > 0 || !this.progress.isEmpty;
+    return this.proposals.size > 0 || !this.reads.isEmpty || !this.progress.isEmpty;
   }
 
   /** See {@link Applier.termStart}. */
