@@ -1,15 +1,20 @@
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import type { RecordableHistogram } from 'node:perf_hooks';
+import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { at } from '../../../src/lib/assert.js';
 import { EventLoopMonitor } from '../../../src/metrics/event-loop-monitor.js';
 import { Metrics } from '../../../src/metrics/metrics.js';
 
 const stallMs = 60;
 
+let delays: RecordableHistogram;
 let metrics: Metrics;
 let monitor: EventLoopMonitor;
 
 beforeEach(async () => {
   metrics = new Metrics();
+  const report = jest.spyOn(metrics, 'reportEventLoopDelays');
   monitor = new EventLoopMonitor(metrics);
+  [delays] = at(report.mock.calls, 0);
   await metrics.render();
   await idleSample();
 });
@@ -31,20 +36,22 @@ it('the turn that ends an idle time is sampled at once', async () => {
   expect(samples[0]).toBe(true);
 });
 
-it('idle time counts as punctual intervals of 10 ms', async () => {
-  await metrics.render();
-  for (let sample = 0; sample < 2; sample += 1) {
-    await idleSample();
+it('idle time counts as punctual intervals', async () => {
+  delays.reset();
+  const sinceMs = await idleSample();
+  let elapsedMs = 0;
+  while (elapsedMs < 500) {
+    elapsedMs = (await idleSample()) - sinceMs;
   }
-  stall();
-  expect(await lagMs('p90')).toBeLessThan(stallMs / 2);
+  expect((delays.count * delays.mean) / 1e6).toBeGreaterThan(elapsedMs / 2);
+  expect(delays.min / 1e6).toBeCloseTo(10, 1);
 });
 
-function idleSample(): Promise<void> {
+function idleSample(): Promise<number> {
   return new Promise((resolve) => {
-    monitor.onSample = (_nowMs, isBusy) => {
+    monitor.onSample = (nowMs, isBusy) => {
       if (!isBusy) {
-        resolve();
+        resolve(nowMs);
       }
     };
   });
