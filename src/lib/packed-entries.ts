@@ -128,12 +128,6 @@ export class PackedEntries implements Entries {
     return new Uint8Array(this.buffer, this.offset + from, until - from);
   }
 
-  /** From the start of the key to the end of the value. */
-  bytesAt(place: number): number {
-    const start = place * numbersPerEntry;
-    return (this.numbers[start + 3] ?? 0) - (this.numbers[start] ?? 0);
-  }
-
   keySpanAt(place: number): Span {
     const start = place * numbersPerEntry;
     return { from: this.numbers[start] ?? 0, until: this.numbers[start + 1] ?? 0 };

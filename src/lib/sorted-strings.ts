@@ -13,41 +13,6 @@ export function floorIndex(sorted: readonly string[], text: string): number {
   return from - 1;
 }
 
-interface AsciiText {
-  readonly bytes: Uint8Array;
-  readonly from: number;
-  readonly until: number;
-}
-
-/** Like {@link floorIndex}. @param guess - This index and the next are tried first. They need not exist. */
-export function asciiFloorIndex(sorted: readonly string[], text: AsciiText, guess: number): number {
-  let from = 0;
-  let until = sorted.length;
-  for (
-    let middle = Math.min(guess, until - 1);
-    from < until;
-    middle = from === guess + 1 ? from : (from + until) >>> 1
-  ) {
-    if (isBelow(text, sorted[middle] ?? '')) {
-      until = middle;
-    } else {
-      from = middle + 1;
-    }
-  }
-  return from - 1;
-}
-
-function isBelow({ bytes, from, until }: AsciiText, other: string): boolean {
-  const length = Math.min(until - from, other.length);
-  for (let index = 0; index < length; index += 1) {
-    const difference = (bytes[from + index] ?? 0) - other.charCodeAt(index);
-    if (difference !== 0) {
-      return difference < 0;
-    }
-  }
-  return length < other.length;
-}
-
 /** The prefixes that no other one covers, sorted. */
 export function widestPrefixes(prefixes: readonly string[]): string[] {
   const widest: string[] = [];

@@ -1,11 +1,10 @@
-import { PackedEntries } from '../../lib/packed-entries.js';
 import type { Command, CommandEnvelope, LeaseCommand, LockCommand, PutCommand } from '../commands/commands.js';
 import { keysPerLeaseMax } from '../commands/lifetimes.js';
 import type { LeaseId } from '../commands/lifetimes.js';
 import type { CommandResult } from '../commands/results.js';
 import { leasedPutsOf, operationsOf } from '../commands/transactions.js';
 import type { Transaction } from '../commands/transactions.js';
-import { keysPerStep } from '../keyspace/index.js';
+import { inBatches, keysPerStep } from '../keyspace/index.js';
 import type { Keyspace, Prefetched } from '../keyspace/index.js';
 import { compareValues, valueConditionsOf } from '../kv/compare-values.js';
 import { writtenBytes } from '../kv/kv.js';
@@ -61,10 +60,13 @@ function* prefetch(state: State, envelope: CommandEnvelope): Generator<void, Pre
 }
 
 /** The replaced keys matter only near the quota. */
-function* prefetchPut({ quota, keyspace }: State, command: PutCommand): Generator<void, Prefetched> {
-  const { entries } = command;
-  const isNearQuota = quota.growthRefusal(writtenBytes(command), () => 0) !== null;
-  return isNearQuota && entries instanceof PackedEntries ? { replacedBytes: yield* keyspace.costOfAll(entries) } : {};
+function* prefetchPut({ quota, kv }: State, command: PutCommand): Generator<void, Prefetched> {
+  if (quota.growthRefusal(writtenBytes(command), () => 0) === null) {
+    return {};
+  }
+  let replacedBytes = 0;
+  yield* inBatches(command.entries, (entries) => (replacedBytes += kv.replacedBytes(entries)));
+  return { replacedBytes };
 }
 
 /** After a prefix was deleted, finding room in a full lease looks up its keys. Counting them drops the deleted ones beforehand. */

@@ -50,17 +50,6 @@ export function* inBatches<Key>(
   }
 }
 
-/** Goes through `count` keys in steps. @param takeFrom - Handles one or more keys from `first` on, before `until`, and returns how many. */
-export function* inRuns(count: number, takeFrom: (first: number, until: number) => number): Generator<void, void> {
-  for (let done = 0; done < count;) {
-    const until = Math.min(done + keysPerStep, count);
-    while (done < until) {
-      done += takeFrom(done, until);
-    }
-    yield;
-  }
-}
-
 function* asLastStep(work: () => void): Generator<void, void> {
   yield;
   work();

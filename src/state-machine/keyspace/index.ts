@@ -1,6 +1,6 @@
 /** Everything that the rest of the state machine may import from the keyspace. */
 export type { CurrentView } from './current-view.js';
-export { keysPerStep } from './deferred-changes.js';
+export { inBatches, keysPerStep } from './deferred-changes.js';
 export type { FolderResult } from './folder-listing.js';
 export type { FrozenKeyspace, KeyspaceLoader } from './keyspace-records.js';
 export { Keyspace } from './keyspace.js';

@@ -1,4 +1,3 @@
-import type { PackedEntries } from '../../lib/packed-entries.js';
 import type { HistoryCommand } from '../commands/commands.js';
 import { historyLevel, sortedDeletionLevel, versionsLevel } from '../commands/levels.js';
 import { isKept } from '../commands/lifetimes.js';
@@ -8,7 +7,7 @@ import type { LogContext } from '../tables/log-context.js';
 import { Checksum } from '../tables/state-checksum.js';
 import type { Hash64 } from '../tables/state-checksum.js';
 import { CurrentView } from './current-view.js';
-import { DeferredChanges, inRuns } from './deferred-changes.js';
+import { DeferredChanges } from './deferred-changes.js';
 import { History } from './history/history.js';
 import { KeyDigest } from './key-digest.js';
 import type { KeyspaceParts } from './keyspace-parts.js';
@@ -130,13 +129,6 @@ export class Keyspace {
   /** What a key counts towards the quota; 0 if it does not exist. */
   costOf(key: string): number {
     return this.parts.records.costOf(key);
-  }
-
-  /** Adds up {@link costOf} for the entries of a decoded command, in steps. */
-  *costOfAll(entries: PackedEntries): Generator<void, number> {
-    const packed = this.parts.records.packed(entries);
-    yield* inRuns(entries.length, (first, until) => packed.measureFrom(first, until));
-    return packed.replacedCost;
   }
 
   /** What the keys with a prefix count towards the quota. */

@@ -4,7 +4,7 @@ import type { Actor, PutCommand } from '../commands/commands.js';
 import type { LeaseId } from '../commands/lifetimes.js';
 import type { DeletionReason } from '../commands/results.js';
 import type { KeyWrite, TransactionCondition } from '../commands/transactions.js';
-import { inBatches, inRuns, keysPerStep } from './deferred-changes.js';
+import { inBatches, keysPerStep } from './deferred-changes.js';
 import { changeKinds, deletionReasons } from './history/change-format.js';
 import type { ChangeContext } from './history/history.js';
 import type { KeyspaceParts } from './keyspace-parts.js';
@@ -156,22 +156,12 @@ export class Mutation implements CommandOrigin {
   }
 
   private *writeInSteps(entries: Entries, extra: RecordExtra | null): Generator<void, void> {
-    const { records } = this.parts;
     if (entries instanceof PackedEntries) {
-      records.observer?.expectWrites(entries.length, entries.sizes.keyBytes);
+      this.parts.records.observer?.expectWrites(entries.length, entries.sizes.keyBytes);
     }
-    if (entries instanceof PackedEntries && extra === null) {
-      const packed = records.packed(entries);
-      yield* inRuns(entries.length, (first, until) => packed.writeFrom(first, until, this.revision));
-      // Packed writes do not decode their keys, so the tracked keys are looked up instead.
-      for (const key of this.parts.versions.keys()) {
-        this.recordWrite(key);
-      }
-    } else {
-      yield* inBatches(entries, (batch) => {
-        this.write(batch, extra);
-      });
-    }
+    yield* inBatches(entries, (batch) => {
+      this.write(batch, extra);
+    });
   }
 
   private deleteForms(forms: readonly string[]): number {
@@ -191,11 +181,11 @@ export class Mutation implements CommandOrigin {
     yield* records.prefixDeletion(prefix);
   }
 
-  /** Adds a lasting version if the key is tracked and this command has written it. */
+  /** Adds a lasting version of a key that was just written, if it is tracked. */
   private recordWrite(key: string): void {
     const { records, versions } = this.parts;
     const stored = versions.isTracked(key) ? records.get(key) : undefined;
-    if (stored?.modRevision === this.revision) {
+    if (stored !== undefined) {
       this.addVersion(key, stored);
     }
   }

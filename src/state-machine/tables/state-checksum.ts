@@ -64,10 +64,8 @@ export class EntryHasher {
 
   /** Adds a non-negative safe integer. */
   number(value: number): this {
-    const lower = value | 0;
-    const upper = lower === value ? lower >> 31 : Math.floor(value / TWO_TO_32) | 0;
-    this.high = mixHigh(mixHigh(this.high, lower), upper);
-    this.low = mixLow(mixLow(this.low, lower), upper);
+    this.word(value | 0);
+    this.word(Math.floor(value / TWO_TO_32) | 0);
     return this;
   }
 
@@ -124,14 +122,8 @@ export class EntryHasher {
     return { high, low: avalanche(this.low ^ high) };
   }
 
-  /** The hash after adding both halves of another as unsigned numbers. This hasher stays as it is. */
-  finishWith(hash: Hash64): Hash64 {
-    const high = avalanche(mixHigh(mixHigh(mixHigh(mixHigh(this.high, hash.high), 0), hash.low), 0));
-    return { high, low: avalanche(mixLow(mixLow(mixLow(mixLow(this.low, hash.high), 0), hash.low), 0) ^ high) };
-  }
-
   /** Adds each byte as a UTF-16 unit, which is right for ASCII. @returns Whether all bytes are ASCII. */
-  ascii(bytes: Uint8Array, from: number, until: number): boolean {
+  private ascii(bytes: Uint8Array, from: number, until: number): boolean {
     this.word(until - from);
     const pairsEnd = until - ((until - from) % 2);
     let { high, low } = this;

@@ -8,7 +8,6 @@ import type { Command, CommandResult, PutCommand } from '../../../src/state-mach
 import { JsonMatcher } from '../../../src/state-machine/json/same-json.js';
 import { KeyIndex } from '../../../src/state-machine/keyspace/records/key-index.js';
 import { KeyLifetimes } from '../../../src/state-machine/keyspace/records/key-lifetimes.js';
-import { PackedWrites } from '../../../src/state-machine/keyspace/records/packed-writes.js';
 import { RecordMemory } from '../../../src/state-machine/keyspace/records/record-memory.js';
 import { EntryHasher } from '../../../src/state-machine/tables/state-checksum.js';
 import { VersionedMap } from '../../../src/state-machine/keyspace/records/versioned-map.js';
@@ -161,12 +160,11 @@ test.each([
   const capacity = { id: 'a', storeBytes: 1024, idempotencyBytes: 0, historyBytes: 0 };
   replica.apply({ kind: 'quota', step: 'announce', capacity });
   const costOf = jest.spyOn(VersionedMap.prototype, 'costOf');
-  const inRuns = jest.spyOn(PackedWrites.prototype, 'measureFrom');
-  const takeCount = () =>
-    inRuns.mock.results.splice(0).reduce((sum, { value }) => sum + Number(value), costOf.mock.calls.splice(0).length);
   const counts: number[] = [];
-  expect(replica.inSteps(put(prefix, 3000), () => counts.push(takeCount()) < 0)?.kind).toBe(kind);
-  expect(Math.max(...counts, takeCount())).toBe(256);
+  expect(replica.inSteps(put(prefix, 3000), () => counts.push(costOf.mock.calls.splice(0).length) < 0)?.kind).toBe(
+    kind,
+  );
+  expect(Math.max(...counts, costOf.mock.calls.length)).toBe(256);
   expect(replica.apply(put('other', 1)).kind).toBe('quotaExceeded');
 });
 

@@ -20,7 +20,7 @@ const wordBytes = 4;
 const doubleBytes = 8;
 const word = { length: 0, count: 1, hashHigh: 6, hashLow: 7 } as const;
 const double = { previous: 1, milestone: 2 } as const;
-export const headBytes = 32;
+const headBytes = 32;
 
 /** Changes from one mark of a slab to the next. */
 const markDistance = 64;
@@ -98,12 +98,6 @@ export class ChangeMemory {
   /** Bytes that were ever written. */
   get writtenBytes(): number {
     return this.totalBytes;
-  }
-
-  /** Writes several aligned changes, each after a gap of {@link headBytes}. {@link append} must follow for each, in order. */
-  prepare(changes: Uint8Array): void {
-    const { bytes, used } = this.slabWithRoom(changes.length);
-    bytes.set(changes, used);
   }
 
   /** Reserves room for a change. The caller writes it at the returned place. */

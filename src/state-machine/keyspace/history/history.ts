@@ -2,7 +2,6 @@ import type { StoredValue } from '../../commands/results.js';
 import type { KeyTotals } from '../records/key-leaf.js';
 import { toOrderedForm } from '../records/key-order.js';
 import type { FormRange } from '../records/key-order.js';
-import type { RecordRun } from '../records/record-run.js';
 import type { Slot } from '../records/record-slab.js';
 import { EntryHasher } from '../../tables/state-checksum.js';
 import type { Hash64 } from '../../tables/state-checksum.js';
@@ -14,7 +13,6 @@ import type { ChangeAddress, FrozenChanges, Links, Place } from './change-memory
 import { DayClock } from './day-clock.js';
 import type { ClockSegment } from './day-clock.js';
 import { Deletions } from './deletions.js';
-import { RunChanges, sharedBytesOf } from './run-changes.js';
 import { SlotLinks } from './slot-links.js';
 
 /** Distinguish the hashes of the history from those of the other parts of the state. */
@@ -62,7 +60,6 @@ export class History implements ChangeObserver {
   bytesMax = historyBytesDefault;
   readonly clock = new DayClock();
   private readonly memory = new ChangeMemory();
-  private readonly runChanges = new RunChanges();
   private head: ChangeContext = { revision: 0, timeMs: 0, tokenName: '', deletionKind: changeKinds.deleted };
   /** The newest change of each key, also after it was dropped. */
   private newest = new SlotLinks();
@@ -104,25 +101,6 @@ export class History implements ChangeObserver {
   noteReplaced(slot: Slot, record: FormerRecord): void {
     const links = this.linksAfterNewest(slot);
     this.newest.set(slot, this.append(changeKinds.replaced, record, links), links);
-    this.trim();
-  }
-
-  noteRunReplaced(run: RecordRun): void {
-    if (!this.isRecording()) {
-      return;
-    }
-    const { head, memory } = this;
-    const hasher = hasherOf(head, changeKinds.replaced);
-    const sharedBytes = sharedBytesOf(head);
-    memory.prepare(this.runChanges.encode(head, run));
-    for (let number = 0; number < run.count; number += 1) {
-      const slot = run.slotOf(number);
-      const links = this.linksAfterNewest(slot);
-      const { from, until } = run.encodedSpanOf(number);
-      const { address } = memory.append(sharedBytes + until - from, links, hasher.finishWith(run.hashOf(number)));
-      this.newest.set(slot, address, links);
-      this.deletions.tidy();
-    }
     this.trim();
   }
 
@@ -318,10 +296,12 @@ export function storedOf({ former }: Change): StoredValue | null {
 
 /** The hash of one change in the checksum of the history. */
 function hashChange(head: ChangeHead, kind: ChangeKind, former: FormerRecord | string): Hash64 {
-  const hasher = hasherOf(head, kind);
-  return typeof former === 'string' ? hasher.text(former).finish() : hasher.finishWith(former.hash);
-}
-
-function hasherOf({ revision, timeMs, tokenName }: ChangeHead, kind: ChangeKind): EntryHasher {
-  return new EntryHasher(changeDomain).number(revision).number(timeMs).number(kind).text(tokenName);
+  const hasher = new EntryHasher(changeDomain).number(head.revision).number(head.timeMs).number(kind);
+  hasher.text(head.tokenName);
+  return typeof former === 'string'
+    ? hasher.text(former).finish()
+    : hasher
+        .number(former.hash.high >>> 0)
+        .number(former.hash.low >>> 0)
+        .finish();
 }

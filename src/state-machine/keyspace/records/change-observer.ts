@@ -1,5 +1,4 @@
 import type { KeyTotals } from './key-leaf.js';
-import type { RecordRun } from './record-run.js';
 import type { HeldRecord, Slot } from './record-slab.js';
 
 /** A record that is replaced or deleted, as a view that is valid during the call. */
@@ -10,8 +9,6 @@ export interface ChangeObserver {
   /** @param form - That of the key, see key-order.ts. */
   noteCreated(slot: Slot, key: string, form: string): void;
   noteReplaced(slot: Slot, record: FormerRecord): void;
-  /** Has the effect of {@link noteReplaced} for each record. */
-  noteRunReplaced(run: RecordRun): void;
   /** The slot can belong to another key afterwards. */
   noteDeleted(slot: Slot, record: FormerRecord, form: string): void;
   /** Announces the deletion of a prefix. @returns Whether {@link noteDeleted} is to be called for its keys. */

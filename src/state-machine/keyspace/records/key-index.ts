@@ -1,5 +1,5 @@
 import { assert, at } from '../../../lib/assert.js';
-import { asciiFloorIndex, floorIndex } from '../../../lib/sorted-strings.js';
+import { floorIndex } from '../../../lib/sorted-strings.js';
 import { KeyLeaf, KeyTotals } from './key-leaf.js';
 import type { IndexedRecords } from './key-leaf.js';
 import { isBelowEnd, prefixRange } from './key-order.js';
@@ -97,14 +97,6 @@ export class KeyIndex {
     this.addToTotals(after, 1);
   }
 
-  /** Like {@link replace} with sums over keys of one leaf, none of which has a `RecordExtra`. */
-  replaceTotals({ totals }: KeyLeaf, before: RecordSummary, after: RecordSummary): void {
-    totals.addRecord(before, -1);
-    totals.addRecord(after, 1);
-    this.totals.addRecord(before, -1);
-    this.totals.addRecord(after, 1);
-  }
-
   remove({ leaf, leafNumber, position }: KeyCursor, record: RecordSummary): void {
     leaf.removeRecord(position, record);
     leaf.remove(position);
@@ -194,8 +186,8 @@ export class KeyIndex {
     return this.leaves.map((leaf) => leaf.freeze());
   }
 
-  /** The leaf in which a form belongs. Also sets {@link latestLeafNumber}. */
-  leafOf(form: string): KeyLeaf {
+  /** Also sets {@link latestLeafNumber}. */
+  private leafOf(form: string): KeyLeaf {
     const { bounds, latestLeafNumber: latest } = this;
     const lower = bounds[latest];
     const upper = bounds[latest + 1];
@@ -205,12 +197,6 @@ export class KeyIndex {
     const leaf = this.leaves[this.latestLeafNumber];
     assert(leaf !== undefined, 'each bound has a leaf');
     return leaf;
-  }
-
-  /** Like {@link leafOf} for a key in ASCII, without decoding it. */
-  leafOfAscii(bytes: Uint8Array, { from, until }: Pick<Span, 'from' | 'until'>): KeyLeaf {
-    this.latestLeafNumber = asciiFloorIndex(this.bounds, { bytes, from, until }, this.latestLeafNumber);
-    return at(this.leaves, this.latestLeafNumber);
   }
 
   private positionIn(leaf: KeyLeaf, form: string): number {

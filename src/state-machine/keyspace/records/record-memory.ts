@@ -124,27 +124,6 @@ export class RecordMemory {
     return this.add(record, head);
   }
 
-  /** A record and what follows it in its slab, as a view. */
-  bytesFrom(address: RecordAddress, lengthMax: number): Uint8Array {
-    const { slab, used } = this.placeAt(slabNumberOf(address));
-    return slab.runAt(offsetOf(address), Math.min(lengthMax, used - offsetOf(address)));
-  }
-
-  /** Like {@link replace} for adjacent records in use, which take `formerBytes`. */
-  replaceAll(address: RecordAddress, formerBytes: number, records: Uint8Array): RecordAddress {
-    const number = slabNumberOf(address);
-    const { slab, readers } = this.placeAt(number);
-    // The boundaries between them may move, and tidying must continue at one.
-    if (readers === 0 && formerBytes === records.length && number !== this.tidying?.number) {
-      slab.writeRun(offsetOf(address), records);
-      return address;
-    }
-    this.discard(number, formerBytes);
-    const taken = this.reserve(records.length);
-    taken.place.slab.writeRun(taken.offset, records);
-    return taken.address;
-  }
-
   /** Like {@link add} for the record that a reader has just read. Its bytes are copied as they are. */
   addRead(record: RecordReader, head: RecordHead): RecordAddress {
     const { place, offset, address } = this.reserve(readRecordBytes(record));
@@ -154,8 +133,15 @@ export class RecordMemory {
 
   /** Turns a record into garbage. @returns Its size in bytes. */
   remove(address: RecordAddress): number {
-    const length = aligned(this.slabOf(address).lengthAt(offsetOf(address)));
-    this.discard(slabNumberOf(address), length);
+    const number = slabNumberOf(address);
+    const place = this.placeAt(number);
+    const length = aligned(place.slab.lengthAt(offsetOf(address)));
+    place.live -= length;
+    this.bytesInUse -= length;
+    this.searchInBytes -= length;
+    if (place.live === 0 && place !== this.open && number !== this.tidying?.number) {
+      this.releaseSlab(number, place);
+    }
     return length;
   }
 
@@ -220,16 +206,6 @@ export class RecordMemory {
   reclaim(owner: RecordOwner, isTight: boolean): boolean {
     this.searchInBytes = 0;
     return this.pool.maybeFree() || this.tidy(reclaimedBytesMax, owner, isTight ? tightGarbagePart : garbagePart);
-  }
-
-  private discard(number: number, length: number): void {
-    const place = this.placeAt(number);
-    place.live -= length;
-    this.bytesInUse -= length;
-    this.searchInBytes -= length;
-    if (place.live === 0 && place !== this.open && number !== this.tidying?.number) {
-      this.releaseSlab(number, place);
-    }
   }
 
   /** Checks the next record of a slab and moves it if it is in use. @returns Bytes that were checked. */

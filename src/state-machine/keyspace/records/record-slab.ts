@@ -12,12 +12,12 @@ import type { Hash64 } from '../../tables/state-checksum.js';
 export type Slot = number;
 
 /** Length of a 32-bit number: half of a hash, a slot, the length before a text. */
-export const wordBytes = 4;
+const wordBytes = 4;
 /** Bytes before each record: the slot of its key and its hash. */
-export const headBytes = 3 * wordBytes;
-export const numberBytes = 8;
+const headBytes = 3 * wordBytes;
+const numberBytes = 8;
 /** Bytes after the value: createRevision, modRevision, version. */
-export const numbersBytes = 3 * numberBytes;
+const numbersBytes = 3 * numberBytes;
 
 /** Beyond this many equal bytes, decoding a key and comparing it natively is faster. */
 const comparedBytesMax = 96;
@@ -114,15 +114,6 @@ export class RecordSlab {
   /** Copies `length` bytes: a record with its slot and its hash. */
   copy(offset: number, from: { readonly slab: RecordSlab; readonly offset: number; readonly length: number }): void {
     this.bytes.set(from.slab.bytes.subarray(from.offset, from.offset + from.length), offset);
-  }
-
-  /** Adjacent records with their slots and hashes, as a view. */
-  runAt(offset: number, length: number): Uint8Array {
-    return new Uint8Array(this.buffer, offset, length);
-  }
-
-  writeRun(offset: number, records: Uint8Array): void {
-    this.bytes.set(records, offset);
   }
 
   /** Bytes that the record at `offset` takes in the slab. */

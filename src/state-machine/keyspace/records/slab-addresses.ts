@@ -1,8 +1,7 @@
 /// <reference lib="es2024.arraybuffer" />
 
-const unitBits = 3;
 /** What is stored in slabs begins at multiples of this number of bytes. */
-const unitBytes = 1 << unitBits;
+const unitBytes = 8;
 /** Length of a slab in bytes. Something longer has a slab of its own, of its length. */
 export const slabBytesMax = 1024 * 1024;
 /**
@@ -24,11 +23,6 @@ export function addressOf(slabNumber: number, offset: number): SlabAddress {
   return slabNumber * unitsPerSlab + offset / unitBytes;
 }
 
-/** The address so many bytes further on in the same slab. */
-export function addressAfter(address: SlabAddress, bytes: number): SlabAddress {
-  return address + (bytes >> unitBits);
-}
-
 export function slabNumberOf(address: SlabAddress): number {
   return Math.floor(address / unitsPerSlab);
 }
@@ -40,7 +34,7 @@ export function offsetOf(address: SlabAddress): number {
 
 /** Bytes up to where the next thing can begin. */
 export function aligned(length: number): number {
-  return (length + unitBytes - 1) & -unitBytes;
+  return Math.ceil(length / unitBytes) * unitBytes;
 }
 
 /** Length of the next slab. @param heldBytes - Length of all slabs so far. */

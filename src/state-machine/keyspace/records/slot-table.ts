@@ -6,8 +6,7 @@ import type { Slot } from './record-slab.js';
  * Pages are small plain arrays, because scattered writes after a freeze copy one page each. With typed arrays, each copy could make V8
  * mark the heap for several milliseconds, and one step of a command would add them up to a whole collection.
  */
-const pageBits = 9;
-const slotsPerPage = 1 << pageBits;
+const slotsPerPage = 512;
 /** Ends the list of free slots. */
 const none = -1;
 
@@ -42,16 +41,16 @@ export class SlotTable implements FrozenSlots {
 
   /** Whether the record of a slot is at `address`. */
   holds(slot: Slot, address: RecordAddress): boolean {
-    return this.pages[slot >> pageBits]?.[slot & (slotsPerPage - 1)] === address;
+    return this.pages[Math.floor(slot / slotsPerPage)]?.[slot % slotsPerPage] === address;
   }
 
   set(slot: Slot, address: RecordAddress): void {
-    this.pageToChange(slot)[slot & (slotsPerPage - 1)] = address;
+    this.pageToChange(slot)[slot % slotsPerPage] = address;
   }
 
   /** Frees the slot of a removed key. Another key can get it later. */
   free(slot: Slot): void {
-    this.pageToChange(slot)[slot & (slotsPerPage - 1)] = flipLink(this.firstFree);
+    this.pageToChange(slot)[slot % slotsPerPage] = flipLink(this.firstFree);
     this.firstFree = slot;
   }
 
@@ -63,7 +62,7 @@ export class SlotTable implements FrozenSlots {
   }
 
   private pageToChange(slot: Slot): number[] {
-    const number = slot >> pageBits;
+    const number = Math.floor(slot / slotsPerPage);
     if (this.owned[number] !== true) {
       this.pages[number] = this.pages[number]?.slice() ?? new Array<number>(slotsPerPage).fill(none);
       this.owned[number] = true;
@@ -79,7 +78,7 @@ function addressIn(pages: readonly (readonly number[])[], slot: Slot): RecordAdd
 }
 
 function entryIn(pages: readonly (readonly number[])[], slot: Slot): number {
-  return pages[slot >> pageBits]?.[slot & (slotsPerPage - 1)] ?? none;
+  return pages[Math.floor(slot / slotsPerPage)]?.[slot % slotsPerPage] ?? none;
 }
 
 /** Turns a slot or {@link none} into a negative number, which is no address, and back. */

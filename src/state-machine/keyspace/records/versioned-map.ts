@@ -1,17 +1,15 @@
 import { textBytes } from '../../../lib/bytes.js';
-import type { PackedEntries } from '../../../lib/packed-entries.js';
 import type { LeaseId } from '../../commands/lifetimes.js';
 import type { ChangeObserver } from './change-observer.js';
 import { keyCost } from './key-cost.js';
 import { KeyIndex } from './key-index.js';
 import type { KeyCursor } from './key-index.js';
 import type { KeyLeaf } from './key-leaf.js';
-import { fromOrderedForm, prefixRange, toOrderedForm } from './key-order.js';
+import { prefixRange, toOrderedForm } from './key-order.js';
 import type { FormRange } from './key-order.js';
 import { KeyLifetimes } from './key-lifetimes.js';
 import { LockHolders } from './lock-holders.js';
 import type { KeyRecord, RecordExtra, RecordReader } from './key-record.js';
-import { PackedWrites } from './packed-writes.js';
 import { RecordCollector } from './record-collector.js';
 import { RecordMemory } from './record-memory.js';
 import type { RecordAddress } from './record-memory.js';
@@ -142,16 +140,23 @@ export class VersionedMap {
    * @param isNew - The key counts as created now: so each key changes once in a revision, also one that ends and begins again.
    */
   write({ key, value, extra }: Pick<KeyRecord, 'key' | 'value' | 'extra'>, revision: number, isNew = false): void {
-    this.writeAt(this.index.find(toOrderedForm(key)), { key, value, extra, isNew }, revision);
-  }
-
-  /** Valid for one command. */
-  packed(entries: PackedEntries): PackedWrites {
-    const { index, slots, memory, garbage, observer } = this;
-    const write = (cursor: KeyCursor, value: Uint8Array, revision: number): void => {
-      this.writeAt(cursor, { key: fromOrderedForm(cursor.form), value, extra: null, isNew: false }, revision);
-    };
-    return new PackedWrites({ index, slots, memory, garbage, observer, write }, entries);
+    const cursor = this.index.find(toOrderedForm(key));
+    const { form, slot } = cursor;
+    if (slot === undefined) {
+      this.add(cursor, { key, value, extra, createRevision: revision, modRevision: revision, version: 1 });
+      this.garbage.noteChange(key.length + value.length, revision);
+      return;
+    }
+    const old = this.slots.get(slot);
+    const before = this.memory.held(old);
+    this.observer?.noteReplaced(slot, before);
+    const createRevision = isNew ? revision : before.createRevision;
+    const version = isNew ? 1 : before.version + 1;
+    this.forgetExtra(form, slot, before.extra);
+    const record = { key, value, extra, createRevision, modRevision: revision, version };
+    const after = this.store(form, record, { slot, hash: hashRecord(form, record), replaced: old });
+    this.index.replace(cursor, { before, after });
+    this.garbage.noteChange(before.bytes + value.length, revision);
   }
 
   /**
@@ -280,29 +285,6 @@ export class VersionedMap {
   private addressOf(key: string): RecordAddress | undefined {
     const slot = this.slotOf(toOrderedForm(key));
     return slot === undefined ? undefined : this.slots.get(slot);
-  }
-
-  private writeAt(
-    cursor: KeyCursor,
-    { key, value, extra, isNew }: Pick<KeyRecord, 'key' | 'value' | 'extra'> & { readonly isNew: boolean },
-    revision: number,
-  ): void {
-    const { form, slot } = cursor;
-    if (slot === undefined) {
-      this.add(cursor, { key, value, extra, createRevision: revision, modRevision: revision, version: 1 });
-      this.garbage.noteChange(key.length + value.length, revision);
-      return;
-    }
-    const old = this.slots.get(slot);
-    const before = this.memory.held(old);
-    this.observer?.noteReplaced(slot, before);
-    const createRevision = isNew ? revision : before.createRevision;
-    const version = isNew ? 1 : before.version + 1;
-    this.forgetExtra(form, slot, before.extra);
-    const record = { key, value, extra, createRevision, modRevision: revision, version };
-    const after = this.store(form, record, { slot, hash: hashRecord(form, record), replaced: old });
-    this.index.replace(cursor, { before, after });
-    this.garbage.noteChange(before.bytes + value.length, revision);
   }
 
   /** Adds a key that the map does not have. */

@@ -1,16 +1,13 @@
 import { expect, test } from '@jest/globals';
-import { PackedEntries } from '../../../src/lib/packed-entries.js';
 import { Random } from '../../../src/lib/random.js';
-import { Steps } from '../../../src/lib/steps.js';
 import { applyEntry } from '../../../src/state-machine/apply/pipeline.js';
 import { decodeCommand, encodeCommand } from '../../../src/state-machine/commands/command-codec.js';
 import type { Command, PutCommand } from '../../../src/state-machine/commands/commands.js';
 import { idempotencyLimits } from '../../../src/state-machine/idempotency/idempotency-table.js';
-import { RecordMemory } from '../../../src/state-machine/keyspace/records/record-memory.js';
 import { snapshotPieces } from '../../../src/state-machine/snapshot/snapshot-writer.js';
 import { State } from '../../../src/state-machine/state.js';
 
-/** Gives each command to one state as it is decoded, and to another with its entries in an array, which is written key by key. */
+/** Gives each command to one state as it is decoded, and to another with its entries in an array. */
 function twins(historyBytes: number) {
   const [packed, plain] = [new State({ limits: idempotencyLimits }), new State({ limits: idempotencyLimits })];
   let index = 0;
@@ -19,11 +16,6 @@ function twins(historyBytes: number) {
     const actor = index % 5 === 0 ? undefined : { tokenId: 'id', tokenName: 'n'.repeat(index % 5) };
     const envelope = { command, idempotency: null, actor };
     const decoded = decodeCommand(encodeCommand(envelope));
-    if (decoded.command.kind === 'put' && decoded.command.entries instanceof PackedEntries) {
-      const cost = new Steps(packed.keyspace.costOfAll(decoded.command.entries));
-      cost.advance();
-      expect(cost.result).toBe(plain.kv.replacedBytes(decoded.command.entries));
-    }
     const result = applyEntry(packed, { index, timeMs: index, envelope: decoded }, {});
     expect(result).toEqual(applyEntry(plain, { index, timeMs: index, envelope }, {}));
     packed.keyspace.finish();
@@ -93,22 +85,6 @@ test('a wide put does not take the unreclaimed records of a deleted prefix for e
   apply({ kind: 'deletePrefix', prefix: 'b/' });
   apply(put(mixed));
   expect(packed.keyspace.get('b/0')?.version).toBe(1);
-});
-
-test('a run is not overwritten in a slab that is being compacted, where its boundaries could move', () => {
-  const memory = new RecordMemory();
-  const record = { key: 'a', value: new Uint8Array(83), extra: null, createRevision: 1, modRevision: 1, version: 1 };
-  const addresses = numbered(8000).map((_, slot) =>
-    memory.add(record, { keyBytes: 1, slot, hash: { high: 0, low: 0 } }),
-  );
-  const first = addresses[4] ?? 0;
-  const overwrite = () => memory.replaceAll(first, 256, memory.bytesFrom(first, 256).slice());
-  // The first slab gets the most garbage.
-  const isKept = (slot: number) => slot === 4 || slot === 5 || (slot > 200 && slot % 4 === 0);
-  addresses.filter((_, slot) => !isKept(slot)).forEach((address) => memory.remove(address));
-  expect(overwrite()).toBe(first);
-  memory.tidy(1, { holds: isKept, set: () => undefined });
-  expect(overwrite()).not.toBe(first);
 });
 
 test.each([
