@@ -87,6 +87,7 @@ const withRealTime = {
   setup({ onResolve }) {
     const folder = join(here, 'src/testing/real');
     onResolve({ filter: /^(node:)?timers\/promises$/ }, () => ({ path: join(folder, 'timers-promises.ts') }));
+    onResolve({ filter: /^node:timers$/ }, () => ({ path: join(folder, 'globals.ts') }));
     onResolve({ filter: /^node:perf_hooks$/ }, ({ resolveDir }) =>
       resolveDir === folder ? undefined : { path: join(folder, 'perf-hooks.ts') },
     );
