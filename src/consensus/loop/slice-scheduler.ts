@@ -5,8 +5,8 @@ import type { StepKind } from '../../ports/scheduler.port.js';
 /** No further step begins in a turn of the event loop once its steps have taken this long, or are this many. */
 const slice = { ms: 10, steps: 64 } as const;
 
-/** After a full slice, steps rest for this part of its time, because a small write needs several turns. */
-const stepRest = { part: 1 / 2, msMax: 100 } as const;
+/** A small write needs several turns, so steps rest after a full slice: for half a slice, plus the time by which they overran it. */
+const stepRestMsMax = 300;
 
 /** While there are other events, background work takes a quarter of the time. */
 const backgroundRest = { part: 3, msMax: 10 } as const;
@@ -103,7 +103,7 @@ export class SliceScheduler extends Scheduler {
     if (this.spentMs < slice.ms) {
       this.endRest();
     } else {
-      setTimeout(this.endRest, Math.min(this.spentMs * stepRest.part, stepRest.msMax));
+      setTimeout(this.endRest, Math.min(this.spentMs - slice.ms / 2, stepRestMsMax));
     }
   };
 

@@ -44,8 +44,8 @@ test('the time of other work does not count', () => {
 
 test.each([
   [9, 0],
-  [20, 10],
-  [900, 100],
+  [20, 15],
+  [900, 300],
 ])('a parse that takes %d ms in its promises delays a scan by a rest of %d ms', async (ms, restMs) => {
   scheduler.enqueue('parse', () => void Promise.resolve().then(step('parse', ms)));
   scheduler.enqueue('scan', step('scan'));
