@@ -171,6 +171,16 @@ describe('PendingProposals', () => {
     expect([sent.code, waiting.code, patient.code]).toEqual(['OUTCOME_UNKNOWN', 'NO_LEADER', null]);
   });
 
+  it('lets a write that is being applied finish after its deadline, but not the one behind it', () => {
+    const { pending, ask } = newPending();
+    const [wide, behind] = [ask(), ask()];
+    pending.takeBatch();
+    pending.noteCommitted([entry(1, 1, 1), entry(2, 1, 2)]);
+    pending.expire(100);
+    pending.settle(entry(1, 1, 1), 'done');
+    expect([wide, behind.code]).toEqual([{ value: 'done', code: null }, 'OUTCOME_UNKNOWN']);
+  });
+
   it('refuses callers above its limits and gives their room back', () => {
     const { pending, ask } = newPending(1);
     ask();

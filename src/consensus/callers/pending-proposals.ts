@@ -78,6 +78,7 @@ export class PendingProposals {
   /** Whether any caller has had an observer. */
   private isObserved = false;
   private isClosed = false;
+  private applying: ProposalId | null = null;
   /** The time of the last call of {@link expire}. */
   private nowMs = 0;
 
@@ -158,8 +159,9 @@ export class PendingProposals {
     }
   }
 
-  /** These entries are the next to be applied. */
+  /** These entries are the next to be applied, and the first begins or continues now. */
   noteCommitted(entries: readonly Entry[]): void {
+    this.applying = entries[0]?.proposal ?? null;
     if (!this.isObserved) {
       return;
     }
@@ -203,7 +205,7 @@ export class PendingProposals {
     );
   }
 
-  /** Rejects callers whose deadline has passed. */
+  /** Rejects callers whose deadline has passed. One whose entry is being applied gets its result, which is no longer in doubt. */
   expire(nowMs: number): void {
     this.nowMs = nowMs;
     const overdue = this.queued.filter((waiting) => waiting.deadlineMs <= nowMs);
@@ -211,7 +213,8 @@ export class PendingProposals {
     for (const waiting of overdue) {
       this.drop(waiting, new NoLeaderError('no leader was found in time; the request was not proposed'));
     }
-    this.failSent((waiting) => waiting.deadlineMs <= nowMs, 'no response arrived in time');
+    const applying = this.applying?.origin === this.origin ? this.sent.get(this.applying.sequence) : undefined;
+    this.failSent((waiting) => waiting.deadlineMs <= nowMs && waiting !== applying, 'no response arrived in time');
   }
 
   /** The node stops: rejects all callers. */
