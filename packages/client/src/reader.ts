@@ -190,7 +190,7 @@ export class Reader extends Writer {
   private *whileWanted<Entry>(entries: readonly Entry[], { signal }: CallOptions): Generator<Entry, void> {
     for (const entry of entries) {
       signal?.throwIfAborted();
-      this.requester.lifecycle.requests.throwIfEnded();
+      this.requester.lifecycle.requests.throwIfAborted();
       yield entry;
     }
   }

@@ -35,12 +35,12 @@ export const defects: readonly Defect[] = [
     edits: [
       {
         file: `${client}/requests/response-stream.ts`,
-        before: 'scope.throwIfEnded();\n        yield item;',
+        before: 'scope.throwIfAborted();\n        yield item;',
         after: 'yield item;',
       },
       {
         file: `${client}/watching/open-watch.ts`,
-        before: 'scope.throwIfEnded();\n      if (isWanted(value))',
+        before: 'scope.throwIfAborted();\n      if (isWanted(value))',
         after: 'if (isWanted(value))',
       },
     ],

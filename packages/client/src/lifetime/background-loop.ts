@@ -169,7 +169,7 @@ export class BackgroundLoop {
     scope: Scope,
     { isFinal = false, pauseMsMax = Infinity }: { readonly isFinal?: boolean; readonly pauseMsMax?: number } = {},
   ): Promise<void> {
-    scope.throwIfEnded();
+    scope.throwIfAborted();
     if (this.state === 'active') {
       this.inactiveSinceMs = scope.runtime.nowMs();
     }

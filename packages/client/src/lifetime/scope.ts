@@ -42,7 +42,7 @@ export class Scope {
       this.controller = new AbortController();
       Object.defineProperties(this.controller.signal, {
         aborted: { get: () => this.isEnded, configurable: true },
-        throwIfAborted: { value: this.throwIfEnded.bind(this), configurable: true, writable: true },
+        throwIfAborted: { value: this.throwIfAborted.bind(this), configurable: true, writable: true },
       });
       if (this.hasEnded) {
         this.controller.abort(this.reason);
@@ -66,10 +66,6 @@ export class Scope {
     return this.isEnded;
   }
 
-  throwIfAborted(): void {
-    this.throwIfEnded();
-  }
-
   /** Ends the scope now if its time, or that of a parent, is over. */
   checkExpiry(): void {
     if (!this.hasEnded) {
@@ -82,7 +78,7 @@ export class Scope {
   }
 
   /** @throws The reason with which the scope has ended. */
-  throwIfEnded(): void {
+  throwIfAborted(): void {
     if (this.isEnded) {
       throw this.reason;
     }
@@ -159,7 +155,7 @@ export class Scope {
   wait<Result>(listen: (resolve: (result: Result) => void) => Cancel, signal?: Signal): Promise<Result> {
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted();
-      this.throwIfEnded();
+      this.throwIfAborted();
       const cancels: Cancel[] = [];
       const settle = (outcome: () => void): void => {
         cancels.forEach((cancel) => {

@@ -47,7 +47,7 @@ export const waitersPerLockMax = 128;
 /** Asks until the lock is there. The request keeps its turn by its idempotency key. */
 export async function acquire(requester: Requester, candidate: Candidate): Promise<Grant> {
   const { name, scope, ttl = '30s', value = null, waitMs = Infinity } = candidate;
-  scope.throwIfEnded();
+  scope.throwIfAborted();
   const body = `{"ttl":${JSON.stringify(ttl)},"value":${jsonOf(value, requester.format)}}`;
   const request = new LockRequest(requester, name, body);
   const endMs = scope.runtime.nowMs() + waitMs;
@@ -94,7 +94,7 @@ async function ask(
     try {
       return await request.ask(waits ? Math.round(Math.min(waitPieceMs, leftMs())) : 0, scope);
     } catch (error) {
-      scope.throwIfEnded();
+      scope.throwIfAborted();
       if (leftMs() === 0 || !canWaitAfter(error, loop)) {
         throw error;
       }

@@ -41,7 +41,7 @@ export async function elect(requester: Requester, candidate: Candidate, work: Lo
       await runWithLock(requester, { ...candidate, onWait, isKnown }, lead);
       await scope.sleep(termPauseMs);
     } catch (error) {
-      scope.throwIfEnded();
+      scope.throwIfAborted();
       if (isStoreFull(error)) {
         onWait(error as RaftdbError);
       }

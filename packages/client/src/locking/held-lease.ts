@@ -206,6 +206,6 @@ export async function openLease(
   });
   lease.renewing.own(unsubscribe);
   // A listener would not hear of a loss that came before.
-  lease.safe.throwIfEnded();
+  lease.safe.throwIfAborted();
   return lease;
 }

@@ -57,7 +57,7 @@ export class HeldLock extends Writer {
 
   /** @throws RaftdbError `LOCK_LOST` if the lock may be lost. @internal */
   throwIfLost(): void {
-    this.lease.safe.throwIfEnded();
+    this.lease.safe.throwIfAborted();
   }
 
   protected override async sendWrite<Body>(call: Call): Promise<Body> {
@@ -95,7 +95,7 @@ export async function runWithLock<Result>(
   const held = new HeldLock(requester, grant, lease, { work: working, keyNames: candidate.keyNames });
   try {
     // Work that waits for a signal would not hear of one that came before.
-    working.throwIfEnded();
+    working.throwIfAborted();
     const result = await work(held);
     held.throwIfLost();
     return result;
@@ -129,7 +129,7 @@ async function acquireFresh(requester: Requester, first: Candidate): Promise<Gra
       return fresh;
     }
     await releaseLock(requester, scope, grant);
-    scope.throwIfEnded();
+    scope.throwIfAborted();
     candidate = { ...first, isKnown: true, waitMs: Math.max(0, endMs - scope.runtime.nowMs()) };
   }
   throw lostError('Each grant of the lock arrived too late to start the work. Use a longer ttl.');

@@ -230,7 +230,7 @@ export class LockedCalls {
     const retry = async (scope: Scope): Promise<boolean> => {
       const loop = new BackgroundLoop(scope, { kind: 'lock', name: 'oncePer' });
       for (;;) {
-        scope.throwIfEnded();
+        scope.throwIfAborted();
         try {
           await write();
           return true;

@@ -76,7 +76,7 @@ export class Pool {
       return this.occupy(send);
     }
     return new Promise<unknown>((resolve, reject) => {
-      this.scope.throwIfEnded();
+      this.scope.throwIfAborted();
       const waiter: Waiter = { send, deadline, resolve, reject, unsubscribe: null, previous: null, next: null };
       this.enqueue(waiter);
       if (signal !== undefined) {

@@ -64,17 +64,17 @@ export class ResponseStream {
     };
     let cancel = scope.setTimer(recheck, options.silenceMs);
     try {
-      scope.throwIfEnded();
+      scope.throwIfAborted();
       for await (const item of items) {
         cancel();
-        scope.throwIfEnded();
+        scope.throwIfAborted();
         yield item;
         cancel = scope.setTimer(recheck, options.silenceMs);
       }
-      scope.throwIfEnded();
+      scope.throwIfAborted();
     } catch (thrown) {
       if (!this.isSilent) {
-        scope.throwIfEnded();
+        scope.throwIfAborted();
       }
       throw this.errorOf({ kind: 'network', thrown: this.isSilent ? scope.reason : thrown, isAborted: false });
     } finally {

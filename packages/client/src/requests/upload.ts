@@ -81,7 +81,7 @@ export class Upload {
     if (this.options.deadline.isRecordStale) {
       this.scope.end(new TimeoutError('the upload outlasted the idempotency record of an earlier attempt'));
     }
-    this.scope.throwIfEnded();
+    this.scope.throwIfAborted();
     this.progressMs = this.scope.runtime.nowMs();
     this.heardMs = this.progressMs;
   }

@@ -102,7 +102,7 @@ export class CachedKeys<Value = unknown> extends KeyCopy<Value> {
     const { scope, loop } = this;
     const options = { prefixes: prefix, initial: true, onOtherCluster: this.forgetRevisions };
     for await (const event of watchEvents<Value>({ ...client, scope, loop }, options)) {
-      scope.throwIfEnded();
+      scope.throwIfAborted();
       this.apply(this.events?.filter(event) ?? event);
       onComplete();
     }

@@ -65,7 +65,7 @@ async function* deliver<Event>(
       yield undefined as Event;
     }
     for (let { value } = await first; ; { value } = await events.next()) {
-      scope.throwIfEnded();
+      scope.throwIfAborted();
       if (isWanted(value)) {
         yield value;
       }
