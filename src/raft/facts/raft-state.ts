@@ -196,13 +196,13 @@ export class RaftState {
   }
 
   /** Whether less than an election timeout has passed since `tick`; null: it never came. */
-  isRecent(tick: number | null): boolean {
-    return tick !== null && this.now - tick < this.config.electionTimeoutTicks;
+  isRecent(tick: number | null, now = this.now): boolean {
+    return tick !== null && now - tick < this.config.electionTimeoutTicks;
   }
 
   /** Whether this leader received a message from the member within an election timeout, in its term; true for itself. */
-  isRecentlyActive(id: NodeId): boolean {
-    return id === this.config.nodeId || this.isRecent(this.progress.get(id)?.lastHeardTick ?? null);
+  isRecentlyActive(id: NodeId, now = this.now): boolean {
+    return id === this.config.nodeId || this.isRecent(this.progress.get(id)?.lastHeardTick ?? null, now);
   }
 
   /** Whether this leader can count on the member: it has contact, and the member still has what it acknowledged. */

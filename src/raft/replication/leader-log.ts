@@ -3,7 +3,7 @@ import type { Configuration } from '../facts/configuration.js';
 import { encodeConfiguration } from '../facts/configuration.js';
 import { releaseEarlyReads } from './serve-reads.js';
 import type { RaftState } from '../facts/raft-state.js';
-import type { Entry, EntryKind, LogIndex, NodeId, ProposalId } from '../facts/types.js';
+import type { Entry, EntryKind, LogIndex, ProposalId } from '../facts/types.js';
 import { advanceCommitIndex } from './commit.js';
 import { syncProgress } from './replicate.js';
 
@@ -66,8 +66,5 @@ export function skipSilence(state: RaftState, ticks: number): void {
 /** Whether a quorum was heard within the election timeout before `tick`. */
 export function hearsQuorum(state: RaftState, tick = state.now): boolean {
   const { voterIds, quorumSize } = state.configuration;
-  const { nodeId, electionTimeoutTicks } = state.config;
-  const isHeard = (id: NodeId): boolean =>
-    id === nodeId || tick - (state.progress.get(id)?.lastHeardTick ?? -Infinity) < electionTimeoutTicks;
-  return voterIds.filter(isHeard).length >= quorumSize;
+  return voterIds.filter((id) => state.isRecentlyActive(id, tick)).length >= quorumSize;
 }
