@@ -167,7 +167,7 @@ export function ApiIdempotency(
     ),
     ApiOptionalHeader(
       'Idempotency-Age',
-      'For a retry: the time since the first attempt, such as `90s`. If its result may have expired, the response is 504 and the write is not repeated.',
+      'For a retry: the time since the first attempt, such as `90s`. If its result may have expired, the response is 504 and the write is not repeated. The `timeout` of such a request is at most 20 seconds.',
       duration,
     ),
   );

@@ -12,7 +12,7 @@ const durationHeaders = {
 } as const;
 
 /** The parts of a request that identify it. Fingerprints are replicated, so every version must hash the same bytes. */
-type Fingerprinted = Pick<ApiRequest, 'method' | 'query' | 'headers' | 'body' | 'elapsedMs'>;
+type Fingerprinted = Pick<ApiRequest, 'method' | 'query' | 'headers' | 'body'>;
 
 /** A body that is stored as it is. */
 export interface RawBody {
@@ -37,7 +37,10 @@ interface Write {
  *
  * @throws Problem INVALID_PARAMETER; OUTCOME_UNKNOWN for a retry whose earlier attempt may be forgotten.
  */
-export function idempotencyOf(request: Fingerprinted, write: Write): Idempotency | null {
+export function idempotencyOf(
+  request: Fingerprinted & Pick<ApiRequest, 'elapsedMs'>,
+  write: Write,
+): Idempotency | null {
   const key = request.headers['idempotency-key'];
   if (key === undefined) {
     return null;
@@ -45,9 +48,9 @@ export function idempotencyOf(request: Fingerprinted, write: Write): Idempotency
   if (typeof key !== 'string' || !isIdempotencyKey(key)) {
     throw new Problem('INVALID_PARAMETER', 'Idempotency-Key is 1 to 255 visible ASCII characters.');
   }
+  const ageMs = durationIn(request, 'Idempotency-Age');
   // A retry also ages, by whole seconds, while its body arrives or waits for a buffer.
-  const ageMs = (durationIn(request, 'Idempotency-Age') ?? -Infinity) + request.elapsedMs - (request.elapsedMs % 1000);
-  if (ageMs > write.retentionMs - retentionMarginMs) {
+  if (ageMs !== null && ageMs + Math.floor(request.elapsedMs / 1000) * 1000 > write.retentionMs - retentionMarginMs) {
     throw new Problem(
       'OUTCOME_UNKNOWN',
       'This retry was refused, because the result of its first attempt may have expired (--idempotency-retention-ms). Read back before you write again.',
