@@ -122,20 +122,16 @@ export class PackedEntries implements Entries {
     return this.decodeKey(this.bytes, this.keySpanAt(place));
   }
 
-  valueAt(place: number): Uint8Array {
-    const { from, until } = this.valueSpanAt(place);
+  private valueAt(place: number): Uint8Array {
+    const from = this.numbers[place * numbersPerEntry + 2] ?? 0;
+    const until = this.numbers[place * numbersPerEntry + 3] ?? 0;
     // `subarray` takes twice as long.
     return new Uint8Array(this.buffer, this.offset + from, until - from);
   }
 
-  keySpanAt(place: number): Span {
+  private keySpanAt(place: number): Span {
     const start = place * numbersPerEntry;
     return { from: this.numbers[start] ?? 0, until: this.numbers[start + 1] ?? 0 };
-  }
-
-  valueSpanAt(place: number): Span {
-    const start = place * numbersPerEntry;
-    return { from: this.numbers[start + 2] ?? 0, until: this.numbers[start + 3] ?? 0 };
   }
 
   at(place: number): KeyValue | undefined {

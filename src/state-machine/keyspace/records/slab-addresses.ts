@@ -34,7 +34,7 @@ export function offsetOf(address: SlabAddress): number {
 
 /** Bytes up to where the next thing can begin. */
 export function aligned(length: number): number {
-  return Math.ceil(length / unitBytes) * unitBytes;
+  return (length + unitBytes - 1) & -unitBytes;
 }
 
 /** Length of the next slab. @param heldBytes - Length of all slabs so far. */

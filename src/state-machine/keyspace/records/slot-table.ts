@@ -6,7 +6,8 @@ import type { Slot } from './record-slab.js';
  * Pages are small plain arrays, because scattered writes after a freeze copy one page each. With typed arrays, each copy could make V8
  * mark the heap for several milliseconds, and one step of a command would add them up to a whole collection.
  */
-const slotsPerPage = 512;
+const pageBits = 9;
+const slotsPerPage = 1 << pageBits;
 /** Ends the list of free slots. */
 const none = -1;
 
@@ -41,16 +42,16 @@ export class SlotTable implements FrozenSlots {
 
   /** Whether the record of a slot is at `address`. */
   holds(slot: Slot, address: RecordAddress): boolean {
-    return this.pages[Math.floor(slot / slotsPerPage)]?.[slot % slotsPerPage] === address;
+    return this.pages[slot >> pageBits]?.[slot & (slotsPerPage - 1)] === address;
   }
 
   set(slot: Slot, address: RecordAddress): void {
-    this.pageToChange(slot)[slot % slotsPerPage] = address;
+    this.pageToChange(slot)[slot & (slotsPerPage - 1)] = address;
   }
 
   /** Frees the slot of a removed key. Another key can get it later. */
   free(slot: Slot): void {
-    this.pageToChange(slot)[slot % slotsPerPage] = flipLink(this.firstFree);
+    this.pageToChange(slot)[slot & (slotsPerPage - 1)] = flipLink(this.firstFree);
     this.firstFree = slot;
   }
 
@@ -62,7 +63,7 @@ export class SlotTable implements FrozenSlots {
   }
 
   private pageToChange(slot: Slot): number[] {
-    const number = Math.floor(slot / slotsPerPage);
+    const number = slot >> pageBits;
     if (this.owned[number] !== true) {
       this.pages[number] = this.pages[number]?.slice() ?? new Array<number>(slotsPerPage).fill(none);
       this.owned[number] = true;
@@ -78,7 +79,7 @@ function addressIn(pages: readonly (readonly number[])[], slot: Slot): RecordAdd
 }
 
 function entryIn(pages: readonly (readonly number[])[], slot: Slot): number {
-  return pages[Math.floor(slot / slotsPerPage)]?.[slot % slotsPerPage] ?? none;
+  return pages[slot >> pageBits]?.[slot & (slotsPerPage - 1)] ?? none;
 }
 
 /** Turns a slot or {@link none} into a negative number, which is no address, and back. */
