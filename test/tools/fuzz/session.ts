@@ -7,7 +7,7 @@ import { withinTime } from '../../../src/consensus/callers/within-time.js';
 import { NodeLifecycle } from '../../../src/consensus/node-lifecycle.js';
 import { decodeText } from '../../../src/lib/bytes.js';
 import { Random } from '../../../src/lib/random.js';
-import { ReadBarrier } from '../../../src/services/gateway/read-barrier.js';
+import { Scheduler } from '../../../src/ports/scheduler.port.js';
 import {
   decodeCommand,
   encodeCommand,
@@ -76,7 +76,10 @@ export class Session {
     Object.assign(this.node.app.get(NodeLifecycle), { identity: { nodeId: 'node01', instanceId: 'instance-1' } });
     // Whether a list has to queue, and so can time out, depends on the clock.
     for (const { app } of [this.node, this.reloaded]) {
-      Object.assign(app.get(ReadBarrier), { scans: { mayRunNow: (): boolean => true } });
+      app.get(Scheduler).tryRun = (step) => {
+        step();
+        return true;
+      };
     }
     await this.node.app.listen(0, '127.0.0.1');
     await this.propose({
