@@ -23,7 +23,7 @@ const withBundledNest = {
   moduleNameMapper: { ...common.moduleNameMapper, ...bundledNest },
 };
 
-/** The folder of a spec is its tier. docs/testing.md says when each tier runs. */
+/** The folder of a spec is its tier. docs/internals/testing.md says when each tier runs. */
 function tier(name, otherFolders = []) {
   // Jest does not escape <rootDir> correctly, so a bracket in the path would hide every spec.
   const root = import.meta.dirname.replace(/\W/g, '.');

@@ -46,7 +46,7 @@ ports:
   # Peer port. Without `tls` it has no authentication: see `networkPolicy`.
   raft: 8089
 
-# Node settings by flag name, such as `election-timeout-ms: 2000` (docs/configuration.md). A change causes a rolling
+# Node settings by flag name, such as `election-timeout-ms: 2000` (docs/reference/settings.md). A change causes a rolling
 # restart.
 settings: {}
 
@@ -61,7 +61,7 @@ ui:
   enabled: true
 
 requestLog:
-  # Requests to log: `off`, `errors`, `slow` or `all` (docs/observability.md).
+  # Requests to log: `off`, `errors`, `slow` or `all` (docs/operations/observability.md).
   mode: 'off'
   # Milliseconds from which a request is slow.
   slowMs: 100
@@ -79,7 +79,7 @@ tracing:
   headersKey: headers
 
 clientLimits:
-  # Requests per second of each client at each node (docs/client-limits.md). 0: unlimited.
+  # Requests per second of each client at each node (docs/operations/client-limits.md). 0: unlimited.
   requestsPerSecond: 0
   # Open watches of each client at each node. 0: unlimited.
   watches: 0
@@ -98,7 +98,7 @@ secure: false
 # A final `*` is dropped, so `'*'` covers all keys.
 access: []
 
-# With `secure`, further issuers of JWTs, as `sso: { url: URL, clientId: raftdb }` (docs/tokens.md).
+# With `secure`, further issuers of JWTs, as `sso: { url: URL, clientId: raftdb }` (docs/operations/tokens.md).
 issuers: {}
 
 tls:
@@ -127,7 +127,7 @@ tokens:
 storage:
   # `sqlite`: a volume per node. `postgres`: a schema per node on one Postgres server.
   kind: sqlite
-  # Volume size per node: four times the data plus 512 MiB. To change it, see "Resize volumes" in docs/kubernetes.md.
+  # Volume size per node: four times the data plus 512 MiB. To change it, see "Resize volumes" in docs/operations/kubernetes.md.
   size: 8Gi
   # Storage class. Empty: the default class. `-`: none.
   storageClassName: ''

@@ -22,7 +22,7 @@ const fileSection = `## Configuration file
 
 \`--config FILE\`, or \`RAFTDB_CONFIG\`, reads variables from a \`.env\` file at startup. \`raftd restore\` and \`raftd recover\` take it too.
 Repeat the flag for several files; a later one wins. Start from
-[.env.example](../.env.example).
+[.env.example](../../.env.example).
 
 \`\`\`ini
 RAFTDB_ID=node01
@@ -37,7 +37,7 @@ export OTEL_EXPORTER_OTLP_ENDPOINT="http://localhost:4318"
 - The log names each line that a flag or the environment overrides. The container image sets \`RAFTDB_DATA_DIR\` itself.
 `;
 
-/** The text of docs/configuration.md, made from the table of settings. */
+/** The text of docs/reference/settings.md, made from the table of settings. */
 export function configurationPage(): string {
   return [
     '# Node settings',
@@ -82,7 +82,7 @@ export function configurationPage(): string {
 
     '## Exit codes',
     '',
-    'The [last line of the output](storage.md#messages) gives the cause.',
+    'The [last line of the output](../operations/storage.md#messages) gives the cause.',
     '',
     ...[
       '- 0: graceful shutdown, `--help` or `--version`.',

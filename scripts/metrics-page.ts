@@ -8,7 +8,7 @@ interface Described {
   readonly labelNames?: readonly string[];
 }
 
-/** The text of docs/metrics.md, made from the instruments of a node. */
+/** The text of docs/reference/metrics.md, made from the instruments of a node. */
 export async function metricsPage(): Promise<string> {
   const { registry } = new Metrics();
   const all = registry.getMetricsAsArray() as unknown as readonly Described[];

@@ -1,4 +1,4 @@
-# Runs the procedures of docs/kubernetes.md on kind. The runner image provides docker, kind and kubectl.
+# Runs the procedures of docs/operations/kubernetes.md on kind. The runner image provides docker, kind and kubectl.
 name: kubernetes
 
 on:

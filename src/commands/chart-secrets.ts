@@ -8,7 +8,7 @@ import { authorityDays, validFor } from './make-certificates.js';
 /** Only an upgrade renews a certificate, so it must outlast a release that is left alone. */
 const certificateDays = 5 * 365;
 const renewedAfterMs = 30 * 24 * 3_600_000;
-const manualSection = '"Generated secrets" in docs/kubernetes.md';
+const manualSection = '"Generated secrets" in docs/operations/kubernetes.md';
 
 /** What the chart asks for. The strings are names of objects. */
 export interface SecretsPlan extends ChartNamespace {

@@ -6,7 +6,7 @@ import { StorageError } from '../storage/errors/storage.errors.js';
 import { CertificateError } from '../tls/read-pem.js';
 import type { StorageErrorCode } from '../storage/errors/storage.errors.js';
 
-/** The exit codes of a node that cannot continue, see docs/configuration.md. */
+/** The exit codes of a node that cannot continue, see docs/reference/settings.md. */
 export const exitCodes = {
   /** Any error that no other code covers, such as a broken invariant. */
   failure: 1,

@@ -33,7 +33,7 @@ import { StorageLook } from './reports/storage-sizes.js';
 import type { StorageSizes } from './reports/storage-sizes.js';
 import { TurnEnd } from './loop/turn-end.js';
 
-/** How fresh a read must be: see docs/architecture.md, read levels. */
+/** How fresh a read must be: see docs/internals/architecture.md, read levels. */
 export type ReadLevel = 'stale' | 'default' | 'consistent';
 
 export interface RequestOptions {

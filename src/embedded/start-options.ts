@@ -4,7 +4,7 @@ import { settingTable } from '../config/table/settings.js';
 import type { SettingName, Settings } from '../config/table/settings.js';
 
 /**
- * Settings of a node, named as in docs/configuration.md but in camel case: `{ electionTimeoutMs: 500 }`. The defaults are those of
+ * Settings of a node, named as in docs/reference/settings.md but in camel case: `{ electionTimeoutMs: 500 }`. The defaults are those of
  * that page, except for the addresses, the folder, the id and the log level: see `startNode`.
  */
 export type StartOptions = {
@@ -38,7 +38,7 @@ export function settingsOf(options: StartOptions): Settings {
 function variableOf(name: string): string {
   const setting = settingTable.find((candidate) => candidate.name === name);
   if (setting === undefined) {
-    throw new SettingsError(`${JSON.stringify(name)} is not an option; docs/configuration.md has the names`);
+    throw new SettingsError(`${JSON.stringify(name)} is not an option; docs/reference/settings.md has the names`);
   }
   return setting.env;
 }

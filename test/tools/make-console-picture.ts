@@ -1,11 +1,11 @@
-/** Takes docs/console.png from three real nodes under a varying load. Needs `npm run build` and Chromium. */
+/** Takes docs/reference/console.png from three real nodes under a varying load. Needs `npm run build` and Chromium. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { chromium } from 'playwright-core';
 import { RaftdbClient } from '../../packages/client/src/index.js';
 import { ProcessCluster } from '../support/cluster/process-cluster.js';
 
-const path = fileURLToPath(new URL('../../docs/console.png', import.meta.url));
+const path = fileURLToPath(new URL('../../docs/reference/console.png', import.meta.url));
 const loadMs = 36_000;
 
 const cluster = await ProcessCluster.start(3, [`--store-bytes-max=${64 * 1024 * 1024}`]);

@@ -19,7 +19,7 @@ const intervalMsMax = 1000;
 const shownTextMax = 200;
 
 /**
- * Has the leader remove members, one at a time: those that the members file has no place for (docs/adr/0010 says why this way), and those
+ * Has the leader remove members, one at a time: those that the members file has no place for (docs/internals/adr/0010 says why this way), and those
  * without contact for as long as a setting says. A refused removal is tried again at the next look.
  */
 @Injectable()

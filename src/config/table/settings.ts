@@ -4,7 +4,7 @@ import { furtherSettings } from './further-settings.js';
 
 /**
  * Every setting of a node by group, in the order in which they are shown. The flag is the name in kebab-case, the variable
- * is the name in upper case after `RAFTDB_`. Flags, variables, `--help` and docs/configuration.md are made from these rows.
+ * is the name in upper case after `RAFTDB_`. Flags, variables, `--help` and docs/reference/settings.md are made from these rows.
  */
 const groups = { ...commonSettings, ...furtherSettings };
 

@@ -9,7 +9,7 @@ import { one, pathsOf } from '../../support/helm/manifests.js';
 const env = { PATH: process.env.PATH, REPOSITORY: 'example.com/raftdb', TAG: 'next', TICKET: 'raftdb-0:2:9:ab' };
 
 /** `npm run test:kubernetes` runs them, except for those that need an Ingress controller or Prometheus. */
-describeWithHelm('the commands of docs/kubernetes.md', () => {
+describeWithHelm('the commands of docs/operations/kubernetes.md', () => {
   it('have values that the chart accepts, and every upgrade keeps the earlier ones', () => {
     const commands = manualText.replace(/\\\n/g, '').match(/^helm (install|upgrade) .*/gm) ?? [];
     expect(commands.length).toBeGreaterThan(15);
@@ -35,10 +35,10 @@ it('alerts and refusals name sections that exist', () => {
         .map((name) => readFileSync(join(folder, name), 'utf8')),
     )
     .join('');
-  const named = [...text.matchAll(/"([\w ]+)\\?" in docs\/(\w+)\.md/g)];
+  const named = [...text.matchAll(/"([\w ]+)\\?" in docs\/operations\/(\w+)\.md/g)];
   expect(named.length).toBeGreaterThan(6);
   const missing = named.filter(
-    ([, section, file]) => !(file === 'operations' ? page : manualText).includes(`\n## ${section}\n`),
+    ([, section, file]) => !(file === 'machines' ? page : manualText).includes(`\n## ${section}\n`),
   );
   expect(missing.map(([reference]) => reference)).toEqual([]);
 });

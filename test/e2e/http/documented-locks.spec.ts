@@ -23,7 +23,7 @@ beforeAll(async () => {
   raiseLevel(http.store);
   await http.app.listen(0, '127.0.0.1');
   origin = await http.app.getUrl();
-  page = await readFile(new URL('../../../docs/locks.md', import.meta.url), 'utf8');
+  page = await readFile(new URL('../../../docs/reference/locks.md', import.meta.url), 'utf8');
   folder = await mkdtemp(join(tmpdir(), 'raftdb-locks-'));
 });
 
@@ -72,7 +72,7 @@ itWith('curl')('the script runs the job once a day', async () => {
 
 itWith('curl')('the commands for locks and leases work as they are written', async () => {
   const commands = ['Acquire and release a lock', 'Keys that expire'].flatMap((heading) =>
-    blocksOf('docs/locks.md', { language: 'sh', heading }),
+    blocksOf('docs/reference/locks.md', { language: 'sh', heading }),
   );
   const script = commands.join('\n').replaceAll('localhost:8091', new URL(origin).host);
   const { stdout } = await promisify(execFile)('sh', ['-ec', script]);

@@ -14,7 +14,7 @@ import { itWith } from '../../support/optional.js';
 
 const itWithCurl = itWith('curl');
 const run = promisify(execFile);
-const commands = commandsOf('docs/api.md', 'Transactions');
+const commands = commandsOf('docs/reference/api.md', 'Transactions');
 
 let http: HttpHarness;
 let home: string;
@@ -33,29 +33,32 @@ afterAll(async () => {
   rmSync(home, { recursive: true, force: true });
 });
 
-itWithCurl('the transactions of docs/api.md run one after the other, each with the effect that is said', async () => {
-  const answers: unknown[] = [];
-  for (const command of commands) {
-    const { stdout } = await run('sh', ['-c', command], { env: { ...process.env, HOME: home } });
-    answers.push(JSON.parse(stdout));
-  }
-  expect(answers).toEqual([
-    { revision: 1 },
-    { succeeded: true, revision: 2, results: [{ revision: 2 }, { revision: 2 }] },
-    { succeeded: true, revision: 3, results: [{ revision: 3 }, { revision: 3 }, { deleted: 0 }] },
-    expect.objectContaining({
-      changes: [expect.objectContaining({ value: 50 }), expect.objectContaining({ value: 10 })],
-    }),
-    { succeeded: true, revision: 4, results: [{ revision: 4 }] },
-  ]);
-  const keys = ['accounts/alice', 'accounts/bob', 'config/pool', 'config/url'];
-  expect(keys.map((key) => kept(http.store.read().keyspace.get(key))?.value)).toEqual([
-    '70',
-    '50',
-    '10',
-    '"db-02:5432"',
-  ]);
-});
+itWithCurl(
+  'the transactions of docs/reference/api.md run one after the other, each with the effect that is said',
+  async () => {
+    const answers: unknown[] = [];
+    for (const command of commands) {
+      const { stdout } = await run('sh', ['-c', command], { env: { ...process.env, HOME: home } });
+      answers.push(JSON.parse(stdout));
+    }
+    expect(answers).toEqual([
+      { revision: 1 },
+      { succeeded: true, revision: 2, results: [{ revision: 2 }, { revision: 2 }] },
+      { succeeded: true, revision: 3, results: [{ revision: 3 }, { revision: 3 }, { deleted: 0 }] },
+      expect.objectContaining({
+        changes: [expect.objectContaining({ value: 50 }), expect.objectContaining({ value: 10 })],
+      }),
+      { succeeded: true, revision: 4, results: [{ revision: 4 }] },
+    ]);
+    const keys = ['accounts/alice', 'accounts/bob', 'config/pool', 'config/url'];
+    expect(keys.map((key) => kept(http.store.read().keyspace.get(key))?.value)).toEqual([
+      '70',
+      '50',
+      '10',
+      '"db-02:5432"',
+    ]);
+  },
+);
 
 test('they are those of the explorer', () => {
   const bodies = commands.flatMap((command) =>

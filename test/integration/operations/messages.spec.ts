@@ -25,7 +25,7 @@ function isMessage(quoted: string): boolean {
 const exists = (shown: string, among: readonly SourceText[] = texts): boolean =>
   among.some((text) => canRead(text, shown));
 
-it('every message of the table in docs/storage.md is one of the program, and ends it with the code that is said', () => {
+it('every message of the table in docs/operations/storage.md is one of the program, and ends it with the code that is said', () => {
   expect(messages.flatMap(({ shown }) => shown).length).toBeGreaterThan(40);
   const unknown = messages.flatMap(({ exitCode, shown }) => {
     const ofCode = lastLines.filter((text) => text.exitCode === exitCode);
@@ -34,14 +34,14 @@ it('every message of the table in docs/storage.md is one of the program, and end
   expect(unknown).toEqual([]);
 });
 
-it('the table in docs/storage.md has every message that ends a node', () => {
+it('the table in docs/operations/storage.md has every message that ends a node', () => {
   const isShown = (text: SourceText): boolean =>
     messages.some(({ exitCode, shown }) => exitCode === text.exitCode && shown.some((each) => canRead(text, each)));
   expect(lastLines.length).toBeGreaterThan(30);
   expect(lastLines.filter((text) => !isShown(text))).toEqual([]);
 });
 
-it('what docs/operations.md says that is seen with an exit code is in the table of docs/storage.md with that code', () => {
+it('what docs/operations/machines.md says that is seen with an exit code is in the table of docs/operations/storage.md with that code', () => {
   const ends = tableRows('symptom').flatMap(([seen = '']) => {
     const [, code] = /^exit (\d)/.exec(seen) ?? [];
     return code === undefined ? [] : quotedIn(seen).map((shown) => `${code} ${shown}`);

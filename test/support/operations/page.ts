@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 
-/** The text of docs/operations.md. */
-export const page = pageOf('operations');
+/** The text of docs/operations/machines.md. */
+export const page = pageOf('machines');
 
-/** The text of docs/storage.md. */
+/** The text of docs/operations/storage.md. */
 export const storagePage = pageOf('storage');
 
 /** What stands between two fences. */
@@ -98,5 +98,5 @@ export function quotedIn(text: string): string[] {
 }
 
 function pageOf(name: string): string {
-  return readFileSync(new URL(`../../../docs/${name}.md`, import.meta.url), 'utf8');
+  return readFileSync(new URL(`../../../docs/operations/${name}.md`, import.meta.url), 'utf8');
 }

@@ -23,9 +23,9 @@ const asked: string[] = [];
 /** Makes each value unique, so that a page that has missed changes never looks current. */
 let changeCount = 0;
 
-/** The page of docs/watch.md, with the nodes of the test. */
+/** The page of docs/reference/watch.md, with the nodes of the test. */
 function documentedPage(): string {
-  const [html = ''] = blocksOf('docs/watch.md', { language: 'html', heading: 'In a web page' });
+  const [html = ''] = blocksOf('docs/reference/watch.md', { language: 'html', heading: 'In a web page' });
   expect(html).toContain(documentedNodes);
   return html.replace(documentedNodes, JSON.stringify(nodes));
 }

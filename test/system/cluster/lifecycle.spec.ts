@@ -44,7 +44,7 @@ it('a signal that comes while the program is loading ends it with 0, and nothing
   expect(existsSync(node.dataDir)).toBe(false);
 });
 
-// Every module is a part of the time that a start takes: see docs/performance.md.
+// Every module is a part of the time that a start takes: see docs/internals/performance.md.
 it('a node on files runs without TypeORM in its main thread', async () => {
   const [http = 0, raft = 0] = await freePorts(2);
   const addresses = { id: 'lean', http: `127.0.0.1:${http}`, raft: `127.0.0.1:${raft}`, folder };

@@ -38,7 +38,10 @@ describeWithNginx('changes behind nginx', () => {
     ['as it is by default', []],
     ['that compresses everything', ['gzip on;', 'gzip_types *;', 'gzip_min_length 0;']],
     ['that ignores what answers say', ['proxy_ignore_headers X-Accel-Buffering;', 'proxy_buffering off;']],
-    ['with the lines of docs/watch.md', blocksOf('docs/watch.md', { language: 'nginx', heading: 'Behind nginx' })],
+    [
+      'with the lines of docs/reference/watch.md',
+      blocksOf('docs/reference/watch.md', { language: 'nginx', heading: 'Behind nginx' }),
+    ],
   ])('arrive at once through one %s', async (_what, lines) => {
     const nginx = await Nginx.start(node.url, lines);
     try {

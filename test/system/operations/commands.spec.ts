@@ -52,7 +52,7 @@ async function lose(machine: Machine): Promise<void> {
   await rm(join(machine.home, '.raftdb'), { recursive: true });
 }
 
-describe('the commands of docs/operations.md, one section after the other', () => {
+describe('the commands of docs/operations/machines.md, one section after the other', () => {
   it('Install: three nodes found one cluster, which serves', async () => {
     // What stands before the first section says where the nodes are.
     expect(await follow('# Operations')).toEqual([]);

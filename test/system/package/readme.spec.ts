@@ -54,7 +54,7 @@ function machine(name: string): { readonly cwd: string; readonly env: NodeJS.Pro
   return { cwd: home, env: { ...env, HOME: home, RAFTDB_ID: name } };
 }
 
-it.each(['README.md', 'docs/api.md'])('%s: every shell takes the commands as they are', (file) => {
+it.each(['README.md', 'docs/reference/api.md'])('%s: every shell takes the commands as they are', (file) => {
   const commands = commandsOf(file);
   expect(commands.length).toBeGreaterThan(3);
   // zsh looks for files by these, and takes no comments at its prompt.
@@ -89,7 +89,7 @@ itWithCurl('README.md: three machines form a cluster by the same lines, and serv
   const license = readFileSync('LICENSE', 'utf8');
   writeFileSync(join(machine('host-01').cwd, 'LICENSE'), license);
   expect((await run('sh', ['-c', storing], machine('host-01'))).stdout).toBe(`{"revision":7}\n${license}`);
-  const [yaml = ''] = commandsOf('docs/api.md', 'Text and files');
+  const [yaml = ''] = commandsOf('docs/reference/api.md', 'Text and files');
   expect((await run('sh', ['-c', yaml], machine('host-01'))).stdout).toBe('{"revision":8}\npool: 10\n');
 });
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
 import { settingTable } from '../../../src/config/table/settings.js';
 
-const page = ['security', 'tls', 'tokens'].map((name) => readFileSync(`docs/${name}.md`, 'utf8')).join('\n');
+const page = ['security', 'tls', 'tokens'].map((name) => readFileSync(`docs/operations/${name}.md`, 'utf8')).join('\n');
 
 /** A setting or a route that was renamed would leave the page wrong where it matters most. */
 it('the security pages name settings and routes that there are', () => {

@@ -15,7 +15,7 @@ const rules = ['alerts', 'backup-alerts'].flatMap(
 );
 const lines = blocks.filter(({ language }) => language === 'sh').flatMap(turnsOf);
 
-it('docs/operations.md has a section for each thing that is to be done, in this order', () => {
+it('docs/operations/machines.md has a section for each thing that is to be done, in this order', () => {
   expect(sections).toEqual([
     'Install',
     'As a service',
@@ -33,19 +33,19 @@ it('docs/operations.md has a section for each thing that is to be done, in this 
   ]);
 });
 
-it('docs/operations.md has a row for each alert of the chart, and for no other', () => {
+it('docs/operations/machines.md has a row for each alert of the chart, and for no other', () => {
   const rows = tableRows('alert').map(([name = '', severity = '']) => `${name} ${severity}`);
   expect(rows).toEqual(rules.map(({ alert, labels }) => `\`${alert}\` ${labels.severity}`));
 });
 
-it('links within docs/operations.md name sections that there are', () => {
+it('links within docs/operations/machines.md name sections that there are', () => {
   const anchors = sections.map((heading) => heading.toLowerCase().replaceAll(' ', '-'));
   const linked = [...page.matchAll(/\]\(#([a-z\d-]+)\)/g)].map(([, anchor = '']) => anchor);
   expect(linked.length).toBeGreaterThan(15);
   expect(linked.filter((anchor) => !anchors.includes(anchor))).toEqual([]);
 });
 
-it('docs/operations.md names settings that there are', () => {
+it('docs/operations/machines.md names settings that there are', () => {
   const known = settingTable.flatMap(({ flag }) => (flag === null ? [] : [flag.slice(2)]));
   const long = known.filter((name) => name.includes('-'));
   const named = [...page.matchAll(/`-{0,2}([a-z]+(?:-[a-z]+)+)`/g)].map(([, name = '']) => name);
@@ -54,7 +54,7 @@ it('docs/operations.md names settings that there are', () => {
   expect(named.filter((name) => !long.includes(name) && !others.includes(name))).toEqual([]);
 });
 
-it('every block of docs/operations.md is one of commands or a file, and each program is run or has a reason', () => {
+it('every block of docs/operations/machines.md is one of commands or a file, and each program is run or has a reason', () => {
   expect(blocks.map(({ language }) => language).filter((language) => !['sh', 'ini'].includes(language))).toEqual([]);
   const programs = new Set(lines.flatMap((turn) => turn.lines.map(programOf)));
   const run = ['export', 'for', 'raftctl', 'raftd', 'mv', 'scp'];
@@ -72,7 +72,7 @@ it('commands at a machine name that machine, and where one is named something is
   expect(nodes.filter(({ host, line }) => !line.includes(`-haddr ${host ?? '?'}:8091`))).toEqual([]);
 });
 
-it('the service of docs/operations.md runs the node, and gives it more time to stop than it takes', () => {
+it('the service of docs/operations/machines.md runs the node, and gives it more time to stop than it takes', () => {
   const unit = blocks.filter(({ language }) => language === 'ini').flatMap((block) => block.lines);
   const value = (key: string): string => unit.find((line) => line.startsWith(`${key}=`))?.slice(key.length + 1) ?? '';
   const [program, ...words] = value('ExecStart').split(' ');

@@ -31,18 +31,18 @@ async function run(program: string, ...args: string[]): Promise<string> {
   return stdout + stderr;
 }
 
-it('sets up the secured cluster of docs/security.md, and manages its tokens as docs/tokens.md says', async () => {
+it('sets up the secured cluster of docs/operations/security.md, and manages its tokens as docs/operations/tokens.md says', async () => {
   for (const [name, file] of Object.entries({ raftd: 'dist/main.js', raftctl: 'packages/cli/dist/raftctl.js' })) {
     await writeFile(join(folder, name), `#!/bin/sh\nexec node '${resolve(file)}' "$@"\n`, { mode: 0o755 });
   }
-  await writeFile(join(folder, 'client.js'), blocksOf('docs/security.md', { language: 'js' }).join('\n'));
+  await writeFile(join(folder, 'client.js'), blocksOf('docs/operations/security.md', { language: 'js' }).join('\n'));
   const documented = ['8091', '8092', '8093', '8081', '8082', '8083'];
   const ports = await freePorts(documented.length);
   const steps = [
     "trap 'kill -9 $(jobs -p); wait' EXIT",
-    ...commandsOf('docs/security.md'),
+    ...commandsOf('docs/operations/security.md'),
     'echo "client: $(node client.js)"',
-    ...commandsOf('docs/tokens.md'),
+    ...commandsOf('docs/operations/tokens.md'),
   ];
   await writeFile(
     join(folder, 'steps.sh'),
@@ -54,9 +54,11 @@ it('sets up the secured cluster of docs/security.md, and manages its tokens as d
   );
 });
 
-it('compiles the nightly job, and passes its tests of docs/nest.md without a cluster', async () => {
+it('compiles the nightly job, and passes its tests of docs/reference/nest.md without a cluster', async () => {
   const files = ['app.module.ts', 'main.ts', 'nightly-job.spec.ts'];
-  const blocks = ['guides/locks-and-jobs', 'nest'].flatMap((page) => blocksOf(`docs/${page}.md`, { language: 'ts' }));
+  const blocks = ['guides/locks-and-jobs', 'reference/nest'].flatMap((page) =>
+    blocksOf(`docs/${page}.md`, { language: 'ts' }),
+  );
   expect(blocks).toHaveLength(files.length);
   await Promise.all(files.map((file, index) => writeFile(join(folder, file), blocks[index] ?? '')));
   const globals = ['it', 'expect'].map((name) => `declare const ${name}: typeof import('@jest/globals').${name};`);

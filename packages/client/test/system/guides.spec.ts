@@ -38,7 +38,7 @@ beforeAll(async () => {
   await save('tsconfig.json', JSON.stringify({ compilerOptions }));
   await save('raftctl', `#!/bin/sh\nexec node '${resolve('packages/cli/dist/raftctl.js')}' "$@"`);
   // Express, Nest's default, is not a dependency of this repository.
-  const [documented = ''] = blocksOf('docs/nest.md', { language: 'ts', heading: 'Set up' });
+  const [documented = ''] = blocksOf('docs/reference/nest.md', { language: 'ts', heading: 'Set up' });
   const main = `import { FastifyAdapter } from '@nestjs/platform-fastify';
     ${documented.replace('(AppModule)', '(AppModule, new FastifyAdapter())')}
     process.send?.('listening');`;
@@ -117,8 +117,8 @@ it.each([
   expect((await node.json(`/key/${key}`)).body).toEqual({ [key]: 10 });
 });
 
-itWithCurl('the schema of docs/api.md refuses its example', async () => {
-  expect(await shell(commandsOf('docs/api.md', 'Schemas').join('\n'))).toContain('"rule":"maximum"');
+itWithCurl('the schema of docs/reference/api.md refuses its example', async () => {
+  expect(await shell(commandsOf('docs/reference/api.md', 'Schemas').join('\n'))).toContain('"rule":"maximum"');
 });
 
 function pageOf(guide: string): string {

@@ -75,7 +75,7 @@ export class HealthController {
 
   @ApiOperation({
     summary: 'Show the metrics of this node',
-    description: 'Prometheus text format; see docs/metrics.md. Works without a leader.',
+    description: 'Prometheus text format; see docs/reference/metrics.md. Works without a leader.',
   })
   @ApiResponse({
     status: 200,
