@@ -1,16 +1,25 @@
-import { Option } from 'commander';
+import { InvalidArgumentError, Option } from 'commander';
 import type { Command } from 'commander';
 import { withClient } from '../command.js';
 import type { ApplyFlags, SetFlags } from '../config/documents.js';
+import type { ExecFlags } from '../config/exec.js';
+import type { SyncFlags } from '../config/sync.js';
 import type { RollbackFlags } from '../config/versions.js';
 import { documentOption, formats } from '../documents/formats.js';
 import { wholeNumber } from '../input.js';
+import { requireSeparator } from '../job/child.js';
 
 const dryRunHelp = 'only show the difference; exits with 4 if a schema or the permissions refuse the write';
 const pathNotes = '\nA path is dotted, such as db.hosts.0, or a JSON Pointer, such as /limits/~1login.';
 const applyNotes = `
 Files are YAML, JSON (also with comments), .env or .properties; - is standard input.
 Later files override earlier ones: objects merge, arrays replace, and null deletes a member.`;
+const syncNotes = `
+Strings and bytes are written unchanged, and other values as JSON. The file stays as it is during an outage and when
+the key is deleted. The command runs without a shell, at the start and after each change, and is retried if it fails.`;
+const execNotes = `
+The document is read once. Strings are passed unchanged, and other values as JSON. --env-prefix or --names is
+required, so that whoever may write the key cannot set variables such as NODE_OPTIONS.`;
 
 export function addConfigCommands(program: Command): void {
   const config = program.command('config').description('manage a configuration document, which is stored in one key');
@@ -58,6 +67,7 @@ export function addConfigCommands(program: Command): void {
         await diffKeys(context, { from, to });
       }),
     );
+  addProgramCommands(config);
   program
     .command('rollback <key>')
     .description('write an earlier value of a key again, and show the difference')
@@ -69,4 +79,46 @@ export function addConfigCommands(program: Command): void {
         await rollBack(context, key);
       }),
     );
+}
+
+/** For programs that have no client. */
+function addProgramCommands(config: Command): void {
+  config
+    .command('sync <key> [command...]')
+    .usage('[options] <key> --out <file> [-- command...]')
+    .description('keep a file equal to a key, and run a command after each change')
+    .requiredOption('--out <file>', 'the file to replace')
+    .option('--mode <octal>', "the file's permissions (default: its current ones, or 600 for a new file)", fileMode)
+    .option('--once', 'write the file, run the command and exit')
+    .option('--kill-after <time>', 'kill a command that runs longer than this', '1m')
+    .addHelpText('after', syncNotes)
+    .action(
+      withClient<SyncFlags>(async (context, key = '', ...command) => {
+        requireSeparator(`config sync ${key} --out ${context.options.out}`, command);
+        const { syncFile } = await import('../config/sync.js');
+        await syncFile(context, key, command as string[]);
+      }),
+    );
+  config
+    .command('exec <key> <command...>')
+    .usage('[options] <key> -- <command...>')
+    .description('run a command with the members of a document as environment variables')
+    .option('--env-prefix <prefix>', 'begin the name of each variable with this prefix, such as APP_')
+    .option('--names <names>', 'pass only these comma-separated members, which must exist')
+    .addHelpText('after', execNotes)
+    .action(
+      withClient<ExecFlags>(async (context, key = '', ...command) => {
+        requireSeparator(`config exec ${key}`, command);
+        const { execWithDocument } = await import('../config/exec.js');
+        process.exitCode = await execWithDocument(context, key, command as string[]);
+      }),
+    );
+}
+
+function fileMode(text: string): number {
+  const [, digits] = /^(?:0o?)?([0-7]{3})$/i.exec(text) ?? [];
+  if (digits === undefined) {
+    throw new InvalidArgumentError('Expected three octal digits, such as 644.');
+  }
+  return Number.parseInt(digits, 8);
 }

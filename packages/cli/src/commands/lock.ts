@@ -6,6 +6,7 @@ import { untilAborted } from '../../../client/src/lifetime/signals.js';
 import { withClient } from '../command.js';
 import { durationMs } from '../../../client/src/duration.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
+import { requireSeparator } from '../job/child.js';
 import { Supervisor } from '../job/supervisor.js';
 import { inLine, label } from '../output/escape.js';
 import { textOf } from '../output/values.js';
@@ -59,10 +60,7 @@ const lock: Parameters<typeof withClient<LockFlags>>[0] = async (
 ) => {
   const { ttl, wait, value } = options;
   const [program] = words;
-  if (program !== undefined && !process.argv.includes('--')) {
-    // Its flags would be taken for those of this program.
-    throw new CommandFailure(`Put -- before the command: raftctl lock ${name} -- ${program}`, exitCodes.wrongUse);
-  }
+  requireSeparator(`lock ${name}`, words);
   if (program === undefined && (name === 'list' || name === 'ls')) {
     output.note(`Acquiring the lock named "${name}". To list locks, run \`raftctl locks\`.`);
   }

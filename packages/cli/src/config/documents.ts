@@ -118,11 +118,11 @@ function storedForm(document: JsonTree): unknown {
   return rawJson(Buffer.byteLength(indented) > indentedBytesMax ? compact : indented);
 }
 
-async function existingItem(client: RaftdbClient, key: string): Promise<Item> {
+export async function existingItem(client: RaftdbClient, key: string): Promise<Item> {
   return found(key, await client.getItem(key, { level: 'consistent' }));
 }
 
-function documentOf(key: string, value: unknown): JsonTree {
+export function documentOf(key: string, value: unknown): JsonTree {
   const tree = isBytes(value) ? null : treeOf(exactJson.stringify(value));
   if (tree === null || typeof tree === 'string') {
     throw new CommandFailure(

@@ -1,9 +1,6 @@
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { closeSync, constants, openSync } from 'node:fs';
-import { messageOf } from '../../../client/src/message-of.js';
-import { exitCodeAfter } from '../command.js';
-import { CommandFailure, exitCodes } from '../exit-codes.js';
+import { exitOf, untilSpawned } from './child.js';
 import { findProcesses, markerPrefix } from './job-processes.js';
 import type { JobProcesses } from './job-processes.js';
 import { listProcesses } from './process-table.js';
@@ -41,14 +38,12 @@ export class Job {
       this.session = child.pid;
       this.processes.session = child.pid;
     }
-    child.once('exit', (code, signal) => {
+    void exitOf(child).then((exitCode) => {
       this.processes.command = undefined;
-      this.exitCode = signal === null ? (code ?? exitCodes.failed) : exitCodeAfter(signal);
+      this.exitCode = exitCode;
       onExit();
     });
-    await once(child, 'spawn').catch((error: unknown) => {
-      throw new CommandFailure(`${program} cannot be run: ${messageOf(error)}`);
-    });
+    await untilSpawned(child);
   }
 
   /** The pids of its live processes. A daemon is a process that has left the session of the command. */

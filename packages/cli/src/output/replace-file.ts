@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { createWriteStream } from 'node:fs';
-import { open, rename, rm } from 'node:fs/promises';
+import { chmod, open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 
@@ -12,12 +12,23 @@ export function targetOfDraft(name: string): string | null {
   return /^(.+?)(?:\.[0-9a-f]{12})?\.new$/s.exec(name)?.[1] ?? null;
 }
 
-/** Writes a file that only its owner can read. A crash leaves the old content or the new. Durable when the promise resolves. */
-export async function replaceFile(file: string, content: AsyncIterable<Uint8Array>): Promise<void> {
+/**
+ * A crash leaves the old content or the new. Durable when the promise resolves.
+ *
+ * @param mode - Applies whatever the umask is. By default only the owner can read the file.
+ */
+export async function replaceFile(
+  file: string,
+  content: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  mode?: number,
+): Promise<void> {
   // Runs that overlap must not write into one draft.
   const draft = `${file}.${randomBytes(6).toString('hex')}.new`;
   try {
     await pipeline(content, createWriteStream(draft, { mode: 0o600, flush: true }));
+    if (mode !== undefined) {
+      await chmod(draft, mode);
+    }
     await rename(draft, file);
   } catch (error) {
     await rm(draft, { force: true });

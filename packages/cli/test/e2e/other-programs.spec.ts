@@ -1,0 +1,140 @@
+import type { ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
+import { until } from '../../../../test/support/eventually.js';
+import { endOf, startIn } from '../../../../test/support/raftctl.js';
+import type { Run } from '../../../../test/support/raftctl.js';
+
+const children: ChildProcess[] = [];
+let cluster: ProcessCluster;
+let folder: string;
+
+beforeAll(async () => {
+  cluster = await ProcessCluster.start(1);
+});
+
+beforeEach(() => {
+  folder = fs.mkdtempSync(join(tmpdir(), 'raftctl-programs-'));
+});
+
+afterEach(() => {
+  children.splice(0).forEach((child) => child.kill('SIGKILL'));
+  fs.rmSync(folder, { recursive: true });
+});
+
+afterAll(() => cluster.destroy());
+
+function start(words: string, script?: string) {
+  const args = [...words.split(' '), ...(script === undefined ? [] : ['--', 'sh', '-c', script])];
+  const child = startIn(folder, args, { RAFTDB_ENDPOINTS: cluster.node('node01').url });
+  children.push(child);
+  return child;
+}
+
+function raftctl(words: string, script?: string): Promise<Run> {
+  return endOf(start(words, script));
+}
+
+async function put(key: string, body: string | Uint8Array): Promise<void> {
+  expect(await cluster.node('node01').json(`/key/${key}`, { method: 'PUT', body })).toMatchObject({ status: 200 });
+}
+
+const path = (name: string): string => join(folder, name);
+const read = (name: string): string => (fs.existsSync(path(name)) ? fs.readFileSync(path(name), 'utf8') : '');
+const modeOf = (name: string): string => (fs.statSync(path(name)).mode & 0o777).toString(8);
+
+describe('config sync', () => {
+  it('waits for the key, reloads only for a new content, and keeps the file of a deleted key', async () => {
+    const child = start('config sync site --out site.conf', 'cat site.conf >> reloads');
+    await once(child.stderr, 'data');
+    expect(fs.readdirSync(folder)).toEqual([]);
+    await put('site', '"one $(id)\\n"');
+    await until(() => read('reloads') === 'one $(id)\n');
+    await put('site', '"one $(id)\\n"');
+    await put('site2', '"another key"');
+    const deletion = once(child.stderr, 'data');
+    await raftctl('del site');
+    expect(String(await deletion)).toContain('site.conf stays as it is');
+    expect(read('site.conf')).toBe('one $(id)\n');
+    await put('site', '{"n": 12345678901234567890}');
+    await until(() => read('reloads').endsWith('}'));
+    expect(read('reloads')).toBe('one $(id)\n{"n": 12345678901234567890}');
+  });
+
+  it('retries a command that fails, and passes SIGTERM on to it', async () => {
+    await put('retried', '1');
+    const script = 'test -e failed || { touch failed; exit 9; }; trap "touch stopped; exit" TERM; touch running; ';
+    const child = start('config sync retried --out file', `${script}for i in $(seq 900); do sleep 0.1; done`);
+    const run = endOf(child);
+    await until(() => fs.existsSync(path('running')));
+    child.kill('SIGTERM');
+    expect(await run).toMatchObject({ code: 143, errors: 'sh exited with 9. Retrying in 1s.\n' });
+    expect(fs.existsSync(path('stopped'))).toBe(true);
+  });
+
+  it('replaces the target of a link with a new file, and keeps its mode unless one is given', async () => {
+    const bytes = Uint8Array.of(0xff, 0, 0xfe);
+    await put('bytes?raw=true', bytes);
+    fs.writeFileSync(path('target'), 'old');
+    fs.chmodSync(path('target'), 0o664);
+    fs.symlinkSync('target', path('link'));
+    fs.linkSync(path('target'), path('opened-before'));
+    await raftctl('config sync bytes --out link --once');
+    expect([...fs.readFileSync(path('target'))]).toEqual([...bytes]);
+    expect([read('opened-before'), modeOf('target')]).toEqual(['old', '664']);
+    expect(await raftctl('config sync bytes --out link --once', 'echo reloaded')).toMatchObject({ out: 'reloaded\n' });
+    await raftctl('config sync bytes --out link --once --mode 0640');
+    await raftctl('config sync bytes --out new --once');
+    expect([modeOf('target'), modeOf('new')]).toEqual(['640', '600']);
+    expect(fs.readdirSync(folder)).toEqual(['link', 'new', 'opened-before', 'target']);
+  });
+
+  it.each([
+    ['present --out missing/file', 1, 'missing/file cannot be written'],
+    ['present --out .', 2, 'must name a regular file'],
+    ['present --out file -- no-such-program', 1, 'no-such-program cannot be run'],
+    ['present --out file true', 2, 'Put -- before the command'],
+    ['present --out file --mode 999', 2, 'three octal digits'],
+    ['present --out file --once --kill-after 100ms -- sleep 90', 1, 'ran longer than --kill-after'],
+    ['absent --out file --once', 3, 'There is no key'],
+  ])('ends at a mistake: %s', async (words, code, message) => {
+    await put('present', '1');
+    expect(await raftctl(`config sync ${words}`)).toMatchObject({ code, errors: expect.stringContaining(message) });
+  });
+});
+
+describe('config exec', () => {
+  it('passes values without a shell, and exits with the code of the command', async () => {
+    const text = `$(touch injected) \`touch injected\`; 'a' "b"\nc`;
+    await put('env', JSON.stringify({ TEXT: text, NODE_OPTIONS: 'x' }));
+    const run = await raftctl('config exec env --env-prefix APP_', 'printf %s "$APP_TEXT$NODE_OPTIONS"; exit 42');
+    expect(run).toEqual({ code: 42, out: text, errors: '' });
+    expect(fs.readdirSync(folder)).toEqual([]);
+  });
+
+  it('passes signals on, and reports the one that ends the command', async () => {
+    await put('env', '{}');
+    const traps = ['HUP', 'INT', 'USR1'].map((name) => `trap "echo ${name}" ${name}`).join('; ');
+    const child = start('config exec env --env-prefix A', `${traps}; echo; for i in $(seq 900); do sleep 0.1; done`);
+    await once(child.stdout, 'data');
+    for (const name of ['HUP', 'INT', 'USR1'] as const) {
+      child.kill(`SIG${name}`);
+      expect(String(await once(child.stdout, 'data'))).toBe(`${name}\n`);
+    }
+    child.kill('SIGTERM');
+    expect(await once(child, 'exit')).toEqual([143, null]);
+  });
+
+  it('does not start the command without its document', async () => {
+    await put('large', JSON.stringify({ TEXT: 'x'.repeat(1_000_000) }));
+    expect(await raftctl('config exec absent --names A', 'echo started')).toMatchObject({ code: 3, out: '' });
+    expect(await raftctl('config exec large --names TEXT', 'echo started')).toMatchObject({
+      code: 4,
+      errors: expect.stringContaining('too large'),
+    });
+  });
+});
