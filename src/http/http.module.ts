@@ -12,6 +12,7 @@ import { SizeController } from './routes/cluster/size.controller.js';
 import { MembersService } from './routes/cluster/members.service.js';
 import { ConsoleFiles } from './routes/console/console-files.js';
 import { ConsoleController } from './routes/console/console.controller.js';
+import { DiscoveryController } from './routes/discovery/discovery.controller.js';
 import { HealthController } from './routes/health/health.controller.js';
 import { Readiness } from './routes/health/readiness.js';
 import { BatchController } from './routes/kv/batch.controller.js';
@@ -43,6 +44,7 @@ import { WatchController } from './routes/watch/watch.controller.js';
     LockListController,
     WatchController,
     SchemaController,
+    DiscoveryController,
     BackupController,
     ClusterController,
     SizeController,

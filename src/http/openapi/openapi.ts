@@ -41,6 +41,7 @@ export function makeDocument(app: INestApplication): OpenAPIObject {
     .addTag('locks', 'Distributed locks with fencing tokens.')
     .addTag('leases', 'Expire keys and locks unless a client keeps them alive.')
     .addTag('schemas', 'JSON Schemas that the values of keys must satisfy.')
+    .addTag('discovery', 'Registered instances, for other programs.')
     .addTag('cluster', 'Membership, status, backup and recovery.')
     .addTag('tokens', 'Authentication and permissions.')
     .addTag('health', 'Probes and metrics.')

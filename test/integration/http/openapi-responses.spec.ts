@@ -125,6 +125,12 @@ test('schemas', async () => {
   await ok('DELETE /schema?key=typed');
 });
 
+test('discovery', async () => {
+  await ok('POST /key', { 'web/a': 'https://host', 'web/b': 'host:80' });
+  await read('/discovery/prometheus?service=web');
+  await expectStatus(400, 'GET /discovery/prometheus');
+});
+
 test('leases and locks', async () => {
   const { lease } = (await ok('POST /lease', { ttl: '1h' })).json<Lease>();
   const { fence } = (await ok('POST /lock/l', { lease })).json<Lock>();

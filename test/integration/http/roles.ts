@@ -26,6 +26,7 @@ const forReaders = [
   'GET /lock',
   'GET /lock/{path}',
   'GET /watch',
+  'GET /discovery/prometheus',
   'POST /txn',
   'POST /batch',
 ];

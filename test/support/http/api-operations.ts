@@ -42,6 +42,7 @@ export function requestOf(method: string, path: string): { url: string; body?: u
     'DELETE /lock/{path}': '?fence=1',
     'PUT /schema': '?key=typed',
     'DELETE /schema': '?key=typed',
+    'GET /discovery/prometheus': '?service=other',
     'GET /watch': '?prefix=other&wait=1ms',
   };
   const name = `${method} ${path}`;

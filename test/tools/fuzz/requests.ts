@@ -90,6 +90,7 @@ const operations: readonly (readonly [weight: number, operation: string, draw: D
   [4, 'GET /lock/{path}', (inputs) => ({ name: inputs.lock() })],
   [6, 'DELETE /lock/{path}', releaseLock],
   [10, 'GET /watch', watch],
+  [2, 'GET /discovery/prometheus', (inputs) => ({ query: { service: inputs.prefix() } })],
   [3, 'PUT /schema', putSchema],
   [3, 'DELETE /schema', (inputs) => ({ query: schemaScope(inputs) })],
   [3, 'POST /restore', restore],
