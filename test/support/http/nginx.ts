@@ -10,11 +10,11 @@ import { checkProgram, describeIf } from '../optional.js';
 
 /** What NGINX names, else the one on the PATH, else Debian's, which only root has on the PATH. */
 const candidates = process.env.NGINX === undefined ? ['nginx', '/usr/sbin/nginx'] : [process.env.NGINX];
-const program = candidates.find((name) => spawnSync(name, ['-v']).status === 0);
+export const nginxProgram = candidates.find((name) => spawnSync(name, ['-v']).status === 0);
 
 /** `describe` where nginx can be started. */
 export const describeWithNginx = describeIf(
-  checkProgram('nginx', program !== undefined, 'install it, or set NGINX to its path'),
+  checkProgram('nginx', nginxProgram !== undefined, 'install it, or set NGINX to its path'),
 );
 
 /** An nginx of its own that passes requests on to a node. What is not said here is as nginx has it by default. */
@@ -34,7 +34,7 @@ export class Nginx {
     const address = `127.0.0.1:${at(await freePorts(1), 0)}`;
     await writeFile(join(folder, 'nginx.conf'), configuration({ address, nodeUrl, lines }));
     const args = ['-p', folder, '-c', join(folder, 'nginx.conf'), '-e', 'stderr'];
-    const child = spawn(program ?? '', args, { stdio: ['ignore', 'ignore', 'pipe'] });
+    const child = spawn(nginxProgram ?? '', args, { stdio: ['ignore', 'ignore', 'pipe'] });
     const nginx = new Nginx(child, folder, `http://${address}`);
     let printed = '';
     for await (const text of child.stderr.setEncoding('utf8').iterator({ destroyOnReturn: false })) {

@@ -12,7 +12,7 @@ import type { Labels } from '../../support/helm/manifests.js';
 import { TestIssuer } from '../../support/http/test-issuer.js';
 import type { NodeProcess } from '../../support/cluster/node-process.js';
 import { ProcessCluster } from '../../support/cluster/process-cluster.js';
-import { chartRules, describeWithPrometheus, Prometheus, release } from './prometheus.js';
+import { chartRules, describeWithPrometheus, Prometheus, release, writeAlertingConfig } from './prometheus.js';
 
 const secret = 's'.repeat(32);
 const root = `root.${secret}`;
@@ -58,7 +58,8 @@ async function start(): Promise<void> {
   }
   cluster = await ProcessCluster.start(3, ['--config', join(folder, '.env')]);
   stops.push(() => cluster.destroy());
-  prometheus = new Prometheus(address, { folder, nodes: cluster.nodes, token: root });
+  writeAlertingConfig(folder, cluster.nodes, root);
+  prometheus = new Prometheus(address, folder);
   stops.push(() => prometheus.stop());
 }
 

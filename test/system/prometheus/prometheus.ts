@@ -30,7 +30,28 @@ export function chartRules(): { readonly alert: string; readonly expr: string }[
   return one(render({ set }), 'PrometheusRule').spec.groups.flatMap(({ rules }) => rules);
 }
 
-/** A Prometheus server that evaluates the chart's alerts without their `for`. */
+/** Configures a server that scrapes the nodes, and evaluates the chart's alerts without their `for`. */
+export function writeAlertingConfig(folder: string, nodes: readonly NodeProcess[], token: string): void {
+  const rules = chartRules().map((rule) => ({ ...rule, for: undefined }));
+  const scrape = {
+    job_name: 'nodes',
+    scheme: 'https',
+    tls_config: { ca_file: 'ca.crt' },
+    authorization: { credentials: token },
+    static_configs: nodes.map(({ id, addresses }) => ({
+      targets: [addresses.http],
+      labels: { ...release, pod: id },
+    })),
+  };
+  const global = { scrape_interval: '1s', evaluation_interval: `${intervalMs}ms` };
+  writeFileSync(join(folder, 'rules.yml'), JSON.stringify({ groups: [{ name: 'raftdb', rules }] }));
+  writeFileSync(
+    join(folder, 'prometheus.yml'),
+    JSON.stringify({ global, rule_files: ['rules.yml'], scrape_configs: [scrape] }),
+  );
+}
+
+/** A Prometheus server with the `prometheus.yml` of a folder. */
 export class Prometheus {
   private readonly child: ChildProcess;
   private readonly closed: Promise<unknown>;
@@ -38,25 +59,8 @@ export class Prometheus {
 
   constructor(
     private readonly address: string,
-    { folder, nodes, token }: { folder: string; nodes: readonly NodeProcess[]; token: string },
+    folder: string,
   ) {
-    const rules = chartRules().map((rule) => ({ ...rule, for: undefined }));
-    const scrape = {
-      job_name: 'nodes',
-      scheme: 'https',
-      tls_config: { ca_file: 'ca.crt' },
-      authorization: { credentials: token },
-      static_configs: nodes.map(({ id, addresses }) => ({
-        targets: [addresses.http],
-        labels: { ...release, pod: id },
-      })),
-    };
-    const global = { scrape_interval: '1s', evaluation_interval: `${intervalMs}ms` };
-    writeFileSync(join(folder, 'rules.yml'), JSON.stringify({ groups: [{ name: 'raftdb', rules }] }));
-    writeFileSync(
-      join(folder, 'prometheus.yml'),
-      JSON.stringify({ global, rule_files: ['rules.yml'], scrape_configs: [scrape] }),
-    );
     const args = ['--config.file=prometheus.yml', '--storage.tsdb.path=tsdb', `--web.listen-address=${address}`];
     this.child = spawn(program, args, { cwd: folder, stdio: ['ignore', 'ignore', 'pipe'] });
     this.child.stderr?.on('data', (chunk: Buffer) => (this.log += String(chunk)));
@@ -86,17 +90,25 @@ export class Prometheus {
     return eventually(read, { failure, intervalMs: intervalMs / 2 });
   }
 
+  /** The targets that it scrapes now. */
+  async targets(): Promise<{ readonly scrapeUrl: string; readonly health: string }[]> {
+    return (await this.get<{ activeTargets: [] }>('targets?state=active')).activeTargets;
+  }
+
   async stop(): Promise<void> {
     this.child.kill('SIGKILL');
     await this.closed;
   }
 
   private async query(query: string): Promise<Sample[]> {
-    const url = `http://${this.address}/api/v1/query?query=${encodeURIComponent(query)}`;
-    const response = await fetch(url, { signal: AbortSignal.timeout(patienceMs) });
+    return (await this.get<{ result: Sample[] }>(`query?query=${encodeURIComponent(query)}`)).result;
+  }
+
+  private async get<Data>(path: string): Promise<Data> {
+    const response = await fetch(`http://${this.address}/api/v1/${path}`, { signal: AbortSignal.timeout(patienceMs) });
     if (!response.ok) {
       throw new Error(await response.text());
     }
-    return ((await response.json()) as { data: { result: Sample[] } }).data.result;
+    return ((await response.json()) as { data: Data }).data;
   }
 }

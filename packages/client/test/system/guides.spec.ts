@@ -38,7 +38,7 @@ beforeAll(async () => {
   await save('tsconfig.json', JSON.stringify({ compilerOptions }));
   await save('raftctl', `#!/bin/sh\nexec node '${resolve('packages/cli/dist/raftctl.js')}' "$@"`);
   // Express, Nest's default, is not a dependency of this repository.
-  const [documented = ''] = blocksOf('docs/reference/nest.md', { language: 'ts', heading: 'Set up' });
+  const [documented = ''] = blocksOf(pageOf('set-up'), { language: 'ts' });
   const main = `import { FastifyAdapter } from '@nestjs/platform-fastify';
     ${documented.replace('(AppModule)', '(AppModule, new FastifyAdapter())')}
     process.send?.('listening');`;
@@ -63,7 +63,7 @@ itWithCurl('configuration: publish, apply, catch a typo, promote, review and und
   const [publish = '', apply = '', check = '', corrected = '', promote = '', review = '', undo = ''] = commandsOf(page);
   const [flags = '', rollout = ''] = blocksOf(page, { language: 'yaml' });
   const untilShows = (maintenance: boolean, percent: number) =>
-    untilPrints('curl localhost:3000/flags', new RegExp(`"maintenance":${maintenance},.*"percent":${percent}\\}`));
+    untilPrints('curl localhost:3000/price', new RegExp(`"open":${!maintenance},"price":${100 - percent}\\}`));
   await Promise.all([save('flags.yaml', flags), save('rollout.yaml', rollout)]);
   await startReplicas('configuration', 1);
   await untilShows(false, 0);
@@ -77,7 +77,7 @@ itWithCurl('configuration: publish, apply, catch a typo, promote, review and und
   }
   await save('rollout.yaml', rollout.replace('precent', 'percent'));
   await shell(corrected);
-  expect(await shell(promote)).toContain('~ checkout.percent: 10 -> 50');
+  expect(await shell(promote)).toContain('~ discount.percent: 10 -> 50');
   await untilShows(false, 50);
 
   const history = await shell(review);
@@ -99,6 +99,16 @@ itWithCurl('service registry: calls reach both replicas, which deregister at shu
   await untilPrints(commandsOf(pageOf('service-registry')).join('\n'), /http:.*http:.*\n(\d+)\n(?!\1\n)\d+\n$/s);
   await stopReplicas();
   expect((await node.json('/key?prefix=services/')).body).toMatchObject({ items: [] });
+});
+
+itWithCurl('service registry: no call fails while a crashed replica is still listed', async () => {
+  await startReplicas('service-registry', 2);
+  const [survivor, crashed] = replicas;
+  await untilPrints('curl localhost:3000/call', new RegExp(`^${String(crashed?.child.pid)}\n$`));
+  crashed?.child.kill('SIGKILL');
+  await crashed?.exit;
+  const output = await shell('for call in 1 2 3 4; do curl localhost:3000/call; done');
+  expect(output).toBe(`${String(survivor?.child.pid)}\n`.repeat(4));
 });
 
 it.each([
