@@ -38,6 +38,13 @@ it('every page and section that the chart or the source code names exists', () =
   expect(links.filter(isBroken)).toEqual([]);
 });
 
+it('the index of the manual lists every page', () => {
+  const index = proseOf('docs/README.md');
+  const pages = files.filter((file) => /^docs\/[^/]+\/[^/]+\.md$/.test(file));
+  expect(pages.length).toBeGreaterThan(20);
+  expect(pages.filter((page) => !index.includes(`](${page.slice('docs/'.length)})`))).toEqual([]);
+});
+
 function proseOf(file: string): string {
   return readFileSync(file, 'utf8').replace(/^ *```.*?^ *```/gms, '');
 }
