@@ -91,7 +91,7 @@ describeWithBrowser('the explorer of a follower', () => {
       'Conventions for all requests',
     ]);
     const tags = await page.locator('.opblock-tag > a').allTextContents();
-    expect(tags).toEqual(['keys', 'locks', 'leases', 'schemas', 'cluster', 'tokens', 'health']);
+    expect(tags).toEqual(['keys', 'locks', 'leases', 'schemas', 'discovery', 'cluster', 'tokens', 'health']);
   });
 
   it('writes a key, reads it back and shows the answers', async () => {

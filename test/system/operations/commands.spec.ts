@@ -55,7 +55,7 @@ async function lose(machine: Machine): Promise<void> {
 describe('the commands of docs/operations/machines.md, one section after the other', () => {
   it('Install: three nodes found one cluster, which serves', async () => {
     // What stands before the first section says where the nodes are.
-    expect(await follow('# Operations')).toEqual([]);
+    expect(await follow('# Running on machines')).toEqual([]);
     const outputs = await follow('Install');
     expect(outputs).toContain('world');
     expect(outputs.at(-1)).toMatch(/^The cluster is healthy\. It tolerates 1 node failure\.$/m);
