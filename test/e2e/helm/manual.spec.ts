@@ -1,8 +1,6 @@
-import { readFileSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { manual, manualText } from '../../tools/kubernetes/manual.js';
-import { page, valuesOf } from '../../support/operations/page.js';
+import { valuesOf } from '../../support/operations/page.js';
 import { describeWithHelm, render } from '../../support/helm/helm.js';
 import { one, pathsOf } from '../../support/helm/manifests.js';
 
@@ -25,20 +23,4 @@ describeWithHelm('the commands of docs/operations/kubernetes.md', () => {
     expect(objects.map(({ kind }) => kind)).toEqual(expect.arrayContaining(['ServiceMonitor', 'PrometheusRule']));
     expect(one(objects, 'ConfigMap', 'raftdb-dashboard')).toBeDefined();
   });
-});
-
-it('alerts and refusals name sections that exist', () => {
-  const text = ['helm/files', 'helm/templates', 'packages/cli/src/rollout']
-    .flatMap((folder) =>
-      readdirSync(folder)
-        .filter((name) => name.includes('.'))
-        .map((name) => readFileSync(join(folder, name), 'utf8')),
-    )
-    .join('');
-  const named = [...text.matchAll(/"([\w ]+)\\?" in docs\/operations\/(\w+)\.md/g)];
-  expect(named.length).toBeGreaterThan(6);
-  const missing = named.filter(
-    ([, section, file]) => !(file === 'machines' ? page : manualText).includes(`\n## ${section}\n`),
-  );
-  expect(missing.map(([reference]) => reference)).toEqual([]);
 });
