@@ -76,6 +76,11 @@ function isBoxed(value: object): boolean {
   return /^\[object (?:Number|String|Boolean|BigInt)\]$/.test(Object.prototype.toString.call(value));
 }
 
+/** The content of a JSON string. Any other JSON stays as it is. */
+export function unquoted(json: string): string {
+  return json.startsWith('"') ? (JSON.parse(json) as string) : json;
+}
+
 /** JSON on one line: only the whitespace between tokens is removed. */
 export function compactJson(value: unknown): string {
   const json = stringify(value);

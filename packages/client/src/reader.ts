@@ -10,7 +10,7 @@ import type {
 } from '../../../src/api/answers.js';
 import { callNames, checkOptions, requireText } from './check-options.js';
 import { hasCode, RaftdbError } from './errors.js';
-import { exactJson } from './exact-json.js';
+import { exactJson, unquoted } from './exact-json.js';
 import { entriesOf, groupedPage } from './folders.js';
 import type { Folder } from './folders.js';
 import type { JsonFormat } from './json-format.js';
@@ -96,8 +96,7 @@ export class Reader extends Writer {
     if (item === undefined || isBytes(item.value)) {
       return item?.value as Uint8Array | undefined;
     }
-    const json = exactJson.stringify(item.value);
-    return new TextEncoder().encode(json.startsWith('"') ? (JSON.parse(json) as string) : json);
+    return new TextEncoder().encode(unquoted(exactJson.stringify(item.value)));
   }
 
   /** All keys that begin with a prefix, in byte order and of one revision, whatever is written meanwhile. */

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { isatty } from 'node:tty';
+import { unquoted } from '../../../client/src/exact-json.js';
 import { endings } from '../command.js';
 import type { Context } from '../command.js';
 import { jsonOf } from '../documents/json-tree.js';
@@ -78,8 +79,7 @@ export function variablesOf(key: string, document: JsonTree, { prefix, names }: 
     if (member === 'null') {
       continue;
     }
-    const json = jsonOf(member);
-    const text = json.startsWith('"') ? (JSON.parse(json) as string) : json;
+    const text = unquoted(jsonOf(member));
     if (name.includes('=') || (name + text).includes('\0')) {
       throw new CommandFailure(
         `The member ${JSON.stringify(name)} cannot be a variable: its name contains "=", or it contains a NUL character. Change it, or list the others in --names.`,

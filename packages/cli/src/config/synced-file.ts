@@ -1,6 +1,6 @@
 import type { Stats } from 'node:fs';
 import { readFile, realpath, stat } from 'node:fs/promises';
-import { exactJson } from '../../../client/src/exact-json.js';
+import { exactJson, unquoted } from '../../../client/src/exact-json.js';
 import { messageOf } from '../../../client/src/message-of.js';
 import { isBytes } from '../../../client/src/values/bytes.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
@@ -8,11 +8,7 @@ import { replaceFile } from '../output/replace-file.js';
 
 /** The bytes that `get --file` saves for a value. */
 export function fileContentOf(value: unknown): Buffer {
-  if (isBytes(value)) {
-    return Buffer.from(value);
-  }
-  const json = exactJson.stringify(value);
-  return Buffer.from(json.startsWith('"') ? (JSON.parse(json) as string) : json);
+  return isBytes(value) ? Buffer.from(value) : Buffer.from(unquoted(exactJson.stringify(value)));
 }
 
 /**

@@ -1,4 +1,4 @@
-import { compactJson, isRawJson } from '../../../client/src/exact-json.js';
+import { compactJson, isRawJson, unquoted } from '../../../client/src/exact-json.js';
 import { toBase64 } from '../../../client/src/values/bytes.js';
 import { withBase64 } from '../../../client/src/values/wire-form.js';
 import { isObject } from '../input.js';
@@ -8,8 +8,7 @@ export function textOf(value: unknown): string {
   if (value instanceof Uint8Array) {
     return `base64:${toBase64(value)}`;
   }
-  const json = compactJson(value);
-  return json.startsWith('"') ? (JSON.parse(json) as string) : json;
+  return unquoted(compactJson(value));
 }
 
 /** A result on one line, with bytes in the form of the HTTP API. */
