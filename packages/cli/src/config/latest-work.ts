@@ -4,6 +4,7 @@ const retryPauseMs = { first: 1000, longest: 30_000 } as const;
 export interface Retry {
   /** Whether the very first attempt has failed. */
   readonly isFirst: boolean;
+  /** Zero if a newer input takes the place of the retry. */
   readonly pauseMs: number;
 }
 

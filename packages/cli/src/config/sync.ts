@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { durationMs } from '../../../client/src/duration.js';
 import type { Item, WatchEvent } from '../../../client/src/index.js';
+import { systemRuntime } from '../../../client/src/runtime.js';
 import { endings } from '../command.js';
 import type { Context } from '../command.js';
 import { CommandFailure, failureOf } from '../exit-codes.js';
@@ -29,6 +30,7 @@ class ReloadFailure extends CommandFailure {}
 export async function syncFile(context: Context<SyncFlags>, key: string, command: readonly string[]): Promise<void> {
   const { client, output, options } = context;
   const killAfterMs = durationMs('--kill-after', options.killAfter);
+  // A wrong path is reported at once, and not only when the key is first written.
   await regularFileAt(options.out);
   // The command also follows a file that was current: an earlier raftctl may have been stopped between the two.
   const install = async ({ content, revision }: Version): Promise<void> => {
@@ -57,7 +59,8 @@ async function follow(
     if (isFirst && !(error instanceof ReloadFailure)) {
       failure.abort(error);
     } else {
-      output.note(`${failureOf(error).message} Retrying in ${pauseMs / 1000}s.`);
+      const next = pauseMs === 0 ? 'Continuing with the newer value' : `Retrying in ${pauseMs / 1000}s`;
+      output.note(`${failureOf(error).message} ${next}.`);
     }
   });
   let content: Buffer | undefined;
@@ -99,13 +102,11 @@ async function reload([program, ...args]: readonly string[], killAfterMs: number
   }
   const child = spawn(program, args, { stdio: ['ignore', 'inherit', 'inherit'] });
   let outcome: string | undefined;
-  const timer = setTimeout(() => {
+  const cancelTimer = systemRuntime.setTimer(() => {
     outcome = 'was killed, because it ran longer than --kill-after';
     child.kill('SIGKILL');
   }, killAfterMs);
-  const exitCode = await runToExit(child, endings).finally(() => {
-    clearTimeout(timer);
-  });
+  const exitCode = await runToExit(child, endings).finally(cancelTimer);
   if (exitCode !== 0) {
     throw new ReloadFailure(`${program} ${outcome ?? `exited with ${exitCode}`}.`);
   }

@@ -76,6 +76,12 @@ describe('config sync', () => {
     expect(fs.existsSync(path('stopped'))).toBe(true);
   });
 
+  it('lets a command finish under a --kill-after that is longer than a timer can be', async () => {
+    await put('patient', '1');
+    const run = await raftctl('config sync patient --out file --once --kill-after 30d', 'sleep 0.2');
+    expect(run).toMatchObject({ code: 0, errors: '' });
+  });
+
   it('replaces the target of a link with a new file, and keeps its mode unless one is given', async () => {
     const bytes = Uint8Array.of(0xff, 0, 0xfe);
     await put('bytes?raw=true', bytes);
