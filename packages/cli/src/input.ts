@@ -106,6 +106,11 @@ export function wholeNumber(text: string): number {
   return Number(text);
 }
 
+/** Gathers the values of a flag that can be repeated. */
+export function collect(value: string, before: readonly string[] = []): readonly string[] {
+  return [...before, value];
+}
+
 export function levelOption(): Option {
   return new Option('--level <level>', 'read consistency').choices(['stale', 'default', 'consistent']);
 }

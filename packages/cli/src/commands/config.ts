@@ -6,7 +6,7 @@ import type { ExecFlags } from '../config/exec.js';
 import type { SyncFlags } from '../config/sync.js';
 import type { RollbackFlags } from '../config/versions.js';
 import { documentOption, formats } from '../documents/formats.js';
-import { wholeNumber } from '../input.js';
+import { collect, wholeNumber } from '../input.js';
 import { requireSeparator } from '../job/child.js';
 
 const dryRunHelp = 'only show the difference; exits with 4 if a schema or the permissions refuse the write';
@@ -104,7 +104,7 @@ function addProgramCommands(config: Command): void {
     .usage('[options] <key> -- <command...>')
     .description('run a command with the members of a document as environment variables')
     .option('--env-prefix <prefix>', 'begin the name of each variable with this prefix, such as APP_')
-    .option('--names <names>', 'pass only these comma-separated members, which must exist')
+    .option('--names <names>', 'pass only these comma-separated members, which must exist; can be repeated', collect)
     .addHelpText('after', execNotes)
     .action(
       withClient<ExecFlags>(async (context, key = '', ...command) => {

@@ -2,7 +2,7 @@ import { InvalidArgumentError, Option } from 'commander';
 import type { Command } from 'commander';
 import { withClient } from '../command.js';
 import { documentOption, formats } from '../documents/formats.js';
-import { isDirectory } from '../input.js';
+import { collect, isDirectory } from '../input.js';
 import { exportKeys } from '../moving/export.js';
 import type { TreeFlags } from '../trees/import-tree.js';
 
@@ -24,11 +24,7 @@ export function addMoveCommands(program: Command): void {
       ]),
     )
     .addOption(documentOption())
-    .option(
-      '--exclude <pattern>',
-      'skip these files of a directory, as .gitignore would; repeatable',
-      (pattern, earlier: readonly string[] | undefined) => [...(earlier ?? []), pattern],
-    )
+    .option('--exclude <pattern>', 'skip these files of a directory, as .gitignore would; repeatable', collect)
     .option('--diff', 'with --prefix: also show the old and new values')
     .option('--json', 'store files and etcd or Consul values that are valid JSON as JSON, not as strings')
     .option('--partial', 'accept an etcd export that was cut short by --limit, or would empty stored values')

@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import type { CreatedToken, TokenBinding, TokenInfo, TokenList, TokenRule } from '../../../../src/api/tokens.js';
 import { withClient } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
+import { collect } from '../input.js';
 import type { Output } from '../output/output.js';
 import { tableOf } from '../output/table.js';
 
@@ -119,7 +120,6 @@ function idOf(given: string): string {
 }
 
 function addRules(command: Command): Command {
-  const collect = (value: string, before: readonly string[] = []): readonly string[] => [...before, value];
   return command
     .option('--read <prefix>', 'allow reading keys with this prefix; can be repeated', collect)
     .option('--write <prefix>', 'allow reading and writing keys with this prefix; can be repeated', collect)

@@ -1,5 +1,3 @@
-import { spawn } from 'node:child_process';
-import type { ChildProcess } from 'node:child_process';
 import { isatty } from 'node:tty';
 import { unquoted } from '../../../client/src/exact-json.js';
 import { endings } from '../command.js';
@@ -7,12 +5,13 @@ import type { Context } from '../command.js';
 import { jsonOf } from '../documents/json-tree.js';
 import type { JsonTree } from '../documents/json-tree.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
-import { runToExit } from '../job/child.js';
+import { exitOf, spawnCommand, untilSpawned } from '../job/child.js';
 import { documentOf, existingItem } from './documents.js';
 
 export interface ExecFlags {
   readonly envPrefix?: string;
-  readonly names?: string;
+  /** Each is a comma-separated list. */
+  readonly names?: readonly string[];
 }
 
 export interface VariableChoice {
@@ -37,17 +36,19 @@ export async function execWithDocument(
   const { value } = await existingItem(client, key);
   const variables = variablesOf(key, documentOf(key, value), choice);
   await client.close();
+  const child = spawnCommand(command, { stdio: 'inherit', env: { ...process.env, ...Object.fromEntries(variables) } });
   const ignored = isatty(0) ? terminalSignals : [];
-  ignored.forEach((name) => process.on(name, () => undefined));
-  return runToExit(
-    start(command, variables),
-    signals.filter((name) => !ignored.includes(name)),
-  );
+  signals.forEach((name) => process.on(name, () => ignored.includes(name) || child.kill(name)));
+  const [exitCode] = await Promise.all([exitOf(child), untilSpawned(child)]);
+  return exitCode;
 }
 
 /** @throws CommandFailure unless the flags confine the names that the writers of the key can set. */
-export function variableChoiceOf({ envPrefix = '', names = '' }: ExecFlags): VariableChoice {
-  const listed = names.split(',').flatMap((name) => (name.trim() === '' ? [] : name.trim()));
+export function variableChoiceOf({ envPrefix = '', names = [] }: ExecFlags): VariableChoice {
+  const listed = names
+    .join()
+    .split(',')
+    .flatMap((name) => (name.trim() === '' ? [] : name.trim()));
   if (envPrefix === '' && listed.length === 0) {
     throw new CommandFailure(
       'Pass --env-prefix, such as APP_, or list the members in --names. Otherwise whoever may write the key could set variables such as NODE_OPTIONS.',
@@ -89,18 +90,4 @@ export function variablesOf(key: string, document: JsonTree, { prefix, names }: 
     variables.set(prefix + name, text);
   }
   return variables;
-}
-
-function start([program = '', ...args]: readonly string[], variables: ReadonlyMap<string, string>): ChildProcess {
-  try {
-    return spawn(program, args, { stdio: 'inherit', env: { ...process.env, ...Object.fromEntries(variables) } });
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'E2BIG') {
-      throw error;
-    }
-    throw new CommandFailure(
-      'The variables are too large for this system; Linux allows 128 KiB for each. Leave large members out with --names, or use `raftctl config sync`.',
-      exitCodes.refused,
-    );
-  }
 }

@@ -1,15 +1,14 @@
-import { spawn } from 'node:child_process';
 import { durationMs } from '../../../client/src/duration.js';
 import type { Item, WatchEvent } from '../../../client/src/index.js';
 import { systemRuntime } from '../../../client/src/runtime.js';
-import { endings } from '../command.js';
 import type { Context } from '../command.js';
 import { CommandFailure, failureOf } from '../exit-codes.js';
-import { runToExit } from '../job/child.js';
+import { signalProcesses } from '../job/job-processes.js';
+import { Job } from '../job/job.js';
 import { inLine } from '../output/escape.js';
 import { existingItem } from './documents.js';
 import { LatestWork } from './latest-work.js';
-import { fileContentOf, regularFileAt, updateFile } from './synced-file.js';
+import { checkWritable, fileContentOf, updateFile } from './synced-file.js';
 
 export interface SyncFlags {
   readonly out: string;
@@ -18,30 +17,31 @@ export interface SyncFlags {
   readonly killAfter: string;
 }
 
-interface Version {
-  readonly content: Buffer;
-  readonly revision: number;
-}
+type Install = (item: Item, interruption: AbortSignal) => Promise<void>;
 
 /** The command has run and failed. */
 class ReloadFailure extends CommandFailure {}
 
 /** `raftctl config sync`. */
 export async function syncFile(context: Context<SyncFlags>, key: string, command: readonly string[]): Promise<void> {
-  const { client, output, options } = context;
+  const { client, output, options, interruption } = context;
   const killAfterMs = durationMs('--kill-after', options.killAfter);
-  // A wrong path is reported at once, and not only when the key is first written.
-  await regularFileAt(options.out);
-  // The command also follows a file that was current: an earlier raftctl may have been stopped between the two.
-  const install = async ({ content, revision }: Version): Promise<void> => {
-    if (await updateFile(options.out, content, options.mode)) {
-      const file = options.out;
-      await output.result({ key, file, revision }, () => `Wrote ${inLine(file)} from revision ${revision}`);
+  await checkWritable(options.out);
+  // True at the start even if the file is current: an earlier raftctl may have been stopped before it ran the command.
+  let isReloadDue = true;
+  const install: Install = async ({ value, modRevision }, signal) => {
+    if (await updateFile(options.out, fileContentOf(value), options.mode)) {
+      isReloadDue = true;
+      // A note, because raftctl exits when the reader of its results leaves.
+      output.note(`Wrote ${inLine(options.out)} from revision ${modRevision}.`);
     }
-    await reload(command, killAfterMs);
+    if (isReloadDue && command.length > 0 && !signal.aborted) {
+      await reload(command, killAfterMs, signal);
+      isReloadDue = false;
+    }
   };
   if (options.once === true) {
-    await install(versionOf(await existingItem(client, key)));
+    await install(await existingItem(client, key), interruption());
   } else {
     await follow(context, key, install);
   }
@@ -50,31 +50,28 @@ export async function syncFile(context: Context<SyncFlags>, key: string, command
 async function follow(
   { client, output, options, interruption }: Context<SyncFlags>,
   key: string,
-  install: (version: Version) => Promise<void>,
+  install: Install,
 ): Promise<void> {
   const failure = new AbortController();
-  const signal = AbortSignal.any([interruption(), failure.signal]);
-  const work = new LatestWork(install, signal, (error, { isFirst, pauseMs }) => {
-    // A path that is wrong from the start is a typo, whereas the program to reload may merely not be running yet.
+  const interrupted = interruption();
+  const signal = AbortSignal.any([interrupted, failure.signal]);
+  const installItem = (item: Item): Promise<void> => install(item, interrupted);
+  const work = new LatestWork(installItem, signal, (error, { isFirst, pauseMs }) => {
+    // A command that cannot be started is a typo, whereas one may fail because the program to reload is not running yet.
     if (isFirst && !(error instanceof ReloadFailure)) {
       failure.abort(error);
     } else {
       const next = pauseMs === 0 ? 'Continuing with the newer value' : `Retrying in ${pauseMs / 1000}s`;
-      output.note(`${failureOf(error).message} ${next}.`);
+      output.note(`${failureOf(error).message.replace(/\.?$/, '.')} ${next}.`);
     }
   });
-  let content: Buffer | undefined;
   try {
     for await (const event of client.watch({ keys: key, initial: true, signal })) {
       const item = itemAfter(event);
       if (item === undefined) {
         output.note(`There is no key ${JSON.stringify(key)}. ${options.out} stays as it is until the key is written.`);
-        continue;
-      }
-      const version = versionOf(item);
-      if (content?.equals(version.content) !== true) {
-        content = version.content;
-        work.submit(version);
+      } else {
+        work.submit(item);
       }
     }
   } finally {
@@ -92,22 +89,25 @@ function itemAfter(event: WatchEvent): Item | undefined {
   return change?.type === 'put' ? change : undefined;
 }
 
-function versionOf({ value, modRevision }: Item): Version {
-  return { content: fileContentOf(value), revision: modRevision };
-}
-
-async function reload([program, ...args]: readonly string[], killAfterMs: number): Promise<void> {
-  if (program === undefined) {
-    return;
-  }
-  const child = spawn(program, args, { stdio: ['ignore', 'inherit', 'inherit'] });
+/** @param signal - Terminates the command and the processes that it has started. */
+async function reload(command: readonly string[], killAfterMs: number, signal: AbortSignal): Promise<void> {
+  const job = new Job();
   let outcome: string | undefined;
   const cancelTimer = systemRuntime.setTimer(() => {
     outcome = 'was killed, because it ran longer than --kill-after';
-    child.kill('SIGKILL');
+    signalProcesses(job.processes, 'SIGKILL');
   }, killAfterMs);
-  const exitCode = await runToExit(child, endings).finally(cancelTimer);
-  if (exitCode !== 0) {
-    throw new ReloadFailure(`${program} ${outcome ?? `exited with ${exitCode}`}.`);
+  const terminate = signalProcesses.bind(null, job.processes, 'SIGTERM');
+  signal.addEventListener('abort', terminate);
+  try {
+    await new Promise<void>((resolve, reject) => {
+      job.start(command, {}, resolve).catch(reject);
+    });
+  } finally {
+    cancelTimer();
+    signal.removeEventListener('abort', terminate);
+  }
+  if (job.exitCode !== 0) {
+    throw new ReloadFailure(`${String(command[0])} ${outcome ?? `exited with ${String(job.exitCode)}`}.`);
   }
 }

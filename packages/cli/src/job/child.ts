@@ -1,4 +1,5 @@
-import type { ChildProcess } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import type { ChildProcess, SpawnOptions } from 'node:child_process';
 import { once } from 'node:events';
 import { messageOf } from '../../../client/src/message-of.js';
 import { exitCodeAfter } from '../command.js';
@@ -15,11 +16,33 @@ export function requireSeparator(usage: string, [program]: readonly (string | un
   }
 }
 
+/** Node reports some failures at once, and others to {@link untilSpawned}. @throws CommandFailure */
+export function spawnCommand([program = '', ...args]: readonly string[], options: SpawnOptions): ChildProcess {
+  try {
+    return spawn(program, args, options);
+  } catch (error) {
+    throw spawnFailure(program, error);
+  }
+}
+
 /** @throws CommandFailure if the program cannot be run. */
 export async function untilSpawned(child: ChildProcess): Promise<void> {
   await once(child, 'spawn').catch((error: unknown) => {
-    throw new CommandFailure(`${child.spawnfile} cannot be run: ${messageOf(error)}`);
+    throw spawnFailure(child.spawnfile, error);
   });
+}
+
+function spawnFailure(program: string, error: unknown): CommandFailure {
+  const { code } = error as NodeJS.ErrnoException;
+  if (code === 'E2BIG') {
+    return new CommandFailure(
+      'The variables are too large for this system; Linux allows 128 KiB for each. Pass large values in a file.',
+      exitCodes.refused,
+    );
+  }
+  const isOneQuotedLine = code === 'ENOENT' && program.includes(' ');
+  const remedy = isOneQuotedLine ? '. No shell is used, so pass each word of the command as a separate argument.' : '';
+  return new CommandFailure(`${program} cannot be run: ${messageOf(error)}${remedy}`);
 }
 
 /** Resolves with the exit code as a shell reports it. Never settles if the program cannot be run. */
@@ -29,18 +52,4 @@ export function exitOf(child: ChildProcess): Promise<number> {
       resolve(signal === null ? (code ?? exitCodes.failed) : exitCodeAfter(signal));
     });
   });
-}
-
-/** Passes these signals on to the child until it exits. @returns Its exit code. @throws As {@link untilSpawned}. */
-export async function runToExit(child: ChildProcess, signals: readonly NodeJS.Signals[]): Promise<number> {
-  const forward = (signal: NodeJS.Signals): void => {
-    child.kill(signal);
-  };
-  signals.forEach((name) => process.on(name, forward));
-  try {
-    const [exitCode] = await Promise.all([exitOf(child), untilSpawned(child)]);
-    return exitCode;
-  } finally {
-    signals.forEach((name) => process.off(name, forward));
-  }
 }

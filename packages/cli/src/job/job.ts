@@ -1,6 +1,5 @@
-import { spawn } from 'node:child_process';
 import { closeSync, constants, openSync } from 'node:fs';
-import { exitOf, untilSpawned } from './child.js';
+import { exitOf, spawnCommand, untilSpawned } from './child.js';
 import { findProcesses, markerPrefix } from './job-processes.js';
 import type { JobProcesses } from './job-processes.js';
 import { listProcesses } from './process-table.js';
@@ -26,13 +25,9 @@ export class Job {
   }
 
   /** @throws CommandFailure if the program cannot be run. */
-  async start(
-    [program = '', ...args]: readonly string[],
-    variables: NodeJS.ProcessEnv,
-    onExit: () => void,
-  ): Promise<void> {
+  async start(command: readonly string[], variables: NodeJS.ProcessEnv, onExit: () => void): Promise<void> {
     const env = { ...process.env, ...variables, [this.processes.marker]: String(process.pid) };
-    const child = spawn(program, args, { stdio: 'inherit', env, detached: this.hasOwnSession });
+    const child = spawnCommand(command, { stdio: 'inherit', env, detached: this.hasOwnSession });
     this.processes.command = child.pid;
     if (this.hasOwnSession) {
       this.session = child.pid;

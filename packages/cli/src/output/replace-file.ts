@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { createWriteStream } from 'node:fs';
-import { chmod, open, rename, rm } from 'node:fs/promises';
+import { chmod, chown, open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 
@@ -12,20 +12,26 @@ export function targetOfDraft(name: string): string | null {
   return /^(.+?)(?:\.[0-9a-f]{12})?\.new$/s.exec(name)?.[1] ?? null;
 }
 
-/**
- * A crash leaves the old content or the new. Durable when the promise resolves.
- *
- * @param mode - Applies whatever the umask is. By default only the owner can read the file.
- */
+export interface FileAccess {
+  /** Applies whatever the umask is. By default only the owner can read the file. */
+  readonly mode?: number;
+  /** Applies as far as it is permitted: only root can give a file away, and others only to a group of their own. */
+  readonly owner?: { readonly uid: number; readonly gid: number };
+}
+
+/** A crash leaves the old content or the new. Durable when the promise resolves. */
 export async function replaceFile(
   file: string,
   content: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
-  mode?: number,
+  { mode, owner }: FileAccess = {},
 ): Promise<void> {
   // Runs that overlap must not write into one draft.
   const draft = `${file}.${randomBytes(6).toString('hex')}.new`;
   try {
     await pipeline(content, createWriteStream(draft, { mode: 0o600, flush: true }));
+    if (owner !== undefined) {
+      await Promise.allSettled([chown(draft, -1, owner.gid), chown(draft, owner.uid, -1)]);
+    }
     if (mode !== undefined) {
       await chmod(draft, mode);
     }

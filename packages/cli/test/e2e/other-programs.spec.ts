@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
 import { until } from '../../../../test/support/eventually.js';
+import { checkCapability, describeIf } from '../../../../test/support/optional.js';
 import { endOf, startIn } from '../../../../test/support/raftctl.js';
 import type { Run } from '../../../../test/support/raftctl.js';
 
@@ -50,15 +51,16 @@ const modeOf = (name: string): string => (fs.statSync(path(name)).mode & 0o777).
 describe('config sync', () => {
   it('waits for the key, reloads only for a new content, and keeps the file of a deleted key', async () => {
     const child = start('config sync site --out site.conf', 'cat site.conf >> reloads');
-    await once(child.stderr, 'data');
+    let notes = '';
+    child.stderr.on('data', (chunk: Buffer) => (notes += String(chunk)));
+    await until(() => notes.includes('site.conf stays as it is'));
     expect(fs.readdirSync(folder)).toEqual([]);
     await put('site', '"one $(id)\\n"');
     await until(() => read('reloads') === 'one $(id)\n');
     await put('site', '"one $(id)\\n"');
     await put('site2', '"another key"');
-    const deletion = once(child.stderr, 'data');
     await raftctl('del site');
-    expect(String(await deletion)).toContain('site.conf stays as it is');
+    await until(() => notes.includes('Wrote site.conf') && notes.endsWith('until the key is written.\n'));
     expect(read('site.conf')).toBe('one $(id)\n');
     await put('site', '{"n": 12345678901234567890}');
     await until(() => read('reloads').endsWith('}'));
@@ -72,14 +74,62 @@ describe('config sync', () => {
     const run = endOf(child);
     await until(() => fs.existsSync(path('running')));
     child.kill('SIGTERM');
-    expect(await run).toMatchObject({ code: 143, errors: 'sh exited with 9. Retrying in 1s.\n' });
+    expect(await run).toMatchObject({
+      code: 143,
+      errors: expect.stringContaining('sh exited with 9. Retrying in 1s.\n'),
+    });
     expect(fs.existsSync(path('stopped'))).toBe(true);
+  });
+
+  it('restores a deleted file at the next write, although nobody reads its output', async () => {
+    await put('restored', '"same"');
+    const child = start('config sync restored --out file', 'cat file >> reloads');
+    child.stdout.destroy();
+    child.stderr.destroy();
+    await until(() => read('reloads') === 'same');
+    fs.rmSync(path('file'));
+    await put('restored', '"same"');
+    await until(() => read('reloads') === 'samesame');
+  });
+
+  // `endOf` waits for the output pipes to close, and `sleep` has inherited them.
+  it('kills the children of a command that hangs', async () => {
+    await put('hanging', '1');
+    const run = await raftctl('config sync hanging --out file --once --kill-after 1s', 'sleep 300; true');
+    expect(run).toMatchObject({ code: 1, errors: expect.stringContaining('ran longer than --kill-after') });
+  });
+
+  it('terminates the children of the command at a signal, also with --once', async () => {
+    await put('hanging', '1');
+    const child = start('config sync hanging --out file --once', 'sleep 300 & touch running; wait');
+    const run = endOf(child);
+    await until(() => fs.existsSync(path('running')));
+    child.kill('SIGTERM');
+    expect(await run).toMatchObject({ code: 143 });
+  });
+
+  it('creates the missing target of a link', async () => {
+    await put('linked', '"text"');
+    fs.mkdirSync(path('links'));
+    fs.symlinkSync('../target', path('links/link'));
+    await raftctl('config sync linked --out links/link --once');
+    expect([read('target'), fs.readlinkSync(path('links/link'))]).toEqual(['text', '../target']);
+  });
+
+  describeIf(checkCapability('changing the owner of a file', process.getuid?.() === 0))('as root', () => {
+    it('keeps the owner and the group of the file', async () => {
+      await put('owned', '"new"');
+      fs.writeFileSync(path('file'), 'old');
+      fs.chownSync(path('file'), 1234, 5678);
+      await raftctl('config sync owned --out file --once');
+      expect([read('file'), fs.statSync(path('file'))]).toMatchObject(['new', { uid: 1234, gid: 5678 }]);
+    });
   });
 
   it('lets a command finish under a --kill-after that is longer than a timer can be', async () => {
     await put('patient', '1');
     const run = await raftctl('config sync patient --out file --once --kill-after 30d', 'sleep 0.2');
-    expect(run).toMatchObject({ code: 0, errors: '' });
+    expect(run).toMatchObject({ code: 0 });
   });
 
   it('replaces the target of a link with a new file, and keeps its mode unless one is given', async () => {
@@ -100,12 +150,12 @@ describe('config sync', () => {
   });
 
   it.each([
-    ['present --out missing/file', 1, 'missing/file cannot be written'],
+    ['absent --out missing/file', 1, 'missing/file cannot be written'],
     ['present --out .', 2, 'must name a regular file'],
     ['present --out file -- no-such-program', 1, 'no-such-program cannot be run'],
     ['present --out file true', 2, 'Put -- before the command'],
     ['present --out file --mode 999', 2, 'three octal digits'],
-    ['present --out file --once --kill-after 100ms -- sleep 90', 1, 'ran longer than --kill-after'],
+    ['present --out file -- ./file/x', 1, './file/x cannot be run'],
     ['absent --out file --once', 3, 'There is no key'],
   ])('ends at a mistake: %s', async (words, code, message) => {
     await put('present', '1');
@@ -120,6 +170,19 @@ describe('config exec', () => {
     const run = await raftctl('config exec env --env-prefix APP_', 'printf %s "$APP_TEXT$NODE_OPTIONS"; exit 42');
     expect(run).toEqual({ code: 42, out: text, errors: '' });
     expect(fs.readdirSync(folder)).toEqual([]);
+  });
+
+  it('takes --names more than once', async () => {
+    await put('env', '{"A": 1, "B": 2, "C": 3}');
+    expect(await raftctl('config exec env --names A --names B', 'echo $A$B$C')).toMatchObject({ out: '12\n' });
+  });
+
+  it('explains that a quoted command line is not split', async () => {
+    await put('env', '{}');
+    const child = startIn(folder, ['config', 'exec', 'env', '--env-prefix', 'A', '--', 'echo hello'], {
+      RAFTDB_ENDPOINTS: cluster.node('node01').url,
+    });
+    expect(await endOf(child)).toMatchObject({ code: 1, errors: expect.stringContaining('No shell is used') });
   });
 
   it('passes signals on, and reports the one that ends the command', async () => {

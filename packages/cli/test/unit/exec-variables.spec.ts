@@ -23,15 +23,15 @@ it('ends a prefix with an underscore, so that a member cannot complete another n
 
 it('passes only the listed names', () => {
   const json = '{"PORT": 80, "HOST": "a", "NODE_OPTIONS": "x", "a=b": 1}';
-  expect(variables(json, { names: 'PORT, HOST,' })).toEqual({ PORT: '80', HOST: 'a' });
-  expect(variables(json, { names: 'PORT', envPrefix: 'APP' })).toEqual({ APP_PORT: '80' });
+  expect(variables(json, { names: ['PORT, HOST,'] })).toEqual({ PORT: '80', HOST: 'a' });
+  expect(variables(json, { names: ['PORT'], envPrefix: 'APP' })).toEqual({ APP_PORT: '80' });
 });
 
 it.each<[string, ExecFlags, string]>([
   ['{}', {}, 'Pass --env-prefix'],
-  ['{}', { envPrefix: '', names: ' , ' }, 'Pass --env-prefix'],
+  ['{}', { envPrefix: '', names: [' , '] }, 'Pass --env-prefix'],
   ['{}', { envPrefix: 'A=' }, 'letters, digits'],
-  ['{"PORT": 1}', { names: 'PROT' }, 'no member "PROT"'],
+  ['{"PORT": 1}', { names: ['PROT'] }, 'no member "PROT"'],
   ['[1]', { envPrefix: 'A' }, 'is an array'],
   ['{"a=b": 1}', { envPrefix: 'A' }, 'cannot be a variable'],
   ['{"a": "\\u0000"}', { envPrefix: 'A' }, 'cannot be a variable'],
