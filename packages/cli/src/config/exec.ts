@@ -1,3 +1,4 @@
+import type { ChildProcess } from 'node:child_process';
 import { isatty } from 'node:tty';
 import { unquoted } from '../../../client/src/exact-json.js';
 import { endings } from '../command.js';
@@ -36,7 +37,7 @@ export async function execWithDocument(
   const { value } = await existingItem(client, key);
   const variables = variablesOf(key, documentOf(key, value), choice);
   await client.close();
-  const child = spawnCommand(command, { stdio: 'inherit', env: { ...process.env, ...Object.fromEntries(variables) } });
+  const child = start(command, variables);
   const ignored = isatty(0) ? terminalSignals : [];
   signals.forEach((name) => process.on(name, () => ignored.includes(name) || child.kill(name)));
   const [exitCode] = await Promise.all([exitOf(child), untilSpawned(child)]);
@@ -90,4 +91,18 @@ export function variablesOf(key: string, document: JsonTree, { prefix, names }: 
     variables.set(prefix + name, text);
   }
   return variables;
+}
+
+function start(command: readonly string[], variables: ReadonlyMap<string, string>): ChildProcess {
+  try {
+    return spawnCommand(command, { stdio: 'inherit', env: { ...process.env, ...Object.fromEntries(variables) } });
+  } catch (error) {
+    if (((error as Error).cause as NodeJS.ErrnoException | undefined)?.code !== 'E2BIG') {
+      throw error;
+    }
+    throw new CommandFailure(
+      'The variables are too large for this system; Linux allows 128 KiB for each. Pass large values in a file.',
+      exitCodes.refused,
+    );
+  }
 }

@@ -16,12 +16,16 @@ export function requireSeparator(usage: string, [program]: readonly (string | un
   }
 }
 
-/** Node reports some failures at once, and others to {@link untilSpawned}. @throws CommandFailure */
+/**
+ * Node reports some failures at once, and others to {@link untilSpawned}.
+ *
+ * @throws TypeError for wrong use, such as an empty name. Otherwise CommandFailure, whose `cause` is Node's error.
+ */
 export function spawnCommand([program = '', ...args]: readonly string[], options: SpawnOptions): ChildProcess {
   try {
     return spawn(program, args, options);
   } catch (error) {
-    throw spawnFailure(program, error);
+    throw error instanceof TypeError ? error : spawnFailure(program, error);
   }
 }
 
@@ -34,15 +38,9 @@ export async function untilSpawned(child: ChildProcess): Promise<void> {
 
 function spawnFailure(program: string, error: unknown): CommandFailure {
   const { code } = error as NodeJS.ErrnoException;
-  if (code === 'E2BIG') {
-    return new CommandFailure(
-      'The variables are too large for this system; Linux allows 128 KiB for each. Pass large values in a file.',
-      exitCodes.refused,
-    );
-  }
   const isOneQuotedLine = code === 'ENOENT' && program.includes(' ');
   const remedy = isOneQuotedLine ? '. No shell is used, so pass each word of the command as a separate argument.' : '';
-  return new CommandFailure(`${program} cannot be run: ${messageOf(error)}${remedy}`);
+  return Object.assign(new CommandFailure(`${program} cannot be run: ${messageOf(error)}${remedy}`), { cause: error });
 }
 
 /** Resolves with the exit code as a shell reports it. Never settles if the program cannot be run. */

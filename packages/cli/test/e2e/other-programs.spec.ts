@@ -48,6 +48,17 @@ const path = (name: string): string => join(folder, name);
 const read = (name: string): string => (fs.existsSync(path(name)) ? fs.readFileSync(path(name), 'utf8') : '');
 const modeOf = (name: string): string => (fs.statSync(path(name)).mode & 0o777).toString(8);
 
+it.each(['lock empty', 'config sync empty --out file --once', 'config exec empty --env-prefix A'])(
+  '%s reports an empty command as wrong use',
+  async (words) => {
+    await put('empty', '{}');
+    expect(await raftctl(`${words} -- `)).toMatchObject({
+      code: 2,
+      errors: expect.stringContaining('cannot be empty'),
+    });
+  },
+);
+
 describe('config sync', () => {
   it('waits for the key, reloads only for a new content, and keeps the file of a deleted key', async () => {
     const child = start('config sync site --out site.conf', 'cat site.conf >> reloads');
@@ -74,10 +85,10 @@ describe('config sync', () => {
     const run = endOf(child);
     await until(() => fs.existsSync(path('running')));
     child.kill('SIGTERM');
-    expect(await run).toMatchObject({
-      code: 143,
-      errors: expect.stringContaining('sh exited with 9. Retrying in 1s.\n'),
-    });
+    const { code, errors } = await run;
+    expect(code).toBe(143);
+    // The shell reports it if the signal has caught its `sleep`.
+    expect(errors).toMatch(/^Wrote file from revision \d+\.\nsh exited with 9\. Retrying in 1s\.\n(Terminated.*\n)?$/);
     expect(fs.existsSync(path('stopped'))).toBe(true);
   });
 
@@ -150,6 +161,7 @@ describe('config sync', () => {
   });
 
   it.each([
+    ['present --out missing/file', 1, 'missing/file cannot be written'],
     ['absent --out missing/file', 1, 'missing/file cannot be written'],
     ['present --out .', 2, 'must name a regular file'],
     ['present --out file -- no-such-program', 1, 'no-such-program cannot be run'],
