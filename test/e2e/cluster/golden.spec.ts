@@ -7,7 +7,8 @@ import { namedNodes, nameOf, rootTokenEnv } from '../../support/golden/named-nod
 import type { NamedNode } from '../../support/golden/named-nodes.js';
 import { goldenData } from '../../support/golden/golden-files.js';
 import { files, parts } from '../../support/golden/level-6.js';
-import type { GoldenCluster, GoldenState } from '../../support/golden/read-back.js';
+import { keptKeys, routes } from '../../support/golden/level-7.js';
+import type { GoldenCluster, GoldenState, GoldenVersion } from '../../support/golden/read-back.js';
 import { ask } from '../../support/golden/story.js';
 import { raftd } from '../../support/cluster/node-process.js';
 import { TestIssuer } from '../../support/http/test-issuer.js';
@@ -56,6 +57,33 @@ async function expectFilesAndSchemas(node: NamedNode, { schemas }: GoldenState):
       const { body } = await node.json(`/key/${part}/${key}`, { method: 'PUT', body: '101' });
       expect(body).toMatchObject({ code: 'SCHEMA_VIOLATION', violation: { rule: 'maximum' } });
     }
+  }
+}
+
+/** From level 7 on, keys that were written with `keepTtl` have their first lifetime. */
+async function expectKeptLifetimes(node: NamedNode, { level = 0 }: GoldenVersion): Promise<void> {
+  if (level < 7) {
+    return;
+  }
+  const { items } = (await node.json('/key?limit=1000')).body as {
+    items: { key: string; lease?: string; remainingMs?: number }[];
+  };
+  const hoursLeft = new Map(
+    items.map(({ key, lease, remainingMs = Infinity }) => [
+      key,
+      lease === undefined ? Math.round(remainingMs / 3_600_000) : 'leased',
+    ]),
+  );
+  for (const keys of parts.flatMap((part) => routes.map((route) => keptKeys(part, route)))) {
+    expect(Object.values(keys).map((key) => hoursLeft.get(key))).toEqual([Infinity, 24, 'leased', 48]);
+  }
+}
+
+/** From level 7 on, lasting versions begin again with the restored value. */
+async function expectFirstVersions(node: NamedNode, { level = 0 }: GoldenVersion): Promise<void> {
+  for (const part of level < 7 ? [] : parts) {
+    expect((await node.json(`/key/${part}/versioned?history=true`)).body).toMatchObject({ changes: [{ value: 3 }] });
+    expect((await node.download('/metrics')).toString()).toMatch(/^raftdb_version_bytes\S* [1-9]/m);
   }
 }
 
@@ -127,6 +155,7 @@ describe.each(goldenData())(
           expect((await node.json('/key/new?level=consistent')).body).toEqual({ new: 'new' });
           expect(await stateOf(node)).toMatchObject({ revision: state.revision + 1 });
           await expectFilesAndSchemas(node, state);
+          await expectKeptLifetimes(node, expected);
         }
       },
     );
@@ -152,6 +181,7 @@ describe.each(goldenData())(
         await node.ready();
         expect((await node.json('/key/new?level=consistent')).body).toEqual({ new: 'new' });
         await expectFilesAndSchemas(node, expected.alone.state);
+        await expectFirstVersions(node, expected);
       });
 
       it('restore its backup into a running cluster', async () => {
@@ -164,6 +194,7 @@ describe.each(goldenData())(
         expect(await node.json('/restore', { method: 'POST', body })).toMatchObject({ status: 200 });
         expect((await node.json('/key?limit=1000')).body).toMatchObject({ items: restoredItems(expected.alone.state) });
         await expectFilesAndSchemas(node, expected.alone.state);
+        await expectFirstVersions(node, expected);
       });
     }
   },

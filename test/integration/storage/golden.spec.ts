@@ -15,6 +15,7 @@ import {
 } from '../../../src/state-machine/index.js';
 import { describeWithPostgres, hasPostgres } from '../../support/postgres/postgres.js';
 import { goldenData, goldenFolder } from '../../support/golden/golden-files.js';
+import { keptKeys, routes } from '../../support/golden/level-7.js';
 import { contentsOf, readBack } from '../../support/golden/read-back.js';
 import type { GoldenCluster, GoldenNode } from '../../support/golden/read-back.js';
 import { LocalSqliteStores } from '../../support/storage/local-sqlite-stores.js';
@@ -202,12 +203,82 @@ describe('the data of version 0.4.0 hold bytes, batches, schemas and bound token
     expect([heldOf(store, 'snapshot'), heldOf(store, 'tail')]).toEqual([whole, whole]);
   }
 
+  inEachStorage('0.4.0', expectBothParts);
+});
+
+describe('the data of version 0.5.0 hold kept lifetimes and lasting versions in the snapshot and in the log', () => {
+  /** The value of a key, and its lease or the hours that it has left. */
+  function keyOf(store: KeyValueStore, key: string): string {
+    const { keyspace } = store.read();
+    const value = Buffer.from(keyspace.get(key)?.value ?? []).toString();
+    const lifetime = keyspace.lifetimeOf(key);
+    if (lifetime === null) {
+      return value;
+    }
+    return 'lease' in lifetime ? `${value} leased` : `${value} for ${Math.round(lifetime.ttlMs / 3_600_000)}h`;
+  }
+
+  function changesOf(store: KeyValueStore, key: string): unknown[] {
+    const { changes } = store.read().keyspace.past.changes(key, { before: null, limit: 100, bytesMax: Infinity });
+    return changes.map(({ stored, reason }) =>
+      stored === null ? reason : Buffer.from(stored.value).toString(stored.isBytes === true ? 'base64' : 'utf8'),
+    );
+  }
+
+  function heldOf(store: KeyValueStore, part: 'snapshot' | 'tail'): unknown {
+    return {
+      kept: routes.map((route) => Object.values(keptKeys(part, route)).map((key) => keyOf(store, key))),
+      versions: changesOf(store, `${part}/versioned`),
+    };
+  }
+
+  /** Pushes all earlier changes out of the shared history, so that only lasting versions and current values remain. */
+  function floodHistory(store: KeyValueStore, lastIndex: number): void {
+    const entries = [{ key: 'flood', value: encodeText(`"${'v'.repeat(20_000)}"`) }];
+    const limit = { kind: 'history', bytesMax: 50_000, sinceRevision: store.revision(), epochMs: 0 } as const;
+    const put = { kind: 'put', entries, condition: null } as const;
+    const actor = { tokenId: rootTokenId, tokenName: rootTokenId };
+    [limit, put, put, put, put, put].forEach((command, position) => {
+      store.apply({
+        index: lastIndex + 1 + position,
+        timeMs: 0,
+        data: encodeCommand({ idempotency: null, command, actor }),
+      });
+    });
+  }
+
+  async function expectBothParts(stores: Stores, id: string): Promise<void> {
+    const whole = {
+      kept: routes.map(() => ['2', '2 for 24h', '2 leased', '2 for 48h']),
+      versions: ['3', 'expired', '2', 'revoked', '1', 'deleted', '/wD+'],
+    };
+    const none = { kept: routes.map(() => ['', '', '', '']), versions: [] };
+    const store = new KeyValueStore();
+    // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- the port is met by structure
+    const { snapshot, entries } = (await loadState(stores, store, id).finally(() => stores.log.close())).durable;
+    expect([store.level, heldOf(store, 'snapshot'), heldOf(store, 'tail')]).toEqual([7, whole, none]);
+
+    entries
+      .filter(({ kind, index }) => kind === 'command' && index > (snapshot?.lastIncludedIndex ?? 0))
+      .forEach((entry) => store.apply(entry));
+    floodHistory(store, entries.at(-1)?.index ?? 0);
+    expect([heldOf(store, 'snapshot'), heldOf(store, 'tail')]).toEqual([whole, whole]);
+    expect(keyOf(store, 'leased/continued')).toBe('"tail" for 24h');
+    expect(changesOf(store, 'leased/continued')).toEqual(['"tail"', '"snapshot"']);
+    expect(changesOf(store, 'discarded')).toEqual(['"tail"']);
+  }
+
+  inEachStorage('0.5.0', expectBothParts);
+});
+
+/** Declares a test for a single node, a crashed member and a member on Postgres. The check must close the stores. */
+function inEachStorage(version: string, expectBothParts: (stores: Stores, id: string) => Promise<void>): void {
   it.each([
     ['alone', 'alone'],
     ['sqlite', 'node03'],
   ])('in %s/%s', async (part, id) => {
     const copy = mkdtempSync(join(tmpdir(), 'raftdb-golden-'));
-    cpSync(join(goldenFolder, '0.4.0', part, id), copy, { recursive: true });
+    cpSync(join(goldenFolder, version, part, id), copy, { recursive: true });
     try {
       await expectBothParts(new LocalSqliteStores(copy, () => undefined), id);
     } finally {
@@ -219,11 +290,11 @@ describe('the data of version 0.4.0 hold bytes, batches, schemas and bound token
     it('under node01', async () => {
       const fixture = new PostgresFixture(server);
       try {
-        await loadSchema(fixture, join(goldenFolder, '0.4.0/postgres/node01.sql'));
+        await loadSchema(fixture, join(goldenFolder, version, 'postgres/node01.sql'));
         await expectBothParts(fixture.start(), 'node01');
       } finally {
         await fixture.remove();
       }
     });
   });
-});
+}

@@ -31,6 +31,7 @@ import { PostgresFixture } from '../storage/postgres-fixture.js';
 import { Coordination } from './coordination.js';
 import { goldenFolder } from './golden-files.js';
 import { Level6 } from './level-6.js';
+import { Level7 } from './level-7.js';
 import { namedNodes, nameOf, rootTokenEnv } from './named-nodes.js';
 import type { NamedNode } from './named-nodes.js';
 import { readBack } from './read-back.js';
@@ -163,8 +164,10 @@ async function tellAndStop(nodes: readonly NamedNode[]): Promise<Told> {
     const beginning = await tellBeginning(first, texts);
     const coordination = new Coordination(first, texts);
     const level6 = new Level6(first, texts, issuer);
+    const level7 = new Level7(first, texts);
     await coordination.writeAll('snapshot');
     await level6.writeAll('snapshot');
+    await level7.writeAll('snapshot');
     const { appliedIndex } = (await statusOf(first)).raft;
     for (let number = 0; !(await haveSnapshots(nodes, appliedIndex)); number += 1) {
       assert(number < fillsMax, 'a snapshot comes in time');
@@ -174,13 +177,16 @@ async function tellAndStop(nodes: readonly NamedNode[]): Promise<Told> {
     await coordination.writeLevelDependent();
     await coordination.writeAll('tail');
     await level6.writeAll('tail');
+    await level7.writeAll('tail');
     if (last !== first) {
       // The restart keeps its write-ahead log short.
       await last.stop('SIGTERM');
       last.start();
       await last.ready();
     }
-    const requests = [...beginning, ...coordination.requests, ...level6.requests, ...(await tellEnd(first, texts))];
+    const end = await tellEnd(first, texts);
+    await level7.readHistories();
+    const requests = [...beginning, ...coordination.requests, ...level6.requests, ...level7.requests, ...end];
     const backup = await first.download('/backup');
     return { texts, requests, backup, tailAfterIndex, checksum: await settled(nodes) };
   } finally {
