@@ -6,11 +6,15 @@ import { bytesLogs } from './level-6/bytes-logs.js';
 import { schemaLogs } from './level-6/schema-logs.js';
 import { upgradeLogs } from './level-6/upgrade-logs.js';
 import { widePutLogs } from './level-6/wide-put-logs.js';
+import { idempotencyLogs } from './level-7/idempotency-logs.js';
+import { lifetimeLogs } from './level-7/lifetime-logs.js';
+import { versionLogs } from './level-7/version-logs.js';
 import { longSeededLogs, seededLogs } from './seeded-logs.js';
 
 const level6Logs = [...bytesLogs, ...batchLogs, ...schemaLogs, ...bindingLogs, ...upgradeLogs, ...widePutLogs];
+const level7Logs = [...lifetimeLogs, ...versionLogs, ...idempotencyLogs];
 
-export const fastLogs = [...seededLogs, ...directedLogs, ...bulkLogs, ...level6Logs];
+export const fastLogs = [...seededLogs, ...directedLogs, ...bulkLogs, ...level6Logs, ...level7Logs];
 export const slowLogs = [...longSeededLogs, ...largeLogs];
 
 /** Maps the name of each log to its `Recorded` digests. */
