@@ -14,8 +14,8 @@ concurrency:
   cancel-in-progress: true
 
 env:
-  # Version 0.4.0, from which the suite upgrades.
-  PREVIOUS_COMMIT: f2e9c35495e6d0793e4243a49e621d5230011263
+  # Version 0.5.0, from which the suite upgrades.
+  PREVIOUS_COMMIT: 0d03131ce44a7c79068ab741f9f466483edcfad2
 
 jobs:
   kind:
