@@ -8,6 +8,7 @@ export {
   bindingLevel,
   bytesLevel,
   credentialsLevel,
+  expiryLevel,
   historyLevel,
   keptLifetimeLevel,
   leaseLevel,

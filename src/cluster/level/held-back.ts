@@ -7,6 +7,7 @@ const releases = [
   { firstLevel: 5, version: '0.3.0' },
   { firstLevel: 6, version: '0.4.0' },
   { firstLevel: 7, version: '0.5.0' },
+  { firstLevel: 8, version: '0.6.0' },
 ];
 
 /** What a node knows of the programs of the members. */

@@ -1,6 +1,6 @@
 import { batchResultBytesMax } from '../commands/batch-results.js';
 import type { Command, CommandEnvelope, Idempotency } from '../commands/commands.js';
-import { boundedReleasesLevel } from '../commands/levels.js';
+import { boundedReleasesLevel, expiryLevel } from '../commands/levels.js';
 import type { Result } from '../commands/result-handlers.js';
 import type { CommandResult } from '../commands/results.js';
 import { rememberedResultsBytesMax } from '../commands/transactions.js';
@@ -16,22 +16,32 @@ import { rememberedOf } from './remembered-result.js';
 const overdraftPart = 1 / 2;
 
 /**
- * The result of a command that must not be executed: it is a retry, or its own result could not be remembered. Otherwise null.
+ * The result of a command that must not be executed: it is a retry, it has expired, or its own result could not be remembered. Otherwise
+ * null.
  *
- * @see Ongaro 2014 §6.3
+ * A record outlasts the expiry of every attempt that has created or found it. So a late attempt either finds the record or has expired.
+ *
+ * @see Ongaro 2014 §6.3, ADR 36
  */
-export function deduplicate(
-  state: State,
-  mutation: Mutation,
-  { command, idempotency }: CommandEnvelope,
-): CommandResult | null {
+export function deduplicate(state: State, mutation: Mutation, envelope: CommandEnvelope): CommandResult | null {
+  const { command, idempotency, expiresMs } = envelope;
+  const { timeMs } = mutation;
   if (idempotency === null) {
-    return null;
+    return expiryRefusal(expiresMs, timeMs);
+  }
+  if (expiresMs !== undefined && expiresMs > timeMs + idempotency.retentionMs) {
+    return { kind: 'expiryRejected' };
   }
   state.idempotency.expire(mutation.timeMs);
   const known = findEntry(state, mutation, idempotency);
   if (known === undefined) {
-    return roomRefusal(state, mutation, { command, fingerprint: idempotency.fingerprint });
+    return (
+      expiryRefusal(expiresMs, timeMs) ??
+      roomRefusal(state, mutation, { command, fingerprint: idempotency.fingerprint })
+    );
+  }
+  if (expiresMs !== undefined) {
+    state.idempotency.keepUntil(known.key, expiresMs);
   }
   if (command.kind === 'restore') {
     state.restore.abort(command.id);
@@ -78,6 +88,10 @@ function hasRoomForRelease(state: State, entry: IdempotencyEntry): boolean {
   return entryMemoryBytes(entry, 0) <= roomForResults(state, limits) + limits.idempotencyBytes * overdraftPart;
 }
 
+function expiryRefusal(expiresMs: number | undefined, timeMs: number): Result<'expiryRejected'> | null {
+  return expiresMs !== undefined && timeMs >= expiresMs ? { kind: 'expiryRejected' } : null;
+}
+
 /** A client that got its token between two attempts also finds what it did without one. */
 function findEntry(
   { idempotency: table }: State,
@@ -113,7 +127,7 @@ function roomRefusal(
     return null;
   }
   const growth = growthOf(state, command, mutation);
-  if (growth + needed <= 0 || needed <= room + overdraft(command, growth, limits)) {
+  if (growth + needed <= 0 || needed <= room + overdraft(command, growth, limits) || isAlwaysAdmitted(state, command)) {
     return null;
   }
   // The puts of a batch may fit as single requests, and 507 tells a client to try that.
@@ -145,4 +159,9 @@ function overdraft(command: Command, growth: number, limits: QuotaLimits): numbe
       ? !hasPut(command)
       : ['delete', 'deletePrefix', 'lease', 'lock', 'schema'].includes(command.kind);
   return growth < 0 || isExempt ? limits.idempotencyBytes * overdraftPart : -Infinity;
+}
+
+/** The `begin` of a restore only looks for the record of its `commit`. An admin must be able to stop a client that fills the table. */
+function isAlwaysAdmitted({ level }: State, command: Command): boolean {
+  return level >= expiryLevel && 'step' in command && (command.step === 'begin' || command.step === 'change');
 }

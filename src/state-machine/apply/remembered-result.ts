@@ -17,6 +17,7 @@ const isKindRemembered: {
   lockHeld: false,
   idempotencyKeyReused: false,
   idempotencyTableFull: false,
+  expiryRejected: false,
   quotaExceeded: false,
   staged: false,
   restoreRefused: false,

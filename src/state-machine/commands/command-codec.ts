@@ -43,6 +43,8 @@ const putHeadBytes = 4 + 4;
 /** Bytes of the lengths before two strings, such as a key and its value. */
 const lengthPrefixesBytes = 4 + 4;
 const retentionBytes = 8;
+/** The kind and the time of an expiry, and the flag of the actor that comes with format 2. */
+const expiryBytes = 1 + 8 + 1;
 
 export const kindBytes = {
   put: 1,
@@ -62,6 +64,7 @@ export const kindBytes = {
   batch: 15,
   schema: 16,
   checked: 17,
+  expiring: 18,
 } as const;
 /** The kinds up to this one exist in format 1. All others need format 2. */
 const lastPlainKindByte = kindBytes.restore;
@@ -86,6 +89,7 @@ const conditionBytes = { none: 0, ifMatchAny: 1, ifMatchRevision: 2, ifNoneMatch
  * - rights, only in version 2: see rights-codec.ts;
  * - quota, only in version 2: see quota-codec.ts;
  * - schema, only in version 2: see schema-codec.ts;
+ * - expiring, only in version 2: expiresMs u53, then the command from its kind on, which may be checked and fenced;
  * - checked, only in version 2: a check of schema-codec.ts, then the command from its kind on, which may be fenced;
  * - fenced, only in version 2: the name of a lock text and its fence u53, then the kind u8 of the command and the rest of it.
  *
@@ -98,14 +102,17 @@ const conditionBytes = { none: 0, ifMatchAny: 1, ifMatchRevision: 2, ifNoneMatch
  */
 export function encodeCommand(envelope: CommandEnvelope): Uint8Array {
   const writer = new ByteWriter(capacityFor(envelope), commandMemory);
-  const { actor, command, idempotency, fence, check } = envelope;
-  if (actor === undefined && fence === undefined && check === undefined && kindByteOf(command) <= lastPlainKindByte) {
+  const { actor, command, idempotency, fence, check, expiresMs } = envelope;
+  if ((actor ?? fence ?? check ?? expiresMs) === undefined && kindByteOf(command) <= lastPlainKindByte) {
     writer.u8(formats.plain);
   } else {
     writer.u8(formats.levelled);
     writeActor(writer, actor);
   }
   writeIdempotency(writer, idempotency);
+  if (expiresMs !== undefined) {
+    writer.u8(kindBytes.expiring).u53(expiresMs);
+  }
   if (check !== undefined) {
     writeSchemaCheck(writer.u8(kindBytes.checked), check);
   }
@@ -185,10 +192,10 @@ function writeCommand(writer: ByteWriter, command: Command): void {
  */
 export function decodeCommand(bytes: Uint8Array): CommandEnvelope {
   const reader = new ByteReader(bytes);
-  const { kind, version, idempotency, actor, fence, check } = readHead(reader);
+  const { kind, version, idempotency, actor, fence, check, expiresMs } = readHead(reader);
   const command = readCommand(reader, kind, version);
   reader.end();
-  return { idempotency, command, actor, fence, check };
+  return { idempotency, command, actor, fence, check, expiresMs };
 }
 
 /** All that stands before the contents of a command. */
@@ -203,9 +210,11 @@ export function readHead(
   const actor = version === formats.plain ? undefined : readActor(reader);
   const idempotency = readIdempotency(reader);
   const first = reader.u8();
-  const check = version === formats.levelled && first === kindBytes.checked ? readSchemaCheck(reader) : undefined;
-  const { kind, fence } = readKind(reader, version, check === undefined ? first : reader.u8());
-  return { idempotency, actor, fence, check, version, kind };
+  const expiresMs = version === formats.levelled && first === kindBytes.expiring ? reader.u53() : undefined;
+  const second = expiresMs === undefined ? first : reader.u8();
+  const check = version === formats.levelled && second === kindBytes.checked ? readSchemaCheck(reader) : undefined;
+  const { kind, fence } = readKind(reader, version, check === undefined ? second : reader.u8());
+  return { idempotency, actor, fence, check, expiresMs, version, kind };
 }
 
 /** @param kind - The byte that was just read. */
@@ -218,8 +227,8 @@ function readKind(
   return { fence, kind: fence === undefined ? kind : reader.u8() };
 }
 
-/** Initial capacity in bytes: exact for a JSON put without a condition, lifetime, fence or check, enough for most other commands. */
-function capacityFor({ command, idempotency, actor, fence, check }: CommandEnvelope): number {
+/** Initial capacity in bytes: exact for a JSON put without a condition, lifetime, fence, check or expiry, enough for most other commands. */
+function capacityFor({ command, idempotency, actor, fence, check, expiresMs }: CommandEnvelope): number {
   if (command.kind === 'batch') {
     return command.writes.reduce(
       (bytes, { command: write }) => bytes + (write.kind === 'put' ? entriesBytes(write) : 0) + 32,
@@ -237,7 +246,7 @@ function capacityFor({ command, idempotency, actor, fence, check }: CommandEnvel
   if (actor !== undefined) {
     bytes += 1 + lengthPrefixesBytes + actor.tokenId.length + actor.tokenName.length;
   }
-  return bytes + entriesBytes(command);
+  return bytes + (expiresMs === undefined ? 0 : expiryBytes) + entriesBytes(command);
 }
 
 function entriesBytes({ entries }: PutCommand): number {
@@ -320,7 +329,7 @@ function readFence(reader: ByteReader): Fence {
 }
 
 const readers: Readonly<
-  Record<Exclude<keyof typeof kindBytes, 'fenced' | 'checked'>, (reader: ByteReader) => Command>
+  Record<Exclude<keyof typeof kindBytes, 'fenced' | 'checked' | 'expiring'>, (reader: ByteReader) => Command>
 > = {
   put: readPut,
   putFor: readPutFor,

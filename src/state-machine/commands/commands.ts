@@ -244,4 +244,6 @@ export interface CommandEnvelope {
   readonly fence?: Fence;
   /** Missing if the proposing node knew no schema for its keys. */
   readonly check?: SchemaCheck;
+  /** From this log time on, the command is not executed. Missing if it never expires. Needs `expiryLevel`. */
+  readonly expiresMs?: number;
 }

@@ -15,8 +15,9 @@
  * - 6: bytes values (ADR 30), batches (ADR 31), schemas (ADR 32), bound tokens (ADR 33), and corrections to remembered releases,
  *   leases without an owner and the author of an expiry.
  * - 7: puts that keep the lifetime of their key (ADR 34), and lasting versions (ADR 35).
+ * - 8: commands and membership changes that expire (ADR 36).
  */
-export const levelMax = 7;
+export const levelMax = 8;
 
 /** The state has a history and takes transactions. */
 export const historyLevel = 2;
@@ -77,3 +78,6 @@ export const keptLifetimeLevel = 7;
 
 /** A key with a schema of its own has lasting versions. */
 export const versionsLevel = 7;
+
+/** A command or a membership change can have an expiry. */
+export const expiryLevel = 8;

@@ -3,7 +3,7 @@ import type { CommandResult } from './results.js';
 
 /**
  * The results of each command, by its kind and step. Left out are those that the envelope causes, whatever the command is:
- * `malformed`, and refusals for access, idempotency and schemas. So is `quotaExceeded`, which all commands that grow the store share.
+ * `malformed`, and refusals for access, idempotency, expiry and schemas. So is `quotaExceeded`, which all commands that grow the store share.
  */
 interface ResultKinds {
   put: 'written' | 'conditionFailed' | 'lockLost' | 'leaseNotFound' | 'leaseFull';

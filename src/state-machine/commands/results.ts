@@ -11,6 +11,7 @@ import type { Value } from './values.js';
  * - `conditionFailed`: nothing changed. `modRevision` is that of the key, null if there is no such key.
  * - `idempotencyKeyReused`: the idempotency key belongs to another request. Nothing changed.
  * - `idempotencyTableFull`: there is no room to remember the idempotency key. Nothing changed.
+ * - `expiryRejected`: the command has expired, or its result would be forgotten before it expires. Nothing changed.
  * - `quotaExceeded`: the command would grow the store beyond its quota. Nothing changed.
  * - `staged`: a step of a restore was applied. The active keys are unchanged.
  * - `restoreRefused`: a step of a restore was refused, and `reason` says why. The active keys are unchanged.
@@ -44,6 +45,7 @@ export type CommandResult =
   | { readonly kind: 'conditionFailed'; readonly revision: number; readonly modRevision: number | null }
   | { readonly kind: 'idempotencyKeyReused' }
   | { readonly kind: 'idempotencyTableFull' }
+  | { readonly kind: 'expiryRejected' }
   | { readonly kind: 'quotaExceeded'; readonly usedBytes: number; readonly limitBytes: number }
   | { readonly kind: 'staged' }
   | { readonly kind: 'restoreRefused'; readonly reason: RestoreRefusal }
