@@ -14,6 +14,7 @@ import {
   NoLeaderError,
   NoMemberError,
   LeadershipNotTransferredError,
+  OutdatedChangeError,
   ShuttingDownError,
   StartingError,
 } from './callers/consensus.errors.js';
@@ -258,14 +259,18 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
    * Asks the leader to transfer leadership to `target`, or to the voter that stores most, and resolves with the new leader.
    * Writes wait meanwhile. Works on any node.
    *
+   * @param term - In any other term, it throws OutdatedChangeError.
    * @throws LeadershipNotTransferredError where that took longer than two election timeouts or the deadline; NoLeaderError.
    */
-  async transferLeadership(target: NodeId | null, options: RequestOptions): Promise<NodeId> {
+  async transferLeadership(target: NodeId | null, options: RequestOptions, term?: number): Promise<NodeId> {
     const node = this.runningNode();
     const sinceMs = this.clock.nowMs();
     const before = await this.waitForLeader(options);
     if (before === target) {
       return before;
+    }
+    if (term !== undefined && term !== node.core.state.currentTerm) {
+      throw new OutdatedChangeError('the leader has changed since');
     }
     node.submit({ type: 'transferLeadership', target });
     const leftMs = options.timeoutMs - (this.clock.nowMs() - sinceMs);

@@ -72,6 +72,12 @@ export class MembershipConflictError extends ConsensusError {
   readonly retryable = false;
 }
 
+/** A change of the cluster has expired, or another one has overtaken it. The request had no effect. */
+export class OutdatedChangeError extends ConsensusError {
+  readonly code = 'EXPIRY_REJECTED';
+  readonly retryable = false;
+}
+
 /** The member cannot be removed or replaced as things are. The request had no effect. */
 export class RemovalRefusedError extends ConsensusError {
   readonly code = 'CONFLICT';

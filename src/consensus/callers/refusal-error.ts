@@ -2,6 +2,7 @@ import type { ProposalRefusal } from '../../raft/index.js';
 import {
   ChangeInProgressError,
   MembershipConflictError,
+  OutdatedChangeError,
   OverloadedError,
   RemovalRefusedError,
   StorageFullError,
@@ -19,6 +20,8 @@ export function refusalError(reason: ProposalRefusal): ConsensusError | null {
       return new ChangeInProgressError('another membership change is in progress');
     case 'conflict':
       return new MembershipConflictError('the change conflicts with the current membership');
+    case 'outdated':
+      return new OutdatedChangeError('the change has expired, or the members have changed since');
     case 'unknownMember':
     case 'lastVoter':
     case 'quorumAtRisk':

@@ -1,4 +1,4 @@
-import type { InstanceId, NodeId } from './types.js';
+import type { InstanceId, LogIndex, NodeId } from './types.js';
 import type { Configuration, Member } from './configuration.js';
 
 /**
@@ -8,7 +8,7 @@ import type { Configuration, Member } from './configuration.js';
  * - `promote`: the leader makes a learner a voter (§4.2.1).
  * - `remove`: takes a member out.
  */
-export type MembershipChange =
+export type MembershipChange = { readonly condition?: ChangeCondition } & (
   | {
       readonly kind: 'join';
       readonly member: JoinRequest;
@@ -16,7 +16,16 @@ export type MembershipChange =
       readonly replace: boolean;
     }
   | { readonly kind: 'promote'; readonly id: NodeId; readonly instanceId: InstanceId }
-  | { readonly kind: 'remove'; readonly id: NodeId };
+  | { readonly kind: 'remove'; readonly id: NodeId }
+);
+
+/** Makes the leader refuse a change that arrives late (ADR 36). Of all changes with one condition, at most one is committed. */
+export interface ChangeCondition {
+  /** The members must not have changed after this committed entry. */
+  readonly unchangedSince: LogIndex;
+  /** The log time must be below this. */
+  readonly expiresMs: number;
+}
 
 /** The node that is to join. `instanceId` null: the instance that has the id now (hand-made requests). */
 export interface JoinRequest {

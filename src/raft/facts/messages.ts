@@ -144,6 +144,7 @@ export type ProposalRefusal =
   | 'conflict'
   | 'notReady'
   | 'storageFull'
+  | 'outdated'
   | RemovalRefusal;
 
 /**

@@ -1,9 +1,9 @@
 import type { ProposalRefusal } from '../facts/messages.js';
 import type { RaftState } from '../facts/raft-state.js';
-import { appendConfiguration } from '../replication/leader-log.js';
+import { appendConfiguration, logTime } from '../replication/leader-log.js';
 import type { InstanceId, LogIndex, NodeId, ProposalId, Term } from '../facts/types.js';
 import { nextConfiguration } from '../facts/conf-change.js';
-import type { MembershipChange } from '../facts/conf-change.js';
+import type { ChangeCondition, MembershipChange } from '../facts/conf-change.js';
 import type { Configuration } from '../facts/configuration.js';
 import { voterLossRefusal } from './removal.js';
 
@@ -69,9 +69,17 @@ function decide(state: RaftState, change: MembershipChange): Configuration | Pro
   if (state.leadershipTransfer !== null) {
     return 'transferring';
   }
+  if (change.condition !== undefined && isOutdated(state, change.condition)) {
+    return 'outdated';
+  }
   if (change.kind === 'remove' && state.configuration.member(change.id) === undefined) {
     return 'unknownMember';
   }
   const next = nextConfiguration(state.configuration, change);
   return next === null ? 'conflict' : (voterLossRefusal(state, next) ?? next);
+}
+
+/** After a snapshot was loaded, `configurationIndex` is that of the snapshot. That can only cause a needless refusal. */
+function isOutdated(state: RaftState, { unchangedSince, expiresMs }: ChangeCondition): boolean {
+  return state.log.configurationIndex > unchangedSince || logTime(state) >= expiresMs;
 }

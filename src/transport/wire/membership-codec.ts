@@ -10,6 +10,7 @@ export const membersMax = 1024;
 /** Position is the byte on the wire: append only. */
 const roles: readonly Member['role'][] = ['voter', 'learner'];
 const changes: readonly MembershipChange['kind'][] = ['join', 'promote', 'remove'];
+const changeHeads = [...changes, 'conditional'] as const;
 
 /** index u53, term u53, time u53, chunks u53, bytes u53, then the members as a list. */
 export function writeSnapshot(writer: ByteWriter, snapshot: SnapshotMetadata): void {
@@ -38,8 +39,12 @@ export function readSnapshot(reader: ByteReader): SnapshotMetadata {
   return { ...numbers, configuration: new Configuration(members) };
 }
 
-/** kind u8, then its fields. */
+/** kind u8, then its fields. From level 8 on, these can precede it: `conditional` u8, unchangedSince u53, expiresMs u53. */
 export function writeChange(writer: ByteWriter, change: MembershipChange): void {
+  const { condition } = change;
+  if (condition !== undefined) {
+    writer.u8(changeHeads.indexOf('conditional')).u53(condition.unchangedSince).u53(condition.expiresMs);
+  }
   writer.u8(changes.indexOf(change.kind));
   switch (change.kind) {
     case 'join': {
@@ -64,7 +69,15 @@ export function writeChange(writer: ByteWriter, change: MembershipChange): void 
 
 /** @throws MalformedBytesError */
 export function readChange(reader: ByteReader): MembershipChange {
-  const kind = readChoice(reader, changes);
+  const head = readChoice(reader, changeHeads);
+  if (head !== 'conditional') {
+    return readChangeFields(reader, head);
+  }
+  const condition = { unchangedSince: reader.u53(), expiresMs: reader.u53() };
+  return { ...readChangeFields(reader, readChoice(reader, changes)), condition };
+}
+
+function readChangeFields(reader: ByteReader, kind: MembershipChange['kind']): MembershipChange {
   switch (kind) {
     case 'join':
       return { kind, member: readJoinRequest(reader), replace: reader.flag() };

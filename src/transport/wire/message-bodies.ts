@@ -21,6 +21,7 @@ const refusals: readonly ProposalRefusal[] = [
   'unknownMember',
   'lastVoter',
   'quorumAtRisk',
+  'outdated',
 ];
 
 /** Fields go in the order in which the messages name them; flags and choices are u8, other numbers u53. */
