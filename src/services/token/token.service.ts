@@ -83,9 +83,10 @@ export class TokenService {
     { id, rules }: Pick<Token, 'id' | 'rules'>,
     retries: TokenRetries | null,
   ): Promise<Pick<TokenInfo, 'id' | 'rules'>> {
+    const isRetry = await this.isRetry(call, retries);
     await this.change(call, { kind: 'rights', step: 'change', id, rules }, retries);
     const token = this.store.peek().auth.tokens.find(id);
-    if (retries !== null && !isDeepStrictEqual(token?.rules, rules)) {
+    if (isRetry && !isDeepStrictEqual(token?.rules, rules)) {
       throw supersededProblem();
     }
     return token === undefined ? { id, rules } : shown(token);
@@ -97,8 +98,9 @@ export class TokenService {
 
   /** Sets whether every request needs a token. */
   async setRequired(call: Call, required: boolean, retries: TokenRetries | null): Promise<void> {
+    const isRetry = await this.isRetry(call, retries);
     await this.change(call, { kind: 'rights', step: 'require', required }, retries);
-    if (retries !== null && this.store.peek().auth.tokens.required !== required) {
+    if (isRetry && this.store.peek().auth.tokens.required !== required) {
       throw supersededProblem();
     }
   }
@@ -143,6 +145,15 @@ export class TokenService {
       throw supersededProblem();
     }
     return created;
+  }
+
+  /** Whether the change took effect before this request. Otherwise the request succeeds, even if a concurrent change follows at once. */
+  private async isRetry({ client, deadline }: Call, retries: TokenRetries | null): Promise<boolean> {
+    if (retries === null) {
+      return false;
+    }
+    await this.barrier.catchUp(deadline);
+    return this.store.peek().rememberedResult(retries.idempotency.key, client?.tokenName ?? '') !== undefined;
   }
 
   /** Repeats the check of the guard after a wait, in which the token may have ended. */
