@@ -64,7 +64,7 @@ export default defineConfig(
   },
   {
     files: ['src/**/*.ts'],
-    ignores: ['src/services/gateway/gateway.ts'],
+    ignores: ['src/services/gateway/{gateway,expiries}.ts'],
     rules: {
       'no-restricted-syntax': [
         'error',

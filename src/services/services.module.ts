@@ -8,6 +8,7 @@ import { NodeSecrets } from './auth/node-secrets.js';
 import { OpenRequests } from './auth/open-requests.js';
 import { Visitors } from './auth/visitors.js';
 import { Admission } from './gateway/admission.js';
+import { Expiries } from './gateway/expiries.js';
 import { Gateway } from './gateway/gateway.js';
 import { ReadBarrier } from './gateway/read-barrier.js';
 import { JwtVerifier } from './jwt/jwt-verifier.js';
@@ -39,6 +40,7 @@ const exported = [
   AuditLog,
   Authenticator,
   ClientLimits,
+  Expiries,
   Gateway,
   HistoryNotes,
   JwtVerifier,

@@ -13,5 +13,6 @@ export function gatewayOver(raft: Pick<RaftService, 'proposeOwn'>, level = level
     unused,
     unused,
     unused,
+    unused,
   );
 }

@@ -2,6 +2,7 @@ import { request as httpRequest } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { z } from 'zod';
+import { expiryHeader } from '../../api/expiry.js';
 import { levelMax } from '../../state-machine/index.js';
 import type { MemberClient } from './member-client.js';
 import { abortAfter } from './abort-after.js';
@@ -29,6 +30,8 @@ export interface MemberQuestion {
   readonly client: MemberClient;
   /** Whose token is shown. Default: that of the node. */
   readonly authorization?: string | undefined;
+  /** The value of `Raftdb-Expiry`. Default: none. */
+  readonly expiry?: string | undefined;
 }
 
 export interface MemberAnswer {
@@ -118,6 +121,7 @@ function send(url: URL, { method, body, client, name, host, signal, ...question 
     host,
     [levelHeader]: String(levelMax),
     ...(authorization === null ? {} : { authorization }),
+    ...(question.expiry === undefined ? {} : { [expiryHeader]: question.expiry }),
     ...(body === null ? {} : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(payload) }),
   };
   return new Promise((resolve, reject) => {

@@ -1,10 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
+import { expiryText, logTimeIn, unknownExpiry } from '../../api/expiry.js';
 import { Backoff } from '../../lib/backoff.js';
 import { oneLine } from '../../lib/one-line.js';
 import type { QuietLog } from '../../lib/quiet-log.js';
 import type { MemberClient } from '../asking/member-client.js';
 import { askMember, memberUrl, parseAnswer } from '../asking/ask-member.js';
+import type { MemberAnswer, MemberQuestion } from '../asking/ask-member.js';
 import { resolvePeers } from '../founding/resolve-peers.js';
 import type { PeerPlace } from '../founding/resolve-peers.js';
 import { joinedSchema } from '../dto/members.dto.js';
@@ -103,11 +105,13 @@ async function attempt(
   { self, signal, client, viaLeader = false }: JoinOptions,
 ): Promise<Outcome> {
   const body = JSON.stringify(self);
+  // Telling the time needs a quorum, which may have to reach this member at its new addresses first.
+  const send = self.clusterId === undefined ? askWithExpiry : askMember;
   let url = memberUrl(target, `/join${viaLeader ? '?redirect=true' : ''}`, client);
   for (let redirects = 0; redirects <= REDIRECTS_MAX; redirects += 1) {
     const question = { method: 'POST', body, signal, client, timeoutMs: ATTEMPT_TIMEOUT_MS } as const;
     // A redirect names the host itself.
-    const response = await askMember(url, redirects === 0 ? { ...question, name } : question);
+    const response = await send(url, redirects === 0 ? { ...question, name } : question);
     if (response.status !== 307 && response.status !== 308) {
       return outcomeOf(response.status, response.text);
     }
@@ -118,6 +122,13 @@ async function attempt(
     url = location;
   }
   return { kind: 'retry', reason: `more than ${REDIRECTS_MAX} redirects` };
+}
+
+/** Without an expiry, a request that arrives late could add a node again after its removal, or replace its successor. */
+async function askWithExpiry(url: URL, question: MemberQuestion): Promise<MemberAnswer> {
+  const response = await askMember(url, { ...question, expiry: unknownExpiry });
+  const time = logTimeIn(parseAnswer(z.looseObject({}), response.text) ?? {});
+  return time === null ? response : askMember(url, { ...question, expiry: expiryText(time, question.timeoutMs) });
 }
 
 function outcomeOf(status: number, text: string): Outcome {

@@ -35,6 +35,7 @@ const kinds: Readonly<Record<ProblemCode, Omit<ProblemKind, 'status'>>> = {
   CHANGE_IN_PROGRESS: { title: 'Membership change in progress', retryAfter: [1] },
   NOT_WANTED: { title: 'Node outside the configured cluster size', retryAfter: [5] },
   RESTORE_SUPERSEDED: { title: 'Restore superseded' },
+  EXPIRY_REJECTED: { title: 'Request expiry rejected' },
   REVISION_GONE: { title: 'Revision compacted' },
   CONDITION_FAILED: { title: 'Precondition failed' },
   LOCK_LOST: { title: 'Lock lost' },

@@ -32,6 +32,7 @@ export const leaseWriteProblems: readonly ProblemCode[] = [
   'OUTCOME_UNKNOWN',
   'STORAGE_FULL',
   'IDEMPOTENCY_KEY_REUSED',
+  'EXPIRY_REJECTED',
 ];
 
 type ResponseHeaders = Record<string, { description: string; schema: { type: 'string' | 'integer' } }>;
@@ -170,6 +171,15 @@ export function ApiIdempotency(
       'For a retry: the time since the first attempt, such as `90s`. If its result may have expired, the response is 504 and the write is not repeated. The `timeout` of such a request is at most 20 seconds.',
       duration,
     ),
+    ApiExpiry(),
+  );
+}
+
+/** `Raftdb-Expiry`. The route must also list `EXPIRY_REJECTED`. */
+export function ApiExpiry(): MethodDecorator {
+  return ApiOptionalHeader(
+    'Raftdb-Expiry',
+    '`TIME@SCOPE`: the log time in milliseconds from which the request no longer takes effect. Send the same value with every attempt. Send `0` to get `logTimeMs` and `scope` in a 409 `EXPIRY_REJECTED`. Below feature level 8, a request never expires, and one with `0` is applied.',
   );
 }
 

@@ -47,7 +47,9 @@ export const problemSchema = z
     retentionMs: z
       .int()
       .optional()
-      .meta({ description: "With a 504 caused by `Idempotency-Age`: the node's retention." }),
+      .meta({ description: "With `EXPIRY_REJECTED`, or a 504 caused by `Idempotency-Age`: the node's retention." }),
+    logTimeMs: z.int().optional().meta({ description: 'With `EXPIRY_REJECTED`: the current log time.' }),
+    scope: z.string().optional().meta({ description: 'With `EXPIRY_REJECTED`: the scope for `Raftdb-Expiry`.' }),
     usedBytes: z.int().optional().meta({ description: 'With a 507 caused by the quota: bytes in use.' }),
     limitBytes: z.int().optional().meta({ description: 'With a 507 caused by the quota: the quota in bytes.' }),
   })

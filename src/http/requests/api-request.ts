@@ -3,9 +3,13 @@ import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { createParamDecorator } from '@nestjs/common';
 import type { ExecutionContext } from '@nestjs/common';
 import type { FastifyReply, FastifyRequest } from 'fastify';
+import { expiryHeader, logTimeHeader, logTimeText } from '../../api/expiry.js';
+import type { LogTime } from '../../api/expiry.js';
 import type { Credentials } from '../../services/auth/credentials.js';
 import { Deadline, queueMsMax } from '../../services/call/call.js';
 import type { Call, Caller, Client } from '../../services/call/call.js';
+import { parseExpiry } from '../../services/call/expiry.js';
+import type { Expiry } from '../../services/call/expiry.js';
 import type { Timeline } from '../../services/call/timeline.js';
 import { QueryParser } from './query-parameters.js';
 import type { QueryParameters } from './query-parameters.js';
@@ -51,11 +55,12 @@ export class HttpCaller implements Caller {
 /** A request as controllers see it. Services get it as a {@link Call}. */
 export class ApiRequest extends HttpCaller implements Call {
   private startedDeadline: Deadline | null = null;
+  private parsedExpiry: Expiry | undefined = undefined;
 
   constructor(
     request: FastifyRequest,
     readonly query: QueryParameters,
-    private readonly reply: Pick<FastifyReply, 'elapsedTime'>,
+    private readonly reply: Pick<FastifyReply, 'elapsedTime' | 'header'>,
   ) {
     super(request);
   }
@@ -126,6 +131,18 @@ export class ApiRequest extends HttpCaller implements Call {
       this.startedDeadline = new Deadline(Math.min(this.query.timeoutMs(this.request.defaultTimeoutMs), limitMs));
     }
     return this.startedDeadline;
+  }
+
+  /** @throws Problem INVALID_PARAMETER. */
+  get expiry(): Expiry | undefined {
+    const text = this.headers[expiryHeader];
+    return text === undefined ? undefined : (this.parsedExpiry ??= parseExpiry(String(text)));
+  }
+
+  noteLogTime(time: LogTime): void {
+    if (this.headers[expiryHeader] !== undefined) {
+      this.reply.header(logTimeHeader, logTimeText(time));
+    }
   }
 
   get timeline(): Timeline | undefined {

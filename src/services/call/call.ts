@@ -1,4 +1,6 @@
+import type { LogTime } from '../../api/expiry.js';
 import { retentionMarginMs } from '../../api/retries.js';
+import type { Expiry } from './expiry.js';
 import type { Timeline } from './timeline.js';
 
 /** Who makes a request, whatever protocol it came by. */
@@ -16,6 +18,10 @@ export interface Call extends Caller {
   readonly deadline: Deadline;
   /** Undefined unless requests are logged or traced. */
   readonly timeline?: Timeline | undefined;
+  /** Undefined if the request never expires. */
+  readonly expiry?: Expiry | undefined;
+  /** Passes the time of its log entry on to the client, for the expiry of later requests. */
+  noteLogTime?(time: LogTime): void;
   /** Whether the client has disconnected. */
   isGone(): boolean;
 }
@@ -61,8 +67,8 @@ export class Deadline {
   }
 }
 
-/** The same call with a new deadline, for one step of a long request. */
-export function withTimeout(call: Call, timeoutMs: number): Call {
+/** The same call with a new deadline, for one step of a long request. The step expires only if it is given an expiry. */
+export function withTimeout(call: Call, timeoutMs: number, expiry?: Expiry): Call {
   return {
     get client() {
       return call.client;
@@ -70,6 +76,7 @@ export function withTimeout(call: Call, timeoutMs: number): Call {
     address: call.address,
     operation: call.operation,
     deadline: new Deadline(timeoutMs),
+    expiry,
     timeline: call.timeline,
     isGone: () => call.isGone(),
   };

@@ -23,6 +23,7 @@ import type { Call, Client } from '../call/call.js';
 import { checkDeadline, needsCheck, violationProblem, violationsOf } from '../validation/check-command.js';
 import type { Violations } from '../validation/check-command.js';
 import { validationBusy, Validator } from '../validation/validator.js';
+import { Expiries } from './expiries.js';
 import { ReadBarrier } from './read-barrier.js';
 import { isSharedRefusal, refusalProblem, upgradePending } from './refusals.js';
 import type { SharedRefusal } from './refusals.js';
@@ -40,6 +41,9 @@ export interface Proposal<C extends Command = Command> extends WriteOptions {
   /** For a batch: told which writes break a schema, since their results do not say how. */
   readonly onViolations?: (violations: Violations) => void;
 }
+
+/** A proposal with the expiry of its call. */
+type Admitted = Proposal & Pick<CommandEnvelope, 'expiresMs'>;
 
 /** One function for each result of a command that is no shared refusal. */
 export type Handlers<C extends Command, T> = ResultHandlers<Exclude<ResultKindOf<C>, SharedRefusal>, T>;
@@ -65,6 +69,7 @@ export class Gateway {
     private readonly audit: AuditLog,
     private readonly store: KeyValueStore,
     private readonly validator: Validator,
+    private readonly expiries: Expiries,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
@@ -80,19 +85,24 @@ export class Gateway {
   }
 
   /**
-   * Checks the feature level and the schemas, replicates the command with the caller's token, and audits it.
+   * Checks the feature level and the schemas, replicates the command with the caller's token and expiry, and audits it.
    *
    * @returns What the handler of its result returns.
-   * @throws Problem UPGRADE_PENDING, SCHEMA_VIOLATION, or a shared refusal.
+   * @throws Problem UPGRADE_PENDING, SCHEMA_VIOLATION, EXPIRY_REJECTED, or a shared refusal.
    */
   async propose<C extends Command, T>(call: Call, proposal: Proposal<C>, handlers: Handlers<C, T>): Promise<T> {
+    const expiry = call.expiry && (await this.expiries.admit(call));
+    const admitted = expiry === undefined ? proposal : { expiresMs: expiry.expiresMs, ...proposal };
     const result = await this.onBehalfOf(call, {
       level: requiredLevel(proposal),
-      attempt: (client) => this.replicate(call, client ?? nameOnly(call.client), proposal),
+      attempt: (client) => this.replicate(call, client ?? nameOnly(call.client), admitted),
       isRefused: isUnauthenticated,
     });
     if (this.access.isAnnounced && !isUnauthenticated(result) && result.kind !== 'forbidden') {
       this.access.refusal(call, needsOf(proposal) ?? []);
+    }
+    if (result.kind === 'expiryRejected') {
+      throw this.expiries.rejection(this.store.peek().timeMs);
     }
     if (isSharedRefusal(result)) {
       throw refusalProblem(result, call.client);
@@ -134,12 +144,13 @@ export class Gateway {
     const client = this.access.validClient(call);
     const result = await attempt(client);
     timeline?.enter('handle');
+    this.expiries.reportTime(call);
     // This node has caught up by applying the refusal, and may know the token now, or another one for the same JWT.
     const learned = isRefused(result) ? this.access.validClient(call) : null;
     return learned === null || learned.tokenId === client?.tokenId ? result : attempt(learned);
   }
 
-  private replicate(call: Call, client: Client | null, proposal: Proposal): Promise<CommandResult> {
+  private replicate(call: Call, client: Client | null, proposal: Admitted): Promise<CommandResult> {
     const validated = (): Promise<CommandResult> => this.sendValidated(call, client, proposal);
     const replicate = (): Promise<CommandResult> =>
       needsCheck(this.store.peek().schemas.table, proposal.command)
@@ -157,7 +168,7 @@ export class Gateway {
    *
    * @throws Problem SCHEMA_VIOLATION, OVERLOADED.
    */
-  private async sendValidated(call: Call, client: Client | null, proposal: Proposal): Promise<CommandResult> {
+  private async sendValidated(call: Call, client: Client | null, proposal: Admitted): Promise<CommandResult> {
     const deadline = checkDeadline(call, proposal.idempotency);
     do {
       const { table } = this.store.peek().schemas;
@@ -217,9 +228,9 @@ export function encodeFor(client: Client | null, proposal: Proposal): Uint8Array
 
 function envelopeFor(
   client: Client | null,
-  { command, idempotency, fence }: Proposal,
+  { command, idempotency, fence, expiresMs }: Admitted,
   check?: SchemaCheck,
 ): CommandEnvelope {
   const actor = client === null ? undefined : { tokenId: client.actorId, tokenName: client.tokenName };
-  return { command, idempotency, fence, actor, check };
+  return { command, idempotency, fence, actor, check, expiresMs };
 }

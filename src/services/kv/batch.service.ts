@@ -8,6 +8,7 @@ import { AuditLog } from '../auth/audit-log.js';
 import type { Call } from '../call/call.js';
 import type { Problem } from '../call/problem.js';
 import { Admission } from '../gateway/admission.js';
+import { Expiries } from '../gateway/expiries.js';
 import { Gateway } from '../gateway/gateway.js';
 import type { Handlers } from '../gateway/gateway.js';
 import { ReadBarrier } from '../gateway/read-barrier.js';
@@ -45,13 +46,14 @@ export class BatchService {
     private readonly limits: ClientLimits,
     private readonly audit: AuditLog,
     private readonly admission: Admission,
+    private readonly expiries: Expiries,
   ) {}
 
   /**
    * Checks the feature level without waiting for it, since clients have an alternative, and charges the operations to their client. Writes
-   * that took effect in an earlier attempt count as one.
+   * that took effect in an earlier attempt count as one, and so does a batch that only gets the log time.
    *
-   * @throws Problem UPGRADE_PENDING, TOO_MANY_REQUESTS; ConsensusError.
+   * @throws Problem UPGRADE_PENDING, EXPIRY_REJECTED, TOO_MANY_REQUESTS; ConsensusError.
    */
   async admit(call: Call, { count, writeCount, idempotency, isUncertain }: BatchSummary): Promise<void> {
     if (this.raft.level < batchLevel) {
@@ -59,6 +61,9 @@ export class BatchService {
     }
     if (this.raft.level < batchLevel) {
       throw upgradePending({ current: this.raft.level, required: batchLevel });
+    }
+    if (writeCount > 0 && this.limits.isOn) {
+      await this.expiries.admit(call);
     }
     const tokenName = call.client?.tokenName ?? '';
     const isApplied =

@@ -86,6 +86,7 @@ export function ApiRestore(): MethodDecorator {
       'UNSUPPORTED_MEDIA_TYPE',
       'RESTORE_SUPERSEDED',
       'IDEMPOTENCY_KEY_REUSED',
+      'EXPIRY_REJECTED',
       'OUTCOME_UNKNOWN',
       'STORAGE_FULL',
     ]),

@@ -16,6 +16,7 @@ import { OpenRequests } from '../../../services/auth/open-requests.js';
 import { leftOutText, refusalTexts, RestoreSteps } from '../../../services/backup/restore-steps.js';
 import type { StagingStep } from '../../../services/backup/restore-steps.js';
 import { withTimeout } from '../../../services/call/call.js';
+import { Expiries } from '../../../services/gateway/expiries.js';
 import { encodeFor, Gateway } from '../../../services/gateway/gateway.js';
 import type { Handlers, Proposal } from '../../../services/gateway/gateway.js';
 import { refuseWith } from '../../../services/gateway/refusals.js';
@@ -37,6 +38,18 @@ const progressMs = 5000;
 /** Errors of consensus after which the same step is sent again: none of them takes effect twice. */
 const passingCodes = ['NO_LEADER', 'OVERLOADED', 'OUTCOME_UNKNOWN', 'STARTING'];
 
+/** Stands for the digest of a backup that has not been read yet. No record has its fingerprint. */
+const placeholderDigest = new Uint8Array(1);
+
+interface Upload {
+  readonly body: Readable;
+  /** With it, `begin` looks for the record of an earlier `commit`. Null if the request does not expire. */
+  readonly lookup: Idempotency | null;
+}
+
+/** Why nothing more is staged: the quota has no room, or the idempotency key has a record already. */
+type StagingEnd = 'STORAGE_FULL' | 'IDEMPOTENCY_KEY_REUSED';
+
 /** Replaces all keys of the running cluster by those of a backup. */
 @Injectable()
 export class RestoreService {
@@ -50,6 +63,7 @@ export class RestoreService {
     private readonly audit: AuditLog,
     private readonly open: OpenRequests,
     private readonly quota: QuotaService,
+    private readonly expiries: Expiries,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
@@ -60,17 +74,19 @@ export class RestoreService {
    * @throws Problem, ConsensusError.
    */
   async restore(request: ApiRequest, body: Readable): Promise<Answer> {
+    const expiry = await this.expiries.admit(request);
     if (this.isBusy) {
       throw new Problem('OVERLOADED', 'A restore is in progress on this node. Retry later.');
     }
     const id = randomUUID();
     // Checks the headers before the body is read.
-    this.idempotency(request, id, new Uint8Array(0));
+    const idempotency = this.idempotency(request, id, placeholderDigest);
+    const upload = { body, lookup: expiry === undefined ? null : idempotency };
     const steps = new RestoreSteps(id, revisionBump);
     this.isBusy = true;
     try {
       const did = { action: 'restore', on: {} };
-      const revision = await this.audit.during(request, did, () => this.run(request, steps, body));
+      const revision = await this.audit.during(request, did, () => this.run(request, steps, upload));
       this.logger.log(`${steps.keyCount} keys were restored, the revision is ${revision}${leftOutText(steps.leftOut)}`);
       return jsonAnswer({ revision, keys: steps.keyCount, leftOut: steps.leftOut } satisfies Restored);
     } catch (error) {
@@ -99,13 +115,13 @@ export class RestoreService {
    *
    * @returns The revision with the restored keys.
    */
-  private async run(request: ApiRequest, steps: RestoreSteps, body: Readable): Promise<number> {
-    let fits = true;
+  private async run(request: ApiRequest, steps: RestoreSteps, { body, lookup }: Upload): Promise<number> {
+    let stopped: StagingEnd | null = null;
     let shownMs = performance.now();
     for await (const piece of this.bodyPieces(request, body)) {
       for (const step of steps.add(piece)) {
         this.requireLevel(steps);
-        fits &&= await this.stage(request, step);
+        stopped ??= await this.stage(request, step, lookup);
       }
       if (performance.now() - shownMs > progressMs) {
         shownMs = performance.now();
@@ -118,10 +134,10 @@ export class RestoreService {
         const commit = { command: step, idempotency: this.idempotency(request, step.id, steps.digest) };
         return this.send(request, commit, {
           written: ({ revision }) => revision,
-          restoreRefused: refuseWith(fits ? refusal : () => this.tooLarge(steps)),
+          restoreRefused: refuseWith(stopped === 'STORAGE_FULL' ? () => this.tooLarge(steps) : refusal),
         });
       }
-      fits &&= await this.stage(request, step);
+      stopped ??= await this.stage(request, step, lookup);
     }
     throw new Error('a restore ends with its commit');
   }
@@ -167,17 +183,16 @@ export class RestoreService {
     );
   }
 
-  /** @returns False if the quota has no room for the step. */
-  private async stage(request: ApiRequest, command: StagingStep): Promise<boolean> {
-    const handlers = { staged: () => true, restoreRefused: refuseWith(refusal) };
-    return this.send<StagingStep, boolean>(request, { idempotency: null, command }, handlers).catch(
-      (error: unknown) => {
-        if (error instanceof Problem && error.code === 'STORAGE_FULL') {
-          return false;
-        }
-        throw error;
-      },
-    );
+  /** @returns Null if the step was applied. */
+  private async stage(request: ApiRequest, command: StagingStep, lookup: Upload['lookup']): Promise<StagingEnd | null> {
+    const step = { idempotency: command.step === 'begin' ? lookup : null, command };
+    const handlers = { staged: () => null, restoreRefused: refuseWith(refusal) };
+    return this.send<StagingStep, null>(request, step, handlers).catch((error: unknown) => {
+      if (error instanceof Problem && (error.code === 'STORAGE_FULL' || error.code === 'IDEMPOTENCY_KEY_REUSED')) {
+        return error.code;
+      }
+      throw error;
+    });
   }
 
   /**
@@ -192,10 +207,12 @@ export class RestoreService {
   ): Promise<T> {
     this.requireSendable(encodeFor(request.client, step).length);
     const sinceMs = performance.now();
+    // An upload may take any time. A retry's `begin` discards what this attempt has staged, so the later steps need no expiry.
+    const expiry = step.command.step === 'begin' ? request.expiry : undefined;
     let unknown: ConsensusError | null = null;
     for (;;) {
       try {
-        return await this.gateway.propose(withTimeout(request, this.settings.requestTimeoutMs), step, handlers);
+        return await this.gateway.propose(withTimeout(request, this.settings.requestTimeoutMs, expiry), step, handlers);
       } catch (error) {
         if (step.command.step === 'commit' && error instanceof OutcomeUnknownError) {
           unknown = error;

@@ -15,6 +15,7 @@ import { peerReportSchema } from '../../../cluster/founding/founding-step.js';
 import { rescueSchema } from '../../../cluster/rescue/rescue.dto.js';
 import { RescueService } from '../../../cluster/rescue/rescue.service.js';
 import {
+  ApiExpiry,
   ApiJsonResponse,
   ApiProblems,
   ApiRedirect,
@@ -66,8 +67,16 @@ export class ClusterController {
   @ApiBody({ required: true, schema: schemaRef(joinSchema) })
   @ApiTimeout()
   @ApiRedirect()
+  @ApiExpiry()
   @ApiJsonResponse('The node is a member. The response lists all members.', joinedSchema)
-  @ApiProblems([...changeProblems, ...bodyProblems, 'CHANGE_IN_PROGRESS', 'NOT_WANTED', 'OUTCOME_UNKNOWN'])
+  @ApiProblems([
+    ...changeProblems,
+    ...bodyProblems,
+    'CHANGE_IN_PROGRESS',
+    'NOT_WANTED',
+    'EXPIRY_REJECTED',
+    'OUTCOME_UNKNOWN',
+  ])
   @Post('join')
   @Traits({ access: 'member' })
   join(@ParsedRequest() request: ApiRequest): Promise<Answer> {
@@ -91,8 +100,9 @@ export class ClusterController {
   @ApiParam({ name: 'id', description: 'ID of the member.', schema: { type: 'string', example: 'retired-node' } })
   @ApiTimeout()
   @ApiRedirect()
+  @ApiExpiry()
   @ApiJsonResponse('The member was removed. The response lists the remaining members.', joinedSchema)
-  @ApiProblems([...changeProblems, 'NOT_FOUND', 'CHANGE_IN_PROGRESS', 'OUTCOME_UNKNOWN', 'TIMEOUT'])
+  @ApiProblems([...changeProblems, 'NOT_FOUND', 'CHANGE_IN_PROGRESS', 'EXPIRY_REJECTED', 'OUTCOME_UNKNOWN', 'TIMEOUT'])
   @Delete('cluster/members/:id')
   remove(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<Answer> {
     return this.members.remove(id, request);
@@ -106,8 +116,9 @@ export class ClusterController {
   @ApiBody({ required: false, schema: schemaRef(transferSchema) })
   @ApiTimeout()
   @ApiRedirect()
+  @ApiExpiry()
   @ApiJsonResponse('The new leader.', leaderSchema)
-  @ApiProblems([...changeProblems, ...bodyProblems, 'NOT_FOUND', 'TIMEOUT'])
+  @ApiProblems([...changeProblems, ...bodyProblems, 'NOT_FOUND', 'EXPIRY_REJECTED', 'TIMEOUT'])
   @Post('cluster/leader')
   // Programs that were made from the API document call it by this name.
   handOver(@ParsedRequest() request: ApiRequest): Promise<Answer> {

@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import type { Leader, Membership } from '../../../api/cluster.js';
+import { expiryHeader } from '../../../api/expiry.js';
 import { askMember, levelHeader, memberUrl } from '../../../cluster/asking/ask-member.js';
 import { MemberClient } from '../../../cluster/asking/member-client.js';
 import { joined, joinSchema, nodeIdSchema, transferSchema } from '../../../cluster/dto/members.dto.js';
@@ -8,7 +9,7 @@ import { LevelWatch } from '../../../cluster/level/level-watch.js';
 import { MembersFile } from '../../../cluster/removal/members-file.js';
 import type { AnnouncedSize } from '../../../cluster/removal/members-file.js';
 import { joinProblem, removalProblem } from '../../../cluster/removal/refused-change.js';
-import { LeadershipNotTransferredError } from '../../../consensus/callers/consensus.errors.js';
+import { LeadershipNotTransferredError, OutdatedChangeError } from '../../../consensus/callers/consensus.errors.js';
 import { RaftService } from '../../../consensus/raft.service.js';
 import type { Configuration, MembershipChange } from '../../../consensus/reports/raft-status.js';
 import { decodeText } from '../../../lib/bytes.js';
@@ -16,6 +17,7 @@ import { Access } from '../../../services/auth/access.js';
 import { AuditLog } from '../../../services/auth/audit-log.js';
 import type { AuditEntry } from '../../../services/auth/audit-log.js';
 import { Deadline } from '../../../services/call/call.js';
+import { Expiries } from '../../../services/gateway/expiries.js';
 import { linearizable, ReadBarrier } from '../../../services/gateway/read-barrier.js';
 import { levelMax } from '../../../state-machine/index.js';
 import { Answer, JSON_CONTENT_TYPE, jsonAnswer, LeaderRouting, Problem, readJsonBody } from '../../index.js';
@@ -33,6 +35,9 @@ interface AskedChange {
 /** Adds and removes members and transfers leadership. Every request may go to any node. */
 @Injectable()
 export class MembersService {
+  /** What this node had applied at the latest announcement of a size. */
+  private announcedIndex = 0;
+
   constructor(
     private readonly raft: RaftService,
     private readonly routing: LeaderRouting,
@@ -42,6 +47,7 @@ export class MembersService {
     private readonly audit: AuditLog,
     private readonly access: Access,
     private readonly barrier: ReadBarrier,
+    private readonly expiries: Expiries,
   ) {}
 
   /**
@@ -124,7 +130,10 @@ export class MembersService {
     await this.requireCandidate(target, this.raft.status().configuration);
     try {
       const did = { action: 'leader transfer', on: { to: target } };
-      const leaderId = await this.audit.during(request, did, () => this.raft.transferLeadership(target, deadline));
+      const leaderId = await this.expiries.guard(request, 'term', async (expiry) => {
+        await this.expiries.requireUnexpired(request, expiry);
+        return this.audit.during(request, did, () => this.raft.transferLeadership(target, deadline, expiry?.version));
+      });
       return jsonAnswer({ leaderId, term: this.raft.status().term } satisfies Leader);
     } catch (error) {
       throw error instanceof LeadershipNotTransferredError ? new Problem('CONFLICT', notTransferred) : error;
@@ -137,21 +146,29 @@ export class MembersService {
     if (!this.membersFile.isGiven) {
       throw new Problem('CONFLICT', 'This node runs without --members-file. Add and remove members one by one.');
     }
-    await this.audit.during(request, { action: 'cluster size', on: { ...size } }, () => {
+    await this.expiries.guard(request, 'appliedIndex', async (expiry) => {
+      await this.expiries.requireUnexpired(request, expiry);
+      if (expiry !== undefined && expiry.version < this.announcedIndex) {
+        throw new OutdatedChangeError('a size has been announced since');
+      }
+      this.announcedIndex = this.raft.status().appliedIndex;
       this.membersFile.announce(size);
-      return Promise.resolve();
     });
+    this.audit.note(request, { action: 'cluster size', on: { ...size }, outcome: 'done' });
   }
 
   /** Proposes a change, or has the leader do so. */
-  private async decide(asked: AskedChange, request: ApiRequest, deadline: Deadline): Promise<Answer> {
-    const { change, did } = asked;
-    const leader = asked.endsMember ? await this.otherLeader(asked, deadline) : null;
-    if (leader !== null) {
-      return forwardChange(request, { to: leader.httpAddr, timeoutMs: deadline.timeoutMs, client: this.client });
-    }
-    const outcome = await this.audit.during(request, did, () => this.raft.changeMembership(change, deadline));
-    return jsonAnswer(joined(outcome) satisfies Membership);
+  private decide(asked: AskedChange, request: ApiRequest, deadline: Deadline): Promise<Answer> {
+    return this.expiries.guard(request, 'appliedIndex', async (expiry) => {
+      const condition = expiry && { unchangedSince: expiry.version, expiresMs: expiry.expiresMs };
+      const change = { ...asked.change, condition };
+      const leader = asked.endsMember ? await this.otherLeader({ ...asked, change }, deadline) : null;
+      if (leader !== null) {
+        return forwardChange(request, { to: leader.httpAddr, timeoutMs: deadline.timeoutMs, client: this.client });
+      }
+      const outcome = await this.audit.during(request, asked.did, () => this.raft.changeMembership(change, deadline));
+      return jsonAnswer(joined(outcome) satisfies Membership);
+    });
   }
 
   /**
@@ -273,7 +290,7 @@ async function forwardChange(
       request.method === 'DELETE'
         ? ({ method: 'DELETE', body: null } as const)
         : ({ method: 'POST', body: decodeText(request.body) } as const);
-    const question = { ...asked, timeoutMs, client, authorization };
+    const question = { ...asked, timeoutMs, client, authorization, expiry: request.headers[expiryHeader]?.toString() };
     const { status, contentType, text } = await askMember(url, question);
     return new Answer(status, ['content-type', contentType ?? JSON_CONTENT_TYPE], text);
   } catch {

@@ -6,6 +6,7 @@ import { z } from 'zod';
 import { MembersFile } from '../../../cluster/removal/members-file.js';
 import { MEMBER_COUNT_MAX } from '../../../cluster/removal/surplus-members.js';
 import {
+  ApiExpiry,
   ApiJsonResponse,
   ApiProblems,
   ApiRequestId,
@@ -53,8 +54,9 @@ export class SizeController implements OnModuleInit {
   })
   @ApiBody({ schema: schemaRef(sizeSchema) })
   @ApiTimeout()
+  @ApiExpiry()
   @ApiJsonResponse('The announced size.', sizeSchema)
-  @ApiProblems(['CROSS_SITE', 'CONFLICT', ...waitingProblems, ...bodyProblems, 'TIMEOUT'])
+  @ApiProblems(['CROSS_SITE', 'CONFLICT', 'EXPIRY_REJECTED', ...waitingProblems, ...bodyProblems, 'TIMEOUT'])
   @Put('cluster/size')
   async announceSize(@ParsedRequest() request: ApiRequest): Promise<Answer> {
     const size = readJsonBody(request.body, { schema: sizeSchema, hint: 'with members and drainOnly' });

@@ -39,6 +39,7 @@ export const writeProblems: readonly ProblemCode[] = [
   ...waitingProblems,
   'CROSS_SITE',
   'IDEMPOTENCY_KEY_REUSED',
+  'EXPIRY_REJECTED',
   'OUTCOME_UNKNOWN',
   'STORAGE_FULL',
   'LOCK_LOST',

@@ -23,6 +23,7 @@ const changeProblems: readonly ProblemCode[] = [
   'STORAGE_FULL',
   'NO_ROOT_TOKEN',
   'IDEMPOTENCY_KEY_REUSED',
+  'EXPIRY_REJECTED',
 ];
 
 interface RouteText {
