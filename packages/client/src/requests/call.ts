@@ -26,6 +26,8 @@ export interface Call extends Omit<CallOptions, 'signal'> {
   readonly idempotencyKey?: string | undefined;
   /** The key outlives `timeoutMs`, so the node decides how long it is remembered. */
   readonly usesNodeRetention?: boolean;
+  /** It changes the cluster itself, so its expiry must name the current members or leader, which only a rejection tells. */
+  readonly hasOwnScope?: boolean;
   /** Whether to retry after an attempt that may have happened. Default: only with an idempotency key. */
   readonly isRepeatable?: boolean;
   /** Default: `calls`. */
@@ -93,6 +95,10 @@ export interface AttemptReport {
 
 /** Names the cluster in which a revision or a fence is valid. Nodes before 0.4.0 neither send nor check it. */
 export const clusterIdHeader = 'raftdb-cluster-id';
+
+export function isWrite({ method, isRead }: Call): boolean {
+  return method !== 'GET' && isRead !== true;
+}
 
 /** The first part of a path, such as `key`. */
 export function routeOf(path: string): string {

@@ -7,7 +7,7 @@ import type { Verdict } from './verdict.js';
 /** Refusals that hold for every attempt with the same idempotency key: had one taken effect, the node would have returned its result. */
 const decisiveCodes: readonly ErrorCode[] = ['CONDITION_FAILED', 'LOCKED', 'LOCK_LOST', 'LEASE_NOT_FOUND'];
 
-/** The error of a call that has given up, from the verdicts of all its attempts. There must be at least one. */
+/** The error of a call that has given up, from the verdicts of all its attempts. */
 export function outcomeOf({ idempotencyKey }: Call, verdicts: readonly Verdict[]): RaftdbError {
   // A node that redirects has not failed, and a refused token was replaced if another attempt has followed.
   const errors = verdicts
@@ -15,7 +15,7 @@ export function outcomeOf({ idempotencyKey }: Call, verdicts: readonly Verdict[]
     .filter(({ status, code }) => status !== 307 && code !== 'UNAUTHENTICATED');
   const last = verdicts.at(-1);
   if (last === undefined) {
-    throw new Error('a call gives up only after an attempt');
+    return new RaftdbError('The call timed out before it was sent.', { code: 'UNREACHABLE', status: null });
   }
   // The last attempt may have had no time left. What a node has said tells more, and so does what the network said.
   const telling = errors.findLast(({ status }) => status !== null) ?? errors.findLast((error) => !isTimeout(error));
@@ -27,7 +27,7 @@ export function outcomeOf({ idempotencyKey }: Call, verdicts: readonly Verdict[]
 }
 
 /** The error itself, unless it would claim that nothing was changed although an attempt may have taken effect. */
-export function unlessUncertain(error: RaftdbError, verdicts: readonly Verdict[]): RaftdbError {
+export function unlessUncertain(error: RaftdbError, verdicts: readonly Pick<Verdict, 'happened'>[]): RaftdbError {
   if (error.mayHaveHappened || !mayHaveHappened(verdicts)) {
     return error;
   }

@@ -9,10 +9,13 @@ export interface RetryOptions extends CallOptions {
 }
 
 /** Routes at which nodes of every version apply a write with an idempotency key once. */
-const dataRoutes = ['key', 'txn', 'lock', 'lease', 'schema'];
+const dataRoutes = ['key', 'txn', 'batch', 'lock', 'lease', 'schema'];
 
 /** Routes at which only nodes from 0.3.0 on do. A second POST would create a second token at an older one. */
 const tokenRoutes = ['token', 'rights'];
+
+/** Routes that change the members or the leader. They have no idempotency keys. */
+const clusterRoutes = ['cluster', 'join'];
 
 /** The call of `RaftdbClient.request`, with the retries that are safe for its route. */
 export function rawCall(
@@ -21,15 +24,20 @@ export function rawCall(
   { idempotencyKey, signal, timeoutMs }: RetryOptions,
 ): Call {
   const route = routeOf(path);
-  const call = { method, path, body, signal, timeoutMs, lane: laneOf(method, path) } as const;
+  // A session is only a cookie. A page of another origin may ask for one, but its preflight allows no expiry.
+  const traits = {
+    lane: laneOf(method, path),
+    hasOwnScope: clusterRoutes.includes(route),
+    isRead: route === 'session',
+  };
+  const call = { method, path, body, signal, timeoutMs, ...traits };
   if (idempotencyKey !== undefined) {
     return { ...call, idempotencyKey, usesNodeRetention: true };
   }
-  const setsState = method === 'PUT' || method === 'DELETE';
+  const setsState = method === 'PUT' || method === 'PATCH' || method === 'DELETE';
   if ((dataRoutes.includes(route) && method !== 'GET') || (tokenRoutes.includes(route) && setsState)) {
     return { ...call, idempotencyKey: requester.newIdempotencyKey() };
   }
-  // Membership has no idempotency keys. To remove a member or announce a size again changes nothing.
   return { ...call, isRepeatable: setsState };
 }
 

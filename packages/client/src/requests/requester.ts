@@ -1,4 +1,4 @@
-import { RaftdbError } from '../errors.js';
+import type { RaftdbError } from '../errors.js';
 import type { JsonFormat } from '../json-format.js';
 import type { Lifecycle } from '../lifetime/lifecycle.js';
 import type { Scope } from '../lifetime/scope.js';
@@ -10,6 +10,7 @@ import { clusterIdHeader } from './call.js';
 import type { Call } from './call.js';
 import { Deadline } from './deadline.js';
 import type { Endpoints } from './endpoints.js';
+import { LogClock } from './expiry.js';
 import { WriteOrder } from './ordering/write-order.js';
 import { abortOutcomeOf, outcomeOf, unlessUncertain } from './outcome.js';
 import { laneSizes, Pool } from './pool.js';
@@ -58,6 +59,7 @@ const asJson: Parser = (text): unknown => JSON.parse(text);
 export class Requester {
   private readonly scope: Scope;
   private readonly pools = new Map<Lane, Pool>();
+  private readonly clock = new LogClock();
   private readonly sender: Sender;
   private readonly order: WriteOrder;
   private readonly keyPrefix: string;
@@ -72,7 +74,7 @@ export class Requester {
     private readonly options: RequesterOptions,
   ) {
     this.scope = lifecycle.requests;
-    this.sender = new Sender(this.scope, options);
+    this.sender = new Sender(this.scope, options, this.clock);
     const channel: Channel = {
       scope: this.scope,
       format: options.json,
@@ -207,21 +209,14 @@ export class Requester {
   private async sendUntilDecided(call: Call, parser: Parser, deadline: Deadline): Promise<Success> {
     const { runtime } = this.scope;
     const { endpoints } = this.options;
-    const retries = new Retries(call, { runtime, endpoints, deadline });
+    const retries = new Retries(call, { runtime, endpoints, deadline, clock: this.clock });
     const { verdicts } = retries;
     this.throwIfEnded(call, verdicts);
     if (call.startedMs !== undefined && !deadline.allows(0)) {
-      throw new RaftdbError('The call timed out before it was sent.', { code: 'UNREACHABLE', status: null });
+      throw outcomeOf(call, verdicts);
     }
-    for (let number = 1; ; number += 1) {
-      const attempt = {
-        call: call.prepare?.(retries.call) ?? retries.call,
-        endpoint: retries.endpoint,
-        parser,
-        deadline,
-        number,
-        sentMs: runtime.nowMs(),
-      };
+    for (;;) {
+      const attempt = retries.next(parser);
       const result = await this.sender.send(attempt);
       this.noteResponse(attempt, 'error' in result ? result : null);
       if (!('error' in result)) {

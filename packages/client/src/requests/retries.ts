@@ -1,10 +1,14 @@
-import type { RaftdbError } from '../errors.js';
+import { unknownExpiry } from '../../../../src/api/expiry.js';
+import type { ErrorCode, RaftdbError } from '../errors.js';
 import type { Runtime } from '../runtime.js';
 import { retryPauseMs } from './back-off.js';
+import { isWrite } from './call.js';
 import type { Call } from './call.js';
 import type { Deadline } from './deadline.js';
 import type { Endpoints } from './endpoints.js';
-import type { Attempt, Failed } from './sender.js';
+import { Expiry } from './expiry.js';
+import type { LogClock } from './expiry.js';
+import type { Attempt, Failed, Parser } from './sender.js';
 import { isNodeUnavailable, isObstructed, isTimeout, isWrongSite, limitOf } from './verdict.js';
 import type { Verdict } from './verdict.js';
 
@@ -16,7 +20,15 @@ const longUploadMs = 500;
 const tokenChangesMax = 2;
 const refusalMsMax = 1000;
 
+/** How a node tells the log time. Below level 8 it ignores the expiry, and finds the body of an upload missing. */
+const timeCodes: Readonly<Record<'none' | 'request' | 'upload', readonly ErrorCode[]>> = {
+  none: [],
+  request: ['EXPIRY_REJECTED'],
+  upload: ['EXPIRY_REJECTED', 'INVALID_BACKUP'],
+};
+
 export interface RetryContext {
+  readonly clock: LogClock;
   readonly runtime: Runtime;
   readonly endpoints: Endpoints;
   readonly deadline: Deadline;
@@ -30,24 +42,54 @@ export class Retries {
   private isForwarded = false;
   private longUploads = 0;
   private tokenChanges = 0;
+  /** Null for a read. */
+  private readonly expiry: Expiry | null;
+  /** Whether the previous attempt has only asked for the log time. Two in a row would be a loop without a pause. */
+  private isPrepared = false;
 
   constructor(
-    public call: Call,
+    private call: Call,
     private readonly context: RetryContext,
-  ) {}
+  ) {
+    this.expiry = isWrite(call) ? new Expiry(call.hasOwnScope === true ? null : context.clock, context.deadline) : null;
+  }
 
-  get endpoint(): URL {
-    return this.detour ?? this.context.endpoints.current;
+  /** The attempt to send now. */
+  next(parser: Parser): Attempt {
+    const { runtime, endpoints, deadline } = this.context;
+    const call = this.call.prepare?.(this.call) ?? this.call;
+    const sentMs = runtime.nowMs();
+    const expiry = this.expiry?.next(sentMs);
+    const mayPrepare = !this.isPrepared && this.expiry?.isFixed === false;
+    // A program may be unable to supply an upload twice, so the request for the time leaves it out.
+    const omitsBody = mayPrepare && expiry === unknownExpiry && typeof call.body === 'function';
+    return {
+      call: omitsBody ? { ...call, body: '', isRead: true } : call,
+      endpoint: this.detour ?? endpoints.current,
+      parser,
+      deadline,
+      number: this.verdicts.length + 1,
+      sentMs,
+      expiry,
+      preparatoryCodes: omitsBody ? timeCodes.upload : mayPrepare ? timeCodes.request : timeCodes.none,
+    };
   }
 
   /** Takes the verdict of an attempt. @returns The pause before the next one, in milliseconds; null: give up. */
   after(attempt: Attempt, failed: Failed): number | null {
+    const { runtime, deadline } = this.context;
+    this.expiry?.noteFailure(failed, attempt.sentMs);
+    this.isPrepared = attempt.preparatoryCodes.includes(failed.error.code);
+    if (this.isPrepared) {
+      this.charge(runtime.nowMs() - attempt.sentMs, 0, failed);
+      return 0;
+    }
     this.verdicts.push(failed);
     if (failed.isTokenReplaced === true && this.tokenChanges < tokenChangesMax) {
-      const spentMs = this.context.runtime.nowMs() - attempt.sentMs;
+      const spentMs = runtime.nowMs() - attempt.sentMs;
       // A token that has expired during a wait was valid.
       this.tokenChanges += (this.call.waitMs ?? 0) > 0 && spentMs > refusalMsMax ? 0 : 1;
-      this.context.deadline.noteAttempt(spentMs);
+      deadline.noteAttempt(spentMs);
       return 0;
     }
     return this.pauseAfter(attempt, failed);
@@ -59,7 +101,8 @@ export class Retries {
     if (failed.happened !== 'no') {
       deadline.noteUncertain(failed.effectiveFromMs);
     }
-    if (failed.next === 'stop' || this.call.signal?.aborted === true) {
+    const hasExpired = error.code === 'EXPIRY_REJECTED' && this.expiry?.isFixed === true;
+    if (failed.next === 'stop' || hasExpired || this.call.signal?.aborted === true) {
       return null;
     }
     if (this.yieldsTo(error)) {

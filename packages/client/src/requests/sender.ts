@@ -1,11 +1,14 @@
+import { expiryHeader, logTimeHeader } from '../../../../src/api/expiry.js';
 import { retentionMarginMs } from '../../../../src/api/retries.js';
+import type { ErrorCode } from '../errors.js';
 import type { JsonFormat } from '../json-format.js';
 import type { Scope } from '../lifetime/scope.js';
 import { NotSentError } from '../transport/transport.js';
 import type { HttpAnswer, HttpRequest, ScopedRequest, ScopedTransport } from '../transport/transport.js';
-import { routeOf } from './call.js';
+import { isWrite, routeOf } from './call.js';
 import type { AttemptReport, Call } from './call.js';
 import type { Deadline } from './deadline.js';
+import type { LogClock } from './expiry.js';
 import { TokenSource } from './token-source.js';
 import type { TokenProvider } from './token-source.js';
 import { Upload } from './upload.js';
@@ -34,6 +37,10 @@ export interface Attempt {
   readonly number: number;
   /** By `Runtime.nowMs()`. */
   readonly sentMs: number;
+  /** The value of `Raftdb-Expiry`; undefined for a read. */
+  readonly expiry: string | undefined;
+  /** The codes with which this attempt may merely prepare the next one. That is no failure, and is not reported. */
+  readonly preparatoryCodes: readonly ErrorCode[];
 }
 
 export interface Success {
@@ -58,6 +65,7 @@ export class Sender {
   constructor(
     private readonly scope: Scope,
     private readonly options: SenderOptions,
+    private readonly clock: LogClock,
   ) {
     this.tokens = options.tokenProvider && new TokenSource(scope, options.tokenProvider);
   }
@@ -94,6 +102,9 @@ export class Sender {
     let result: Success | Failure;
     try {
       response = await this.options.transport.send(this.requestOf(attempt, upload));
+      if (attempt.expiry !== undefined) {
+        this.clock.noteHeader(response.header(logTimeHeader), attempt.sentMs);
+      }
       const text = parser === null && response.status < 300 ? '' : await response.text();
       result = resultOf(attempt, response, text, this.options.json);
     } catch (thrown) {
@@ -116,10 +127,12 @@ export class Sender {
   ): Failed {
     const { call, endpoint, sentMs } = attempt;
     const effectiveFromMs = upload?.completedMs ?? sentMs;
-    const canTakeEffect = call.method !== 'GET' && call.isRead !== true && effectiveFromMs !== Infinity;
+    const canTakeEffect = isWrite(call) && effectiveFromMs !== Infinity;
     const verdict = verdictOf(failure, { origin: endpoint.origin, canTakeEffect });
     call.onFailure?.(verdict.error);
-    this.report(attempt, response?.status ?? null, verdict.error.code);
+    if (!attempt.preparatoryCodes.includes(verdict.error.code)) {
+      this.report(attempt, response?.status ?? null, verdict.error.code);
+    }
     return { ...verdict, effectiveFromMs, aliveMs: upload?.aliveMs ?? 0 };
   }
 
@@ -135,14 +148,17 @@ export class Sender {
     return new Upload(this.scope.child(call.signal), { open, probe, deadline });
   }
 
-  private requestOf({ call, parser, deadline, endpoint, sentMs }: Attempt, upload: Upload | null): ScopedRequest {
+  private requestOf(
+    { call, parser, deadline, endpoint, sentMs, expiry }: Attempt,
+    upload: Upload | null,
+  ): ScopedRequest {
     const { method, path, body, signal = null } = call;
     const { patienceMs, wholeMs } = deadline.limitsAt(sentMs);
     const request = {
       method,
       base: endpoint,
       path,
-      headers: this.headersOf(call, deadline),
+      headers: this.headersOf(call, deadline, expiry),
       body: typeof body === 'function' ? null : wholeBodyOf(body),
       signal,
       patienceMs,
@@ -154,11 +170,15 @@ export class Sender {
   private headersOf(
     { headers, idempotencyKey, usesNodeRetention, isOptional }: Call,
     deadline: Deadline,
+    expiry: string | undefined,
   ): HttpRequest['headers'] {
-    if (idempotencyKey === undefined) {
+    if (expiry === undefined) {
       return headers === undefined ? this.options.headers : { ...this.options.headers, ...headers };
     }
-    const all: Record<string, string> = { 'idempotency-key': idempotencyKey };
+    if (idempotencyKey === undefined) {
+      return { [expiryHeader]: expiry, ...this.options.headers, ...headers };
+    }
+    const all: Record<string, string> = { 'idempotency-key': idempotencyKey, [expiryHeader]: expiry };
     if (usesNodeRetention !== true) {
       all['idempotency-retention'] = secondsOf(deadline.retentionMs);
     }

@@ -44,6 +44,7 @@ const transientCodes: readonly ErrorCode[] = [
   'REQUEST_TIMEOUT',
   'TIMEOUT',
   'TOO_MANY_REQUESTS',
+  'EXPIRY_REJECTED',
   'OUTCOME_UNKNOWN',
   'INTERNAL',
   'UNREACHABLE',
@@ -70,7 +71,8 @@ export function verdictOf(
   const error = new RaftdbError(message, { ...facts, mayHaveHappened: happened !== 'no' });
   const next = limitOf(error) === 'requests' ? 'later' : 'elsewhere';
   // A node names its retention when it refuses a retry as too old.
-  return { error, happened, next: isTransient(error) && !('retentionMs' in error.details) ? next : 'stop' };
+  const isTooOld = error.code === 'OUTCOME_UNKNOWN' && 'retentionMs' in error.details;
+  return { error, happened, next: isTransient(error) && !isTooOld ? next : 'stop' };
 }
 
 function describe(failure: Failure, origin: string): Description {

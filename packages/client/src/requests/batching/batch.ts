@@ -1,4 +1,5 @@
 import { batchOperationsMax } from '../../../../../src/api/batches.js';
+import type { BatchResult } from '../../../../../src/api/batches.js';
 import { hasCode, RaftdbError } from '../../errors.js';
 import { queryOf } from '../../keys.js';
 import { Scope } from '../../lifetime/scope.js';
@@ -205,9 +206,12 @@ export class Batch {
   }
 
   private deliver({ body, response, attempt }: Success): void {
-    const origin = { origin: attempt.endpoint.origin, requestId: response.header('x-request-id') };
+    const results = body as readonly (BatchResult | null)[];
+    // The batch of a token that may write nothing neither finds nor leaves an idempotency record.
+    const isUndecided = attempt.deadline.isUncertain && !results.some((result) => result?.status === 200);
+    const source = { origin: attempt.endpoint.origin, requestId: response.header('x-request-id'), isUndecided };
     for (const [position, call] of this.calls.entries()) {
-      if (!call.settle((body as readonly unknown[])[position], origin)) {
+      if (!call.settle(results[position] ?? null, source)) {
         void this.sendAlone(call);
       }
     }

@@ -3,7 +3,7 @@ import { onAbort } from '../../lifetime/signals.js';
 import type { Cancel } from '../../runtime.js';
 import type { Call, Operation } from '../call.js';
 import type { WriteOrder } from '../ordering/write-order.js';
-import { abortOutcomeOf } from '../outcome.js';
+import { abortOutcomeOf, unlessUncertain } from '../outcome.js';
 import type { Parser } from '../sender.js';
 import { verdictOf } from '../verdict.js';
 
@@ -13,6 +13,13 @@ export interface CallParts {
   /** For the response, if the call is sent alone. */
   readonly parser: Parser;
   readonly json: string;
+}
+
+interface ResultSource {
+  readonly origin: string;
+  readonly requestId: string | null;
+  /** An earlier attempt may take effect, or may have, although this one is forbidden. */
+  readonly isUndecided: boolean;
 }
 
 /** One call of a batch, until it has its result. */
@@ -51,12 +58,8 @@ export class BatchedCall {
   }
 
   /** @returns False if the call did not take effect and a request of its own may succeed, such as a read that did not fit. */
-  settle(
-    given: unknown,
-    { origin, requestId }: { readonly origin: string; readonly requestId: string | null },
-  ): boolean {
+  settle(result: BatchResult | null, { origin, requestId, isUndecided }: ResultSource): boolean {
     const { operation } = this.parts;
-    const result = given as BatchResult | null;
     this.unsubscribe?.();
     if (result?.status === 200 || result?.code === 'KEY_NOT_FOUND') {
       this.resolve(operation.bodyOf(result));
@@ -68,7 +71,8 @@ export class BatchedCall {
     // The program knows nothing of the batch.
     const text = JSON.stringify({ ...result, requestId, detail: result.detail?.replace(/^operations\S+: /, '') });
     const failure = { kind: 'status', status: result.status, retryAfter: null, text, json: JSON } as const;
-    this.fail(verdictOf(failure, { origin, canTakeEffect: true }).error);
+    const { error } = verdictOf(failure, { origin, canTakeEffect: true });
+    this.fail(isUndecided && error.code === 'FORBIDDEN' ? unlessUncertain(error, [{ happened: 'unknown' }]) : error);
     return true;
   }
 

@@ -1,0 +1,82 @@
+import { expiryText, logTimeIn, parseLogTime, unknownExpiry } from '../../../../src/api/expiry.js';
+import type { LogTime } from '../../../../src/api/expiry.js';
+import { retentionMarginMs } from '../../../../src/api/retries.js';
+import type { Deadline } from './deadline.js';
+import type { Verdict } from './verdict.js';
+
+/** An expiry lies this far behind the end of its call, in case the leader's clock runs faster than this one. */
+const driftMs = 1000;
+
+/** The time of a log entry, which was appended after `sentMs` by `Runtime.nowMs()`. */
+interface Sample {
+  readonly time: LogTime;
+  readonly sentMs: number;
+}
+
+/** The log time that the latest write of a client has seen. */
+export class LogClock {
+  private latest: Sample | null = null;
+
+  /** Null if there is none that leaves a call its whole timeout within the retention. */
+  recentAt(nowMs: number): Sample | null {
+    return this.latest !== null && nowMs - this.latest.sentMs < retentionMarginMs ? this.latest : null;
+  }
+
+  note(sample: Sample): void {
+    if (sample.sentMs >= (this.latest?.sentMs ?? -Infinity)) {
+      this.latest = sample;
+    }
+  }
+
+  noteHeader(text: string | null, sentMs: number): void {
+    const time = parseLogTime(text);
+    if (time !== null) {
+      this.note({ time, sentMs });
+    }
+  }
+}
+
+/**
+ * Chooses the expiry for the attempts of one write: the end of its call, in log time (ADR 36). A wrong estimate costs only a rejection.
+ * Safety rests on one rule: once an attempt may have taken effect, all later ones have the same expiry.
+ */
+export class Expiry {
+  isFixed = false;
+  private text = unknownExpiry;
+  /** From the rejection of the previous attempt. It counts however long that attempt took. */
+  private offered: Sample | null = null;
+
+  /** @param clock - Null if the call has a scope of its own. */
+  constructor(
+    private readonly clock: LogClock | null,
+    private readonly deadline: Deadline,
+  ) {}
+
+  /** The header for an attempt that starts now. */
+  next(nowMs: number): string {
+    if (!this.isFixed) {
+      const sample = this.offered ?? this.clock?.recentAt(nowMs) ?? null;
+      this.text = sample === null ? unknownExpiry : this.textFrom(sample, nowMs);
+      this.offered = null;
+    }
+    return this.text;
+  }
+
+  /** Takes the verdict of the latest attempt. */
+  noteFailure({ error, happened }: Verdict, sentMs: number): void {
+    // An attempt that asks for the time can take effect only in a cluster that ignores expiries.
+    this.isFixed ||= happened !== 'no' && this.text !== unknownExpiry;
+    const time = logTimeIn(error.details);
+    if (time !== null) {
+      this.offered = { time, sentMs };
+      this.clock?.note(this.offered);
+    }
+  }
+
+  /** The retention counts from the sample itself, because a new leader may resume from there. */
+  private textFrom({ time, sentMs }: Sample, nowMs: number): string {
+    const { deadline } = this;
+    const endMs = nowMs + deadline.limitsAt(nowMs).wholeMs + driftMs;
+    return expiryText(time, Math.min(endMs - sentMs, deadline.retentionMs, time.retentionMs));
+  }
+}
