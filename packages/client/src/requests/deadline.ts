@@ -1,8 +1,11 @@
 import { retentionMarginMs } from '../../../../src/api/retries.js';
 import type { Runtime } from '../runtime.js';
 
-/** How long after an attempt a write can be repeated: nodes remember its result for ten minutes by default. */
-const retryWindowMs = 10 * 60_000 - retentionMarginMs;
+/** How long nodes remember the result of a write by default. */
+export const defaultRetentionMs = 10 * 60_000;
+
+/** How long after an attempt a write can be repeated. */
+const retryWindowMs = defaultRetentionMs - retentionMarginMs;
 
 /** A call leaves a queue this long before its end. With less time its attempt would only end with an unknown outcome. */
 export function queueMarginMs(timeoutMs: number): number {

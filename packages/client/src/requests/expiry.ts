@@ -1,6 +1,8 @@
 import { expiryText, logTimeIn, parseLogTime, unknownExpiry } from '../../../../src/api/expiry.js';
 import type { LogTime } from '../../../../src/api/expiry.js';
 import { retentionMarginMs } from '../../../../src/api/retries.js';
+import type { Call } from './call.js';
+import { defaultRetentionMs } from './deadline.js';
 import type { Deadline } from './deadline.js';
 import type { Verdict } from './verdict.js';
 
@@ -45,12 +47,18 @@ export class Expiry {
   private text = unknownExpiry;
   /** From the rejection of the previous attempt. It counts however long that attempt took. */
   private offered: Sample | null = null;
+  /** Null if the call has a scope of its own. */
+  private readonly clock: LogClock | null;
+  private readonly isUpload: boolean;
 
-  /** @param clock - Null if the call has a scope of its own. */
   constructor(
-    private readonly clock: LogClock | null,
+    { hasOwnScope, body }: Call,
+    clock: LogClock,
     private readonly deadline: Deadline,
-  ) {}
+  ) {
+    this.clock = hasOwnScope === true ? null : clock;
+    this.isUpload = typeof body === 'function';
+  }
 
   /** The header for an attempt that starts now. */
   next(nowMs: number): string {
@@ -77,6 +85,8 @@ export class Expiry {
   private textFrom({ time, sentMs }: Sample, nowMs: number): string {
     const { deadline } = this;
     const endMs = nowMs + deadline.limitsAt(nowMs).wholeMs + driftMs;
-    return expiryText(time, Math.min(endMs - sentMs, deadline.retentionMs, time.retentionMs));
+    // An upload does not count towards the timeout, so its retry can begin minutes later.
+    const afterMs = this.isUpload ? defaultRetentionMs : Math.min(endMs - sentMs, deadline.retentionMs);
+    return expiryText(time, Math.min(afterMs, time.retentionMs));
   }
 }

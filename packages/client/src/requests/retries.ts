@@ -51,7 +51,7 @@ export class Retries {
     private call: Call,
     private readonly context: RetryContext,
   ) {
-    this.expiry = isWrite(call) ? new Expiry(call.hasOwnScope === true ? null : context.clock, context.deadline) : null;
+    this.expiry = isWrite(call) ? new Expiry(call, context.clock, context.deadline) : null;
   }
 
   /** The attempt to send now. */
