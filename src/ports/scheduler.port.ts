@@ -1,4 +1,4 @@
-/** Each kind has its own queue, so that a flood of one does not block the other. */
+/** Each kind has its own queue and an equal share of the time, so that a flood of one does not block the other. */
 export type StepKind = 'parse' | 'scan';
 
 /** Shares the event loop, so that costly work delays neither heartbeats nor small requests for long (ADR 29). No step may throw. */
@@ -6,7 +6,7 @@ export abstract class Scheduler {
   /** Runs a step later, in order of arrival. Its time includes the promises and stream events that follow from it at once. */
   abstract enqueue(kind: StepKind, step: () => void): void;
 
-  /** Runs a synchronous step now, unless it would have to wait. @returns Whether it ran. */
+  /** Runs a synchronous scan now, unless it would have to wait. @returns Whether it ran. */
   abstract tryRun(step: () => void): boolean;
 
   abstract cancel(kind: StepKind, step: () => void): void;

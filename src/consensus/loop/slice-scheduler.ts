@@ -14,9 +14,17 @@ const backgroundRest = { part: 3, msMax: 10 } as const;
 /** A shorter turn has handled no event. */
 const idleTurnMs = 0.1;
 
-/** Gives costly steps one slice of each turn of the event loop. Steps that are due together would otherwise add up to an election timeout. */
+const otherKind = { parse: 'scan', scan: 'parse' } as const;
+
+/**
+ * Gives costly steps one slice of each turn of the event loop. Steps that are due together would otherwise add up to an election timeout.
+ *
+ * The two kinds share the slices by time, because one step can take as long as hundreds of the other kind.
+ */
 export class SliceScheduler extends Scheduler {
   private readonly queues: Record<StepKind, Set<() => void>> = { parse: new Set(), scan: new Set() };
+  /** The time charged to each kind. They differ by at most the length of one step. */
+  private readonly usedMs: Record<StepKind, number> = { parse: 0, scan: 0 };
   private lastKind: StepKind = 'scan';
   /** Whether a slice, or the rest after it, is in progress. */
   private isActive = false;
@@ -38,7 +46,7 @@ export class SliceScheduler extends Scheduler {
       return false;
     }
     this.beginSlice();
-    this.stepSinceMs = this.clock.nowMs();
+    this.beginStep('scan');
     step();
     this.endStep();
     return true;
@@ -82,19 +90,33 @@ export class SliceScheduler extends Scheduler {
 
   private readonly runNext = (): void => {
     this.endStep();
-    const otherKind = this.lastKind === 'scan' ? 'parse' : 'scan';
-    const kind = this.queuedCount(otherKind) > 0 ? otherKind : this.lastKind;
+    const kind = this.nextKind();
     const [step] = this.queues[kind];
     if (step !== undefined && this.spentMs < slice.ms) {
       this.cancel(kind, step);
-      this.lastKind = kind;
-      this.stepSinceMs = this.clock.nowMs();
+      this.beginStep(kind);
       step();
     }
   };
 
+  /** Of the kinds that have a step queued, the one that has used less time. */
+  private nextKind(): StepKind {
+    const other = otherKind[this.lastKind];
+    const due = this.usedMs[other] <= this.usedMs[this.lastKind] ? other : this.lastKind;
+    return this.queuedCount(due) > 0 ? due : otherKind[due];
+  }
+
+  private beginStep(kind: StepKind): void {
+    // An idle kind saves no credit, with which it could later block the busy one.
+    this.usedMs[otherKind[kind]] = Math.max(this.usedMs.parse, this.usedMs.scan);
+    this.lastKind = kind;
+    this.stepSinceMs = this.clock.nowMs();
+  }
+
   private endStep(): void {
-    this.spentMs += this.stepSinceMs === null ? 0 : this.clock.nowMs() - this.stepSinceMs;
+    const stepMs = this.stepSinceMs === null ? 0 : this.clock.nowMs() - this.stepSinceMs;
+    this.spentMs += stepMs;
+    this.usedMs[this.lastKind] += stepMs;
     this.stepSinceMs = null;
   }
 

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { SliceScheduler } from '../../../src/consensus/loop/slice-scheduler.js';
+import type { StepKind } from '../../../src/ports/scheduler.port.js';
 
 let scheduler: SliceScheduler;
 let workedMs: number;
@@ -60,7 +61,7 @@ test('queued steps stop at the end of a slice', async () => {
   expect(await finish()).toEqual(['first 0', 'a 0', 'b 0', 'c 5']);
 });
 
-test('a long queue keeps its order, and alternates with the other kind', async () => {
+test('a long queue keeps its order, and kinds that have used equal time alternate', async () => {
   const order: unknown[] = [];
   const numbers = [...Array(200).keys()];
   for (const number of numbers) {
@@ -71,6 +72,44 @@ test('a long queue keeps its order, and alternates with the other kind', async (
   expect(scheduler.tryRun(step('overtaking'))).toBe(false);
   await finish();
   expect(order).toEqual(['a', 0, 'b', ...numbers.slice(1)]);
+});
+
+/** Runs the queued steps. @returns The names of all steps since the last call, joined. */
+async function finishNames() {
+  return (await finish()).splice(0).join('').replace(/ \d+/g, '');
+}
+
+function enqueueMany(kind: StepKind, { count, ms }: { count: number; ms: number }) {
+  for (let left = count; left > 0; left -= 1) {
+    scheduler.enqueue(kind, step(kind.charAt(0), ms));
+  }
+}
+
+test.each([
+  ['parse', 'scan', 'psppppspppppspp'],
+  ['scan', 'parse', 'pssssspssssspss'],
+] as const)('short %s steps get as much time as long %s steps', async (short, long, order) => {
+  enqueueMany(long, { count: 3, ms: 20 });
+  enqueueMany(short, { count: 12, ms: 4 });
+  expect(await finishNames()).toBe(order);
+});
+
+test.each([
+  ['parse', 'scan', 'pspsps'],
+  ['scan', 'parse', 'spspsp'],
+] as const)('an idle %s queue saves no credit while %s steps run', async (idle, busy, order) => {
+  enqueueMany(busy, { count: 50, ms: 20 });
+  await finishNames();
+  enqueueMany(busy, { count: 3, ms: 20 });
+  enqueueMany(idle, { count: 3, ms: 20 });
+  expect(await finishNames()).toBe(order);
+});
+
+test('a scan that ran at once counts towards the share of scans', async () => {
+  scheduler.tryRun(step('s', 20));
+  enqueueMany('scan', { count: 1, ms: 20 });
+  enqueueMany('parse', { count: 6, ms: 4 });
+  expect(await finishNames()).toBe('spppppsp');
 });
 
 test('a canceled step does not run', async () => {
