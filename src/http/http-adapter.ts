@@ -18,7 +18,7 @@ import { tooLargeProblem } from './limits/request-bodies.js';
 import { takeTls } from './limits/secure-port.js';
 import { UnreadResponses } from './limits/unread-responses.js';
 import { UnusedConnections } from './limits/unused-connections.js';
-import { requestId } from './requests/api-request.js';
+import { requestId, timeoutMsOf } from './requests/api-request.js';
 import { ReadingSites } from './requests/reading-sites.js';
 import { WrongMethods } from './requests/wrong-methods.js';
 
@@ -53,7 +53,7 @@ export class HttpAdapter extends FastifyAdapter {
     private readonly limits: Settings,
     tls: NodeTls,
   ) {
-    const sender = new AnswerSender(limits.requestTimeoutMs);
+    const sender = new AnswerSender(timeoutMsOf);
     const budgets = {
       request: new ByteBudget(limits.httpRequestBytesMax),
       response: new ByteBudget(limits.httpResponseBytesMax),
@@ -84,6 +84,7 @@ export class HttpAdapter extends FastifyAdapter {
     instance.decorateRequest('jwt', null);
     instance.decorateRequest('isMember', false);
     instance.decorateRequest('defaultTimeoutMs', limits.requestTimeoutMs);
+    instance.decorateRequest('queuedMs', 0);
     // Both headers are checked later, once the route is known.
     for (const event of ['checkContinue', 'checkExpectation']) {
       instance.server.on(event, (request: IncomingMessage, response: ServerResponse) => {

@@ -24,8 +24,8 @@ export class AnswerSender {
   private isDraining = false;
   private readonly closeConditions: ((status: number) => boolean)[] = [];
 
-  /** @param roomTimeoutMs - How long a read waits for room for its response. */
-  constructor(private readonly roomTimeoutMs: number) {}
+  /** @param roomTimeoutMsOf - How long a read waits for room for its response. */
+  constructor(private readonly roomTimeoutMsOf: (request: FastifyRequest) => number) {}
 
   /** Makes a response close its connection whenever `condition` holds for its status, so that clients move to other nodes. */
   closeWhile(condition: (status: number) => boolean): void {
@@ -82,7 +82,7 @@ export class AnswerSender {
       request.headers['last-event-id'] = String(made.lastEventId);
     }
     const outflow = Outflow.of(request.raw.socket);
-    if (outflow === undefined || !(await outflow.waitAtMost(bytes, this.roomTimeoutMs))) {
+    if (outflow === undefined || !(await outflow.waitAtMost(bytes, this.roomTimeoutMsOf(request)))) {
       this.send(reply, problemAnswer(noRoomProblem, request.id));
       return;
     }

@@ -20,6 +20,10 @@ const noRoom = new Problem(
   'OVERLOADED',
   'The bodies of other requests fill http-request-bytes-max; nothing was changed. Retry, or use another node.',
 );
+const tooBusy = new Problem(
+  'OVERLOADED',
+  'Large requests arrive faster than this node parses them; nothing was changed. Retry, or use a longer timeout.',
+);
 
 /** What the bodies of a server share. */
 export interface BodyLimits {
@@ -34,9 +38,11 @@ export interface BodyLimits {
 interface BodyOrder {
   /** Its declared length, or the limit of the route if it comes in chunks. */
   readonly bytesMax: number;
+  /** How long the request may wait in all queues together, as `Deadline.queueMs`. */
+  readonly queueMs: number;
   readonly tooLarge: () => Problem;
   /** At most one of the two is called. */
-  readonly onComplete: (body: Readable) => void;
+  readonly onComplete: (body: Readable, queuedMs: number) => void;
   readonly onRefused: (problem: Problem) => void;
 }
 
@@ -51,6 +57,10 @@ export class ArrivingBody implements Transfer, Waiter {
   private pieces: Buffer[] = [];
   private loosePieces = 0;
   private readonly timer: NodeJS.Timeout;
+  /** The current wait, for room or for parsing. */
+  private wait: { readonly sinceMs: number; readonly timer: NodeJS.Timeout } | null = null;
+  /** The sum of the waits that have ended. */
+  private queuedMs = 0;
 
   constructor(
     private readonly request: IncomingMessage,
@@ -64,6 +74,7 @@ export class ArrivingBody implements Transfer, Waiter {
   }
 
   admit(): void {
+    this.endWait();
     this.limits.waiting.delete(this);
     this.limits.budget.transfers.add(this);
     this.hold(this.order.bytesMax);
@@ -110,14 +121,16 @@ export class ArrivingBody implements Transfer, Waiter {
       this.refuse(noRoom);
     } else {
       this.hold(this.movedBytes);
+      this.beginWait(tooBusy);
       scheduler.enqueue('parse', this.deliver);
     }
   };
 
   private readonly deliver = (): void => {
+    this.endWait();
     const body = new Readable();
     [...this.pieces.splice(0), null].forEach((piece) => body.push(piece));
-    this.order.onComplete(body);
+    this.order.onComplete(body, this.queuedMs);
   };
 
   private askForRoom(): void {
@@ -128,10 +141,25 @@ export class ArrivingBody implements Transfer, Waiter {
     }
     this.request.pause();
     this.rank = this.request.socket.bytesRead > PROVEN_BYTES ? ranks.proven : ranks.request;
+    this.beginWait(noRoom);
     budget.enqueue(this);
     const [oldest] = waiting.add(this);
     if (waiting.size > Math.max(WAITING_BODIES_MIN, budget.limitBytes / PAUSED_CONNECTION_BYTES)) {
       oldest?.refuse(noRoom);
+    }
+  }
+
+  /** Half of the remaining time is kept for the write, whose outcome would otherwise be unknown. */
+  private beginWait(problem: Problem): void {
+    const limitMs = Math.max(1, (this.order.queueMs - this.queuedMs) / 2);
+    this.wait = { sinceMs: performance.now(), timer: setTimeout(this.refuse.bind(this, problem), limitMs).unref() };
+  }
+
+  private endWait(): void {
+    if (this.wait !== null) {
+      clearTimeout(this.wait.timer);
+      this.queuedMs += performance.now() - this.wait.sinceMs;
+      this.wait = null;
     }
   }
 
@@ -144,6 +172,7 @@ export class ArrivingBody implements Transfer, Waiter {
   private stopReading(): void {
     const { budget, waiting } = this.limits;
     clearTimeout(this.timer);
+    this.endWait();
     this.request.off('data', this.take).off('end', this.complete);
     budget.transfers.delete(this);
     if (waiting.delete(this)) {

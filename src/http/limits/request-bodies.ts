@@ -1,9 +1,11 @@
 import type { IncomingMessage } from 'node:http';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { queueMsMax } from '../../services/call/call.js';
 import { Problem } from '../../services/call/problem.js';
 import { SMALL_BODY_BYTES } from '../answers/flow/byte-budget.js';
 import { problemAnswer } from '../answers/problem-answer.js';
 import type { AnswerSender } from '../answers/send-answer.js';
+import { timeoutMsOf } from '../requests/api-request.js';
 import { isContinueExpected } from '../requests/request-guards.js';
 import { ArrivingBody } from './arriving-body.js';
 import type { BodyLimits } from './arriving-body.js';
@@ -47,8 +49,10 @@ export function guardBodies(
       if (bytesMax > SMALL_BODY_BYTES && !request.raw.destroyed) {
         const body = new ArrivingBody(request.raw, limits, {
           bytesMax,
+          queueMs: Math.min(timeoutMsOf(request), queueMsMax),
           tooLarge: () => tooLargeProblem(request),
-          onComplete: (whole) => {
+          onComplete: (whole, queuedMs) => {
+            request.queuedMs = queuedMs;
             done(null, whole);
           },
           onRefused: (problem) => {

@@ -2,7 +2,7 @@ import type { FastifyRequest } from 'fastify';
 import { Problem } from '../../services/call/problem.js';
 import { consensusDetails, problemAnswer } from '../answers/problem-answer.js';
 import type { AnswerSender } from '../answers/send-answer.js';
-import { parseWaitMs } from '../requests/query-parameters.js';
+import { timeoutMsOf } from '../requests/api-request.js';
 import type { RequestCheck } from '../requests/request-guards.js';
 
 /** Decides whether writes are accepted, and counts the refused ones. */
@@ -71,10 +71,4 @@ class RefusalPace {
       setTimeout(refuse, Math.round(meanMs * (0.5 + Math.random())));
     }
   }
-}
-
-/** The query has not been validated yet, so an invalid `timeout` is ignored. */
-function timeoutMsOf({ query, defaultTimeoutMs }: FastifyRequest): number {
-  const { timeout } = query as { readonly timeout?: unknown };
-  return (typeof timeout === 'string' ? parseWaitMs(timeout) : null) ?? defaultTimeoutMs;
 }

@@ -11,7 +11,7 @@ import type { Call, Caller, Client } from '../../services/call/call.js';
 import { parseExpiry } from '../../services/call/expiry.js';
 import type { Expiry } from '../../services/call/expiry.js';
 import type { Timeline } from '../../services/call/timeline.js';
-import { QueryParser } from './query-parameters.js';
+import { parseWaitMs, QueryParser } from './query-parameters.js';
 import type { QueryParameters } from './query-parameters.js';
 
 declare module 'fastify' {
@@ -24,6 +24,8 @@ declare module 'fastify' {
     isMember: boolean;
     /** Its timeout unless it names one, in milliseconds. */
     readonly defaultTimeoutMs: number;
+    /** How long its body has waited for room and for parsing, in milliseconds. */
+    queuedMs: number;
     /** Undefined unless the request is logged or traced. */
     timeline?: Timeline;
   }
@@ -121,14 +123,16 @@ export class ApiRequest extends HttpCaller implements Call {
   }
 
   /**
-   * Starts at its first use, after the body has arrived. A retry that states its age waits no longer for a leader than in a queue.
+   * Starts at its first use, after the body has arrived, less the time for which the body was queued. A retry that states its age
+   * waits no longer for a leader than in a queue.
    *
    * @throws Problem INVALID_PARAMETER for a wrong `timeout`.
    */
   get deadline(): Deadline {
     if (this.startedDeadline === null) {
       const limitMs = this.headers['idempotency-age'] === undefined ? Infinity : queueMsMax;
-      this.startedDeadline = new Deadline(Math.min(this.query.timeoutMs(this.request.defaultTimeoutMs), limitMs));
+      const totalMs = Math.min(this.query.timeoutMs(this.request.defaultTimeoutMs), limitMs);
+      this.startedDeadline = new Deadline(totalMs, { spentMs: this.request.queuedMs });
     }
     return this.startedDeadline;
   }
@@ -194,6 +198,12 @@ interface Parameter {
 /** Editors on Windows put a byte order mark before a text in UTF-8. */
 function withoutByteOrderMark(body: Uint8Array): Uint8Array {
   return body[0] === 0xef && body[1] === 0xbb && body[2] === 0xbf ? body.subarray(3) : body;
+}
+
+/** The timeout for a wait outside the controller. The query may not have been validated, so an invalid `timeout` is ignored. */
+export function timeoutMsOf({ query, defaultTimeoutMs }: FastifyRequest): number {
+  const { timeout } = query as { readonly timeout?: unknown };
+  return (typeof timeout === 'string' ? parseWaitMs(timeout) : null) ?? defaultTimeoutMs;
 }
 
 const VISIBLE_ASCII = /^[\x21-\x7e]{1,128}$/;

@@ -47,10 +47,15 @@ export const queueMsMax = (retentionMarginMs * 2) / 3;
 
 /** When the time of a request is over. Everything that the request waits for shares it. */
 export class Deadline {
-  private readonly startMs = performance.now();
+  private readonly startMs: number;
 
-  /** @param totalMs - Milliseconds from now. */
-  constructor(private readonly totalMs: number) {}
+  /** @param spentMs - The part of `totalMs` that has passed already. */
+  constructor(
+    private readonly totalMs: number,
+    { spentMs = 0 } = {},
+  ) {
+    this.startMs = performance.now() - spentMs;
+  }
 
   /** Milliseconds that are left, at least 1. */
   get timeoutMs(): number {
