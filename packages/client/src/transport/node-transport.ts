@@ -1,17 +1,21 @@
-import { Agent as HttpAgent, request as httpRequest } from 'node:http';
-import type { ClientRequest, IncomingMessage } from 'node:http';
-import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
+import { request as httpRequest } from 'node:http';
+import type { Agent as HttpAgent, ClientRequest, IncomingMessage } from 'node:http';
+import { request as httpsRequest } from 'node:https';
+import type { Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { keyPairIn, trustAnchorsIn } from '../../../../src/tls/pem.js';
 import { onAbort } from '../lifetime/signals.js';
+import { resetConnection, TcpAgent, TlsAgent } from './resettable-agents.js';
 import { linesOf, NotSentError, Patience } from './transport.js';
 import type { HttpAnswer, HttpRequest, ScopedRequest, ScopedTransport, TlsOptions } from './transport.js';
 
 /** HTTP by Node's own client: `fetch` takes no authority, and refuses some ports. */
 export class NodeTransport implements ScopedTransport {
   private readonly places = new Map<URL, Place>();
+  /** For each request whose response has not begun, the function that abandons it. */
+  private readonly pending = new Set<(error: Error) => void>();
 
   /** @param connect - Opens a connection in another way than by a port. */
   constructor(
@@ -22,11 +26,32 @@ export class NodeTransport implements ScopedTransport {
   send(sent: ScopedRequest): Promise<HttpAnswer> {
     const { base, body, signal } = sent;
     return new Promise((resolve, reject) => {
-      const request = this.open(sent, (response) => {
+      const { request, dialing } = this.open(sent, (response) => {
+        this.pending.delete(abandon);
         patience.renew();
         resolve(new NodeAnswer(response, patience));
       });
-      const patience = new Patience(sent, (error) => request.destroy(error));
+      const fail = (error: Error): void => {
+        patience.stop();
+        if (signal?.aborted !== true || error.name === 'TimeoutError') {
+          this.dropIdle(base);
+        }
+        reject(isConnected || error instanceof NotSentError ? error : new NotSentError(error));
+      };
+      const abandon = (error: Error): void => {
+        if (this.pending.delete(abandon) && isConnected && resetConnection(request.socket)) {
+          // The request will report only that its socket has closed.
+          request.off('error', fail).on('error', () => undefined);
+          fail(error);
+        } else {
+          request.destroy(error);
+          if (dialing?.connecting === true) {
+            dialing.destroy(error);
+          }
+        }
+      };
+      this.pending.add(abandon);
+      const patience = new Patience(sent, abandon);
       let isConnected = request.reusedSocket;
       if (!isConnected) {
         this.dropOneIdleBeside(base);
@@ -35,18 +60,13 @@ export class NodeTransport implements ScopedTransport {
           isConnected = patience.check();
         });
       }
-      request.on('error', (error) => {
-        patience.stop();
-        if (signal?.aborted !== true || error.name === 'TimeoutError') {
-          this.dropIdle(base);
-        }
-        reject(isConnected ? error : new NotSentError(error));
-      });
+      request.on('error', fail);
       const unsubscribe = onAbort(signal, () => {
-        request.destroy(signal?.reason instanceof Error ? signal.reason : new Error('the request was aborted'));
+        abandon(signal?.reason instanceof Error ? signal.reason : new Error('the request was aborted'));
       });
       // The timer of a response that nobody reads would keep the process alive.
       request.on('close', () => {
+        this.pending.delete(abandon);
         patience.stop();
         unsubscribe();
       });
@@ -61,6 +81,10 @@ export class NodeTransport implements ScopedTransport {
   }
 
   close(): void {
+    for (const abandon of this.pending) {
+      // What Node reports for a connection that closes before the response.
+      abandon(Object.assign(new Error('socket hang up'), { code: 'ECONNRESET' }));
+    }
     for (const { agent } of this.places.values()) {
       agent.destroy();
     }
@@ -70,13 +94,14 @@ export class NodeTransport implements ScopedTransport {
   private open(
     { method, base, path, headers, body }: ScopedRequest,
     onResponse: (response: IncomingMessage) => void,
-  ): ClientRequest {
+  ): { readonly request: ClientRequest; readonly dialing: Socket | null } {
     try {
       const { request, host, port, prefix, authority, agent } = this.placeOf(base);
-      return request(
+      const opened = request(
         { method, host, port, path: prefix + path, headers: allHeaders(authority, headers, body), agent },
         onResponse,
       );
+      return { request: opened, dialing: agent instanceof TlsAgent ? agent.takeDialing() : null };
     } catch (error) {
       throw new NotSentError(error, true);
     }
@@ -148,7 +173,7 @@ function wholeOf(body: HttpRequest['body']): string | Uint8Array | undefined {
 /** Calls `listener` before the first byte can leave. With TLS, that is after the node's certificate was verified. */
 function onConnected(request: ClientRequest, listener: () => void): void {
   request.once('socket', (socket) => {
-    if (socket.connecting) {
+    if (socket.connecting || request.protocol === 'https:') {
       socket.prependOnceListener(request.protocol === 'https:' ? 'secureConnect' : 'connect', listener);
     } else if (!socket.destroyed) {
       listener();
@@ -206,7 +231,7 @@ const withoutServerName = { servername: '' };
 
 /** Nodes say after which time they close idle connections, and the agents close them before. Only sockets can be kept. */
 function httpAgent(connect: (() => Duplex) | undefined): HttpAgent {
-  const agent = new HttpAgent({ keepAlive: connect === undefined, ...withoutServerName });
+  const agent = new TcpAgent({ keepAlive: connect === undefined, ...withoutServerName });
   if (connect !== undefined) {
     agent.createConnection = connect;
   }
@@ -214,9 +239,9 @@ function httpAgent(connect: (() => Duplex) | undefined): HttpAgent {
 }
 
 /** An empty option counts as missing, as in Node. @throws CertificateError. */
-function httpsAgent({ ca = '', cert = '', key = '' }: TlsOptions): HttpsAgent {
+function httpsAgent({ ca = '', cert = '', key = '' }: TlsOptions): TlsAgent {
   const names = { cert: 'the TLS option "cert"', key: 'the TLS option "key"' };
   const pair = cert.length === 0 && key.length === 0 ? undefined : keyPairIn(names, { cert, key });
   const anchors = ca.length === 0 ? undefined : trustAnchorsIn('the TLS option "ca"', ca);
-  return new HttpsAgent({ keepAlive: true, ca: anchors, cert: pair?.cert, key: pair?.key });
+  return new TlsAgent({ keepAlive: true, ca: anchors, cert: pair?.cert, key: pair?.key });
 }

@@ -1,0 +1,62 @@
+import { Agent as HttpAgent } from 'node:http';
+import { Agent as HttpsAgent } from 'node:https';
+import type { RequestOptions } from 'node:https';
+import { connect } from 'node:net';
+import type { NetConnectOpts, Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { NotSentError } from './transport.js';
+
+/** The TCP socket of each connection that these agents have opened. */
+const tcpSockets = new WeakMap<Duplex, Socket>();
+
+/**
+ * Resets an established connection, which discards its unsent bytes. After an ordinary close the kernel retransmits them for minutes,
+ * so an abandoned write could arrive long after its retry.
+ *
+ * @returns False if the connection is not TCP or is closing already. Nothing was done then.
+ */
+export function resetConnection(connection: Duplex | null): boolean {
+  const tcp = connection?.writable === true ? tcpSockets.get(connection) : undefined;
+  tcp?.resetAndDestroy();
+  return tcp !== undefined;
+}
+
+export class TcpAgent extends HttpAgent {
+  override createConnection(options: RequestOptions): Duplex {
+    const tcp = connect(options as NetConnectOpts);
+    tcpSockets.set(tcp, tcp);
+    return tcp;
+  }
+}
+
+/** Opens the TCP socket itself, because a TLS socket can neither be reset nor reveal the one below it. */
+export class TlsAgent extends HttpsAgent {
+  private dialing: Socket | null = null;
+
+  /** The socket that was opened for the request just made, if any. While it connects, only destroying it with an error ends the request. */
+  takeDialing(): Socket | null {
+    const { dialing } = this;
+    this.dialing = null;
+    return dialing;
+  }
+
+  /** TLS starts only once TCP is connected: a socket replaces its handle for each address that it tries, and TLS would keep the first. */
+  override createConnection(
+    options: RequestOptions,
+    done: (error: Error | null, connection: Duplex) => void,
+  ): undefined {
+    const tcp = connect(options as NetConnectOpts);
+    const fail = done as (error: Error) => void;
+    this.dialing = tcp;
+    tcp.once('error', fail).once('connect', () => {
+      try {
+        // The base class resumes sessions, sends the server name and verifies the certificate.
+        const secure = super.createConnection({ ...options, socket: tcp } as RequestOptions) as Socket;
+        tcpSockets.set(secure, tcp.off('error', fail));
+        done(null, secure);
+      } catch (error) {
+        tcp.destroy(new NotSentError(error, true));
+      }
+    });
+  }
+}
