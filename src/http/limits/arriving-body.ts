@@ -57,10 +57,8 @@ export class ArrivingBody implements Transfer, Waiter {
   private pieces: Buffer[] = [];
   private loosePieces = 0;
   private readonly timer: NodeJS.Timeout;
-  /** The current wait, for room or for parsing. */
-  private wait: { readonly sinceMs: number; readonly timer: NodeJS.Timeout } | null = null;
-  /** The sum of the waits that have ended. */
-  private queuedMs = 0;
+  private parseTimer: NodeJS.Timeout | undefined;
+  private completedMs = 0;
 
   constructor(
     private readonly request: IncomingMessage,
@@ -74,7 +72,6 @@ export class ArrivingBody implements Transfer, Waiter {
   }
 
   admit(): void {
-    this.endWait();
     this.limits.waiting.delete(this);
     this.limits.budget.transfers.add(this);
     this.hold(this.order.bytesMax);
@@ -121,16 +118,18 @@ export class ArrivingBody implements Transfer, Waiter {
       this.refuse(noRoom);
     } else {
       this.hold(this.movedBytes);
-      this.beginWait(tooBusy);
+      this.completedMs = performance.now();
+      // Half of the time is kept for the write, whose outcome would otherwise be unknown.
+      this.parseTimer = setTimeout(this.refuse.bind(this, tooBusy), this.order.queueMs / 2).unref();
       scheduler.enqueue('parse', this.deliver);
     }
   };
 
   private readonly deliver = (): void => {
-    this.endWait();
+    clearTimeout(this.parseTimer);
     const body = new Readable();
     [...this.pieces.splice(0), null].forEach((piece) => body.push(piece));
-    this.order.onComplete(body, this.queuedMs);
+    this.order.onComplete(body, performance.now() - this.completedMs);
   };
 
   private askForRoom(): void {
@@ -141,25 +140,10 @@ export class ArrivingBody implements Transfer, Waiter {
     }
     this.request.pause();
     this.rank = this.request.socket.bytesRead > PROVEN_BYTES ? ranks.proven : ranks.request;
-    this.beginWait(noRoom);
     budget.enqueue(this);
     const [oldest] = waiting.add(this);
     if (waiting.size > Math.max(WAITING_BODIES_MIN, budget.limitBytes / PAUSED_CONNECTION_BYTES)) {
       oldest?.refuse(noRoom);
-    }
-  }
-
-  /** Half of the remaining time is kept for the write, whose outcome would otherwise be unknown. */
-  private beginWait(problem: Problem): void {
-    const limitMs = Math.max(1, (this.order.queueMs - this.queuedMs) / 2);
-    this.wait = { sinceMs: performance.now(), timer: setTimeout(this.refuse.bind(this, problem), limitMs).unref() };
-  }
-
-  private endWait(): void {
-    if (this.wait !== null) {
-      clearTimeout(this.wait.timer);
-      this.queuedMs += performance.now() - this.wait.sinceMs;
-      this.wait = null;
     }
   }
 
@@ -172,7 +156,7 @@ export class ArrivingBody implements Transfer, Waiter {
   private stopReading(): void {
     const { budget, waiting } = this.limits;
     clearTimeout(this.timer);
-    this.endWait();
+    clearTimeout(this.parseTimer);
     this.request.off('data', this.take).off('end', this.complete);
     budget.transfers.delete(this);
     if (waiting.delete(this)) {

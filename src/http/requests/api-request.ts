@@ -24,7 +24,7 @@ declare module 'fastify' {
     isMember: boolean;
     /** Its timeout unless it names one, in milliseconds. */
     readonly defaultTimeoutMs: number;
-    /** How long its body has waited for room and for parsing, in milliseconds. */
+    /** How long its body has waited for parsing, in milliseconds. */
     queuedMs: number;
     /** Undefined unless the request is logged or traced. */
     timeline?: Timeline;

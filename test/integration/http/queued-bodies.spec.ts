@@ -57,17 +57,16 @@ test.each([
   ['?timeout=2s', { parseMs: 15_000 }, 1000],
   ['', { parseMs: 15_000 }, 2500],
   ['?timeout=5m', { parseMs: 15_000 }, 10_000],
-  ['?timeout=2s', { roomMs: 14_000, parseMs: 15_000 }, 1000],
-  ['?timeout=8s', { roomMs: 2000, parseMs: 15_000 }, 5000],
+  ['?timeout=8s', { roomMs: 2000, parseMs: 15_000 }, 6000],
 ])('a large body with the query "%s" and queues that open at %j is refused after %d ms', async (query, times, ms) => {
   expect(await put(query, times)).toEqual({ status: 503, ms });
   expect(http.store.read().keyspace.get('a')).toBeUndefined();
   expect(budgets.request.usedBytes).toBe(0);
 });
 
-test('the waits of a body count towards its timeout, and its transfer does not', async () => {
-  expect(await put('?timeout=8s', { roomMs: 1000, endMs: 10_000, parseMs: 12_000 })).toMatchObject({ status: 200 });
-  expect(http.raft.lastTimeoutMs).toBe(5000);
+test('the wait for parsing counts towards the timeout, and the transfer with its wait for room does not', async () => {
+  expect(await put('?timeout=8s', { roomMs: 9000, endMs: 10_000, parseMs: 12_000 })).toMatchObject({ status: 200 });
+  expect(http.raft.lastTimeoutMs).toBe(6000);
 });
 
 test('a read waits for room for its response as long as its own timeout', async () => {
