@@ -201,3 +201,10 @@ describe.each(['real', 'fake'])('after skip() with %s timers', (timers) => {
     expect(copy.ageMs).toBeLessThan(hourMs);
   });
 });
+
+it('a write in progress does not expire by a skip', async () => {
+  server = await startTestServer();
+  const store = connect();
+  await Promise.all([store.put('a', 1), server.skip(hourMs)]);
+  expect(await store.get('a')).toBe(1);
+});
