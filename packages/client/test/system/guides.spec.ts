@@ -127,6 +127,10 @@ it.each([
   expect((await node.json(`/key/${key}`)).body).toEqual({ [key]: 10 });
 });
 
+itWithCurl('the example of docs/reference/api.md writes with an expiry', async () => {
+  expect(await shell(commandsOf('docs/reference/api.md', 'Late requests').join('\n'))).toContain('"revision":');
+});
+
 itWithCurl('the schema of docs/reference/api.md refuses its example', async () => {
   expect(await shell(commandsOf('docs/reference/api.md', 'Schemas').join('\n'))).toContain('"rule":"maximum"');
 });
