@@ -101,8 +101,7 @@ export class Retries {
     if (failed.happened !== 'no') {
       deadline.noteUncertain(failed.effectiveFromMs);
     }
-    const hasExpired = error.code === 'EXPIRY_REJECTED' && this.expiry?.isFixed === true;
-    if (failed.next === 'stop' || hasExpired || this.call.signal?.aborted === true) {
+    if (this.isFinal(failed)) {
       return null;
     }
     if (this.yieldsTo(error)) {
@@ -122,6 +121,11 @@ export class Retries {
       this.askToForward();
     }
     return pauseMs;
+  }
+
+  private isFinal({ error, next }: Verdict): boolean {
+    const hasExpired = error.code === 'EXPIRY_REJECTED' && this.expiry?.isFixed === true;
+    return next === 'stop' || hasExpired || this.call.signal?.aborted === true;
   }
 
   /** A write keeps its idempotency key where it can: a proxy may have given the same attempt to another node, which applies it. */

@@ -112,7 +112,8 @@ it('continues a lock wait for the time that is left, over several rotations', as
   await expect(
     admin.lock('w', { ttl: '1h' }, () => waiter.lock('w', { waitMs: 60_000 }, () => 0)),
   ).rejects.toMatchObject({ code: 'LOCKED' });
-  expect(waitsMs).toEqual([20_000, 1, 1, 1]);
+  // The rotations take minutes, so the first attempt with a valid token only gets the log time.
+  expect(waitsMs).toEqual([20_000, 1, 1, 1, 1]);
 });
 
 it('does not rely on a read of the token that began before its refusal', async () => {

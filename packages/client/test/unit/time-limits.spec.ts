@@ -210,8 +210,19 @@ describe('transfers', () => {
     expect(await outcomeAfter(16_000, client.metrics())).toMatchObject({ code: 'UNREACHABLE' });
   });
 
+  /** The requests for the log time are neither scripted nor counted. */
+  function restoringClient(respond: Parameters<typeof scriptedClient>[0]) {
+    const sent: Sent[] = [];
+    const { client } = scriptedClient((request) =>
+      request.headers['raftdb-expiry'] === '0'
+        ? problem(409, 'EXPIRY_REJECTED', { logTimeMs: 0, scope: 'c', retentionMs: 600_000 })
+        : respond(request, sent.push(request)),
+    );
+    return { client, sent };
+  }
+
   it('sends a restore again after a node that is silent also to a probe', async () => {
-    const { client, sent } = scriptedClient((request, number) =>
+    const { client, sent } = restoringClient((request, number) =>
       number <= 2 ? silence(request) : Response.json({ keys: 1 }),
     );
     expect(await outcomeAfter(10_000, client.restore(backup))).toEqual({ keys: 1 });
@@ -220,7 +231,7 @@ describe('transfers', () => {
 
   it('waits for a busy node beyond the timeout, and sends the restore again if it breaks then', async () => {
     let restores = 0;
-    const { client } = scriptedClient(async ({ path }) => {
+    const { client } = restoringClient(async ({ path }) => {
       if (path === '/restore' && (restores += 1) === 1) {
         await pause(240_000);
         throw new Error('the connection was reset');
@@ -235,7 +246,7 @@ describe('transfers', () => {
     const open = jest.fn((): never => {
       throw cause;
     });
-    const { client } = scriptedClient(() => Response.json({}));
+    const { client } = restoringClient(() => Response.json({}));
     expect(await outcomeAfter(20_000, client.restore(open))).toMatchObject({ cause, mayHaveHappened: false });
     expect(open).toHaveBeenCalledTimes(1);
   });
@@ -249,7 +260,7 @@ describe('transfers', () => {
         await pause(1000);
       }
     }
-    const { client, sent } = scriptedClient(({ path }) => new Response('', { status: path === '/livez' ? 200 : 502 }));
+    const { client, sent } = restoringClient(({ path }) => new Response('', { status: path === '/livez' ? 200 : 502 }));
     expect(await outcomeAfter(700_000, client.restore(slowerEachTime))).toMatchObject({ mayHaveHappened: true });
     expect([uploads, sent.filter(({ path }) => path === '/restore').length]).toEqual([2, 1]);
   });

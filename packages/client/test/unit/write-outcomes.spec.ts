@@ -69,7 +69,11 @@ it('retries no longer than the idempotency record lasts, whatever the timeout, a
   const { client, sent } = scriptedClient(gatewayTimeout, { timeoutMs: Infinity });
   expect(await outcomeAfter(3_600_000, client.put('a', 1))).toMatchObject({ mayHaveHappened: true });
   const [first, last] = [sent[0], sent.at(-1)];
-  expect(first?.headers).toEqual({ 'idempotency-key': expect.any(String), 'idempotency-retention': '600s' });
+  expect(first?.headers).toEqual({
+    'idempotency-key': expect.any(String),
+    'idempotency-retention': '600s',
+    'raftdb-expiry': '0',
+  });
   expect(last?.headers['idempotency-age']).toMatch(/^5(69|70)s$/);
 });
 
