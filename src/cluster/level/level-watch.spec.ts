@@ -125,5 +125,13 @@ test('the level never exceeds what the leader itself reads', async () => {
 });
 
 test('each level names the first release that reads it', () => {
-  expect([0, 1, 4, 5, 6, 7].map(versionOfLevel)).toEqual(['0.1.0', '0.2.0', '0.2.0', '0.3.0', '0.4.0', '0.5.0']);
+  expect([0, 1, 4, 5, 6, 7, 8].map(versionOfLevel)).toEqual([
+    '0.1.0',
+    '0.2.0',
+    '0.2.0',
+    '0.3.0',
+    '0.4.0',
+    '0.5.0',
+    '0.6.0',
+  ]);
 });

@@ -17,6 +17,7 @@ interface Reply {
 interface Member {
   readonly address: string;
   readonly requests: { method: string; url: string; body: unknown }[];
+  readonly expiries: unknown[];
 }
 
 const self = { id: 'node02', instanceId: 'i2', httpAddr: 'two.test:8091', raftAddr: 'two.test:8089' };
@@ -25,10 +26,12 @@ const servers: Server[] = [];
 
 async function member(...replies: readonly Reply[]): Promise<Member> {
   const requests: Member['requests'] = [];
+  const expiries: unknown[] = [];
   const server = createServer((request, response) => {
     void readBody(request).then((body) => {
       const reply = replies[Math.min(requests.length, replies.length - 1)] ?? { status: 500 };
       requests.push({ method: request.method ?? '', url: request.url ?? '', body: JSON.parse(body) });
+      expiries.push(request.headers['raftdb-expiry']);
       response.writeHead(reply.status, reply.location === undefined ? {} : { location: reply.location });
       response.end(typeof reply.body === 'string' ? reply.body : JSON.stringify(reply.body ?? null));
     });
@@ -37,7 +40,7 @@ async function member(...replies: readonly Reply[]): Promise<Member> {
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
   const address = server.address();
-  return { address: `127.0.0.1:${typeof address === 'object' ? (address?.port ?? 0) : 0}`, requests };
+  return { address: `127.0.0.1:${typeof address === 'object' ? (address?.port ?? 0) : 0}`, requests, expiries };
 }
 
 async function readBody(request: IncomingMessage): Promise<string> {
@@ -168,4 +171,11 @@ describe('joining', () => {
     stop.abort(new Error('stopping'));
     await expect(result).rejects.toThrow('stopping');
   });
+});
+
+test('the request of a new node expires with its attempt', async () => {
+  const time = { logTimeMs: 5000, scope: 'c1/7', retentionMs: 600_000 };
+  const target = await member({ status: 409, body: { code: 'EXPIRY_REJECTED', detail: '', ...time } }, joined);
+  const { result, lines } = start(target.address);
+  expect([await result, target.expiries, lines]).toEqual([{ clusterId: 'c1' }, ['0', '15000@c1/7'], []]);
 });

@@ -146,3 +146,12 @@ test('a late retry neither undoes a newer change nor reports success', async () 
   expect((await send('POST', '/token', newToken)).json()).toMatchObject(refused);
   expect(node.http.store.peek().auth.tokens.size).toBe(1);
 });
+
+test('concurrent changes succeed, although each replaces the other at once', async () => {
+  node = await TokenNode.start();
+  const { id } = await create();
+  const changes = ['a/', 'b/'].map((prefix) => send('PATCH', `/token/${id}`, { rules: [{ access: 'read', prefix }] }));
+  const switches = [false, true].map((required) => send('PUT', '/rights', { required }));
+  const responses = await Promise.all([...changes, ...switches]);
+  expect(responses.map(({ statusCode }) => statusCode)).toEqual([200, 200, 200, 200]);
+});

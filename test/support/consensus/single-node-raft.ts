@@ -60,6 +60,7 @@ export class SingleNodeRaft implements Pick<
   logBytes = 0;
   sizes: StorageSizes = { usedBytes: 4096, freeBytes: 1_000_000 };
   leaderId: string | null;
+  leaderTime: RaftService['leaderTime'] = null;
   configuration: Configuration;
   /** Thrown instead of the next answer, once. */
   failWith: Error | null = null;

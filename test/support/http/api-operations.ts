@@ -2,7 +2,7 @@ import { makeDocument } from '../../../src/http/openapi/openapi.js';
 import type { HttpHarness } from './http-harness.js';
 
 /** Method and path of every operation in the OpenAPI document. */
-export function operations(http: HttpHarness): (readonly [string, string])[] {
+export function operations(http: Pick<HttpHarness, 'app'>): (readonly [string, string])[] {
   return Object.entries(makeDocument(http.app).paths).flatMap(([path, item]) =>
     ['get', 'head', 'put', 'post', 'delete', 'patch']
       .filter((method) => method in item)

@@ -25,7 +25,7 @@ const configuration = fc
   .uniqueArray(member, { selector: ({ id }) => id, maxLength: 5 })
   .map((members) => new Configuration(members));
 
-const change: fc.Arbitrary<MembershipChange> = fc.oneof(
+const plainChange: fc.Arbitrary<MembershipChange> = fc.oneof(
   fc.record({
     kind: fc.constant('join' as const),
     member: fc.record({
@@ -39,6 +39,13 @@ const change: fc.Arbitrary<MembershipChange> = fc.oneof(
   }),
   fc.record({ kind: fc.constant('promote' as const), id: name, instanceId: instance }),
   fc.record({ kind: fc.constant('remove' as const), id: name }),
+);
+
+const change: fc.Arbitrary<MembershipChange> = fc.oneof(
+  plainChange,
+  fc
+    .tuple(plainChange, fc.record({ unchangedSince: fc.maxSafeNat(), expiresMs: fc.maxSafeNat() }))
+    .map(([plain, condition]) => ({ ...plain, condition })),
 );
 
 const envelope = { from: name, fromInstance: name, to: name };
@@ -207,6 +214,7 @@ export const arbitraryMessages: Record<PeerMessage['type'], fc.Arbitrary<PeerMes
           'unknownMember' as const,
           'lastVoter' as const,
           'quorumAtRisk' as const,
+          'outdated' as const,
         ),
       }),
       { maxLength: 5 },

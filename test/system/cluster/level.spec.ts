@@ -42,7 +42,7 @@ it('a node that reads no level is not let in, and learns which version it needs'
     node?.json('/join', { method: 'POST', body: JSON.stringify(joiner), headers });
   expect(await join({})).toMatchObject({
     status: 400,
-    body: { code: 'INVALID_PARAMETER', detail: expect.stringContaining('raftdb 0.5.0 or later') as unknown },
+    body: { code: 'INVALID_PARAMETER', detail: expect.stringContaining('raftdb 0.6.0 or later') as unknown },
   });
   expect(await join({ 'raftdb-level': 'x' })).toMatchObject({ status: 400 });
   expect(await join({ 'raftdb-level': String(levelMax) })).toMatchObject({ status: 200 });

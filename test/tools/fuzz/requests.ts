@@ -54,6 +54,7 @@ const headerNames = [
   'if-none-match',
   'idempotency-key',
   'idempotency-retention',
+  'raftdb-expiry',
   'last-event-id',
   'x-request-id',
 ];
