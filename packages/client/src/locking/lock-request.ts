@@ -78,6 +78,7 @@ export class LockRequest {
       path,
       body,
       idempotencyKey,
+      isCanceledOnFailure: true,
       waitMs,
       onFailure,
       prepare,

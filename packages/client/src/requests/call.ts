@@ -28,6 +28,8 @@ export interface Call extends Omit<CallOptions, 'signal'> {
   readonly usesNodeRetention?: boolean;
   /** It changes the cluster itself, so its expiry must name the current members or leader, which only a rejection tells. */
   readonly hasOwnScope?: boolean;
+  /** A lock request that its caller cancels after a failure, so that no earlier attempt keeps the lock. */
+  readonly isCanceledOnFailure?: boolean;
   /** Whether to retry after an attempt that may have happened. Default: only with an idempotency key. */
   readonly isRepeatable?: boolean;
   /** Default: `calls`. */

@@ -49,15 +49,13 @@ export class Expiry {
   private offered: Sample | null = null;
   /** Null if the call has a scope of its own. */
   private readonly clock: LogClock | null;
-  private readonly isUpload: boolean;
 
   constructor(
-    { hasOwnScope, body }: Call,
+    private readonly call: Call,
     clock: LogClock,
     private readonly deadline: Deadline,
   ) {
-    this.clock = hasOwnScope === true ? null : clock;
-    this.isUpload = typeof body === 'function';
+    this.clock = call.hasOwnScope === true ? null : clock;
   }
 
   /** The header for an attempt that starts now. */
@@ -83,10 +81,13 @@ export class Expiry {
 
   /** The retention counts from the sample itself, because a new leader may resume from there. */
   private textFrom({ time, sentMs }: Sample, nowMs: number): string {
-    const { deadline } = this;
-    const endMs = nowMs + deadline.limitsAt(nowMs).wholeMs + driftMs;
+    const { call, deadline } = this;
     // An upload does not count towards the timeout, so its retry can begin minutes later.
-    const afterMs = this.isUpload ? defaultRetentionMs : Math.min(endMs - sentMs, deadline.retentionMs);
-    return expiryText(time, Math.min(afterMs, time.retentionMs));
+    const isUpload = typeof call.body === 'function';
+    const endMs = isUpload ? Infinity : nowMs + deadline.limitsAt(nowMs).wholeMs + driftMs;
+    const retentionMs = Math.min(time.retentionMs, isUpload ? defaultRetentionMs : deadline.retentionMs);
+    // A lost request for the time may have left a record, just before the level rose.
+    const recordAgeMs = call.idempotencyKey === undefined ? 0 : deadline.uncertainMs;
+    return expiryText(time, Math.min(endMs - sentMs, Math.max(0, retentionMs - recordAgeMs)));
   }
 }

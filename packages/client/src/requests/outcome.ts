@@ -8,7 +8,7 @@ import type { Verdict } from './verdict.js';
 const decisiveCodes: readonly ErrorCode[] = ['CONDITION_FAILED', 'LOCKED', 'LOCK_LOST', 'LEASE_NOT_FOUND'];
 
 /** The error of a call that has given up, from the verdicts of all its attempts. */
-export function outcomeOf({ idempotencyKey }: Call, verdicts: readonly Verdict[]): RaftdbError {
+export function outcomeOf({ idempotencyKey, isCanceledOnFailure }: Call, verdicts: readonly Verdict[]): RaftdbError {
   // A node that redirects has not failed, and a refused token was replaced if another attempt has followed.
   const errors = verdicts
     .map(({ error }) => error)
@@ -20,6 +20,9 @@ export function outcomeOf({ idempotencyKey }: Call, verdicts: readonly Verdict[]
   // The last attempt may have had no time left. What a node has said tells more, and so does what the network said.
   const telling = errors.findLast(({ status }) => status !== null) ?? errors.findLast((error) => !isTimeout(error));
   const error = last.next === 'stop' ? last.error : (telling ?? last.error);
+  if (error.code === 'LOCKED' && isCanceledOnFailure !== true && mayHaveHappened(verdicts)) {
+    return asUncertain(error, 'An earlier attempt got no response, and may still acquire it.');
+  }
   // Another cluster, which names itself, knows nothing of the earlier attempts.
   const isDecisive =
     idempotencyKey !== undefined && decisiveCodes.includes(error.code) && !('clusterId' in error.details);
@@ -42,9 +45,14 @@ export function abortOutcomeOf(reason: unknown, verdicts: readonly Pick<Verdict,
   if (!(reason instanceof RaftdbError) || reason.mayHaveHappened || !mayHaveHappened(verdicts)) {
     return reason;
   }
-  const { message, code, status, requestId, details } = reason;
-  const facts = { code, status, requestId, details, mayHaveHappened: true, cause: reason };
-  return new RaftdbError(`${message} The write was in progress and may have happened.`, facts);
+  return asUncertain(reason, 'The write was in progress and may have happened.');
+}
+
+/** Keeps the code, on which programs branch. */
+function asUncertain(error: RaftdbError, explanation: string): RaftdbError {
+  const { message, code, status, requestId, details } = error;
+  const facts = { code, status, requestId, details, mayHaveHappened: true, cause: error };
+  return new RaftdbError(`${message} ${explanation}`, facts);
 }
 
 function mayHaveHappened(verdicts: readonly Pick<Verdict, 'happened'>[]): boolean {

@@ -4,7 +4,7 @@ import type { Lane } from './pool.js';
 import type { Requester } from './requester.js';
 
 export interface RetryOptions extends CallOptions {
-  /** Makes repeated calls take effect once, also from other processes, for the nodes' `--idempotency-retention-ms`. */
+  /** Makes repeated calls take effect once, also from other processes, if all reach the cluster within its `--idempotency-retention-ms`. */
   readonly idempotencyKey?: string | undefined;
 }
 

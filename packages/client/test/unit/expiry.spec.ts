@@ -53,6 +53,24 @@ it('succeeds although its request for the time was lost', async () => {
   expect(await outcomeAfter(7000, client.put('a', 1))).toEqual({ revision: 1 });
 });
 
+it('stays within the record that a lost request for the time may have left below level 8', async () => {
+  const { client, expiries } = clientOf([silence, rejected(6000, { retentionMs: 60_000 }), written()], {
+    endpoints: '127.0.0.1,127.0.0.2',
+    timeoutMs: 120_000,
+  });
+  await outcomeAfter(7000, client.put('a', 1));
+  expect(expiries()).toEqual(['0', '0', '60000@c']);
+});
+
+it('says that an earlier attempt of a plain lock request may still get the lock', async () => {
+  const { client } = clientOf([rejected(0), silence, () => problem(409, 'LOCKED')]);
+  const acquire = () => outcomeAfter(7000, client.request('POST', '/lock/l', { body: { ttl: '10m' } }));
+  expect([await acquire(), await acquire()]).toMatchObject([
+    { code: 'LOCKED', mayHaveHappened: true },
+    { code: 'LOCKED', mayHaveHappened: false },
+  ]);
+});
+
 it('follows a jump of the time and a new epoch while nothing can have happened', async () => {
   const { client, expiries } = clientOf([rejected(0), written(), rejected(900_000, { scope: 'c.2' }), written()]);
   await client.put('a', 1);
