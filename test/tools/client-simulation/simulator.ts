@@ -27,7 +27,11 @@ const noticeMs = 5000;
 /** A program that has not exited after this time hangs. */
 const exitMsMax = 90_000;
 
+/** A request takes effect within this time after its arrival. */
+const serveMsMax = 5000;
+
 const signalReadIntervalMs = 100;
+const idleIntervalMs = 10_000;
 
 export interface RunOptions {
   readonly defect?: Defect | undefined;
@@ -96,14 +100,17 @@ async function simulate(world: World): Promise<void> {
   }
   await deposeLeader(world);
   await exitAll(world, faults);
+  world.phase = 'idle';
+  await clock.sleep(world.lateRequests.lastArrivalMs + serveMsMax - clock.nowMs);
   world.writes.finish();
   await world.cluster.stop();
 }
 
 /** Looks for overdue calls and reads the holders' signals. Resolves only if the defect was detected, since the rest of that run would show nothing more. */
-async function monitor({ clock, locks, calls, report }: World, defect: Defect | undefined): Promise<void> {
+async function monitor(world: World, defect: Defect | undefined): Promise<void> {
+  const { clock, locks, calls, report } = world;
   while (defect === undefined || !report.hasViolated(defect.check)) {
-    await clock.sleep(signalReadIntervalMs);
+    await clock.sleep(world.phase === 'idle' ? idleIntervalMs : signalReadIntervalMs);
     calls.findOverdue();
     locks.readSignals();
   }

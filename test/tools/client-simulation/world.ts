@@ -10,6 +10,7 @@ import type { Workload } from './workload.js';
 import { Cluster } from './world/cluster.js';
 import type { Served } from './world/connection.js';
 import type { Dice } from './world/dice.js';
+import { LateRequests } from './world/late-requests.js';
 import { Server } from './world/server.js';
 import type { ServerRequest } from './world/server.js';
 import { tokenNames, Tokens } from './world/tokens.js';
@@ -22,6 +23,7 @@ export class World {
   /** All clusters so far. The last one has the address. */
   readonly clusters: Cluster[] = [];
   readonly tokens = new Tokens();
+  readonly lateRequests = new LateRequests(this);
   readonly locks = new LockCheck(this);
   readonly writes = new WriteCheck(this);
   readonly reads = new ReadCheck(this);
@@ -32,8 +34,8 @@ export class World {
   resetMs = -Infinity;
   /** The probability that a fault hits a request outside an outage. */
   noise = 0;
-  /** `calm`: the faults have stopped. `quiet`: programs start no further writes, locks or jobs. */
-  phase: 'faults' | 'calm' | 'quiet' = 'faults';
+  /** `calm`: the faults have stopped. `quiet`: programs start no further writes, locks or jobs. `idle`: they have exited. */
+  phase: 'faults' | 'calm' | 'quiet' | 'idle' = 'faults';
   /** The rate limit of each token; 0: none. */
   readonly requestsPerSecond: number;
 

@@ -18,7 +18,7 @@ export const requestFaults = [
 
 export type RequestFault = (typeof requestFaults)[number];
 
-/** Below the 30 seconds by which an idempotency record outlasts the last attempt. */
+/** Of a response or a close. `LateRequests` delays requests for longer. */
 export const delayMsMax = 25_000;
 
 export const latencyMsMax = 20;
@@ -50,7 +50,7 @@ export class Connection {
 
   /** @param lagMs - Delays the response of the cluster. */
   start(fault: Exclude<RequestFault, 'refuseConnection'> | null, lagMs: number): void {
-    const { dice } = this.world;
+    const { dice, lateRequests } = this.world;
     switch (fault) {
       case 'dropRequest':
         return;
@@ -61,11 +61,11 @@ export class Connection {
         this.respondAsProxy(dice.pick([401, 403, 404, 404, 408, 429, 502, 503]));
         return;
       case 'duplicateRequest':
-        this.world.clock.after(dice.scale(1, delayMsMax), () => this.serve(null));
+        this.world.clock.after(lateRequests.delay(this.request, 1), () => this.serve(null));
         break;
       default:
     }
-    const delayMs = fault === 'delayRequest' ? dice.scale(100, delayMsMax) : dice.range(1, latencyMsMax);
+    const delayMs = fault === 'delayRequest' ? lateRequests.delay(this.request, 100) : dice.range(1, latencyMsMax);
     this.requestArrivalMs = this.world.clock.nowMs + delayMs;
     this.world.clock.after(delayMs, () => {
       this.closeAtServer = this.serve(this.relay(fault, lagMs));
