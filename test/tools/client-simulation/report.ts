@@ -9,9 +9,10 @@ export type Check =
   | 'delivery'
   | 'cleanup'
   | 'at-most-once'
+  | 'one-cluster'
   | 'outcome'
   | 'abort'
-  | 'retention'
+  | 'expiry'
   | 'timeout'
   | 'freshness'
   | 'copy'
@@ -63,6 +64,7 @@ export const situations = [
   'writeSentAgainAfterEffect',
   'writeFailedWithoutEffect',
   'writeUnclearWithEffect',
+  'writeAppliedAfterTimeout',
   'writeRefusedAtFullStore',
   'writeForbidden',
   'batchOfReads',

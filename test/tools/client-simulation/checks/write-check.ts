@@ -1,16 +1,26 @@
 import type { Change, Deleted } from '../../../../src/api/answers.js';
+import type { Program } from '../program/program.js';
 import type { World } from '../world.js';
-import { delayMsMax } from '../world/connection.js';
 import type { Served } from '../world/connection.js';
 import { isBatch, operationsIn, statusOf } from '../world/operations.js';
 import type { Operation } from '../world/operations.js';
+import { tickMs } from '../world/server.js';
 import type { ServerRequest } from '../world/server.js';
+import { driftMax } from '../world/simulated-process.js';
 
 /** The store does not remember these refusals under the idempotency key. */
 const forgottenStatuses = [401, 403, 429, 503, 507];
 
+/** A write expires this long after the end of its timeout. */
+const graceMs = 1000;
+
+/** A client estimates the log time from a response that is at most so old. */
+const sampleAgeMsMax = 30_000 / (1 - driftMax);
+
 export interface Caller {
-  readonly name: string;
+  readonly program: Program;
+  /** Undefined: that of the program. */
+  readonly timeoutMs: number | undefined;
   /** Whether the call was aborted or its lock has expired. */
   readonly isRevoked?: () => boolean;
 }
@@ -23,7 +33,8 @@ interface Write {
   readonly effects: number[];
   /** With the status of this write, if they are of a batch. */
   readonly responses: Served[];
-  firstEffectMs: number;
+  readonly startedMs: number;
+  lastSentMs: number;
   wasBatched: boolean;
   outcome: 'pending' | 'unknown' | 'happened' | 'notHappened';
   code: string;
@@ -52,14 +63,11 @@ export class WriteCheck {
 
   onSent(request: ServerRequest): void {
     const { report, clock } = this.world;
-    const retentionMs = 1000 * parseInt(request.headers['idempotency-retention'] ?? '');
     for (const [write] of this.writesIn(request)) {
       if (write.outcome !== 'pending' || write.caller.isRevoked?.() === true) {
         report.violate('abort', `${nameOf(write)} was sent after its end, its abort or the expiry of its lock`);
       }
-      if (clock.nowMs + delayMsMax > write.firstEffectMs + retentionMs) {
-        report.violate('retention', `a retry of ${nameOf(write)} can arrive after its idempotency record has expired`);
-      }
+      write.lastSentMs = clock.nowMs;
       if (write.wasBatched && !isBatch(request)) {
         report.count('batchedWriteSentAlone');
       }
@@ -74,9 +82,11 @@ export class WriteCheck {
     }
     if (write.effects.includes(generation)) {
       this.world.report.violate('at-most-once', `${nameOf(write)} took effect twice`);
+    } else if (write.effects.some((earlier) => !isByDuplicate(write, earlier))) {
+      this.world.report.violate('one-cluster', `${nameOf(write)} took effect again in a rebuilt cluster`);
     }
     write.effects.push(generation);
-    write.firstEffectMs = Math.min(write.firstEffectMs, this.world.clock.nowMs);
+    this.requireUnexpired(write);
   }
 
   onServed(served: Served): void {
@@ -96,7 +106,7 @@ export class WriteCheck {
       if (outcome === 'happened' && effects.length === 0) {
         report.violate('outcome', `${nameOf(write)} succeeded without taking effect`);
       }
-      if (outcome === 'notHappened' && effects.some((generation) => isKnowable(write, generation))) {
+      if (outcome === 'notHappened' && effects.some((generation) => !isByDuplicate(write, generation))) {
         const claim = code === '' ? 'deleted 0' : `${code} and mayHaveHappened false`;
         report.violate('outcome', `${nameOf(write)} took effect, but ended with ${claim}`);
       }
@@ -106,8 +116,8 @@ export class WriteCheck {
 
   /** @param send - Resolves with whether the store has changed. */
   private async run(given: Pick<Write, 'id' | 'caller' | 'isDelete'>, send: () => Promise<boolean>): Promise<void> {
-    const { report, client } = this.world;
-    const unsent = { effects: [], responses: [], firstEffectMs: Infinity, wasBatched: false };
+    const { report, client, clock } = this.world;
+    const unsent = { effects: [], responses: [], startedMs: clock.nowMs, lastSentMs: 0, wasBatched: false };
     const write: Write = { ...given, ...unsent, outcome: 'pending', code: '' };
     this.writes.set(write.id, write);
     try {
@@ -118,7 +128,25 @@ export class WriteCheck {
       write.code = isKnown ? error.code : '';
       throw error;
     } finally {
-      report.trace(`${write.caller.name} ${write.id}: ${write.outcome} ${write.code}`);
+      report.trace(`${write.caller.program.name} ${write.id}: ${write.outcome} ${write.code}`);
+    }
+  }
+
+  /** The limit follows from the call and the network, so a wrong header cannot move it. */
+  private requireUnexpired(write: Write): void {
+    const { clock, report } = this.world;
+    const { program, timeoutMs = program.timeoutMs } = write.caller;
+    const overdueMs = clock.nowMs - write.startedMs - timeoutMs;
+    if (overdueMs <= 0) {
+      return;
+    }
+    report.count('writeAppliedAfterTimeout');
+    const limitMs = graceMs + Math.ceil(driftMax * sampleAgeMsMax) + sampleDelayMsOf(write) + tickMs;
+    if (overdueMs > limitMs) {
+      report.violate(
+        'expiry',
+        `${nameOf(write)} took effect ${overdueMs} ms after its timeout; the limit is ${limitMs} ms`,
+      );
     }
   }
 
@@ -152,19 +180,23 @@ export class WriteCheck {
 }
 
 function nameOf({ id, caller, isDelete }: Write): string {
-  return `${isDelete ? 'the delete of ' : ''}${id} of ${caller.name}`;
+  return `${isDelete ? 'the delete of ' : ''}${id} of ${caller.program.name}`;
 }
 
-/** Whether the client could have known of an effect in this cluster: see the bounds in README.md. */
-function isKnowable({ responses, isDelete }: Write, generation: number): boolean {
-  const own = responses.filter(({ isDuplicate }) => !isDuplicate);
-  const decisiveStatuses = isDelete ? [200, 412] : [412];
-  const isDecidedElsewhere = own.some(
-    (response) => response.generation !== generation && decisiveStatuses.includes(response.status),
+/** The longest delay of a request from whose response an attempt can have estimated the log time. */
+function sampleDelayMsOf({ caller, startedMs, lastSentMs }: Write): number {
+  return caller.program.transport
+    .exchangesSince(startedMs - sampleAgeMsMax)
+    .filter(({ request, sentMs, status }) => request.method !== 'GET' && sentMs < lastSentMs && status !== null)
+    .reduce((longestMs, { connection }) => Math.max(longestMs, connection.requestDelayMs), 0);
+}
+
+/** Whether the effect in this cluster is that of a duplicate whose original was refused: see the bounds in README.md. */
+function isByDuplicate({ responses }: Write, generation: number): boolean {
+  const successes = responses.filter((response) => response.generation === generation && response.status < 300);
+  const refusals = responses.filter(({ isDuplicate, status }) => !isDuplicate && forgottenStatuses.includes(status));
+  return (
+    successes.every(({ isDuplicate }) => isDuplicate) &&
+    refusals.some(({ request }) => request === successes[0]?.request)
   );
-  const isByDuplicate =
-    responses.some(({ isDuplicate, status }) => isDuplicate && status < 300) &&
-    own.some(({ status }) => forgottenStatuses.includes(status)) &&
-    own.every(({ status }) => status >= 300);
-  return !isDecidedElsewhere && !isByDuplicate;
 }

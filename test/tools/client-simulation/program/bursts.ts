@@ -105,12 +105,12 @@ function deleteOnce(shared: Burst, options: CallOptions): Promise<void> {
   return writes.trackDelete(callerOf(shared, options), key, () => writer.delete(key, { ...options, ifRevision }));
 }
 
-function callerOf({ program, held }: Burst, { signal }: CallOptions): Caller {
+function callerOf({ program, held }: Burst, { signal, timeoutMs }: CallOptions): Caller {
   const { locks, client } = program.world;
   // The signal of a lock also aborts at `close()`, after which its work may still write.
   const isLost = (lock: HeldLock): boolean =>
     locks.hasExpired(lock) || (lock.signal.aborted && client.hasCode(lock.signal.reason, 'LOCK_LOST'));
-  return { name: program.name, isRevoked: () => signal?.aborted === true || (held !== null && isLost(held)) };
+  return { program, timeoutMs, isRevoked: () => signal?.aborted === true || (held !== null && isLost(held)) };
 }
 
 function hotKey({ world }: Program): string {

@@ -28,7 +28,8 @@ export function startWriting(program: Program): void {
 export function write(program: Program, writer: Writer, options: CallOptions = {}): Promise<void> {
   const { dice, writes } = program.world;
   const key = `${dataPrefix}${dice.scale(1, keyCount)}`;
-  return writes.track({ name: program.name, isRevoked: () => options.signal?.aborted === true }, (value) =>
+  const caller = { program, timeoutMs: options.timeoutMs, isRevoked: () => options.signal?.aborted === true };
+  return writes.track(caller, (value) =>
     dice.pick([
       () => writer.put(key, value, options),
       () => writer.put(key, value, options),
@@ -39,16 +40,17 @@ export function write(program: Program, writer: Writer, options: CallOptions = {
 }
 
 async function writeAlone(program: Program): Promise<void> {
-  const { world, client, name } = program;
+  const { world, client } = program;
   const { dice } = world;
   const options = {
     signal: program.signal(dice.chance(0.1) ? dice.scale(5, 5000) : undefined),
     timeoutMs: dice.chance(0.2) ? dice.scale(100, 30_000) : undefined,
   };
   const key = `${dataPrefix}${dice.range(1, keyCount)}`;
+  const caller = { program, timeoutMs: options.timeoutMs };
   await dice.pick([
     () => client.delete(key, options),
-    () => world.writes.track({ name }, (value) => client.put(key, value, { ...options, ifMissing: true })),
+    () => world.writes.track(caller, (value) => client.put(key, value, { ...options, ifMissing: true })),
     ...Array.from({ length: 5 }, () => () => write(program, client, options)),
   ])();
 }

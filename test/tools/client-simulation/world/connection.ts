@@ -26,6 +26,7 @@ export const latencyMsMax = 20;
 /** A request to which a cluster has responded, whether or not the response arrives. */
 export interface Served {
   readonly sender: string;
+  /** As it was sent. A duplicate has the same object. */
   readonly request: ServerRequest;
   readonly generation: number;
   readonly isDuplicate: boolean;
@@ -35,6 +36,8 @@ export interface Served {
 
 /** The way of one request to the cluster and of its response back. Bytes keep their order, as in TCP. */
 export class Connection {
+  /** How long the request takes to reach the cluster. */
+  requestDelayMs = 0;
   /** When the latest bytes reach the client. */
   private arrivalMs = 0;
   private requestArrivalMs = 0;
@@ -66,6 +69,7 @@ export class Connection {
       default:
     }
     const delayMs = fault === 'delayRequest' ? lateRequests.delay(this.request, 100) : dice.range(1, latencyMsMax);
+    this.requestDelayMs = delayMs;
     this.requestArrivalMs = this.world.clock.nowMs + delayMs;
     this.world.clock.after(delayMs, () => {
       this.closeAtServer = this.serve(this.relay(fault, lagMs));
@@ -106,7 +110,12 @@ export class Connection {
     }
     const authorization = tokens.authorizationAt(cluster, this.from.tokenName, this.request);
     const request = { ...this.request, headers: { ...this.request.headers, authorization } };
-    const served = { ...this.from, request, generation: cluster.generation, isDuplicate: receiver === null };
+    const served = {
+      ...this.from,
+      request: this.request,
+      generation: cluster.generation,
+      isDuplicate: receiver === null,
+    };
     let [status, body] = [0, ''];
     const close = cluster.server.send(request, {
       head: (given, headers) => {

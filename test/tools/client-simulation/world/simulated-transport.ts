@@ -12,6 +12,8 @@ import type { SimulatedProcess } from './simulated-process.js';
 /** A request and its response, as the process saw them. */
 export interface Exchange {
   readonly request: ServerRequest;
+  readonly connection: Connection;
+  readonly sentMs: number;
   /** By how much a slow store delays the response. */
   readonly lagMs: number;
   /** Whether any other fault has hit it. */
@@ -24,7 +26,6 @@ export interface Exchange {
 
 interface Socket extends Exchange {
   readonly label: string;
-  readonly connection: Connection;
   readonly fail: (error: Error) => void;
 }
 
@@ -153,9 +154,9 @@ export class SimulatedTransport implements Transport {
     }
   }
 
-  private add(opened: Omit<Socket, 'lagMs' | 'status' | 'endedMs'>): Socket {
+  private add(opened: Omit<Socket, 'sentMs' | 'lagMs' | 'status' | 'endedMs'>): Socket {
     const lagMs = this.slowness?.[opened.request.method === 'GET' ? 'getMs' : 'otherMs'] ?? 0;
-    const socket = { ...opened, lagMs, status: null, endedMs: Infinity };
+    const socket = { ...opened, sentMs: this.world.clock.nowMs, lagMs, status: null, endedMs: Infinity };
     this.sockets.add(socket);
     this.exchanges.push(socket);
     return socket;
