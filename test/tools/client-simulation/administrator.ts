@@ -8,10 +8,12 @@ import type { World } from './world.js';
 import { fullRules } from './world/cluster.js';
 import type { Dice } from './world/dice.js';
 
+export const readOnlyRules: readonly TokenRule[] = [{ prefix: '', access: 'read' }];
+
 const narrowRules: readonly (readonly TokenRule[])[] = [
   [{ prefix: 'data/', access: 'write' }],
   [{ prefix: 'locks/', access: 'write' }],
-  [{ prefix: '', access: 'read' }],
+  readOnlyRules,
   [{ prefix: 'other/', access: 'write' }],
 ];
 
@@ -45,12 +47,12 @@ export class Administrator {
     await this.act('emptyStore', () => this.deleteBallast());
   }
 
-  async narrowToken(name: string, ms: number): Promise<void> {
+  async narrowToken(name: string, ms: number, narrowed?: readonly TokenRule[]): Promise<void> {
     const allow = (rules: readonly TokenRule[]): Promise<unknown> => {
       const { cluster } = this.world;
       return cluster.json('PATCH', cluster.pathOfToken(name), { rules });
     };
-    await this.act('narrowToken', () => allow(this.dice.pick(narrowRules)));
+    await this.act('narrowToken', () => allow(narrowed ?? this.dice.pick(narrowRules)));
     await this.world.clock.sleep(ms);
     await this.act('widenToken', () => allow(fullRules));
   }

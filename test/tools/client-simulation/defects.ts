@@ -59,13 +59,29 @@ export const defects: readonly Defect[] = [
     check: 'outcome',
   },
   {
-    name: 'late-retry',
-    bug: 'a retry after a freeze outlives its idempotency record',
+    name: 'late-write',
+    bug: 'an abandoned attempt has no expiry, and outlives its idempotency record',
     edits: [
-      { file: `${client}/requests/requester.ts`, before: ' || !deadline.allows(0)', after: '' },
-      { file: `${client}/requests/sender.ts`, before: 'uncertainMs > retentionMarginMs', after: 'false' },
+      {
+        file: `${client}/requests/sender.ts`,
+        before: 'idempotencyKey, [expiryHeader]: expiry }',
+        after: 'idempotencyKey }',
+      },
     ],
     check: 'at-most-once',
+  },
+  {
+    name: 'moved-expiry',
+    bug: 'the expiry moves after an attempt with an unknown outcome',
+    edits: [{ file: `${client}/requests/expiry.ts`, before: "happened !== 'no' &&", after: 'false &&' }],
+    check: 'one-cluster',
+  },
+  {
+    name: 'distant-expiry',
+    bug: 'a write expires with its idempotency record instead of its call',
+    edits: [{ file: `${client}/requests/expiry.ts`, before: 'endMs - sentMs, ', after: '' }],
+    check: 'expiry',
+    workload: 'bursts',
   },
   {
     name: 'foreign-revision',
@@ -178,6 +194,13 @@ export const defects: readonly Defect[] = [
     name: 'denied-batched-write',
     bug: 'a batched write that the loss of its lock interrupts claims not to have happened',
     edits: [{ file: `${batching}/batch.ts`, before: 'return mayHaveHappened;', after: 'return false;' }],
+    check: 'outcome',
+    workload: 'bursts',
+  },
+  {
+    name: 'forbidden-batch',
+    bug: 'a forbidden batch denies the effect of an earlier attempt',
+    edits: [{ file: `${batching}/batch.ts`, before: 'attempt.deadline.isUncertain &&', after: 'false &&' }],
     check: 'outcome',
     workload: 'bursts',
   },

@@ -1,4 +1,4 @@
-import { Administrator } from './administrator.js';
+import { Administrator, readOnlyRules } from './administrator.js';
 import { Program } from './program/program.js';
 import { tasksOf } from './program/tasks.js';
 import type { World } from './world.js';
@@ -143,10 +143,16 @@ export class Faults {
         this.start(program.tokenName);
       },
       fillStore: () => administrator.fillStore(lengthMs),
-      narrowToken: () => administrator.narrowToken(program.tokenName, lengthMs),
+      narrowToken: () =>
+        dice.chance(0.5)
+          ? this.loseResponses(program).then(() =>
+              administrator.narrowToken(program.tokenName, lengthMs, readOnlyRules),
+            )
+          : administrator.narrowToken(program.tokenName, lengthMs),
       removeLock: () => administrator.removeLock(),
       restore: () => administrator.restore(),
-      rebuild: () => administrator.rebuild(),
+      rebuild: () =>
+        dice.chance(0.5) ? this.loseResponses(program).then(() => administrator.rebuild()) : administrator.rebuild(),
       lateToken: () => administrator.renewTokenLate(dice.pick(rotatedTokenNames), lengthMs),
       slowResponses: () => this.slowDown(program, dice),
       editInstance: () => administrator.editInstance(),
@@ -177,6 +183,13 @@ export class Faults {
   private outageAfterJob(program: Program): Promise<void> {
     this.world.report.count('outageAfterJob');
     return this.outage([program], program.timeoutMs + 1000, this.world.dice);
+  }
+
+  /** Leaves writes that have taken effect, and whose retries meet the next fault. */
+  private async loseResponses({ transport }: Program): Promise<void> {
+    transport.outage = 'cutResponse';
+    await this.world.clock.sleep(2000);
+    transport.outage = null;
   }
 
   /** All programs lose the store until their registrations have expired, and return at slightly different times. */
