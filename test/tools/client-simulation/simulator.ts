@@ -8,6 +8,7 @@ import { Report } from './report.js';
 import type { RunResult } from './report.js';
 import { workloadOf } from './workload.js';
 import { World } from './world.js';
+import { trackAsyncStorages } from './world/async-storages.js';
 import { delayMsMax } from './world/connection.js';
 import { Dice } from './world/dice.js';
 import { replaceGlobals } from './world/replace-globals.js';
@@ -42,6 +43,7 @@ export interface RunOptions {
 export class Simulator {
   private readonly clock = new VirtualClock();
   private readonly clients = new Map<Defect | undefined, ClientModule>();
+  private readonly disableAsyncStorages = trackAsyncStorages();
   private serverSeed = 0;
   private report: Report | undefined;
 
@@ -67,6 +69,7 @@ export class Simulator {
     } catch (error) {
       report.violate('crash', String(error instanceof Error ? error.stack : error));
     }
+    this.disableAsyncStorages();
     this.report = undefined;
     return report.result(seed);
   }

@@ -9,6 +9,7 @@ import type * as clusterEntry from '../../../../src/cluster/cluster-entry.js';
 import type * as creation from '../../../../src/commands/create-node.js';
 import type * as monotonic from '../../../../src/consensus/loop/monotonic-clock.js';
 import type * as options from '../../../../src/embedded/start-options.js';
+import type * as monitoring from '../../../../src/metrics/event-loop-monitor.js';
 import type * as logging from '../../../../src/process/node-logger.js';
 import type * as storage from '../../../../src/storage/volatile-storage.module.js';
 import type * as tls from '../../../../src/tls/node-tls.js';
@@ -81,6 +82,7 @@ async function createApplication(
   const { ClusterEntry } = await built<typeof clusterEntry>('cluster/cluster-entry');
   const { MonotonicClock } = await built<typeof monotonic>('consensus/loop/monotonic-clock');
   const { settingsOf } = await built<typeof options>('embedded/start-options');
+  const { EventLoopMonitor } = await built<typeof monitoring>('metrics/event-loop-monitor');
   const { createLogger } = await built<typeof logging>('process/node-logger');
   const { VolatileStorageModule } = await built<typeof storage>('storage/volatile-storage.module');
   const { NodeTls } = await built<typeof tls>('tls/node-tls');
@@ -104,6 +106,8 @@ async function createApplication(
   });
   // Nest has one logger for each process, which would also print what the programs log about the faults.
   Logger.overrideLogger(false);
+  // Its timers are real. They would keep the server of a run that ends early in memory, and fire in all later runs.
+  app.get(EventLoopMonitor).onApplicationShutdown();
   await app.init();
   await app.getHttpAdapter().getInstance().ready();
   const enter = async (): Promise<void> => {
