@@ -76,11 +76,14 @@ test.each(['0', '1@cluster-1'])('a node that lags behind level 8 does not ignore
   expect(await put(expiry)).toMatchObject(rejection());
 });
 
-test.each([new OverloadedError(''), new StorageFullError('')])('a full log still tells a time: %s', async (error) => {
-  await start();
-  http.raft.failWith = error;
-  expect(await put('0')).toMatchObject(rejection({ logTimeMs: 1000 }));
-});
+test.each([new OverloadedError(''), new StorageFullError('')])(
+  'a full log still tells a time: $code',
+  async (error) => {
+    await start();
+    http.raft.failWith = error;
+    expect(await put('0')).toMatchObject(rejection({ logTimeMs: 1000 }));
+  },
+);
 
 test('a follower that cannot get the time says that nothing was changed', async () => {
   await start();
@@ -93,4 +96,15 @@ test('a leader that cannot commit tells its own time, so that the member in the 
   http.raft.failWith = new OutcomeUnknownError('');
   http.raft.leaderTime = { logMs: 7000, sinceRevision: 0 };
   expect(await put('0')).toMatchObject(rejection({ logTimeMs: 7000 }));
+});
+
+test('the retry of a finished restore gets its result, even after the expiry', async () => {
+  await start();
+  await ask('PUT', '/key/a', 1);
+  const payload = (await http.app.inject('/backup')).rawPayload;
+  const headers = { 'raftdb-expiry': '2000@cluster-1', 'idempotency-key': 'k' };
+  const restore = () => http.app.inject({ method: 'POST', url: '/restore', headers, payload });
+  const { body } = await restore();
+  await passTime(http, 5000);
+  expect(await restore()).toMatchObject({ statusCode: 200, body });
 });

@@ -147,11 +147,20 @@ test('a late retry neither undoes a newer change nor reports success', async () 
   expect(node.http.store.peek().auth.tokens.size).toBe(1);
 });
 
-test('concurrent changes succeed, although each replaces the other at once', async () => {
+test('a first attempt succeeds, although another change replaces it before its response', async () => {
   node = await TokenNode.start();
-  const { id } = await create();
-  const changes = ['a/', 'b/'].map((prefix) => send('PATCH', `/token/${id}`, { rules: [{ access: 'read', prefix }] }));
-  const switches = [false, true].map((required) => send('PUT', '/rights', { required }));
-  const responses = await Promise.all([...changes, ...switches]);
-  expect(responses.map(({ statusCode }) => statusCode)).toEqual([200, 200, 200, 200]);
+  const { id, token } = await create();
+  const { raft } = node.http;
+  const propose = raft.propose.bind(raft);
+  for (const [method, url, body, replace] of [
+    ['PATCH', `/token/${id}`, { rules: admin }, () => node.end(token, 'narrowed')],
+    ['PUT', '/rights', { required: false }, () => node.require(true)],
+  ] as const) {
+    jest.spyOn(raft, 'propose').mockImplementationOnce(async (...proposal) => {
+      const result = await propose(...proposal);
+      await replace();
+      return result;
+    });
+    expect((await send(method, url, body)).statusCode).toBe(200);
+  }
 });

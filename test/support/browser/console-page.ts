@@ -123,14 +123,16 @@ export class ConsolePage {
   async loseResponseOf(url: string): Promise<void> {
     // A delay beyond the client's deadline ends its retries at once.
     const lost = { status: 504, headers: { 'retry-after': '60' }, json: { code: 'OUTCOME_UNKNOWN', detail: '' } };
-    await this.page.route(
-      url,
-      async (route) => {
-        await route.fetch({ timeout: patienceMs });
-        await route.fulfill(lost);
-      },
-      { times: 1 },
-    );
+    let isLost = false;
+    await this.page.route(url, async (route) => {
+      // A request for the log time has no effect.
+      if (isLost || route.request().headers()['raftdb-expiry'] === '0') {
+        return route.fallback();
+      }
+      isLost = true;
+      await route.fetch({ timeout: patienceMs });
+      await route.fulfill(lost);
+    });
   }
 
   /** A hidden tab stops polling. Showing a tab repeats every read at once. */

@@ -159,6 +159,10 @@ describe('a restore from a series', () => {
     const received: Buffer[] = [];
     const run = await raftctl(['restore', `series/${name}`, '--yes'], (request, response) => {
       void buffer(request).then((body) => {
+        if (request.headers['raftdb-expiry'] === '0') {
+          response.writeHead(409).end('{"code":"EXPIRY_REJECTED","logTimeMs":0,"scope":"c","retentionMs":600000}');
+          return;
+        }
         received.push(...(request.method === 'POST' ? [body] : []));
         response.setHeader('content-type', 'application/json').end('{"keys":1,"revision":1,"leftOut":0}');
       });
