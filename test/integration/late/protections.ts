@@ -74,7 +74,10 @@ export const protections: Readonly<Record<string, Scenario | string>> = {
   'DELETE /key': keyWrite((client) => client.deletePrefix('k')),
   'POST /txn': keyWrite((client) => client.txn({ then: [{ op: 'put', key: 'k', value: 1 }] })),
   'POST /batch': keyWrite((client) =>
-    client.request('POST', '/batch', { body: { operations: [{ op: 'put', key: 'k', value: 1 }] } }),
+    client.request('POST', '/batch', {
+      body: { operations: [{ op: 'put', key: 'k', value: 1 }] },
+      idempotencyKey: randomUUID(),
+    }),
   ),
   'POST /restore': {
     ...keyWrite((client) => client.restore(() => ReadableStream.from([made.backup]))),
