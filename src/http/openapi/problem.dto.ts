@@ -48,6 +48,10 @@ export const problemSchema = z
       .int()
       .optional()
       .meta({ description: "With `EXPIRY_REJECTED`, or a 504 caused by `Idempotency-Age`: the node's retention." }),
+    mayHaveHappened: z
+      .boolean()
+      .optional()
+      .meta({ description: 'With `CONFLICT`: the leadership transfer has begun, and may still complete.' }),
     logTimeMs: z.int().optional().meta({ description: 'With `EXPIRY_REJECTED`: the current log time.' }),
     scope: z.string().optional().meta({ description: 'With `EXPIRY_REJECTED`: the scope for `Raftdb-Expiry`.' }),
     usedBytes: z.int().optional().meta({ description: 'With a 507 caused by the quota: bytes in use.' }),

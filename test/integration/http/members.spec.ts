@@ -198,7 +198,7 @@ describe('POST /cluster/leader', () => {
   test('that nobody took it over is said', async () => {
     http.raft.failOnLeadershipTransfer = new LeadershipNotTransferredError('nobody');
     const answer = (await handOver()).json<{ detail: string }>();
-    expect(answer).toMatchObject({ status: 409, code: 'CONFLICT' });
+    expect(answer).toMatchObject({ status: 409, code: 'CONFLICT', mayHaveHappened: true });
     expect(answer.detail).toContain('No voter took over');
   });
 

@@ -119,7 +119,8 @@ function describeStatus({ status, retryAfter, text, json }: Extract<Failure, { k
     requestId: typeof requestId === 'string' ? requestId : null,
     details: retryAfter === null ? members : { ...members, retryAfter: Number(retryAfter) },
   };
-  return [String(detail), facts, code === 'OUTCOME_UNKNOWN' || code === 'INTERNAL' ? 'unknown' : 'no'];
+  const isUnknown = code === 'OUTCOME_UNKNOWN' || code === 'INTERNAL' || body.mayHaveHappened === true;
+  return [String(detail), facts, isUnknown ? 'unknown' : 'no'];
 }
 
 function describeNetwork({ thrown, isAborted }: Extract<Failure, { kind: 'network' }>, origin: string): Description {

@@ -71,6 +71,14 @@ it('says that an earlier attempt of a plain lock request may still get the lock'
   ]);
 });
 
+it('does not deny a leadership transfer that has begun', async () => {
+  const { client } = clientOf([() => problem(409, 'CONFLICT', { mayHaveHappened: true })]);
+  await expect(client.request('POST', '/cluster/leader')).rejects.toMatchObject({
+    code: 'CONFLICT',
+    mayHaveHappened: true,
+  });
+});
+
 it('follows a jump of the time and a new epoch while nothing can have happened', async () => {
   const { client, expiries } = clientOf([rejected(0), written(), rejected(900_000, { scope: 'c.2' }), written()]);
   await client.put('a', 1);

@@ -136,7 +136,7 @@ export class MembersService {
       });
       return jsonAnswer({ leaderId, term: this.raft.status().term } satisfies Leader);
     } catch (error) {
-      throw error instanceof LeadershipNotTransferredError ? new Problem('CONFLICT', notTransferred) : error;
+      throw error instanceof LeadershipNotTransferredError ? notTransferred : error;
     }
   }
 
@@ -270,8 +270,12 @@ export class MembersService {
   }
 }
 
-const notTransferred =
-  'No voter took over within two election timeouts. The former leader still leads, or another node was elected. No write was lost. GET /cluster shows the leader and who is healthy.';
+/** A frozen voter takes over when it resumes, if the term has not changed. */
+const notTransferred = new Problem(
+  'CONFLICT',
+  'No voter took over within two election timeouts, but one may still do so. The former leader still leads, or another node was elected. No write was lost. GET /cluster shows the leader and who is healthy.',
+  { members: { mayHaveHappened: true } },
+);
 
 /** Forwards a change of the members to the leader, once, and answers as it does. @throws Problem OUTCOME_UNKNOWN without an answer. */
 async function forwardChange(
