@@ -55,6 +55,7 @@ export function checkTransactionBody(inputs: Inputs): void {
       actor: undefined,
       fence: undefined,
       check: undefined,
+      expiresMs: undefined,
     });
   }
 }

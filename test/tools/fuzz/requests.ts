@@ -125,6 +125,7 @@ export async function drawRequest(inputs: Inputs, store: KeyValueStore): Promise
     },
   );
   const idempotencyKey = String(inputs.size(1000)).padEnd(inputs.size(idempotencyKeyLengthMax), '~');
+  const expiresMs = store.peek().timeMs + inputs.oneOf([0, 16_000, 16_000, 600_000, 700_000]);
   return {
     operation,
     method,
@@ -132,6 +133,7 @@ export async function drawRequest(inputs: Inputs, store: KeyValueStore): Promise
     headers: {
       ...headers,
       ...inputs.maybe(0.3, { 'idempotency-key': idempotencyKey }),
+      ...inputs.maybe(0.2, { 'raftdb-expiry': inputs.rarely(['0', '1@other']) ?? `${expiresMs}@cluster-1` }),
       ...(random.chance(0.05) ? { [inputs.oneOf(headerNames)]: inputs.oneOf(oddHeaders) } : {}),
     },
     payload: body !== '' && random.chance(0.1) ? mutate(random, Buffer.from(body)) : Buffer.from(body),
