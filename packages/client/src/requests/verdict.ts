@@ -119,7 +119,7 @@ function describeStatus({ status, retryAfter, text, json }: Extract<Failure, { k
     requestId: typeof requestId === 'string' ? requestId : null,
     details: retryAfter === null ? members : { ...members, retryAfter: Number(retryAfter) },
   };
-  const isUnknown = code === 'OUTCOME_UNKNOWN' || code === 'INTERNAL' || body.mayHaveHappened === true;
+  const isUnknown = ['OUTCOME_UNKNOWN', 'INTERNAL'].includes(code) || body.mayHaveHappened === true;
   return [String(detail), facts, isUnknown ? 'unknown' : 'no'];
 }
 
