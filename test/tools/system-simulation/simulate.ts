@@ -6,7 +6,7 @@ import type { RunResult } from './report.js';
 import { writeSeeds } from './seeds.js';
 import { Simulator } from './simulator.js';
 
-const help = `npm run simulate:client -- [options]
+const help = `npm run simulate:system -- [options]
 
   --seeds N      run N seeds (default 20)
   --from S       begin at seed S (default 1)

@@ -2,11 +2,11 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, expect, test } from '@jest/globals';
 import { printReplay } from '../../support/replay.js';
-import { defects } from '../../tools/client-simulation/defects.js';
-import { totalCoverage } from '../../tools/client-simulation/report.js';
-import type { RunResult } from '../../tools/client-simulation/report.js';
-import { readSeeds } from '../../tools/client-simulation/seeds.js';
-import { workloadOf } from '../../tools/client-simulation/workload.js';
+import { defects } from '../../tools/system-simulation/defects.js';
+import { totalCoverage } from '../../tools/system-simulation/report.js';
+import type { RunResult } from '../../tools/system-simulation/report.js';
+import { readSeeds } from '../../tools/system-simulation/seeds.js';
+import { workloadOf } from '../../tools/system-simulation/workload.js';
 import { drawnSeed } from '../../tools/drawn-seed.js';
 
 const { coverage: seeds, defects: defectSeeds } = readSeeds();
@@ -32,7 +32,7 @@ test('the client passes every check', () => {
   expect(failuresOf(sound)).toEqual([]);
 });
 
-// If this test or a detection fails after a change of timing, run `npm run simulate:client -- --write-seeds`.
+// If this test or a detection fails after a change of timing, run `npm run simulate:system -- --write-seeds`.
 test('the seeds inject every fault and exercise every check', () => {
   expect(totalCoverage(sound).filter(([, times]) => times === 0)).toEqual([]);
 });
@@ -75,11 +75,11 @@ function failuresOf(results: readonly RunResult[]) {
 }
 
 function replayCommand(runs: readonly number[]): string {
-  return `npm run simulate:client -- ${runs.map((seed) => `--seed ${seed}`).join(' ')}`;
+  return `npm run simulate:system -- ${runs.map((seed) => `--seed ${seed}`).join(' ')}`;
 }
 
 function simulate(runs: readonly (number | string)[]): Promise<RunResult[]> {
-  const script = fileURLToPath(new URL('../../tools/client-simulation/simulate.ts', import.meta.url));
+  const script = fileURLToPath(new URL('../../tools/system-simulation/simulate.ts', import.meta.url));
   const args = ['--import', 'tsx', script, '--json', '--keep-going', ...runs.flatMap((run) => ['--seed', String(run)])];
   return new Promise((resolve, reject) => {
     // The defects make the exit code 1, so only missing results show a failure of the process.
