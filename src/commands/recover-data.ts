@@ -42,7 +42,7 @@ export async function recoverData(request: RecoverRequest, settings: Settings): 
 
 /** The change to the data alone. Their stores must be closed. */
 export function startNextEpoch(request: RecoverRequest, settings: Settings): Promise<NextEpoch> {
-  return withStores(existing(settings), (stores) => rewrite(stores, request));
+  return withStores(existing(settings), (stores) => writeNextEpoch(stores, request));
 }
 
 /** Does not create a missing directory or schema, because its name is probably mistyped. */
@@ -57,7 +57,8 @@ function existing(settings: Settings): StorageOptions {
   return options;
 }
 
-async function rewrite(stores: Stores, { keep, bump: revisionBump }: RecoverRequest): Promise<NextEpoch> {
+/** Opens the stores and makes the change. The caller closes them. */
+export async function writeNextEpoch(stores: Stores, { keep, bump: revisionBump }: RecoverRequest): Promise<NextEpoch> {
   const [self] = keep;
   const store = new KeyValueStore();
   // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- the port is met by structure

@@ -9,6 +9,7 @@ import { RecoveryWatch } from '../cluster/rescue/recovery-watch.js';
 import type { Restart } from '../cluster/rescue/recovery-watch.js';
 import type { Settings } from '../config/table/settings.js';
 import { storageOptions } from '../consensus/consensus.module.js';
+import type { Ground } from '../consensus/consensus.module.js';
 import { NodeLifecycle } from '../consensus/node-lifecycle.js';
 import type { Shown } from '../consensus/node-lifecycle.js';
 import { createNode, untilServing } from './create-node.js';
@@ -80,6 +81,10 @@ export interface NodeHost {
   readonly logger: ConsoleLogger;
   /** Whether the process belongs to another program. */
   readonly isGuest: boolean;
+  /** The storage and the clock for each start. Default: what the settings name. */
+  ground?(): Ground;
+  /** Changes the closed storage of {@link ground} before a restart. @returns What was done, for the log. */
+  changeData?(cause: Restart): Promise<string>;
   /** Receives the application of the node before it listens. A node that joins again has a new one. */
   adopt(app: NestFastifyApplication): void;
   /** Whether a node that the cluster has removed may join again. False if it was told to stop. */
@@ -103,6 +108,7 @@ export async function startOn(host: NodeHost, shown?: Shown): Promise<void> {
   const app = await createNode(withPeerAddress(settings, ports), {
     logger,
     tls,
+    ground: host.ground?.(),
     prepare: (created) => observe(created, host),
   });
   setUpExplorer(app);
@@ -141,7 +147,7 @@ async function restart(app: NestFastifyApplication, host: NodeHost, cause: Resta
     const shown = app.get(NodeLifecycle).shown();
     // The memory may not hold the data twice.
     app.get(StateMachine).reset();
-    logger.warn(await changeData(settings, cause), 'Node');
+    logger.warn(await (host.changeData?.(cause) ?? changeData(settings, cause)), 'Node');
     if (host.mayRejoin()) {
       await startOn(host, shown);
     }
