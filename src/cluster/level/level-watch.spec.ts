@@ -28,7 +28,7 @@ beforeEach(() => {
   hasFounded = false;
   const configuration = new Configuration([member('a'), member('b'), member('c', 'learner')]);
   const self = { nodeId: 'a', leaderId: 'a', phase: 'running', level: 0, configurationIndex: 5, commitIndex: 7 };
-  status = { ...self, configuration } as RaftStatus;
+  status = { ...self, configuration, revision: 3, appliedIndex: 7, lastLogIndex: 7 } as RaftStatus;
   const raft = {
     status: () => status,
     readableLevel: (id: string) => readable[id] ?? null,
@@ -73,6 +73,13 @@ test('the leader of the cluster that this process founded waits for nothing but 
   readable.b = null;
   expect(await levelAfter(0)).toBe(0);
   readable.b = levelMax;
+  expect(await levelAfter(0)).toBe(levelMax);
+});
+
+test('a leader that has restarted since the bootstrap does not wait, once it knows that nothing was ever written', async () => {
+  status = { ...status, revision: 0, appliedIndex: 1 };
+  expect(await levelAfter(0)).toBe(0);
+  status = { ...status, appliedIndex: 7 };
   expect(await levelAfter(0)).toBe(levelMax);
 });
 

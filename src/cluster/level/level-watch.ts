@@ -85,14 +85,21 @@ export class LevelWatch extends Watch {
     if (this.pending?.level !== level) {
       this.pending = { level, sinceMs: nowMs };
     }
-    // A new cluster has no version to roll back to. Any later level follows an upgrade.
-    const isNew = this.lifecycle.hasFounded && this.raft.status().level === 0;
-    if (!isNew && nowMs - this.pending.sinceMs < patienceMs) {
+    if (!this.isNew() && nowMs - this.pending.sinceMs < patienceMs) {
       return;
     }
     await this.raise(level, { timeoutMs: 2 * this.settings.electionTimeoutMs }).catch(() => {
       // The next look tries again, if this node still leads.
     });
+  }
+
+  /**
+   * A new cluster has no version to roll back to. A node that has restarted since the bootstrap recognizes it by its empty store, which
+   * stays empty while the root token waits for the level.
+   */
+  private isNew(): boolean {
+    const { level, revision, appliedIndex, lastLogIndex } = this.raft.status();
+    return level === 0 && (this.lifecycle.hasFounded || (revision === 0 && appliedIndex === lastLogIndex));
   }
 
   /** Whether this node leads and no membership change is in progress. */
