@@ -34,9 +34,14 @@ export class InMemoryDisk {
   entries: readonly Entry[] = [];
   /** Complete snapshots, newest first. */
   snapshots: readonly StoredSnapshot[] = [];
+  /** While it is set, calls that need space fail. */
+  isFull = false;
   private process: DiskProcess | null = null;
   private gate: Deferred<null> | null = null;
   private fault: StorageError | null = null;
+
+  /** @param instanceId - That of the node which opens it first. Default: the next one of this process. */
+  constructor(readonly instanceId?: string) {}
 
   /** Stores for a new process, which must open them. The one before has crashed or closed its stores. */
   start(): InMemoryStores {
@@ -65,6 +70,12 @@ export class InMemoryDisk {
   /** Lets the next call fail with `fault` instead of taking effect. */
   failNext(fault: StorageError): void {
     this.fault = fault;
+  }
+
+  requireSpace(): void {
+    if (this.isFull) {
+      throw new StorageError('FULL', 'the disk is full');
+    }
   }
 
   /** What a call waits for before it takes effect. */
@@ -139,7 +150,7 @@ export class InMemoryLogStore extends LogStore {
         throw new StorageError('FOREIGN', `the data belong to node ${identity.nodeId}, not to ${nodeId}`);
       }
       const bootNumber = (identity?.bootNumber ?? 0) + 1;
-      const instanceId = identity?.instanceId ?? newInstanceId();
+      const instanceId = identity?.instanceId ?? this.disk.instanceId ?? newInstanceId();
       this.disk.identity = { nodeId, instanceId, clusterId: identity?.clusterId ?? null, bootNumber };
       this.refusal = null;
       this.process.isOpen = true;
@@ -155,6 +166,7 @@ export class InMemoryLogStore extends LogStore {
   }
 
   private store({ reset, hardState, entries }: LogWrite): void {
+    this.disk.requireSpace();
     requireConsecutive(entries);
     const first = entries[0];
     const last = entries.at(-1);
@@ -236,6 +248,7 @@ export class InMemorySnapshotStore extends SnapshotStore {
     return this.run(() => {
       const chunks = this.openDraft(draft);
       assert(chunk === chunks.length, `chunk ${chunks.length} of the snapshot is due, not ${chunk}`);
+      this.disk.requireSpace();
       chunks.push(copy);
     });
   }

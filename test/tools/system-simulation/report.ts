@@ -1,9 +1,18 @@
 import { createHash } from 'node:crypto';
-import { requestFaults } from './world/connection.js';
-import type { VirtualClock } from './world/virtual-clock.js';
+import type { VirtualClock } from './kernel/virtual-clock.js';
+import { replayCommand } from './run.js';
+import type { Run } from './run.js';
+import type { Situation } from './situations.js';
 
 /** The checks of README.md. */
 export type Check =
+  | 'linearizability'
+  | 'replicas'
+  | 'durability'
+  | 'single-cluster'
+  | 'membership'
+  | 'permissions'
+  | 'convergence'
   | 'exclusion'
   | 'removal'
   | 'delivery'
@@ -28,78 +37,6 @@ export type Check =
   | 'configuration'
   | 'crash';
 
-/** The faults, and the situations in which a check could fail. Runs that never meet one of them prove too little. */
-export const situations = [
-  ...requestFaults,
-  'cutConnections',
-  'silenceConnections',
-  'delayConnections',
-  'stop',
-  'suspend',
-  'freezeBetweenAttempts',
-  'freezeUnderLock',
-  'outageAfterJob',
-  'kill',
-  'close',
-  'fillStore',
-  'narrowToken',
-  'removeLock',
-  'restore',
-  'rebuild',
-  'lateToken',
-  'slowResponses',
-  'editInstance',
-  'partition',
-  'arrivalAfterTimeout',
-  'arrivalAfterRetention',
-  'arrivalAfterTenMinutes',
-  'arrivalAfterExit',
-  'arrivalAfterRebuild',
-  'signalReadAfterHandover',
-  'signalReadAfterFreeze',
-  'removalNoticed',
-  'abortDuringDelivery',
-  'idleAfterAbort',
-  'idleAfterClose',
-  'writeSentAgainAfterEffect',
-  'writeFailedWithoutEffect',
-  'writeUnclearWithEffect',
-  'writeAppliedAfterTimeout',
-  'writeRefusedAtFullStore',
-  'writeForbidden',
-  'batchOfReads',
-  'batchOfWrites',
-  'batchUnderLock',
-  'batchWithSkip',
-  'batchRateLimited',
-  'batchedWriteSentAgainAfterEffect',
-  'batchedWriteSentAlone',
-  'batchedConditionFailed',
-  'batchedDelete',
-  'closeDuringBatch',
-  'readCompared',
-  'copyCompared',
-  'copyComparedAfterRebuild',
-  'copyReportedError',
-  'leaderFound',
-  'periodRun',
-  'periodSkipped',
-  'changeCompared',
-  'watchRestarted',
-  'orderCompared',
-  'expiryCompared',
-  'leaseCompared',
-  'updateInLastSecond',
-  'slowRenewal',
-  'instanceChanged',
-  'registrationCompared',
-  'discoveryCompared',
-  'configurationCompared',
-  'configurationWithheld',
-] as const;
-
-export type Situation = (typeof situations)[number];
-
 export interface Violation {
   readonly check: Check;
   readonly atMs: number;
@@ -107,33 +44,39 @@ export interface Violation {
 }
 
 export interface RunResult {
-  readonly seed: number;
-  /** Of the trace. */
+  readonly run: Run;
+  /** Of the whole trace. */
   readonly digest: string;
   readonly virtualMs: number;
   readonly requests: number;
   readonly coverage: Readonly<Partial<Record<Situation, number>>>;
+  /** The first one of each check. */
   readonly violations: readonly Violation[];
+  /** All lines if they were asked for. Otherwise the headlines and the last lines before the first violation, if there is one. */
+  readonly trace: readonly string[];
 }
 
-const violationsMax = 20;
+const lastLineCount = 30;
 
 /** Collects the trace, the coverage and the violations of one run. */
 export class Report {
   requests = 0;
   private readonly coverage: Partial<Record<Situation, number>> = {};
   private readonly violations: Violation[] = [];
-  private readonly hash = createHash('sha256');
+  private readonly lines: string[] = [];
+  private readonly headlineNumbers = new Set<number>();
+  private excerpt: string[] | undefined;
 
-  constructor(
-    private readonly clock: VirtualClock,
-    private readonly onTrace: ((line: string) => void) | undefined,
-  ) {}
+  constructor(private readonly clock: VirtualClock) {}
 
   trace(text: string): void {
-    const line = `${(this.clock.nowMs / 1000).toFixed(3).padStart(8)} ${text}`;
-    this.hash.update(line);
-    this.onTrace?.(line);
+    this.lines.push(`${(this.clock.nowMs / 1000).toFixed(3).padStart(8)} ${text}`);
+  }
+
+  /** Traces what a reader needs to follow the run: a fault, an action of the operator, or a change of the members. */
+  headline(text: string): void {
+    this.headlineNumbers.add(this.lines.length);
+    this.trace(text);
   }
 
   count(situation: Situation): void {
@@ -141,24 +84,42 @@ export class Report {
   }
 
   violate(check: Check, message: string): void {
+    const { lines, headlineNumbers } = this;
+    this.excerpt ??= lines.filter((_, number) => headlineNumbers.has(number) || number >= lines.length - lastLineCount);
     this.trace(`VIOLATION ${check}: ${message}`);
-    if (this.violations.length < violationsMax || !this.hasViolated(check)) {
+    if (!this.hasViolated(check)) {
       this.violations.push({ check, atMs: this.clock.nowMs, message });
     }
   }
 
-  hasViolated(check: Check): boolean {
-    return this.violations.some((known) => known.check === check);
+  crash(error: unknown): void {
+    this.violate('crash', String(error instanceof Error ? error.stack : error));
   }
 
-  result(seed: number): RunResult {
-    const { requests, coverage, violations } = this;
-    const digest = this.hash.copy().digest('hex').slice(0, 16);
-    return { seed, digest, virtualMs: this.clock.nowMs, requests, coverage, violations };
+  /** @param check - Undefined: any. */
+  hasViolated(check: Check | undefined): boolean {
+    return this.violations.some((known) => check === undefined || known.check === check);
+  }
+
+  result(run: Run, keepsTrace: boolean): RunResult {
+    const { requests, coverage, violations, lines, excerpt = [] } = this;
+    const digest = createHash('sha256').update(lines.join('\n')).digest('hex').slice(0, 16);
+    return {
+      run,
+      digest,
+      virtualMs: this.clock.nowMs,
+      requests,
+      coverage,
+      violations,
+      trace: keepsTrace ? lines : excerpt,
+    };
   }
 }
 
-/** How often the runs met each situation. */
-export function totalCoverage(results: readonly RunResult[]): [Situation, number][] {
-  return situations.map((name) => [name, results.reduce((sum, { coverage }) => sum + (coverage[name] ?? 0), 0)]);
+/** The trace, the violations and the command that replays them. Empty if every check held. */
+export function describeFailure({ run, violations, trace }: RunResult): string {
+  const lines = violations.map(
+    ({ check, atMs, message }) => `seed ${run.seed} violates ${check} at ${(atMs / 1000).toFixed(3)} s: ${message}`,
+  );
+  return lines.length === 0 ? '' : [...trace, ...lines, `replay: ${replayCommand(run)} --trace`].join('\n');
 }

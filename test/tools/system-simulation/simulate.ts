@@ -1,24 +1,28 @@
 import { parseArgs } from 'node:util';
-import { defects } from './defects.js';
-import type { Defect } from './defects.js';
-import { totalCoverage } from './report.js';
+import { defectNamed, defects } from './defects/defects.js';
+import { faultKinds } from './faults/kinds.js';
+import { describeFailure } from './report.js';
 import type { RunResult } from './report.js';
-import { writeSeeds } from './seeds.js';
-import { Simulator } from './simulator.js';
+import { replayCommand, workloads } from './run.js';
+import type { Run } from './run.js';
+import { detect, detectionSeedsMax } from './search/detect.js';
+import { Worker } from './search/worker.js';
+import { missingSituations, totalCoverage } from './situations.js';
 
 const help = `npm run simulate:system -- [options]
 
-  --seeds N      run N seeds (default 20)
-  --from S       begin at seed S (default 1)
-  --minutes M    run seeds for M minutes instead
-  --seed S       run this seed; repeatable, and S:NAME puts a defect into that run
-  --trace        print every event
-  --keep-going   continue after a seed that fails
-  --defect NAME  put a defect into the client: ${defects.map(({ name }) => name).join(', ')}
-  --json         print each result as a line of JSON
-  --write-seeds  find new seeds for simulation.spec.ts
-
-It loads the server from build/, so run \`npm run build\` first.`;
+  --seeds N        run N seeds (default 20)
+  --from S         begin at seed S (default 1)
+  --minutes M      run seeds for M minutes instead
+  --seed S         run this seed; repeatable
+  --jobs N         use N processes (default 1)
+  --keep-going     continue after a seed that fails
+  --trace          print every event
+  --workload NAME  ${workloads.join(', ')} (default: the seed selects one)
+  --faults A,B     inject only these kinds: ${faultKinds.join(', ')}
+  --short          end every fault within two minutes
+  --defect NAME    put a bug of defects/ into the product
+  --detect         search for a seed that detects each bug, or that of --defect`;
 
 const { values } = parseArgs({
   options: {
@@ -26,97 +30,104 @@ const { values } = parseArgs({
     from: { type: 'string', default: '1' },
     minutes: { type: 'string' },
     seed: { type: 'string', multiple: true },
-    trace: { type: 'boolean', default: false },
+    jobs: { type: 'string', default: '1' },
     'keep-going': { type: 'boolean', default: false },
+    trace: { type: 'boolean', default: false },
+    workload: { type: 'string' },
+    faults: { type: 'string' },
+    short: { type: 'boolean', default: false },
     defect: { type: 'string' },
-    json: { type: 'boolean', default: false },
-    'write-seeds': { type: 'boolean', default: false },
+    detect: { type: 'boolean', default: false },
     help: { type: 'boolean', default: false },
   },
 });
 
-/** From so many runs on, all together must have met every situation. */
-const coverageRunsMin = 50;
-
-const progressIntervalSeconds = 30;
+const progressIntervalMs = 60_000;
 
 if (values.help) {
   say(help);
-} else if (values['write-seeds']) {
-  await writeSeeds(new Simulator(), say);
 } else {
-  process.exitCode = (await main()) ? 0 : 1;
+  process.exitCode = (await (values.detect ? detectAll() : search())) ? 0 : 1;
 }
 
 /** @returns Whether every check held. */
-async function main(): Promise<boolean> {
-  const simulator = new Simulator();
+async function search(): Promise<boolean> {
   const results: RunResult[] = [];
-  let progressSeconds = progressIntervalSeconds;
-  for (const run of values.seed ?? seeds()) {
-    const [seed = '', name = values.defect] = run.split(':');
-    const defect = defectOf(name);
-    const result = await simulator.run(count(seed), {
-      defect,
-      onTrace: values.trace ? say : undefined,
-    });
-    results.push(result);
-    print(result);
-    const failed = result.violations.filter(({ check }) => defect === undefined || check === defect.check);
+  const failed: number[] = [];
+  const pending = runs();
+  setInterval(() => {
+    say(describeTotals(results));
+  }, progressIntervalMs).unref();
+  await inWorkers(pending, async (worker, run) => {
+    const result = await worker.run(run, values.trace);
+    results.push({ ...result, trace: [] });
+    if (result.violations.length > 0) {
+      failed.push(run.seed);
+      say(describeFailure(result));
+    } else if (values.seed !== undefined || values.trace) {
+      say([...result.trace, `seed ${run.seed}: trace digest ${result.digest}`].join('\n'));
+    }
     if (failed.length > 0 && !values['keep-going']) {
-      break;
+      pending.return();
     }
-    if (process.uptime() >= progressSeconds && !values.json) {
-      progressSeconds += progressIntervalSeconds;
-      say(describeTotals(results));
-    }
+  });
+  if (values.seed === undefined) {
+    say(
+      totalCoverage(results)
+        .map(([name, times]) => `${name} ${times}`)
+        .join(', '),
+    );
+    say(`never met: ${missingSituations(results).join(', ') || 'nothing'}`);
   }
-  return values.json ? results.every(({ violations }) => violations.length === 0) : summarize(results);
+  say(describeTotals(results));
+  say(failed.length === 0 ? 'every check held' : `failed: ${failed.join(' ')}`);
+  return failed.length === 0;
 }
 
-/** `process.uptime()` is the only clock that the simulator leaves real. */
-function* seeds(): Generator<string, void> {
-  const first = count(values.from);
-  const until = first + count(values.seeds);
-  const seconds = values.minutes === undefined ? null : 60 * count(values.minutes);
-  for (let seed = first; seconds === null ? seed < until : process.uptime() < seconds; seed += 1) {
-    yield String(seed);
-  }
+/** @returns Whether every defect was detected. */
+async function detectAll(): Promise<boolean> {
+  const missed: string[] = [];
+  const selected = values.defect === undefined ? defects : [defectNamed(values.defect)];
+  await inWorkers(selected.values(), async (worker, defect) => {
+    const result = await detect(worker, defect);
+    say(result === null ? `${defect.name}: not detected in ${detectionSeedsMax} seeds` : replayCommand(result.run));
+    missed.push(...(result === null ? [defect.name] : []));
+  });
+  return missed.length === 0;
 }
 
-function defectOf(name: string | undefined): Defect | undefined {
-  const defect = defects.find((each) => each.name === name);
-  if (name !== undefined && defect === undefined) {
-    throw new Error(`${name} is not a defect\n\n${help}`);
-  }
-  return defect;
+async function inWorkers<Item>(
+  items: IterableIterator<Item>,
+  work: (worker: Worker, item: Item) => Promise<void>,
+): Promise<void> {
+  const workers = Array.from({ length: count('jobs', values.jobs, 1) }, () => new Worker());
+  await Promise.all(
+    workers.map(async (worker) => {
+      for (const item of items) {
+        await work(worker, item);
+      }
+      worker.close();
+    }),
+  );
 }
 
-function print(result: RunResult): void {
-  const { seed, digest, violations } = result;
-  if (values.json) {
-    say(JSON.stringify(result));
+function* runs(): Generator<Run, void> {
+  const shared = {
+    defect: values.defect === undefined ? undefined : defectNamed(values.defect).name,
+    workload: values.workload === undefined ? undefined : oneOf(workloads, values.workload),
+    faults: values.faults?.split(',').map((kind) => oneOf(faultKinds, kind)),
+    isShort: values.short,
+  };
+  if (values.seed !== undefined) {
+    yield* values.seed.map((seed) => ({ ...shared, seed: count('seed', seed, 0) }));
     return;
   }
-  if (values.seed !== undefined) {
-    say(`seed ${seed}: trace digest ${digest}`);
+  const first = count('from', values.from, 0);
+  const until = first + count('seeds', values.seeds, 1);
+  const seconds = values.minutes === undefined ? null : 60 * count('minutes', values.minutes, 1);
+  for (let seed = first; seconds === null ? seed < until : process.uptime() < seconds; seed += 1) {
+    yield { ...shared, seed };
   }
-  for (const { check, atMs, message } of violations) {
-    say(`seed ${seed} violates ${check} at ${(atMs / 1000).toFixed(3)} s: ${message}`);
-  }
-}
-
-function summarize(results: readonly RunResult[]): boolean {
-  const coverage = totalCoverage(results);
-  const missing = results.length < coverageRunsMin ? [] : coverage.filter(([, times]) => times === 0);
-  const failed = results.filter(({ violations }) => violations.length > 0).map(({ seed }) => seed);
-  say(coverage.map(([name, times]) => `${name} ${times}`).join(', '));
-  say(describeTotals(results));
-  if (missing.length > 0) {
-    say(`never met: ${missing.map(([name]) => name).join(', ')}`);
-  }
-  say(failed.length === 0 ? 'every check held' : `failed: ${failed.join(' ')}`);
-  return failed.length + missing.length === 0;
 }
 
 function describeTotals(results: readonly RunResult[]): string {
@@ -126,12 +137,19 @@ function describeTotals(results: readonly RunResult[]): string {
   return `${results.length} seeds, ${hours.toFixed(1)} virtual hours and ${requests} requests in ${seconds} s`;
 }
 
-function count(text: string): number {
-  const number = Number(text);
-  if (!Number.isSafeInteger(number) || number < 0) {
-    throw new Error(`${text} is not a whole number\n\n${help}`);
-  }
-  return number;
+function oneOf<Name extends string>(names: readonly Name[], text: string): Name {
+  return names.find((name) => name === text) ?? refuse(`${text} is none of ${names.join(', ')}.`);
+}
+
+function count(flag: string, text: string, min: number): number {
+  return /^\d{1,15}$/.test(text) && Number(text) >= min
+    ? Number(text)
+    : refuse(`--${flag} takes a whole number from ${min}.`);
+}
+
+function refuse(message: string): never {
+  process.stderr.write(`${message}\n`);
+  process.exit(2);
 }
 
 function say(text: string): void {

@@ -1,143 +1,91 @@
-import { Faults } from './faults.js';
-import { loadClient } from './load-client.js';
-import type { ClientModule } from './load-client.js';
-import type { Defect } from './defects.js';
-import { requireLiveInstances } from './program/registry.js';
-import { electionLock } from './program/writing.js';
+import { Logger } from '@nestjs/common';
+import { observeAppliers } from './cluster/ledger.js';
+import { defectNamed } from './defects/defects.js';
+import type { Defect } from './defects/defects.js';
+import { Schedule } from './faults/schedule.js';
+import { trackAsyncStorages } from './kernel/async-storages.js';
+import { Dice } from './kernel/dice.js';
+import { Kernel } from './kernel/kernel.js';
+import { replaceGlobals } from './kernel/replace-globals.js';
+import { loadClient, loadServer } from './product/load.js';
+import type { ClientModule, ServerModule } from './product/load.js';
 import { Report } from './report.js';
 import type { RunResult } from './report.js';
-import { workloadOf } from './workload.js';
+import type { Run } from './run.js';
+import { playScenario } from './scenario.js';
 import { World } from './world.js';
-import { trackAsyncStorages } from './world/async-storages.js';
-import { delayMsMax } from './world/connection.js';
-import { Dice } from './world/dice.js';
-import { replaceGlobals } from './world/replace-globals.js';
-import { VirtualClock } from './world/virtual-clock.js';
-
-const faultsMs = 60_000;
-
-/** Programs keep writing for so long after the faults. */
-const calmMs = 5000;
-
-/** A delayed response can open a watch that is silent, which the client notices after 40 seconds. */
-const quietMs = delayMsMax + 45_000;
-
-/** Longer than the pause between two renewals of the leader. */
-const noticeMs = 5000;
-
-/** A program that has not exited after this time hangs. */
-const exitMsMax = 90_000;
-
-/** A request takes effect within this time after its arrival. */
-const serveMsMax = 5000;
 
 const signalReadIntervalMs = 100;
-const idleIntervalMs = 10_000;
 
-export interface RunOptions {
-  readonly defect?: Defect | undefined;
-  readonly onTrace?: ((line: string) => void) | undefined;
-}
-
-/** Runs seeds, one at a time. It replaces this process's timers, clocks and randomness, so it needs a process of its own. */
+/** Runs seeds, one at a time. It replaces this process's timers, clocks, sockets and randomness, so it needs a process of its own. */
 export class Simulator {
-  private readonly clock = new VirtualClock();
   private readonly clients = new Map<Defect | undefined, ClientModule>();
+  private readonly servers = new Map<Defect | undefined, ServerModule>();
   private readonly disableAsyncStorages = trackAsyncStorages();
+  private kernel = new Kernel(new Dice(0));
   private serverSeed = 0;
-  private report: Report | undefined;
+  private world: World | undefined;
 
   constructor() {
-    replaceGlobals(this.clock, () => this.serverSeed);
+    replaceGlobals(
+      () => this.kernel,
+      () => this.serverSeed,
+    );
+    Logger.overrideLogger(false);
     process.on('uncaughtException', (error) => {
-      if (this.report === undefined) {
+      if (this.world === undefined) {
         throw error;
       }
-      this.report.violate('crash', error.stack ?? error.message);
+      this.world.report.crash(error);
     });
   }
 
-  async run(seed: number, { defect, onTrace }: RunOptions = {}): Promise<RunResult> {
-    const client = await this.load(defect);
-    const { clock } = this;
-    const dice = new Dice(seed);
-    const report = new Report(clock, onTrace);
-    [this.serverSeed, this.report] = [dice.uint32(), report];
-    try {
-      const world = new World(clock, dice, report, client, workloadOf(seed));
-      await clock.run(() => Promise.race([simulate(world), monitor(world, defect)]));
-    } catch (error) {
-      report.violate('crash', String(error instanceof Error ? error.stack : error));
-    }
+  /** @param keepsTrace - Whether the result has the whole trace instead of an excerpt. */
+  async run(run: Run, keepsTrace: boolean): Promise<RunResult> {
+    const defect = run.defect === undefined ? undefined : defectNamed(run.defect);
+    const product = { client: await this.clientWith(defect), server: await this.serverWith(defect) };
+    const dice = new Dice(run.seed);
+    [this.serverSeed, this.kernel] = [dice.uint32(), new Kernel(dice)];
+    const report = new Report(this.kernel.clock);
+    const world = new World(this.kernel, report, product, run);
+    const schedule = new Schedule(world, dice.fork(), run.faults);
+    this.world = world;
+    await world.clock
+      .run(() => Promise.race([playScenario(world, schedule), monitor(world, defect)]))
+      .catch(report.crash.bind(report));
     this.disableAsyncStorages();
-    this.report = undefined;
-    return report.result(seed);
+    this.world = undefined;
+    return report.result(run, keepsTrace);
   }
 
-  private async load(defect: Defect | undefined): Promise<ClientModule> {
-    const onGlobalTimer = (): void => this.report?.violate('cleanup', 'the client set a timer outside its runtime');
-    const client = this.clients.get(defect) ?? (await loadClient(defect, onGlobalTimer));
+  private async clientWith(given: Defect | undefined): Promise<ClientModule> {
+    const defect = given?.edits.some(({ file }) => file.startsWith('packages/')) === true ? given : undefined;
+    const onTimer = (): void => this.world?.report.violate('cleanup', 'the client set a timer outside its runtime');
+    const client = this.clients.get(defect) ?? (await loadClient(defect, onTimer));
+    // The transport does not use the runtime of its client.
+    client.systemRuntime.nowMs = () => this.kernel.current.nowMs();
+    client.systemRuntime.setTimer = (callback, ms) => this.kernel.current.setTimer(callback, ms);
     this.clients.set(defect, client);
     return client;
   }
+
+  private async serverWith(given: Defect | undefined): Promise<ServerModule> {
+    const defect = given?.edits.some(({ file }) => file.startsWith('src/')) === true ? given : undefined;
+    let server = this.servers.get(defect);
+    if (server === undefined) {
+      server = await loadServer(defect);
+      observeAppliers(server, () => this.world?.ledger);
+      this.servers.set(defect, server);
+    }
+    return server;
+  }
 }
 
-async function simulate(world: World): Promise<void> {
-  const { clock, report } = world;
-  (await world.bootstrap()).isReachable = true;
-  const faults = new Faults(world);
-  await faults.inject(faultsMs);
-  for (const [phase, ms] of [['calm', calmMs] as const, ['quiet', quietMs] as const]) {
-    world.phase = phase;
-    report.trace(`phase: ${phase}`);
-    await clock.sleep(ms);
-  }
-  for (const check of faults.running.flatMap(({ finalChecks }) => [...finalChecks])) {
-    check();
-  }
-  await requireLiveInstances(world, faults.running);
-  if (world.locks.hasHolder(electionLock)) {
-    report.count('leaderFound');
-  } else {
-    report.violate('leader', 'nobody leads');
-  }
-  await deposeLeader(world);
-  await exitAll(world, faults);
-  world.phase = 'idle';
-  await clock.sleep(world.lateRequests.lastArrivalMs + serveMsMax - clock.nowMs);
-  world.writes.finish();
-  await world.cluster.stop();
-}
-
-/** Looks for overdue calls and reads the holders' signals. Resolves only if the defect was detected, since the rest of that run would show nothing more. */
-async function monitor(world: World, defect: Defect | undefined): Promise<void> {
-  const { clock, locks, calls, report } = world;
-  while (defect === undefined || !report.hasViolated(defect.check)) {
-    await clock.sleep(world.phase === 'idle' ? idleIntervalMs : signalReadIntervalMs);
+/** Looks for overdue calls and reads the holders' signals. Resolves after the first violation, or with a defect after that of its check. */
+async function monitor({ clock, locks, calls, report }: World, defect: Defect | undefined): Promise<void> {
+  while (!report.hasViolated(defect?.check)) {
+    await clock.sleep(signalReadIntervalMs);
     calls.findOverdue();
     locks.readSignals();
-  }
-}
-
-/** The leader writes nothing by now and keeps its lease, so only a renewal can tell it. Random faults seldom arrange that. */
-async function deposeLeader({ locks, cluster, clock }: World): Promise<void> {
-  for (const grant of locks.current().filter(({ name }) => name === electionLock)) {
-    locks.noteRemoval(grant);
-    await cluster.json('DELETE', `/key/${grant.key}`);
-    await clock.sleep(noticeMs);
-  }
-}
-
-async function exitAll({ clock, dice, report }: World, faults: Faults): Promise<void> {
-  for (const program of faults.running) {
-    void program.exit(dice.pick(['close', 'abort'] as const));
-  }
-  const remaining = (): string[] =>
-    faults.programs.filter(({ hasExited, process }) => !hasExited && process.state !== 'dead').map(({ name }) => name);
-  for (const untilMs = clock.nowMs + exitMsMax; remaining().length > 0 && clock.nowMs < untilMs;) {
-    await clock.sleep(1000);
-  }
-  for (const name of remaining()) {
-    report.violate('cleanup', `${name} does not exit: close() or a call never ends`);
   }
 }

@@ -1,27 +1,58 @@
+import type { Entry } from '../../../src/raft/index.js';
 import { CallCheck } from './checks/call-check.js';
 import { LifetimeCheck } from './checks/lifetime-check.js';
 import { LockCheck } from './checks/lock-check.js';
+import { MembershipCheck } from './checks/membership-check.js';
 import { PeriodCheck } from './checks/period-check.js';
+import { PermissionCheck } from './checks/permission-check.js';
 import { ReadCheck } from './checks/read-check.js';
 import { WriteCheck } from './checks/write-check.js';
-import type { ClientModule } from './load-client.js';
+import { Deployment } from './cluster/deployment.js';
+import type { Epoch, Revision } from './cluster/epoch.js';
+import { Ledger } from './cluster/ledger.js';
+import { Durations } from './faults/durations.js';
+import { LateRequests } from './faults/late-requests.js';
+import type { Dice } from './kernel/dice.js';
+import type { Kernel } from './kernel/kernel.js';
+import type { VirtualClock } from './kernel/virtual-clock.js';
+import { Administrator } from './operator/administrator.js';
+import { Maintenance } from './operator/maintenance.js';
+import { Operator } from './operator/operator.js';
+import type { ClientModule, ServerModule } from './product/load.js';
+import type { Program } from './program/program.js';
 import type { Report } from './report.js';
-import type { Workload } from './workload.js';
-import { Cluster } from './world/cluster.js';
-import type { Served } from './world/connection.js';
-import type { Dice } from './world/dice.js';
-import { LateRequests } from './world/late-requests.js';
-import { Server } from './world/server.js';
-import type { ServerRequest } from './world/server.js';
-import { tokenNames, Tokens } from './world/tokens.js';
-import type { VirtualClock } from './world/virtual-clock.js';
+import type { Run, Workload } from './run.js';
+import { workloadOf } from './run.js';
+import type { ServerRequest } from './traffic/exchange.js';
+import { Tokens } from './traffic/tokens.js';
+import { Traffic } from './traffic/traffic.js';
+import type { Served } from './traffic/traffic.js';
 
-export const quotaBytes = 2 ** 17;
+/**
+ * - `faults`: faults begin.
+ * - `waiting`: long faults go on. Programs write only around the end of each.
+ * - `calm`: all faults have ended.
+ * - `quiet`: programs start no further writes, locks or jobs.
+ * - `idle`: they have exited.
+ */
+type Phase = 'faults' | 'waiting' | 'calm' | 'quiet' | 'idle';
 
-/** What all parts of one run share. */
+/** What all parts of one run share. It passes commits and requests on to the checks. */
 export class World {
-  /** All clusters so far. The last one has the address. */
-  readonly clusters: Cluster[] = [];
+  readonly clock: VirtualClock;
+  readonly dice: Dice;
+  readonly client: ClientModule;
+  readonly server: ServerModule;
+  readonly workload: Workload;
+  readonly deployment: Deployment;
+  readonly durations: Durations;
+  readonly operator: Operator;
+  readonly administrator: Administrator;
+  readonly maintenance = new Maintenance(this);
+  /** All that have started, also those that have exited or were killed. */
+  readonly programs: Program[] = [];
+  readonly ledger = new Ledger(this);
+  readonly traffic = new Traffic(this);
   readonly tokens = new Tokens();
   readonly lateRequests = new LateRequests(this);
   readonly locks = new LockCheck(this);
@@ -30,58 +61,90 @@ export class World {
   readonly calls = new CallCheck(this);
   readonly periods = new PeriodCheck(this);
   readonly lifetimes = new LifetimeCheck(this);
-  /** When the latest restore or rebuild replaced all keys. */
+  readonly membership = new MembershipCheck(this);
+  readonly permissions = new PermissionCheck(this);
+  /** When the latest restore, recovery or rebuild discarded writes. */
   resetMs = -Infinity;
+  /** Whether a new epoch is applying the entries that its recovery has written. */
+  isRecovering = false;
   /** The probability that a fault hits a request outside an outage. */
   noise = 0;
-  /** `calm`: the faults have stopped. `quiet`: programs start no further writes, locks or jobs. `idle`: they have exited. */
-  phase: 'faults' | 'calm' | 'quiet' | 'idle' = 'faults';
-  /** The rate limit of each token; 0: none. */
-  readonly requestsPerSecond: number;
+  phase: Phase = 'faults';
+  /** Until when programs write in the phase `waiting`. */
+  awakeUntilMs = 0;
+  private restoreCount = 0;
 
   constructor(
-    readonly clock: VirtualClock,
-    readonly dice: Dice,
+    readonly kernel: Kernel,
     readonly report: Report,
-    readonly client: ClientModule,
-    readonly workload: Workload,
+    product: { readonly client: ClientModule; readonly server: ServerModule },
+    run: Run,
   ) {
-    this.requestsPerSecond = workload === 'bursts' ? dice.pick([0, 0, 12]) : 0;
+    ({ clock: this.clock, dice: this.dice } = kernel);
+    ({ client: this.client, server: this.server } = product);
+    this.workload = workloadOf(run);
+    this.deployment = new Deployment(this, this.dice.fork());
+    this.durations = new Durations(this, this.dice.fork(), run.isShort);
+    this.operator = new Operator(this);
+    this.administrator = new Administrator(this, this.dice.fork());
   }
 
-  get cluster(): Cluster {
-    const cluster = this.clusters.at(-1);
-    if (cluster === undefined) {
+  /** The latest one. */
+  get epoch(): Epoch {
+    const epoch = this.ledger.epochs.at(-1);
+    if (epoch === undefined) {
       throw new Error('No cluster has started.');
     }
-    return cluster;
+    return epoch;
   }
 
-  /** Starts an empty cluster, which clients cannot reach yet. */
-  async bootstrap(): Promise<Cluster> {
-    // With the short history, watches that were away for a while have to start again.
-    const historyBytesMax = this.dice.pick([2 ** 13, 2 ** 20]);
-    // Without a disk, the id of the cluster follows from that of its node alone.
-    const id = `node-${this.clusters.length}`;
-    const server = await Server.start(this.clock, {
-      id,
-      storeBytesMax: quotaBytes,
-      historyBytesMax,
-      clientRequestsPerSecond: this.requestsPerSecond,
-      clientOverrides: ['root:requests=0'],
-    });
-    const cluster = new Cluster(server, this.clusters.length, ({ generation }, change) => {
-      this.report.trace(`store: ${change.type} ${change.key} ${change.type === 'put' ? change.modRevision : ''}`);
-      this.locks.onChange(generation, change);
-      this.writes.onChange(generation, change);
-      this.lifetimes.onChange(change);
-    });
-    await cluster.provision(tokenNames);
-    this.clusters.push(cluster);
-    return cluster;
+  get runningPrograms(): Program[] {
+    return this.programs.filter(({ isRunning, process }) => isRunning && process.state !== 'dead');
+  }
+
+  /** Whether programs start no writes, locks or jobs. */
+  get isQuiet(): boolean {
+    return this.phase === 'quiet' || (this.phase === 'waiting' && this.clock.nowMs > this.awakeUntilMs);
+  }
+
+  enter(phase: Phase): void {
+    this.phase = phase;
+    this.report.headline(`phase: ${phase}`);
+  }
+
+  /** A node has applied an entry that none has applied before. */
+  commit(epoch: Epoch, entry: Entry): void {
+    const { members } = epoch;
+    const revisions = epoch.append(entry, this.clock.nowMs);
+    if (epoch !== this.epoch) {
+      return;
+    }
+    this.permissions.onCommit();
+    if (epoch.members !== members) {
+      this.membership.onChange(members, entry);
+    } else if (revisions[0]?.isRestore === true) {
+      this.onRestore();
+    } else {
+      revisions.forEach(this.onRevision.bind(this));
+    }
+  }
+
+  /** The latest epoch has what its survivor had of the committed log. */
+  onRecovery(): void {
+    this.isRecovering = true;
+    this.resetMs = this.clock.nowMs;
+    this.permissions.forgetAll();
+    this.locks.onRecovery();
+  }
+
+  onRebuild(): void {
+    this.resetMs = this.clock.nowMs;
+    this.permissions.forgetAll();
+    this.locks.removeAll();
   }
 
   onSent(request: ServerRequest): void {
+    this.report.requests += 1;
     this.calls.onSent(request);
     this.writes.onSent(request);
   }
@@ -90,5 +153,31 @@ export class World {
     this.calls.onServed(served);
     this.locks.onServed(served);
     this.writes.onServed(served);
+  }
+
+  private onRevision(revision: Revision): void {
+    for (const change of revision.changes) {
+      const what = change.type === 'put' ? JSON.stringify(change.value).slice(0, 20) : change.reason;
+      this.report.trace(`revision ${revision.revision}: ${change.key} ${what}`);
+      this.locks.onChange(change);
+      this.writes.onChange(change, revision);
+      this.lifetimes.onChange(change);
+    }
+  }
+
+  /** The last entry of a recovery raises the revision too, but keeps all keys. */
+  private onRestore(): void {
+    this.resetMs = this.clock.nowMs;
+    if (this.isRecovering) {
+      this.isRecovering = false;
+      return;
+    }
+    this.report.headline('the backup has replaced all keys');
+    this.report.count('restore');
+    this.locks.removeAll();
+    this.restoreCount += 1;
+    if (this.restoreCount > this.administrator.restoreCount) {
+      this.report.violate('at-most-once', 'a restore took effect twice');
+    }
   }
 }

@@ -2,10 +2,10 @@ import type { CallOptions } from '../../../../packages/client/src/index.js';
 import { onAbort } from '../../../../packages/client/src/lifetime/signals.js';
 import type { Program } from '../program/program.js';
 import type { World } from '../world.js';
-import type { Served } from '../world/connection.js';
-import { isBatch, operationsIn } from '../world/operations.js';
-import type { ServerRequest } from '../world/server.js';
-import { driftMax } from '../world/simulated-process.js';
+import type { Served } from '../traffic/traffic.js';
+import { isBatch, operationsIn } from '../traffic/operations.js';
+import type { ServerRequest } from '../traffic/exchange.js';
+import { driftMax } from '../kernel/simulated-process.js';
 
 /** Each timer of a call is rounded up to a millisecond. */
 const roundingMs = 10;

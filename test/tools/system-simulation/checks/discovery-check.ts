@@ -40,9 +40,9 @@ export class DiscoveryCheck {
 
   /** Call it when the store has been quiet for long enough. */
   requireCaughtUp({ instances, status }: Discovery): void {
-    const { cluster, report } = this.world;
+    const { epoch, report } = this.world;
     const listed = instances.map(({ id, value }) => `${servicePrefix}${id}=${String(value)}`).sort();
-    const stored = [...cluster.itemsAt(servicePrefix)].map(([key, { value }]) => `${key}=${String(value)}`).sort();
+    const stored = [...epoch.itemsAt(servicePrefix)].map(([key, { value }]) => `${key}=${String(value)}`).sort();
     report.count('discoveryCompared');
     if (status.state !== 'active') {
       report.violate('recovery', `the discovery of ${this.who} is ${status.state}: ${String(status.error)}`);
@@ -53,7 +53,7 @@ export class DiscoveryCheck {
 
   /** Whether somebody has ever removed it on purpose. */
   private wasRemoved(id: string): boolean {
-    return this.world.clusters
+    return this.world.ledger.epochs
       .flatMap(({ log }) => log.flatMap(({ changes }) => changes))
       .some((change) => change.key === servicePrefix + id && change.type === 'delete' && change.reason !== 'expired');
   }

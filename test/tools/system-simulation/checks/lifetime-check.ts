@@ -1,54 +1,44 @@
 import type { Change, Item } from '../../../../src/api/answers.js';
-import { lookIntervalMs } from '../../../../src/services/lease/time-to-note.js';
 import type { World } from '../world.js';
-import { tickMs } from '../world/server.js';
 import { dataPrefix } from './watch-check.js';
 
 export const counterPrefix = `${dataPrefix}counters/`;
 
 interface Lifetime {
-  readonly readMs: number;
-  readonly lease: string | undefined;
+  readonly lease: unknown;
+  /** In log time. */
   readonly expiryMs: number;
 }
 
 /** Requires that each write of a counter adds one, and keeps the lease or the expiry with which the key was created. */
 export class LifetimeCheck {
-  /** As first read, by key and `createRevision`. */
+  /** As created, by key and `createRevision`. */
   private readonly lifetimes = new Map<string, Lifetime>();
 
   constructor(private readonly world: World) {}
 
   onChange(change: Change): void {
     if (change.type === 'put' && change.key.startsWith(counterPrefix)) {
-      void this.inspect(change.key);
+      this.compare(change);
     }
   }
 
-  /** The log does not show lifetimes. The read fails if the key or the cluster has just ended. */
-  private async inspect(key: string): Promise<void> {
-    const response = await this.world.cluster.call('GET', `/key/${key}?meta`).catch(() => null);
-    if (response?.status === 200) {
-      this.compare(JSON.parse(response.body.toString()) as Item);
-    }
-  }
-
-  private compare({ key, value, version, createRevision, lease, remainingMs = Infinity }: Item): void {
-    const { clock, report, resetMs } = this.world;
+  private compare({ key, value, version, createRevision }: Item): void {
+    const { epoch, report } = this.world;
+    const { keyspace, timeMs } = epoch.store.read();
+    const { lease, ttlMs } = { lease: null, ttlMs: Infinity, ...keyspace.lifetimeOf(key) };
     const id = `${key} ${createRevision}`;
-    const before = this.lifetimes.get(id);
-    const now = { readMs: clock.nowMs, lease, expiryMs: clock.nowMs + remainingMs };
-    if (before === undefined || before.readMs <= resetMs) {
+    const [before, now] = [this.lifetimes.get(id), { lease, expiryMs: timeMs + ttlMs }];
+    if (before === undefined) {
       this.lifetimes.set(id, now);
       return;
     }
-    report.count(before.lease === undefined ? 'expiryCompared' : 'leaseCompared');
-    if (remainingMs < 1000) {
+    report.count(before.lease === null ? 'expiryCompared' : 'leaseCompared');
+    if (ttlMs < 1000) {
       report.count('updateInLastSecond');
     }
     // An expired key shows 0 until the leader deletes it.
-    const toleranceMs = tickMs + (remainingMs === 0 ? lookIntervalMs : 0);
-    if (lease !== before.lease || Math.abs(now.expiryMs - before.expiryMs) > toleranceMs) {
+    if (lease !== before.lease || now.expiryMs !== Math.max(before.expiryMs, timeMs)) {
       report.violate('update', `${key} had ${describe(before)}, and has ${describe(now)} after an update`);
     }
     if (value !== version) {
@@ -58,5 +48,5 @@ export class LifetimeCheck {
 }
 
 function describe({ lease, expiryMs }: Lifetime): string {
-  return lease === undefined ? `its expiry at ${expiryMs} ms` : `the lease ${lease}`;
+  return lease === null ? `its expiry at ${expiryMs} ms` : `the lease ${JSON.stringify(lease)}`;
 }

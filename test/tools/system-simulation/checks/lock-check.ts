@@ -2,23 +2,26 @@ import type { HeldLock } from '../../../../packages/client/src/index.js';
 import type { Change, Lock } from '../../../../src/api/answers.js';
 import type { Program } from '../program/program.js';
 import type { World } from '../world.js';
-import { latencyMsMax } from '../world/connection.js';
-import type { Served } from '../world/connection.js';
-import { alarmDelayMsMax, driftMax } from '../world/simulated-process.js';
+import { responseMsMax } from '../traffic/exchange.js';
+import type { Served } from '../traffic/traffic.js';
+import { alarmDelayMsMax, driftMax } from '../kernel/simulated-process.js';
 import { requireRenewals } from './renewal-check.js';
 
 /** A renewal is a keepalive, which the server batches, and a read of the holder. */
-const renewalMsMax = 12 * latencyMsMax + alarmDelayMsMax;
+const renewalMsMax = 2 * responseMsMax + alarmDelayMsMax;
 
 /** A lock as the store granted it. */
 interface Grant {
   readonly name: string;
   readonly key: string;
-  readonly generation: number;
+  /** See `Epoch.origin`. */
+  readonly origin: number;
   readonly fence: number;
   isHeld: boolean;
   /** When an administrator took it away. */
   removedMs: number | null;
+  /** Whether a quorum recovery may have lost it or its renewals. */
+  isDoubtful: boolean;
 }
 
 interface Holder {
@@ -33,37 +36,43 @@ interface Holder {
 
 /** Reads the signals of all holders, also after their work has returned, and compares them with the store's grants. */
 export class LockCheck {
+  /** The keys of the locks that the administrator has tried to take away. */
+  readonly targetedKeys = new Set<string>();
   private readonly grants: Grant[] = [];
   private readonly latest = new Map<string, Grant>();
   /** The grants that were sent to each process. Fences alone can repeat after a rebuild. */
-  private readonly sent = new Map<string, { readonly generation: number; readonly ttlMs: number }>();
+  private readonly sent = new Map<string, { readonly origin: number | undefined; readonly ttlMs: number }>();
   private readonly holders = new Set<Holder>();
   private readonly grantOf = new WeakMap<HeldLock, Grant>();
 
   constructor(private readonly world: World) {}
 
-  onChange(generation: number, change: Change): void {
+  onChange(change: Change): void {
+    const { clock, epoch } = this.world;
     const name = /^(locks\/\w+)\/[0-9a-f]+$/.exec(change.key)?.[1];
     if (name === undefined) {
       return;
     }
     if (change.type === 'put') {
-      const grant = { name, key: change.key, generation, fence: change.modRevision, isHeld: true, removedMs: null };
+      const { key, modRevision: fence } = change;
+      const grant = { name, key, origin: epoch.origin, fence, isHeld: true, removedMs: null, isDoubtful: false };
       this.grants.push(grant);
       this.latest.set(name, grant);
-      this.readSignals();
+      // A read runs code of the client, which must not be part of this event of a node.
+      clock.after(0, this.readSignals.bind(this));
     } else {
       const grant = this.grants.findLast(({ key }) => key === change.key);
       if (grant !== undefined) {
         grant.isHeld = false;
+        grant.removedMs ??= this.targetedKeys.has(grant.key) && change.reason !== 'expired' ? clock.nowMs : null;
       }
     }
   }
 
-  onServed({ sender, request, generation, status, body, isDuplicate }: Served): void {
+  onServed({ sender, request, epoch, status, body, isDuplicate }: Served): void {
     if (request.method === 'POST' && request.path.startsWith('/lock/') && status === 200 && !isDuplicate) {
       const { name, fence, ttlMs } = JSON.parse(body) as Lock;
-      this.sent.set(`${sender} ${name} ${fence}`, { generation, ttlMs });
+      this.sent.set(`${sender} ${name} ${fence}`, { origin: epoch?.origin, ttlMs });
     }
   }
 
@@ -72,9 +81,24 @@ export class LockCheck {
     return [...this.latest.values()].filter(({ isHeld }) => isHeld);
   }
 
-  noteRemoval(grant: Grant): void {
-    grant.removedMs ??= this.world.clock.nowMs;
-    grant.isHeld = false;
+  /** A restore or a rebuild has ended all locks. */
+  removeAll(): void {
+    for (const grant of this.current()) {
+      grant.removedMs ??= this.world.clock.nowMs;
+      grant.isHeld = false;
+    }
+  }
+
+  /** The store has the locks that its survivor knew of. */
+  onRecovery(): void {
+    const items = this.world.epoch.itemsAt('locks/');
+    for (const grant of this.grants) {
+      grant.isDoubtful = true;
+      grant.isHeld = items.get(grant.key)?.modRevision === grant.fence;
+      if (grant.isHeld) {
+        this.latest.set(grant.name, grant);
+      }
+    }
   }
 
   /** Work begins under a lock. */
@@ -83,7 +107,7 @@ export class LockCheck {
     const { name, fence, signal } = held;
     const sent = this.sent.get(`${program.name} ${name} ${fence}`);
     const grant = this.grants.findLast(
-      (each) => each.name === name && each.fence === fence && each.generation === sent?.generation,
+      (each) => each.name === name && each.fence === fence && each.origin === sent?.origin,
     );
     report.trace(`${program.name} holds ${name} with fence ${fence}`);
     if (sent === undefined || grant === undefined) {
@@ -109,7 +133,7 @@ export class LockCheck {
   /** Whether the store has ended the lock, which its holder must foresee unless an administrator did it. */
   hasExpired(held: HeldLock): boolean {
     const grant = this.grantOf.get(held);
-    return grant?.isHeld === false && grant.removedMs === null;
+    return grant?.isHeld === false && grant.removedMs === null && !grant.isDoubtful;
   }
 
   /** Whether a running program counts on a lock that the store holds for it. */
@@ -123,7 +147,7 @@ export class LockCheck {
   private read(holder: Holder): void {
     const { report, clock } = this.world;
     const { program, grant } = holder;
-    if (grant.removedMs === null && this.latest.get(grant.name) === grant) {
+    if (grant.isDoubtful || (grant.removedMs === null && this.latest.get(grant.name) === grant)) {
       return;
     }
     // Only a process that has just resumed has to read the signal. Any other must have had the event.

@@ -1,5 +1,5 @@
 import type { World } from '../world.js';
-import { skewMsMax } from '../world/simulated-process.js';
+import { skewMsMax } from '../kernel/simulated-process.js';
 
 export const periodMs = 15_000;
 

@@ -1,56 +1,51 @@
+import type { ReadOptions } from '../../../../packages/client/src/index.js';
+import type { Item } from '../../../../src/api/answers.js';
+import type { Epoch } from '../cluster/epoch.js';
+import { driftMax } from '../kernel/simulated-process.js';
 import type { World } from '../world.js';
-import type { Cluster } from '../world/cluster.js';
 
-/** The log learns the keys of a restore by a further request. */
-const logLagMsMax = 500;
-
-/** A point in the history of all clusters. */
-interface Moment {
-  readonly generation: number;
-  readonly revision: number;
-}
+/** How old a state each level may show. A deposed leader serves default reads for one election timeout. */
+const lagsMs = { consistent: 0, default: 1000 / (1 - driftMax), stale: Infinity };
 
 interface Read {
   readonly who: string;
   readonly key: string;
-  readonly since: Moment;
-  readonly value: unknown;
+  readonly level: ReadOptions['level'];
 }
 
-/** Requires of each read a value that its key has had since the call. The only node leads, so that holds for all levels but `stale`. */
+/**
+ * Requires of each read a value that its key has had during the call, or as much earlier as its level allows.
+ *
+ * Together with `WriteCheck`, this proves linearizability without a search: each write takes effect when the first node applies it.
+ */
 export class ReadCheck {
   constructor(private readonly world: World) {}
 
   /** @throws What `get` throws. */
-  async track(read: { who: string; key: string; isStale: boolean }, get: () => Promise<unknown>): Promise<void> {
-    const { generation, log } = this.world.cluster;
-    const since = { generation, revision: read.isStale ? 0 : (log.at(-1)?.revision ?? 0) };
+  async track({ who, key, level = 'default' }: Read, get: () => Promise<unknown>): Promise<void> {
+    const { clock, report } = this.world;
+    const calledMs = clock.nowMs;
     const value = await get();
-    this.world.clock.after(logLagMsMax, () => {
-      this.compare({ ...read, since, value });
-    });
+    report.count('readCompared');
+    if (!this.statesSince(key, calledMs - lagsMs[level]).some((item) => item?.value === value)) {
+      const message = `the ${level} read of ${who} at ${calledMs} ms got ${String(value).slice(0, 20)} from ${key}`;
+      report.violate(level === 'consistent' ? 'linearizability' : 'freshness', message);
+    }
   }
 
-  private compare({ who, key, since, value }: Read): void {
-    const { clusters, report } = this.world;
-    const allowed = clusters
-      .slice(since.generation)
-      .flatMap((cluster, index) => valuesSince(cluster, key, index === 0 ? since.revision : 0));
-    report.count('readCompared');
-    if (!allowed.includes(value)) {
-      report.violate('freshness', `${who} read ${String(value)} from ${key} after revision ${since.revision}`);
-    }
+  /** What a key has had at that time and since then. Undefined: it did not exist. */
+  statesSince(key: string, ms: number): (Item | undefined)[] {
+    return this.world.ledger.epochs.filter(({ endedMs }) => endedMs >= ms).flatMap((epoch) => statesIn(epoch, key, ms));
   }
 }
 
-/** The value of a key at a revision, and all later ones. Undefined: the key does not exist. */
-function valuesSince({ log }: Cluster, key: string, since: number): unknown[] {
-  let values: unknown[] = [undefined];
-  for (const { revision, changes, isRestore } of log) {
+function statesIn({ log }: Epoch, key: string, sinceMs: number): (Item | undefined)[] {
+  let states: (Item | undefined)[] = [undefined];
+  for (const { atMs, changes, isRestore } of log) {
     const change = changes.findLast((each) => each.key === key);
     if (change !== undefined || isRestore) {
-      values = [...(revision > since ? values : []), change?.type === 'put' ? change.value : undefined];
+      states = [...(atMs >= sinceMs ? states : []), change?.type === 'put' ? change : undefined];
     }
   }
-  return values;
+  return states;
 }

@@ -1,5 +1,5 @@
 import type { Program } from '../program/program.js';
-import type { Exchange } from '../world/simulated-transport.js';
+import type { Exchange } from '../traffic/exchange.js';
 
 /** Work can begin with half of the TTL left. A renewal that lags by this part still fits, with latency, drift and the client's margin. */
 const lagPartMax = 0.35;

@@ -1,21 +1,15 @@
-import type { Change, Deleted } from '../../../../src/api/answers.js';
+import type { Change, Deleted, Written } from '../../../../src/api/answers.js';
+import type { Revision } from '../cluster/epoch.js';
 import type { Program } from '../program/program.js';
+import type { ServerRequest } from '../traffic/exchange.js';
+import { isBatch, operationsIn, statusOf } from '../traffic/operations.js';
+import type { Operation } from '../traffic/operations.js';
+import type { Served } from '../traffic/traffic.js';
 import type { World } from '../world.js';
-import type { Served } from '../world/connection.js';
-import { isBatch, operationsIn, statusOf } from '../world/operations.js';
-import type { Operation } from '../world/operations.js';
-import { tickMs } from '../world/server.js';
-import type { ServerRequest } from '../world/server.js';
-import { driftMax } from '../world/simulated-process.js';
+import { requireUnexpired } from './expiry-check.js';
 
 /** The store does not remember these refusals under the idempotency key. */
 const forgottenStatuses = [401, 403, 429, 503, 507];
-
-/** A write expires this long after the end of its timeout. */
-const graceMs = 1000;
-
-/** A client estimates the log time from a response that is at most so old. */
-const sampleAgeMsMax = 30_000 / (1 - driftMax);
 
 export interface Caller {
   readonly program: Program;
@@ -29,8 +23,7 @@ interface Write {
   readonly id: string;
   readonly caller: Caller;
   readonly isDelete: boolean;
-  /** The generation of the cluster for each time that it took effect. */
-  readonly effects: number[];
+  readonly effects: { readonly generation: number; readonly revision: number }[];
   /** With the status of this write, if they are of a batch. */
   readonly responses: Served[];
   readonly startedMs: number;
@@ -47,18 +40,15 @@ export class WriteCheck {
   constructor(private readonly world: World) {}
 
   /** Makes one write of the value that `send` is given. @throws What `send` throws. */
-  track(caller: Caller, send: (value: string) => Promise<unknown>): Promise<void> {
+  track(caller: Caller, send: (value: string) => Promise<Written>): Promise<void> {
     const id = `write-${this.writes.size}`;
-    return this.run({ id, caller, isDelete: false }, async () => {
-      // Values differ in size, because a full store still accepts those that add no bytes.
-      await send(id + '.'.repeat(this.world.dice.range(0, 200)));
-      return true;
-    });
+    // Values differ in size, because a full store still accepts those that add no bytes.
+    return this.run({ id, caller, isDelete: false }, () => send(id + '.'.repeat(this.world.dice.range(0, 200))));
   }
 
   /** Deletes a key that is written once and deleted by no other call. @throws What `send` throws. */
   trackDelete(caller: Caller, key: string, send: () => Promise<Deleted>): Promise<void> {
-    return this.run({ id: key, caller, isDelete: true }, async () => (await send()).deleted === 1);
+    return this.run({ id: key, caller, isDelete: true }, send);
   }
 
   onSent(request: ServerRequest): void {
@@ -75,18 +65,21 @@ export class WriteCheck {
     }
   }
 
-  onChange(generation: number, change: Change): void {
+  onChange(change: Change, { revision, entry }: Revision): void {
+    const { epoch, permissions, report } = this.world;
     const write = change.type === 'put' ? this.writeOfValue(change.value) : this.writes.get(change.key);
     if (write === undefined) {
       return;
     }
-    if (write.effects.includes(generation)) {
-      this.world.report.violate('at-most-once', `${nameOf(write)} took effect twice`);
-    } else if (write.effects.some((earlier) => !isByDuplicate(write, earlier))) {
-      this.world.report.violate('one-cluster', `${nameOf(write)} took effect again in a rebuilt cluster`);
+    const { program, timeoutMs = program.timeoutMs } = write.caller;
+    if (write.effects.some(({ generation }) => generation === epoch.generation)) {
+      report.violate('at-most-once', `${nameOf(write)} took effect twice`);
+    } else if (write.effects.some(({ generation }) => !isByDuplicate(write, generation))) {
+      report.violate('one-cluster', `${nameOf(write)} took effect again in a rebuilt or recovered cluster`);
     }
-    write.effects.push(generation);
-    this.requireUnexpired(write);
+    write.effects.push({ generation: epoch.generation, revision });
+    permissions.onWrite(program.tokenName, change.key);
+    requireUnexpired({ ...write, name: nameOf(write), program, timeoutMs }, entry);
   }
 
   onServed(served: Served): void {
@@ -103,10 +96,7 @@ export class WriteCheck {
     const { report } = this.world;
     for (const write of this.writes.values()) {
       const { outcome, effects, code } = write;
-      if (outcome === 'happened' && effects.length === 0) {
-        report.violate('outcome', `${nameOf(write)} succeeded without taking effect`);
-      }
-      if (outcome === 'notHappened' && effects.some((generation) => !isByDuplicate(write, generation))) {
+      if (outcome === 'notHappened' && effects.some(({ generation }) => !isByDuplicate(write, generation))) {
         const claim = code === '' ? 'deleted 0' : `${code} and mayHaveHappened false`;
         report.violate('outcome', `${nameOf(write)} took effect, but ended with ${claim}`);
       }
@@ -114,14 +104,20 @@ export class WriteCheck {
     }
   }
 
-  /** @param send - Resolves with whether the store has changed. */
-  private async run(given: Pick<Write, 'id' | 'caller' | 'isDelete'>, send: () => Promise<boolean>): Promise<void> {
+  private async run(
+    given: Pick<Write, 'id' | 'caller' | 'isDelete'>,
+    send: () => Promise<Written & Partial<Deleted>>,
+  ): Promise<void> {
     const { report, client, clock } = this.world;
     const unsent = { effects: [], responses: [], startedMs: clock.nowMs, lastSentMs: 0, wasBatched: false };
     const write: Write = { ...given, ...unsent, outcome: 'pending', code: '' };
     this.writes.set(write.id, write);
     try {
-      write.outcome = (await send()) ? 'happened' : 'notHappened';
+      const result = await send();
+      write.outcome = result.deleted === 0 ? 'notHappened' : 'happened';
+      if (write.outcome === 'happened') {
+        this.requireEffect(write, result);
+      }
     } catch (error) {
       const isKnown = error instanceof client.RaftdbError;
       write.outcome = isKnown && !error.mayHaveHappened ? 'notHappened' : 'unknown';
@@ -132,21 +128,13 @@ export class WriteCheck {
     }
   }
 
-  /** The limit follows from the call and the network, so a wrong header cannot move it. */
-  private requireUnexpired(write: Write): void {
-    const { clock, report } = this.world;
-    const { program, timeoutMs = program.timeoutMs } = write.caller;
-    const overdueMs = clock.nowMs - write.startedMs - timeoutMs;
-    if (overdueMs <= 0) {
-      return;
-    }
-    report.count('writeAppliedAfterTimeout');
-    const limitMs = graceMs + Math.ceil(driftMax * sampleAgeMsMax) + sampleDelayMsOf(write) + tickMs;
-    if (overdueMs > limitMs) {
-      report.violate(
-        'expiry',
-        `${nameOf(write)} took effect ${overdueMs} ms after its timeout; the limit is ${limitMs} ms`,
-      );
+  /** A success must name the revision of an effect that has happened already. */
+  private requireEffect(write: Write, { revision }: Written): void {
+    const { report } = this.world;
+    if (write.effects.length === 0) {
+      report.violate('outcome', `${nameOf(write)} succeeded without taking effect`);
+    } else if (!write.effects.some((effect) => effect.revision === revision)) {
+      report.violate('linearizability', `${nameOf(write)} returned the revision ${revision} of another write`);
     }
   }
 
@@ -183,17 +171,9 @@ function nameOf({ id, caller, isDelete }: Write): string {
   return `${isDelete ? 'the delete of ' : ''}${id} of ${caller.program.name}`;
 }
 
-/** The longest delay of a request from whose response an attempt can have estimated the log time. */
-function sampleDelayMsOf({ caller, startedMs, lastSentMs }: Write): number {
-  return caller.program.transport
-    .exchangesSince(startedMs - sampleAgeMsMax)
-    .filter(({ request, sentMs, status }) => request.method !== 'GET' && sentMs < lastSentMs && status !== null)
-    .reduce((longestMs, { connection }) => Math.max(longestMs, connection.requestDelayMs), 0);
-}
-
-/** Whether the effect in this cluster is that of a duplicate whose original was refused: see the bounds in README.md. */
+/** Whether the effect in this cluster is that of a duplicate whose original was refused: see docs/reference/guarantees.md. */
 function isByDuplicate({ responses }: Write, generation: number): boolean {
-  const successes = responses.filter((response) => response.generation === generation && response.status < 300);
+  const successes = responses.filter((response) => response.epoch?.generation === generation && response.status < 300);
   const refusals = responses.filter(({ isDuplicate, status }) => !isDuplicate && forgottenStatuses.includes(status));
   return (
     successes.every(({ isDuplicate }) => isDuplicate) &&

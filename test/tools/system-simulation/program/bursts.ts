@@ -1,4 +1,6 @@
 import type { CallOptions, HeldLock, PutOptions, ReadOptions } from '../../../../packages/client/src/index.js';
+import type { Written } from '../../../../src/api/answers.js';
+import { trackCondition } from '../checks/condition-check.js';
 import { dataPrefix } from '../checks/watch-check.js';
 import type { Caller } from '../checks/write-check.js';
 import type { Program } from './program.js';
@@ -67,7 +69,7 @@ function get({ program, level }: Burst, given: CallOptions): Promise<void> {
   const { client, world, name } = program;
   const key = hotKey(program);
   const options = { ...given, level };
-  return world.reads.track({ who: name, key, isStale: level === 'stale' }, async () =>
+  return world.reads.track({ who: name, key, level }, async () =>
     world.dice.chance(0.5) ? client.get(key, options) : (await client.getItem(key, options))?.value,
   );
 }
@@ -75,13 +77,17 @@ function get({ program, level }: Burst, given: CallOptions): Promise<void> {
 function put(shared: Burst, options: PutOptions, key = hotKey(shared.program)): Promise<void> {
   const { program, held } = shared;
   const writer = held ?? program.client;
-  return program.world.writes.track(callerOf(shared, options), (value) => writer.put(key, value, options));
+  const { ifRevision } = options;
+  return program.world.writes.track(callerOf(shared, options), (value) => {
+    const send = (): Promise<Written> => writer.put(key, value, options);
+    return ifRevision === undefined ? send() : trackCondition(program, { key, ifRevision }, send);
+  });
 }
 
 function putIf(shared: Burst, options: CallOptions): Promise<void> {
-  const { dice, cluster } = shared.program.world;
+  const { dice, epoch } = shared.program.world;
   const key = hotKey(shared.program);
-  const ifRevision = dice.pick([0, '*', cluster.itemsAt(key).get(key)?.modRevision ?? 0] as const);
+  const ifRevision = dice.pick([0, '*', epoch.itemsAt(key).get(key)?.modRevision ?? 0] as const);
   return put(shared, { ...options, ifRevision }, key);
 }
 

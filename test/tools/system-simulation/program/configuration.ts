@@ -67,9 +67,9 @@ async function open({ world, client }: Program): Promise<LiveConfig<Settings> | 
 }
 
 function compare({ world, name }: Program, { values, status }: LiveConfig<Settings>, announced: Settings): void {
-  const { cluster, report } = world;
+  const { epoch, report } = world;
   const stored: Settings = Object.fromEntries(
-    [...cluster.itemsAt(prefix)].map(([key, { value }]) => [key.slice(prefix.length), value]),
+    [...epoch.itemsAt(prefix)].map(([key, { value }]) => [key.slice(prefix.length), value]),
   );
   const expected = isValid(stored)
     ? [stored.left, stored.limit, 'active', undefined]

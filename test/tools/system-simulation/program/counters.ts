@@ -1,6 +1,6 @@
 import { counterPrefix } from '../checks/lifetime-check.js';
 import { requireRenewals } from '../checks/renewal-check.js';
-import { writesKey } from '../world/operations.js';
+import { writesKey } from '../traffic/operations.js';
 import type { Program } from './program.js';
 
 /** Creates counters with a TTL or a lease, and increments those of all programs by `update`. */
@@ -11,7 +11,7 @@ export function startCounters(program: Program): void {
   );
   program.repeatUntilQuiet(2000, () => holdCounter(program));
   program.repeatUntilQuiet(3000, async () => {
-    const keys = [...world.cluster.itemsAt(counterPrefix).keys()];
+    const keys = [...world.epoch.itemsAt(counterPrefix).keys()];
     const calls = keys.length === 0 ? 0 : world.dice.range(1, 3);
     await Promise.all(
       Array.from({ length: calls }, () => program.spawn(() => increment(program, world.dice.pick(keys)))),

@@ -45,7 +45,7 @@ function schedule(program: Program, jobs: Jobs, scheduler: Scheduler): void {
   };
   program.repeat(1, async () => {
     await program.sleep(periodMs - (process.dateMs() % periodMs) + world.dice.range(300, 600));
-    if (program.isRunning && world.phase !== 'quiet') {
+    if (program.isRunning && !world.isQuiet) {
       void program.spawn(call);
     }
   });

@@ -1,7 +1,10 @@
 import type { ClientOptions, RaftdbClient } from '../../../../packages/client/src/index.js';
+import { programSubnet } from '../cluster/deployment.js';
+import { SimulatedProcess } from '../kernel/simulated-process.js';
+import { latencyMsMax } from '../traffic/exchange.js';
+import { ObservedTransport } from '../traffic/observed-transport.js';
+import { isBatch } from '../traffic/operations.js';
 import type { World } from '../world.js';
-import { SimulatedProcess } from '../world/simulated-process.js';
-import { SimulatedTransport } from '../world/simulated-transport.js';
 
 /** The reason of every signal that a program aborts. */
 class Aborted extends Error {}
@@ -12,7 +15,7 @@ const cleanUpMsMax = 32_000;
 /** One replica of an application: a process, its client, and the tasks that use the client. */
 export class Program {
   readonly process: SimulatedProcess;
-  readonly transport: SimulatedTransport;
+  readonly transport: ObservedTransport;
   readonly client: RaftdbClient;
   /** The default of its calls. */
   readonly timeoutMs: number;
@@ -39,13 +42,13 @@ export class Program {
     readonly name: string,
     readonly tokenName: string,
   ) {
-    const { clock, dice } = world;
-    this.process = new SimulatedProcess(name, clock, dice);
-    this.transport = new SimulatedTransport(world, this.process, tokenName);
-    const endpoints = ['127.0.0.1', '127.0.0.2', '127.0.0.3'].slice(0, dice.pick([1, 1, 3]));
+    const { kernel, dice } = world;
+    this.process = new SimulatedProcess(kernel, name, `${programSubnet}${world.programs.length + 1}`);
+    this.process.latencyMsMax = latencyMsMax;
+    this.transport = new ObservedTransport(world, this.process);
     this.timeoutMs = dice.pick([4000, 15_000]);
     const options: ClientOptions & { runtime: SimulatedProcess } = {
-      endpoints,
+      endpoints: world.deployment.drawEndpoints(),
       token: world.tokens.optionOf(tokenName),
       timeoutMs: this.timeoutMs,
       batching: world.workload === 'services' ? dice.chance(0.8) : world.workload !== 'single',
@@ -57,7 +60,7 @@ export class Program {
     const close = this.client.close.bind(this.client);
     this.client.close = async () => {
       this.isClosing = true;
-      if ([...this.transport.sockets].some(({ label }) => label.includes('/batch'))) {
+      if (this.transport.exchangesSince(Infinity).some(({ request }) => isBatch(request))) {
         world.report.count('closeDuringBatch');
       }
       await close();
@@ -74,10 +77,7 @@ export class Program {
     const running: Promise<void> = task()
       .catch((error: unknown) => {
         if (!(error instanceof this.world.client.RaftdbError || error instanceof Aborted)) {
-          this.world.report.violate(
-            'crash',
-            `${this.name} got ${String(error instanceof Error ? error.stack : error)}`,
-          );
+          this.world.report.crash(error);
         }
       })
       .then(() => {
@@ -101,7 +101,7 @@ export class Program {
 
   /** As {@link repeat}, for a step that changes the store. */
   repeatUntilQuiet(pauseMsMax: number, step: () => Promise<unknown>): void {
-    this.repeat(pauseMsMax, () => (this.world.phase === 'quiet' ? Promise.resolve() : step()));
+    this.repeat(pauseMsMax, () => (this.world.isQuiet ? Promise.resolve() : step()));
   }
 
   /** Resolves early when the program ends or the signal aborts. */
@@ -147,8 +147,12 @@ export class Program {
   }
 
   /** Ends the program by `close()` alone, or by aborting all calls first. Neither may leave a timer or a socket. */
-  async exit(by: 'close' | 'abort'): Promise<void> {
-    this.world.report.trace(`${this.name} exits by ${by}`);
+  exit(by: 'close' | 'abort'): void {
+    this.world.report.headline(`${this.name} exits by ${by}`);
+    this.process.post(() => void this.end(by));
+  }
+
+  private async end(by: 'close' | 'abort'): Promise<void> {
     this.isEnding = true;
     this.sleepers.forEach((wake) => {
       wake();
@@ -163,9 +167,7 @@ export class Program {
       this.requireIdle('idleAfterAbort');
     }
     await ((await this.application) ?? this.client).close();
-    await new Promise<void>((resolve) => {
-      this.process.post(resolve);
-    });
+    await new Promise<void>((resolve) => this.process.after(1, resolve));
     this.requireIdle('idleAfterClose');
     await Promise.all(this.tasks);
     this.hasExited = true;
@@ -173,11 +175,12 @@ export class Program {
 
   private requireIdle(situation: 'idleAfterAbort' | 'idleAfterClose'): void {
     const { report } = this.world;
-    const sockets = [...this.transport.sockets].map(({ label }) => label);
+    // Until `close()`, idle connections may stay in the pool, where they do not keep the process alive.
+    const sockets = this.transport.endpoints.filter(({ isReferenced }) => isReferenced || this.isClosed);
     const timers = this.process.clientTimerCount;
     report.count(situation);
     if (timers + sockets.length > 0) {
-      report.violate('cleanup', `${situation}: ${this.name} has ${timers} timers and the sockets [${sockets.join()}]`);
+      report.violate('cleanup', `${situation}: ${this.name} has ${timers} timers and ${sockets.length} sockets`);
     }
   }
 }

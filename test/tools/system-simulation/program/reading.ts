@@ -45,7 +45,7 @@ async function followLeader(program: Program): Promise<void> {
     signal,
     take: (holder) => (leader = holder?.value),
     finalCheck: () => {
-      const [held] = world.cluster.itemsAt(`${electionLock}/`).values();
+      const [held] = world.epoch.itemsAt(`${electionLock}/`).values();
       if (leader !== held?.value) {
         world.report.violate('copy', `${name} takes ${String(leader)} for the leader, not ${String(held?.value)}`);
       }
@@ -98,7 +98,7 @@ async function keepCopy(program: Program): Promise<void> {
     },
   };
   const copy = await client.cached(dataPrefix, options);
-  const { generation } = world.cluster;
+  const { generation } = world.epoch;
   const finalCheck = (): void => {
     compare(program, copy, generation);
   };
@@ -122,18 +122,18 @@ async function keepCopy(program: Program): Promise<void> {
 }
 
 function compare(program: Program, copy: CachedKeys, openedGeneration: number): void {
-  const { report, cluster } = program.world;
+  const { report, epoch } = program.world;
   if (copy.error !== null) {
     report.count('copyReportedError');
     requireRefusal(program, 'copy', copy.error);
     return;
   }
-  report.count(openedGeneration < cluster.generation ? 'copyComparedAfterRebuild' : 'copyCompared');
+  report.count(openedGeneration < epoch.generation ? 'copyComparedAfterRebuild' : 'copyCompared');
   if (copy.status.state !== 'active') {
     report.violate('recovery', `the copy of ${program.name} is ${copy.status.state}`);
   }
   const items = [...copy.keys()].map((key) => copy.getItem(key));
-  if (!sameItems(items, cluster.itemsAt(dataPrefix))) {
+  if (!sameItems(items, epoch.itemsAt(dataPrefix))) {
     report.violate('copy', `the copy of ${program.name} differs from the store and reports no error`);
   }
 }

@@ -1,4 +1,3 @@
-import type { Item } from '../../../../src/api/answers.js';
 import { DiscoveryCheck, servicePrefix } from '../checks/discovery-check.js';
 import type { World } from '../world.js';
 import type { Program } from './program.js';
@@ -13,11 +12,11 @@ export function startRegistry(program: Program): void {
 }
 
 /** Call it at the end. Only an instance that was edited shortly before its program ended may outlive it. */
-export async function requireLiveInstances({ cluster, report }: World, running: readonly Program[]): Promise<void> {
-  for (const key of cluster.itemsAt(servicePrefix).keys()) {
-    const { value, lease } = await cluster.json<Item>('GET', `/key/${key}?meta`);
-    const isRunning = running.some(({ name }) => key.startsWith(`${servicePrefix}${name}.`));
-    if (isRunning ? lease === undefined : value !== editedValue) {
+export function requireLiveInstances({ epoch, report, runningPrograms }: World): void {
+  for (const [key, { value }] of epoch.itemsAt(servicePrefix)) {
+    const hasLease = 'lease' in (epoch.store.read().keyspace.lifetimeOf(key) ?? {});
+    const isRunning = runningPrograms.some(({ name }) => key.startsWith(`${servicePrefix}${name}.`));
+    if (isRunning ? !hasLease : value !== editedValue) {
       report.violate('registration', `${key} ${isRunning ? 'has no lease' : 'has outlived its program'}`);
     }
   }
@@ -43,7 +42,7 @@ async function register(program: Program): Promise<void> {
   });
   program.finalChecks.add(() => {
     const { key, status } = registration;
-    const stored = world.cluster.itemsAt(key).get(key)?.value;
+    const stored = world.epoch.itemsAt(key).get(key)?.value;
     const isCurrent = stored === editedValue || Number(stored) >= confirmed;
     report.count('registrationCompared');
     if (!isCurrent || status.state !== 'active') {

@@ -2,9 +2,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { dataPrefix } from '../checks/watch-check.js';
 import type { Program } from './program.js';
 
-/** The log has a write within this time after its response. */
-const logLagMsMax = 100;
-
 /** Writes to one key without awaiting the calls, and requires that they apply in order if all succeed. */
 export function startSeries(program: Program): void {
   program.repeatUntilQuiet(8000, () => Promise.all([1, 2].map(() => program.spawn(() => writeSeries(program)))));
@@ -12,7 +9,7 @@ export function startSeries(program: Program): void {
 
 async function writeSeries(program: Program): Promise<void> {
   const { world, name } = program;
-  const { dice, clock, cluster, report } = world;
+  const { dice, clock, report } = world;
   const key = `${dataPrefix}series/${dice.uint32()}/key`;
   const startedMs = clock.nowMs;
   // Null is a delete. Each one follows a put, so every call changes the store.
@@ -26,20 +23,18 @@ async function writeSeries(program: Program): Promise<void> {
     }
   }
   await Promise.all(calls);
-  clock.after(logLagMsMax, () => {
-    if (successes < called.length || world.resetMs >= startedMs || !cluster.isReachable) {
-      return;
-    }
-    const changes = cluster.log.flatMap((revision) => revision.changes).filter((change) => change.key === key);
-    const applied = changes.map((change) => (change.type === 'put' ? change.value : null));
-    report.count('orderCompared');
-    if (!isDeepStrictEqual(applied, called)) {
-      report.violate(
-        'write-order',
-        `${name} wrote ${JSON.stringify(called)} to ${key}, which got ${JSON.stringify(applied)}`,
-      );
-    }
-  });
+  if (successes < called.length || world.resetMs >= startedMs) {
+    return;
+  }
+  const changes = world.epoch.log.flatMap((revision) => revision.changes).filter((change) => change.key === key);
+  const applied = changes.map((change) => (change.type === 'put' ? change.value : null));
+  report.count('orderCompared');
+  if (!isDeepStrictEqual(applied, called)) {
+    report.violate(
+      'write-order',
+      `${name} wrote ${JSON.stringify(called)} to ${key}, which got ${JSON.stringify(applied)}`,
+    );
+  }
 }
 
 /** Most calls can share a batch. The others differ in their options or their route. */

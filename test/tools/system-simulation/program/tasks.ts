@@ -1,4 +1,4 @@
-import type { Workload } from '../workload.js';
+import type { Workload } from '../run.js';
 import { startBursts } from './bursts.js';
 import { startConfiguration } from './configuration.js';
 import { startCounters } from './counters.js';

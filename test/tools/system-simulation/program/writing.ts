@@ -1,6 +1,6 @@
 import type { CallOptions, HeldLock, Writer } from '../../../../packages/client/src/index.js';
 import { dataPrefix } from '../checks/watch-check.js';
-import type { Exchange } from '../world/simulated-transport.js';
+import type { Exchange } from '../traffic/exchange.js';
 import { burst } from './bursts.js';
 import type { Program } from './program.js';
 
@@ -17,7 +17,7 @@ export function startWriting(program: Program): void {
   const { dice } = world;
   program.repeat(4000, async () => {
     // A burst puts several events into one read of a watch.
-    const count = world.phase === 'quiet' ? 0 : dice.pick([1, 1, 1, 4]);
+    const count = world.isQuiet ? 0 : dice.pick([1, 1, 1, 4]);
     await Promise.all(Array.from({ length: count }, () => program.spawn(() => writeAlone(program))));
   });
   program.repeatUntilQuiet(8000, () => useLock(program));
@@ -93,7 +93,7 @@ async function campaign(program: Program): Promise<void> {
       program.noteDelivery('the leadership', signal);
       world.locks.enter(program, held);
       while (!held.signal.aborted) {
-        if (world.phase !== 'quiet') {
+        if (!world.isQuiet) {
           await writeAsHolder(program, held);
         }
         await program.sleep(dice.range(100, 6000), held.signal);

@@ -1,0 +1,99 @@
+import type { RaftStatus } from '../../../../src/consensus/reports/raft-status.js';
+import type { StartOptions } from '../../../../src/embedded/start-options.js';
+import { revisionBump } from '../../../../src/lib/revision-bump.js';
+import type { SimulatedProcess } from '../kernel/simulated-process.js';
+import type { World } from '../world.js';
+import { Disk } from './disk.js';
+import { SimulatedHost } from './node-host.js';
+
+export const httpPort = 8091;
+
+/** The machine of one node: its address, its disk, and the service that runs the node. */
+export class Machine {
+  readonly id: string;
+  readonly host: string;
+  readonly httpAddr: string;
+  readonly raftAddr: string;
+  disk: Disk;
+  /** Whether the node runs, or starts again after its outage. */
+  isEnabled = false;
+  private node: SimulatedHost | undefined;
+  private outageCount = 0;
+
+  constructor(
+    private readonly world: World,
+    ordinal: number,
+  ) {
+    this.id = `node-${ordinal}`;
+    this.host = `127.0.1.${10 + ordinal}`;
+    this.httpAddr = `${this.host}:${httpPort}`;
+    this.raftAddr = `${this.host}:8089`;
+    this.disk = new Disk(world.kernel);
+  }
+
+  /** Undefined while the node is down. */
+  get process(): SimulatedProcess | undefined {
+    return this.node?.process.state === 'dead' ? undefined : this.node?.process;
+  }
+
+  /** What the node believes. Undefined while it is down or frozen. */
+  status(): RaftStatus | undefined {
+    const { kernel, server } = this.world;
+    const { process, node } = this;
+    return process?.state === 'running'
+      ? kernel.within(process, () => node?.app?.get(server.RaftService).status())
+      : undefined;
+  }
+
+  /** Starts the node unless it runs or an outage lasts. @param flags - For this start only. */
+  start(flags: StartOptions = {}): void {
+    const { world } = this;
+    this.isEnabled = true;
+    if (this.process === undefined && this.outageCount === 0) {
+      world.report.headline(`${this.id} starts ${Object.keys(flags).join()}`);
+      const settings = world.server.settingsOf({ ...world.deployment.optionsOf(this), ...flags });
+      this.node = new SimulatedHost(world, this, settings);
+    }
+  }
+
+  /** Kills the node, and keeps it from starting again by itself. */
+  stop(): void {
+    this.isEnabled = false;
+    this.process?.end('kill');
+  }
+
+  /** Ends the node, and starts it again after `ms`. */
+  async interrupt(how: 'shutDown' | 'kill' | 'powerLoss', ms: number): Promise<void> {
+    const { clock, network } = this.world.kernel;
+    this.outageCount += 1;
+    if (how === 'shutDown') {
+      await this.node?.shutDown();
+    } else {
+      this.process?.end(how);
+    }
+    await (how === 'powerLoss' ? network.isolate(this.host, ms) : clock.sleep(ms));
+    this.outageCount -= 1;
+    if (this.isEnabled) {
+      this.start();
+    }
+  }
+
+  /** Stops the node and destroys its data. */
+  wipe(): void {
+    if (this.disk.identity !== null) {
+      this.world.report.headline(`${this.id} loses its data`);
+    }
+    this.stop();
+    this.replaceDisk();
+  }
+
+  replaceDisk(): void {
+    this.disk = new Disk(this.world.kernel);
+  }
+
+  /** As `raftd recover`. The stores must be closed. */
+  async recoverData(): Promise<void> {
+    const { id, httpAddr, disk } = this;
+    await this.world.server.writeNextEpoch(disk.mount(), { keep: [{ id, httpAddr }], bump: revisionBump });
+  }
+}

@@ -1,0 +1,115 @@
+import type { ConsoleLogger } from '@nestjs/common';
+import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import type { Restart } from '../../../../src/cluster/rescue/recovery-watch.js';
+import type { NodeHost } from '../../../../src/commands/run-node.js';
+import type { Settings } from '../../../../src/config/table/settings.js';
+import type { Ground } from '../../../../src/consensus/consensus.module.js';
+import { isFull } from '../../../../src/ports/outage.js';
+import { SimulatedProcess } from '../kernel/simulated-process.js';
+import type { World } from '../world.js';
+import type { Machine } from './machine.js';
+
+/** Nest logs each module and route under these contexts. */
+const nestContexts = /Nest|InstanceLoader|Route/;
+
+const restartMs = 30_000;
+
+/** One process of a node. It takes the place of `raftd` around the real application. */
+export class SimulatedHost implements NodeHost {
+  readonly isGuest = true;
+  readonly logger: ConsoleLogger;
+  readonly process: SimulatedProcess;
+  app: NestFastifyApplication | undefined;
+  private hasSignal = false;
+
+  constructor(
+    private readonly world: World,
+    private readonly machine: Machine,
+    readonly settings: Settings,
+  ) {
+    this.process = new SimulatedProcess(world.kernel, machine.id, machine.host);
+    this.logger = tracingLogger(world);
+    this.process.post(() => {
+      world.server.startOn(this).catch((error: unknown) => {
+        if (!this.hasSignal) {
+          this.fail(error);
+        }
+      });
+    });
+  }
+
+  ground(): Ground {
+    const { server } = this.world;
+    const { disk } = this.machine;
+    const { log, snapshots } = disk.mount();
+    const providers = [
+      { provide: server.StorageFailure, useValue: new server.StorageFailure() },
+      { provide: server.FreeSpace, useValue: { bytes: () => Promise.resolve(Math.min(2 ** 34, disk.freeBytes)) } },
+      { provide: server.StoredSize, useValue: { bytes: () => Promise.resolve(0) } },
+      { provide: server.LogStore, useValue: log },
+      { provide: server.SnapshotStore, useValue: snapshots },
+    ];
+    return { clock: new server.MonotonicClock(), storage: { module: DiskModule, providers, exports: providers } };
+  }
+
+  async changeData({ kind }: Restart): Promise<string> {
+    if (kind === 'recover') {
+      await this.machine.recoverData();
+      return 'the recovery ticket is applied';
+    }
+    this.world.membership.onDataSetAside(this.machine);
+    this.machine.replaceDisk();
+    return 'the data are set aside';
+  }
+
+  adopt(app: NestFastifyApplication): void {
+    this.app = app;
+    this.world.traffic.observe(app.getHttpServer(), this.machine);
+  }
+
+  mayRejoin(): boolean {
+    return !this.hasSignal;
+  }
+
+  isStopping(): boolean {
+    return this.hasSignal;
+  }
+
+  /** A node may exit only if the cluster refuses it, or if its disk is full before it runs. Its service restarts it after the latter. */
+  fail(error: unknown): void {
+    const { server, report } = this.world;
+    const { exitCode, line } = server.exitCodeOf(error);
+    report.headline(`${this.machine.id} exits with code ${exitCode}: ${line}`);
+    if (isFull(error)) {
+      void this.machine.interrupt('kill', restartMs);
+      return;
+    }
+    if (exitCode !== server.exitCodes.refused) {
+      report.crash(error);
+    }
+    this.machine.stop();
+  }
+
+  /** As SIGTERM, followed by SIGKILL if the node takes too long. */
+  async shutDown(): Promise<void> {
+    const closed = this.process.run(async () => {
+      this.hasSignal = true;
+      await this.app?.close();
+    });
+    await Promise.race([closed, this.world.clock.sleep(this.settings.shutdownTimeoutMs)]);
+    this.process.end('kill');
+  }
+}
+
+// eslint-disable-next-line @typescript-eslint/no-extraneous-class -- Nest names a module by a class
+class DiskModule {}
+
+/** Nest has one logger for all nodes, so the running process names the author of a line. */
+function tracingLogger({ server, kernel, report }: World): ConsoleLogger {
+  const log = (text: unknown, ...rest: unknown[]): void => {
+    if (!nestContexts.test(String(rest.at(-1)))) {
+      report.trace(`${kernel.current.name} logs: ${String(text)}`);
+    }
+  };
+  return Object.assign(new server.ConsoleLogger({ logLevels: [] }), { log, warn: log, error: log, fatal: log });
+}

@@ -1,0 +1,300 @@
+import type { Defect } from './defects.js';
+
+const client = 'packages/client/src';
+const batching = `${client}/requests/batching`;
+
+export const clientDefects: readonly Defect[] = [
+  {
+    name: 'silent-release',
+    bug: 'a lock is released without aborting its signal',
+    edits: [
+      {
+        file: `${client}/locking/lock.ts`,
+        before: "working.endWith(() => lostError('The lock was released, because its work has ended.'));",
+        after: '',
+      },
+    ],
+    check: 'exclusion',
+  },
+  {
+    name: 'buffered-events',
+    bug: 'a watch delivers buffered events after an abort',
+    edits: [
+      {
+        file: `${client}/requests/response-stream.ts`,
+        before: 'scope.throwIfAborted();\n        yield item;',
+        after: 'yield item;',
+      },
+      {
+        file: `${client}/watching/open-watch.ts`,
+        before: 'scope.throwIfAborted();\n      if (isWanted(value))',
+        after: 'if (isWanted(value))',
+      },
+    ],
+    check: 'delivery',
+  },
+  {
+    name: 'denied-write',
+    bug: 'a write that the loss of its lock interrupts claims not to have happened',
+    edits: [
+      {
+        file: `${client}/requests/requester.ts`,
+        before: 'throw abortOutcomeOf(signal.reason, verdicts);',
+        after: 'throw signal.reason;',
+      },
+    ],
+    check: 'outcome',
+  },
+  {
+    name: 'late-write',
+    bug: 'an abandoned attempt has no expiry, and outlives its idempotency record',
+    edits: [
+      {
+        file: `${client}/requests/sender.ts`,
+        before: 'idempotencyKey, [expiryHeader]: expiry }',
+        after: 'idempotencyKey }',
+      },
+    ],
+    check: 'at-most-once',
+  },
+  {
+    name: 'moved-expiry',
+    bug: 'the expiry moves after an attempt with an unknown outcome',
+    edits: [{ file: `${client}/requests/expiry.ts`, before: "happened !== 'no' &&", after: 'false &&' }],
+    check: 'one-cluster',
+  },
+  {
+    name: 'distant-expiry',
+    bug: 'a write expires with its idempotency record instead of its call',
+    edits: [{ file: `${client}/requests/expiry.ts`, before: 'endMs - sentMs, ', after: '' }],
+    check: 'expiry',
+    workload: 'bursts',
+  },
+  {
+    name: 'foreign-revision',
+    bug: 'a copy resumes at its revision in a rebuilt cluster',
+    edits: [{ file: `${client}/watching/watch.ts`, before: 'isOther && cursor !== null', after: 'false' }],
+    check: 'copy',
+  },
+  {
+    name: 'unconfirmed-holder',
+    bug: 'a renewal does not notice that the lock has another holder',
+    edits: [{ file: `${client}/locking/lock-request.ts`, before: 'body.fence !== fence', after: 'false' }],
+    check: 'removal',
+  },
+  {
+    name: 'final-proxy-error',
+    bug: "a proxy's 404 ends a watch",
+    edits: [
+      {
+        file: `${client}/watching/connection.ts`,
+        before: 'isWrongSite(error) && !requester.hasReachedNode',
+        after: 'isWrongSite(error)',
+      },
+    ],
+    check: 'recovery',
+  },
+  {
+    name: 'leaked-timer',
+    bug: 'the timer of a watch outlives its connection',
+    edits: [
+      {
+        file: `${client}/requests/response-stream.ts`,
+        before: 'yield item;\n        cancel = scope.setTimer(',
+        after: 'yield item;\n        cancel = scope.runtime.setTimer(',
+      },
+    ],
+    check: 'cleanup',
+  },
+  {
+    name: 'unrecorded-run',
+    bug: 'a job succeeds although its run was not recorded',
+    edits: [
+      {
+        file: `${client}/nestjs/locked-calls.ts`,
+        before: 'if (!(isInterruption(error) || isStoreFull(error)) || this.serving.isEnded) {',
+        after: 'return result; if (false) {',
+      },
+    ],
+    check: 'once-per',
+    workload: 'mixed',
+  },
+  {
+    name: 'alone-after-doubt',
+    bug: 'calls are sent alone after their batch may have taken effect',
+    edits: [
+      { file: `${batching}/batch.ts`, before: 'if (isRefused && hasTime)', after: 'if (hasTime)' },
+      {
+        file: `${client}/requests/retries.ts`,
+        before: " && this.verdicts.every(({ happened }) => happened === 'no')",
+        after: '',
+      },
+    ],
+    check: 'at-most-once',
+    workload: 'bursts',
+  },
+  {
+    name: 'unskipped-call',
+    bug: 'the retry of a batch carries out an aborted call',
+    edits: [{ file: `${batching}/batch.ts`, before: 'call.path + skip', after: 'call.path' }],
+    check: 'abort',
+    workload: 'bursts',
+  },
+  {
+    name: 'fresh-batch-key',
+    bug: 'the retry of a batch has a new idempotency key',
+    edits: [
+      {
+        file: `${batching}/batch.ts`,
+        before: 'body: this.body }',
+        after: 'body: this.body, idempotencyKey: call.idempotencyKey && this.options.channel.newIdempotencyKey() }',
+      },
+    ],
+    check: 'at-most-once',
+    workload: 'bursts',
+  },
+  {
+    name: 'late-joiner',
+    bug: 'a call joins a batch that was sent',
+    edits: [
+      { file: `${batching}/batch.ts`, before: 'this.isOpen &&', after: '' },
+      { file: `${batching}/batch.ts`, before: '<= joiningMsMax', after: '< Infinity' },
+    ],
+    check: 'timeout',
+    workload: 'bursts',
+  },
+  {
+    name: 'shared-read',
+    bug: 'a read takes the result of an earlier one that is on its way',
+    edits: [
+      {
+        file: `${batching}/combiner.ts`,
+        before: 'return group.open.add(parts);',
+        after:
+          "const reads = (group.reads ??= new Map()); if (call.method === 'GET' && reads.has(call.path)) return reads.get(call.path); const result = group.open.add(parts); reads.set(call.path, result); result.catch(() => {}).then(() => reads.delete(call.path)); return result;",
+      },
+    ],
+    check: 'freshness',
+    workload: 'bursts',
+  },
+  {
+    name: 'denied-batched-write',
+    bug: 'a batched write that the loss of its lock interrupts claims not to have happened',
+    edits: [{ file: `${batching}/batch.ts`, before: 'return mayHaveHappened;', after: 'return false;' }],
+    check: 'outcome',
+    workload: 'bursts',
+  },
+  {
+    name: 'forbidden-batch',
+    bug: 'a forbidden batch denies the effect of an earlier attempt',
+    edits: [{ file: `${batching}/batch.ts`, before: 'attempt.deadline.isUncertain &&', after: 'false &&' }],
+    check: 'outcome',
+    workload: 'bursts',
+  },
+  {
+    name: 'restarted-timeout',
+    bug: 'the timeout of a call begins anew when it is sent alone',
+    edits: [{ file: `${batching}/batched-call.ts`, before: '{ ...call, startedMs }', after: 'call' }],
+    check: 'timeout',
+    workload: 'bursts',
+  },
+  {
+    name: 'unchecked-lock',
+    bug: 'a batch is sent after a suspension without a look at the clocks of its locks',
+    edits: [{ file: `${batching}/batch.ts`, before: 'call.checkSignal();', after: '' }],
+    check: 'abort',
+    workload: 'bursts',
+  },
+  {
+    name: 'imitated-ttl',
+    bug: 'an update sends the remaining TTL that it has read',
+    edits: [
+      {
+        file: `${client}/updating/lifetime-keeper.ts`,
+        before: 'refusedUntilMs = -Infinity',
+        after: 'refusedUntilMs = Infinity',
+      },
+    ],
+    check: 'update',
+    workload: 'services',
+  },
+  {
+    name: 'dropped-lease',
+    bug: 'an update detaches a key from its lease',
+    edits: [
+      {
+        file: `${client}/updating/lifetime-keeper.ts`,
+        before: '(item.lease ?? item.remainingMs)',
+        after: 'item.remainingMs',
+      },
+    ],
+    check: 'update',
+    workload: 'services',
+  },
+  {
+    name: 'overtaking-write',
+    bug: 'a write does not wait for earlier ones to its key',
+    edits: [{ file: `${client}/requests/ordering/write-order.ts`, before: 'targets === undefined', after: 'true' }],
+    check: 'write-order',
+    workload: 'services',
+  },
+  {
+    name: 'final-late-token',
+    bug: 'a token that is renewed late ends an election',
+    edits: [{ file: `${client}/lifetime/background-loop.ts`, before: '< lateTokenMsMax', after: '< 0' }],
+    check: 'recovery',
+    workload: 'services',
+  },
+  {
+    name: 'dead-discovery',
+    bug: 'a token that is renewed late ends a list of instances',
+    edits: [
+      {
+        file: `${client}/lifetime/background-loop.ts`,
+        before: 'needsOperator && !this.isPersistent',
+        after:
+          "(needsOperator && !this.isPersistent) || (this.options.kind === 'copy' && hasCode(error, 'UNAUTHENTICATED'))",
+      },
+    ],
+    check: 'recovery',
+    workload: 'services',
+  },
+  {
+    name: 'abandoned-renewal',
+    bug: 'a renewal is abandoned when its response is slow',
+    edits: [{ file: `${client}/requests/requester.ts`, before: 'timeoutMs * overdueRenewalsMax', after: '0' }],
+    check: 'renewal',
+    workload: 'services',
+  },
+  {
+    name: 'unclaimed-key',
+    bug: 'a registration leaves its key without a lease after a plain put',
+    edits: [
+      {
+        file: `${client}/registry/registration.ts`,
+        before: 'item?.lease === undefined ||',
+        after: 'item === undefined ||',
+      },
+    ],
+    check: 'registration',
+    workload: 'services',
+  },
+  {
+    name: 'emptied-discovery',
+    bug: 'a list drops the instances that expired during its outage',
+    edits: [
+      { file: `${client}/watching/cached-keys.ts`, before: 'this.events?.filter(event) ?? event', after: 'event' },
+    ],
+    check: 'discovery',
+    workload: 'services',
+  },
+  {
+    name: 'unchecked-configuration',
+    bug: 'a configuration takes a write that its schema refuses',
+    edits: [
+      { file: `${client}/nestjs/config/valid-keys.ts`, before: 'candidate), options)', after: 'candidate), {})' },
+    ],
+    check: 'configuration',
+    workload: 'services',
+  },
+];

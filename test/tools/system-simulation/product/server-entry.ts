@@ -1,0 +1,16 @@
+/** What the simulator uses of the server. `load.ts` bundles this file. */
+export { ConsoleLogger } from '@nestjs/common';
+export { exitCodeOf, exitCodes } from '../../../../src/commands/exit-codes.js';
+export { writeNextEpoch } from '../../../../src/commands/recover-data.js';
+export { startOn } from '../../../../src/commands/run-node.js';
+export { Applier } from '../../../../src/consensus/contract/applier.js';
+export { MonotonicClock } from '../../../../src/consensus/loop/monotonic-clock.js';
+export { RaftService } from '../../../../src/consensus/raft.service.js';
+export { settingsOf } from '../../../../src/embedded/start-options.js';
+export { FreeSpace } from '../../../../src/ports/free-space.port.js';
+export { LogStore } from '../../../../src/ports/log-store.port.js';
+export { SnapshotStore } from '../../../../src/ports/snapshot-store.port.js';
+export { StoredSize } from '../../../../src/ports/stored-size.port.js';
+export { decodeConfiguration } from '../../../../src/raft/index.js';
+export { KeyValueStore } from '../../../../src/state-machine/index.js';
+export { StorageFailure } from '../../../../src/storage/errors/storage-failure.js';
