@@ -15,6 +15,8 @@ export const clientDefects: readonly Defect[] = [
       },
     ],
     check: 'exclusion',
+    workload: 'single',
+    faults: ['close'],
   },
   {
     name: 'buffered-events',
@@ -32,6 +34,8 @@ export const clientDefects: readonly Defect[] = [
       },
     ],
     check: 'delivery',
+    workload: 'single',
+    faults: ['close'],
   },
   {
     name: 'denied-write',
@@ -44,6 +48,8 @@ export const clientDefects: readonly Defect[] = [
       },
     ],
     check: 'outcome',
+    workload: 'single',
+    faults: ['outage'],
   },
   {
     name: 'late-write',
@@ -62,6 +68,8 @@ export const clientDefects: readonly Defect[] = [
     bug: 'the expiry moves after an attempt with an unknown outcome',
     edits: [{ file: `${client}/requests/expiry.ts`, before: "happened !== 'no' &&", after: 'false &&' }],
     check: 'one-cluster',
+    workload: 'single',
+    faults: ['rebuild'],
   },
   {
     name: 'distant-expiry',
@@ -69,18 +77,23 @@ export const clientDefects: readonly Defect[] = [
     edits: [{ file: `${client}/requests/expiry.ts`, before: 'endMs - sentMs, ', after: '' }],
     check: 'expiry',
     workload: 'bursts',
+    faults: ['outage'],
   },
   {
     name: 'foreign-revision',
     bug: 'a copy resumes at its revision in a rebuilt cluster',
     edits: [{ file: `${client}/watching/watch.ts`, before: 'isOther && cursor !== null', after: 'false' }],
     check: 'copy',
+    workload: 'single',
+    faults: ['rebuild'],
   },
   {
     name: 'unconfirmed-holder',
     bug: 'a renewal does not notice that the lock has another holder',
     edits: [{ file: `${client}/locking/lock-request.ts`, before: 'body.fence !== fence', after: 'false' }],
     check: 'removal',
+    workload: 'single',
+    faults: ['removeLock'],
   },
   {
     name: 'final-proxy-error',
@@ -93,6 +106,8 @@ export const clientDefects: readonly Defect[] = [
       },
     ],
     check: 'recovery',
+    workload: 'single',
+    faults: ['outage'],
   },
   {
     name: 'leaked-timer',
@@ -105,6 +120,8 @@ export const clientDefects: readonly Defect[] = [
       },
     ],
     check: 'cleanup',
+    workload: 'single',
+    faults: ['close'],
   },
   {
     name: 'unrecorded-run',
@@ -118,6 +135,7 @@ export const clientDefects: readonly Defect[] = [
     ],
     check: 'once-per',
     workload: 'mixed',
+    faults: ['cutConnections'],
   },
   {
     name: 'alone-after-doubt',
@@ -132,6 +150,7 @@ export const clientDefects: readonly Defect[] = [
     ],
     check: 'at-most-once',
     workload: 'bursts',
+    faults: ['outage'],
   },
   {
     name: 'unskipped-call',
@@ -139,6 +158,7 @@ export const clientDefects: readonly Defect[] = [
     edits: [{ file: `${batching}/batch.ts`, before: 'call.path + skip', after: 'call.path' }],
     check: 'abort',
     workload: 'bursts',
+    faults: ['outage'],
   },
   {
     name: 'fresh-batch-key',
@@ -152,6 +172,7 @@ export const clientDefects: readonly Defect[] = [
     ],
     check: 'at-most-once',
     workload: 'bursts',
+    faults: ['outage'],
   },
   {
     name: 'late-joiner',
@@ -162,6 +183,7 @@ export const clientDefects: readonly Defect[] = [
     ],
     check: 'timeout',
     workload: 'bursts',
+    faults: ['outage'],
   },
   {
     name: 'shared-read',
@@ -176,6 +198,7 @@ export const clientDefects: readonly Defect[] = [
     ],
     check: 'freshness',
     workload: 'bursts',
+    faults: ['slowResponses'],
   },
   {
     name: 'denied-batched-write',
@@ -183,6 +206,7 @@ export const clientDefects: readonly Defect[] = [
     edits: [{ file: `${batching}/batch.ts`, before: 'return mayHaveHappened;', after: 'return false;' }],
     check: 'outcome',
     workload: 'bursts',
+    faults: ['slowResponses'],
   },
   {
     name: 'forbidden-batch',
@@ -190,6 +214,7 @@ export const clientDefects: readonly Defect[] = [
     edits: [{ file: `${batching}/batch.ts`, before: 'attempt.deadline.isUncertain &&', after: 'false &&' }],
     check: 'outcome',
     workload: 'bursts',
+    faults: ['narrowToken'],
   },
   {
     name: 'restarted-timeout',
@@ -197,6 +222,7 @@ export const clientDefects: readonly Defect[] = [
     edits: [{ file: `${batching}/batched-call.ts`, before: '{ ...call, startedMs }', after: 'call' }],
     check: 'timeout',
     workload: 'bursts',
+    faults: ['slowResponses', 'outage'],
   },
   {
     name: 'unchecked-lock',
@@ -204,6 +230,7 @@ export const clientDefects: readonly Defect[] = [
     edits: [{ file: `${batching}/batch.ts`, before: 'call.checkSignal();', after: '' }],
     check: 'abort',
     workload: 'bursts',
+    faults: ['cutConnections'],
   },
   {
     name: 'imitated-ttl',
@@ -217,6 +244,7 @@ export const clientDefects: readonly Defect[] = [
     ],
     check: 'update',
     workload: 'services',
+    faults: ['close'],
   },
   {
     name: 'dropped-lease',
@@ -230,6 +258,7 @@ export const clientDefects: readonly Defect[] = [
     ],
     check: 'update',
     workload: 'services',
+    faults: ['close'],
   },
   {
     name: 'overtaking-write',
@@ -237,6 +266,7 @@ export const clientDefects: readonly Defect[] = [
     edits: [{ file: `${client}/requests/ordering/write-order.ts`, before: 'targets === undefined', after: 'true' }],
     check: 'write-order',
     workload: 'services',
+    faults: ['close'],
   },
   {
     name: 'final-late-token',
@@ -244,6 +274,7 @@ export const clientDefects: readonly Defect[] = [
     edits: [{ file: `${client}/lifetime/background-loop.ts`, before: '< lateTokenMsMax', after: '< 0' }],
     check: 'recovery',
     workload: 'services',
+    faults: ['lateToken'],
   },
   {
     name: 'dead-discovery',
@@ -258,6 +289,7 @@ export const clientDefects: readonly Defect[] = [
     ],
     check: 'recovery',
     workload: 'services',
+    faults: ['lateToken'],
   },
   {
     name: 'abandoned-renewal',
@@ -265,6 +297,7 @@ export const clientDefects: readonly Defect[] = [
     edits: [{ file: `${client}/requests/requester.ts`, before: 'timeoutMs * overdueRenewalsMax', after: '0' }],
     check: 'renewal',
     workload: 'services',
+    faults: ['slowResponses'],
   },
   {
     name: 'unclaimed-key',
@@ -278,6 +311,7 @@ export const clientDefects: readonly Defect[] = [
     ],
     check: 'registration',
     workload: 'services',
+    faults: ['editInstance'],
   },
   {
     name: 'emptied-discovery',
@@ -287,6 +321,7 @@ export const clientDefects: readonly Defect[] = [
     ],
     check: 'discovery',
     workload: 'services',
+    faults: ['loseStore', 'close'],
   },
   {
     name: 'unchecked-configuration',
@@ -296,5 +331,6 @@ export const clientDefects: readonly Defect[] = [
     ],
     check: 'configuration',
     workload: 'services',
+    faults: ['close'],
   },
 ];

@@ -19,6 +19,7 @@ export class Program {
   readonly client: RaftdbClient;
   /** The default of its calls. */
   readonly timeoutMs: number;
+  readonly attemptMs: number;
   /** Keys that it has written once, and that no call has tried to delete. */
   readonly deletableKeys: string[] = [];
   /** Run at the end of the quiet phase. */
@@ -47,12 +48,13 @@ export class Program {
     this.process.latencyMsMax = latencyMsMax;
     this.transport = new ObservedTransport(world, this.process);
     this.timeoutMs = dice.pick([4000, 15_000]);
+    this.attemptMs = dice.pick([1000, 6000]);
     const options: ClientOptions & { runtime: SimulatedProcess } = {
       endpoints: world.deployment.drawEndpoints(),
       token: world.tokens.optionOf(tokenName),
       timeoutMs: this.timeoutMs,
       batching: world.workload === 'services' ? dice.chance(0.8) : world.workload !== 'single',
-      attemptMs: dice.pick([1000, 6000]),
+      attemptMs: this.attemptMs,
       transport: this.transport,
       runtime: this.process,
     };
