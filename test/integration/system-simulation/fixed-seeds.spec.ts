@@ -1,0 +1,26 @@
+import { afterAll, expect, test } from '@jest/globals';
+import { describeFailure } from '../../tools/system-simulation/report.js';
+import { workloads } from '../../tools/system-simulation/run.js';
+import { Worker } from '../../tools/system-simulation/search/worker.js';
+
+const worker = new Worker();
+
+afterAll(() => {
+  worker.close();
+});
+
+test.each(workloads)('every check holds in the workload %s', async (workload) => {
+  const result = await worker.run({ seed: workloads.indexOf(workload), workload, isShort: true });
+  expect(describeFailure(result)).toBe('');
+  expect(result.coverage.leaderFound).toBe(1);
+});
+
+test('a failure shows what led to it and the command that replays it, and a replay has the same trace', async () => {
+  const run = { seed: 1, defect: 'silent-release', faults: ['freezeNode'], isShort: true } as const;
+  const result = await worker.run(run);
+  expect(describeFailure(result)).toMatch(/ node-0 starts.* members: .* revision \d+: locks.*violates exclusion/s);
+  expect(describeFailure(result).split('\n').at(-1)).toBe(
+    'replay: npm run simulate:system -- --seed 1 --defect silent-release --faults freezeNode --short --trace',
+  );
+  expect(await worker.run(run)).toEqual(result);
+});
