@@ -93,6 +93,9 @@ export class SimProcess {
         coverage.add('readsLoseLeader');
       }
     };
+    this.core.onInstalled = (metadata) => {
+      this.watch.checkInstalled(metadata);
+    };
     this.stateMachine.onApplied = (command) => {
       this.watch.noteApplied(command);
     };

@@ -74,4 +74,16 @@ export const snapshotMutants: readonly Mutant[] = [
     ],
     killers: bySimulator,
   },
+  {
+    id: 'M82',
+    bug: 'A follower reports a snapshot as installed, but keeps its former state.',
+    edits: [
+      {
+        file: 'src/consensus/contract/applier.ts',
+        before: '    restore.finish();\n',
+        after: '    restore.verify();\n',
+      },
+    ],
+    killers: bySimulator,
+  },
 ];
