@@ -1,17 +1,18 @@
 import { OutcomeUnknownError, OverloadedError } from '../../../src/consensus/callers/consensus.errors.js';
 import type { ConsensusError } from '../../../src/consensus/callers/consensus.errors.js';
 import type { Random } from '../../../src/lib/random.js';
-import { decodeCommand, encodeCommand, historyLevel } from '../../../src/state-machine/index.js';
+import { decodeCommand, encodeCommand, expiryLevel, historyLevel } from '../../../src/state-machine/index.js';
 import type { CommandResult } from '../../../src/state-machine/index.js';
 import { asTransaction } from './as-transaction.js';
 import type { WriteRecord } from './checkers/client-history.js';
 import type { ReadCheck } from './checkers/read-check.js';
 import type { RegisterHistory } from './checkers/register-history.js';
-import { exponential, pick } from '../../support/draw.js';
+import { exponential, pick, spread } from '../../support/draw.js';
 import type { Operation, ReadLevel } from './operations.js';
 import { OperationSource } from './operations.js';
-import type { SimProcess } from './sim-process.js';
+import type { ProposalContent, SimProcess } from './sim-process.js';
 import type { SimWorld } from './sim-world.js';
+import { logRate } from './sim-world.js';
 
 type Write = Extract<Operation, { kind: 'write' }>;
 type Read = Exclude<Operation, { kind: 'write' }>;
@@ -21,6 +22,9 @@ type AttemptEnd = 'done' | 'refused' | 'unknown' | 'lost';
 
 /** After its timeout the client waits this long for an answer, in milliseconds. */
 const graceMs = 200;
+
+/** How often a repeatable write with an expiry has a copy that arrives late. */
+const lateRate = 0.2;
 
 /** One client: asks some node, waits for the answer, thinks, and goes on. */
 export class Client {
@@ -110,16 +114,24 @@ export class Client {
     this.ask(
       (process, end) => {
         this.note(process, `${record.id} ${write.command.kind}, attempt ${attempts}`);
+        if (!progress.mayAppear) {
+          this.chooseExpiry(record, process);
+        }
         const resolve = (result: unknown): void => {
-          if (end('done')) {
+          if ((result as CommandResult).kind === 'expiryRejected') {
+            end('refused');
+          } else if (end('done')) {
             this.noteResult(write, record, { process, result: result as CommandResult });
           }
         };
         const reject = (error: ConsensusError): void => {
           end(this.endOf(error));
         };
-        const content = { kind: 'command' as const, data: this.dataFor(write, process) };
-        process.propose(content, { resolve, reject }, this.world.parameters.workload.timeoutMs);
+        process.propose(
+          this.contentFor(write, record, process),
+          { resolve, reject },
+          this.world.parameters.workload.timeoutMs,
+        );
       },
       (end) => {
         const mayAppear = progress.mayAppear || end === 'unknown' || end === 'lost';
@@ -130,9 +142,52 @@ export class Client {
         if (end !== 'done') {
           this.giveUp(record, mayAppear);
         }
+        this.maybeDeliverLate(write, record);
         onEnd(end);
       },
     );
+  }
+
+  /** A client may choose a new expiry until an attempt has an unknown outcome (ADR 36). */
+  private chooseExpiry(record: WriteRecord, { stateMachine }: SimProcess): void {
+    const { parameters, watch } = this.world;
+    if (parameters.hasExpiries && stateMachine.level >= expiryLevel) {
+      const { random } = this.parts;
+      const retentionMs = Math.floor(parameters.workload.idempotencyRetentionMs);
+      const lifeMs = random.chance(0.8) ? retentionMs : spread(random, { from: 1, to: retentionMs });
+      record.expiresMs = watch.committed.timeAt(watch.committed.lastIndex) + lifeMs;
+    }
+  }
+
+  /** Delivers a copy whose response nobody reads, before or after the end of the retention. */
+  private maybeDeliverLate(write: Write, record: WriteRecord): void {
+    const { timeline, parameters, temper } = this.world;
+    const { nodes, random } = this.parts;
+    if (
+      record.expiresMs === undefined ||
+      !write.isRepeatable ||
+      record.outcome === 'failed' ||
+      !random.chance(lateRate)
+    ) {
+      return;
+    }
+    const { idempotencyRetentionMs, timeoutMs } = parameters.workload;
+    timeline.after(exponential(random, idempotencyRetentionMs / logRate(parameters)), () => {
+      if (!temper.isHealed && nodes().length > 0) {
+        const process = pick(random, nodes());
+        const ignore = (): void => undefined;
+        this.note(process, `${record.id} arrives late`);
+        process.propose(this.contentFor(write, record, process), { resolve: ignore, reject: ignore }, timeoutMs);
+      }
+    });
+  }
+
+  private contentFor(write: Write, { expiresMs }: WriteRecord, process: SimProcess): ProposalContent {
+    const data = this.dataFor(write, process);
+    return {
+      kind: 'command',
+      data: expiresMs === undefined ? data : encodeCommand({ ...decodeCommand(data), expiresMs }),
+    };
   }
 
   /** Where the level allows it, a node may say in a command who asked for it, or write by a transaction. */

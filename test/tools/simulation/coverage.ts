@@ -27,6 +27,7 @@ export const situations = [
   'readsLoseLeader',
   'idempotentRepeat',
   'idempotencyExpired',
+  'expiryRejected',
   'preVoteRefused',
   'voteRefused',
   'checkQuorumStepDown',

@@ -92,6 +92,8 @@ export interface RunParameters {
   readonly watches: WatchParameters | null;
   /** Null: nobody uses leases and locks. */
   readonly leases: LeaseParameters | null;
+  /** Clients give their writes an expiry once the level allows it. Otherwise they are like those that omit the header. */
+  readonly hasExpiries: boolean;
   /** Mean time between two faults of one class. */
   readonly faultEveryMs: number;
 }
@@ -143,6 +145,9 @@ const watchesSalt = 0x8658e3;
 /** With this number no seed in `killing-seeds.txt` that shows an older mutant draws leases. */
 const leasesSalt = 0x5435bd2;
 
+/** With this number no fixed seed that shows an older bug sends expiries. */
+const expiriesSalt = 0xe00f4b;
+
 /** An election timeout in the time of the log, in milliseconds. */
 const electionTimeoutLogMs = 1000;
 
@@ -182,6 +187,7 @@ export function drawParameters(
     workload: { ...workload, idempotencyRetentionMs, clients: Math.ceil(workload.clients / (leases === null ? 1 : 4)) },
     watches: drawWatches(new Random(seed ^ watchesSalt)),
     leases,
+    hasExpiries: new Random(seed ^ expiriesSalt).chance(0.5),
     faultEveryMs: timeoutMs * spread(time, { from: 3, to: 30 }),
   };
 }

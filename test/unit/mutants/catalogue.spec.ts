@@ -7,8 +7,8 @@ import { readSource } from '../../tools/mutants/sources.js';
 const kept = readKillingSeeds();
 
 describe('the mutants', () => {
-  test('are 82, each with a number and a sentence of its own', () => {
-    const ids = Array.from({ length: 82 }, (_, position) => `M${String(position + 1).padStart(2, '0')}`);
+  test('are 85, each with a number and a sentence of its own', () => {
+    const ids = Array.from({ length: 85 }, (_, position) => `M${String(position + 1).padStart(2, '0')}`);
     expect(mutants.map((mutant) => mutant.id)).toEqual(ids);
     expect(new Set(mutants.map((mutant) => mutant.bug)).size).toBe(ids.length);
   });

@@ -61,4 +61,28 @@ export const clientMutants: readonly Mutant[] = [
     ],
     killers: bySimulator,
   },
+  {
+    id: 'M83',
+    bug: 'An attempt that arrives after the retention is executed again, although it has expired.',
+    edits: [{ file: deduplication, before: '      expiryRefusal(expiresMs, timeMs) ??\n', after: '' }],
+    killers: bySimulator,
+  },
+  {
+    id: 'M84',
+    bug: 'A write without an idempotency key is executed after its expiry.',
+    edits: [{ file: deduplication, before: 'return expiryRefusal(expiresMs, timeMs);', after: 'return null;' }],
+    killers: bySimulator,
+  },
+  {
+    id: 'M85',
+    bug: 'An expired retry is rejected, although its result is still remembered.',
+    edits: [
+      {
+        file: deduplication,
+        before: 'if (known === undefined) {',
+        after: 'if (known === undefined || timeMs >= (expiresMs ?? Infinity)) {',
+      },
+    ],
+    killers: bySimulator,
+  },
 ];

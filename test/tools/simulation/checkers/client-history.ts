@@ -11,14 +11,16 @@ export interface WriteRecord {
   readonly startMs: number;
   /** What somebody had seen when it began: it takes its place after that. */
   readonly floor: LogIndex;
-  /** Executions; more than one only after its idempotency entry expired. */
+  /** The expiry of all attempts that can take effect, in log time. */
+  expiresMs?: number;
+  /** Executions; more than one only without an expiry, after the retention. */
   readonly effects: Effect[];
   /** `failed`: every attempt was refused for certain. */
   outcome: 'open' | 'acknowledged' | 'failed' | 'unknown';
   endMs: number | null;
 }
 
-/** What the clients asked for and saw, checked against the log while they go (I19, I22, I23, I29). */
+/** What the clients asked for and saw, checked against the log while they go (I19, I22, I23, I29, I40). */
 export class ClientHistory {
   readonly floor = new Floor();
   readonly writes = new Map<string, WriteRecord>();
@@ -42,8 +44,14 @@ export class ClientHistory {
       () => `${id} began after ${record.floor} was seen, but is ${effect.index}`,
     );
     const last = record.effects.at(-1);
-    const isNew = last === undefined || effect.timeMs - last.timeMs >= this.retentionMs;
+    const isNew =
+      last === undefined || (record.expiresMs === undefined && effect.timeMs - last.timeMs >= this.retentionMs);
     holds(isNew, 'I22', () => `${id} has two effects, at ${last?.index ?? 0} and ${effect.index}`);
+    holds(
+      effect.timeMs < (record.expiresMs ?? Infinity),
+      'I40',
+      () => `${id} has expired, but takes effect at ${effect.index}`,
+    );
     record.effects.push(effect);
   }
 

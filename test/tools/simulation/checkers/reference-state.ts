@@ -119,7 +119,7 @@ export class ReferenceState {
       return;
     }
     this.noteChanges(affected, { entry, envelope, result, store: this.store });
-    if (kind !== 'lease' && kind !== 'lock') {
+    if (kind !== 'lease' && kind !== 'lock' && result.kind !== 'expiryRejected') {
       this.noteEffect(envelope, { index: entry.index, timeMs: entry.timeMs, result }, before);
     }
     holds(this.store.peek().idempotency.entryCount <= this.limits.entriesMax, 'I24', () => 'too much is remembered');
@@ -129,10 +129,22 @@ export class ReferenceState {
   private judge(entry: Entry, envelope: CommandEnvelope, leadersMs: number): CommandResult {
     const result = this.store.apply(entry);
     const isModelled = this.parts.leases?.note({ entry, envelope, result, store: this.store }, leadersMs) ?? true;
+    if (result.kind === 'expiryRejected') {
+      this.checkRejection(entry, envelope);
+      return result;
+    }
     const expected = isModelled ? this.model.apply(envelope, entry.timeMs) : result;
     const words = (): string => `${JSON.stringify(envelope)} gave ${JSON.stringify(result)}`;
     holds(isDeepStrictEqual(result, expected), 'I29', () => `${words()}, not ${JSON.stringify(expected)}`);
     return result;
+  }
+
+  /** I40. The model knows no expiries: it executes whatever the store admits, and `ClientHistory` judges that effect. */
+  private checkRejection({ index, timeMs }: Entry, { idempotency, expiresMs = Infinity }: CommandEnvelope): void {
+    const known = idempotency === null ? undefined : this.model.remembered.get(idempotency.key);
+    holds(timeMs >= expiresMs, 'I40', () => `the write at ${index} is rejected before its expiry`);
+    holds(timeMs >= (known?.untilMs ?? 0), 'I40', () => `the write at ${index} is rejected despite its record`);
+    this.parts.coverage.add('expiryRejected');
   }
 
   private noteChanges(affected: readonly string[], executed: Executed): void {

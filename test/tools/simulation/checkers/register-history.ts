@@ -37,7 +37,7 @@ export class RegisterHistory {
   /**
    * I19: no read shows what nobody had asked for yet, and none shows a value that was replaced before it began.
    *
-   * A write that was repeated after its idempotency entry expired may rightly show up again, and is left out.
+   * A write without an expiry that was repeated after the retention may rightly show up again, and is left out.
    *
    * @param writes - All writes by their names.
    */
