@@ -1,6 +1,5 @@
 import type { Random } from '../../../src/lib/random.js';
 import type { NodeId } from '../../../src/raft/index.js';
-import { clockRateMin } from './checkers/read-check.js';
 import { exponential, pick, pickWeighted, shuffled, uniform } from '../../support/draw.js';
 import { ForeignCluster } from './foreign-cluster.js';
 import { faultClasses } from './parameters.js';
@@ -10,9 +9,6 @@ import type { SimCluster, SimHost } from './sim-cluster.js';
 import type { SimProcess } from './sim-process.js';
 import type { SimWorld } from './sim-world.js';
 import { electionTimeoutMs } from './sim-world.js';
-
-/** Calendar clocks are off by up to an hour. */
-const wallJumpMaxMs = 3_600_000;
 
 /** Election timeouts between two partitions, on average. */
 const wholeMeanTimeouts = 5;
@@ -279,15 +275,24 @@ export class Faults {
 
   private changeClock(random: Random): void {
     const host = pick(random, this.cluster.hosts);
-    host.clockRate = random.chance(0.5) ? 1 : uniform(random, { from: clockRateMin, until: 2 });
+    host.clockRate = random.chance(0.5) ? 1 : this.drawClockRate(random);
     if (host.process !== null) {
       host.process.clock.rate = host.clockRate;
     }
     this.note(host.id, 'clock', host.clockRate.toFixed(2));
   }
 
+  /** A uniform draw from a wide range would hardly ever give a slow clock. */
+  private drawClockRate(random: Random): number {
+    const { isExtreme, clockFactorMax } = this.world.parameters.severity;
+    return isExtreme
+      ? clockFactorMax ** uniform(random, { from: -1, until: 1 })
+      : uniform(random, { from: 1 / clockFactorMax, until: clockFactorMax });
+  }
+
   private jumpWallClock(random: Random, host: SimHost): void {
-    host.wallOffsetMs = uniform(random, { from: -wallJumpMaxMs, until: wallJumpMaxMs });
+    const { wallOffsetMsMax } = this.world.parameters.severity;
+    host.wallOffsetMs = uniform(random, { from: -wallOffsetMsMax, until: wallOffsetMsMax });
     this.world.coverage.add('wallClockJump');
     this.note(host.id, 'calendar', Math.round(host.wallOffsetMs));
   }

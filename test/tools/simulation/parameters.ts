@@ -94,8 +94,22 @@ export interface RunParameters {
   readonly leases: LeaseParameters | null;
   /** Clients give their writes an expiry once the level allows it. Otherwise they are like those that omit the header. */
   readonly hasExpiries: boolean;
+  readonly severity: Severity;
   /** Mean time between two faults of one class. */
   readonly faultEveryMs: number;
+}
+
+/** How far clocks and delays go in a run. */
+export interface Severity {
+  readonly isExtreme: boolean;
+  /** A monotonic clock runs at most this many times faster or slower than virtual time. */
+  readonly clockFactorMax: number;
+  /** How far it jumps ahead, and how long it stands still, in election timeouts. */
+  readonly jumpTimeoutsMax: number;
+  readonly stillTimeoutsMax: number;
+  readonly wallOffsetMsMax: number;
+  /** Delay of a duplicated message, in election timeouts. */
+  readonly copyTimeoutsMax: number;
 }
 
 /** How leases and locks are used in a run. */
@@ -148,6 +162,28 @@ const leasesSalt = 0x5435bd2;
 /** With this number no fixed seed that shows an older bug sends expiries. */
 const expiriesSalt = 0xe00f4b;
 
+/** With this number no fixed seed that shows an older bug is extreme. */
+const severitySalt = 0xc10041e;
+
+const moderate: Severity = {
+  isExtreme: false,
+  clockFactorMax: 2,
+  jumpTimeoutsMax: 3,
+  stillTimeoutsMax: 1,
+  wallOffsetMsMax: 3_600_000,
+  copyTimeoutsMax: 15,
+};
+
+/** Safety must not depend on the moderate limits. Extreme runs commit less, so they are the minority. */
+const extreme: Severity = {
+  isExtreme: true,
+  clockFactorMax: 20,
+  jumpTimeoutsMax: 100_000,
+  stillTimeoutsMax: 30,
+  wallOffsetMsMax: 1e12,
+  copyTimeoutsMax: 300,
+};
+
 /** An election timeout in the time of the log, in milliseconds. */
 const electionTimeoutLogMs = 1000;
 
@@ -188,8 +224,14 @@ export function drawParameters(
     watches: drawWatches(new Random(seed ^ watchesSalt)),
     leases,
     hasExpiries: new Random(seed ^ expiriesSalt).chance(0.5),
+    severity: new Random(seed ^ severitySalt).chance(0.2) ? extreme : moderate,
     faultEveryMs: timeoutMs * spread(time, { from: 3, to: 30 }),
   };
+}
+
+/** Whether monotonic clocks jump ahead and stand still in this run. */
+export function areClocksShifted({ leases, severity, faults }: RunParameters): boolean {
+  return leases?.areClocksShifted === true || (severity.isExtreme && faults.has('clockRate'));
 }
 
 function drawCluster(random: Random, faults: ReadonlySet<FaultClass>): Pick<RunParameters, 'voters' | 'spares'> {

@@ -89,7 +89,7 @@ export class SimNetwork {
       return;
     }
     const { electionTimeoutTicks, tickMs } = this.parameters.timing;
-    const untilMs = pick(random, [3, 15]) * electionTimeoutTicks * tickMs;
+    const untilMs = pick(random, [3, this.parameters.severity.copyTimeoutsMax]) * electionTimeoutTicks * tickMs;
     this.arriveAfter(message, this.delayMs() + uniform(random, { from: 0, until: untilMs }));
   }
 

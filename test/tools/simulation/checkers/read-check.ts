@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { LogIndex } from '../../../../src/raft/index.js';
 import type { ReadLevel } from '../operations.js';
-import { stillMax } from '../leases/clock-shifts.js';
+import { areClocksShifted } from '../parameters.js';
 import type { SimProcess } from '../sim-process.js';
 import type { SimWorld } from '../sim-world.js';
 import { nameInValue } from './reference-state.js';
@@ -18,9 +18,6 @@ interface BegunRead {
   /** What somebody had seen when it began. */
   readonly floor: LogIndex;
 }
-
-/** A clock runs at this rate at least. */
-export const clockRateMin = 0.5;
 
 /** I19, I20, I29: what reads show. */
 export class ReadCheck {
@@ -97,14 +94,15 @@ export class ReadCheck {
   /** A `default` read may miss what was seen within one election timeout of the slowest clock. */
   private floorFor(level: ReadLevel, startMs: number): LogIndex {
     const { floor } = this.world.watch.clients;
-    const { timing, leases } = this.world.parameters;
+    const { timing, severity, faults } = this.world.parameters;
     const { electionTimeoutTicks, tickMs } = timing;
-    const stillTimeouts = leases?.areClocksShifted === true ? stillMax : 0;
+    const stillTimeouts = areClocksShifted(this.world.parameters) ? severity.stillTimeoutsMax : 0;
+    const slowdown = faults.has('clockRate') ? severity.clockFactorMax : 1;
     switch (level) {
       case 'consistent':
         return floor.index;
       case 'default':
-        return floor.at(startMs - ((electionTimeoutTicks * (1 + stillTimeouts) + 2) * tickMs) / clockRateMin);
+        return floor.at(startMs - (electionTimeoutTicks * (1 + stillTimeouts) + 2) * tickMs * slowdown);
       case 'stale':
         return 0;
     }

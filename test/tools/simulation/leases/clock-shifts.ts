@@ -1,14 +1,11 @@
-import { exponential, pick, uniform } from '../../../support/draw.js';
+import type { Random } from '../../../../src/lib/random.js';
+import { exponential, pick, spread, uniform } from '../../../support/draw.js';
 import type { SimCluster } from '../sim-cluster.js';
 import type { SimWorld } from '../sim-world.js';
 import { electionTimeoutMs } from '../sim-world.js';
 
 /** Election timeouts between two shifts, on average. */
 const meanTimeouts = 10;
-
-/** How far a clock jumps ahead at most, and how long it stands still at most, in election timeouts. */
-const jumpMax = 3;
-export const stillMax = 1;
 
 /** Monotonic clocks that jump ahead, as after a suspension of the machine, or stand still for a while. */
 export class ClockShifts {
@@ -31,7 +28,7 @@ export class ClockShifts {
         const { running } = this.cluster;
         if (running.length > 0) {
           const { nodeId, clock } = pick(random, running);
-          const byMs = uniform(random, { from: -stillMax, until: jumpMax }) * timeoutMs;
+          const byMs = this.drawTimeouts(random) * timeoutMs;
           clock.shift(byMs);
           this.world.coverage.add(byMs > 0 ? 'clockJump' : 'clockStill');
           this.world.trace.note({
@@ -49,5 +46,16 @@ export class ClockShifts {
 
   heal(): void {
     this.isHealed = true;
+  }
+
+  /** Negative: the clock stands still. */
+  private drawTimeouts(random: Random): number {
+    const { isExtreme, jumpTimeoutsMax, stillTimeoutsMax } = this.world.parameters.severity;
+    if (!isExtreme) {
+      return uniform(random, { from: -stillTimeoutsMax, until: jumpTimeoutsMax });
+    }
+    return random.chance(0.5)
+      ? spread(random, { from: 1, to: jumpTimeoutsMax })
+      : -spread(random, { from: 1, to: stillTimeoutsMax });
   }
 }

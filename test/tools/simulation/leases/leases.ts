@@ -1,5 +1,6 @@
 import { encodeCommand, levelMax, lockAttemptsLevel } from '../../../../src/state-machine/index.js';
 import { lockNames } from '../checkers/lease-watch.js';
+import { areClocksShifted } from '../parameters.js';
 import type { SimCluster } from '../sim-cluster.js';
 import type { SimProcess } from '../sim-process.js';
 import type { SimWorld } from '../sim-world.js';
@@ -28,8 +29,30 @@ export class Leases {
     this.shifts = new ClockShifts(world, cluster);
   }
 
-  /** Called once the founders run. Does nothing in runs without leases. */
+  /** Called once the founders run. */
   start(): void {
+    this.startClients();
+    if (areClocksShifted(this.world.parameters)) {
+      this.shifts.start();
+    }
+  }
+
+  /** What the clients have ends by itself from now on. */
+  heal(): void {
+    this.shifts.heal();
+    for (const client of this.clients) {
+      client.stop();
+    }
+  }
+
+  /** See {@link CalmPhase}. */
+  check(): void {
+    if (this.world.parameters.leases !== null) {
+      new CalmPhase(this.world, this.cluster).run();
+    }
+  }
+
+  private startClients(): void {
     const { leases } = this.world.parameters;
     if (leases === null) {
       return;
@@ -50,24 +73,6 @@ export class Leases {
     }
     for (let number = 1; number <= leases.tenants; number += 1) {
       new Tenant(this.client(`tenant${number}`)).run();
-    }
-    if (leases.areClocksShifted) {
-      this.shifts.start();
-    }
-  }
-
-  /** What the clients have ends by itself from now on. */
-  heal(): void {
-    this.shifts.heal();
-    for (const client of this.clients) {
-      client.stop();
-    }
-  }
-
-  /** See {@link CalmPhase}. */
-  check(): void {
-    if (this.world.parameters.leases !== null) {
-      new CalmPhase(this.world, this.cluster).run();
     }
   }
 
