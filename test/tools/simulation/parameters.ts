@@ -204,8 +204,9 @@ export function drawParameters(
   const leases = drawLeases(new Random(seed ^ leasesSalt), timing.electionTimeoutTicks);
   const workload = drawWorkload(work, timeoutMs, drawnCore.logBytesMax);
   const drawnLoop = drawLoop(loopLimits);
+  const severity = new Random(seed ^ severitySalt).chance(0.2) ? extreme : moderate;
   // Where the log is full for most of a run, or followers wait for a thousand chunks, no lock changes hands.
-  const core = leases === null ? drawnCore : { ...drawnCore, logBytesMax: 1_000_000 };
+  const core = leases === null || severity.isExtreme ? drawnCore : { ...drawnCore, logBytesMax: 1_000_000 };
   const snapshotChunkBytes = drawnLoop.snapshotChunkBytes * (leases === null ? 1 : 20);
   const idempotencyRetentionMs = workload.idempotencyRetentionMs * ((leases?.tickMs ?? timing.tickMs) / timing.tickMs);
   return {
@@ -224,7 +225,7 @@ export function drawParameters(
     watches: drawWatches(new Random(seed ^ watchesSalt)),
     leases,
     hasExpiries: new Random(seed ^ expiriesSalt).chance(0.5),
-    severity: new Random(seed ^ severitySalt).chance(0.2) ? extreme : moderate,
+    severity,
     faultEveryMs: timeoutMs * spread(time, { from: 3, to: 30 }),
   };
 }

@@ -6,6 +6,9 @@ import { holds } from './violation.js';
 /** A request that was not renewed for this long does not wait any more, in milliseconds of the log. */
 const freshMs = 2000;
 
+/** After this long without a renewal, the store may drop it from the queue. */
+const keptMs = 12_000;
+
 /** Requests with one lease at one lock. */
 interface Request {
   /** Index of the first one since the lease had the lock. */
@@ -106,9 +109,13 @@ class Lock {
     }
   }
 
-  private renew(lease: LeaseId, { entry, store }: Executed): void {
+  private renew(lease: LeaseId, { entry, result, store }: Executed): void {
     const request = this.requests.get(lease);
-    if (request !== undefined && request.waitsSince !== null) {
+    const isLost =
+      result.kind === 'renewed' && result.lost.some((place) => place.name === this.name && place.lease === lease);
+    if (request !== undefined && isLost && request.renewedMs + keptMs < store.peek().timeMs) {
+      this.requests.delete(lease);
+    } else if (request !== undefined && request.waitsSince !== null) {
       const isLate = request.renewedMs + freshMs < store.peek().timeMs;
       request.waitsSince = isLate ? entry.index : request.waitsSince;
       request.renewedMs = store.peek().timeMs;

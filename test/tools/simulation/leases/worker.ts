@@ -32,6 +32,9 @@ const lateRate = 0.5;
 const lateMs = 1000;
 const closeMs = 500;
 
+/** Mean delay of some such attempts in extreme runs, which can exceed the retention. */
+const veryLateMs = 60_000;
+
 type Acquire = CommandEnvelope & { readonly command: AcquireCommand };
 
 /** A client that takes locks and writes under their fences. It may stand still at any moment, and forget what it has. */
@@ -137,10 +140,11 @@ export class Worker {
   private maybeDeliverLate(request: Acquire, wait: number): void {
     const { client } = this;
     const isSameRequest = request.idempotency !== null || request.command.ttlMs === 0;
-    if (!isSameRequest || !request.command.waits || !client.random.chance(lateRate)) {
+    const mayBeLate = request.command.waits || client.world.parameters.severity.isExtreme;
+    if (!isSameRequest || !mayBeLate || !client.random.chance(lateRate)) {
       return;
     }
-    client.later(lateMs, () => {
+    client.later(client.world.parameters.severity.isExtreme && client.random.chance(0.3) ? veryLateMs : lateMs, () => {
       let isClosed = false;
       client.later(closeMs, () => {
         isClosed = true;
