@@ -153,7 +153,7 @@ export class Client {
     const { parameters, watch } = this.world;
     if (parameters.hasExpiries && stateMachine.level >= expiryLevel) {
       const { random } = this.parts;
-      const retentionMs = Math.floor(parameters.workload.idempotencyRetentionMs);
+      const retentionMs = this.shortRetentionMs;
       const lifeMs = random.chance(0.8) ? retentionMs : spread(random, { from: 1, to: retentionMs });
       record.expiresMs = watch.committed.timeAt(watch.committed.lastIndex) + lifeMs;
     }
@@ -171,8 +171,8 @@ export class Client {
     ) {
       return;
     }
-    const { idempotencyRetentionMs, timeoutMs } = parameters.workload;
-    timeline.after(exponential(random, idempotencyRetentionMs / logRate(parameters)), () => {
+    const { timeoutMs } = parameters.workload;
+    timeline.after(exponential(random, (2 * this.shortRetentionMs) / logRate(parameters)), () => {
       if (!temper.isHealed && nodes().length > 0) {
         const process = pick(random, nodes());
         const ignore = (): void => undefined;
@@ -184,10 +184,17 @@ export class Client {
 
   private contentFor(write: Write, { expiresMs }: WriteRecord, process: SimProcess): ProposalContent {
     const data = this.dataFor(write, process);
-    return {
-      kind: 'command',
-      data: expiresMs === undefined ? data : encodeCommand({ ...decodeCommand(data), expiresMs }),
-    };
+    if (expiresMs === undefined) {
+      return { kind: 'command', data };
+    }
+    const envelope = decodeCommand(data);
+    const idempotency = envelope.idempotency && { ...envelope.idempotency, retentionMs: this.shortRetentionMs };
+    return { kind: 'command', data: encodeCommand({ ...envelope, idempotency, expiresMs }) };
+  }
+
+  /** The retention of writes with an expiry. Few runs last long enough for a copy to arrive after the usual one. */
+  private get shortRetentionMs(): number {
+    return Math.floor(this.world.parameters.workload.idempotencyRetentionMs / 10);
   }
 
   /** Where the level allows it, a node may say in a command who asked for it, or write by a transaction. */
