@@ -136,3 +136,31 @@ describe('every reader gets exactly the changes that it asked for', () => {
     expect(clients.map(({ check }) => check.cursor)).toEqual(clients.map(() => watched.store.revision()));
   });
 });
+
+test.each([1, 2, 3])('no earlier change follows `gone` if the history shrinks after %d steps of reading', (steps) => {
+  const watched = new WatchedStore(1_000_000);
+  for (let count = 0; count < 200; count += 1) {
+    watched.put([count < 150 ? 'other' : 'a', String(count)]);
+  }
+  const tasks: (() => void)[] = [];
+  let nowMs = 0;
+  const hub = new WatchHub({
+    store: watched.store,
+    // Each look at the clock interrupts the reading.
+    nowMs: () => (nowMs += 100),
+    scheduler: { pause: (_workedMs, resume) => void tasks.push(resume) },
+    onWatched: () => undefined,
+    sizes: { batch: 300, part: 500 },
+  });
+  const client = new Client(hub, watched, { keys: ['a'], prefixes: [] }, 0);
+  client.connect();
+  for (let step = 0; step < steps; step += 1) {
+    tasks.shift()?.();
+  }
+  watched.apply({ kind: 'history', bytesMax: 2000, sinceRevision: 0, epochMs: 0 });
+  for (let round = 0; round < 100; round += 1) {
+    client.drain();
+    tasks.shift()?.();
+  }
+  expect([client.problems, client.check.cursor]).toEqual([[], 200]);
+});

@@ -143,6 +143,7 @@ export class Stream {
   private loseTrack(store: FollowedStore): void {
     const revision = store.revision();
     this.present = null;
+    this.unread = null;
     this.writer.discard();
     this.writer.event('gone', revision, `{"revision":${revision},"oldest":${store.read().keyspace.oldestRevision}}`);
     this.position.finish(revision);
