@@ -212,7 +212,8 @@ export class Requester {
     const retries = new Retries(call, { runtime, endpoints, deadline, clock: this.clock });
     const { verdicts } = retries;
     this.throwIfEnded(call, verdicts);
-    if (call.startedMs !== undefined && !deadline.allows(0)) {
+    const hasWaited = call.startedMs !== undefined || call.after !== undefined;
+    if (hasWaited && !deadline.allows(0)) {
       throw outcomeOf(call, verdicts);
     }
     for (;;) {

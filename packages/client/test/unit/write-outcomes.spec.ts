@@ -65,6 +65,16 @@ it('sends no retry after a suspension that outlasted the timeout', async () => {
   expect(sent).toHaveLength(1);
 });
 
+it('does not send a write whose wait for a starting watch has outlasted the timeout', async () => {
+  const { client, sent } = scriptedClient(silence);
+  await outcomeAfter(1, client.watch({ keys: 'a' }).next());
+  const write = client.put('a', 1);
+  await outcomeAfter(1, write);
+  jest.setSystemTime(Date.now() + 60_000);
+  expect(await outcomeAfter(10_000, write)).toMatchObject({ code: 'UNREACHABLE', mayHaveHappened: false });
+  expect(sent.map(({ method }) => method)).not.toContain('PUT');
+});
+
 it('retries no longer than the idempotency record lasts, whatever the timeout, and states its age', async () => {
   const { client, sent } = scriptedClient(gatewayTimeout, { timeoutMs: Infinity });
   expect(await outcomeAfter(3_600_000, client.put('a', 1))).toMatchObject({ mayHaveHappened: true });
