@@ -56,5 +56,5 @@ function describe(rules: readonly TokenRule[]): string {
 }
 
 function scopeOf(rule: TokenRule): string {
-  return 'prefix' in rule ? rule.prefix : rule.key;
+  return 'prefix' in rule ? rule.prefix : '';
 }

@@ -63,6 +63,10 @@ export class Maintenance {
       for (const machine of world.deployment.machines) {
         machine.wipe();
       }
+      // A connection that is being opened has passed the firewall already.
+      for (const { transport } of world.programs) {
+        transport.disturb('cut');
+      }
       world.onRebuild();
       return this.bootstrap(dice.chance(0.7) && revision < overtakingWritesMax ? revision + 1 : 0);
     };

@@ -23,7 +23,7 @@ export function writesKey(request: ServerRequest, key: string): boolean {
 /** Leaves out the operations that `?skip=` names. */
 export function operationsIn(request: ServerRequest): Operation[] {
   const { pathname, searchParams } = new URL(request.path, 'http://localhost');
-  const text = String(request.body ?? '');
+  const text = request.body ?? '';
   if (!isBatch(request)) {
     const deletedKey = request.method === 'DELETE' ? decodeURIComponent(pathname).replace(/^\/key\//, '') : null;
     const isRead = request.method === 'GET';
