@@ -20,6 +20,7 @@ const limitsMs = Object.values({
 });
 
 const shortMsMax = 30_000;
+const usualHorizonMs = 75_000;
 
 /** Resting programs work again for so long before and after the end of a fault. */
 const wakeMs = 5000;
@@ -35,13 +36,15 @@ export class Durations {
     isShort: boolean,
   ) {
     const longMs = dice.pick([600_000, 600_000, 925_000, 3_600_000]);
-    this.horizonMs = dice.chance(0.1) && !isShort ? longMs : 75_000;
+    this.horizonMs = dice.chance(0.1) && !isShort ? longMs : usualHorizonMs;
   }
 
   /** For a fault that begins now. */
   draw(dice: Dice): number {
     const { world, horizonMs } = this;
-    const limitMs = dice.chance(0.15) ? horizonMs : dice.pick(limitsMs.filter((each) => each <= horizonMs));
+    const limitMs = dice.chance(horizonMs > usualHorizonMs ? 0.5 : 0.1)
+      ? horizonMs
+      : dice.pick(limitsMs.filter((each) => each <= horizonMs));
     const nearLimitMs = limitMs + dice.pick([-1, 1]) * dice.scale(10, Math.min(limitMs / 2, shortMsMax));
     const ms = dice.pick([dice.scale(5, shortMsMax), dice.scale(500, horizonMs), nearLimitMs, nearLimitMs]);
     if (ms > 600_000) {

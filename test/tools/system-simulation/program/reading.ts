@@ -78,13 +78,19 @@ async function follow<Event>(program: Program, what: string, subscription: Subsc
       }
     }
   } catch (error) {
-    if (!signal.aborted && !isTokenOverdue(program, error, workedMs)) {
+    if (!signal.aborted && !isTokenOverdue(program, error, workedMs) && !isWrongAddress(program, error)) {
       requireRefusal(program, what, error);
     }
     throw error;
   } finally {
     program.finalChecks.delete(finalCheck);
   }
+}
+
+/** A client that has never heard from a node takes the 404 of a proxy for a wrong address. */
+function isWrongAddress({ world, transport }: Program, error: unknown): boolean {
+  const hasHeard = transport.exchangesSince(0).some(({ status, isHit }) => status !== null && !isHit);
+  return world.client.hasCode(error, 'UNEXPECTED_ANSWER') && !hasHeard;
 }
 
 /** Opens a copy and keeps it until its signal aborts. One that has failed stays open for the final check. */
