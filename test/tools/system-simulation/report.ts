@@ -35,6 +35,9 @@ export type Check =
   | 'registration'
   | 'discovery'
   | 'configuration'
+  | 'transaction'
+  | 'fencing'
+  | 'lifetime'
   | 'crash';
 
 export interface Violation {

@@ -1,7 +1,7 @@
 import type { FaultKind } from './faults/kinds.js';
 
 /** What the programs of a run do: see `program/tasks.ts`. */
-export const workloads = ['mixed', 'single', 'bursts', 'services'] as const;
+export const workloads = ['mixed', 'single', 'bursts', 'services', 'transfers'] as const;
 
 export type Workload = (typeof workloads)[number];
 

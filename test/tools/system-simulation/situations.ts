@@ -59,6 +59,16 @@ const situations = [
   'discoveryCompared',
   'configurationCompared',
   'configurationWithheld',
+  'transferApplied',
+  'transferRefused',
+  'listingCompared',
+  'pastCompared',
+  'fencedWriteApplied',
+  'formerFenceRefused',
+  'fenceCompared',
+  'fenceComparedAfterRecovery',
+  'lockExpired',
+  'readAtDeposedLeader',
 ] as const;
 
 export type Situation = (typeof situations)[number];

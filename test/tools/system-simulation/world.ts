@@ -6,6 +6,8 @@ import { MembershipCheck } from './checks/membership-check.js';
 import { PeriodCheck } from './checks/period-check.js';
 import { PermissionCheck } from './checks/permission-check.js';
 import { ReadCheck } from './checks/read-check.js';
+import { LockAudit } from './checks/store/lock-audit.js';
+import { TransactionCheck } from './checks/store/transaction-check.js';
 import { WriteCheck } from './checks/write-check.js';
 import { Deployment } from './cluster/deployment.js';
 import type { Epoch, Revision } from './cluster/epoch.js';
@@ -16,6 +18,7 @@ import type { Dice } from './kernel/dice.js';
 import type { Kernel } from './kernel/kernel.js';
 import type { VirtualClock } from './kernel/virtual-clock.js';
 import { Administrator } from './operator/administrator.js';
+import { probeDeposedLeaders } from './operator/deposed-leader.js';
 import { Maintenance } from './operator/maintenance.js';
 import { Operator } from './operator/operator.js';
 import type { ClientModule, ServerModule } from './product/load.js';
@@ -63,6 +66,8 @@ export class World {
   readonly lifetimes = new LifetimeCheck(this);
   readonly membership = new MembershipCheck(this);
   readonly permissions = new PermissionCheck(this);
+  readonly transactions = new TransactionCheck(this);
+  readonly lockAudit = new LockAudit(this);
   /** When the latest restore, recovery or rebuild discarded writes. */
   resetMs = -Infinity;
   /** Whether a new epoch is applying the entries that its recovery has written. */
@@ -120,6 +125,8 @@ export class World {
       return;
     }
     this.permissions.onCommit();
+    this.lockAudit.onCommit(entry, revisions);
+    probeDeposedLeaders(this);
     if (epoch.members !== members) {
       this.membership.onChange(members, entry);
     } else if (revisions[0]?.isRestore === true) {
@@ -156,6 +163,7 @@ export class World {
   }
 
   private onRevision(revision: Revision): void {
+    this.transactions.onRevision(revision);
     for (const change of revision.changes) {
       const what = change.type === 'put' ? JSON.stringify(change.value).slice(0, 20) : change.reason;
       this.report.trace(`revision ${revision.revision}: ${change.key} ${what}`);

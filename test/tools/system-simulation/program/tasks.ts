@@ -1,5 +1,6 @@
 import type { Workload } from '../run.js';
 import { startBursts } from './bursts.js';
+import { startCarelessHolder } from './careless-holder.js';
 import { startConfiguration } from './configuration.js';
 import { startCounters } from './counters.js';
 import { startJobs } from './jobs.js';
@@ -7,6 +8,7 @@ import type { Program } from './program.js';
 import { startReading } from './reading.js';
 import { startRegistry } from './registry.js';
 import { startSeries } from './series.js';
+import { startTransfers } from './transfers.js';
 import { startWriting } from './writing.js';
 
 /** What each program starts. */
@@ -15,4 +17,5 @@ export const tasksOf: Readonly<Record<Workload, readonly ((program: Program) => 
   mixed: [startWriting, startReading, startJobs, startBursts],
   bursts: [startWriting, startBursts],
   services: [startWriting, startRegistry, startConfiguration, startCounters, startSeries],
+  transfers: [startWriting, startTransfers, startCarelessHolder],
 };

@@ -1,0 +1,74 @@
+import type { Defect } from './defects.js';
+
+export const serverDefects: readonly Defect[] = [
+  {
+    name: 'first-condition',
+    bug: 'a transaction evaluates only its first condition',
+    edits: [
+      {
+        file: 'src/state-machine/kv/conditions.ts',
+        before: 'transaction.if.every(',
+        after: 'transaction.if.slice(0, 1).every(',
+      },
+    ],
+    check: 'transaction',
+    workload: 'transfers',
+    faults: ['outage'],
+  },
+  {
+    name: 'ignored-fence',
+    bug: 'a write under a lock takes effect with any fence',
+    edits: [
+      {
+        file: 'src/state-machine/locks/locks.ts',
+        before: 'return this.holders.find(lock)?.fence === fence;',
+        after: 'return fence > 0;',
+      },
+    ],
+    check: 'fencing',
+    workload: 'transfers',
+    faults: ['stop'],
+  },
+  {
+    name: 'early-lease-end',
+    bug: 'a lease ends after half of its TTL',
+    edits: [
+      {
+        file: 'src/state-machine/leases/lease-table.ts',
+        before: 'lease.endsMs <= nowMs ?',
+        after: 'lease.endsMs - lease.ttlMs / 2 <= nowMs ?',
+      },
+    ],
+    check: 'lifetime',
+    workload: 'transfers',
+    faults: ['kill'],
+  },
+  {
+    name: 'late-lease-end',
+    bug: 'a renewed lease ends five seconds late',
+    edits: [
+      {
+        file: 'src/state-machine/leases/leases.ts',
+        before: 'endsMs: timeMs + lease.ttlMs',
+        after: 'endsMs: timeMs + lease.ttlMs + 5000',
+      },
+    ],
+    check: 'lifetime',
+    workload: 'transfers',
+    faults: ['kill'],
+  },
+  {
+    name: 'local-reads',
+    bug: 'a leader serves consistent reads without confirming that it still leads',
+    edits: [
+      {
+        file: 'src/raft/replication/serve-reads.ts',
+        before: 'if (isAlone || isConfirmed) {',
+        after: 'if (state.isLeader) {',
+      },
+    ],
+    check: 'linearizability',
+    workload: 'transfers',
+    faults: ['splitNodes'],
+  },
+];
