@@ -10,9 +10,9 @@ const timeoutMs = 200;
  * programs seldom meet it. Call it after each commit.
  */
 export function probeDeposedLeaders(world: World): void {
-  const { clock, deployment, epoch, workload } = world;
+  const { clock, deployment, epoch } = world;
   const [before, latest] = epoch.commits.slice(-2).map(({ entry }) => entry.term);
-  if (workload === 'transfers' && latest !== undefined && latest !== before) {
+  if (latest !== undefined && latest !== before) {
     for (const machine of deployment.machines) {
       clock.after(0, () => void probe(world, machine, latest));
     }
