@@ -17,20 +17,18 @@ afterEach(() => {
 const patienceMs = 900_000;
 
 const runs = [
-  ['nodes, disks and links fail for a minute', 'sqlite', 60, 'registers', 6],
-  ['nodes, their Postgres server and links fail for half a minute', 'postgres', 30, 'registers', 6],
-  ['they transfer units between accounts through 20 seconds of faults', 'sqlite', 20, 'transfers', 16],
-  ['they add to a counter under a lock, and fail themselves, for 20 seconds', 'sqlite', 20, 'locks', 20],
+  ['nodes, disks and links fail for a minute', 'sqlite', 60],
+  ['nodes, their Postgres server and links fail for half a minute', 'postgres', 30],
 ] as const;
 
-describe.each(runs)('while %s', (_what, storage, seconds, workload, clientCount) => {
+describe.each(runs)('while %s', (_what, storage, seconds) => {
   (storage === 'sqlite' || canStartPostgres() ? it : it.skip)(
     'clients see one history, and nothing is lost or done twice',
     async () => {
-      const result = await runFreshSeed({ workload, storage, clientCount, seconds }, afterTest.signal);
+      const result = await runFreshSeed({ workload: 'registers', storage, clientCount: 6, seconds }, afterTest.signal);
       expect(result.recoveries.length).toBeGreaterThan(0);
-      expect(result.tally.get(workload === 'locks' ? 'put ok' : 'putMany ok') ?? 0).toBeGreaterThan(0);
-      expect(result.notes.has(batchesNote)).toBe(workload === 'registers');
+      expect(result.tally.get('putMany ok') ?? 0).toBeGreaterThan(0);
+      expect(result.notes.has(batchesNote)).toBe(true);
     },
     patienceMs,
   );

@@ -10,13 +10,10 @@ import type { FaultKind } from './fault-kinds.js';
 import { LockHolders } from './holders/lock-holders.js';
 import { outageMs } from './holders/settings.js';
 import type { ChaosOptions } from './options.js';
-import type { Crew } from './locks/crew.js';
-import { Locks } from './locks/locks.js';
 import { recoveriesOf } from './recovery-times.js';
 import type { Recovery } from './recovery-times.js';
 import { interruptibleSleep, runSchedule } from './schedule.js';
 import type { PastFault, SchedulePlan } from './schedule.js';
-import { Transfers } from './transfers/transfers.js';
 import { readerNames, Watches } from './watches/watches.js';
 import type { WatchCounts } from './watches/watches.js';
 import type { Finding } from './workload/observation.js';
@@ -58,7 +55,7 @@ const holdMsMax = 20_000;
 /** Mean time between two faults of a lane, in milliseconds. */
 const pauseMs = 700;
 
-const workloads = { registers: RegisterWorkload, transfers: Transfers, locks: Locks, holders: LockHolders } as const;
+const workloads = { registers: RegisterWorkload, holders: LockHolders } as const;
 
 /** Clients go on this long after everything is healed, in milliseconds. */
 const afterHealMs = 2000;
@@ -134,7 +131,7 @@ async function play(
     ending = abortAfter(options.seconds * 1000, [signal, stage.found.signal]);
     const [, ofRun] = await Promise.all([
       watchProgress(stage, ending.signal),
-      runFaults(stage, { options, crew: workload.crew ?? null }, ending.signal),
+      runFaults(stage, options, ending.signal),
     ]);
     past.push(...ofRun);
     if (!signal.aborted && !stage.found.signal.aborted) {
@@ -149,17 +146,12 @@ async function play(
     await Promise.all([workload.stop(), watches?.stop()]);
     workload.close();
   }
-  return signal.aborted ? [] : stage.verdict((states) => [...workload.judge(states), ...(watches?.judge() ?? [])]);
+  return signal.aborted ? [] : stage.verdict(() => [...workload.judge(), ...(watches?.judge() ?? [])]);
 }
 
-function runFaults(
-  stage: ChaosStage,
-  { options, crew }: { readonly options: ChaosOptions; readonly crew: Crew | null },
-  signal: AbortSignal,
-): Promise<PastFault[]> {
+function runFaults(stage: ChaosStage, options: ChaosOptions, signal: AbortSignal): Promise<PastFault[]> {
   return runSchedule({
     cluster: stage.cluster,
-    crew,
     random: stage.random.fork(),
     wanted: possibleKinds(wantedKinds(options), options.storage),
     ...paceOf(options),
@@ -195,10 +187,7 @@ async function watchProgress(stage: ChaosStage, ending: AbortSignal): Promise<vo
   }
 }
 
-/**
- * Snapshots come often in most runs, and in all that read the past or hold locks; the disks can be filled in every other one.
- * Whoever judges locks needs each change, also when the readers are late by seconds.
- */
+/** Snapshots come often in most runs, and in all that hold locks; the disks can be filled in every other one. */
 function drawSettings(options: ChaosOptions): { readonly flags: readonly string[]; readonly smallDisks: boolean } {
   const random = new Random(options.seed).fork();
   const snapshotEntries = options.workload === 'registers' ? [100, 300, 1000, 50_000] : [100, 300];
@@ -208,7 +197,7 @@ function drawSettings(options: ChaosOptions): { readonly flags: readonly string[
     '-log-keep-entries',
     String(pick(random, [0, 50, 500])),
     '-history-bytes-max',
-    String(pick(random, options.workload === 'locks' ? [1024 * 1024] : [16 * 1024, 1024 * 1024, 64 * 1024 * 1024])),
+    String(pick(random, [16 * 1024, 1024 * 1024, 64 * 1024 * 1024])),
   ];
   const wantsDisks = wantedKinds(options).includes('fill-disk');
   return { flags: options.flags.length > 0 ? options.flags : drawn, smallDisks: wantsDisks && random.chance(0.5) };

@@ -109,12 +109,12 @@ export class ChaosStage {
    *
    * @param judge - Says what else is wrong with that.
    */
-  async verdict(judge: (states: readonly FinalState[]) => readonly Finding[] = () => []): Promise<Finding[]> {
+  async verdict(judge: () => readonly Finding[] = () => []): Promise<Finding[]> {
     const seen = checkProgress(this.recorder.soFar, this.electionTimeoutMs);
     return seen.length > 0 || this.found.signal.aborted ? seen : this.finalVerdict(judge);
   }
 
-  private async finalVerdict(judge: (states: readonly FinalState[]) => readonly Finding[]): Promise<Finding[]> {
+  private async finalVerdict(judge: () => readonly Finding[]): Promise<Finding[]> {
     await this.cluster.heal();
     const views = await this.cluster.settle();
     const states: FinalState[] = [];
@@ -122,7 +122,7 @@ export class ChaosStage {
       const checksum = views.find((view) => view.nodeId === node.id)?.checksum ?? '';
       states.push({ nodeId: node.id, checksum, items: (await allKeys(node.plan.httpPort, { pageWithinMs })) ?? [] });
     }
-    return [...judge(states), ...checkRun(this.recorder.observations, states, this.electionTimeoutMs)];
+    return [...judge(), ...checkRun(this.recorder.observations, states, this.electionTimeoutMs)];
   }
 
   /** Ends all processes; keeps the folder where there are findings, and says where. */

@@ -37,17 +37,9 @@ export const networkFaults = {
   'cut-clients': 2,
 } as const;
 
-/** What goes wrong with clients that are processes of their own. */
-export const workerFaults = {
-  'kill-worker': 3,
-  'pause-worker': 4,
-  'cut-worker': 2,
-} as const;
-
-export type WorkerFaultKind = keyof typeof workerFaults;
 export type ProcessFaultKind = keyof typeof processFaults;
 export type NetworkFaultKind = keyof typeof networkFaults;
-export type FaultKind = ProcessFaultKind | NetworkFaultKind | WorkerFaultKind;
+export type FaultKind = ProcessFaultKind | NetworkFaultKind;
 
 /** What is about files, and what about a database server. */
 const kindsOf: Readonly<Record<'sqlite' | 'postgres', readonly FaultKind[]>> = {
@@ -61,9 +53,7 @@ export function possibleKinds(kinds: readonly FaultKind[], storage: 'sqlite' | '
   return kinds.filter((kind) => !other.includes(kind));
 }
 
-export const faultKinds = [processFaults, networkFaults, workerFaults].flatMap((kinds) =>
-  Object.keys(kinds),
-) as readonly FaultKind[];
+export const faultKinds = [processFaults, networkFaults].flatMap((kinds) => Object.keys(kinds)) as readonly FaultKind[];
 
 /** What lock holders can notice: nodes that are killed, paused, restarted or cut off. */
 export const holderFaultKinds: readonly FaultKind[] = faultKinds.filter(

@@ -29,7 +29,7 @@ export interface FaultDraw {
 }
 
 /** Nodes that a cluster grows to at most. */
-export const nodesMax = 5;
+const nodesMax = 5;
 
 /** A process that failed may take this long to be gone, in milliseconds. */
 const dyingMs = 500;

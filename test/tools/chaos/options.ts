@@ -7,11 +7,8 @@ import { faultKinds } from './fault-kinds.js';
 import type { FaultKind } from './fault-kinds.js';
 import { holderClientsMin } from './holders/lock-holders.js';
 
-/**
- * What the clients do: write and read a few keys in every way; transfer units between accounts by transactions and read
- * their past; add to one counter under a lock, each in a process of its own; or hold locks through the built packages.
- */
-export type WorkloadKind = 'registers' | 'transfers' | 'locks' | 'holders';
+/** What the clients do: write and read a few keys in every way, or hold locks through the built packages. */
+export type WorkloadKind = 'registers' | 'holders';
 
 /** What a run of faults is made of. */
 export interface ChaosOptions {
@@ -42,18 +39,15 @@ export const usage = `npm run chaos -- [options]
   --seed N           decides what happens (default: drawn and printed)
   --nodes N          3 or 5 (default 3)
   --workload NAME    registers: clients write and read a few keys in every way (default)
-                     transfers: they move units between accounts by transactions, and read the past
-                     locks: they add to one counter under a lock, and are killed, paused and cut off like the nodes
                      holders: they use lock(), elect(), @WithLock, oncePer and raftctl lock of the built packages,
                      and their attempts arrive late, twice and out of order
-  --clients N        1 to 32 (default 6, with transfers 16, with locks 20; holders needs ${holderClientsMin})
+  --clients N        1 to 32 (default 6; holders needs ${holderClientsMin})
   --from FOLDER      tests the server and the packages of another built checkout
   --storage KIND     sqlite or postgres (default sqlite)
   --faults A,B       these kinds alone: ${faultKinds.join(', ')}
-  --scenario NAME    a directed scenario instead: deposed-leader, membership-race, reused-batch
+  --scenario NAME    a directed scenario instead: membership-race, reused-batch
   --weakened NAME    a build with a known fault, which must be found:
-                     early-ack, local-reads, membership-race, reused-batch, forgotten-keys, first-condition,
-                     ignored-fence, early-lease-end, late-lease-end, lost-on-the-way, early-cursor`;
+                     early-ack, membership-race, reused-batch, forgotten-keys, lost-on-the-way, early-cursor`;
 
 const flags = {
   minutes: { type: 'string' },
@@ -80,7 +74,7 @@ export function readOptions(args: readonly string[]): ChaosRequest {
     if (values.scenario !== undefined) {
       return { kind: 'scenario', name: values.scenario, seed };
     }
-    const workload = oneOf('workload', values.workload ?? 'registers', ['registers', 'transfers', 'locks', 'holders']);
+    const workload = oneOf('workload', values.workload ?? 'registers', ['registers', 'holders']);
     const options: ChaosOptions = {
       seconds: 60 * numberOf(values.minutes, { name: 'minutes', fallback: 10, min: 0.1, max: 1440 }),
       seed,
@@ -88,7 +82,7 @@ export function readOptions(args: readonly string[]): ChaosRequest {
       workload,
       clientCount: numberOf(values.clients, {
         name: 'clients',
-        fallback: clientCounts[workload],
+        fallback: 6,
         min: workload === 'holders' ? holderClientsMin : 1,
         max: 32,
       }),
@@ -119,9 +113,6 @@ export function replayCommand({
     ...(faults === null ? [] : [`--faults ${faults.join(',')}`]),
   ].join(' ');
 }
-
-/** Clients of a run that is given no number. */
-const clientCounts: Readonly<Record<WorkloadKind, number>> = { registers: 6, transfers: 16, locks: 20, holders: 6 };
 
 function numberOf(
   text: string | undefined,

@@ -3,13 +3,11 @@ import type { Random } from '../../../src/lib/random.js';
 import { exponential } from '../../support/draw.js';
 import { abortAfter } from '../../../src/cluster/asking/abort-after.js';
 import type { ChaosCluster } from './cluster/chaos-cluster.js';
-import { networkFaults, processFaults, workerFaults } from './fault-kinds.js';
+import { networkFaults, processFaults } from './fault-kinds.js';
 import type { FaultKind } from './fault-kinds.js';
 import { drawKind, drawProcessFault } from './faults.js';
 import type { Fault, FaultDraw } from './faults.js';
-import type { Crew } from './locks/crew.js';
 import { drawNetworkFault } from './network-faults.js';
-import { drawWorkerFault } from './worker-faults.js';
 
 /** A fault that happened; times in milliseconds of `performance.now()`. */
 export interface PastFault {
@@ -20,8 +18,6 @@ export interface PastFault {
 
 export interface SchedulePlan {
   readonly cluster: ChaosCluster;
-  /** Null: nothing happens to clients but what happens to the network. */
-  readonly crew: Crew | null;
   readonly random: Random;
   /** The kinds to draw from. */
   readonly wanted: readonly FaultKind[];
@@ -42,7 +38,7 @@ const recoveryChance = 0.7;
 const recoveryMs = 15_000;
 
 /**
- * Lets one fault follow the other, in lanes of their own at once: processes and disks, the network, and workers.
+ * Lets one fault follow the other, in lanes of their own at once: processes and disks, and the network.
  *
  * The seed decides what is drawn and for how long; which node leads at the moment is not its doing.
  *
@@ -60,13 +56,6 @@ export async function runSchedule(plan: SchedulePlan): Promise<PastFault[]> {
       return kind === null ? null : drawNetworkFault(kind, draw);
     },
   ];
-  const { crew } = plan;
-  if (crew !== null) {
-    lanes.push((draw) => {
-      const kind = drawKind(draw.random, workerFaults, plan.wanted);
-      return kind === null ? null : drawWorkerFault(kind, draw, crew);
-    });
-  }
   await Promise.all(lanes.map((draw) => runLane(plan, draw, past)));
   return past.sort((left, right) => left.began - right.began);
 }

@@ -17,8 +17,6 @@ const eagerSnapshots = ['-snapshot-entries', '100', '-log-keep-entries', '0', '-
 /** Nothing of the history is dropped. */
 const longHistory = ['-history-bytes-max', String(64 * 1024 * 1024)];
 
-const locks = { workload: 'locks', clientCount: 20 } as const;
-
 export const weakenedBuilds: Readonly<Record<string, WeakenedBuild>> = {
   /** A write is acknowledged when the leader alone has it on disk. */
   'early-ack': {
@@ -30,17 +28,6 @@ export const weakenedBuilds: Readonly<Record<string, WeakenedBuild>> = {
       },
     ],
     provoke: { kind: 'faults', options: { faults: ['isolate-leader', 'kill-leader'] } },
-  },
-  /** A `consistent` read is answered from the leader's state without asking a quorum whether it still leads. */
-  'local-reads': {
-    patches: [
-      {
-        file: 'raft/replication/serve-reads.js',
-        from: 'if (isAlone || isConfirmed) {',
-        to: 'if (state.isLeader) {',
-      },
-    ],
-    provoke: { kind: 'scenario', name: 'deposed-leader' },
   },
   /** A change of the members does not wait for the one before. */
   'membership-race': {
@@ -77,50 +64,6 @@ export const weakenedBuilds: Readonly<Record<string, WeakenedBuild>> = {
       kind: 'faults',
       options: { faults: ['kill-leader', 'kill-follower'], flags: eagerSnapshots },
     },
-  },
-  /** A transaction asks for its first condition alone. */
-  'first-condition': {
-    patches: [
-      {
-        file: 'state-machine/kv/conditions.js',
-        from: 'transaction.if.every(',
-        to: 'transaction.if.slice(0, 1).every(',
-      },
-    ],
-    provoke: { kind: 'faults', options: { workload: 'transfers', clientCount: 16 } },
-  },
-  /** A write under a lock counts whatever its fence is. */
-  'ignored-fence': {
-    patches: [
-      {
-        file: 'state-machine/locks/locks.js',
-        from: 'return this.holders.find(lock)?.fence === fence;',
-        to: 'return fence > 0;',
-      },
-    ],
-    provoke: { kind: 'faults', options: { ...locks, faults: ['pause-worker'] } },
-  },
-  /** A lease ends after half of its time. */
-  'early-lease-end': {
-    patches: [
-      {
-        file: 'state-machine/leases/lease-table.js',
-        from: 'lease.endsMs <= nowMs ?',
-        to: 'lease.endsMs - lease.ttlMs / 2 <= nowMs ?',
-      },
-    ],
-    provoke: { kind: 'faults', options: { ...locks, faults: ['kill-worker'] } },
-  },
-  /** A lock stays with a holder that is silent for five seconds too long. */
-  'late-lease-end': {
-    patches: [
-      {
-        file: 'state-machine/leases/leases.js',
-        from: 'endsMs: timeMs + lease.ttlMs',
-        to: 'endsMs: timeMs + lease.ttlMs + 5000',
-      },
-    ],
-    provoke: { kind: 'faults', options: { ...locks, faults: ['kill-worker'] } },
   },
   /** A reader that comes from another node goes on with the changes that this node is about to send. */
   'lost-on-the-way': {

@@ -9,7 +9,7 @@ it.each([[null], [['kill-leader', 'fill-disk']]] as const)(
       seconds: 20,
       nodeCount: 5,
       clientCount: 9,
-      workload: 'locks',
+      workload: 'holders',
       storage: 'postgres',
       faults,
       flags: [],

@@ -1,4 +1,3 @@
-import { isHolderKey } from '../locks/counter.js';
 import type { Finding, Observation } from '../workload/observation.js';
 import { describe } from './describe.js';
 import type { WriteIndex } from './write-index.js';
@@ -20,7 +19,7 @@ export interface SeenValue {
 export function checkValues(index: WriteIndex, seen: readonly SeenValue[]): Finding[] {
   const revisions = new Map<string, SeenValue>();
   const findings: Finding[] = [];
-  for (const sight of seen.filter(({ key }) => !isHolderKey(key))) {
+  for (const sight of seen) {
     const write = index.find(sight.key, sight.value);
     if (write === undefined) {
       findings.push({ check: 'values', text: `nobody wrote ${sight.value} to ${sight.key}, seen by ${sight.seenBy}` });

@@ -55,11 +55,6 @@ export class Network {
     }
   }
 
-  /** Whether bytes wait on any link at present, and go on later. */
-  get isHolding(): boolean {
-    return [...this.links.values()].some(({ mode }) => mode.kind === 'hold');
-  }
-
   /** Everything passes again. */
   heal(): void {
     for (const link of this.links.values()) {

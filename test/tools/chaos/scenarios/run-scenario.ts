@@ -1,7 +1,6 @@
 import { ChaosStage } from '../chaos-stage.js';
 import type { StagePlan } from '../chaos-stage.js';
 import type { Finding } from '../workload/observation.js';
-import { deposedLeader } from './deposed-leader.js';
 import { membershipRace } from './membership-race.js';
 import { reusedBatch } from './reused-batch.js';
 
@@ -13,7 +12,6 @@ export interface Scenario {
 }
 
 const scenarios = {
-  'deposed-leader': deposedLeader,
   'membership-race': membershipRace,
   'reused-batch': reusedBatch,
 } as const;

@@ -1,5 +1,4 @@
 import type { WatchedChange } from '../../../support/watch/events.js';
-import { isHolderKey } from '../locks/counter.js';
 import { nameOfValue } from '../workload/values.js';
 import type { Item } from '../workload/reads.js';
 
@@ -65,7 +64,7 @@ export class KnownKeys {
 function follows(change: WatchedChange, former: KnownKey | undefined, revision: number): boolean {
   const { type, reason, createRevision, modRevision, version } = change;
   if (type === 'delete') {
-    return former !== undefined && (reason === 'deleted' || (reason === 'expired' && isHolderKey(change.key)));
+    return former !== undefined && reason === 'deleted';
   }
   const { createRevision: created, version: versions } = former ?? { createRevision: revision, version: 0 };
   return modRevision === revision && createRevision === created && version === versions + 1;

@@ -1,4 +1,3 @@
-import { accountPrefix } from '../transfers/accounts.js';
 import { oncePrefix } from '../workload/writes.js';
 
 /** How a reader follows the changes. */
@@ -26,10 +25,10 @@ export const manners: readonly Manner[] = [
   { keys: [], prefixes: [], form: 'lines', isInitial: true, hasPrevious: true },
   { keys: [], prefixes: [''], form: 'answers', waitMs: 10_000, isInitial: true, hasPrevious: true },
   { keys: [], prefixes: [''], form: 'answers', waitMs: 20, isInitial: true, hasPrevious: true },
-  { keys: [lastKey], prefixes: ['w/', accountPrefix], form: 'eventSource', isInitial: true, hasPrevious: false },
-  { keys: [lastKey], prefixes: [oncePrefix, 'transactions/'], form: 'lines', isInitial: false, hasPrevious: false },
+  { keys: [lastKey], prefixes: ['w/'], form: 'eventSource', isInitial: true, hasPrevious: false },
+  { keys: [lastKey], prefixes: [oncePrefix, 'nobody/'], form: 'lines', isInitial: false, hasPrevious: false },
   {
-    keys: [lastKey, 'w/0/0', 'w/1/0', `${accountPrefix}03`],
+    keys: [lastKey, 'w/0/0', 'w/1/0'],
     prefixes: [],
     form: 'eventSource',
     isInitial: false,

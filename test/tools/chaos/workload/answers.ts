@@ -2,18 +2,7 @@ import { jsonOf } from './http-request.js';
 import type { HttpAnswer } from './http-request.js';
 
 /** Kinds of request, by what they may be answered with. */
-export type RequestKind =
-  | 'read'
-  | 'list'
-  | 'past'
-  | 'watch'
-  | 'write'
-  | 'conditionalWrite'
-  | 'transaction'
-  | 'fencedWrite'
-  | 'lock'
-  | 'unlock'
-  | 'keepalive';
+export type RequestKind = 'read' | 'list' | 'watch' | 'write' | 'conditionalWrite';
 
 /**
  * What an answer says of a request.
@@ -38,19 +27,15 @@ interface Documented {
   readonly retryAfter: boolean;
 }
 
-const reads: readonly RequestKind[] = ['read', 'list', 'past', 'watch'];
-const underLock: readonly RequestKind[] = ['fencedWrite', 'lock', 'unlock'];
-const writes: readonly RequestKind[] = ['write', 'conditionalWrite', 'transaction', ...underLock, 'keepalive'];
+const reads: readonly RequestKind[] = ['read', 'list', 'watch'];
+const writes: readonly RequestKind[] = ['write', 'conditionalWrite'];
 const every: readonly RequestKind[] = [...reads, ...writes];
 
 /** The documented errors that the requests of the workload can meet. */
 const documented: Readonly<Record<string, Documented>> = {
   KEY_NOT_FOUND: { status: 404, meaning: 'missing', kinds: ['read'], retryAfter: false },
-  REVISION_GONE: { status: 410, meaning: 'missing', kinds: ['past', 'watch'], retryAfter: false },
+  REVISION_GONE: { status: 410, meaning: 'missing', kinds: ['watch'], retryAfter: false },
   CONDITION_FAILED: { status: 412, meaning: 'refused', kinds: ['conditionalWrite'], retryAfter: false },
-  LOCKED: { status: 409, meaning: 'refused', kinds: ['lock'], retryAfter: false },
-  LOCK_LOST: { status: 412, meaning: 'refused', kinds: underLock, retryAfter: false },
-  LEASE_NOT_FOUND: { status: 404, meaning: 'refused', kinds: ['keepalive'], retryAfter: false },
   STARTING: { status: 503, meaning: 'didNotHappen', kinds: every, retryAfter: true },
   NO_LEADER: { status: 503, meaning: 'didNotHappen', kinds: every, retryAfter: true },
   NO_MEMBER: { status: 503, meaning: 'didNotHappen', kinds: every, retryAfter: false },

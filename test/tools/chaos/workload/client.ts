@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { at } from '../../../../src/lib/assert.js';
 import type { Random } from '../../../../src/lib/random.js';
 import type { ChaosCluster } from '../cluster/chaos-cluster.js';
+import type { ChaosNode } from '../cluster/chaos-node.js';
 import { judge } from './answers.js';
 import type { Judgement, RequestKind } from './answers.js';
 import { NoAnswerError, jsonOf, send } from './http-request.js';
@@ -19,15 +20,13 @@ export interface Question {
   readonly method: HttpRequest['method'];
   readonly path: string;
   readonly query?: string;
-  /** How long the node may wait with its answer beside the usual time, in milliseconds. */
-  readonly waitMs?: number;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;
 }
 
 /** What became of one attempt. */
 export interface Reply extends Judgement {
-  readonly node: AskedNode;
+  readonly node: ChaosNode;
   /** The start of the node that was asked; -1 where it was started anew meanwhile. */
   readonly incarnation: number;
   /** Null: none came. */
@@ -42,22 +41,6 @@ export interface ClientParts {
   readonly random: Random;
 }
 
-/** A node as a client knows it. */
-export interface AskedNode {
-  readonly id: string;
-  readonly incarnation: number;
-}
-
-/** What a client needs of the run: it may be in a process of its own. */
-export interface ClientSurroundings {
-  readonly cluster: {
-    readonly nodes: readonly AskedNode[];
-    clientPort(client: string, node: AskedNode): number;
-  };
-  readonly recorder: Pick<Recorder, 'begin' | 'add' | 'find' | 'note'>;
-  readonly random: Random;
-}
-
 /**
  * One client with connections of its own. It stays with a node while that answers.
  *
@@ -67,14 +50,14 @@ export interface ClientSurroundings {
 export class Client {
   private readonly agent = new Agent({ keepAlive: true, maxSockets: 4 });
   /** Asks this node and no other; null: whichever answers. */
-  pinnedTo: AskedNode | null = null;
+  pinnedTo: ChaosNode | null = null;
   private favourite = 0;
   private renamings = 0;
   private writes = 0;
 
   constructor(
     readonly linkName: string,
-    readonly parts: ClientSurroundings,
+    readonly parts: ClientParts,
   ) {
     this.favourite = parts.random.between({ from: 0, until: parts.cluster.nodes.length });
   }
@@ -94,7 +77,7 @@ export class Client {
   }
 
   /** The node to ask now. */
-  pickNode(): AskedNode {
+  pickNode(): ChaosNode {
     const { random, cluster } = this.parts;
     if (this.pinnedTo !== null) {
       return this.pinnedTo;
@@ -111,10 +94,10 @@ export class Client {
     const node = this.pickNode();
     const { incarnation } = node;
     const query = [`timeout=${serverTimeoutMs}ms`, ...(question.query === undefined ? [] : [question.query])].join('&');
-    const { kind, path, waitMs = 0, ...rest } = question;
+    const { kind, path, ...rest } = question;
     const request = { ...rest, path: `${path}?${query}`, port: cluster.clientPort(this.linkName, node) };
     try {
-      const answer = await send(this.agent, { ...request, timeoutMs: clientTimeoutMs + waitMs });
+      const answer = await send(this.agent, { ...request, timeoutMs: clientTimeoutMs });
       const judged = judge(kind, answer);
       if (judged.complaint !== null) {
         recorder.find({ check: 'documented answers', text: `${node.id}, ${rest.method} ${path}: ${judged.complaint}` });

@@ -7,15 +7,6 @@ export type Level = 'stale' | 'default' | 'consistent';
 
 /** Reads one key and records what was seen. @returns The key's revision; null where there is none or no answer. */
 export async function readKey(client: Client, key: string, level: Level): Promise<number | null> {
-  return (await readValue(client, key, level))?.revision ?? null;
-}
-
-/** The same with the value, which is null where there is no such key. @returns Null: there is no answer. */
-export async function readValue(
-  client: Client,
-  key: string,
-  level: Level,
-): Promise<{ readonly value: Value | null; readonly revision: number | null } | null> {
   const start = performance.now();
   const reply = await client.ask({ kind: 'read', method: 'GET', path: `/key/${key}`, query: `level=${level}` });
   const isAnswered = reply.meaning === 'done' || reply.meaning === 'missing';
@@ -30,32 +21,30 @@ export async function readValue(
     outcome: isAnswered ? 'ok' : 'fail',
     ...(isAnswered ? { output: { value, revision: revision ?? undefined } } : {}),
   });
-  return isAnswered ? { value, revision } : null;
+  return revision;
 }
 
-/** Reads all keys of a prefix in one page, which is one read of each of `keys`. @returns Null: there is no answer. */
+/** Reads all keys of a prefix in one page, which is one read of each of `keys`. */
 export async function listKeys(
   client: Client,
   { prefix, keys }: { readonly prefix: string; readonly keys: readonly string[] },
   level: Level,
-): Promise<Page | null> {
+): Promise<void> {
   const start = performance.now();
   const query = `prefix=${prefix}&limit=10000&level=${level}`;
   const reply = await client.ask({ kind: 'list', method: 'GET', path: '/key', query });
   const end = performance.now();
   if (reply.meaning !== 'done') {
-    return null;
+    return;
   }
   noteFaults(client, reply, level);
-  const page = pageOf(reply);
-  const items = new Map(page.items.map((item) => [item.key, item]));
+  const items = new Map(itemsOf(reply.body).map((item) => [item.key, item]));
   for (const key of keys) {
     const item = items.get(key);
     const output =
       item === undefined ? { value: null } : { value: nameOfValue(item.value), revision: item.modRevision };
     recordGet(client, reply, { key, level, start, end, outcome: 'ok', output });
   }
-  return page;
 }
 
 type Get = Extract<Operation, { op: 'get' }>;
@@ -72,18 +61,6 @@ export interface Item {
   readonly value: string;
   readonly modRevision: number;
   readonly version: number;
-}
-
-/** Keys as they were at one revision. */
-export interface Page {
-  readonly revision: number;
-  readonly items: readonly Item[];
-  /** Who showed it, for the report. */
-  readonly seenBy: string;
-}
-
-export function pageOf({ node, incarnation, body }: Reply): Page {
-  return { revision: numberIn(body, 'revision'), items: itemsOf(body), seenBy: `${node.id} (start ${incarnation})` };
 }
 
 /** A number of a JSON object; NaN where it has none. */
@@ -105,7 +82,7 @@ export function tagOf({ answer }: Reply): number | null {
 }
 
 /** A header that is a number; null where it is not there. */
-export function numberHeader({ answer }: Reply, name: string): number | null {
+function numberHeader({ answer }: Reply, name: string): number | null {
   const text = answer?.headers[name];
   return typeof text === 'string' && /^\d+$/.test(text) ? Number(text) : null;
 }
@@ -127,7 +104,7 @@ function valueIn(body: unknown, key: string): Value | null {
 }
 
 /** A read says what it got: level, revision and node. */
-export function noteFaults(client: Client, reply: Reply, level: Level): void {
+function noteFaults(client: Client, reply: Reply, level: Level): void {
   if (reply.meaning !== 'done' && reply.meaning !== 'missing') {
     return;
   }

@@ -1,8 +1,6 @@
 import type { Random } from '../../../../src/lib/random.js';
 import type { WriteCondition } from '../../linearizability/index.js';
 import { pickWeighted } from '../../../support/draw.js';
-import type { FinalState } from '../checks/final-state.js';
-import type { Crew } from '../locks/crew.js';
 import { Client } from './client.js';
 import type { ClientParts } from './client.js';
 import { KeyPool } from './key-pool.js';
@@ -26,8 +24,6 @@ const burstCallsMax = 10;
 
 /** What clients do during a run. */
 export interface Workload {
-  /** Clients that faults can happen to; left out: they are part of the run itself. */
-  readonly crew?: Crew;
   /** Faults begin when it has resolved. */
   start(): Promise<void> | void;
   /** Lets every client end what it is about, once everything is healed, and looks at the outcome through each. */
@@ -36,7 +32,7 @@ export interface Workload {
   stop(): Promise<void>;
   close(): void;
   /** Judges what is particular to it, beside what every history is judged by. */
-  judge(states: readonly FinalState[]): readonly Finding[];
+  judge(): readonly Finding[];
 }
 
 /** Clients that read and write the same few keys all the time, through whatever node, in every way there is. */

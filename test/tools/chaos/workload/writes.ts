@@ -13,8 +13,6 @@ export interface WriteManner {
   /** Whether it carries an Idempotency-Key and is repeated until its outcome is known. */
   readonly isRepeatable: boolean;
   readonly paddingBytes: number;
-  /** Repetitions go on until this aborts; left out: a few times. */
-  readonly patience?: AbortSignal;
 }
 
 /** What became of a write. */
@@ -22,8 +20,6 @@ export interface WriteEnd {
   readonly outcome: Outcome;
   /** The key's revision after it, or the one that its condition met; null where the answer did not say. */
   readonly revision: number | null;
-  /** The JSON of the last answer. */
-  readonly body: unknown;
 }
 
 /** Writes one key. */
@@ -113,7 +109,7 @@ interface Ended {
 }
 
 /** Sends a write and records it. @param operationOf - What it is in the history; asked at first while it is under way. */
-export async function write(
+async function write(
   client: Client,
   question: Question,
   manner: WriteManner,
@@ -129,11 +125,11 @@ export async function write(
     idempotencyKey,
     answers: [],
   });
-  const replies = await attempts(client, question, { idempotencyKey, patience: manner.patience });
+  const replies = await attempts(client, question, idempotencyKey);
   recorded();
   const [reply] = replies.slice(-1);
   if (reply === undefined) {
-    return { outcome: 'fail', revision: null, body: undefined };
+    return { outcome: 'fail', revision: null };
   }
   const outcome = outcomeOf(replies);
   const revision = revisionOf(reply, outcome);
@@ -149,21 +145,16 @@ export async function write(
   if (outcome === 'unknown' && idempotencyKey === null) {
     client.rename();
   }
-  return { outcome, revision, body: reply.body };
+  return { outcome, revision };
 }
 
 /** Repeats what may have happened, with the same key at another node; what can not be repeated is sent once. */
-async function attempts(
-  client: Client,
-  question: Question,
-  { idempotencyKey, patience }: { readonly idempotencyKey: string | null; readonly patience: AbortSignal | undefined },
-): Promise<Reply[]> {
-  const mayRepeat = (count: number): boolean => (patience === undefined ? count < attemptsMax : !patience.aborted);
+async function attempts(client: Client, question: Question, idempotencyKey: string | null): Promise<Reply[]> {
   const keyed: Record<string, string> = idempotencyKey === null ? {} : { 'idempotency-key': idempotencyKey };
   const asked = { ...question, headers: { ...question.headers, ...keyed } };
   const replies = [await client.ask(asked)];
   let pauseMs = 25;
-  while (idempotencyKey !== null && mayRepeat(replies.length) && outcomeOf(replies) === 'unknown') {
+  while (idempotencyKey !== null && replies.length < attemptsMax && outcomeOf(replies) === 'unknown') {
     await sleep(pauseMs * (0.5 + client.parts.random.fraction() / 2));
     pauseMs = Math.min(pauseMaxMs, 2 * pauseMs);
     replies.push(await client.ask(asked));
