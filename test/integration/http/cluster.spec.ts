@@ -8,7 +8,8 @@ import {
 import { Readiness } from '../../../src/http/routes/health/readiness.js';
 import { Configuration } from '../../../src/raft/index.js';
 import type { Member } from '../../../src/raft/index.js';
-import { startHttp } from '../../support/http/http-harness.js';
+import { levelMax } from '../../../src/state-machine/index.js';
+import { raiseLevel, startHttp } from '../../support/http/http-harness.js';
 import type { HttpHarness } from '../../support/http/http-harness.js';
 
 let http: HttpHarness;
@@ -24,9 +25,9 @@ function member(id: string, changes: Partial<Member> = {}): Member {
   return { id, instanceId: `i-${id}`, httpAddr: address, raftAddr: address, role: 'voter', promote: true, ...changes };
 }
 
-async function join(body: unknown) {
+async function join(body: unknown, headers: Record<string, string> = {}) {
   const payload = typeof body === 'string' ? body : JSON.stringify(body);
-  return http.app.inject({ method: 'POST', url: '/join', payload });
+  return http.app.inject({ method: 'POST', url: '/join', payload, headers });
 }
 
 describe('GET /cluster', () => {
@@ -66,6 +67,14 @@ describe('GET /cluster', () => {
       comparedIndex: 0,
       alarms: [],
     });
+  });
+
+  test('nobody holds back the highest level, and raising it again changes nothing', async () => {
+    http.raft.configuration = new Configuration([http.raft.self, member('n2')]);
+    raiseLevel(http.store);
+    expect((await http.app.inject('/cluster')).json()).toMatchObject({ level: levelMax, levelHeldBackBy: [] });
+    const response = await http.app.inject({ method: 'POST', url: '/cluster/level' });
+    expect([response.statusCode, response.json()]).toEqual([200, { level: levelMax }]);
   });
 
   test('failures are tolerated while healthy voters exceed a quorum', async () => {
@@ -189,6 +198,17 @@ describe('POST /join', () => {
       },
     ]);
     expect(http.raft.changes).toEqual([{ kind: 'join', member: { ...valid, promote: true }, replace: false }]);
+  });
+
+  test('a node that reads no level is not let in, and learns which version it needs', async () => {
+    raiseLevel(http.store);
+    const response = await join(valid);
+    expect([response.statusCode, response.json()]).toMatchObject([
+      400,
+      { code: 'INVALID_PARAMETER', detail: expect.stringContaining('raftdb 0.6.0 or later') },
+    ]);
+    expect((await join(valid, { 'raftdb-level': 'x' })).statusCode).toBe(400);
+    expect((await join(valid, { 'raftdb-level': String(levelMax) })).statusCode).toBe(200);
   });
 
   test('a node with data of another cluster or epoch is not let in', async () => {

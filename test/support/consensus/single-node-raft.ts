@@ -259,7 +259,7 @@ export class SingleNodeRaft implements Pick<
   status(): RaftStatus {
     const leads = this.leaderId === this.self.id;
     return {
-      level: 0,
+      level: this.level,
       nodeId: this.self.id,
       instanceId: this.self.instanceId,
       clusterId: 'cluster-1',

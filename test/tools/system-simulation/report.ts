@@ -38,6 +38,7 @@ export type Check =
   | 'transaction'
   | 'fencing'
   | 'lifetime'
+  | 'level'
   | 'crash';
 
 export interface Violation {

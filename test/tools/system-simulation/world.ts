@@ -6,6 +6,7 @@ import { MembershipCheck } from './checks/membership-check.js';
 import { PeriodCheck } from './checks/period-check.js';
 import { PermissionCheck } from './checks/permission-check.js';
 import { ReadCheck } from './checks/read-check.js';
+import { requireHighestLevel } from './checks/store/level-check.js';
 import { LockAudit } from './checks/store/lock-audit.js';
 import { TransactionCheck } from './checks/store/transaction-check.js';
 import { WriteCheck } from './checks/write-check.js';
@@ -115,6 +116,9 @@ export class World {
   enter(phase: Phase): void {
     this.phase = phase;
     this.report.headline(`phase: ${phase}`);
+    if (phase === 'idle') {
+      requireHighestLevel(this);
+    }
   }
 
   /** A node has applied an entry that none has applied before. */

@@ -71,4 +71,18 @@ export const serverDefects: readonly Defect[] = [
     workload: 'transfers',
     faults: ['splitNodes'],
   },
+  {
+    name: 'lower-level',
+    bug: 'a new cluster stays one feature level below the highest',
+    edits: [
+      {
+        file: 'src/cluster/level/level-watch.ts',
+        before: 'commonLevel(this.programs())',
+        after: 'commonLevel(this.programs()) - 1',
+      },
+    ],
+    check: 'level',
+    workload: 'single',
+    faults: ['crashNode'],
+  },
 ];
