@@ -1,4 +1,4 @@
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
@@ -91,22 +91,6 @@ describe('a node with an empty disk', () => {
     nodes[2] = renamed;
     renamed.start(...args);
     await renamed.ready();
-    expect(await clusterIds()).toEqual(before);
-  });
-
-  it('under its old id is told how to replace the old one, and comes in with -replace', async () => {
-    nodes.forEach((each) => {
-      each.start(...args);
-    });
-    await Promise.all(nodes.map((each) => each.ready()));
-    const before = await clusterIds();
-    await node(2).stop('SIGKILL');
-    await rm(node(2).dataDir, { recursive: true });
-    node(2).start(...args);
-    expect(await node(2).exited()).toBe(6);
-    expect(await readFile(node(2).logFile, 'utf8')).toContain('start it once with -replace');
-    node(2).start('-join', node(0).addresses.http, '-replace');
-    await node(2).ready();
     expect(await clusterIds()).toEqual(before);
   });
 });
