@@ -4,13 +4,23 @@ import { drawnSeed } from '../../tools/drawn-seed.js';
 import { describeFailure } from '../../tools/system-simulation/report.js';
 import type { RunResult } from '../../tools/system-simulation/report.js';
 import { replayCommand, workloads } from '../../tools/system-simulation/run.js';
+import type { Run } from '../../tools/system-simulation/run.js';
 import { Worker } from '../../tools/system-simulation/search/worker.js';
 import { missingSituations } from '../../tools/system-simulation/situations.js';
+import type { Situation } from '../../tools/system-simulation/situations.js';
 
 /** Ends what hangs. Beside the other simulators, the runs take five times as long as alone. */
 const timeoutMs = 3_600_000;
 
 const coverageSeedsMax = 150;
+
+/** Random runs seldom meet these, so every third run aims at one that is missing. */
+const aims: Partial<Record<Situation, Partial<Run>>> = {
+  readAtDeposedLeader: { workload: 'transfers', faults: ['splitNodes'] },
+  copyReportedError: { workload: 'single', faults: ['narrowToken'] },
+  configurationWithheld: { workload: 'services', faults: ['slowResponses'] },
+  closeDuringBatch: { workload: 'bursts', faults: ['slowResponses', 'close'] },
+};
 
 const worker = new Worker();
 
@@ -23,7 +33,9 @@ test(
   async () => {
     const results: RunResult[] = [];
     while (results.length < coverageSeedsMax && missingSituations(results).length > 0) {
-      const result = await worker.run({ seed: results.length, isShort: false });
+      const seed = results.length;
+      const [aim] = seed % 3 === 0 ? missingSituations(results).flatMap((name) => aims[name] ?? []) : [];
+      const result = await worker.run({ seed, isShort: aim !== undefined, ...aim });
       expect(describeFailure(result)).toBe('');
       results.push(result);
     }

@@ -1,12 +1,12 @@
 import type { Entry } from '../../../src/raft/index.js';
+import { decodeCommand } from '../../../src/state-machine/index.js';
 import { CallCheck } from './checks/call-check.js';
-import { LifetimeCheck } from './checks/lifetime-check.js';
+import { UpdateCheck } from './checks/update-check.js';
 import { LockCheck } from './checks/lock-check.js';
 import { MembershipCheck } from './checks/membership-check.js';
 import { PeriodCheck } from './checks/period-check.js';
 import { PermissionCheck } from './checks/permission-check.js';
 import { ReadCheck } from './checks/read-check.js';
-import { requireHighestLevel } from './checks/store/level-check.js';
 import { LockAudit } from './checks/store/lock-audit.js';
 import { TransactionCheck } from './checks/store/transaction-check.js';
 import { WriteCheck } from './checks/write-check.js';
@@ -64,7 +64,7 @@ export class World {
   readonly reads = new ReadCheck(this);
   readonly calls = new CallCheck(this);
   readonly periods = new PeriodCheck(this);
-  readonly lifetimes = new LifetimeCheck(this);
+  readonly updates = new UpdateCheck(this);
   readonly membership = new MembershipCheck(this);
   readonly permissions = new PermissionCheck(this);
   readonly transactions = new TransactionCheck(this);
@@ -116,9 +116,6 @@ export class World {
   enter(phase: Phase): void {
     this.phase = phase;
     this.report.headline(`phase: ${phase}`);
-    if (phase === 'idle') {
-      requireHighestLevel(this);
-    }
   }
 
   /** A node has applied an entry that none has applied before. */
@@ -134,7 +131,7 @@ export class World {
     if (epoch.members !== members) {
       this.membership.onChange(members, entry);
     } else if (revisions[0]?.isRestore === true) {
-      this.onRestore();
+      this.onRestore(entry);
     } else {
       revisions.forEach(this.onRevision.bind(this));
     }
@@ -173,15 +170,16 @@ export class World {
       this.report.trace(`revision ${revision.revision}: ${change.key} ${what}`);
       this.locks.onChange(change);
       this.writes.onChange(change, revision);
-      this.lifetimes.onChange(change);
+      this.updates.onChange(change);
     }
   }
 
   /** The last entry of a recovery raises the revision too, but keeps all keys. */
-  private onRestore(): void {
+  private onRestore({ data }: Entry): void {
     this.resetMs = this.clock.nowMs;
-    if (this.isRecovering) {
+    if (decodeCommand(data).command.kind === 'level') {
       this.isRecovering = false;
+      this.lockAudit.onRecovered();
       return;
     }
     this.report.headline('the backup has replaced all keys');

@@ -1,3 +1,4 @@
+import { levelMax } from '../../../../src/state-machine/index.js';
 import { unsettledMachines } from '../operator/reconcile.js';
 import type { World } from '../world.js';
 
@@ -21,14 +22,17 @@ export async function awaitOperator(world: World): Promise<boolean> {
   return open().length === 0;
 }
 
-/** Requires that every member is ready and has caught up. The ledger has compared its state on the way. */
+/** Requires that every member is ready, has caught up, and has the highest level. The ledger has compared its state on the way. */
 export async function requireReadyNodes(world: World): Promise<void> {
   const { deployment, operator, report, epoch, clock } = world;
   const index = epoch.commits.length;
   await clock.sleep(1000);
   for (const machine of deployment.wanted) {
     const isReady = await operator.attempt((client) => client.ready().then(() => true), machine);
-    const appliedIndex = machine.status()?.appliedIndex ?? 0;
+    const { appliedIndex, level } = machine.status() ?? { appliedIndex: 0, level: 0 };
+    if (level !== levelMax) {
+      report.violate('level', `${machine.id} is at level ${level} instead of ${levelMax}`);
+    }
     if (isReady !== true || appliedIndex < index) {
       report.violate(
         'convergence',

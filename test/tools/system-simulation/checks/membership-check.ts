@@ -2,6 +2,7 @@ import { unknownInstance } from '../../../../src/raft/index.js';
 import type { Entry, Member } from '../../../../src/raft/index.js';
 import { nodeCounts } from '../cluster/deployment.js';
 import type { Machine } from '../cluster/machine.js';
+import { driftMax } from '../kernel/simulated-process.js';
 import type { World } from '../world.js';
 
 /** Requires that a member leaves only at somebody's request, and keeps its data until then. */
@@ -53,10 +54,12 @@ export class MembershipCheck {
   }
 
   /** Whether one leader can have missed it for as long as the setting says, and enough voters remain. */
-  private mayBeDead({ role }: Member, { term, timeMs }: Entry): boolean {
-    const { epoch, deployment } = this.world;
+  private mayBeDead({ role }: Member, { term }: Entry): boolean {
+    const { clock, epoch, deployment } = this.world;
     const { removeDeadAfterMs = 0 } = deployment.options;
-    const ledMs = timeMs - (epoch.commits.find(({ entry }) => entry.term === term)?.entry.timeMs ?? timeMs);
+    // A slow disk delays the first commit of a term, so the term can have begun right after the commit before.
+    const firstMs = epoch.commits.find(({ entry }) => entry.term === term)?.atMs ?? 0;
+    const ledMs = (clock.nowMs - (epoch.commits.findLast(({ atMs }) => atMs < firstMs)?.atMs ?? 0)) * (1 + driftMax);
     const voterCount = epoch.members.filter((member) => member.role === 'voter').length;
     return removeDeadAfterMs > 0 && ledMs >= removeDeadAfterMs && (role === 'learner' || voterCount >= nodeCounts.min);
   }

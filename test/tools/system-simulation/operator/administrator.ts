@@ -129,13 +129,16 @@ export class Administrator {
   }
 
   restore(): void {
-    void this.agenda.add('restore', async () => {
-      const { backup } = this;
-      if (backup !== undefined) {
-        this.restoreCount += 1;
-        await this.world.operator.attempt((client) => client.restore(() => Readable.from([backup])));
-      }
-    });
+    void this.agenda.add('restore', () => this.restoreNow());
+  }
+
+  /** Call it within an action of the agenda. */
+  async restoreNow(): Promise<void> {
+    const { backup } = this;
+    if (backup !== undefined) {
+      this.restoreCount += 1;
+      await this.world.operator.attempt((client) => client.restore(() => Readable.from([backup])));
+    }
   }
 
   private allow(name: string, rules: readonly TokenRule[]): Promise<void> {

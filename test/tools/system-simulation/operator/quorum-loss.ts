@@ -14,8 +14,11 @@ const ticketFile = 'members.recovery';
 export async function loseQuorum(world: World, dice: Dice): Promise<void> {
   const { deployment, kernel, ledger, operator, epoch } = world;
   const { survivors, lost } = divide(world, dice);
-  // A survivor that lags loses writes, or must not be chosen.
+  // A survivor that lags loses writes and even a restore, or must not be chosen.
   void kernel.network.isolate(dice.pick(survivors).host, dice.pick([0, 6000]));
+  if (dice.chance(0.2)) {
+    await world.administrator.restoreNow();
+  }
   await kernel.clock.sleep(3000);
   await reconcile(world);
   // One node was only believed to be lost, and returns with its data after the recovery.

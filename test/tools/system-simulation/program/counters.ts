@@ -1,4 +1,4 @@
-import { counterPrefix } from '../checks/lifetime-check.js';
+import { counterPrefix } from '../checks/update-check.js';
 import { requireRenewals } from '../checks/renewal-check.js';
 import { writesKey } from '../traffic/operations.js';
 import type { Program } from './program.js';

@@ -37,6 +37,17 @@ export class LockAudit {
     }
   }
 
+  /** A recovery has raised the revision. It must exceed all that were lost, unless a restore is among them (docs/reference/guarantees.md). */
+  onRecovered(): void {
+    const { epoch, ledger, report } = this.world;
+    const lost = ledger.epochs.at(-2)?.log.filter(({ entry }) => epoch.commits[entry.index - 1]?.entry !== entry) ?? [];
+    if (lost.some(({ isRestore }) => isRestore)) {
+      this.highestFences.clear();
+    } else if (lost.some(({ revision }) => revision >= epoch.store.revision())) {
+      report.violate('fencing', `the recovery continues at revision ${epoch.store.revision()}, which was used before`);
+    }
+  }
+
   private replayInherited(epoch: Epoch): Replay {
     const { server, report } = this.world;
     const replay = { epoch, store: new server.KeyValueStore(), model: new LockModel(report) };

@@ -11,7 +11,7 @@ interface Lifetime {
 }
 
 /** Requires that each write of a counter adds one, and keeps the lease or the expiry with which the key was created. */
-export class LifetimeCheck {
+export class UpdateCheck {
   /** As created, by key and `createRevision`. */
   private readonly lifetimes = new Map<string, Lifetime>();
 
