@@ -19,28 +19,30 @@ const help = `npm run simulate:system -- [options]
   --keep-going     continue after a seed that fails
   --trace          print every event
   --workload NAME  ${workloads.join(', ')} (default: the seed selects one)
-  --faults A,B     inject only these kinds: ${faultKinds.join(', ')}
+  --faults A,B     besides the faults of single requests and calls, inject only: ${faultKinds.join(', ')}
   --short          end every fault within two minutes
   --defect NAME    put a bug of defects/ into the product
-  --detect         search for a seed that detects each bug, or that of --defect`;
+  --detect         search for a seed that detects each bug, or that of --defect; it chooses seeds, workload and faults`;
 
-const { values } = parseArgs({
-  options: {
-    seeds: { type: 'string', default: '20' },
-    from: { type: 'string', default: '1' },
-    minutes: { type: 'string' },
-    seed: { type: 'string', multiple: true },
-    jobs: { type: 'string', default: '1' },
-    'keep-going': { type: 'boolean', default: false },
-    trace: { type: 'boolean', default: false },
-    workload: { type: 'string' },
-    faults: { type: 'string' },
-    short: { type: 'boolean', default: false },
-    defect: { type: 'string' },
-    detect: { type: 'boolean', default: false },
-    help: { type: 'boolean', default: false },
-  },
-});
+const options = {
+  seeds: { type: 'string', default: '20' },
+  from: { type: 'string', default: '1' },
+  minutes: { type: 'string' },
+  seed: { type: 'string', multiple: true },
+  jobs: { type: 'string', default: '1' },
+  'keep-going': { type: 'boolean', default: false },
+  trace: { type: 'boolean', default: false },
+  workload: { type: 'string' },
+  faults: { type: 'string' },
+  short: { type: 'boolean', default: false },
+  defect: { type: 'string' },
+  detect: { type: 'boolean', default: false },
+  help: { type: 'boolean', default: false },
+} as const;
+
+const { values } = orRefuse(() => parseArgs({ options }));
+const { defect: defectName } = values;
+const chosenDefect = defectName === undefined ? undefined : orRefuse(() => defectNamed(defectName));
 
 const progressIntervalMs = 60_000;
 
@@ -71,7 +73,7 @@ async function search(): Promise<boolean> {
       pending.return();
     }
   });
-  if (values.seed === undefined) {
+  if (values.seed === undefined && failed.length === 0) {
     say(
       totalCoverage(results)
         .map(([name, times]) => `${name} ${times}`)
@@ -87,7 +89,7 @@ async function search(): Promise<boolean> {
 /** @returns Whether every defect was detected. */
 async function detectAll(): Promise<boolean> {
   const missed: string[] = [];
-  const selected = values.defect === undefined ? defects : [defectNamed(values.defect)];
+  const selected = chosenDefect === undefined ? defects : [chosenDefect];
   await inWorkers(selected.values(), async (worker, defect) => {
     const result = await detect(worker, defect);
     say(result === null ? `${defect.name}: not detected in ${detectionSeedsMax} seeds` : replayCommand(result.run));
@@ -113,7 +115,7 @@ async function inWorkers<Item>(
 
 function* runs(): Generator<Run, void> {
   const shared = {
-    defect: values.defect === undefined ? undefined : defectNamed(values.defect).name,
+    defect: defectName,
     workload: values.workload === undefined ? undefined : oneOf(workloads, values.workload),
     faults: values.faults?.split(',').map((kind) => oneOf(faultKinds, kind)),
     isShort: values.short,
@@ -145,6 +147,14 @@ function count(flag: string, text: string, min: number): number {
   return /^\d{1,15}$/.test(text) && Number(text) >= min
     ? Number(text)
     : refuse(`--${flag} takes a whole number from ${min}.`);
+}
+
+function orRefuse<Result>(read: () => Result): Result {
+  try {
+    return read();
+  } catch (error) {
+    return refuse(error instanceof Error ? error.message : String(error));
+  }
 }
 
 function refuse(message: string): never {

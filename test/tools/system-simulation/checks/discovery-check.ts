@@ -1,4 +1,5 @@
 import type { Discovery, Instance } from '../../../../packages/client/src/index.js';
+import type { Change } from '../../../../src/api/answers.js';
 import type { World } from '../world.js';
 import { dataPrefix } from './watch-check.js';
 
@@ -13,6 +14,7 @@ export class DiscoveryCheck {
   private interruptedMs = -Infinity;
   /** The instances that have left the list since the latest interruption. */
   private readonly dropped = new Set<string>();
+  private readonly usedDeletions = new Set<Change>();
 
   constructor(
     private readonly world: World,
@@ -30,7 +32,7 @@ export class DiscoveryCheck {
     const sinceMs = clock.nowMs - this.interruptedMs;
     report.trace(`${this.who} lists ${ids.join()}`);
     for (const id of ids) {
-      if (this.dropped.delete(id) && sinceMs < graceMs && !this.wasRemoved(id)) {
+      if (this.dropped.delete(id) && sinceMs < graceMs && !this.takeExcuse(id)) {
         report.violate('discovery', `${this.who} dropped ${id}, which was back ${sinceMs} ms after an outage`);
       }
     }
@@ -51,10 +53,15 @@ export class DiscoveryCheck {
     }
   }
 
-  /** Whether somebody has ever removed it on purpose. */
-  private wasRemoved(id: string): boolean {
-    return this.world.ledger.epochs
+  /** Each deliberate deletion of an instance explains one absence. */
+  private takeExcuse(id: string): boolean {
+    const deletion = this.world.ledger.epochs
       .flatMap(({ log }) => log.flatMap(({ changes }) => changes))
-      .some((change) => change.key === servicePrefix + id && change.type === 'delete' && change.reason !== 'expired');
+      .filter((change) => change.key === servicePrefix + id && change.type === 'delete' && change.reason !== 'expired')
+      .find((change) => !this.usedDeletions.has(change));
+    if (deletion !== undefined) {
+      this.usedDeletions.add(deletion);
+    }
+    return deletion !== undefined;
   }
 }

@@ -7,6 +7,8 @@ import type { World } from '../world.js';
 
 /** Requires that a member leaves only at somebody's request, and keeps its data until then. */
 export class MembershipCheck {
+  /** When the last fault of any node ends. */
+  disturbedUntilMs = -Infinity;
   /** The instances that the operator has tried to remove or replace. */
   private readonly dismissed = new Set<string | undefined>([unknownInstance]);
   /** The id of the member that the operator is removing or replacing. */
@@ -33,7 +35,7 @@ export class MembershipCheck {
       id === this.targetId || this.dismissed.has(instanceId) || !deployment.wanted.some((each) => each.id === id);
     const gone = before.filter(({ instanceId }) => !members.some((member) => member.instanceId === instanceId));
     for (const member of this.world.isRecovering ? [] : gone.filter((each) => !isAsked(each))) {
-      if (this.mayBeDead(member, entry)) {
+      if (this.mayBeSilent(member) && this.mayBeDead(member, entry)) {
         report.count('deadMemberRemoved');
       } else {
         report.violate('membership', `${member.id} has left the cluster, although nobody asked for that`);
@@ -51,6 +53,14 @@ export class MembershipCheck {
     ) {
       report.violate('membership', `${id} has discarded its data, although it is a member`);
     }
+  }
+
+  /** Whether its node is gone, or a fault can have kept it from the leader. */
+  private mayBeSilent({ instanceId }: Member): boolean {
+    const { clock, deployment } = this.world;
+    const { removeDeadAfterMs = 0 } = deployment.options;
+    const uptimeMs = deployment.machines.find(({ disk }) => disk.instanceId === instanceId)?.process?.uptimeMs() ?? 0;
+    return Math.min(uptimeMs, clock.nowMs - this.disturbedUntilMs) < removeDeadAfterMs;
   }
 
   /** Whether one leader can have missed it for as long as the setting says, and enough voters remain. */

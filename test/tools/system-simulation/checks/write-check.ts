@@ -66,7 +66,7 @@ export class WriteCheck {
   }
 
   onChange(change: Change, { revision, entry }: Revision): void {
-    const { epoch, permissions, report } = this.world;
+    const { epoch, permissions, tokens, report } = this.world;
     const write = change.type === 'put' ? this.writeOfValue(change.value) : this.writes.get(change.key);
     if (write === undefined) {
       return;
@@ -78,7 +78,7 @@ export class WriteCheck {
       report.violate('one-cluster', `${nameOf(write)} took effect again in a rebuilt or recovered cluster`);
     }
     write.effects.push({ generation: epoch.generation, revision });
-    permissions.onWrite(program.tokenName, change.key);
+    permissions.onWrite(tokens.idsOf(program.tokenName), change.key);
     requireUnexpired({ ...write, name: nameOf(write), program, timeoutMs }, entry);
   }
 

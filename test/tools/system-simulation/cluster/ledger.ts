@@ -33,6 +33,7 @@ export class Ledger {
     for (const entry of entries.filter(({ index }) => index <= lastApplied)) {
       const known = epoch.commits[entry.index - 1]?.entry;
       if (known === undefined) {
+        this.requireMajority(epoch, entry);
         this.world.commit(epoch, entry);
       } else if (known.term !== entry.term || Buffer.compare(known.data, entry.data) !== 0) {
         report.violate('durability', `${machine.id} has replaced the committed entry ${entry.index}`);
@@ -43,6 +44,24 @@ export class Ledger {
     }
     if (digest.checksum !== epoch.commits[lastApplied - 1]?.checksum) {
       report.violate('replicas', `the state of ${machine.id} differs after entry ${lastApplied}`);
+    }
+  }
+
+  /** Bootstrap and recovery commit their first entries by themselves. The leader may already count one voter less than the ledger. */
+  private requireMajority({ clusterId, members }: Epoch, { index, term }: Entry): void {
+    const { deployment, report, isRecovering, epoch } = this.world;
+    const voterCount = members.filter(({ role }) => role === 'voter').length;
+    const copies = deployment.machines
+      .flatMap(({ disk, formerDisks }) => [disk, ...formerDisks])
+      .filter(
+        ({ identity, entries, position }) =>
+          identity?.clusterId === clusterId && entries[index - position.base.index - 1]?.term === term,
+      );
+    if (2 * copies.length < voterCount && !isRecovering && clusterId === epoch.clusterId) {
+      report.violate(
+        'durability',
+        `entry ${index} is applied, but only on ${copies.length} disks of ${voterCount} voters`,
+      );
     }
   }
 

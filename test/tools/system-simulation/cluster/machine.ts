@@ -15,6 +15,8 @@ export class Machine {
   readonly httpAddr: string;
   readonly raftAddr: string;
   disk: Disk;
+  /** Those that were destroyed or set aside. */
+  readonly formerDisks: Disk[] = [];
   /** Whether the node runs, or starts again after its outage. */
   isEnabled = false;
   private node: SimulatedHost | undefined;
@@ -88,6 +90,7 @@ export class Machine {
   }
 
   replaceDisk(): void {
+    this.formerDisks.push(this.disk);
     this.disk = new Disk(this.world.kernel);
   }
 

@@ -85,4 +85,50 @@ export const serverDefects: readonly Defect[] = [
     workload: 'single',
     faults: ['crashNode'],
   },
+  {
+    name: 'unsynced-leader',
+    bug: 'a leader counts its own entries before they are on its disk',
+    edits: [
+      { file: 'src/raft/replication/commit.ts', before: 'state.log.writes.durableIndex', after: 'state.log.lastIndex' },
+    ],
+    check: 'durability',
+    workload: 'single',
+    faults: ['slowDisk'],
+  },
+  {
+    name: 'skipped-snapshot',
+    bug: 'a follower keeps its old state when it installs a snapshot',
+    edits: [{ file: 'src/consensus/contract/applier.ts', before: 'restore.finish();', after: '' }],
+    check: 'replicas',
+    workload: 'bursts',
+    faults: ['scale', 'replaceNode'],
+  },
+  {
+    name: 'open-reads',
+    bug: 'every token may read every key',
+    edits: [
+      {
+        file: 'src/state-machine/auth/auth.ts',
+        before: 'rules.allows(need) ||',
+        after: "rules.allows(need) || need.access === 'read' ||",
+      },
+    ],
+    check: 'permissions',
+    workload: 'bursts',
+    faults: ['narrowToken'],
+  },
+  {
+    name: 'skipped-changes',
+    bug: 'a watch that resumes gets only new changes',
+    edits: [
+      {
+        file: 'src/services/watch/hub/hub.ts',
+        before: 'new Position(begin.revision)',
+        after: 'new Position(Math.max(begin.revision, this.front.revision))',
+      },
+    ],
+    check: 'watch-order',
+    workload: 'single',
+    faults: ['outage'],
+  },
 ];

@@ -17,7 +17,7 @@ interface Fault {
 
 /** Injects a fault into the leader, a node to which a write is on its way, or any node. Resolves when it has ended. */
 export async function injectNodeFault(world: World, kind: NodeFaultKind, dice: Dice): Promise<void> {
-  const { deployment, durations, report } = world;
+  const { clock, deployment, durations, membership, report } = world;
   const aimed = dice.chance(0.35) ? await nextReceiver(world) : dice.pick([deployment.leader, undefined]);
   const machine = aimed ?? dice.pick(deployment.wanted);
   const ms = durations.draw(dice);
@@ -25,6 +25,7 @@ export async function injectNodeFault(world: World, kind: NodeFaultKind, dice: D
     `fault: ${kind} at ${machine.id}${machine === deployment.leader ? ', the leader,' : ''} for ${ms} ms`,
   );
   report.count(kind);
+  membership.disturbedUntilMs = Math.max(membership.disturbedUntilMs, clock.nowMs + ms);
   await faults[kind]({ world, dice, machine, ms });
 }
 

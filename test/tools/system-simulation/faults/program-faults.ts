@@ -70,7 +70,7 @@ export class ProgramFaults {
   private faultsOf(program: Program, dice: Dice): Record<ProgramFaultKind, () => unknown> {
     const { administrator, maintenance, durations, runningPrograms } = this.world;
     const { transport, tokenName } = program;
-    const shortMs = dice.scale(500, 30_000);
+    const shortMs = dice.scale(500, 60_000);
     return {
       outage: () =>
         this.outage(

@@ -39,7 +39,7 @@ export class Administrator {
 
   /** Gives a new epoch room and the programs' tokens. Call it within an action of the agenda. */
   async provision(): Promise<void> {
-    const { operator, tokens } = this.world;
+    const { operator, tokens, permissions } = this.world;
     await this.deleteBallast();
     for (const name of tokenNames) {
       if (this.hasToken(tokens.idOf(name))) {
@@ -48,6 +48,7 @@ export class Administrator {
         const body = { name, rules: fullRules };
         const { token } = await operator.insist((client) => client.request<CreatedToken>('POST', '/token', { body }));
         tokens.replace(name, token);
+        permissions.confirm(tokens.idOf(name), fullRules);
       }
     }
   }
@@ -80,11 +81,13 @@ export class Administrator {
       const created = await operator.attempt((client) => client.request<CreatedToken>('POST', '/token', { body }));
       if (created !== undefined) {
         report.count('lateToken');
-        permissions.forget(name);
         tokens.addVersion(name, created.token);
-        await operator.until(
-          () => !this.hasToken(former),
-          () => operator.attempt((client) => client.request('DELETE', `/token/${former}`)),
+        permissions.confirm(created.id, fullRules);
+        await permissions.track(former, [], () =>
+          operator.until(
+            () => !this.hasToken(former),
+            () => operator.attempt((client) => client.request('DELETE', `/token/${former}`)),
+          ),
         );
       }
     };
@@ -143,7 +146,7 @@ export class Administrator {
 
   private allow(name: string, rules: readonly TokenRule[]): Promise<void> {
     const { operator, tokens, permissions } = this.world;
-    return permissions.track(name, rules, () =>
+    return permissions.track(tokens.idOf(name), rules, () =>
       operator.insist((client) => client.request('PATCH', `/token/${tokens.idOf(name)}`, { body: { rules } })),
     );
   }

@@ -2,7 +2,6 @@ import { fork } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { RunResult } from '../report.js';
-import { replayCommand } from '../run.js';
 import type { Run } from '../run.js';
 
 /** Nest keeps something of each application that has ever started, so a process is replaced after so many runs. */
@@ -16,7 +15,7 @@ export class Worker {
   private child: ChildProcess | undefined;
   private runCount = 0;
 
-  /** @throws If the process ends or hangs. */
+  /** A process that ends or hangs violates the check `crash`. */
   async run(run: Run, keepsTrace = false): Promise<RunResult> {
     if (this.runCount === runsPerProcessMax) {
       this.close();
@@ -25,10 +24,12 @@ export class Worker {
     const timer = setTimeout(() => child.kill('SIGKILL'), runMsMax);
     this.runCount += 1;
     try {
-      return await new Promise((resolve, reject) => {
+      return await new Promise((resolve) => {
         child.once('message', resolve).once('exit', (code, signal) => {
           this.close();
-          reject(new Error(`The simulator ended with ${String(signal ?? code)} in: ${replayCommand(run)}`));
+          const message = `the simulator has ended with ${String(signal ?? code)}`;
+          const violations = [{ check: 'crash', atMs: 0, message } as const];
+          resolve({ run, digest: '', virtualMs: 0, requests: 0, coverage: {}, violations, trace: [] });
         });
         child.send({ run, keepsTrace });
       });

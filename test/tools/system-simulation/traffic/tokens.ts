@@ -21,7 +21,11 @@ export class Tokens {
 
   /** Of the latest version. */
   idOf(name: string): string {
-    return this.secrets.get(name)?.at(-1)?.split('.')[0] ?? '';
+    return this.idsOf(name).at(-1) ?? '';
+  }
+
+  idsOf(name: string): string[] {
+    return (this.secrets.get(name) ?? []).map(idIn);
   }
 
   /** Gives the latest version another secret. */
@@ -43,4 +47,9 @@ export class Tokens {
     const secret = this.secrets.get(name)?.[Number(version)];
     return secret === undefined ? authorization : `Bearer ${secret}`;
   }
+}
+
+/** The id in a token or an `Authorization` header. */
+export function idIn(text: string): string {
+  return text.replace('Bearer ', '').split('.')[0] ?? '';
 }

@@ -3,6 +3,7 @@ import type { Epoch } from '../cluster/epoch.js';
 import type { Machine } from '../cluster/machine.js';
 import type { World } from '../world.js';
 import type { Exchange, ServerRequest } from './exchange.js';
+import { idIn } from './tokens.js';
 
 export const idHeader = 'x-request-id';
 
@@ -49,16 +50,22 @@ export class Traffic {
     headers.authorization = world.tokens.withSecret(headers.authorization ?? '');
     world.lateRequests.onArrival(exchange, machine);
     noteDelay();
-    if (request.method !== 'GET') {
-      onBody(response, (body) => {
-        const { statusCode: status } = response;
-        world.report.trace(`${machine.id} responds to ${String(headers[idHeader])}: ${status} ${body.slice(0, 200)}`);
+    const [tokenId, arrivedMs] = [idIn(headers.authorization), world.clock.nowMs];
+    onBody(response, (body) => {
+      const { statusCode: status } = response;
+      if (status === 200) {
+        world.permissions.onSuccess(tokenId, request, arrivedMs);
+      }
+      if (request.method !== 'GET') {
+        world.report.trace(
+          `${machine.id} responds to ${String(headers[idHeader])}: ${status} ${body.trim().slice(0, 200)}`,
+        );
         if (!exchange.isLockWait || status !== 200) {
           noteDelay();
         }
         world.onServed({ sender, request, epoch: world.ledger.epochOf(machine), isDuplicate, status, body });
-      });
-    }
+      }
+    });
   }
 }
 
