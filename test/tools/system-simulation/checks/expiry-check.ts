@@ -13,20 +13,23 @@ interface Call {
   readonly name: string;
   readonly program: Program;
   readonly startedMs: number;
+  readonly firstSentMs: number;
   readonly lastSentMs: number;
   readonly timeoutMs: number;
 }
 
 /** Requires that the entry of a write precedes its expiry. The limit follows from the call and the network, so a wrong header cannot move it. */
 export function requireUnexpired(call: Call, entry: Entry): void {
-  const { name, program, startedMs, timeoutMs } = call;
+  const { name, program, startedMs, firstSentMs, timeoutMs } = call;
   const { clock, report } = program.world;
   if (clock.nowMs <= startedMs + timeoutMs) {
     return;
   }
   report.count('writeAppliedAfterTimeout');
+  // The wait for earlier writes to its key postpones the expiry. The timeout ends that wait.
+  const waitedMs = Math.min(firstSentMs - startedMs, timeoutMs);
   const overdueMs = entry.timeMs - logLeadMsOf(call) - startedMs - timeoutMs;
-  const limitMs = graceMs + Math.ceil(driftMax * sampleAgeMsMax) + sampleDelayMsOf(call) + responseMsMax;
+  const limitMs = graceMs + waitedMs + Math.ceil(driftMax * sampleAgeMsMax) + sampleDelayMsOf(call) + responseMsMax;
   if (overdueMs > limitMs) {
     report.violate('expiry', `${name} took effect ${overdueMs} ms after its timeout; the limit is ${limitMs} ms`);
   }

@@ -27,6 +27,7 @@ interface Write {
   /** With the status of this write, if they are of a batch. */
   readonly responses: Served[];
   readonly startedMs: number;
+  firstSentMs: number;
   lastSentMs: number;
   wasBatched: boolean;
   outcome: 'pending' | 'unknown' | 'happened' | 'notHappened';
@@ -57,6 +58,7 @@ export class WriteCheck {
       if (write.outcome !== 'pending' || write.caller.isRevoked?.() === true) {
         report.violate('abort', `${nameOf(write)} was sent after its end, its abort or the expiry of its lock`);
       }
+      write.firstSentMs ||= clock.nowMs;
       write.lastSentMs = clock.nowMs;
       if (write.wasBatched && !isBatch(request)) {
         report.count('batchedWriteSentAlone');
@@ -109,7 +111,14 @@ export class WriteCheck {
     send: () => Promise<Written & Partial<Deleted>>,
   ): Promise<void> {
     const { report, client, clock } = this.world;
-    const unsent = { effects: [], responses: [], startedMs: clock.nowMs, lastSentMs: 0, wasBatched: false };
+    const unsent = {
+      effects: [],
+      responses: [],
+      startedMs: clock.nowMs,
+      firstSentMs: 0,
+      lastSentMs: 0,
+      wasBatched: false,
+    };
     const write: Write = { ...given, ...unsent, outcome: 'pending', code: '' };
     this.writes.set(write.id, write);
     try {

@@ -131,4 +131,29 @@ export const serverDefects: readonly Defect[] = [
     workload: 'single',
     faults: ['outage'],
   },
+  {
+    name: 'cached-token',
+    bug: 'a node keeps accepting a token that it has once seen',
+    edits: [
+      {
+        file: 'src/state-machine/auth/token-table.ts',
+        before: 'const token = this.byId.get(actorId);',
+        after:
+          'const token = (TokenTable[`seen ${actorId}`] = this.byId.get(actorId) ?? TokenTable[`seen ${actorId}`]);',
+      },
+      {
+        file: 'src/services/auth/access.ts',
+        before: 'tokens.find(client.tokenId)',
+        after: 'tokens.findActor(client.tokenId)',
+      },
+      {
+        file: 'src/services/auth/identify-client.ts',
+        before: 'tokens.find(credentials.id)',
+        after: 'tokens.findActor(credentials.id)',
+      },
+    ],
+    check: 'permissions',
+    workload: 'single',
+    faults: ['lateToken'],
+  },
 ];
