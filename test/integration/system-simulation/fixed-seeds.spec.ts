@@ -10,17 +10,17 @@ afterAll(() => {
 });
 
 test.each(workloads)('every check holds in the workload %s', async (workload) => {
-  const result = await worker.run({ seed: workloads.indexOf(workload), workload, isShort: true });
+  const result = await worker.run({ seed: workloads.indexOf(workload), workload, length: 'short' });
   expect(describeFailure(result)).toBe('');
   expect(result.coverage.leaderFound).toBe(1);
 });
 
 test('a failure shows what led to it and the command that replays it, and a replay has the same trace', async () => {
-  const run = { seed: 1, defect: 'silent-release', faults: ['freezeNode'], isShort: true } as const;
+  const run = { seed: 1, defect: 'silent-release', faults: ['freezeNode'], length: 'short' } as const;
   const result = await worker.run(run);
   expect(describeFailure(result)).toMatch(/ node-0 starts.* members: .* revision \d+: locks.*violates exclusion/s);
   expect(describeFailure(result).split('\n').at(-1)).toBe(
-    'replay: npm run simulate:system -- --seed 1 --defect silent-release --faults freezeNode --short --trace',
+    'replay: npm run simulate:system -- --seed 1 --defect silent-release --faults freezeNode --length short --trace',
   );
   expect(await worker.run(run)).toEqual(result);
 });

@@ -35,7 +35,7 @@ test(
     while (results.length < coverageSeedsMax && missingSituations(results).length > 0) {
       const seed = results.length;
       const [aim] = seed % 3 === 0 ? missingSituations(results).flatMap((name) => aims[name] ?? []) : [];
-      const result = await worker.run({ seed, isShort: aim !== undefined, ...aim });
+      const result = await worker.run({ seed, length: aim && 'short', ...aim });
       expect(describeFailure(result)).toBe('');
       results.push(result);
     }
@@ -48,7 +48,7 @@ test(
 test.each(workloads)(
   'every check holds for a new seed of the workload %s, with the same trace in a new process',
   async (workload) => {
-    const run = { seed: drawnSeed(), workload, isShort: false };
+    const run = { seed: drawnSeed(), workload };
     printReplay(replayCommand(run));
     const result = await worker.run(run);
     expect(describeFailure(result)).toBe('');

@@ -5,6 +5,8 @@ export const workloads = ['mixed', 'single', 'bursts', 'services', 'transfers'] 
 
 export type Workload = (typeof workloads)[number];
 
+export const lengths = ['short', 'long'] as const;
+
 /** Everything that determines a run, besides the sources. */
 export interface Run {
   readonly seed: number;
@@ -14,17 +16,17 @@ export interface Run {
   readonly workload?: Workload | undefined;
   /** The only kinds to inject. Default: the seed selects them. */
   readonly faults?: readonly FaultKind[] | undefined;
-  /** Whether all faults end within two minutes. */
-  readonly isShort: boolean;
+  /** `short`: all faults end within two minutes. `long`: many last an hour. Default: the seed decides. */
+  readonly length?: (typeof lengths)[number] | undefined;
 }
 
 export function workloadOf({ seed, workload }: Run): Workload {
   return workload ?? workloads[seed % workloads.length] ?? workloads[0];
 }
 
-export function replayCommand({ seed, defect, workload, faults, isShort }: Run): string {
-  const flags = Object.entries({ seed, defect, workload, faults: faults?.join() })
+export function replayCommand({ seed, defect, workload, faults, length }: Run): string {
+  const flags = Object.entries({ seed, defect, workload, faults: faults?.join(), length })
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => `--${name} ${String(value)}`);
-  return ['npm run simulate:system --', ...flags, ...(isShort ? ['--short'] : [])].join(' ');
+  return ['npm run simulate:system --', ...flags].join(' ');
 }

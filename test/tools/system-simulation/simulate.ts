@@ -3,7 +3,7 @@ import { defectNamed, defects } from './defects/defects.js';
 import { faultKinds } from './faults/kinds.js';
 import { describeFailure } from './report.js';
 import type { RunResult } from './report.js';
-import { replayCommand, workloads } from './run.js';
+import { lengths, replayCommand, workloads } from './run.js';
 import type { Run } from './run.js';
 import { detect, detectionSeedsMax } from './search/detect.js';
 import { Worker } from './search/worker.js';
@@ -20,7 +20,7 @@ const help = `npm run simulate:system -- [options]
   --trace          print every event
   --workload NAME  ${workloads.join(', ')} (default: the seed selects one)
   --faults A,B     besides the faults of single requests and calls, inject only: ${faultKinds.join(', ')}
-  --short          end every fault within two minutes
+  --length NAME    short: every fault ends within two minutes; long: many last an hour
   --defect NAME    put a bug of defects/ into the product
   --detect         search for a seed that detects each bug, or that of --defect; it chooses seeds, workload and faults`;
 
@@ -34,7 +34,7 @@ const options = {
   trace: { type: 'boolean', default: false },
   workload: { type: 'string' },
   faults: { type: 'string' },
-  short: { type: 'boolean', default: false },
+  length: { type: 'string' },
   defect: { type: 'string' },
   detect: { type: 'boolean', default: false },
   help: { type: 'boolean', default: false },
@@ -118,7 +118,7 @@ function* runs(): Generator<Run, void> {
     defect: defectName,
     workload: values.workload === undefined ? undefined : oneOf(workloads, values.workload),
     faults: values.faults?.split(',').map((kind) => oneOf(faultKinds, kind)),
-    isShort: values.short,
+    length: values.length === undefined ? undefined : oneOf(lengths, values.length),
   };
   if (values.seed !== undefined) {
     yield* values.seed.map((seed) => ({ ...shared, seed: count('seed', seed, 0) }));

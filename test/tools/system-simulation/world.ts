@@ -90,7 +90,7 @@ export class World {
     ({ client: this.client, server: this.server } = product);
     this.workload = workloadOf(run);
     this.deployment = new Deployment(this, this.dice.fork());
-    this.durations = new Durations(this, this.dice.fork(), run.isShort);
+    this.durations = new Durations(this, this.dice.fork(), run.length);
     this.operator = new Operator(this);
     this.administrator = new Administrator(this, this.dice.fork());
   }

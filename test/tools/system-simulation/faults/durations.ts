@@ -1,5 +1,8 @@
 import type { Dice } from '../kernel/dice.js';
+import type { Run } from '../run.js';
 import type { World } from '../world.js';
+
+const hourMs = 3_600_000;
 
 /** A fault shows most if it ends just before or after one of these default limits. */
 const limitsMs = Object.values({
@@ -16,7 +19,7 @@ const limitsMs = Object.values({
   idleConnection: 75_000,
   longestRetention: 600_000,
   retransmission: 925_000,
-  levelRaise: 3_600_000,
+  levelRaise: hourMs,
 });
 
 const shortMsMax = 30_000;
@@ -33,10 +36,11 @@ export class Durations {
   constructor(
     private readonly world: World,
     dice: Dice,
-    isShort: boolean,
+    length: Run['length'],
   ) {
-    const longMs = dice.pick([600_000, 600_000, 925_000, 3_600_000]);
-    this.horizonMs = dice.chance(0.1) && !isShort ? longMs : usualHorizonMs;
+    const longMs = dice.pick([600_000, 600_000, 925_000, hourMs]);
+    const drawnMs = dice.chance(0.1) ? longMs : usualHorizonMs;
+    this.horizonMs = length === undefined ? drawnMs : { short: usualHorizonMs, long: hourMs }[length];
   }
 
   /** For a fault that begins now. */

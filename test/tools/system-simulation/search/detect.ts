@@ -11,7 +11,7 @@ export const detectionSeedsMax = 60;
  */
 export async function detect(worker: Worker, { name, check, workload, faults }: Defect): Promise<RunResult | null> {
   for (let seed = 1; seed <= detectionSeedsMax; seed += 1) {
-    const result = await worker.run({ seed, defect: name, workload, faults, isShort: true });
+    const result = await worker.run({ seed, defect: name, workload, faults, length: 'short' });
     if (result.violations.some((violation) => violation.check === check)) {
       return result;
     }
