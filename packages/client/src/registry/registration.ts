@@ -33,6 +33,8 @@ const checkPart = 1 / 3;
 /** `setValue` starts again if the key was edited meanwhile, or its lease has ended unnoticed. */
 const valueAttemptsMax = 5;
 
+const formerLeaseIdsMax = 100;
+
 /** An instance that this client keeps listed. */
 export class Registration {
   readonly id: string;
@@ -42,6 +44,8 @@ export class Registration {
   private lease: HeldLease | null = null;
   /** The leases that this instance may have written to the key. The store can still have one that this client counts as lost. */
   private written = new Set<HeldLease>();
+  /** The leases that it has replaced, which a quorum recovery can bring back. */
+  private formerLeaseIds: readonly string[] = [];
   private wasListed = false;
   private value: unknown;
   /** The latest attempt to list the instance. They run one at a time. */
@@ -189,7 +193,11 @@ export class Registration {
 
   /** A key with another lease belongs to a successor. */
   private mayReplace(item: Item | undefined): boolean {
-    return item?.lease === undefined || [...this.written].some(({ id }) => id === item.lease);
+    return item?.lease === undefined || this.isOwn(item.lease);
+  }
+
+  private isOwn(leaseId: string): boolean {
+    return this.formerLeaseIds.includes(leaseId) || [...this.written].some(({ id }) => id === leaseId);
   }
 
   private async write(value: unknown, lease: HeldLease, replaced: Item | undefined): Promise<void> {
@@ -203,6 +211,8 @@ export class Registration {
         }
         throw error;
       });
+    const replacedIds = [...this.written].filter((each) => each !== lease).map(({ id }) => id);
+    this.formerLeaseIds = [...this.formerLeaseIds, ...replacedIds].slice(-formerLeaseIdsMax);
     this.written = new Set([lease]);
     this.wasListed = true;
   }
