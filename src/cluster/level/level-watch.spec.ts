@@ -37,6 +37,10 @@ beforeEach(() => {
       status = { ...status, level: command.kind === 'level' ? command.level : NaN };
       return Promise.resolve({ kind: 'levelRaised', level: status.level, revision: 0 });
     },
+    readOwn: async () => {
+      await Promise.resolve();
+      status = { ...status, leaderId: 'a' };
+    },
     noteEvent: () => undefined,
   };
   const lifecycle = {
@@ -74,6 +78,13 @@ test('the leader of the cluster that this process founded waits for nothing but 
   expect(await levelAfter(0)).toBe(0);
   readable.b = levelMax;
   expect(await levelAfter(0)).toBe(levelMax);
+});
+
+test('a node that has bootstrapped alone finishes its start only at the highest level', async () => {
+  hasFounded = true;
+  status = { ...status, configuration: new Configuration([member('a')]), leaderId: null };
+  await watch.start();
+  expect(status.level).toBe(levelMax);
 });
 
 test('a leader that has restarted since the bootstrap does not wait, once it knows that nothing was ever written', async () => {

@@ -38,6 +38,10 @@ export class LevelWatch extends Watch {
 
   /** Resolves after the first look: a node that founded a cluster alone has raised the level then. */
   async start(): Promise<void> {
+    if (this.lifecycle.hasFounded && this.raft.status().configuration.members.length === 1) {
+      // A read waits until this node leads and has committed an entry. If it fails, a later look raises the level.
+      await this.raft.readOwn({ timeoutMs: foundingMs }).catch(() => undefined);
+    }
     await this.look();
     this.lookEvery(Math.min(intervalMsMax, this.settings.electionTimeoutMs));
     if (this.lifecycle.hasFounded) {

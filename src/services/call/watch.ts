@@ -9,7 +9,7 @@ export abstract class Watch implements BeforeApplicationShutdown {
 
   /** Resolves when everything that the look led to is done; at once while another look is in progress. */
   async look(): Promise<void> {
-    if (!this.isLooking) {
+    if (!this.isLooking && !this.stopping.signal.aborted) {
       this.isLooking = true;
       await this.lookOnce();
       this.isLooking = false;
@@ -25,6 +25,9 @@ export abstract class Watch implements BeforeApplicationShutdown {
   protected abstract lookOnce(): Promise<void>;
 
   protected lookEvery(intervalMs: number): void {
+    if (this.stopping.signal.aborted) {
+      return;
+    }
     this.timer ??= setInterval(() => {
       void this.look();
     }, intervalMs).unref();

@@ -145,8 +145,8 @@ describe('one node', () => {
     startApplication(['--input-type=module', '-e', script], { SERVER_SPANS });
     await receiver.span(({ name }) => name === 'stopped');
     const writes = receiver.spans.filter(({ name }) => name === 'PUT /key/*');
-    // The condition is a header, which the instrumentation must not lose.
-    expect(writes.map(({ attributes }) => attributes['http.response.status_code'])).toEqual([200, 412]);
+    // The first attempt asks for the log time. That and the condition are headers, which the instrumentation must not lose.
+    expect(writes.map(({ attributes }) => attributes['http.response.status_code'])).toEqual([409, 200, 412]);
     for (const write of writes) {
       expect((await receiver.pathTo(write)).map(summary)).toEqual(path);
     }
