@@ -62,14 +62,11 @@ function stepBack(state: RaftState, message: AppendEntriesResponse, progress: Pr
 
 /** The follower answers: resends what a lost message may have held up. */
 function resume(state: RaftState, id: NodeId, progress: Progress): void {
-  progress.probeSent = false;
   if (progress.state === 'replicate' && progress.inflights.isFull) {
     progress.inflights.freeFirst();
   }
-  if (progress.state === 'replicate' && progress.matchIndex < state.log.lastIndex) {
-    sendProbe(state, id);
-  }
   if (progress.state === 'probe' || progress.matchIndex < state.log.lastIndex) {
+    sendProbe(state, id);
     replicateTo(state, id);
   }
 }

@@ -1,6 +1,6 @@
 import { assert } from '../../lib/assert.js';
 import type { RaftState } from '../facts/raft-state.js';
-import type { Entry, InstanceId, LogIndex, NodeId } from '../facts/types.js';
+import type { InstanceId, LogIndex, NodeId } from '../facts/types.js';
 import { Progress } from '../facts/progress.js';
 
 /** Sends every follower what its window has room for, or the new commit index where it has to learn it. */
@@ -16,20 +16,19 @@ export function replicateToAll(state: RaftState): void {
 export function replicateTo(state: RaftState, id: NodeId): void {
   const progress = progressOf(state, id);
   while (!progress.isPaused && (progress.state === 'probe' || progress.nextIndex <= state.log.lastIndex)) {
-    if (!sendAppend(state, id, progress)) {
-      return;
-    }
+    sendAppend(state, id, state.log.lastIndex);
   }
   announceCommit(state, id, progress);
 }
 
-/** Sends the follower an AppendEntries without entries: it answers where its log ends if one before was lost. */
+/**
+ * Sends the follower an AppendEntries without entries, whose response tells whether a batch was lost. The batch itself is not repeated,
+ * because it may only be waiting for the follower's disk.
+ */
 export function sendProbe(state: RaftState, id: NodeId): void {
   const progress = progressOf(state, id);
-  const prevLogIndex = progress.nextIndex - 1;
-  const prevLogTerm = state.log.termAt(prevLogIndex);
-  if (prevLogTerm !== undefined && progress.state === 'replicate') {
-    sendEntries(state, id, { prevLogIndex, prevLogTerm, entries: [] });
+  if (progress.state !== 'snapshot') {
+    sendAppend(state, id, progress.nextIndex - 1);
   }
 }
 
@@ -82,33 +81,25 @@ function newProgress(state: RaftState, instanceId: InstanceId): Progress {
   });
 }
 
-/** @returns False when nothing could be sent: the entries before were compacted. */
-function sendAppend(state: RaftState, id: NodeId, progress: Progress): boolean {
+/** Sends one batch of the entries up to `last`, or starts a snapshot if the entry before them was compacted. */
+function sendAppend(state: RaftState, id: NodeId, last: LogIndex): void {
+  const progress = progressOf(state, id);
   const prevLogIndex = progress.nextIndex - 1;
   const prevLogTerm = state.log.termAt(prevLogIndex);
   if (prevLogTerm === undefined) {
     startSnapshot(state, id, progress);
-    return false;
+    return;
   }
   const entries =
-    progress.nextIndex > state.log.lastIndex
+    progress.nextIndex > last
       ? []
-      : state.log.slice(progress.nextIndex, { last: state.log.lastIndex, bytesMax: state.config.appendBytesMax });
-  sendEntries(state, id, { prevLogIndex, prevLogTerm, entries });
+      : state.log.slice(progress.nextIndex, { last, bytesMax: state.config.appendBytesMax });
+  state.send({ type: 'appendEntries', to: id, leaderCommit: state.commitIndex, prevLogIndex, prevLogTerm, entries });
   progress.noteSent(prevLogIndex + entries.length);
   progress.announcedCommit = Math.max(
     progress.announcedCommit,
     Math.min(state.commitIndex, prevLogIndex + entries.length),
   );
-  return true;
-}
-
-function sendEntries(
-  state: RaftState,
-  to: NodeId,
-  batch: { readonly prevLogIndex: LogIndex; readonly prevLogTerm: number; readonly entries: readonly Entry[] },
-): void {
-  state.send({ type: 'appendEntries', to, leaderCommit: state.commitIndex, ...batch });
 }
 
 /** Callers on the member wait until it has applied `index`: it learns at once that this is committed. */
