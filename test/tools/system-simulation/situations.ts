@@ -13,6 +13,7 @@ const situations = [
   'snapshotInstalled',
   'deadMemberRemoved',
   'dataSetAside',
+  'staleTicketPublished',
   'arrivalAfterTimeout',
   'arrivalAfterRetention',
   'arrivalAfterTenMinutes',

@@ -121,12 +121,12 @@ export class World {
   /** A node has applied an entry that none has applied before. */
   commit(epoch: Epoch, entry: Entry): void {
     const { members } = epoch;
-    const revisions = epoch.append(entry, this.clock.nowMs);
+    const { revisions } = epoch.append(entry, this.clock.nowMs);
     if (epoch !== this.epoch) {
       return;
     }
     this.permissions.onCommit();
-    this.lockAudit.onCommit(entry, revisions);
+    this.lockAudit.onCommit(entry);
     probeDeposedLeaders(this);
     if (epoch.members !== members) {
       this.membership.onChange(members, entry);

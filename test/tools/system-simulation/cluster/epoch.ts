@@ -1,7 +1,7 @@
 import type { Change, Item } from '../../../../src/api/answers.js';
 import { revisionBump } from '../../../../src/lib/revision-bump.js';
 import type { Entry, Member } from '../../../../src/raft/index.js';
-import type { KeyValueStore, StoredValue } from '../../../../src/state-machine/index.js';
+import type { CommandResult, KeyValueStore, StoredValue } from '../../../../src/state-machine/index.js';
 import type { ServerModule } from '../product/load.js';
 
 /** A log entry that some node has applied. */
@@ -11,10 +11,14 @@ export interface Commit {
   readonly atMs: number;
   /** Of the state after it. */
   readonly checksum: string;
+  /** Null unless the entry is a command. */
+  readonly result: CommandResult | null;
+  /** A batch has one for each write. */
+  readonly revisions: readonly Revision[];
 }
 
 /** The changes of keys by one write. */
-export interface Revision extends Omit<Commit, 'checksum'> {
+export interface Revision extends Pick<Commit, 'entry' | 'atMs'> {
   readonly revision: number;
   readonly changes: readonly Change[];
   /** Whether a restore or a recovery has raised the revision. `changes` then puts all keys that exist. */
@@ -46,17 +50,14 @@ export class Epoch {
     this.store = new server.KeyValueStore();
   }
 
-  /** @returns The revisions of the entry. A batch has one for each write. */
-  append(entry: Entry, atMs: number): Revision[] {
+  append(entry: Entry, atMs: number): Commit {
     const { store } = this;
     const before = store.revision();
-    if (entry.kind === 'command') {
-      store.apply(entry);
-    } else if (entry.kind === 'configuration') {
+    const result = entry.kind === 'command' ? store.apply(entry) : null;
+    if (entry.kind === 'configuration') {
       this.members = this.server.decodeConfiguration(entry.data).members;
     }
 
-    this.commits.push({ entry, atMs, checksum: store.checksum() });
     // A restore counts from the revision at which it began.
     const isRestore = store.revision() - before > revisionBump / 2;
     const found = isRestore ? new Map([[store.revision(), this.allKeys()]]) : this.changesAfter(before);
@@ -65,7 +66,9 @@ export class Epoch {
       this.log.push(revision);
       replay(revision, this.items);
     }
-    return revisions;
+    const commit = { entry, atMs, checksum: store.checksum(), result, revisions };
+    this.commits.push(commit);
+    return commit;
   }
 
   /** The keys under a prefix, now or at a revision. */

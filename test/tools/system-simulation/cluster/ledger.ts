@@ -35,7 +35,7 @@ export class Ledger {
       if (known === undefined) {
         this.requireMajority(epoch, entry);
         this.world.commit(epoch, entry);
-      } else if (known.term !== entry.term || Buffer.compare(known.data, entry.data) !== 0) {
+      } else if (!isSame(known, entry)) {
         report.violate('durability', `${machine.id} has replaced the committed entry ${entry.index}`);
       }
     }
@@ -47,7 +47,7 @@ export class Ledger {
     }
   }
 
-  /** Bootstrap and recovery commit their first entries by themselves. The leader may already count one voter less than the ledger. */
+  /** Bootstrap and recovery commit their first entries by themselves. */
   private requireMajority({ clusterId, members }: Epoch, { index, term }: Entry): void {
     const { deployment, report, isRecovering, epoch } = this.world;
     const voterCount = members.filter(({ role }) => role === 'voter').length;
@@ -57,7 +57,12 @@ export class Ledger {
         ({ identity, entries, position }) =>
           identity?.clusterId === clusterId && entries[index - position.base.index - 1]?.term === term,
       );
-    if (2 * copies.length < voterCount && !isRecovering && clusterId === epoch.clusterId) {
+    // A leader counts by its latest configuration, which can have one voter less than the committed one.
+    const isChanging = (): boolean =>
+      deployment.machines.some((machine) => (machine.status()?.configurationIndex ?? 0) >= index) ||
+      copies.some(({ entries }) => entries.some((each) => each.kind === 'configuration' && each.index >= index));
+    const isMajority = 2 * copies.length > voterCount || (2 * copies.length === voterCount && isChanging());
+    if (!isMajority && !isRecovering && clusterId === epoch.clusterId) {
       report.violate(
         'durability',
         `entry ${index} is applied, but only on ${copies.length} disks of ${voterCount} voters`,
@@ -102,11 +107,12 @@ export class Ledger {
 
 /** The last committed entry of an epoch that a disk has. */
 export function storedIndexOf({ disk }: Machine, { commits }: Epoch): number {
-  const last = disk.entries.findLast(({ index, term, data }) => {
-    const committed = commits[index - 1]?.entry;
-    return committed?.term === term && Buffer.compare(committed.data, data) === 0;
-  });
+  const last = disk.entries.findLast((entry) => isSame(commits[entry.index - 1]?.entry, entry));
   return Math.max(last?.index ?? 0, disk.snapshots[0]?.metadata.lastIncludedIndex ?? 0);
+}
+
+function isSame(committed: Entry | undefined, { term, data }: Entry): boolean {
+  return committed?.term === term && Buffer.compare(committed.data, data) === 0;
 }
 
 /** Makes all nodes of this server report to a ledger. */

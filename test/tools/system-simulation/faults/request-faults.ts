@@ -29,10 +29,11 @@ export interface Departure {
   readonly bytes: Buffer;
 }
 
-/** Injects a fault into a request or its response. */
-export function spoil(world: World, departure: Departure, fault: RequestFault | null): void {
+/** Injects the fault of an exchange into its request or its response. */
+export function spoil(world: World, departure: Departure): void {
   const { dice, lateRequests, phase } = world;
   const { exchange, endpoint } = departure;
+  const { fault } = exchange;
   const inbound = endpoint.peer.outbound;
   endpoint.outbound.closeLagMs = phase === 'faults' && dice.chance(0.2) ? dice.scale(20, delayMsMax) : 0;
   inbound.onWrite = (response) => {

@@ -57,6 +57,7 @@ export async function publishStaleTicket(world: World, dice: Dice): Promise<void
       () => reconcile(world),
     );
     publishTicket(world, view);
+    world.report.count('staleTicketPublished');
     await interrupt();
   }
 }

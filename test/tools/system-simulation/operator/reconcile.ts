@@ -45,13 +45,13 @@ async function admit(world: World, machine: Machine): Promise<void> {
   machine.start();
 }
 
-function replace({ dice, operator, membership }: World, machine: Machine): Promise<void> {
+async function replace({ dice, operator, membership }: World, machine: Machine): Promise<void> {
   const { id, httpAddr, raftAddr } = machine;
-  return membership.track(id, async () => {
-    if (machine.isEnabled) {
-      // It exits when the cluster refuses it, unless it has the flag.
-      return;
-    }
+  if (machine.isEnabled) {
+    // It exits when the cluster refuses it, unless it has the flag.
+    return;
+  }
+  await membership.track(id, async () => {
     if (dice.chance(0.5)) {
       machine.start({ replace: true, bootstrapExpect: 0 });
     } else {

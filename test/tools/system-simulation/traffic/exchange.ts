@@ -1,3 +1,4 @@
+import type { RequestFault } from '../faults/request-faults.js';
 import type { Endpoint } from '../kernel/endpoint.js';
 import type { VirtualClock } from '../kernel/virtual-clock.js';
 
@@ -24,6 +25,8 @@ export class Exchange {
   status: number | null = null;
   /** Null until its first bytes are written. */
   endpoint: Endpoint | null = null;
+  /** The one that is aimed at it. */
+  fault: RequestFault | null = null;
   /** Whether a fault was aimed at it, or has broken its connection. */
   isHit = false;
   /** The longest time that it can have taken to reach the log. */

@@ -22,7 +22,6 @@ export class ObservedTransport implements Transport {
   onBatchUnderLock: ((cut: () => void) => void) | undefined;
   private readonly real: Transport;
   private readonly exchanges: Exchange[] = [];
-  private readonly faults = new Map<Exchange, RequestFault | null>();
   private isClosed = false;
 
   /** @param isExposed - Whether random faults can hit a request. */
@@ -43,7 +42,8 @@ export class ObservedTransport implements Transport {
     const hindered = this.exchanges.filter(
       ({ isDisturbed, lagMs, status }) => isDisturbed || lagMs > 0 || status === 401,
     );
-    return Math.min(this.world.clock.nowMs, Math.max(...hindered.map(({ endedMs }) => endedMs)));
+    const lastMs = hindered.reduce((ms, { endedMs }) => Math.max(ms, endedMs), -Infinity);
+    return Math.min(this.world.clock.nowMs, lastMs);
   }
 
   /** Those that were open at that time or later. */
@@ -59,7 +59,7 @@ export class ObservedTransport implements Transport {
     const sent = kernel.within(this.process, () => this.real.send(request));
     for (const endpoint of this.endpoints.filter(({ outbound }) => outbound.onWrite === null)) {
       endpoint.outbound.onWrite = this.intercept.bind(this, endpoint);
-      if (this.faults.get(exchange) === 'refuseConnection') {
+      if (exchange.fault === 'refuseConnection') {
         endpoint.cut();
       }
     }
@@ -95,9 +95,9 @@ export class ObservedTransport implements Transport {
     const request = { method, path, headers, body: typeof body === 'string' ? body : null };
     const exchange = new Exchange(world.clock, process.name, request, this.lagOf(method));
     const fault = this.isExposed(sent) ? this.chooseFault() : null;
+    exchange.fault = fault;
     exchange.isHit = fault !== null;
     this.exchanges.push(exchange);
-    this.faults.set(exchange, fault);
     world.traffic.exchanges.set(id, exchange);
     world.report.trace([id, method, base.hostname + path, request.body?.slice(0, 60), fault].join(' '));
     if (this.isClosed) {
@@ -137,7 +137,7 @@ export class ObservedTransport implements Transport {
     if (isBatch(request) && operationsIn(request).some(({ isUnderLock }) => isUnderLock)) {
       this.onBatchUnderLock?.(endpoint.cut.bind(endpoint));
     }
-    spoil(this.world, { exchange, endpoint, bytes }, this.faults.get(exchange) ?? null);
+    spoil(this.world, { exchange, endpoint, bytes });
   }
 
   /** Keeps an exchange open until `step` has settled. */

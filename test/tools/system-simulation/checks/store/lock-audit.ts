@@ -1,32 +1,23 @@
 import type { Entry } from '../../../../../src/raft/index.js';
 import { decodeCommand } from '../../../../../src/state-machine/index.js';
-import type { KeyValueStore } from '../../../../../src/state-machine/index.js';
-import type { Epoch, Revision } from '../../cluster/epoch.js';
+import type { Epoch } from '../../cluster/epoch.js';
 import type { World } from '../../world.js';
 import { LockModel } from './lock-model.js';
 
-interface Replay {
-  readonly epoch: Epoch;
-  /** Supplies only the results of the commands. */
-  readonly store: KeyValueStore;
-  readonly model: LockModel;
-}
-
 /** Passes the log of the latest epoch through a {@link LockModel}, and requires that fences grow until the cluster is rebuilt. */
 export class LockAudit {
-  private replay: Replay | undefined;
+  private replay: { readonly epoch: Epoch; readonly model: LockModel; readonly index: number } | undefined;
   /** By origin and name of the lock. */
   private readonly highestFences = new Map<string, number>();
 
   constructor(private readonly world: World) {}
 
   /** The latest epoch has appended this entry. */
-  onCommit(entry: Entry, revisions: readonly Revision[]): void {
+  onCommit(entry: Entry): void {
     const { epoch, report, isRecovering } = this.world;
-    this.replay = this.replay?.epoch === epoch ? this.replay : this.replayInherited(epoch);
-    apply(this.replay, entry, revisions);
+    const model = this.currentModel();
     // A recovery commits the rest of its survivor's log before it raises the revision. No client gets those grants.
-    for (const { lock, fence } of isRecovering ? [] : this.replay.model.grantsOf(entry)) {
+    for (const { lock, fence } of isRecovering ? [] : model.grantsOf(entry)) {
       const id = `${epoch.origin} ${lock}`;
       const highest = this.highestFences.get(id) ?? 0;
       report.count(epoch.origin === epoch.generation ? 'fenceCompared' : 'fenceComparedAfterRecovery');
@@ -48,19 +39,16 @@ export class LockAudit {
     }
   }
 
-  private replayInherited(epoch: Epoch): Replay {
-    const { server, report } = this.world;
-    const replay = { epoch, store: new server.KeyValueStore(), model: new LockModel(report) };
-    for (const { entry } of epoch.commits.slice(0, -1)) {
-      const revisions = epoch.log.filter((revision) => revision.entry === entry);
-      apply(replay, entry, revisions);
+  /** A new epoch gets a new model, which also applies the entries that it has inherited. */
+  private currentModel(): LockModel {
+    const { epoch, report } = this.world;
+    const replay = this.replay?.epoch === epoch ? this.replay : { epoch, model: new LockModel(report), index: 0 };
+    for (const { entry, result, revisions } of epoch.commits.slice(replay.index)) {
+      if (result !== null) {
+        replay.model.apply({ ...decodeCommand(entry.data), entry, result, revisions });
+      }
     }
-    return replay;
-  }
-}
-
-function apply({ store, model }: Replay, entry: Entry, revisions: readonly Revision[]): void {
-  if (entry.kind === 'command') {
-    model.apply({ ...decodeCommand(entry.data), entry, result: store.apply(entry), revisions });
+    this.replay = { ...replay, index: epoch.commits.length };
+    return replay.model;
   }
 }
