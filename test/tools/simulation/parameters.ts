@@ -1,7 +1,7 @@
 import { Random } from '../../../src/lib/random.js';
 import { exponential, pick, pickWeighted, shuffled, spread, uniform } from '../../support/draw.js';
 
-/** Classes of faults; each is left out of about half of the runs, so that none hides what another would find. */
+/** Classes of faults; each is left out of many runs, so that none hides what another would find. */
 export const faultClasses = [
   'delay',
   'loss',
@@ -196,7 +196,9 @@ export function drawParameters(
   const [classes, cluster, time, coreLimits, loopLimits, net, store, work] = Array.from({ length: 8 }, () =>
     random.fork(),
   ) as [Random, Random, Random, Random, Random, Random, Random, Random];
-  const faults = new Set(faultClasses.filter((each) => classes.chance(0.5) && !without.includes(each)));
+  // Logs seldom diverge without a partition, so more runs have that class.
+  const isDrawn = (each: FaultClass): boolean => classes.chance(each === 'partition' ? 0.75 : 0.5);
+  const faults = new Set(faultClasses.filter((each) => isDrawn(each) && !without.includes(each)));
   const timing = drawTiming(time);
   const drawnCore = drawCore(coreLimits);
   const timeoutMs = timing.electionTimeoutTicks * timing.tickMs;
