@@ -4,7 +4,8 @@ import type { CoreConfig } from './core-config.js';
 import { RaftLog } from './raft-log.js';
 import type { Configuration } from './configuration.js';
 import type { Message } from './messages.js';
-import { ForwardedReads, LeaderReads } from './read-index.js';
+import { ForwardedReads } from './forwarded-reads.js';
+import { LeaderReads } from './read-index.js';
 import type { ProposalOutcome, ReadOutcome, SnapshotTask } from './ready.js';
 import { ForwardLedger } from './forward-ledger.js';
 import type { Progress } from './progress.js';
@@ -121,7 +122,7 @@ export class RaftState {
     readonly random: Random,
     durable: DurableState,
   ) {
-    this.forwardedReads = new ForwardedReads(config.bootNumber);
+    this.forwardedReads = new ForwardedReads(config);
     this.log = new RaftLog(durable.snapshot, durable.entries);
     // A snapshot can be durable before the term of its last entry is: no vote was given in that term then.
     this.currentTerm = Math.max(durable.hardState.currentTerm, durable.snapshot?.lastIncludedTerm ?? 0);

@@ -271,30 +271,32 @@ describe('forwarded reads', () => {
     expect(node.takeMessages()).toMatchObject([{ type: 'readIndexRequest', batch: batch + 1 }]);
   });
 
-  it('§6.4 a question that got no answer is asked under a new number, and the old answer counts for nothing', () => {
+  it('§6.4 a question that got no answer is asked under a new number, and the old answer serves no later read', () => {
     const node = new TestNode('a', { durable: durableState({ currentTerm: 1 }) });
     node.step(message('b->a', 1, 'heartbeat'));
     node.read();
     const [first] = node.takeMessages().filter((each) => each.type === 'readIndexRequest');
+    node.read();
     node.tick(4);
     const [second] = node.takeMessages().filter((each) => each.type === 'readIndexRequest');
     expect(second?.batch).not.toBe(first?.batch);
 
     node.step(message('b->a', 1, 'readIndexResponse', { batch: first?.batch ?? 0, readIndex: 3 }));
-    expect(node.readOutcomes).toEqual([]);
+    expect(node.readOutcomes.splice(0)).toEqual([{ ids: [1], readIndex: 3 }]);
     node.step(message('b->a', 1, 'readIndexResponse', { batch: second?.batch ?? 0, readIndex: 4 }));
-    expect(node.readOutcomes).toEqual([{ ids: [1], readIndex: 4 }]);
+    expect(node.readOutcomes).toEqual([{ ids: [2], readIndex: 4 }]);
   });
 
-  it('§6.4 numbers of questions do not come again after a restart', () => {
-    const ask = (bootNumber: number): number => {
-      const node = new TestNode('a', { durable: durableState({ currentTerm: 1 }), config: { bootNumber } });
+  it('§6.4 numbers of questions do not come again after a restart or a replacement', () => {
+    const ask = (bootNumber: number, instanceId = 'first'): number => {
+      const node = new TestNode('a', { durable: durableState({ currentTerm: 1 }), config: { bootNumber, instanceId } });
       node.step(message('b->a', 1, 'heartbeat'));
       node.read();
       const [request] = node.takeMessages().filter((each) => each.type === 'readIndexRequest');
       return request?.batch ?? 0;
     };
     expect(ask(2)).toBeGreaterThan(ask(1) + 1_000_000);
+    expect(Math.abs(ask(1, 'second') - ask(1))).toBeGreaterThan(1_000_000);
   });
 
   it('§6.4 a follower that loses its leader lets its reads go', () => {

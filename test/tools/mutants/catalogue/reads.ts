@@ -42,12 +42,12 @@ export const readMutants: readonly Mutant[] = [
   },
   {
     id: 'M21',
-    bug: 'Reads that a follower sends again keep the number of their batch, with new reads added to them.',
+    bug: 'The response to a batch also serves the reads that the follower has forwarded later.',
     edits: [
       {
-        file: 'src/raft/facts/read-index.ts',
-        before: '    this.lastBatch += 1;\n',
-        after: '    this.lastBatch += underWay === null ? 1 : 0;\n',
+        file: 'src/raft/facts/forwarded-reads.ts',
+        before: 'sent.splice(0, count)',
+        after: 'sent.splice(0)',
       },
     ],
     killers: bySimulator,

@@ -1,0 +1,77 @@
+import { textHash } from '../../lib/text-hash.js';
+import type { CoreConfig } from './core-config.js';
+import type { ReadConfirmation } from './messages.js';
+
+interface ForwardedBatch {
+  readonly batch: number;
+  /** The reads that have arrived since the batch before. */
+  readonly ids: readonly number[];
+  readonly sentTick: number;
+}
+
+/** Reads that a follower forwards to the leader. A response serves all reads of its kind that arrived before its request left. */
+export class ForwardedReads {
+  private unsent: Record<ReadConfirmation, number[]> = { quorum: [], contact: [] };
+  /** Oldest first. */
+  private sent: Record<ReadConfirmation, ForwardedBatch[]> = { quorum: [], contact: [] };
+  private lastBatch: number;
+
+  constructor({ bootNumber, instanceId }: Pick<CoreConfig, 'bootNumber' | 'instanceId'>) {
+    // A late response must not match if it was meant for an earlier start, or for an instance that this node has replaced.
+    this.lastBatch = bootNumber * 0x1_0000_0000 + (textHash(instanceId) >>> 0);
+  }
+
+  get isEmpty(): boolean {
+    const { sent, unsent } = this;
+    return sent.quorum.length + sent.contact.length + unsent.quorum.length + unsent.contact.length === 0;
+  }
+
+  add(ids: readonly number[], confirmation: ReadConfirmation): void {
+    for (const id of ids) {
+      this.unsent[confirmation].push(id);
+    }
+  }
+
+  /**
+   * Takes the batch to send now. Null if no read waits, or if the latest batch is not overdue yet.
+   *
+   * @param now - A batch sent at or before `overdueTick` may be lost, so another follows. It stays open, because the link may only be slow.
+   */
+  takeBatch(
+    confirmation: ReadConfirmation,
+    now: { readonly tick: number; readonly overdueTick: number },
+  ): number | null {
+    const latest = this.sent[confirmation].at(-1);
+    const ids = this.unsent[confirmation];
+    if (latest === undefined ? ids.length === 0 : latest.sentTick > now.overdueTick) {
+      return null;
+    }
+    this.lastBatch += 1;
+    this.unsent[confirmation] = [];
+    this.sent[confirmation].push({ batch: this.lastBatch, ids, sentTick: now.tick });
+    return this.lastBatch;
+  }
+
+  /** The leader has responded to `batch`: takes its reads and those of earlier batches. */
+  takeAnswered(batch: number): readonly number[] {
+    for (const confirmation of ['quorum', 'contact'] as const) {
+      const sent = this.sent[confirmation];
+      const count = sent.findIndex((each) => each.batch === batch) + 1;
+      if (count > 0) {
+        const served = sent.splice(0, count);
+        this.sent[confirmation] = sent.filter(({ ids }) => ids.length > 0);
+        return served.flatMap(({ ids }) => ids);
+      }
+    }
+    return [];
+  }
+
+  /** The leader is lost: takes everything that waits. */
+  takeAll(): number[] {
+    const forwarded = [...this.sent.quorum, ...this.sent.contact].flatMap(({ ids }) => ids);
+    const all = [...forwarded, ...this.unsent.quorum, ...this.unsent.contact];
+    this.unsent = { quorum: [], contact: [] };
+    this.sent = { quorum: [], contact: [] };
+    return all;
+  }
+}
