@@ -46,6 +46,11 @@ export class Exchange {
     return this.request.method === 'POST' && this.request.path.startsWith('/lock/');
   }
 
+  /** After many invalid tokens, a node responds with 429 instead. Only a keepalive tells that apart from a rate limit. */
+  get isTokenRefused(): boolean {
+    return this.status === 401 || (this.status === 429 && this.request.path.endsWith('/keepalive'));
+  }
+
   /** Whether anything but {@link lagMs} has kept it from succeeding at once. A fault of the cluster shows as a delay or a 5xx status. */
   get isDisturbed(): boolean {
     const tookMs = Math.min(this.endedMs, this.clock.nowMs) - this.sentMs;

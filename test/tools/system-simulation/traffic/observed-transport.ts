@@ -40,7 +40,7 @@ export class ObservedTransport implements Transport {
   /** The last time at which a fault may have kept the client from renewing a lease. */
   get disturbedMs(): number {
     const hindered = this.exchanges.filter(
-      ({ isDisturbed, lagMs, status }) => isDisturbed || lagMs > 0 || status === 401,
+      ({ isDisturbed, lagMs, isTokenRefused }) => isDisturbed || lagMs > 0 || isTokenRefused,
     );
     const lastMs = hindered.reduce((ms, { endedMs }) => Math.max(ms, endedMs), -Infinity);
     return Math.min(this.world.clock.nowMs, lastMs);
