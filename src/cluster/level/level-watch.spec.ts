@@ -80,9 +80,9 @@ test('the leader of the cluster that this process founded waits for nothing but 
   expect(await levelAfter(0)).toBe(levelMax);
 });
 
-test('a node that has bootstrapped alone finishes its start only at the highest level', async () => {
-  hasFounded = true;
-  status = { ...status, configuration: new Configuration([member('a')]), leaderId: null };
+test.each(['first', 'second'])('a lone new node finishes its %s start only at the highest level', async (start) => {
+  hasFounded = start === 'first';
+  status = { ...status, revision: 0, configuration: new Configuration([member('a')]), leaderId: null };
   await watch.start();
   expect(status.level).toBe(levelMax);
 });

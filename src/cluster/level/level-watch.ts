@@ -36,9 +36,10 @@ export class LevelWatch extends Watch {
     super();
   }
 
-  /** Resolves after the first look: a node that founded a cluster alone has raised the level then. */
+  /** Resolves after the first look: the only node of a new cluster has raised the level then. */
   async start(): Promise<void> {
-    if (this.lifecycle.hasFounded && this.raft.status().configuration.members.length === 1) {
+    const { level, configuration, nodeId } = this.raft.status();
+    if (level === 0 && configuration.members.length === 1 && configuration.isVoter(nodeId)) {
       // A read waits until this node leads and has committed an entry. If it fails, a later look raises the level.
       await this.raft.readOwn({ timeoutMs: foundingMs }).catch(() => undefined);
     }
