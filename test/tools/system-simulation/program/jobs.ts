@@ -6,12 +6,15 @@ import type { Program } from './program.js';
 import { write } from './writing.js';
 
 interface Jobs {
-  report(): Promise<'ran' | undefined>;
+  /** When the latest call was made that has returned without running. */
+  skippedMs: number;
+  /** @returns What {@link skippedMs} was when the work began. Undefined if it did not run. */
+  report(): Promise<number | undefined>;
 }
 
 /** Stands in for the explorer of `@nestjs/schedule`, through which the client marks scheduled calls. */
 class Scheduler {
-  lookupSchedulers(jobs: Jobs, name: 'report'): Promise<'ran' | undefined> {
+  lookupSchedulers(jobs: Jobs, name: 'report'): Promise<number | undefined> {
     return jobs[name]();
   }
 }
@@ -37,9 +40,11 @@ function schedule(program: Program, jobs: Jobs, scheduler: Scheduler): void {
   const call = async (): Promise<void> => {
     const calledMs = world.clock.nowMs;
     const result = await (world.dice.chance(0.7) ? scheduler.lookupSchedulers(jobs, 'report') : jobs.report());
-    if (result === 'ran') {
-      world.periods.noteSuccess(name, calledMs);
+    if (result !== undefined) {
+      // A call that waits for the end of an outage takes the place of the later ones.
+      world.periods.noteSuccess(name, Math.max(calledMs, result));
     } else {
+      jobs.skippedMs = Math.max(jobs.skippedMs, calledMs);
       world.report.count('periodSkipped');
     }
   };
@@ -55,7 +60,10 @@ function schedule(program: Program, jobs: Jobs, scheduler: Scheduler): void {
 function decoratedClass(program: Program): new () => Jobs {
   const { dice, locks, client } = program.world;
   class Reports implements Jobs {
-    async report(): Promise<'ran'> {
+    skippedMs = 0;
+
+    async report(): Promise<number> {
+      const { skippedMs } = this;
       const held = client.heldLock();
       locks.enter(program, held);
       await program.sleep(dice.scale(10, 4000), held.signal);
@@ -64,7 +72,7 @@ function decoratedClass(program: Program): new () => Jobs {
         await write(program, held);
       }
       program.onJobDone?.();
-      return 'ran';
+      return skippedMs;
     }
 
     async onChange(): Promise<void> {
