@@ -8,7 +8,7 @@ import type { Cancel } from '../runtime.js';
 import { keepAlive, release } from './lease-requests.js';
 
 /** A lease counts as lost this part of its time before its end: the clocks of the nodes and of this program run at other speeds. */
-const marginPart = 1 / 20;
+export const marginPart = 1 / 20;
 
 /** It is renewed after this part of its time, and at least once a day. */
 const renewalPart = 1 / 3;

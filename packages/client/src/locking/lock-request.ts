@@ -6,6 +6,7 @@ import type { Signal } from '../lifetime/signals.js';
 import { clusterIdHeader } from '../requests/call.js';
 import type { Call } from '../requests/call.js';
 import type { RenewalLimits, Requester } from '../requests/requester.js';
+import { marginPart } from './held-lease.js';
 import { keepAlive, release } from './lease-requests.js';
 
 /** A lock that the store has granted. */
@@ -89,7 +90,9 @@ export class LockRequest {
     const { body: lock, sentMs, clusterId } = await this.requester.timed<Lock>(call);
     const { name, fence, lease, ttlMs, waitedMs } = lock;
     const fenceHeaders = clusterId === null ? undefined : { [clusterIdHeader]: clusterId };
-    return { name, fence, lease, ttlMs, waitedMs, sinceMs: sentMs + waitedMs, headers: fenceHeaders };
+    // The node has measured the wait, and its clock may run faster than this one.
+    const sinceMs = sentMs + waitedMs * (1 - marginPart);
+    return { name, fence, lease, ttlMs, waitedMs, sinceMs, headers: fenceHeaders };
   }
 }
 

@@ -28,3 +28,14 @@ test('a custom transport gets an AbortSignal with each request of a lock', async
   await client.lock('job', (held) => held.put('key', 1));
   expect(send.mock.calls.map(([{ signal }]) => signal instanceof AbortSignal)).toEqual([true, true, true]);
 });
+
+test('the margin for clock drift also covers the wait, which the node has measured', async () => {
+  let nowMs = 0;
+  const lateGrant = (): Response => {
+    nowMs = 20_000;
+    return Response.json({ name: 'job', fence: 7, lease: '1', ttlMs: 6000, waitedMs: 20_800 });
+  };
+  const { client } = scriptedClient(lateGrant, { runtime: { ...scriptedRuntime(), nowMs: () => nowMs } });
+  // At the rate of this node's clock, the lock expires in 5,769 ms.
+  expect(await client.lock('job', (held) => held.remainingMs)).toBe(5460);
+});
