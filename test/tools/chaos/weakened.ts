@@ -40,13 +40,13 @@ export const weakenedBuilds: Readonly<Record<string, WeakenedBuild>> = {
     ],
     provoke: { kind: 'scenario', name: 'membership-race' },
   },
-  /** Reads that are asked for again go under the number of the first time. */
+  /** The response to one batch of reads also serves those that were forwarded later. */
   'reused-batch': {
     patches: [
       {
-        file: 'raft/facts/read-index.js',
-        from: 'this.lastBatch += 1;',
-        to: 'this.lastBatch += underWay === null ? 1 : 0;',
+        file: 'raft/facts/forwarded-reads.js',
+        from: 'sent.splice(0, count)',
+        to: 'sent.splice(0)',
       },
     ],
     provoke: { kind: 'scenario', name: 'reused-batch' },

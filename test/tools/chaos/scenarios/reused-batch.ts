@@ -19,7 +19,11 @@ const rounds = 3;
  * index lies before the write, long after it the write itself.
  */
 export const reusedBatch: Scenario = {
-  plan: { nodeCount: 3, clients: ['writer', 'early', 'late'], flags: ['-election-timeout-ms', '8000'] },
+  plan: {
+    nodeCount: 3,
+    clients: ['writer', 'early', 'late'],
+    flags: ['-election-timeout-ms', '8000', '-heartbeat-interval-ms', '100'],
+  },
   play: async (stage) => {
     const { cluster, network } = stage;
     const [writer, early, late] = [
