@@ -37,9 +37,11 @@ export async function execWithDocument(
   const { value } = await existingItem(client, key);
   const variables = variablesOf(key, documentOf(key, value), choice);
   await client.close();
-  const child = start(command, variables);
   const ignored = isatty(0) ? terminalSignals : [];
-  signals.forEach((name) => process.on(name, () => ignored.includes(name) || child.kill(name)));
+  let child: ChildProcess | null = null;
+  // Without the listeners, a signal during the start would end raftctl and leave the command running.
+  signals.forEach((name) => process.on(name, () => ignored.includes(name) || child?.kill(name)));
+  child = start(command, variables);
   const [exitCode] = await Promise.all([exitOf(child), untilSpawned(child)]);
   return exitCode;
 }

@@ -210,6 +210,19 @@ describe('config exec', () => {
     expect(await once(child, 'exit')).toEqual([143, null]);
   });
 
+  it('passes on a signal that arrives while it starts the command', async () => {
+    await put('env', '{}');
+    fs.writeFileSync(
+      path('signal-at-spawn.cjs'),
+      `require('diagnostics_channel').subscribe('child_process', () => process.kill(process.pid, 'SIGTERM'));`,
+    );
+    const child = startIn(folder, 'config exec env --env-prefix A -- sleep 90'.split(' '), {
+      RAFTDB_ENDPOINTS: cluster.node('node01').url,
+      NODE_OPTIONS: '--require ./signal-at-spawn.cjs',
+    });
+    expect(await once(child, 'exit')).toEqual([143, null]);
+  });
+
   it('does not start the command without its document', async () => {
     await put('large', JSON.stringify({ TEXT: 'x'.repeat(1_000_000) }));
     expect(await raftctl('config exec absent --names A', 'echo started')).toMatchObject({ code: 3, out: '' });
