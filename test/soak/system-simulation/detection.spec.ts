@@ -1,5 +1,7 @@
+import assert from 'node:assert/strict';
 import { afterAll, expect, test } from '@jest/globals';
 import { defects } from '../../tools/system-simulation/defects/defects.js';
+import { describeFailure } from '../../tools/system-simulation/report.js';
 import { detect } from '../../tools/system-simulation/search/detect.js';
 import { Worker } from '../../tools/system-simulation/search/worker.js';
 
@@ -15,7 +17,10 @@ afterAll(() => {
 test.each(defects)(
   'the check $check detects that $bug',
   async (defect) => {
-    expect(await detect(worker, defect)).not.toBeNull();
+    const detection = await detect(worker, defect);
+    assert(detection !== null, 'No seed detects the defect.');
+    const control = await worker.run({ ...detection.run, defect: undefined });
+    expect(describeFailure(control)).toBe('');
   },
   timeoutMs,
 );
