@@ -29,13 +29,6 @@ describe('a simulated cluster', () => {
     timeoutMs,
   );
 
-  test('may end a request whose lock expires just as one of its stale attempts leaves', async () => {
-    const from = 400_266_123;
-    const failures: (string | null)[] = [];
-    await runSeedsInJobs({ from, until: from + 1, step: 1, events }, jobs, ({ failure }) => failures.push(failure));
-    expect(failures).toEqual([null]);
-  });
-
   test(
     'keeps every invariant under new seeds',
     async () => {

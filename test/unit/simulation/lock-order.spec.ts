@@ -35,4 +35,16 @@ describe('the checker of the lock order', () => {
       ]);
     }).not.toThrow();
   });
+
+  test('expects no grant for a request whose lock expires just as one of its stale attempts leaves', () => {
+    expect(() => {
+      check([
+        [0, { kind: 'level', level: levelMax, revisionBump: 0 }],
+        [0, acquire(1)],
+        [5001, { kind: 'lock', step: 'leave', name, lease: 1, asker: 99 }],
+        [5001, { kind: 'lock', step: 'renew', places: [{ name, lease: 1 }] }],
+        [5001, expire],
+      ]);
+    }).not.toThrow();
+  });
 });
