@@ -136,6 +136,26 @@ describe.each([
     }));
 });
 
+test.each(['closeIdleConnections', 'closeAllConnections'] as const)(
+  'a simulated HTTP server follows the order of arrival in %s()',
+  (method) =>
+    simulate(async () => {
+      const [arrived, closed]: [number[], number[]] = [[], []];
+      const server = createHttpServer((_request, response) => response.end());
+      server.on('connection', (socket) => {
+        const position = arrived.length;
+        arrived.push(position);
+        socket.prependListener('close', () => closed.push(position));
+      });
+      await once(server.listen(8091, host), 'listening');
+      const options = { host, port: 8091, agent: new Agent({ keepAlive: true }) };
+      await Promise.all(Array.from({ length: 50 }, () => once(get(options), 'response')));
+      server[method]();
+      await once(server.close(), 'close');
+      expect(closed).toEqual(arrived);
+    }),
+);
+
 describe('faults of simulated sockets', () => {
   async function remote(kernel: Kernel) {
     const process = new SimulatedProcess(kernel, 'server', '127.0.0.2');

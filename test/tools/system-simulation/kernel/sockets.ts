@@ -1,5 +1,6 @@
 import net, { Server, Socket } from 'node:net';
 import { Endpoint } from './endpoint.js';
+import { listConnectionsByArrival, stopHeaderTimeouts } from './http-servers.js';
 import type { Kernel } from './kernel.js';
 import { SimulatedSocket } from './simulated-socket.js';
 
@@ -64,6 +65,7 @@ function listen({ network, current }: Kernel, server: Server & ServerInternals, 
   process.nextTick(() => {
     server.emit('listening');
     stopHeaderTimeouts(server);
+    listConnectionsByArrival(server);
   });
   return server;
 }
@@ -81,13 +83,4 @@ function accept(server: Server & ServerInternals, endpoint: Endpoint): void {
   });
   server.emit('connection', Object.assign(socket, { server }));
   endpoint.process?.post(endpoint.notify);
-}
-
-/** An HTTP server measures `headersTimeout` in native code, by the real clock. */
-function stopHeaderTimeouts(server: Server): void {
-  for (const key of Object.getOwnPropertySymbols(server)) {
-    if (key.description === 'http.server.connectionsCheckingInterval') {
-      clearInterval(Reflect.get(server, key) as NodeJS.Timeout);
-    }
-  }
 }
