@@ -39,7 +39,7 @@ export async function execWithDocument(
   await client.close();
   const ignored = isatty(0) ? terminalSignals : [];
   let child: ChildProcess | null = null;
-  // Without the listeners, a signal during the start would end raftctl and leave the command running.
+  // The listeners come first, because a signal that ended raftctl during the start would leave the command running.
   signals.forEach((name) => process.on(name, () => ignored.includes(name) || child?.kill(name)));
   child = start(command, variables);
   const [exitCode] = await Promise.all([exitOf(child), untilSpawned(child)]);
