@@ -399,6 +399,7 @@ export class NodeLifecycle {
     this.currentPhase = 'starting';
     // The old handler keeps the old log in memory.
     this.transport.onMessage(() => undefined);
+    this.transport.onConnectionRefused(() => undefined);
     this.stateMachine.unload();
     await collectGarbage();
     const error = await this.load();

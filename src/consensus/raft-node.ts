@@ -114,6 +114,9 @@ export class RaftNode implements LoopEffects {
         this.submit({ type: 'message', message });
       }
     });
+    parts.transport.onConnectionRefused((peerId) => {
+      this.submit({ type: 'connectionRefused', peerId });
+    });
     parts.transport.requireLevel(stateMachine.level);
     this.tickTimer = setTimeout(this.tick, settings.tickMs);
     this.storageWatch = new StorageWatch(freeSpace, settings.storageReserveBytes, (isStorageFull) => {

@@ -45,6 +45,9 @@ export abstract class PeerTransport {
   /** Sets the receiver of messages. It is called synchronously, in the order of arrival on each connection. */
   abstract onMessage(handler: (message: PeerMessage) => void): void;
 
+  /** Sets the handler for each dial that a member's host refuses while no connection to that member is open, in either direction. */
+  abstract onConnectionRefused(handler: (peerId: NodeId) => void): void;
+
   /** Sets the handler for peers that name this node while {@link LocalIdentity.clusterId} is null or another one. */
   abstract onForeignGreeting(handler: (greeting: ForeignGreeting) => void): void;
 

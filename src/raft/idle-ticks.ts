@@ -25,6 +25,7 @@ function hasWork(state: RaftState): boolean {
     state.log.writes.oldestTick !== null ||
     state.handedHardState.commitIndex !== state.commitIndex ||
     state.isStorageFull ||
+    state.earlyCampaign !== null ||
     !state.forwardedReads.isEmpty
   );
 }

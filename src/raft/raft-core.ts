@@ -1,5 +1,6 @@
 import type { Random } from '../lib/random.js';
 import { countOwnVote } from './election/campaign.js';
+import { continueEarlyCampaign, handleConnectionRefused } from './election/early-campaign.js';
 import { transferLeadership } from './election/leadership-transfer.js';
 import type { CoreConfig } from './facts/core-config.js';
 import { validateCoreConfig } from './facts/core-config.js';
@@ -70,6 +71,7 @@ export class RaftCore {
   /** `ticks` ticks have passed. Many at once mean that the process was suspended. */
   tick(ticks: number): void {
     this.state.now += ticks;
+    continueEarlyCampaign(this.state);
     switch (this.state.role) {
       case 'follower':
         tickFollower(this.state);
@@ -93,6 +95,11 @@ export class RaftCore {
   /** A message arrived. */
   step(message: Message): void {
     step(this.state, message);
+  }
+
+  /** A peer has refused a new connection, and there is no other to it. */
+  connectionRefused(peerId: NodeId): void {
+    handleConnectionRefused(this.state, peerId);
   }
 
   /** Proposes commands of callers on this node; the ids are of this process and grow. */

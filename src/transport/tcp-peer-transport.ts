@@ -31,6 +31,7 @@ export class TcpPeerTransport extends PeerTransport implements OnApplicationShut
   private readonly directory = new PeerDirectory();
   private readonly clients = new Map<NodeId, PeerClient>();
   private messageHandler: ((message: PeerMessage) => void) | null = null;
+  private refusedHandler: ((peerId: NodeId) => void) | null = null;
   private foreignHandler: ((greeting: ForeignGreeting) => void) | null = null;
   private isClosed = false;
 
@@ -109,6 +110,10 @@ export class TcpPeerTransport extends PeerTransport implements OnApplicationShut
     this.messageHandler = handler;
   }
 
+  override onConnectionRefused(handler: (peerId: NodeId) => void): void {
+    this.refusedHandler = handler;
+  }
+
   override onForeignGreeting(handler: (greeting: ForeignGreeting) => void): void {
     this.foreignHandler = handler;
   }
@@ -151,6 +156,11 @@ export class TcpPeerTransport extends PeerTransport implements OnApplicationShut
       stats: this.stats,
       receive: (packet) => {
         this.server.receive(packet);
+      },
+      refused: (peerId) => {
+        if (this.links.find(peerId, null) === null) {
+          this.refusedHandler?.(peerId);
+        }
       },
     };
     for (const [nodeId, target] of targets) {

@@ -8,6 +8,7 @@ import type { LogIndex, NodeId, SilentMember, SnapshotMetadata, Term } from '../
  * - `tick`: time may have passed.
  * - `flush`: proposals or reads of callers wait.
  * - `message`: a message of a peer arrived.
+ * - `connectionRefused`: a peer refused a new connection, and there is no other to it.
  * - `transferLeadership`: the leader, this node or another, is to transfer leadership.
  * - `removeSilent`: this node, if it leads, removes a member that it has no contact with.
  * - `watched`: clients began to follow the changes on this node, or the last one has left.
@@ -22,6 +23,7 @@ export type RaftInput =
   | { readonly type: 'tick' }
   | { readonly type: 'flush' }
   | { readonly type: 'message'; readonly message: PeerMessage }
+  | { readonly type: 'connectionRefused'; readonly peerId: NodeId }
   | { readonly type: 'transferLeadership'; readonly target: NodeId | null }
   | { readonly type: 'watched'; readonly isWatched: boolean }
   | { readonly type: 'storage'; readonly isFull: boolean }

@@ -187,6 +187,9 @@ export class RaftLoop {
       case 'message':
         this.stepMessage(input.message);
         return;
+      case 'connectionRefused':
+        core.connectionRefused(input.peerId);
+        return;
       case 'transferLeadership':
         this.leadershipTransfers.start(input.target);
         return;

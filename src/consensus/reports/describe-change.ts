@@ -5,6 +5,7 @@ import type { Configuration, Member, RoleReason, StatusChange } from '../../raft
 const reasons: Readonly<Record<RoleReason, string>> = {
   started: 'it has just started',
   leaderMissed: 'there was no contact with a leader for an election timeout',
+  leaderRefused: 'the former leader refused a connection',
   leaderAsked: 'the former leader transferred leadership to it',
   leaderHeard: 'there is another leader',
   termRaised: 'another node is in a higher term',

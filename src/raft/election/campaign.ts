@@ -1,6 +1,7 @@
 import { voteResult } from '../facts/majority-quorum.js';
 import type { RequestVoteResponse } from '../facts/messages.js';
 import type { RaftState } from '../facts/raft-state.js';
+import type { RoleReason } from '../facts/types.js';
 import { becomeCandidate, becomeLeader, becomePreCandidate, forgetLeader, stepDown } from './transitions.js';
 
 /** Starts an election, or asks first whether it can be won; not every node may, nor one whose own vote cannot be stored. */
@@ -14,7 +15,7 @@ export function campaign(state: RaftState): void {
     startElection(state, false);
     return;
   }
-  becomePreCandidate(state);
+  becomePreCandidate(state, campaignReason(state));
   state.votes.set(state.config.nodeId, true);
   requestVotes(state, { preVote: true, leadershipTransfer: false });
   decide(state);
@@ -29,7 +30,7 @@ export function campaign(state: RaftState): void {
  * @param leadershipTransfer - The leader asked for it: voters answer although they have contact with a leader.
  */
 export function startElection(state: RaftState, leadershipTransfer: boolean): void {
-  becomeCandidate(state, leadershipTransfer ? 'leaderAsked' : 'leaderMissed');
+  becomeCandidate(state, leadershipTransfer ? 'leaderAsked' : campaignReason(state));
   requestVotes(state, { preVote: false, leadershipTransfer });
 }
 
@@ -50,8 +51,16 @@ export function handleRequestVoteResponse(state: RaftState, message: RequestVote
   if (!state.configuration.knows(message.from, message.fromInstance) || state.votes.has(message.from)) {
     return;
   }
+  // The voter may not have noticed the crash yet, and its grant of a repeated request must still count.
+  if (message.preVote && !message.granted && state.earlyCampaign !== null) {
+    return;
+  }
   state.votes.set(message.from, message.granted);
   decide(state);
+}
+
+function campaignReason(state: RaftState): RoleReason {
+  return state.earlyCampaign === null ? 'leaderMissed' : 'leaderRefused';
 }
 
 function decide(state: RaftState): void {

@@ -24,11 +24,11 @@ export function becomeFollower(
 }
 
 /** Starts a pre-vote, which asks whether an election can be won: the term stays (Ongaro 2014 §9.6). */
-export function becomePreCandidate(state: RaftState): void {
+export function becomePreCandidate(state: RaftState, reason: RoleReason): void {
   assert(!state.isLeader, 'a leader does not campaign');
   leaveRole(state);
   state.role = 'preCandidate';
-  state.roleReason = 'leaderMissed';
+  state.roleReason = reason;
   state.leaderId = null;
   state.resetElectionTimer();
 }
@@ -67,7 +67,7 @@ export function stepDown(state: RaftState, reason: RoleReason): void {
   becomeFollower(state, { term: state.currentTerm, leaderId: null, reason });
 }
 
-/** There was no contact with a leader for an election timeout, and this node may not campaign: it waits for another leader. */
+/** The leader is silent or refuses connections: this follower waits for another. */
 export function forgetLeader(state: RaftState): void {
   state.leaderId = null;
   abandonForwardedReads(state);

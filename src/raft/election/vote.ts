@@ -1,16 +1,20 @@
 import type { RequestVote } from '../facts/messages.js';
 import type { RaftState } from '../facts/raft-state.js';
+import { yieldEarlyCampaign } from './early-campaign.js';
 
 /**
  * The voter's rule: one vote a term, for a candidate whose log is at least as up to date (Raft paper §5.2, §5.4.1).
  *
- * A pre-vote changes nothing at the voter (Ongaro 2014 §9.6). The candidate is not looked up in the configuration: the
+ * A pre-vote changes neither term nor vote (Ongaro 2014 §9.6). The candidate is not looked up in the configuration: the
  * voter's may lag (§4.1); the candidate counts the votes of those that it knows.
  */
 export function handleRequestVote(state: RaftState, message: RequestVote): void {
   const granted = message.preVote ? wouldVote(state, message) : mayVote(state, message);
   if (message.preVote) {
     answerPreVote(state, message, granted);
+    if (granted) {
+      yieldEarlyCampaign(state, message.from);
+    }
     return;
   }
   if (granted) {

@@ -45,6 +45,14 @@ export interface LeadershipTransfer {
   isTimeoutNowSent: boolean;
 }
 
+/** The leader of `term` has refused a connection, so this voter does not wait for its election timeout (ADR 38). */
+interface EarlyCampaign {
+  readonly term: Term;
+  /** When its next pre-vote starts; null: it has yielded to another voter. */
+  nextTick: number | null;
+  readonly untilTick: number;
+}
+
 /** Every variable of Figure 2, and the outbox. The functions of this folder are its methods. */
 export class RaftState {
   // Persistent on all servers.
@@ -86,6 +94,7 @@ export class RaftState {
   readonly votes = new Map<NodeId, boolean>();
   /** The own vote counts once this write is durable. */
   ownVoteWrite: number | null = null;
+  earlyCampaign: EarlyCampaign | null = null;
 
   // Leaders.
   readonly progress = new Map<NodeId, Progress>();

@@ -18,6 +18,7 @@ export type Role = 'follower' | 'preCandidate' | 'candidate' | 'leader';
  *
  * - `started`: a follower since its start.
  * - `leaderMissed`: it had no contact with a leader for an election timeout.
+ * - `leaderRefused`: its leader refused a connection.
  * - `leaderAsked`: the leader transferred leadership to it.
  * - `leaderHeard`: a message of a leader arrived; a candidate of the same term lost.
  * - `termRaised`: another node is in a higher term.
@@ -29,6 +30,7 @@ export type Role = 'follower' | 'preCandidate' | 'candidate' | 'leader';
 export type RoleReason =
   | 'started'
   | 'leaderMissed'
+  | 'leaderRefused'
   | 'leaderAsked'
   | 'leaderHeard'
   | 'termRaised'

@@ -5,6 +5,7 @@ import { TcpSocket } from '@nestjs/microservices';
 import { MalformedBytesError } from '../../lib/bytes.js';
 import type { NodeId } from '../../raft/index.js';
 import { FrameAssembler, frameHeader, frameHeaderBytes, wholeFrame } from '../wire/frame-assembler.js';
+import { codeOf } from './error-code.js';
 import type { Handshake, Verdict } from './handshake.js';
 import { helloBytesMax } from '../wire/hello.js';
 import type { Hello } from '../wire/hello.js';
@@ -312,10 +313,4 @@ export class FrameSocket extends TcpSocket {
     }
     this.setup.owner.ended(this, this.cause ?? { kind: 'closed' });
   }
-}
-
-/** Nest reports errors of framing as texts; those of the system have a code. */
-function codeOf(error: unknown): string {
-  const isCoded = typeof error === 'object' && error !== null && 'code' in error;
-  return isCoded && typeof error.code === 'string' ? error.code : 'ERROR';
 }

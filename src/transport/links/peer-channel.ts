@@ -1,5 +1,6 @@
 import type { LocalIdentity } from '../../ports/peer-transport.port.js';
 import type { PeerMessage } from '../../ports/member-messages.js';
+import type { NodeId } from '../../raft/index.js';
 import { Backoff } from '../../lib/backoff.js';
 import { DialledClient } from './dialled-client.js';
 import type { FrameSocket, InboundPacket, LinkEnd } from './frame-socket.js';
@@ -21,6 +22,8 @@ export interface DialContext {
   readonly stats: PeerStats;
   /** Takes the packets that arrive on a dialled connection. */
   readonly receive: (packet: InboundPacket) => void;
+  /** Called when the host of a peer refuses a dial and no dialled connection to it is up. */
+  readonly refused: (peerId: NodeId) => void;
 }
 
 export interface ChannelSetup {

@@ -125,6 +125,9 @@ export class PeerClient {
     // Network errors may alternate, so all of them are one state. They neither hide a bad certificate nor repeat its line.
     const state = end.kind === 'refused' ? `refused ${end.reason}` : (this.lastCertificateFault ?? 'down');
     this.log.onChange('warn', `peer ${this.name} is down: ${reason}`, { subject: 'peer', state });
+    if (end.kind === 'error' && end.code === 'ECONNREFUSED' && !this.isUp('bulk')) {
+      this.context.refused(this.target.nodeId);
+    }
   }
 
   private isAwaited(end: LinkEnd): boolean {

@@ -60,6 +60,7 @@ export class LogLines implements LoggerService {
 export class TestPeer {
   readonly received: PeerMessage[] = [];
   readonly greetings: ForeignGreeting[] = [];
+  readonly refusedBy: string[] = [];
 
   private constructor(
     readonly id: string,
@@ -67,6 +68,7 @@ export class TestPeer {
     private readonly app: INestApplication,
   ) {
     this.transport.onMessage((message) => this.received.push(message));
+    this.transport.onConnectionRefused((peerId) => this.refusedBy.push(peerId));
     this.transport.onForeignGreeting((greeting) => this.greetings.push(greeting));
   }
 

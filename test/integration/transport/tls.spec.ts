@@ -70,6 +70,28 @@ async function pair(ofA: PeerTls | null, ofB: PeerTls | null): Promise<readonly 
   return [a, b];
 }
 
+describe.each([true, false])('a refused connection (TLS: %s)', (isSecure) => {
+  const tls = async (): Promise<PeerTls | null> => (isSecure ? secure() : null);
+
+  it('is reported only once the connection from that peer has closed too', async () => {
+    const [a, b] = await pair(await tls(), await tls());
+    await b.sees('a', 'up');
+    const [port = 0] = await freePorts(1);
+    a.knows(a.member, { ...b.member, raftAddr: `127.0.0.1:${port}` });
+    await until(() => a.stats.peers.get('b')?.reason === 'ECONNREFUSED', 'a is refused');
+    expect(a.refusedBy).toEqual([]);
+    await b.transport.close();
+    await until(() => a.refusedBy.includes('b'), 'a reports b');
+  });
+
+  it('is not reported for a peer that accepts connections and closes them', async () => {
+    const [a, b] = await pair(await tls(), await tls());
+    await b.transport.close();
+    await until(() => (a.stats.peers.get('b')?.failedDials ?? 0) > 2, 'a dials again');
+    expect(a.refusedBy).toEqual([]);
+  });
+});
+
 describe('members', () => {
   it('with certificates of one authority talk to each other', async () => {
     const [a, b] = await pair(await secure(), await secure());
