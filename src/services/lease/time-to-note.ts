@@ -12,9 +12,12 @@ const pauseMs = 250;
 /**
  * Says when the leader has to write into the log that time goes by: while there are leases, keys that expire or requests that wait.
  *
- * After a pause the leader waits for one look, since keepalives may be in its sockets.
+ * After a pause the leader waits for one look, since keepalives may be in its sockets. It never waits twice in a row, or a leader that
+ * stalls again and again would expire nothing.
  */
 export class TimeToNote {
+  private isWaiting = false;
+
   /** @param lookedMs - When the last look ended. */
   constructor(
     private readonly store: Pick<KeyValueStore, 'peek'>,
@@ -25,12 +28,12 @@ export class TimeToNote {
    * Begins a look.
    *
    * @param nowMs - By the clock of this node, which only goes forward.
-   * @returns Whether the process ran since the last look.
+   * @returns Whether anything may expire in this look.
    */
   begin(nowMs: number): boolean {
-    const wasPaused = nowMs - this.lookedMs > lookIntervalMs + pauseMs;
+    this.isWaiting = !this.isWaiting && nowMs - this.lookedMs > lookIntervalMs + pauseMs;
     this.lookedMs = nowMs;
-    return !wasPaused;
+    return !this.isWaiting;
   }
 
   end(nowMs: number): void {
