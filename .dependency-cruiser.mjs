@@ -49,7 +49,7 @@ const rooms = {
   config: ['values', 'table', 'typed', 'reading'],
   http: ['answers', 'requests', 'limits', 'openapi'],
   services: [
-    ...['call', 'jwt', 'auth', 'limits', 'validation', 'gateway'],
+    ...['call', 'jwt', 'auth', 'limits', 'validation', 'gateway', 'health'],
     ...['kv', 'schema', 'lease', 'lock', 'watch', 'token', 'backup', 'quota'],
   ],
   'services/watch': ['hub'],

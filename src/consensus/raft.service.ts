@@ -9,7 +9,7 @@ import { StateMachine } from '../ports/state-machine.port.js';
 import { StoredSize } from '../ports/stored-size.port.js';
 import { Configuration } from '../raft/index.js';
 import type { MemberProgress } from '../ports/member-messages.js';
-import type { InstanceId, MembershipChange, NodeId, SilentMember } from '../raft/index.js';
+import type { InstanceId, MembershipChange, NodeId, ReadConfirmation, SilentMember } from '../raft/index.js';
 import {
   NoLeaderError,
   NoMemberError,
@@ -135,10 +135,10 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
     }, options);
   }
 
-  /** Like {@link read} at the default level, for a read that no client asked for: it counts in no metric of reads. */
-  readOwn(options: RequestOptions): Promise<void> {
+  /** Like {@link read}, for the few reads that check this node itself. They count in no metric, and are accepted under overload. */
+  readOwn(options: RequestOptions, confirmation: ReadConfirmation = 'contact'): Promise<void> {
     return this.ask((node, caller: Caller<void>, deadlineMs) => {
-      node.loop.reads.add('contact', caller, deadlineMs);
+      node.loop.reads.addOwn(confirmation, caller, deadlineMs);
     }, options);
   }
 

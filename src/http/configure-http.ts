@@ -5,6 +5,7 @@ import { RaftService } from '../consensus/raft.service.js';
 import { assert } from '../lib/assert.js';
 import { QuietLog } from '../lib/quiet-log.js';
 import { Metrics } from '../metrics/metrics.js';
+import { LagMonitor } from '../services/health/lag-monitor.js';
 import { isBodyText } from './answers/answer.js';
 import { whenRoom } from './answers/flow/room.js';
 import { ProblemFilter } from './answers/problem.filter.js';
@@ -24,8 +25,11 @@ export function configureHttp(app: NestFastifyApplication): void {
   const instance = adapter.getInstance();
   addRequestChecks(app, adapter);
   const raft = app.get(RaftService, { strict: false });
+  const lag = app.get(LagMonitor, { strict: false });
   // A load balancer picks a node for each connection, so a client that kept its own would be refused for good.
-  sender.closeWhile((status) => status === 503 && raft.status().exclusion !== null);
+  sender.closeWhile(
+    (status) => (status === 503 || status === 504) && (!lag.isCurrent || raft.status().exclusion !== null),
+  );
   observeBudgets(adapter, metrics);
   observeAnswers(instance, sender, metrics);
   app.useGlobalFilters(new ProblemFilter(sender));

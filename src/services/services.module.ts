@@ -11,6 +11,8 @@ import { Admission } from './gateway/admission.js';
 import { Expiries } from './gateway/expiries.js';
 import { Gateway } from './gateway/gateway.js';
 import { ReadBarrier } from './gateway/read-barrier.js';
+import { LagMonitor } from './health/lag-monitor.js';
+import { ProbeService } from './health/probe.service.js';
 import { JwtVerifier } from './jwt/jwt-verifier.js';
 import { HistoryNotes } from './kv/history-notes.js';
 import { KeyService } from './kv/key.service.js';
@@ -45,6 +47,7 @@ const exported = [
   HistoryNotes,
   JwtVerifier,
   KeyService,
+  LagMonitor,
   LeaseClock,
   LeaseService,
   LockListService,
@@ -52,6 +55,7 @@ const exported = [
   MemoryGuard,
   NodeSecrets,
   OpenRequests,
+  ProbeService,
   QuotaService,
   ReadBarrier,
   SchemaService,

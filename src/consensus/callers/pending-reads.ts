@@ -49,6 +49,11 @@ export class PendingReads {
       caller.reject(new OverloadedError('too many reads are pending on this node'));
       return;
     }
+    this.addOwn(confirmation, caller, deadlineMs);
+  }
+
+  /** Adds a reader however many wait. */
+  addOwn(confirmation: ReadConfirmation, caller: Caller<void>, deadlineMs: number): void {
     this.queued.push({ caller, deadlineMs, confirmation });
   }
 

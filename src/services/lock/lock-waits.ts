@@ -1,10 +1,11 @@
 import { Injectable } from '@nestjs/common';
 import type { OnModuleDestroy } from '@nestjs/common';
-import { ShuttingDownError } from '../../consensus/callers/consensus.errors.js';
+import { OutcomeUnknownError, ShuttingDownError } from '../../consensus/callers/consensus.errors.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 import type { CommandResult, LockCommand } from '../../state-machine/index.js';
 import { Gateway } from '../gateway/gateway.js';
+import { LagMonitor } from '../health/lag-monitor.js';
 import { WaitingRequests } from './waiting-requests.js';
 import type { Origin, WaitingOutcome, WaitingRequest } from './waiting-requests.js';
 
@@ -22,11 +23,14 @@ export class LockWaits implements OnModuleDestroy {
   /** Whether consensus was told that requests wait. */
   private isWaitingNoted = false;
   private isStopping = false;
+  /** How often all waits were ended because the node was behind. */
+  private interruptions = 0;
 
   constructor(
     private readonly raft: RaftService,
     private readonly gateway: Gateway,
     store: KeyValueStore,
+    lag: LagMonitor,
   ) {
     this.requests = new WaitingRequests({
       propose: (command, onEnd, origin = {}) => {
@@ -45,6 +49,10 @@ export class LockWaits implements OnModuleDestroy {
         this.requests.look();
       }
     });
+    lag.onBehind(() => {
+      this.interruptions += 1;
+      this.requests.stopAll();
+    });
     this.timer = setInterval(() => {
       this.requests.renew();
       this.noteWaiting();
@@ -58,8 +66,9 @@ export class LockWaits implements OnModuleDestroy {
     this.requests.stopAll();
   }
 
-  /** Waits at a place for at most `waitMs`. @throws ShuttingDownError. */
+  /** Waits at a place for at most `waitMs`. @throws ShuttingDownError; OutcomeUnknownError if the node falls behind. */
   async wait(request: Omit<WaitingRequest, 'onEnd'>, waitMs: number): Promise<WaitingOutcome> {
+    const { interruptions } = this;
     let timer: NodeJS.Timeout | undefined;
     const outcome = await new Promise<WaitingOutcome>((onEnd) => {
       timer = setTimeout(this.requests.add({ ...request, onEnd }), this.isStopping ? 0 : waitMs);
@@ -70,6 +79,9 @@ export class LockWaits implements OnModuleDestroy {
     clearTimeout(timer);
     if (outcome === 'over' && this.isStopping) {
       throw new ShuttingDownError('the node is stopping; retry the lock request on another node');
+    }
+    if (outcome === 'over' && this.interruptions !== interruptions) {
+      throw new OutcomeUnknownError('the node is behind, and cannot tell whether the lock was granted');
     }
     return outcome;
   }

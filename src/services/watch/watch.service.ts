@@ -1,7 +1,5 @@
-import { Inject, Injectable } from '@nestjs/common';
+import { Injectable } from '@nestjs/common';
 import type { OnModuleDestroy } from '@nestjs/common';
-import { SETTINGS } from '../../config/config.module.js';
-import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { Scheduler } from '../../ports/scheduler.port.js';
 import { KeyValueStore, lockNeed } from '../../state-machine/index.js';
@@ -10,13 +8,14 @@ import { Access, accessProblem } from '../auth/access.js';
 import { OpenRequests } from '../auth/open-requests.js';
 import type { Call } from '../call/call.js';
 import { Problem } from '../call/problem.js';
+import { LagMonitor } from '../health/lag-monitor.js';
 import { WatchHub } from './hub/hub.js';
 import type { Begin } from './hub/hub.js';
 import { WatchBegin } from './watch-begin.js';
 import type { WatchRequest } from './watch-begin.js';
 
-/** Pause between two looks at readers and leader, in milliseconds. */
-const tickMs = 1000;
+/** The interval of heartbeats, and of the checks for idle and disconnected readers. */
+export const watchTickMs = 1000;
 
 /** A watch that is authorized and knows where it begins. The protocol adds its outlet to the hub. */
 export interface AdmittedWatch {
@@ -30,6 +29,8 @@ export interface AdmittedWatch {
   onRefused(end: (problem: Problem) => void): () => void;
   /** Calls `end` within a second after the caller has disconnected. @returns What to call when the watch has ended. */
   onDisconnected(end: () => void): () => void;
+  /** Calls `send` at each tick while the node is current. @returns What to call when the watch has ended. */
+  onHeartbeat(send: () => void): () => void;
 }
 
 /** Lets clients follow the changes of keys. */
@@ -37,7 +38,7 @@ export interface AdmittedWatch {
 export class WatchService implements OnModuleDestroy {
   private readonly hub: WatchHub;
   private readonly timer: NodeJS.Timeout;
-  private leaderlessSinceMs: number | null = null;
+  private readonly heartbeats = new Set<() => void>();
   /** Requests for one answer. A server does not notice by itself that their clients have gone. */
   private readonly waiting = new Map<() => void, Call>();
 
@@ -48,7 +49,7 @@ export class WatchService implements OnModuleDestroy {
     private readonly access: Access,
     private readonly open: OpenRequests,
     scheduler: Scheduler,
-    @Inject(SETTINGS) private readonly settings: Settings,
+    private readonly lag: LagMonitor,
   ) {
     this.hub = new WatchHub({
       store,
@@ -61,9 +62,12 @@ export class WatchService implements OnModuleDestroy {
     raft.onApplied(() => {
       this.hub.wake();
     });
+    lag.onBehind((reason) => {
+      this.hub.end(reason);
+    });
     this.timer = setInterval(() => {
       this.tick();
-    }, tickMs).unref();
+    }, watchTickMs).unref();
   }
 
   get readerCount(): number {
@@ -95,12 +99,20 @@ export class WatchService implements OnModuleDestroy {
         this.waiting.set(end, call);
         return () => this.waiting.delete(end);
       },
+      onHeartbeat: (send) => {
+        this.heartbeats.add(send);
+        return () => this.heartbeats.delete(send);
+      },
     };
   }
 
-  /** Ends the watches of a node that hears of no changes any more: its clients go on at another one. */
   private tick(): void {
-    this.hub.tick();
+    if (this.lag.isCurrent) {
+      this.hub.tick();
+      for (const send of this.heartbeats) {
+        send();
+      }
+    }
     this.waiting.forEach((call, end) => {
       if (call.isGone()) {
         end();
@@ -109,15 +121,6 @@ export class WatchService implements OnModuleDestroy {
     if (this.hub.readerCount > 0) {
       // A node that loaded its data again has forgotten it.
       this.raft.noteWatched('keys', true);
-    }
-    const { electionTimeoutMs } = this.settings;
-    if (this.raft.leaderId !== null) {
-      this.leaderlessSinceMs = null;
-      return;
-    }
-    this.leaderlessSinceMs ??= performance.now();
-    if (performance.now() - this.leaderlessSinceMs >= 2 * electionTimeoutMs) {
-      this.hub.end('NO_LEADER');
     }
   }
 }

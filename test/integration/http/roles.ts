@@ -7,7 +7,7 @@ import type { Headers, TokenNode } from '../../support/http/token-node.js';
 export type Role = 'nobody' | 'member' | 'stranger' | 'reader' | 'writer' | 'admin';
 type Outcome = 'admitted' | number;
 
-const forNobody = ['GET /livez', 'GET /readyz', 'DELETE /session'];
+const forNobody = ['GET /livez', 'GET /readyz', 'GET /probe', 'DELETE /session'];
 const forStrangers = [
   ...forNobody,
   'GET /token/self',

@@ -60,7 +60,7 @@ const headerNames = [
 ];
 
 const withoutInput = [
-  ...['backup', 'cluster', 'cluster/founding', 'cluster/recovery', 'status', 'livez', 'readyz', 'metrics'],
+  ...['backup', 'cluster', 'cluster/founding', 'cluster/recovery', 'status', 'livez', 'readyz', 'probe', 'metrics'],
   ...['token', 'token/self', 'rights', 'rights/visitors', 'schema'],
 ]
   .map((path) => `GET /${path}`)

@@ -17,6 +17,7 @@ import {
 } from '../../index.js';
 import type { ApiRequest } from '../../index.js';
 import { Metrics } from '../../../metrics/metrics.js';
+import { ProbeService } from '../../../services/health/probe.service.js';
 import { healthCheckSchema, Readiness } from './readiness.js';
 
 const livenessSchema = z.object({ status: z.literal('alive') }).meta({ id: 'Liveness' });
@@ -26,6 +27,11 @@ const readinessSchema = z
     checks: z.array(healthCheckSchema).optional().meta({ description: 'Only with `verbose`.' }),
   })
   .meta({ id: 'Readiness' });
+const probeSchema = z
+  .object({
+    degraded: z.boolean().meta({ description: 'Whether a member has stopped responding or storing entries.' }),
+  })
+  .meta({ id: 'ProbeResult' });
 const metricsSchema = z.string().meta({ id: 'MetricsText' });
 
 /** For probes and for Prometheus. */
@@ -35,6 +41,7 @@ const metricsSchema = z.string().meta({ id: 'MetricsText' });
 export class HealthController {
   constructor(
     private readonly readiness: Readiness,
+    private readonly probes: ProbeService,
     private readonly metrics: Metrics,
   ) {}
 
@@ -71,6 +78,19 @@ export class HealthController {
       });
     }
     return jsonAnswer({ status: 'ready', ...shown });
+  }
+
+  @ApiOperation({
+    summary: 'Failover probe',
+    description:
+      'Responds once this node has completed a consistent read, which waits for an election. The client sends it when a response is overdue, to tell a failed node from a slow one.',
+  })
+  @ApiJsonResponse('The node serves requests.', probeSchema)
+  @ApiOpenProblems(['STARTING', 'NO_LEADER', 'NO_MEMBER', 'SHUTTING_DOWN', 'UPGRADE_PENDING', 'TIMEOUT'])
+  @Get('probe')
+  @Traits({ isOpen: true, isForProbes: true })
+  async probe(@ParsedRequest() _request: ApiRequest): Promise<Answer> {
+    return jsonAnswer(await this.probes.probe());
   }
 
   @ApiOperation({

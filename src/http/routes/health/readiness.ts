@@ -8,24 +8,20 @@ import { RaftService } from '../../../consensus/raft.service.js';
 import { exclusionWords, shownPhase } from '../../../consensus/reports/raft-status.js';
 import type { RaftStatus } from '../../../consensus/reports/raft-status.js';
 import { NodeSecrets } from '../../../services/auth/node-secrets.js';
+import { LagMonitor } from '../../../services/health/lag-monitor.js';
 import { JwtVerifier } from '../../../services/jwt/jwt-verifier.js';
 import { KeyValueStore } from '../../../state-machine/index.js';
-import { CatchUp } from './catch-up.js';
 import { PeerReach } from './peer-reach.js';
 
 export const healthCheckSchema = z.object({ name: z.string(), ok: z.boolean(), detail: z.string() });
 
 type HealthCheck = z.infer<typeof healthCheckSchema>;
 
-/** A probe waits for this part of the election timeout for the node to catch up. */
-const caughtUpPart = 1 / 2;
-
 /** Whether this node should be sent requests. */
 @Injectable()
 export class Readiness implements OnModuleDestroy {
   private isOff = false;
   private wasReady = false;
-  private readonly catchUp: CatchUp;
   private readonly peers: PeerReach;
 
   constructor(
@@ -35,9 +31,8 @@ export class Readiness implements OnModuleDestroy {
     private readonly secrets: NodeSecrets,
     private readonly membersFile: MembersFile,
     private readonly verifier: JwtVerifier,
+    private readonly lag: LagMonitor,
   ) {
-    const caughtUpMs = settings.electionTimeoutMs * caughtUpPart;
-    this.catchUp = new CatchUp(raft, { caughtUpMs, behindMs: Math.max(settings.requestTimeoutMs, caughtUpMs) });
     this.peers = new PeerReach(raft);
   }
 
@@ -53,11 +48,10 @@ export class Readiness implements OnModuleDestroy {
 
   /** All checks, whether they hold or not. Their texts name no node and no address. */
   async checks(): Promise<HealthCheck[]> {
-    const before = this.raft.status();
     const [{ usedBytes }, hasCaughtUp, unreached] = await Promise.all([
       this.raft.storageSizes(),
-      this.hasCaughtUp(before),
-      this.peers.countUnreached(before),
+      this.lag.hasCaughtUp(),
+      this.peers.countUnreached(this.raft.status()),
     ]);
     const status = this.raft.status();
     const checks = [
@@ -76,14 +70,6 @@ export class Readiness implements OnModuleDestroy {
     ];
     this.wasReady ||= checks.every(({ ok }) => ok);
     return checks;
-  }
-
-  private async hasCaughtUp({ phase, leaderId, isReceivingSnapshot }: RaftStatus): Promise<boolean> {
-    if (isReceivingSnapshot || (phase !== 'running' && phase !== 'stopping')) {
-      this.catchUp.reset();
-      return false;
-    }
-    return this.catchUp.check({ mayRead: leaderId !== null });
   }
 
   private tokenCheck(): HealthCheck {

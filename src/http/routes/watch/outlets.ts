@@ -107,6 +107,14 @@ export class StreamOutlet implements Outlet {
     return true;
   }
 
+  /** Sends an empty line, which both formats ignore. A client that has yet to read earlier bytes needs none. */
+  sendHeartbeat(): void {
+    const { response } = this;
+    if (!response.writableEnded && response.writableLength === 0) {
+      response.write('\n');
+    }
+  }
+
   end(): void {
     this.response.end();
   }

@@ -1,4 +1,6 @@
+import { heartbeatHeader } from '../../../api/failover.js';
 import type { Outlet } from '../../../services/watch/hub/reader.js';
+import { watchTickMs } from '../../../services/watch/watch.service.js';
 import type { AdmittedWatch } from '../../../services/watch/watch.service.js';
 import { Answer, ResumableAnswer } from '../../index.js';
 import type { HeaderList } from '../../index.js';
@@ -7,21 +9,25 @@ import { OneAnswer } from './one-answer.js';
 import { StreamOutlet } from './outlets.js';
 import type { WatchOptions } from './watch-options.js';
 
-/** Proxies must neither keep events back nor store them. */
-const streamHeaders: HeaderList = ['cache-control', 'no-store', 'x-accel-buffering', 'no'];
+/** Proxies must neither keep events back nor store them. After the end of a stream, a load balancer gets to choose another node. */
+const streamHeaders: HeaderList = ['cache-control', 'no-store', 'x-accel-buffering', 'no', 'connection', 'close'];
 
 /** A response that stays open and carries the events. */
 export function streamAnswer(watch: AdmittedWatch, options: WatchOptions, headers: HeaderList): Answer {
   const { hub, begin } = watch;
-  const { subscription, form } = options;
+  const { subscription, form, hasHeartbeats } = options;
   const type = form === 'sse' ? 'text/event-stream; charset=utf-8' : 'application/x-ndjson';
-  return new Answer(200, ['content-type', type, ...streamHeaders, ...headers], (response) => {
+  const echo = hasHeartbeats ? [heartbeatHeader, String(watchTickMs)] : [];
+  return new Answer(200, ['content-type', type, ...streamHeaders, ...echo, ...headers], (response) => {
     const outlet = new StreamOutlet(response);
     const reader = outlet.follow(hub, { subscription, begin }, through(watch, options, outlet));
     const close = watch.onRefused(({ code }) => {
       hub.endOne(reader, code);
     });
     response.once('close', close);
+    if (hasHeartbeats) {
+      response.once('close', watch.onHeartbeat(outlet.sendHeartbeat.bind(outlet)));
+    }
   });
 }
 

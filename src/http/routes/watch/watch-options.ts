@@ -1,3 +1,4 @@
+import { heartbeatParameter } from '../../../api/failover.js';
 import type { Subscription } from '../../../services/watch/hub/subscription.js';
 import type { WatchRequest } from '../../../services/watch/watch-begin.js';
 import { Problem } from '../../index.js';
@@ -16,6 +17,7 @@ const REVISION = /^\d{1,16}$/;
 /** How a client wants to follow the changes. */
 export interface WatchOptions extends WatchRequest {
   readonly form: EventForm;
+  readonly hasHeartbeats: boolean;
   /** Milliseconds that one answer waits for a change; null: the answer is a stream. */
   readonly waitMs: number | null;
 }
@@ -37,6 +39,7 @@ export function watchOptions({ query, headers }: ApiRequest): WatchOptions {
     isInitial: cursor === null && query.flag('initial'),
     waitMs,
     form,
+    hasHeartbeats: accept.replace(/[\s"]/g, '').includes(`;${heartbeatParameter}`),
     freshness: freshnessOf(query),
     // An `EventSource` gives up for good at any status but 200.
     isGoneAnEvent: form === 'sse' && accept.includes('text/event-stream'),

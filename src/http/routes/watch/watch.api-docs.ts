@@ -55,7 +55,7 @@ export function ApiWatch(): MethodDecorator {
     ApiOptionalHeader('Last-Event-ID', 'Resumes after the event with this ID. Overrides `since` and `initial`.'),
     ApiOptionalHeader(
       'Accept',
-      '`application/x-ndjson` streams one JSON object per line. Default: server-sent events.',
+      '`application/x-ndjson` streams one JSON object per line. Default: server-sent events. Append `; heartbeat=true` to either type for an empty line each second.',
     ),
     ApiReadLevel(),
     ApiResponse({
@@ -65,6 +65,7 @@ export function ApiWatch(): MethodDecorator {
         ...requestIdHeader,
         ...headersOf({
           'X-Accel-Buffering': '`no`, which disables buffering in nginx.',
+          'Raftdb-Heartbeat-Ms': 'Interval of the heartbeats, if they were requested.',
           'Raftdb-Revision': 'Revision of the store when the watch was opened.',
           'Raftdb-Cluster-Id': 'ID of the cluster. If it changes, revisions cannot be compared: read the keys again.',
         }),
