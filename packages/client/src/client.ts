@@ -20,6 +20,7 @@ import { Discovery, folderOf } from './registry/discovery.js';
 import { Registration } from './registry/registration.js';
 import type { RegisterOptions } from './registry/registration.js';
 import type { AttemptReport, CallOptions, Method } from './requests/call.js';
+import { defaultAttemptMs } from './requests/deadline.js';
 import { Endpoints } from './requests/endpoints.js';
 import { rawCall } from './requests/raw-call.js';
 import type { RetryOptions } from './requests/raw-call.js';
@@ -58,7 +59,7 @@ export interface ClientOptions {
   readonly tls?: TlsOptions | undefined;
   /** How long a call may take by default, with all attempts and the wait for a connection, in milliseconds. Default: 15,000. */
   readonly timeoutMs?: number | undefined;
-  /** After this time without an answer another node is asked, in milliseconds. Default: 6,000. A node without a leader says so earlier. */
+  /** How long a node may be silent before another is tried, in milliseconds. Default: 6,000, or about 500 if probes show that it has failed. */
   readonly attemptMs?: number | undefined;
   /** Backing off at a per-client limit does not count towards the default timeout, as batch jobs want it. Default: false. */
   readonly waitWhenLimited?: boolean | undefined;
@@ -112,7 +113,7 @@ export class RaftdbClient extends Reader {
       namespace = '',
       tls,
       timeoutMs = 15_000,
-      attemptMs = 6000,
+      attemptMs = defaultAttemptMs,
       waitWhenLimited = false,
       batching = true,
       onAttempt,
@@ -130,6 +131,7 @@ export class RaftdbClient extends Reader {
         ...credentials,
         timeoutMs,
         attemptMs,
+        failsOverEarly: given.attemptMs === undefined,
         waitWhenLimited,
         batching,
         ordering: given.ordering !== false,

@@ -66,10 +66,10 @@ export class LockRequest {
     const endMs = runtime.nowMs() + waitMs;
     const path = lockPath(this.name) + queryOf(waitMs === 0 ? {} : { wait: `${waitMs}ms` });
     let leftMs = waitMs;
-    const onFailure = ({ mayHaveHappened, code }: RaftdbError): void => {
+    const onFailure = ({ mayHaveHappened }: RaftdbError): void => {
       this.isUnclear ||= mayHaveHappened;
-      // The attempt with the next token continues this wait.
-      leftMs = code === 'UNAUTHENTICATED' ? Math.max(1, Math.round(endMs - runtime.nowMs())) : leftMs;
+      // The next attempt continues this wait.
+      leftMs = Math.max(1, Math.round(endMs - runtime.nowMs()));
     };
     const prepare = (next: Call): Call =>
       leftMs === waitMs ? next : { ...next, path: next.path.replace(/\?wait=\d+/, `?wait=${leftMs}`) };
@@ -81,6 +81,7 @@ export class LockRequest {
       idempotencyKey,
       isCanceledOnFailure: true,
       waitMs,
+      isResponseDue: waitMs === 0 ? undefined : (): Promise<boolean> => this.isLockFree(signal),
       onFailure,
       prepare,
       lane,
@@ -93,6 +94,14 @@ export class LockRequest {
     // The node has measured the wait, and its clock may run faster than this one.
     const sinceMs = sentMs + waitedMs * (1 - marginPart);
     return { name, fence, lease, ttlMs, waitedMs, sinceMs, headers: fenceHeaders };
+  }
+
+  private isLockFree(signal: Call['signal']): Promise<boolean> {
+    const call = { method: 'GET', path: lockPath(this.name), lane: 'locks', isUnreported: true, signal } as const;
+    return this.requester.timed(call).then(
+      () => false,
+      (error: unknown) => hasCode(error, 'NOT_LOCKED'),
+    );
   }
 }
 

@@ -36,6 +36,10 @@ export interface Call extends Omit<CallOptions, 'signal'> {
   readonly lane?: Lane;
   /** The node may wait this much longer before it responds, in milliseconds. */
   readonly waitMs?: number;
+  /** For a wait behind a load balancer, whose silence proves nothing: finds out whether it should have ended. Must not reject. */
+  readonly isResponseDue?: (() => Promise<boolean>) | undefined;
+  /** No attempt is abandoned before its time limit. */
+  readonly isPatient?: boolean;
   /** Shortens the client's `attemptMs`. */
   readonly attemptMs?: number | undefined;
   /** The call is sent when this has settled, or after half of its timeout. */
@@ -100,6 +104,10 @@ export const clusterIdHeader = 'raftdb-cluster-id';
 
 export function isWrite({ method, isRead }: Call): boolean {
   return method !== 'GET' && isRead !== true;
+}
+
+export function isRepeatable(call: Call): boolean {
+  return call.isRepeatable ?? call.idempotencyKey !== undefined;
 }
 
 /** The first part of a path, such as `key`. */

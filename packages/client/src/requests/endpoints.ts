@@ -46,10 +46,10 @@ export class Endpoints {
     return this.at(this.urls.indexOf(endpoint) + 1);
   }
 
-  /** Goes on to the next one, unless another request has done that already. */
-  leave(failed: URL): void {
+  /** Goes on to `next`, unless another request has done that already. */
+  leave(failed: URL, next: URL = this.after(failed)): void {
     if (this.current === failed) {
-      this.place = (this.place + 1) % this.urls.length;
+      this.place = this.urls.indexOf(next);
     }
   }
 

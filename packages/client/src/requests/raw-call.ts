@@ -24,9 +24,11 @@ export function rawCall(
   { idempotencyKey, signal, timeoutMs }: RetryOptions,
 ): Call {
   const route = routeOf(path);
+  const lane = laneOf(method, path);
   // A session is only a cookie. A page of another origin may ask for one, but its preflight allows no expiry.
   const traits = {
-    lane: laneOf(method, path),
+    lane,
+    isPatient: lane === 'streams',
     hasOwnScope: clusterRoutes.includes(route),
     isRead: route === 'session',
   };

@@ -11,6 +11,7 @@ import type { Call } from './call.js';
 import { Deadline } from './deadline.js';
 import type { Endpoints } from './endpoints.js';
 import { LogClock } from './expiry.js';
+import { Failover } from './failover/failover.js';
 import { WriteOrder } from './ordering/write-order.js';
 import { abortOutcomeOf, outcomeOf, unlessUncertain } from './outcome.js';
 import { laneSizes, Pool } from './pool.js';
@@ -27,6 +28,8 @@ export interface RequesterOptions extends SenderOptions {
   readonly timeoutMs: number;
   readonly hasOwnTimeout: boolean;
   readonly attemptMs: number;
+  /** Whether a silent node may be left before `attemptMs`. */
+  readonly failsOverEarly: boolean;
   readonly waitWhenLimited: boolean;
   readonly batching: boolean;
   readonly ordering: boolean;
@@ -43,7 +46,7 @@ export interface Timed<Body> {
 }
 
 /** For the calls of one renewal. */
-export type RenewalLimits = Pick<Call, 'signal' | 'timeoutMs' | 'waitMs' | 'lane'>;
+export type RenewalLimits = Pick<Call, 'signal' | 'timeoutMs' | 'waitMs' | 'lane' | 'isPatient'>;
 
 /** A request of a renewal is abandoned once so many later renewals have become overdue too. */
 const overdueRenewalsMax = 3;
@@ -60,6 +63,7 @@ export class Requester {
   private readonly scope: Scope;
   private readonly pools = new Map<Lane, Pool>();
   private readonly clock = new LogClock();
+  private readonly failover: Failover | null;
   private readonly sender: Sender;
   private readonly order: WriteOrder;
   private readonly keyPrefix: string;
@@ -74,7 +78,8 @@ export class Requester {
     private readonly options: RequesterOptions,
   ) {
     this.scope = lifecycle.requests;
-    this.sender = new Sender(this.scope, options, this.clock);
+    this.failover = options.failsOverEarly ? new Failover(this.scope, options) : null;
+    this.sender = new Sender(this.scope, options, this.clock, this.failover);
     const channel: Channel = {
       scope: this.scope,
       format: options.json,
@@ -145,10 +150,10 @@ export class Requester {
     try {
       const { attempt, response } = await this.perform({ ...call, signal: scope.signal, lane: 'streams' }, null);
       const { endpoint } = attempt;
-      const onSilence = (): void => {
+      const leaveNode = (): void => {
         this.options.endpoints.leave(endpoint);
       };
-      return new ResponseStream(scope, response, { endpoint, silenceMs, onSilence });
+      return new ResponseStream(scope, response, { endpoint, silenceMs, leaveNode });
     } catch (error) {
       scope.end();
       throw error;
@@ -156,8 +161,8 @@ export class Requester {
   }
 
   /**
-   * Runs a renewal when a connection is free, and waits for it for `patienceMs` or the client's `attemptMs`. A renewal that takes longer goes
-   * on outside its lane, while further calls go to the next node.
+   * Runs a renewal when a connection is free, and waits for it for `patienceMs` or the client's `attemptMs`. A renewal that takes longer,
+   * or whose node seems to have failed, goes on outside its lane, while further calls go to another node.
    *
    * @param untilMs - When the lease ends. The most urgent renewal goes first.
    */
@@ -169,17 +174,26 @@ export class Requester {
       signal,
     }: { readonly patienceMs: number; readonly untilMs: number; readonly signal: AbortSignal },
   ): Promise<void> {
-    const { endpoints, attemptMs } = this.options;
-    const timeoutMs = Math.min(patienceMs, attemptMs);
-    const send = async (): Promise<void> => {
-      const { current } = endpoints;
-      const renewal = renew({ signal, timeoutMs, waitMs: timeoutMs * overdueRenewalsMax, lane: 'streams' });
-      if (await this.scope.settlesWithin(renewal, timeoutMs)) {
-        return renewal;
-      }
-      endpoints.leave(current);
-    };
+    const timeoutMs = Math.min(patienceMs, this.options.attemptMs);
+    const waitMs = timeoutMs * overdueRenewalsMax;
+    const send = (): Promise<void> =>
+      this.awaitRenewal(renew({ signal, timeoutMs, waitMs, lane: 'streams', isPatient: true }), timeoutMs);
     await this.poolOf({ lane: 'renewals' }).run(send, { leaveQueueByMs: untilMs }, signal);
+  }
+
+  private async awaitRenewal(renewal: Promise<void>, timeoutMs: number): Promise<void> {
+    const { endpoints } = this.options;
+    const endpoint = endpoints.current;
+    let untrack: ((isServed: boolean) => void) | undefined;
+    const stall = new Promise<boolean>((onStalled) => {
+      untrack = this.failover?.track({ endpoint, kind: 'write', abandonments: 0, onStalled });
+    });
+    const outcome = Promise.race([renewal.then(() => untrack?.(true)), stall]);
+    if (await this.scope.settlesWithin(outcome, timeoutMs).finally(() => untrack?.(false))) {
+      await outcome;
+    } else {
+      endpoints.leave(endpoint);
+    }
   }
 
   private perform(call: Call, parser: Parser): Promise<Success> {

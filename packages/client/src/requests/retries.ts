@@ -2,7 +2,7 @@ import { unknownExpiry } from '../../../../src/api/expiry.js';
 import type { ErrorCode, RaftdbError } from '../errors.js';
 import type { Runtime } from '../runtime.js';
 import { retryPauseMs } from './back-off.js';
-import { isWrite } from './call.js';
+import { isRepeatable, isWrite } from './call.js';
 import type { Call } from './call.js';
 import type { Deadline } from './deadline.js';
 import type { Endpoints } from './endpoints.js';
@@ -42,6 +42,7 @@ export class Retries {
   private isForwarded = false;
   private longUploads = 0;
   private tokenChanges = 0;
+  private abandonments = 0;
   /** Null for a read. */
   private readonly expiry: Expiry | null;
   /** Whether the previous attempt has only asked for the log time. Two in a row would be a loop without a pause. */
@@ -69,6 +70,7 @@ export class Retries {
       parser,
       deadline,
       number: this.verdicts.length + 1,
+      abandonments: this.abandonments,
       sentMs,
       expiry,
       preparatoryCodes: omitsBody ? timeCodes.upload : mayPrepare ? timeCodes.request : timeCodes.none,
@@ -103,6 +105,13 @@ export class Retries {
     }
     if (this.isFinal(failed)) {
       return null;
+    }
+    if (failed.isAbandoned === true) {
+      // The client is at a healthy node already.
+      this.abandonments += 1;
+      this.detour = null;
+      deadline.noteAttempt(runtime.nowMs() - attempt.sentMs);
+      return 0;
     }
     if (this.yieldsTo(error)) {
       // A proxy that refuses one route still serves the others.
@@ -169,12 +178,12 @@ export class Retries {
   }
 
   private mayRetry({ number }: Attempt, { error, happened }: Failed, pauseMs: number): boolean {
-    const { waitMs = 0, idempotencyKey, isRepeatable = idempotencyKey !== undefined } = this.call;
+    const { waitMs = 0 } = this.call;
     const { endpoints } = this.context;
     // A lock waiter backs off by itself, because the pause shortens the wait of its next attempt.
     const isLeftToCaller = waitMs > 0 && pauseMs > 0 && limitOf(error) !== null;
     const isWrongAddress = isWrongSite(error) && !endpoints.isConfirmed && number >= endpoints.count;
-    return !isLeftToCaller && !isWrongAddress && (happened === 'no' || isRepeatable);
+    return !isLeftToCaller && !isWrongAddress && (happened === 'no' || isRepeatable(this.call));
   }
 
   /** The leader's address may be unreachable for this program. */

@@ -9,6 +9,8 @@ import { isWrite, routeOf } from './call.js';
 import type { AttemptReport, Call } from './call.js';
 import type { Deadline } from './deadline.js';
 import type { LogClock } from './expiry.js';
+import type { Failover } from './failover/failover.js';
+import { mayAbandon, TrackedAttempt } from './failover/tracked-attempt.js';
 import { TokenSource } from './token-source.js';
 import type { TokenProvider } from './token-source.js';
 import { Upload } from './upload.js';
@@ -35,6 +37,8 @@ export interface Attempt {
   readonly endpoint: URL;
   /** From 1. */
   readonly number: number;
+  /** How many earlier attempts of the call were abandoned. */
+  readonly abandonments: number;
   /** By `Runtime.nowMs()`. */
   readonly sentMs: number;
   /** The value of `Raftdb-Expiry`; undefined for a read. */
@@ -56,6 +60,15 @@ export interface Failed extends Verdict {
   readonly aliveMs: number;
   /** The node has refused a token that is no longer the current one. */
   readonly isTokenReplaced?: boolean;
+  /** It was ended early, in favor of a node that responds. */
+  readonly isAbandoned?: boolean;
+}
+
+/** What an attempt had when it ended. */
+interface Exchange {
+  readonly response?: HttpAnswer | undefined;
+  readonly upload?: Upload | null;
+  readonly tracked?: TrackedAttempt | null;
 }
 
 /** Sends single attempts. */
@@ -66,6 +79,7 @@ export class Sender {
     private readonly scope: Scope,
     private readonly options: SenderOptions,
     private readonly clock: LogClock,
+    private readonly failover: Failover | null,
   ) {
     this.tokens = options.tokenProvider && new TokenSource(scope, options.tokenProvider);
   }
@@ -87,7 +101,7 @@ export class Sender {
         throw new NotSentError(new Error('the call ended while it waited for its token'));
       }
     } catch (thrown) {
-      return this.fail(attempt, { kind: 'network', thrown, isAborted: false }, { response: undefined, upload: null });
+      return this.fail(attempt, { kind: 'network', thrown, isAborted: false });
     }
     const headers = { ...call.headers, authorization: `Bearer ${token}` };
     const result = await this.transmit({ ...attempt, call: { ...call, headers }, sentMs: runtime.nowMs() });
@@ -97,11 +111,13 @@ export class Sender {
 
   private async transmit(attempt: Attempt): Promise<Success | Failed> {
     const { call, parser } = attempt;
+    const tracked = this.track(attempt);
     const upload = typeof call.body === 'function' ? this.startUpload(attempt, call.body) : null;
     let response: HttpAnswer | undefined;
     let result: Success | Failure;
     try {
-      response = await this.options.transport.send(this.requestOf(attempt, upload));
+      response = await this.options.transport.send(this.requestOf(attempt, upload, tracked?.signal));
+      tracked?.settle(response.status < 500);
       if (attempt.expiry !== undefined) {
         this.clock.noteHeader(response.header(logTimeHeader), attempt.sentMs);
       }
@@ -112,7 +128,22 @@ export class Sender {
     } finally {
       upload?.end();
     }
-    return 'kind' in result ? this.fail(attempt, result, { response, upload }) : this.succeed(result);
+    return this.conclude(attempt, result, { response, upload, tracked });
+  }
+
+  private track(attempt: Attempt): TrackedAttempt | null {
+    const { failover, scope } = this;
+    return failover !== null && mayAbandon(attempt.call) ? new TrackedAttempt(attempt, failover, scope.runtime) : null;
+  }
+
+  private conclude(attempt: Attempt, result: Success | Failure, exchange: Exchange): Success | Failed {
+    const { tracked } = exchange;
+    tracked?.settle(false);
+    // A stream still has to end with its call.
+    if ('kind' in result || attempt.parser !== null) {
+      tracked?.detach();
+    }
+    return 'kind' in result ? this.fail(attempt, result, exchange) : this.succeed(result);
   }
 
   private succeed(success: Success): Success {
@@ -120,11 +151,7 @@ export class Sender {
     return success;
   }
 
-  private fail(
-    attempt: Attempt,
-    failure: Failure,
-    { response, upload }: { readonly response: HttpAnswer | undefined; readonly upload: Upload | null },
-  ): Failed {
+  private fail(attempt: Attempt, failure: Failure, { response, upload, tracked }: Exchange = {}): Failed {
     const { call, endpoint, sentMs } = attempt;
     const effectiveFromMs = upload?.completedMs ?? sentMs;
     const canTakeEffect = isWrite(call) && effectiveFromMs !== Infinity;
@@ -133,7 +160,7 @@ export class Sender {
     if (!attempt.preparatoryCodes.includes(verdict.error.code)) {
       this.report(attempt, response?.status ?? null, verdict.error.code);
     }
-    return { ...verdict, effectiveFromMs, aliveMs: upload?.aliveMs ?? 0 };
+    return { ...verdict, effectiveFromMs, aliveMs: upload?.aliveMs ?? 0, isAbandoned: tracked?.isAbandoned === true };
   }
 
   private startUpload({ call, deadline, endpoint }: Attempt, open: () => AsyncIterable<Uint8Array>): Upload {
@@ -151,8 +178,9 @@ export class Sender {
   private requestOf(
     { call, parser, deadline, endpoint, sentMs, expiry }: Attempt,
     upload: Upload | null,
+    signal: ScopedRequest['signal'] = call.signal ?? null,
   ): ScopedRequest {
-    const { method, path, body, signal = null } = call;
+    const { method, path, body } = call;
     const { patienceMs, wholeMs } = deadline.limitsAt(sentMs);
     const request = {
       method,

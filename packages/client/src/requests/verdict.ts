@@ -140,7 +140,11 @@ function unexpected(status: number | null, cause?: unknown): ErrorFacts {
   return { code: 'UNEXPECTED_ANSWER', status, cause };
 }
 
-function objectIn(text: string, parser: Pick<JsonFormat, 'parse'> = JSON): Readonly<Record<string, unknown>> | null {
+/** Null if the text is not a JSON object. */
+export function objectIn(
+  text: string,
+  parser: Pick<JsonFormat, 'parse'> = JSON,
+): Readonly<Record<string, unknown>> | null {
   try {
     const body: unknown = parser.parse(text);
     return typeof body === 'object' ? (body as Readonly<Record<string, unknown>> | null) : null;

@@ -1,3 +1,4 @@
+import { defaultAttemptMs } from '../requests/deadline.js';
 import type { Runtime } from '../runtime.js';
 import type { Transport } from '../transport/transport.js';
 import { InMemoryNode, transportTo } from './bundled-server.js';
@@ -7,6 +8,8 @@ import { SkippingRuntime } from './skipping-runtime.js';
 export interface TestServerOptions {
   readonly endpoints: string;
   readonly transport: Transport;
+  /** Explicit, so that a client sends no probes when a test advances its fake timers. @internal */
+  readonly attemptMs: number;
   /** @internal */
   readonly runtime: Runtime;
 }
@@ -33,7 +36,12 @@ export class TestServer {
 
   /** What a client needs to speak to this server. Each client takes options of its own. */
   options(): TestServerOptions {
-    return { endpoints: 'http://localhost', transport: transportTo(this.node), runtime: this.runtime };
+    return {
+      endpoints: 'http://localhost',
+      transport: transportTo(this.node),
+      attemptMs: defaultAttemptMs,
+      runtime: this.runtime,
+    };
   }
 
   /**

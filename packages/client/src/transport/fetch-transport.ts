@@ -63,7 +63,7 @@ function answerOf(response: Response, ending: Ending): HttpAnswer {
       }
       return text;
     },
-    lines: () => linesOf(texts()),
+    lines: (onData) => linesOf(texts(), onData),
     bytes: () => piecesOf(response.body ?? undefined, ending),
   };
 }

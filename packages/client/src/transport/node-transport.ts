@@ -34,7 +34,8 @@ export class NodeTransport implements ScopedTransport {
       const fail = (error: Error): void => {
         patience.stop();
         if (signal?.aborted !== true || error.name === 'TimeoutError') {
-          this.dropIdle(base);
+          // After a proxy has failed over, its other connections are dead too, and each would cost an attempt.
+          this.closeIdle(base);
         }
         reject(isConnected || error instanceof NotSentError ? error : new NotSentError(error));
       };
@@ -80,6 +81,12 @@ export class NodeTransport implements ScopedTransport {
     });
   }
 
+  closeIdle(base: URL): void {
+    for (const socket of idleSocketsOf(this.placeOf(base))) {
+      socket.destroy();
+    }
+  }
+
   close(): void {
     for (const abandon of this.pending) {
       // What Node reports for a connection that closes before the response.
@@ -123,13 +130,6 @@ export class NodeTransport implements ScopedTransport {
       this.places.set(base, place);
     }
     return place;
-  }
-
-  /** After a proxy has failed over, its other connections are dead too, and each would cost an attempt. */
-  private dropIdle(base: URL): void {
-    for (const socket of idleSocketsOf(this.placeOf(base))) {
-      socket.destroy();
-    }
   }
 
   /** A new connection replaces one to a node that the client has left, so their total stays within the pool. */
@@ -220,9 +220,9 @@ class NodeAnswer implements HttpAnswer {
     return this.response as AsyncIterable<Uint8Array>;
   }
 
-  lines(): AsyncIterable<string> {
+  lines(onData?: () => void): AsyncIterable<string> {
     this.response.setEncoding('utf8');
-    return linesOf(this.response as AsyncIterable<string>);
+    return linesOf(this.response as AsyncIterable<string>, onData);
   }
 }
 

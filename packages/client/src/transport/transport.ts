@@ -27,14 +27,16 @@ export interface HttpAnswer {
   header(name: string): string | null;
   /** The whole body. */
   text(): Promise<string>;
-  /** The body as it arrives. To leave the loop ends the request. */
-  lines(): AsyncIterable<string>;
+  /** The body as it arrives. To leave the loop ends the request. @param onData - Called for each piece that is read, also within a line. */
+  lines(onData?: () => void): AsyncIterable<string>;
   bytes(): AsyncIterable<Uint8Array>;
 }
 
 /** How the client speaks HTTP. A program may bring its own, for instance to count requests. */
 export interface Transport {
   send(request: HttpRequest): Promise<HttpAnswer>;
+  /** Closes the unused connections to an endpoint, so that the next request opens a new one. */
+  closeIdle?(base: URL): void;
   /** Ends all requests and closes the connections. */
   close(): void;
 }
@@ -45,15 +47,15 @@ export interface ScopedRequest extends Omit<HttpRequest, 'signal'> {
 }
 
 /** A transport that needs no `AbortSignal`, as the built-in ones. */
-export interface ScopedTransport {
+export interface ScopedTransport extends Omit<Transport, 'send'> {
   readonly send: (request: ScopedRequest) => Promise<HttpAnswer>;
-  close(): void;
 }
 
 /** Adapts a transport of the program. */
 export function withAbortSignals(transport: Transport): ScopedTransport {
   return {
     send: (request) => transport.send({ ...request, signal: request.signal && abortSignalOf(request.signal) }),
+    closeIdle: (base) => transport.closeIdle?.(base),
     close: () => {
       transport.close();
     },
@@ -135,9 +137,10 @@ export class Patience {
 }
 
 /** Splits a text that arrives in pieces at its line ends. */
-export async function* linesOf(pieces: AsyncIterable<string>): AsyncGenerator<string, void> {
+export async function* linesOf(pieces: AsyncIterable<string>, onData?: () => void): AsyncGenerator<string, void> {
   let rest: string[] = [];
   for await (const piece of pieces) {
+    onData?.();
     const parts = piece.split('\n');
     const last = parts.pop() ?? '';
     for (const part of parts) {

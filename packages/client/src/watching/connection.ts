@@ -1,4 +1,5 @@
 import type { WatchLine } from '../../../../src/api/answers.js';
+import { heartbeatParameter } from '../../../../src/api/failover.js';
 import type { BackgroundLoop } from '../lifetime/background-loop.js';
 import type { Scope } from '../lifetime/scope.js';
 import { clusterIdHeader } from '../requests/call.js';
@@ -8,8 +9,10 @@ import type { ResponseStream } from '../requests/response-stream.js';
 import { isInterruption, isWrongSite } from '../requests/verdict.js';
 import { parseWithBytes } from '../values/wire-form.js';
 
-/** A node sends something every 15 seconds. One that is silent for longer is gone, or the way to it. */
+/** For nodes before 0.6.0, which have no heartbeats and send something only every 15 seconds. */
 const silenceMsMax = 40_000;
+
+const headers = { accept: `application/x-ndjson; ${heartbeatParameter}` };
 
 /** What a watch needs of its client. */
 export interface WatchClient {
@@ -34,7 +37,7 @@ export class WatchConnection<Value> {
   ) {}
 
   static async open<Value>({ requester, scope }: WatchContext, path: string): Promise<WatchConnection<Value>> {
-    const call = { method: 'GET', path, headers: { accept: 'application/x-ndjson' }, signal: scope.signal } as const;
+    const call = { method: 'GET', path, headers, signal: scope.signal } as const;
     return new WatchConnection(requester, await requester.open(call, silenceMsMax));
   }
 
@@ -59,6 +62,7 @@ export class WatchConnection<Value> {
       const line = text === '' ? null : this.parse(text);
       if (line?.event === 'end') {
         this.isClosedByNode = true;
+        this.stream.leaveNode();
         cause = `the node closed the watch (${line.reason})`;
       } else if (line !== null) {
         yield line;

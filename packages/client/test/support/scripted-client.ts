@@ -14,7 +14,7 @@ export interface Sent {
   readonly atMs: number;
 }
 
-/** A client whose requests `respond` answers, with the number of each from 1. */
+/** A client whose requests `respond` answers, with the number of each from 1. Its probes find a healthy cluster. */
 export function scriptedClient(
   respond: (request: Sent, number: number) => Response | Promise<Response>,
   options: Partial<ClientOptions> = {},
@@ -23,7 +23,7 @@ export function scriptedClient(
   const transport = new FetchTransport(async (url, init) => {
     const { pathname, search } = new URL(url);
     const request = { ...init, path: pathname + search, atMs: performance.now() } as Sent;
-    return respond(request, sent.push(request));
+    return pathname === '/probe' ? Response.json({ degraded: false }) : respond(request, sent.push(request));
   });
   return {
     client: new RaftdbClient({ endpoints: '127.0.0.1', transport, runtime: scriptedRuntime(), ...options }),

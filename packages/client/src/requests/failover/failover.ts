@@ -1,0 +1,130 @@
+import type { Scope } from '../../lifetime/scope.js';
+import type { Cancel } from '../../runtime.js';
+import { NodeSearch } from './node-search.js';
+import type { SearchOptions } from './node-search.js';
+
+/** A response is overdue after this long, or after `usualTimesMax` times the usual response time if that is longer. */
+const overdueMsMin = 500;
+const usualTimesMax = 3;
+
+/** The weight of the latest response time in the usual one. */
+const sampleWeight = 1 / 4;
+
+/** All lock waits of a client are checked together at this interval, so that they share a probe. */
+const waitCheckMs = 5000;
+
+/** A request that awaits its response. */
+export interface Pending {
+  readonly endpoint: URL;
+  readonly kind: 'read' | 'write' | 'wait';
+  /** How often its call was abandoned before. Each time doubles its allowance, so a call that is merely slow finishes in the end. */
+  readonly abandonments: number;
+  /** Its node may have failed, and a healthy one was found. @param hasMoved - The client has left its endpoint. */
+  readonly onStalled: (hasMoved: boolean) => void;
+}
+
+interface Tracked {
+  readonly pending: Pending;
+  allowedMs: number;
+  cancelTimer?: Cancel;
+}
+
+/** The overdue requests at one endpoint. Its scope ends with the last of them. */
+interface Suspicion {
+  readonly scope: Scope;
+  readonly overdue: Set<Tracked>;
+}
+
+/** Notices overdue responses, and moves the client away from a node that has failed without closing its connections (ADR 37). */
+export class Failover {
+  private readonly search: NodeSearch;
+  private readonly tracked = new Set<Tracked>();
+  private readonly suspicions = new Map<URL, Suspicion>();
+  private readonly usualMs = { read: 0, write: 0 };
+  private readonly createdMs: number;
+
+  constructor(
+    private readonly scope: Scope,
+    private readonly options: SearchOptions,
+  ) {
+    this.search = new NodeSearch(options);
+    this.createdMs = scope.runtime.nowMs();
+  }
+
+  /** @returns What to call when the request has its response, or has failed. */
+  track(pending: Pending): (isServed: boolean) => void {
+    const { kind, abandonments } = pending;
+    const { runtime } = this.scope;
+    const sentMs = runtime.nowMs();
+    const allowedMs = this.overdueMs(kind) * 2 ** abandonments;
+    const tracked = { pending, allowedMs };
+    this.tracked.add(tracked);
+    this.schedule(tracked);
+    return (isServed) => {
+      this.forget(tracked);
+      if (isServed && kind !== 'wait') {
+        // Capped, so that the requests which have waited for one election do not pass for a slow cluster.
+        const sampleMs = Math.min(runtime.nowMs() - sentMs, allowedMs);
+        this.usualMs[kind] += (sampleMs - this.usualMs[kind]) * sampleWeight;
+      }
+    };
+  }
+
+  private overdueMs(kind: Pending['kind']): number {
+    return Math.max(overdueMsMin, usualTimesMax * this.usualMs[kind === 'read' ? 'read' : 'write']);
+  }
+
+  private schedule(tracked: Tracked): void {
+    const { runtime } = this.scope;
+    const isWait = tracked.pending.kind === 'wait';
+    const ms = isWait ? waitCheckMs - ((runtime.nowMs() - this.createdMs) % waitCheckMs) : tracked.allowedMs;
+    tracked.cancelTimer = runtime.setTimer(this.suspect.bind(this, tracked), ms);
+  }
+
+  private forget(tracked: Tracked): void {
+    tracked.cancelTimer?.();
+    this.tracked.delete(tracked);
+    const suspicion = this.suspicions.get(tracked.pending.endpoint);
+    if (suspicion?.overdue.delete(tracked) === true && suspicion.overdue.size === 0) {
+      suspicion.scope.end();
+    }
+  }
+
+  private suspect(tracked: Tracked): void {
+    const suspicion = this.suspicions.get(tracked.pending.endpoint);
+    if (suspicion === undefined) {
+      void this.investigate(tracked);
+    } else {
+      suspicion.overdue.add(tracked);
+    }
+  }
+
+  private async investigate(first: Tracked): Promise<void> {
+    const scope = this.scope.child();
+    const { endpoint: suspect, kind } = first.pending;
+    const overdue = new Set([first]);
+    this.suspicions.set(suspect, { scope, overdue });
+    scope.own(() => this.suspicions.delete(suspect));
+    // A process that was busy runs its timers before it reads its sockets, where the response may be waiting.
+    await new Promise<void>((resolve) => {
+      scope.runtime.afterTurn(resolve);
+    });
+    const found = await this.search.run({ scope, suspect, headStartMs: this.overdueMs(kind) / 2 });
+    if (scope.isEnded) {
+      return;
+    }
+    scope.end();
+    for (const tracked of overdue) {
+      this.schedule(tracked);
+      tracked.allowedMs *= 2;
+    }
+    if (found !== null) {
+      const hasMoved = found !== suspect;
+      this.options.endpoints.leave(suspect, found);
+      const stalled = hasMoved ? [...this.tracked].filter(({ pending }) => pending.endpoint === suspect) : overdue;
+      for (const { pending } of stalled) {
+        pending.onStalled(hasMoved);
+      }
+    }
+  }
+}

@@ -1,0 +1,59 @@
+import { Scope } from '../../lifetime/scope.js';
+import { onAbort } from '../../lifetime/signals.js';
+import type { Cancel, Runtime } from '../../runtime.js';
+import { isRepeatable, isWrite } from '../call.js';
+import type { Call } from '../call.js';
+import type { Deadline } from '../deadline.js';
+import type { Failover, Pending } from './failover.js';
+
+interface Attempt extends Pick<Pending, 'endpoint' | 'abandonments'> {
+  readonly call: Call;
+  readonly deadline: Deadline;
+}
+
+/** Whether a call can be repeated at no great cost, and its silence says something about its node. */
+export function mayAbandon(call: Call): boolean {
+  const isSafe = !isWrite(call) || (isRepeatable(call) && call.hasOwnScope !== true);
+  return isSafe && typeof call.body !== 'function' && call.isPatient !== true;
+}
+
+/** An attempt that is abandoned if its node fails before the response begins. */
+export class TrackedAttempt {
+  /** Ends the request, also when the call is aborted. */
+  readonly signal: Scope;
+  /** Call it when the response is complete. */
+  readonly detach: Cancel;
+  isAbandoned = false;
+  private untrack: ((isServed: boolean) => void) | null;
+
+  constructor(
+    private readonly attempt: Attempt,
+    failover: Failover,
+    runtime: Runtime,
+  ) {
+    const { call, endpoint, abandonments } = attempt;
+    this.signal = new Scope(runtime);
+    this.detach = onAbort(call.signal, () => {
+      this.signal.end(call.signal?.reason);
+    });
+    const kind = call.isResponseDue === undefined ? (isWrite(call) ? 'write' : 'read') : 'wait';
+    const onStalled = (hasMoved: boolean): void => void this.abandon(hasMoved);
+    this.untrack = failover.track({ endpoint, kind, abandonments, onStalled });
+  }
+
+  /** The response has begun, or the attempt has failed. Only the first call has an effect. */
+  settle(isServed: boolean): void {
+    this.untrack?.(isServed);
+    this.untrack = null;
+  }
+
+  private async abandon(hasMoved: boolean): Promise<void> {
+    const { call, deadline } = this.attempt;
+    // The time that a wait has used is not charged to its deadline yet.
+    const isWorthIt = call.isResponseDue === undefined ? deadline.allows(0) : hasMoved || (await call.isResponseDue());
+    if (isWorthIt && this.untrack !== null) {
+      this.isAbandoned = true;
+      this.signal.end(new Error('it stayed silent while another connection responded'));
+    }
+  }
+}
