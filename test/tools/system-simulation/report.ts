@@ -1,8 +1,10 @@
 import { createHash } from 'node:crypto';
+import type { Bound } from './checks/progress-check.js';
 import type { VirtualClock } from './kernel/virtual-clock.js';
 import { replayCommand } from './run.js';
 import type { Run } from './run.js';
 import type { Situation } from './situations.js';
+import type { Figures } from './slow-cluster.js';
 
 /** The checks of README.md. */
 export type Check =
@@ -13,6 +15,7 @@ export type Check =
   | 'membership'
   | 'permissions'
   | 'convergence'
+  | 'progress'
   | 'exclusion'
   | 'removal'
   | 'delivery'
@@ -54,6 +57,10 @@ export interface RunResult {
   readonly virtualMs: number;
   readonly requests: number;
   readonly coverage: Readonly<Partial<Record<Situation, number>>>;
+  /** The longest waits that the check `progress` has seen. */
+  readonly longestMs?: Readonly<Partial<Record<Bound, number>>>;
+  /** Only of a run with `slowness`. */
+  readonly figures?: Figures | undefined;
   /** The first one of each check. */
   readonly violations: readonly Violation[];
   /** All lines if they were asked for. Otherwise the headlines and the last lines before the first violation, if there is one. */
@@ -65,6 +72,8 @@ const lastLineCount = 30;
 /** Collects the trace, the coverage and the violations of one run. */
 export class Report {
   requests = 0;
+  figures: Figures | undefined;
+  readonly longestMs: Partial<Record<Bound, number>> = {};
   private readonly coverage: Partial<Record<Situation, number>> = {};
   private readonly violations: Violation[] = [];
   private readonly lines: string[] = [];
@@ -106,7 +115,7 @@ export class Report {
   }
 
   result(run: Run, keepsTrace: boolean): RunResult {
-    const { requests, coverage, violations, lines, excerpt = [] } = this;
+    const { requests, coverage, longestMs, figures, violations, lines, excerpt = [] } = this;
     const digest = createHash('sha256').update(lines.join('\n')).digest('hex').slice(0, 16);
     return {
       run,
@@ -114,6 +123,8 @@ export class Report {
       virtualMs: this.clock.nowMs,
       requests,
       coverage,
+      longestMs,
+      figures,
       violations,
       trace: keepsTrace ? lines : excerpt,
     };

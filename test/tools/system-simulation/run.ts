@@ -1,7 +1,8 @@
 import type { FaultKind } from './faults/kinds.js';
+import type { Slowness } from './slow-cluster.js';
 
 /** What the programs of a run do: see `program/tasks.ts`. */
-export const workloads = ['mixed', 'single', 'bursts', 'services', 'transfers'] as const;
+export const workloads = ['mixed', 'single', 'bursts', 'services', 'transfers', 'failover'] as const;
 
 export type Workload = (typeof workloads)[number];
 
@@ -18,6 +19,8 @@ export interface Run {
   readonly faults?: readonly FaultKind[] | undefined;
   /** `short`: all faults end within two minutes. `long`: many last an hour. Default: the seed decides. */
   readonly length?: (typeof lengths)[number] | undefined;
+  /** Measures a slow cluster instead of injecting faults. */
+  readonly slowness?: Slowness;
 }
 
 export function workloadOf({ seed, workload }: Run): Workload {

@@ -1,4 +1,6 @@
 import { parseArgs } from 'node:util';
+import { boundsMs } from './checks/progress-check.js';
+import type { Bound } from './checks/progress-check.js';
 import { defectNamed, defects } from './defects/defects.js';
 import { faultKinds } from './faults/kinds.js';
 import { describeFailure } from './report.js';
@@ -81,6 +83,7 @@ async function search(): Promise<boolean> {
     );
     say(`never met: ${missingSituations(results).join(', ') || 'nothing'}`);
   }
+  say(describeWaits(results));
   say(describeTotals(results));
   say(failed.length === 0 ? 'every check held' : `failed: ${failed.join(' ')}`);
   return failed.length === 0;
@@ -130,6 +133,14 @@ function* runs(): Generator<Run, void> {
   for (let seed = first; seconds === null ? seed < until : process.uptime() < seconds; seed += 1) {
     yield { ...shared, seed };
   }
+}
+
+function describeWaits(results: readonly RunResult[]): string {
+  const longestOf = (bound: Bound): number => Math.max(0, ...results.map(({ longestMs }) => longestMs?.[bound] ?? 0));
+  const waits = (Object.keys(boundsMs) as Bound[]).map(
+    (bound) => `${bound} ${longestOf(bound)} of ${boundsMs[bound]} ms`,
+  );
+  return `longest waits in the workload failover: ${waits.join(', ')}`;
 }
 
 function describeTotals(results: readonly RunResult[]): string {

@@ -13,6 +13,7 @@ import { Report } from './report.js';
 import type { RunResult } from './report.js';
 import type { Run } from './run.js';
 import { playScenario } from './scenario.js';
+import { playSlowCluster } from './slow-cluster.js';
 import { World } from './world.js';
 
 const signalReadIntervalMs = 100;
@@ -51,7 +52,11 @@ export class Simulator {
     const schedule = new Schedule(world, dice.fork(), run.faults);
     this.world = world;
     await world.clock
-      .run(() => Promise.race([playScenario(world, schedule), monitor(world, defect)]))
+      .run(() =>
+        run.slowness === undefined
+          ? Promise.race([playScenario(world, schedule), monitor(world, defect)])
+          : playSlowCluster(world, run.slowness),
+      )
       .catch(report.crash.bind(report));
     this.disableAsyncStorages();
     this.world = undefined;
@@ -82,10 +87,11 @@ export class Simulator {
 }
 
 /** Looks for overdue calls and reads the holders' signals. Resolves after the first violation, or with a defect after that of its check. */
-async function monitor({ clock, locks, calls, report }: World, defect: Defect | undefined): Promise<void> {
+async function monitor({ clock, locks, calls, progress, report }: World, defect: Defect | undefined): Promise<void> {
   while (!report.hasViolated(defect?.check)) {
     await clock.sleep(signalReadIntervalMs);
     calls.findOverdue();
+    progress.findOverdue();
     locks.readSignals();
   }
 }

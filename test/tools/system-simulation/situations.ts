@@ -70,6 +70,12 @@ const situations = [
   'fenceComparedAfterRecovery',
   'lockExpired',
   'readAtDeposedLeader',
+  'minorityWithLeader',
+  'minorityWithClients',
+  'callDuringFault',
+  'handoverDuringFault',
+  'expiryDuringFault',
+  'viewInterrupted',
 ] as const;
 
 export type Situation = (typeof situations)[number];

@@ -6,6 +6,7 @@ import { LockCheck } from './checks/lock-check.js';
 import { MembershipCheck } from './checks/membership-check.js';
 import { PeriodCheck } from './checks/period-check.js';
 import { PermissionCheck } from './checks/permission-check.js';
+import { ProgressCheck } from './checks/progress-check.js';
 import { ReadCheck } from './checks/read-check.js';
 import { LockAudit } from './checks/store/lock-audit.js';
 import { TransactionCheck } from './checks/store/transaction-check.js';
@@ -63,6 +64,7 @@ export class World {
   readonly writes = new WriteCheck(this);
   readonly reads = new ReadCheck(this);
   readonly calls = new CallCheck(this);
+  readonly progress = new ProgressCheck(this);
   readonly periods = new PeriodCheck(this);
   readonly updates = new UpdateCheck(this);
   readonly membership = new MembershipCheck(this);
@@ -171,6 +173,7 @@ export class World {
       this.locks.onChange(change);
       this.writes.onChange(change, revision);
       this.updates.onChange(change);
+      this.progress.onChange(change);
     }
   }
 

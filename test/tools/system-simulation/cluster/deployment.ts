@@ -18,9 +18,12 @@ export const programSubnet = '127.0.2.';
 /** All nodes have a published file within this time. */
 export const fileLagMsMax = 3000;
 
-const balancerHost = '127.0.3.1';
+export const balancerHost = '127.0.3.1';
 
 const peersName = 'peers.test';
+
+/** The members stay the same. A node whose disk hangs goes on applying until it lacks one full message, so messages are small. */
+const failoverOptions: StartOptions = { removeDeadAfterMs: 0, appendBytesMax: 4096 };
 
 /** The machines of the cluster, their settings, and the ways in which clients reach them. */
 export class Deployment {
@@ -42,13 +45,14 @@ export class Deployment {
   ) {
     this.machines = Array.from({ length: nodeCounts.max }, (_, ordinal) => new Machine(world, ordinal));
     this.style = dice.pick(['machines', 'chart'] as const);
-    this.keepsDeadNodes = dice.chance(0.5);
+    this.keepsDeadNodes = dice.chance(0.5) || world.workload === 'failover';
     this.options = {
       // With the short history, watches that were away for a while have to start again.
       historyBytesMax: dice.pick([2 ** 13, 2 ** 20]),
       clientRequestsPerSecond: world.workload === 'bursts' ? dice.pick([0, 0, 12]) : 0,
       removeDeadAfterMs: dice.pick([0, 0, 20_000]),
       ...dice.pick([{}, { snapshotEntries: 100, logKeepEntries: 0 }]),
+      ...(world.workload === 'failover' ? failoverOptions : {}),
     };
     this.resize(dice.pick([nodeCounts.min, nodeCounts.min, nodeCounts.max]));
     world.kernel.network.route = this.route.bind(this);
@@ -80,6 +84,9 @@ export class Deployment {
   /** The option `endpoints` of a new client: one node that stays a member, all nodes, or the load balancer. */
   drawEndpoints(): string[] {
     const all = this.wanted.map(({ host }) => host);
+    if (this.world.workload === 'failover') {
+      return this.dice.pick([all, [balancerHost]]);
+    }
     return this.dice.pick([[this.dice.pick(all.slice(0, nodeCounts.min))], all, all, [balancerHost]]);
   }
 

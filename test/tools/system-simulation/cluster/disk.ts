@@ -6,6 +6,8 @@ import type { Kernel } from '../kernel/kernel.js';
 export class Disk extends InMemoryDisk {
   /** Of one call. */
   latencyMsMax = 4;
+  /** Of every call. */
+  addedLatencyMs = 0;
   /** No call takes effect before this time. */
   hungUntilMs = 0;
   freeBytes = Infinity;
@@ -27,7 +29,9 @@ export class Disk extends InMemoryDisk {
 
   override async turn(): Promise<void> {
     const { clock, dice } = this.kernel;
-    await this.wait(Math.max(0, this.hungUntilMs - clock.nowMs) + dice.range(1, this.latencyMsMax));
+    await this.wait(
+      Math.max(0, this.hungUntilMs - clock.nowMs) + this.addedLatencyMs + dice.range(1, this.latencyMsMax),
+    );
     this.isFull = this.freeBytes === 0;
   }
 

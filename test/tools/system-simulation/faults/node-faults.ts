@@ -13,20 +13,28 @@ interface Fault {
   readonly dice: Dice;
   readonly machine: Machine;
   readonly ms: number;
+  /** A partition can cut off one of these together with the machine. */
+  readonly companions: readonly Machine[];
 }
 
 /** Injects a fault into the leader, a node to which a write is on its way, or any node. Resolves when it has ended. */
 export async function injectNodeFault(world: World, kind: NodeFaultKind, dice: Dice): Promise<void> {
-  const { clock, deployment, durations, membership, report } = world;
+  const { deployment, durations } = world;
   const aimed = dice.chance(0.35) ? await nextReceiver(world) : dice.pick([deployment.leader, undefined]);
   const machine = aimed ?? dice.pick(deployment.wanted);
-  const ms = durations.draw(dice);
+  await injectAt(kind, { world, dice, machine, ms: durations.draw(dice), companions: deployment.wanted });
+}
+
+/** Resolves when the fault has ended. */
+export async function injectAt(kind: NodeFaultKind, fault: Fault): Promise<void> {
+  const { world, machine, ms } = fault;
+  const { clock, deployment, membership, report } = world;
   report.headline(
     `fault: ${kind} at ${machine.id}${machine === deployment.leader ? ', the leader,' : ''} for ${ms} ms`,
   );
   report.count(kind);
   membership.disturbedUntilMs = Math.max(membership.disturbedUntilMs, clock.nowMs + ms);
-  await faults[kind]({ world, dice, machine, ms });
+  await faults[kind](fault);
 }
 
 const faults: Record<NodeFaultKind, (fault: Fault) => Promise<unknown>> = {
@@ -98,8 +106,9 @@ async function crashAfterWrite(fault: Fault): Promise<void> {
 }
 
 /** Freezes a node again and again, as a throttled CPU or long collections of garbage do. */
-async function stall({ world: { clock }, dice, machine, ms }: Fault): Promise<void> {
+async function stall({ world: { clock, report }, dice, machine, ms }: Fault): Promise<void> {
   const [stallMs, runMs] = [dice.scale(100, 3000), dice.scale(5, 1000)];
+  report.headline(`  stands still for ${stallMs} to ${2 * stallMs} ms, and runs for up to ${runMs} ms`);
   for (const untilMs = clock.nowMs + ms; clock.nowMs < untilMs;) {
     await machine.process?.freeze('stop', dice.range(stallMs, 2 * stallMs));
     await clock.sleep(dice.range(1, runMs));
@@ -116,9 +125,9 @@ async function stepClock({ world, dice, machine: { process }, ms }: Fault): Prom
 }
 
 /** From the machine, and sometimes a second one, to all others or to some of them. */
-function split({ world, dice, machine }: Fault): Direction[] {
-  const { machines, wanted } = world.deployment;
-  const side = new Set([machine, dice.pick([machine, dice.pick(wanted)])]);
+function split({ world, dice, machine, companions }: Fault): Direction[] {
+  const { machines } = world.deployment;
+  const side = new Set([machine, dice.pick([machine, dice.pick(companions)])]);
   const share = dice.pick([1, 1, 0.5]);
   const others = machines.filter((other) => !side.has(other) && dice.chance(share));
   return [...side].flatMap((from) => others.map((to): Direction => [from.host, to.host]));

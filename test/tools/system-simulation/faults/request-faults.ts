@@ -31,11 +31,12 @@ export interface Departure {
 
 /** Injects the fault of an exchange into its request or its response. */
 export function spoil(world: World, departure: Departure): void {
-  const { dice, lateRequests, phase } = world;
+  const { dice, lateRequests, phase, workload } = world;
   const { exchange, endpoint } = departure;
   const { fault } = exchange;
   const inbound = endpoint.peer.outbound;
-  endpoint.outbound.closeLagMs = phase === 'faults' && dice.chance(0.2) ? dice.scale(20, delayMsMax) : 0;
+  endpoint.outbound.closeLagMs =
+    phase === 'faults' && workload !== 'failover' && dice.chance(0.2) ? dice.scale(20, delayMsMax) : 0;
   inbound.onWrite = (response) => {
     inbound.onWrite = null;
     inbound.delay(exchange.lagMs);

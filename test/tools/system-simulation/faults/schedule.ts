@@ -2,6 +2,7 @@ import type { Dice } from '../kernel/dice.js';
 import type { World } from '../world.js';
 import { faultKinds, maintenanceKinds, nodeFaultKinds, programFaultKinds } from './kinds.js';
 import type { FaultKind } from './kinds.js';
+import { injectMinorityFaults } from './minority-faults.js';
 import { injectNodeFault } from './node-faults.js';
 import { ProgramFaults } from './program-faults.js';
 
@@ -23,7 +24,7 @@ export class Schedule {
   constructor(
     private readonly world: World,
     private readonly dice: Dice,
-    only: readonly FaultKind[] | undefined,
+    private readonly only: readonly FaultKind[] | undefined,
   ) {
     // Runs that leave out some kinds reach states which the others would cut short.
     const drawn = (dice.chance(0.15) ? programFaultKinds : faultKinds).filter(() => dice.chance(0.5));
@@ -32,7 +33,7 @@ export class Schedule {
 
   /** In some runs, faults hit the nodes while they bootstrap. Resolves when they have ended. */
   async disturbBootstrap(): Promise<void> {
-    if (this.dice.chance(0.25)) {
+    if (this.world.workload !== 'failover' && this.dice.chance(0.25)) {
       await this.repeat(nodeFaultKinds, { ms: bootstrapMs, pauseMsMax: 2000 }, injectNodeFault.bind(null, this.world));
       await Promise.all(this.episodes);
     }
@@ -42,6 +43,10 @@ export class Schedule {
   async run(): Promise<void> {
     const { world, dice } = this;
     const programFaults = new ProgramFaults(world, (episode) => this.episodes.push(episode));
+    if (world.workload === 'failover') {
+      await injectMinorityFaults(world, dice, this.only ?? nodeFaultKinds);
+      return;
+    }
     const pace = (...pausesMs: number[]): Pace => ({ ms: faultsMs, pauseMsMax: dice.pick(pausesMs) });
     world.clock.after(dice.range(0, faultsMs / 8), () => {
       world.administrator.saveBackup();

@@ -43,6 +43,7 @@ export class Endpoint {
     near.peer = new Endpoint(network, [host, process.host], to.port, process.latencyMsMax);
     near.peer.peer = near;
     near.process = process;
+    process.connectionCount += 1;
     network.endpoints.add(near);
     near.outbound.send('syn');
     return near;

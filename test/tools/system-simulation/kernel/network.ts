@@ -21,6 +21,8 @@ export class Network {
   readonly names = new Map<string, readonly string[]>();
   /** The machine that gets a new connection to `host`. Null: a firewall refuses it. */
   route: (from: SimulatedProcess, host: string) => string | null = (_from, host) => host;
+  /** Of each direction of every connection. */
+  addedLatencyMs = 0;
   private partitions: (readonly Direction[])[] = [];
 
   constructor(

@@ -82,8 +82,8 @@ export class Pipe {
   }
 
   private deliver(segment: Segment): void {
-    const { clock, dice } = this.network;
-    this.delay(dice.range(1, this.ends.latencyMsMax));
+    const { clock, dice, addedLatencyMs } = this.network;
+    this.delay(addedLatencyMs + dice.range(1, this.ends.latencyMsMax));
     if (segment === 'fin' || segment === 'reset') {
       this.arrivalMs += this.closeLagMs;
     }

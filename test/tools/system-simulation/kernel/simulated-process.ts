@@ -32,6 +32,8 @@ export class SimulatedProcess implements Runtime {
   skewMs: number;
   /** Of each direction of the connections that it opens. */
   latencyMsMax = 3;
+  /** How many it has tried to open. */
+  connectionCount = 0;
   private readonly clock: VirtualClock;
   private readonly dice: Dice;
   private readonly timers = new Set<Timer>();

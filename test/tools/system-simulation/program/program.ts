@@ -42,19 +42,17 @@ export class Program {
     readonly world: World,
     readonly name: string,
     readonly tokenName: string,
+    chosen = drawOptions(world),
   ) {
-    const { kernel, dice } = world;
+    const { kernel } = world;
     this.process = new SimulatedProcess(kernel, name, `${programSubnet}${world.programs.length + 1}`);
     this.process.latencyMsMax = latencyMsMax;
     this.transport = new ObservedTransport(world, this.process);
-    this.timeoutMs = dice.pick([4000, 15_000]);
-    this.attemptMs = dice.pick([1000, 6000]);
+    this.timeoutMs = chosen.timeoutMs ?? 15_000;
+    this.attemptMs = chosen.attemptMs ?? 6000;
     const options: ClientOptions & { runtime: SimulatedProcess } = {
-      endpoints: world.deployment.drawEndpoints(),
+      ...chosen,
       token: world.tokens.optionOf(tokenName),
-      timeoutMs: this.timeoutMs,
-      batching: world.workload === 'services' ? dice.chance(0.8) : world.workload !== 'single',
-      attemptMs: this.attemptMs,
       transport: this.transport,
       runtime: this.process,
     };
@@ -185,4 +183,18 @@ export class Program {
       report.violate('cleanup', `${situation}: ${this.name} has ${timers} timers and ${sockets.length} sockets`);
     }
   }
+}
+
+/** Only a client without `attemptMs` probes for another node. The bounds of progress are those of the default options. */
+function drawOptions({ deployment, dice, workload }: World): ClientOptions {
+  const endpoints = deployment.drawEndpoints();
+  if (workload === 'failover') {
+    return { endpoints };
+  }
+  return {
+    endpoints,
+    timeoutMs: dice.pick([4000, 15_000]),
+    attemptMs: dice.pick([1000, 6000, undefined, undefined]),
+    batching: workload === 'services' ? dice.chance(0.8) : workload !== 'single',
+  };
 }

@@ -3,6 +3,7 @@ import { startBursts } from './bursts.js';
 import { startCarelessHolder } from './careless-holder.js';
 import { startConfiguration } from './configuration.js';
 import { startCounters } from './counters.js';
+import { startFailover } from './failover.js';
 import { startJobs } from './jobs.js';
 import type { Program } from './program.js';
 import { startReading } from './reading.js';
@@ -18,4 +19,5 @@ export const tasksOf: Readonly<Record<Workload, readonly ((program: Program) => 
   bursts: [startWriting, startBursts],
   services: [startWriting, startRegistry, startConfiguration, startCounters, startSeries],
   transfers: [startWriting, startTransfers, startCarelessHolder],
+  failover: [startFailover],
 };

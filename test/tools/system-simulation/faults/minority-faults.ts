@@ -1,0 +1,58 @@
+import type { Machine } from '../cluster/machine.js';
+import type { Dice } from '../kernel/dice.js';
+import type { World } from '../world.js';
+import { nodeFaultKinds } from './kinds.js';
+import type { FaultKind } from './kinds.js';
+import { injectAt } from './node-faults.js';
+
+/** Faults begin for so long. */
+const faultsMs = 90_000;
+
+/** Well above every bound, so that the end of a fault does not hide a lack of progress. */
+const faultMsMax = 45_000;
+
+/** All nodes are healthy for at least this long between two faults: the bounds are those of one failure. */
+const pauseMs = 5000;
+
+const catchUpMsMax = 180_000;
+
+/** Injects faults into one minority after another. Resolves when the last one has recovered. */
+export async function injectMinorityFaults(world: World, dice: Dice, only: readonly FaultKind[]): Promise<void> {
+  const { clock, progress } = world;
+  const kinds = nodeFaultKinds.filter((kind) => kind !== 'crashAll' && only.includes(kind));
+  for (const untilMs = clock.nowMs + faultsMs; kinds.length > 0 && clock.nowMs < untilMs;) {
+    await clock.sleep(dice.range(pauseMs, 2 * pauseMs));
+    const ms = dice.chance(0.25) ? dice.scale(500, faultMsMax) : dice.range(faultMsMax / 2, faultMsMax);
+    const minority = drawMinority(world, dice.fork());
+    const kind = dice.pick(kinds);
+    progress.faultSinceMs = clock.nowMs;
+    await Promise.all(
+      minority.map((machine) => injectAt(kind, { world, dice: dice.fork(), machine, ms, companions: minority })),
+    );
+    progress.faultSinceMs = Infinity;
+    await awaitCatchUp(world);
+  }
+}
+
+/** The leader or a node to which a program is connected, and sometimes a second one of five. */
+function drawMinority({ deployment: { wanted, leader }, programs, report }: World, dice: Dice): Machine[] {
+  const hosts = programs.flatMap(({ transport }) => transport.endpoints.map(({ direction }) => direction[1]));
+  const host = dice.pick([leader?.host, dice.pick(hosts)]);
+  const first = wanted.find((machine) => machine.host === host) ?? dice.pick(wanted);
+  report.count(first === leader ? 'minorityWithLeader' : 'minorityWithClients');
+  return wanted.length >= 5 && dice.chance(0.5) ? [first, dice.pick(wanted.filter((each) => each !== first))] : [first];
+}
+
+/** A node is healthy again when it has stored and applied an entry from after its fault. */
+async function awaitCatchUp({ clock, deployment, epoch, report }: World): Promise<void> {
+  const index = epoch.commits.length + 1;
+  const isBehind = (machine: Machine): boolean =>
+    Math.min(machine.status()?.appliedIndex ?? 0, machine.disk.position.lastIndex) < index;
+  for (const untilMs = clock.nowMs + catchUpMsMax; deployment.wanted.some(isBehind);) {
+    if (clock.nowMs > untilMs) {
+      report.violate('convergence', 'a node does not catch up after its fault');
+      return;
+    }
+    await clock.sleep(100);
+  }
+}
