@@ -42,6 +42,8 @@ const slowMs = 60_000;
 /** Takes the place of the usual scenario: it injects no random faults, and reports {@link Figures}. */
 export async function playSlowCluster(world: World, slowness: Slowness): Promise<void> {
   const { clock, deployment, report } = world;
+  report.headline('the nodes use the default settings instead');
+  deployment.options = {};
   await world.maintenance.bootstrap();
   world.enter('calm');
   if (slowness.lostFollower !== undefined) {

@@ -38,6 +38,7 @@ export class ProgressCheck {
     return () => {
       this.measure(wait);
       this.waits.delete(wait);
+      this.world.report.trace(`${bound}: ${what} took ${this.world.clock.nowMs - sinceMs} ms`);
       if (sinceMs > this.faultSinceMs) {
         this.world.report.count(`${bound}DuringFault`);
       }

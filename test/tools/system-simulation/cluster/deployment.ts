@@ -31,7 +31,7 @@ export class Deployment {
   /** `machines`: an operator runs commands. `chart`: the nodes follow a members file and a recovery ticket. */
   readonly style: 'machines' | 'chart';
   /** What the seed has selected for all nodes. */
-  readonly options: StartOptions;
+  options: StartOptions;
   /** Those that are meant to be members. */
   wanted: readonly Machine[] = [];
   /** Programs are refused until the cluster has their tokens. */

@@ -115,8 +115,8 @@ export const clientDefects: readonly Defect[] = [
     edits: [
       {
         file: `${client}/requests/response-stream.ts`,
-        before: 'yield item;\n        cancel = scope.setTimer(',
-        after: 'yield item;\n        cancel = scope.runtime.setTimer(',
+        before: 'this.cancelTimer = scope.setTimer(() => {',
+        after: 'this.cancelTimer = scope.runtime.setTimer(() => {',
       },
     ],
     check: 'cleanup',

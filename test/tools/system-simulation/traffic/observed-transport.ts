@@ -70,6 +70,10 @@ export class ObservedTransport implements Transport {
     return Object.assign(response, { text: () => this.follow(id, exchange, text()) });
   }
 
+  closeIdle(base: URL): void {
+    this.real.closeIdle?.(base);
+  }
+
   close(): void {
     this.isClosed = true;
     this.real.close();
