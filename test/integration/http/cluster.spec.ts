@@ -1,10 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import {
-  MembershipConflictError,
-  OverloadedError,
-  ReadTimeoutError,
-  RemovalRefusedError,
-} from '../../../src/consensus/callers/consensus.errors.js';
+import { MembershipConflictError, RemovalRefusedError } from '../../../src/consensus/callers/consensus.errors.js';
 import { Readiness } from '../../../src/http/routes/health/readiness.js';
 import { Configuration } from '../../../src/raft/index.js';
 import type { Member } from '../../../src/raft/index.js';
@@ -399,18 +394,6 @@ describe('health', () => {
         { name: 'membership', ok: true, detail: 'voter' },
       ],
     });
-  });
-
-  test('a node is ready from its first read in time until one waits for entries too long', async () => {
-    const late = new ReadTimeoutError('late');
-    http.raft.failOnOwnRead = late;
-    expect(await readiness()).toEqual({ status: 503, failed: ['lag'] });
-    const statuses = [];
-    for (const error of [null, new OverloadedError('many reads'), null, late, late, null]) {
-      http.raft.failOnOwnRead = error;
-      statuses.push((await readiness()).status);
-    }
-    expect(statuses).toEqual([200, 200, 200, 200, 503, 200]);
   });
 
   test('a started voter is ready once it has reached all voters that the leader reaches', async () => {

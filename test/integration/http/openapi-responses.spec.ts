@@ -216,6 +216,7 @@ test('the cluster and the node', async () => {
     '/status',
     '/livez',
     '/readyz?verbose=true',
+    '/probe',
     '/metrics',
   );
   await ok('POST /cluster/level');

@@ -83,6 +83,7 @@ test('every route is in the document, and nothing else', () => {
     'GET /lock',
     'GET /lock/{path}',
     'GET /metrics',
+    'GET /probe',
     'GET /readyz',
     'GET /rights',
     'GET /rights/visitors',
@@ -157,7 +158,7 @@ describe('every operation', () => {
 
   test('takes a token, except for the probes and the logout', () => {
     const open = operations().filter(({ operation }) => operation.security?.length === 0);
-    expect(open.map(({ route }) => route)).toEqual(['DELETE /session', 'GET /livez', 'GET /readyz']);
+    expect(open.map(({ route }) => route)).toEqual(['DELETE /session', 'GET /livez', 'GET /readyz', 'GET /probe']);
   });
 
   test('keeps the tag after which generated clients name its class', () => {
@@ -169,7 +170,7 @@ describe('every operation', () => {
       discovery: ['discovery'],
       cluster: ['cluster', 'join', 'status', 'backup', 'restore'],
       tokens: ['token', 'rights', 'session'],
-      health: ['livez', 'readyz', 'metrics'],
+      health: ['livez', 'readyz', 'probe', 'metrics'],
     };
     for (const { path, operation } of operations()) {
       expect(roots[operation.tags.join()]).toContain(path.split('/')[1]);
