@@ -38,8 +38,8 @@ export interface Call extends Omit<CallOptions, 'signal'> {
   readonly waitMs?: number;
   /** For a wait behind a load balancer, whose silence proves nothing: finds out whether it should have ended. Must not reject. */
   readonly isResponseDue?: (() => Promise<boolean>) | undefined;
-  /** No attempt is abandoned before its time limit. */
-  readonly isPatient?: boolean;
+  /** When a silent attempt is repeated: as soon as it may be lost, or only at its time limit. Default: once it is likely lost. */
+  readonly repeats?: 'eagerly' | 'atTimeLimit' | undefined;
   /** Shortens the client's `attemptMs`. */
   readonly attemptMs?: number | undefined;
   /** The call is sent when this has settled, or after half of its timeout. */

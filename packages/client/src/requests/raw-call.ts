@@ -28,7 +28,7 @@ export function rawCall(
   // A session is only a cookie. A page of another origin may ask for one, but its preflight allows no expiry.
   const traits = {
     lane,
-    isPatient: lane === 'streams',
+    repeats: lane === 'streams' ? ('atTimeLimit' as const) : undefined,
     hasOwnScope: clusterRoutes.includes(route),
     isRead: route === 'session',
   };

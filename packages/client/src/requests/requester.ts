@@ -46,7 +46,7 @@ export interface Timed<Body> {
 }
 
 /** For the calls of one renewal. */
-export type RenewalLimits = Pick<Call, 'signal' | 'timeoutMs' | 'waitMs' | 'lane' | 'isPatient'>;
+export type RenewalLimits = Pick<Call, 'signal' | 'timeoutMs' | 'waitMs' | 'lane' | 'repeats'>;
 
 /** A request of a renewal is abandoned once so many later renewals have become overdue too. */
 const overdueRenewalsMax = 3;
@@ -177,7 +177,7 @@ export class Requester {
     const timeoutMs = Math.min(patienceMs, this.options.attemptMs);
     const waitMs = timeoutMs * overdueRenewalsMax;
     const send = (): Promise<void> =>
-      this.awaitRenewal(renew({ signal, timeoutMs, waitMs, lane: 'streams', isPatient: true }), timeoutMs);
+      this.awaitRenewal(renew({ signal, timeoutMs, waitMs, lane: 'streams', repeats: 'atTimeLimit' }), timeoutMs);
     await this.poolOf({ lane: 'renewals' }).run(send, { leaveQueueByMs: untilMs }, signal);
   }
 
@@ -185,8 +185,8 @@ export class Requester {
     const { endpoints } = this.options;
     const endpoint = endpoints.current;
     let untrack: ((isServed: boolean) => void) | undefined;
-    const stall = new Promise<boolean>((onStalled) => {
-      untrack = this.failover?.track({ endpoint, kind: 'write', abandonments: 0, onStalled });
+    const stall = new Promise<unknown>((onStalled) => {
+      untrack = this.failover?.track({ endpoint, kind: 'write', silentAttempts: 0, onStalled });
     });
     const outcome = Promise.race([renewal.then(() => untrack?.(true)), stall]);
     if (await this.scope.settlesWithin(outcome, timeoutMs).finally(() => untrack?.(false))) {

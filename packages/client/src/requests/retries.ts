@@ -42,7 +42,7 @@ export class Retries {
   private isForwarded = false;
   private longUploads = 0;
   private tokenChanges = 0;
-  private abandonments = 0;
+  private silentAttempts = 0;
   /** Null for a read. */
   private readonly expiry: Expiry | null;
   /** Whether the previous attempt has only asked for the log time. Two in a row would be a loop without a pause. */
@@ -70,7 +70,7 @@ export class Retries {
       parser,
       deadline,
       number: this.verdicts.length + 1,
-      abandonments: this.abandonments,
+      silentAttempts: this.silentAttempts,
       sentMs,
       expiry,
       preparatoryCodes: omitsBody ? timeCodes.upload : mayPrepare ? timeCodes.request : timeCodes.none,
@@ -87,6 +87,7 @@ export class Retries {
       return 0;
     }
     this.verdicts.push(failed);
+    this.silentAttempts += Number(failed.isAbandoned === true || isTimeout(failed.error));
     if (failed.isTokenReplaced === true && this.tokenChanges < tokenChangesMax) {
       const spentMs = runtime.nowMs() - attempt.sentMs;
       // A token that has expired during a wait was valid.
@@ -108,7 +109,6 @@ export class Retries {
     }
     if (failed.isAbandoned === true) {
       // The client is at a healthy node already.
-      this.abandonments += 1;
       this.detour = null;
       deadline.noteAttempt(runtime.nowMs() - attempt.sentMs);
       return 0;

@@ -37,8 +37,8 @@ export interface Attempt {
   readonly endpoint: URL;
   /** From 1. */
   readonly number: number;
-  /** How many earlier attempts of the call were abandoned. */
-  readonly abandonments: number;
+  /** How many earlier attempts of the call were abandoned or timed out. */
+  readonly silentAttempts: number;
   /** By `Runtime.nowMs()`. */
   readonly sentMs: number;
   /** The value of `Raftdb-Expiry`; undefined for a read. */

@@ -1,7 +1,7 @@
 import type { Scope } from '../../lifetime/scope.js';
 import type { Cancel } from '../../runtime.js';
 import { NodeSearch } from './node-search.js';
-import type { SearchOptions } from './node-search.js';
+import type { Finding, SearchOptions } from './node-search.js';
 
 /** A response is overdue after this long, or after `usualTimesMax` times the usual response time if that is longer. */
 const overdueMsMin = 500;
@@ -17,10 +17,10 @@ const waitCheckMs = 5000;
 export interface Pending {
   readonly endpoint: URL;
   readonly kind: 'read' | 'write' | 'wait';
-  /** How often its call was abandoned before. Each time doubles its allowance, so a call that is merely slow finishes in the end. */
-  readonly abandonments: number;
-  /** Its node may have failed, and a healthy one was found. @param hasMoved - The client has left its endpoint. */
-  readonly onStalled: (hasMoved: boolean) => void;
+  /** The earlier attempts of its call that stayed silent. Each doubles its allowance, so a call that is merely slow finishes in the end. */
+  readonly silentAttempts: number;
+  /** It may be lost, and a node that responds was found. */
+  readonly onStalled: (finding: Finding) => void;
 }
 
 interface Tracked {
@@ -53,10 +53,10 @@ export class Failover {
 
   /** @returns What to call when the request has its response, or has failed. */
   track(pending: Pending): (isServed: boolean) => void {
-    const { kind, abandonments } = pending;
+    const { kind, silentAttempts } = pending;
     const { runtime } = this.scope;
     const sentMs = runtime.nowMs();
-    const allowedMs = this.overdueMs(kind) * 2 ** abandonments;
+    const allowedMs = this.overdueMs(kind) * 2 ** silentAttempts;
     const tracked = { pending, allowedMs };
     this.tracked.add(tracked);
     this.schedule(tracked);
@@ -119,11 +119,12 @@ export class Failover {
       tracked.allowedMs *= 2;
     }
     if (found !== null) {
-      const hasMoved = found !== suspect;
-      this.options.endpoints.leave(suspect, found);
-      const stalled = hasMoved ? [...this.tracked].filter(({ pending }) => pending.endpoint === suspect) : overdue;
+      const { endpoint, finding } = found;
+      this.options.endpoints.leave(suspect, endpoint);
+      const stalled =
+        finding === 'moved' ? [...this.tracked].filter(({ pending }) => pending.endpoint === suspect) : overdue;
       for (const { pending } of stalled) {
-        pending.onStalled(hasMoved);
+        pending.onStalled(finding);
       }
     }
   }

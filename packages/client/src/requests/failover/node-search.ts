@@ -23,6 +23,21 @@ interface Search {
   readonly headStartMs: number;
 }
 
+/**
+ * What a search has found out about the overdue requests at an endpoint.
+ *
+ * - `moved`: the endpoint is silent, and another one responds.
+ * - `likelyLost`: the endpoint responds, but one of its connections or of the nodes behind it has failed.
+ * - `possiblyLost`: nothing is known to have failed, but a load balancer may have given the probe to another node.
+ */
+export type Finding = 'moved' | 'likelyLost' | 'possiblyLost';
+
+interface SearchResult {
+  readonly finding: Finding;
+  /** Where to continue. The connection of the successful probe is the next to be used. */
+  readonly endpoint: URL;
+}
+
 /** `unsupported`: the cluster is below level 8, or a proxy refuses the route. */
 type ProbeOutcome = 'healthy' | 'degraded' | 'unsupported' | 'failed';
 
@@ -44,16 +59,16 @@ export class NodeSearch {
    * Probes the suspect, and then one endpoint after another until a node responds. Each probe that is still open occupies its connection,
    * so behind a load balancer the next one can reach another node.
    *
-   * @returns The endpoint at which to continue, whose most recent connection works; null if there is no sign of a failure.
+   * @returns Null if the suspect is only slow, or nothing can be found out.
    */
-  async run(search: Search): Promise<URL | null> {
-    const { scope, headStartMs } = search;
+  async run(search: Search): Promise<SearchResult | null> {
+    const { scope, suspect, headStartMs } = search;
     const replies = await this.probeUntilReply(search);
-    if (this.conclude(replies) === null) {
+    if (this.conclude(suspect, replies) === null) {
       return null;
     }
     // At the end of an election or a stall, the other probes and the request itself complete a moment later.
-    return (await scope.pause(headStartMs / 2)) ? this.conclude(replies) : null;
+    return (await scope.pause(headStartMs / 2)) ? this.conclude(suspect, replies) : null;
   }
 
   /** @returns The replies in the order of their arrival. Later ones are still added. */
@@ -109,13 +124,16 @@ export class NodeSearch {
     }
   }
 
-  private conclude(replies: readonly Reply[]): URL | null {
+  private conclude(suspect: URL, replies: readonly Reply[]): SearchResult | null {
     const reply = replies.find(({ number }) => number === 1) ?? replies[0];
     if (reply === undefined || reply.outcome === 'unsupported') {
       return null;
     }
-    // A single address may be a load balancer, which has given the request to another node than the probe.
-    const mayBeElsewhere = this.options.endpoints.count === 1 && reply.outcome === 'degraded';
-    return reply.number > 1 || mayBeElsewhere ? reply.endpoint : null;
+    const { endpoint, number, outcome } = reply;
+    if (number > 1) {
+      return { endpoint, finding: endpoint === suspect ? 'likelyLost' : 'moved' };
+    }
+    const mayBeBalancer = this.options.endpoints.count === 1;
+    return mayBeBalancer ? { endpoint, finding: outcome === 'degraded' ? 'likelyLost' : 'possiblyLost' } : null;
   }
 }

@@ -5,8 +5,9 @@ import { isRepeatable, isWrite } from '../call.js';
 import type { Call } from '../call.js';
 import type { Deadline } from '../deadline.js';
 import type { Failover, Pending } from './failover.js';
+import type { Finding } from './node-search.js';
 
-interface Attempt extends Pick<Pending, 'endpoint' | 'abandonments'> {
+interface Attempt extends Pick<Pending, 'endpoint' | 'silentAttempts'> {
   readonly call: Call;
   readonly deadline: Deadline;
 }
@@ -14,7 +15,7 @@ interface Attempt extends Pick<Pending, 'endpoint' | 'abandonments'> {
 /** Whether a call can be repeated at no great cost, and its silence says something about its node. */
 export function mayAbandon(call: Call): boolean {
   const isSafe = !isWrite(call) || (isRepeatable(call) && call.hasOwnScope !== true);
-  return isSafe && typeof call.body !== 'function' && call.isPatient !== true;
+  return isSafe && typeof call.body !== 'function' && call.repeats !== 'atTimeLimit';
 }
 
 /** An attempt that is abandoned if its node fails before the response begins. */
@@ -31,14 +32,14 @@ export class TrackedAttempt {
     failover: Failover,
     runtime: Runtime,
   ) {
-    const { call, endpoint, abandonments } = attempt;
+    const { call, endpoint, silentAttempts } = attempt;
     this.signal = new Scope(runtime);
     this.detach = onAbort(call.signal, () => {
       this.signal.end(call.signal?.reason);
     });
     const kind = call.isResponseDue === undefined ? (isWrite(call) ? 'write' : 'read') : 'wait';
-    const onStalled = (hasMoved: boolean): void => void this.abandon(hasMoved);
-    this.untrack = failover.track({ endpoint, kind, abandonments, onStalled });
+    const onStalled = (finding: Finding): void => void this.abandon(finding);
+    this.untrack = failover.track({ endpoint, kind, silentAttempts, onStalled });
   }
 
   /** The response has begun, or the attempt has failed. Only the first call has an effect. */
@@ -47,13 +48,19 @@ export class TrackedAttempt {
     this.untrack = null;
   }
 
-  private async abandon(hasMoved: boolean): Promise<void> {
-    const { call, deadline } = this.attempt;
-    // The time that a wait has used is not charged to its deadline yet.
-    const isWorthIt = call.isResponseDue === undefined ? deadline.allows(0) : hasMoved || (await call.isResponseDue());
-    if (isWorthIt && this.untrack !== null) {
+  private async abandon(finding: Finding): Promise<void> {
+    if ((await this.isWorthRepeating(finding)) && this.untrack !== null) {
       this.isAbandoned = true;
       this.signal.end(new Error('it stayed silent while another connection responded'));
     }
+  }
+
+  private isWorthRepeating(finding: Finding): boolean | Promise<boolean> {
+    const { call, deadline, silentAttempts } = this.attempt;
+    if (call.isResponseDue !== undefined) {
+      return finding === 'moved' || call.isResponseDue();
+    }
+    // Abandoning a request that is only slow wastes its work, and makes the outcome of a write uncertain.
+    return deadline.allows(0) && (finding !== 'possiblyLost' || silentAttempts > 0 || call.repeats === 'eagerly');
   }
 }

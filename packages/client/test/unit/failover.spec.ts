@@ -1,0 +1,220 @@
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { FetchTransport, RaftdbClient } from '../../src/index.js';
+import type { ClientOptions } from '../../src/index.js';
+import { outcomeAfter, problem, scriptedRuntime, silence, useVirtualTime } from '../support/scripted-client.js';
+import type { Sent } from '../support/scripted-client.js';
+
+type Request = Sent & { readonly node: string };
+type Respond = (request: Request) => Response | Promise<Response>;
+
+beforeEach(useVirtualTime);
+afterEach(() => {
+  jest.useRealTimers();
+});
+
+/** A client that starts at node `a`. */
+function clientOf(respond: Respond, options: Partial<ClientOptions> = {}) {
+  const sent: Request[] = [];
+  const closeIdle = jest.fn((base: URL) => base.hostname);
+  const transport = new FetchTransport(async (url, init) => {
+    const { hostname: node, pathname, search } = new URL(url);
+    const request = { ...init, node, path: pathname + search, atMs: performance.now() } as Request;
+    sent.push(request);
+    return Promise.race([respond(request), silence(request)]);
+  });
+  const runtime = { ...scriptedRuntime(), random: () => 0 };
+  const given = { endpoints: 'a,b,c', batching: false, transport: Object.assign(transport, { closeIdle }), runtime };
+  const requests = () => sent.map(({ node, path }) => node + path);
+  const to = (route: string) => sent.filter(({ path }) => path.startsWith(route));
+  return { client: new RaftdbClient({ ...given, ...options }), requests, to, closeIdle };
+}
+
+const written = { revision: 1 };
+const isProbe = ({ path }: Request) => path === '/probe';
+const degraded: Respond = (request) => Response.json(isProbe(request) ? { degraded: true } : written);
+const frozenA: Respond = (request) => (request.node === 'a' ? silence(request) : degraded(request));
+const after = (ms: number, body: object) =>
+  new Promise<Response>((resolve) => setTimeout(resolve, ms, Response.json(body)));
+const slowWrites =
+  (ms: number, cluster: { degraded: boolean }): Respond =>
+  (request) =>
+    isProbe(request) ? Response.json(cluster) : after(ms, written);
+
+describe('at a silent node', () => {
+  it('repeats a write within a second at the node that responds, and stays there', async () => {
+    const { client, requests, to, closeIdle } = clientOf(frozenA);
+    expect(await outcomeAfter(1000, client.put('k', 1))).toEqual(written);
+    await outcomeAfter(1, client.put('next', 1));
+    expect(requests()).toEqual(['a/key/k', 'a/probe', 'b/probe', 'b/key/k', 'b/key/next']);
+    expect(new Set(to('/key/k').map(({ headers }) => headers['idempotency-key'])).size).toBe(1);
+    expect(closeIdle).toHaveLastReturnedWith('a');
+    expect(jest.getTimerCount()).toBe(0);
+  });
+
+  it('moves all calls after one search, past a second failed node', async () => {
+    const { client, to } = clientOf((request) => (request.node === 'b' ? problem(503, 'NO_LEADER') : frozenA(request)));
+    const calls = Array.from({ length: 20 }, (_, n) => after(n * 50, {}).then(() => client.put(`k${n}`, 1)));
+    expect(await outcomeAfter(1200, Promise.all(calls))).toEqual(Array(20).fill(written));
+    expect(to('/probe').map(({ node }) => node)).toEqual(['a', 'b', 'c']);
+    expect(to('/key').filter(({ node }) => node === 'b')).toEqual([]);
+  });
+
+  it.each([1, 2, 5])('keeps trying a load balancer that gives %d requests to the failed node', async (lost) => {
+    let count = 0;
+    const respond: Respond = (request) => ((count += 1) <= lost ? silence(request) : degraded(request));
+    const { client, to } = clientOf(respond, { endpoints: 'a' });
+    expect(await outcomeAfter(400 + 250 * lost, client.put('k', 1))).toEqual(written);
+    expect(to('/key')).toHaveLength(2);
+  });
+
+  it('waits six seconds only once if a load balancer cannot reach a node that its peers can', async () => {
+    let count = 0;
+    const respond: Respond = (request) =>
+      isProbe(request) ? Response.json({ degraded: false }) : (count += 1) <= 3 ? silence(request) : degraded(request);
+    const { client, to } = clientOf(respond, { endpoints: 'a' });
+    expect(await outcomeAfter(10_000, client.put('k', 1))).toEqual(written);
+    expect(to('/key').map(({ atMs }) => Math.floor(atMs / 1000))).toEqual([0, 6, 7, 9]);
+  });
+
+  it('reports an unknown outcome if the retry of an abandoned write is refused', async () => {
+    const { client } = clientOf((request) =>
+      request.node === 'b' && !isProbe(request) ? problem(403, 'FORBIDDEN') : frozenA(request),
+    );
+    expect(await outcomeAfter(1000, client.put('k', 1))).toMatchObject({ mayHaveHappened: true });
+  });
+
+  it.each([
+    ['POST', '/token'],
+    ['DELETE', '/cluster/members/n2'],
+    ['GET', '/watch?wait=5s'],
+  ] as const)('does not abandon %s %s, even when other calls move', async (method, path) => {
+    const { client, to } = clientOf(frozenA);
+    const call = client.request(method, path);
+    expect(await outcomeAfter(1000, client.put('k', 1))).toEqual(written);
+    expect(await outcomeAfter(4000, call)).toBe('pending');
+    expect(to(path)).toHaveLength(1);
+  });
+
+  it.each([
+    [404, 'NOT_FOUND'],
+    [503, 'UPGRADE_PENDING'],
+  ])('waits six seconds if the probe gets %d %s', async (status, code) => {
+    const { client, to } = clientOf((request) =>
+      request.node === 'b' && isProbe(request) ? problem(status, code) : frozenA(request),
+    );
+    expect(await outcomeAfter(6100, client.put('k', 1))).toEqual(written);
+    expect(to('/key').map(({ atMs }) => atMs)).toEqual([0, 6000]);
+  });
+
+  it('waits for an explicit attemptMs', async () => {
+    const { client, to } = clientOf(frozenA, { attemptMs: 3000 });
+    await outcomeAfter(3100, client.put('k', 1));
+    expect(to('/').map(({ atMs }) => atMs)).toEqual([0, 3000]);
+  });
+
+  it('sends ten probes and then one a second while no node responds, and none after its calls', async () => {
+    const { client, to } = clientOf(silence);
+    await outcomeAfter(60_000, Promise.allSettled(Array.from({ length: 50 }, (_, n) => client.put(`k${n}`, 1))));
+    expect(to('/probe')).toHaveLength(10 + 14);
+    expect(jest.getTimerCount()).toBe(0);
+  });
+
+  it('renews a lease elsewhere, and leaves the first renewal open', async () => {
+    const { client, to } = clientOf((request) =>
+      request.path === '/lease' ? Response.json({ lease: 'l', ttlMs: 9000 }) : frozenA(request),
+    );
+    await outcomeAfter(4000, client.lease('9s'));
+    expect(to('/lease/').map(({ node }) => node)).toEqual(['a', 'b']);
+    expect(to('/lease/')[0]?.signal.aborted).toBe(false);
+  });
+});
+
+describe('in a slow cluster', () => {
+  it.each([
+    ['a', false],
+    ['a,b,c', false],
+    ['a,b,c', true],
+  ])('abandons nothing at %s with degraded %s, and soon stops probing', async (endpoints, isDegraded) => {
+    const { client, to } = clientOf(slowWrites(2000, { degraded: isDegraded }), { endpoints });
+    for (let count = 0; count < 20; count += 1) {
+      expect(await outcomeAfter(2000, client.put('k', 1))).toEqual(written);
+    }
+    expect(to('/key')).toHaveLength(20);
+    expect(to('/probe').at(-1)?.atMs).toBeLessThan(12_000);
+  });
+
+  it('finishes a slow write behind one address while a member is down', async () => {
+    const { client } = clientOf(slowWrites(4900, { degraded: true }), { endpoints: 'a' });
+    expect(await outcomeAfter(15_000, client.put('k', 1))).toEqual(written);
+  });
+
+  it('stays at a node that learns of the new leader a moment after another', async () => {
+    const { client, to } = clientOf((request) =>
+      isProbe(request)
+        ? after((request.node === 'a' ? 1550 : 1500) - request.atMs, { degraded: true })
+        : after(1900, written),
+    );
+    expect(await outcomeAfter(1900, client.put('k', 1))).toEqual(written);
+    expect(to('/key')).toHaveLength(1);
+  });
+});
+
+describe('a lock wait', () => {
+  function waiter(respond: Respond, endpoints: string) {
+    const { client, to } = clientOf(
+      (request) => {
+        if (request.method === 'GET') {
+          return respond(request);
+        }
+        return request.path.includes('wait=') ? silence(request) : problem(409, 'LOCKED');
+      },
+      { endpoints },
+    );
+    void client.lock('job', {}, () => 1);
+    return () => to('/lock/job?').map(({ node, path }) => `${node} ${/wait=(\d+)\d{3}ms/.exec(path)?.[1]}s`);
+  }
+
+  it('continues at another node if its own has failed', async () => {
+    const waits = waiter(frozenA, 'a,b');
+    await jest.advanceTimersByTimeAsync(19_000);
+    expect(waits()).toEqual(['a 20s', 'b 14s']);
+  });
+
+  it('is repeated behind one address only once the lock is free', async () => {
+    const isFree = (request: Request) => !isProbe(request) && request.atMs > 12_000;
+    const waits = waiter((request) => (isFree(request) ? problem(404, 'NOT_LOCKED') : degraded(request)), 'a');
+    await jest.advanceTimersByTimeAsync(19_000);
+    expect(waits()).toEqual(['a 20s', 'a 4s']);
+  });
+});
+
+describe('a watch', () => {
+  const heartbeats = { 'raftdb-heartbeat-ms': '1000' };
+
+  /** One piece a second, and then silence. */
+  function stream({ signal }: Request, pieces: readonly string[]) {
+    return new ReadableStream({
+      start(controller) {
+        for (const [second, piece] of pieces.entries()) {
+          setTimeout(controller.enqueue.bind(controller), second * 1000, new TextEncoder().encode(piece));
+        }
+        signal.addEventListener('abort', controller.error.bind(controller));
+      },
+    });
+  }
+
+  it.each([
+    ['five missed heartbeats', heartbeats, Array<string>(11).fill('\n'), 15],
+    ['five seconds without any part of a line', heartbeats, Array<string>(11).fill(' '), 15],
+    ['40 seconds of silence at an older node', {}, [], 40],
+    ['its node has ended it', heartbeats, ['{"event":"end","revision":1,"reason":"TIMEOUT"}\n'], 0],
+  ])('continues at the next node after %s', async (...[, headers, pieces, seconds]) => {
+    const { client, to } = clientOf((request) => {
+      const body = request.node === 'a' && seconds === 0 ? pieces.join('') : stream(request, pieces);
+      return new Response(body, { headers });
+    });
+    await outcomeAfter(seconds * 1000 + 500, client.watch().next());
+    expect(to('/watch').map(({ node, atMs }) => `${node} ${Math.floor(atMs / 1000)}`)).toEqual(['a 0', `b ${seconds}`]);
+    expect(to('/watch')[0]?.headers.accept).toBe('application/x-ndjson; heartbeat=true');
+  });
+});
