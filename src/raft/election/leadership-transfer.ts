@@ -1,5 +1,6 @@
 import type { TimeoutNow } from '../facts/messages.js';
 import type { RaftState } from '../facts/raft-state.js';
+import { logTime } from '../replication/leader-log.js';
 import { progressOf, replicateTo } from '../replication/replicate.js';
 import { memberHasRoom } from '../replication/storage-room.js';
 import type { NodeId } from '../facts/types.js';
@@ -8,6 +9,9 @@ import { stepDown } from './transitions.js';
 
 /** Election timeouts between two transfers for lack of free storage. */
 const fullStorageTimeouts = 5;
+
+/** On equal disks, a write can take up to this many times as long as on another node, behind the previous write and a snapshot. */
+const equalDiskRatioMax = 5;
 
 /**
  * Transfers leadership to `target`, or where it is null to the voter that stores most, one with free storage first (Ongaro
@@ -66,7 +70,7 @@ export function handleTimeoutNow(state: RaftState, message: TimeoutNow): void {
  *
  * It continues to lead where there is none: reads and heartbeats need no disk. Whether the storage of the others works while its own
  * stalls shows in what they store: a quorum of them has committed entries that this node has not made durable (Ongaro 2014 §10.2.1).
- * If so and the storage still stalls after two election timeouts, the leader steps down, and the others elect one.
+ * If they were much faster and the transfer fails, the leader steps down, and the others elect one.
  */
 export function transferFromBadStorage(state: RaftState): void {
   if (state.isStorageStalled && state.commitIndex > state.log.writes.durableIndex) {
@@ -80,11 +84,20 @@ export function transferFromBadStorage(state: RaftState): void {
 }
 
 function transferFromStalledStorage(state: RaftState): void {
-  if (state.storageDelayTicks >= 2 * state.config.electionTimeoutTicks) {
+  const { electionTimeoutTicks } = state.config;
+  const toleratedTicks = Math.max(electionTimeoutTicks, equalDiskRatioMax * commitLatencyTicks(state));
+  if (state.storageDelayTicks >= toleratedTicks + electionTimeoutTicks) {
     stepDown(state, 'storageStalled');
-  } else if (state.leadershipTransfer === null) {
+  } else if (state.storageDelayTicks >= toleratedTicks && state.leadershipTransfer === null) {
     startStorageTransfer(state);
   }
+}
+
+/** How long a quorum took to store the latest committed entry; 0 if it is no longer in the log. */
+function commitLatencyTicks(state: RaftState): number {
+  const entry = state.log.entry(state.commitIndex);
+  const committedMs = logTime(state) - (state.now - state.commitTick) * state.config.tickMs;
+  return (committedMs - (entry?.timeMs ?? committedMs)) / state.config.tickMs;
 }
 
 function startStorageTransfer(state: RaftState): void {

@@ -72,6 +72,16 @@ describe('a leader whose storage stalls', () => {
     expect(node.state.isLeader).toBe(true);
   });
 
+  it('stays while the others are about as slow, and transfers once it takes five times as long', () => {
+    const node = leader();
+    stall(node);
+    pass(node, electionTicks);
+    hear(node, 'b', 2);
+    hear(node, 'c', 2);
+    expect(pass(node, 4 * electionTicks - 1)).toEqual([]);
+    expect(pass(node, 1)).toEqual(['a->b TimeoutNow term=1']);
+  });
+
   it('stays once its storage is back in time', () => {
     const node = leader();
     stall(node, 'b', 'c');
