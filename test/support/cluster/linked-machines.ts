@@ -1,12 +1,14 @@
+import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
+import { networkInterfaces } from 'node:os';
 import { promisify } from 'node:util';
-import { hasProgram, mayRun } from '../optional.js';
 
 const addLink = ['link', 'add', 'name', 'eth0', 'type', 'veth', 'peer', 'name'];
 
-export const mayLinkMachines = hasProgram('ip', ['-V']) && mayRun('unshare', ['--net', 'ip', ...addLink, 'eth1']);
+/** Arguments with which `unshare` succeeds if this process may link machines. */
+export const linkTrial = ['--net', 'ip', ...addLink, 'eth1'];
 
 /** A network namespace that stands for a machine. It ends with the process that holds it. */
 export class Machine {
@@ -20,10 +22,26 @@ export class Machine {
     const machines = [await Machine.start('192.0.2.1'), await Machine.start('192.0.2.2')] as const;
     await machines[0].run('ip', ...addLink, 'eth0', 'netns', String(machines[1].holder.pid));
     for (const machine of machines) {
-      await machine.run('ip', 'address', 'add', `${machine.address}/24`, 'dev', 'eth0');
-      await machine.run('ip', 'link', 'set', 'dev', 'eth0', 'up');
+      await machine.bringUp();
     }
     return machines;
+  }
+
+  /** Machines that reach each other and this process, which must run in a new network namespace. */
+  static async onBridge(count: number): Promise<Machine[]> {
+    assert.ok(Object.keys(networkInterfaces()).length === 0, 'this process is not in a new network namespace');
+    const ip = (...args: readonly string[]): Promise<unknown> => promisify(execFile)('ip', args);
+    await ip('link', 'set', 'dev', 'lo', 'up');
+    await ip('link', 'add', 'name', 'bridge0', 'up', 'type', 'bridge');
+    await ip('address', 'add', '192.0.2.254/24', 'dev', 'bridge0');
+    const attach = async (number: number): Promise<Machine> => {
+      const machine = await Machine.start(`192.0.2.${number}`);
+      await machine.run('ip', ...addLink, `port${number}`, 'netns', String(process.pid));
+      await ip('link', 'set', 'dev', `port${number}`, 'master', 'bridge0', 'up');
+      await machine.bringUp();
+      return machine;
+    };
+    return Promise.all(Array.from({ length: count }, (_, place) => attach(place + 1)));
   }
 
   private static async start(address: string): Promise<Machine> {
@@ -57,5 +75,10 @@ export class Machine {
 
   remove(): void {
     this.holder.kill();
+  }
+
+  private async bringUp(): Promise<void> {
+    await this.run('ip', 'address', 'add', `${this.address}/24`, 'dev', 'eth0');
+    await this.run('ip', 'link', 'set', 'dev', 'eth0', 'up');
   }
 }

@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { PostgresProcess } from '../../support/postgres/postgres-process.js';
-import { Machine, mayLinkMachines } from '../../support/cluster/linked-machines.js';
+import { linkTrial, Machine } from '../../support/cluster/linked-machines.js';
 import { NodeProcess } from '../../support/cluster/node-process.js';
-import { describeIf } from '../../support/optional.js';
+import { describeIf, hasProgram, mayRun } from '../../support/optional.js';
 import { canStartPostgres } from '../../support/postgres/postgres.js';
 
 /** By default the server probes every second, and the node derives `tcp_user_timeout` from that. */
@@ -13,6 +13,8 @@ const hasDefaultTimeouts = process.env.RAFTDB_TEST_DEFAULT_KEEPALIVES !== undefi
 const probes = hasDefaultTimeouts ? [] : ['tcp_keepalives_idle=1', 'tcp_keepalives_interval=1'];
 const takeoverMsMax = hasDefaultTimeouts ? 120_000 : 40_000;
 const ready = 'ready: requests are answered';
+
+const mayLinkMachines = hasProgram('ip', ['-V']) && mayRun('unshare', linkTrial);
 
 describeIf(canStartPostgres() && mayLinkMachines)('a node on Postgres whose machine vanishes', () => {
   let folder: string;
