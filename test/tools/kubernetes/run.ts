@@ -4,6 +4,7 @@ import { readOptions, usage } from './options.js';
 import type { Options } from './options.js';
 import type { Scenario } from './scenario.js';
 import { fullStore, lostCluster } from './scenarios/backups.js';
+import { frozenPod } from './scenarios/freeze.js';
 import { identity } from './scenarios/identity.js';
 import { crashingPods, installation, kills, postgres } from './scenarios/lifecycle.js';
 import { foreignObjects, secureUpgrade } from './scenarios/ownership.js';
@@ -28,6 +29,7 @@ const scenarios = [
   postgres,
   kills,
   crashingPods,
+  frozenPod,
   fullStore,
 ];
 
@@ -92,7 +94,7 @@ async function passes(scenario: Scenario, options: Options): Promise<boolean> {
     const writer = await Writer.start(shell, options.image);
     stops.push(writer.stop.bind(writer));
     const steps = new Steps(writer, options.pauseMsMax, print);
-    await scenario.run({ shell, writer, steps, options, defer: (stop) => void stops.unshift(stop) });
+    await scenario.run({ shell, writer, steps, options, print, defer: (stop) => void stops.unshift(stop) });
     await shell.delete('nothing');
     print('passed');
     return true;

@@ -9,6 +9,7 @@ export interface Context {
   readonly writer: Writer;
   readonly steps: Steps;
   readonly options: Options;
+  readonly print: (line: string) => void;
   /** Registers what to stop when the scenario ends. */
   readonly defer: (stop: () => Promise<void> | void) => void;
 }
@@ -16,7 +17,7 @@ export interface Context {
 export interface Scenario {
   readonly name: string;
   readonly needs?: readonly ('previous-image' | 'previous-chart' | 'host-address')[];
-  /** It loads the machine so much that it would cause pauses in other scenarios. */
+  /** It loads the machine so much that it would cause pauses in other scenarios, or their load would distort its times. */
   readonly runsAlone?: boolean;
   run(context: Context): Promise<void>;
 }
@@ -26,6 +27,8 @@ export const helmInstall =
 export const helmUpgrade = 'helm upgrade raftdb ./helm --reset-then-reuse-values';
 export const raftctl = 'kubectl exec raftdb-0 -- raftctl';
 export const nodePods = 'pods --selector app.kubernetes.io/component=node';
+/** In a shell in a pod, expands to the process id of the node. */
+export const nodePid = '$(grep -l "dist/mai[n]" /proc/[0-9]*/cmdline | cut -d / -f 3)';
 
 /** Installs the chart and starts the writer. */
 export async function install({ shell, writer }: Context, command = `${helmInstall} --wait`): Promise<void> {
@@ -62,6 +65,13 @@ export async function expectVoters(shell: Namespace, count: number): Promise<voi
 /** Waits until exactly `count` pods exist, all ready and none terminating. */
 export function untilReady(shell: Namespace, count: number): Promise<void> {
   return shell.until(`kubectl get ${nodePods} --no-headers`, new RegExp(`^(\\S+ +1/1 +Running .*\\n){${count}}$`));
+}
+
+/** Replaces all three pods at once. In the new ones the node is not process 1, which nothing in its container could kill or stop. */
+export async function shareProcesses(shell: Namespace): Promise<void> {
+  const patch = JSON.stringify({ spec: { template: { spec: { shareProcessNamespace: true } } } });
+  await shell.run(`kubectl patch statefulset raftdb --patch '${patch}'`, `kubectl delete ${nodePods}`);
+  await untilReady(shell, 3);
 }
 
 /** Changes when a pod is replaced or its container restarts. */

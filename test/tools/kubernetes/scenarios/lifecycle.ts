@@ -11,8 +11,10 @@ import {
   incarnationOf,
   install,
   leaderOf,
+  nodePid,
   nodePods,
   raftctl,
+  shareProcesses,
   untilReady,
 } from '../scenario.js';
 import type { Scenario } from '../scenario.js';
@@ -51,15 +53,9 @@ export const kills: Scenario = {
   async run(context) {
     const { shell, steps } = context;
     await install(context);
-    await steps.fault('delete all pods at once', async () => {
-      // From here on the node is not process 1, which nothing in its container could kill.
-      const patch = JSON.stringify({ spec: { template: { spec: { shareProcessNamespace: true } } } });
-      await shell.run(`kubectl patch statefulset raftdb --patch '${patch}'`, `kubectl delete ${nodePods}`);
-      await untilReady(shell, 3);
-    });
+    await steps.fault('delete all pods at once', () => shareProcesses(shell));
     const kill = async (pod: string): Promise<void> => {
-      const script = 'kill -KILL $(grep -l "dist/mai[n]" /proc/[0-9]*/cmdline | cut -d / -f 3)';
-      await shell.attempt(`kubectl exec ${pod} -- sh -c '${script}'`);
+      await shell.attempt(`kubectl exec ${pod} -- sh -c 'kill -KILL ${nodePid}'`);
       await shell.until(`kubectl get pod ${pod} --output jsonpath='{..lastState.terminated.exitCode}'`, /137/);
     };
     const leader = await leaderOf(shell);

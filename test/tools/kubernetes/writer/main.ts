@@ -4,6 +4,8 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RaftdbClient, RaftdbError } from '../../../../packages/client/src/index.js';
 import type { AttemptReport } from '../../../../packages/client/src/index.js';
+import { raftdbApplication } from '../../../support/failover/raftdb-application.js';
+import { Traffic } from '../../../support/failover/traffic.js';
 import type { Connection, Order, Report } from './protocol.js';
 
 /** Each keeps its own connection, so that the service spreads them over the pods. */
@@ -12,6 +14,9 @@ const intervalMs = 500;
 const fillValueBytes = 500_000;
 const fillKeysMax = 4000;
 const failedAttemptsMax = 20;
+/** The service leaves a given pod without any of their watches in fewer than 1 of 1,000 runs. */
+const applicationCount = 18;
+const eventWaitMs = 10_000;
 
 const written = new Map<string, { readonly value: string; readonly number: number }>();
 let total = 0;
@@ -20,6 +25,7 @@ const failedAttempts: { readonly endMs: number; readonly text: string }[] = [];
 let connection: Connection = { endpoints: '' };
 const clients: RaftdbClient[] = [];
 const inFlight: Promise<void>[] = [];
+let traffic: Traffic | undefined;
 
 for await (const line of createInterface({ input: process.stdin })) {
   process.stdout.write(`${JSON.stringify(await obey(JSON.parse(line) as Order))}\n`);
@@ -35,6 +41,13 @@ async function obey(order: Order): Promise<unknown> {
     await Promise.all(former.map((client) => client.close()));
     clients.forEach((client, slot) => void keepWriting(client, slot));
     return null;
+  }
+  if (order.kind === 'startTraffic') {
+    traffic = await startTraffic();
+    return null;
+  }
+  if (order.kind === 'finishTraffic') {
+    return traffic?.finish(eventWaitMs) ?? null;
   }
   const client = new RaftdbClient({ ...connection, timeoutMs: 120_000 });
   return (order.kind === 'check' ? check(client) : fill(client)).finally(() => client.close());
@@ -81,6 +94,15 @@ function onAttempt({ code, ms }: AttemptReport): void {
 
 function newPeriod(): { acknowledged: number; pauseMs: number; pauseDetail: string; errors: Set<string> } {
   return { acknowledged: 0, pauseMs: 0, pauseDetail: '', errors: new Set() };
+}
+
+/** Its clients have default options, and run until this process ends. */
+async function startTraffic(): Promise<Traffic> {
+  const witness = new RaftdbClient(connection);
+  const applications = Array.from({ length: applicationCount }, (_, place) =>
+    raftdbApplication(`app${place}`, { client: new RaftdbClient(connection), witness }),
+  );
+  return new Traffic(await Promise.all(applications), intervalMs);
 }
 
 /** Waits for the writes in flight and one more, so that a pause counts for the step that caused it. */

@@ -8,7 +8,9 @@ export interface Connection {
 export type Order =
   | { readonly kind: 'connect'; readonly connection: Connection }
   | { readonly kind: 'check' }
-  | { readonly kind: 'fill' };
+  | { readonly kind: 'fill' }
+  | { readonly kind: 'startTraffic' }
+  | { readonly kind: 'finishTraffic' };
 
 /** What happened since the previous check. */
 export interface Report {

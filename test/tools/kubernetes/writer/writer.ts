@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
+import type { TrafficReport } from '../../../support/failover/traffic.js';
 import type { Namespace } from '../namespace.js';
 import type { Connection, Order, Report } from './protocol.js';
 
@@ -48,6 +49,15 @@ export class Writer {
 
   fill(): Promise<number> {
     return this.order({ kind: 'fill' });
+  }
+
+  /** Starts further clients that each write, watch, and hold a lock and a registration. */
+  startTraffic(): Promise<null> {
+    return this.order({ kind: 'startTraffic' });
+  }
+
+  finishTraffic(): Promise<TrafficReport> {
+    return this.order({ kind: 'finishTraffic' });
   }
 
   stop(): void {
