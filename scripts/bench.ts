@@ -3,9 +3,9 @@ import { UsageError } from './bench/command.js';
 import type { Command } from './bench/command.js';
 import { client } from './bench/client.js';
 import { compare } from './bench/compare.js';
+import { failover } from './bench/failover.js';
 import { fairness } from './bench/fairness.js';
 import { growth } from './bench/growth.js';
-import { kills } from './bench/kills.js';
 import { leases } from './bench/leases.js';
 import { limits } from './bench/limits.js';
 import { liveConfig } from './bench/live-config.js';
@@ -54,8 +54,9 @@ Flags are shown with their defaults.
              --rate 500 --blocks 3 --seconds 3 --lead-in 1
   snapshot   writes while snapshots are taken, and the time until a node that starts answers
              --keys 1000000 --seconds 20 --restarts 3
-  kills      how long no write succeeds after kill -9 of the leader
-             --kills 20
+  failover   what three clients notice when a node fails, beside etcd; exits 1 if a requirement is missed; needs network namespaces and ip
+             --only endpoints,balanced,etcd --faults leader-killed,follower-frozen,follower-isolated,leader-frozen,leader-isolated
+             --runs 5 --seconds 12 --event-wait 2 (further seconds for late events) --etcd-attempt-ms 15000; --from FOLDER measures that build
   watch      how soon readers hear of changes, beside etcd, and what readers cost that hear of none or do not read
              --only delays,quiet,stalled --blocks 3 --seconds 4 --quiet 10000
   leases     what renewing leases costs, and how fast locks are, beside etcd
@@ -89,7 +90,7 @@ const commands: Readonly<Record<string, Command>> = {
   overload,
   fairness,
   snapshot,
-  kills,
+  failover,
   watch,
   leases,
   client,

@@ -9,10 +9,10 @@ import { builtClient } from './built-client.js';
 import { checkBytesReadable, checkBytesRefused } from './bytes-upgrade.js';
 import { command, readNames, UsageError } from './command.js';
 import { EditedDocument } from './edited-document.js';
-import { verifyWrites } from './kills.js';
 import { LockLoad } from './lock-load.js';
 import { raiseLevel } from './raise-level.js';
 import { withRaftdb } from './systems/raftdb.js';
+import { verifyWrites } from './verify-writes.js';
 
 const WRITERS = 4;
 const PAUSE_AFTER_FAILURE_MS = 10;

@@ -17,6 +17,14 @@ interface Member {
   readonly name: string;
   readonly clientUrl: string;
   readonly peerUrl: string;
+  readonly launcher: readonly string[];
+}
+
+interface Placement {
+  /** For each member, its IP address. Default: 127.0.0.1. */
+  readonly hosts?: readonly string[];
+  /** For each member, the command that runs etcd. */
+  readonly launchers?: readonly (readonly string[])[];
 }
 
 /**
@@ -25,20 +33,20 @@ interface Member {
  * @returns Null where etcd is not on the PATH.
  * @throws Error when they do not come up.
  */
-export async function startEtcd(): Promise<System | null> {
-  const { error, stdout } = spawnSync('etcd', ['--version'], { encoding: 'utf8' });
-  if (error !== undefined) {
+export async function startEtcd(placement: Placement = {}): Promise<System | null> {
+  const version = etcdVersion();
+  if (version === null) {
     return null;
   }
   const folder = scratchFolder('etcd-');
-  const members = membersOn(await freePorts(2 * NODE_COUNT));
+  const members = membersOn(await freePorts(2 * NODE_COUNT), placement);
   const children = members.map((member) => startMember(member, members, folder));
   process.once('exit', () => {
     children.forEach((child) => child.kill('SIGKILL'));
   });
   await leaderAmong(members);
   return {
-    name: `etcd ${/etcd Version: (\S+)/.exec(stdout)?.[1] ?? ''} (JSON)`,
+    name: `etcd ${version} (JSON)`,
     dialect: etcdDialect,
     nodeCount: members.length,
     async urls() {
@@ -58,15 +66,26 @@ export async function startEtcd(): Promise<System | null> {
   };
 }
 
-function membersOn(ports: readonly number[]): Member[] {
+/** Null where etcd is not on the PATH. */
+export function etcdVersion(): string | null {
+  const { error, stdout } = spawnSync('etcd', ['--version'], { encoding: 'utf8' });
+  return error === undefined ? (/etcd Version: (\S+)/.exec(stdout)?.[1] ?? '') : null;
+}
+
+function membersOn(ports: readonly number[], { hosts = [], launchers = [] }: Placement): Member[] {
   return Array.from({ length: NODE_COUNT }, (_, place) => ({
     name: `etcd${place + 1}`,
-    clientUrl: `http://127.0.0.1:${String(ports[place])}`,
-    peerUrl: `http://127.0.0.1:${String(ports[place + NODE_COUNT])}`,
+    clientUrl: `http://${hosts[place] ?? '127.0.0.1'}:${String(ports[place])}`,
+    peerUrl: `http://${hosts[place] ?? '127.0.0.1'}:${String(ports[place + NODE_COUNT])}`,
+    launcher: launchers[place] ?? [],
   }));
 }
 
-function startMember({ name, clientUrl, peerUrl }: Member, members: readonly Member[], folder: string): ChildProcess {
+function startMember(
+  { name, clientUrl, peerUrl, launcher }: Member,
+  members: readonly Member[],
+  folder: string,
+): ChildProcess {
   const flags = {
     name,
     'data-dir': join(folder, name),
@@ -83,7 +102,8 @@ function startMember({ name, clientUrl, peerUrl }: Member, members: readonly Mem
     logger: 'zap',
   };
   const args = Object.entries(flags).flatMap(([flag, value]) => [`--${flag}`, value]);
-  const child = spawn('etcd', args, { stdio: ['ignore', 'ignore', 'pipe'], detached: true });
+  const [program = 'etcd', ...first] = launcher;
+  const child = spawn(program, [...first, ...args], { stdio: ['ignore', 'ignore', 'pipe'], detached: true });
   createInterface(child.stderr).on('line', (line) => {
     // gRPC warns of each call that is open at the end of a block.
     if (!line.includes('transport is closing')) {

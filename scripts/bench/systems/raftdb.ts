@@ -22,6 +22,8 @@ interface Shape {
   readonly env?: Readonly<Record<string, string>>;
   /** For each node, the command that runs Node.js. */
   readonly launchers?: readonly (readonly string[])[];
+  /** For each node, its IP address. Default: 127.0.0.1. */
+  readonly hosts?: readonly string[];
   /** How long nodes may take to start or to catch up. */
   readonly readyTimeoutMs?: number;
 }
@@ -43,11 +45,14 @@ export class RaftdbCluster implements System {
     nodeCount = 3,
     postgresUrl = null,
     launchers = [],
+    hosts = [],
     readyTimeoutMs = READY_TIMEOUT_MS,
     ...plan
   }: Shape = {}): Promise<RaftdbCluster> {
     const folder = scratchFolder();
-    const ports = (await freePorts(2 * nodeCount)).map((port) => `127.0.0.1:${port}`);
+    const ports = (await freePorts(2 * nodeCount)).map(
+      (port, place) => `${hosts[place % nodeCount] ?? '127.0.0.1'}:${port}`,
+    );
     const storage = postgresUrl === null ? [] : ['--storage', 'postgres', '--postgres-url', postgresUrl];
     const plans = Array.from({ length: nodeCount }, (_, place) => ({
       ...plan,
