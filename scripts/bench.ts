@@ -13,6 +13,7 @@ import { lone } from './bench/lone.js';
 import { memory } from './bench/memory.js';
 import { overload } from './bench/overload.js';
 import { rights } from './bench/rights.js';
+import { slow } from './bench/slow.js';
 import { snapshot } from './bench/snapshot.js';
 import { start } from './bench/start.js';
 import { suite } from './bench/suite.js';
@@ -57,6 +58,9 @@ Flags are shown with their defaults.
   failover   what three clients notice when a node fails, beside etcd; exits 1 if a requirement is missed; needs network namespaces and ip
              --only endpoints,balanced,etcd --faults leader-killed,follower-frozen,follower-isolated,leader-frozen,leader-isolated
              --runs 5 --seconds 12 --event-wait 2 (further seconds for late events) --etcd-attempt-ms 15000; --from FOLDER measures that build
+  slow       this client beside those in --from FOLDER,FOLDER, at a healthy cluster that large writes or many clients make slow
+             --only overload,crowd --setups endpoints,balanced --rounds 4 --seconds 6 --overload-clients 300 --crowd-clients 1000
+             --pause-ms 250 is the mean pause of a client between its calls
   watch      how soon readers hear of changes, beside etcd, and what readers cost that hear of none or do not read
              --only delays,quiet,stalled --blocks 3 --seconds 4 --quiet 10000
   leases     what renewing leases costs, and how fast locks are, beside etcd
@@ -91,6 +95,7 @@ const commands: Readonly<Record<string, Command>> = {
   fairness,
   snapshot,
   failover,
+  slow,
   watch,
   leases,
   client,
