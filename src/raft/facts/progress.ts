@@ -21,11 +21,15 @@ import { Inflights } from './inflights.js';
 export type ProgressState = 'probe' | 'replicate' | 'snapshot';
 
 /** A snapshot on its way to a follower. */
-interface SnapshotTransfer {
+export interface SnapshotTransfer {
   metadata: SnapshotMetadata;
   nextChunk: number;
   /** Tick at which the chunk was last asked for; it is asked for again when no answer comes. */
   sentTick: number;
+  /** Size of the chunk that was sent last. */
+  sentBytes: number;
+  /** How long to wait for its acknowledgement, within the limits of `isOverdue`. */
+  waitTicks: number;
   /** Tick at which the transfer began, or the follower last acknowledged a chunk. */
   advancedTick: number;
 }
@@ -157,6 +161,6 @@ export class Progress {
   becomeSnapshot(metadata: SnapshotMetadata, tick: number): void {
     this.becomeProbe();
     this.state = 'snapshot';
-    this.snapshot = { metadata, nextChunk: 0, sentTick: tick, advancedTick: tick };
+    this.snapshot = { metadata, nextChunk: 0, sentTick: tick, sentBytes: 0, waitTicks: 0, advancedTick: tick };
   }
 }

@@ -2,7 +2,7 @@ import type { InstallSnapshotResponse } from '../facts/messages.js';
 import type { RaftState } from '../facts/raft-state.js';
 import type { LogIndex, NodeId } from '../facts/types.js';
 import { noteCommitted } from './leader-log.js';
-import type { Progress } from '../facts/progress.js';
+import type { Progress, SnapshotTransfer } from '../facts/progress.js';
 import { progressOf, replicateTo } from './replicate.js';
 
 /** A follower may be silent for one election timeout for each so many bytes of a snapshot that it loads. */
@@ -10,6 +10,9 @@ const loadedBytesPerTimeout = 16 * 2 ** 20;
 
 /** The log is kept for a transfer until it has not advanced for this many election timeouts. */
 const stalledTimeouts = 5;
+
+/** The slowest link that a transfer waits for carries this many bytes in an election timeout. */
+const sentBytesPerTimeoutMin = 8 * 1024;
 
 /** A chunk that the store was asked for. `data` null: there is no such snapshot any more. */
 export interface ReadChunk {
@@ -32,6 +35,7 @@ export function handleChunkRead(state: RaftState, read: ReadChunk): void {
   }
   if (transfer.nextChunk === read.chunk) {
     transfer.sentTick = state.now;
+    transfer.sentBytes = read.data.length;
     state.send({
       type: 'installSnapshot',
       to: read.to,
@@ -55,6 +59,7 @@ export function handleInstallSnapshotResponse(state: RaftState, message: Install
     transfer.metadata.lastIncludedTerm === message.snapshotTerm;
   if (isCurrent && message.nextChunk !== transfer.nextChunk && message.nextChunk < transfer.metadata.chunkCount) {
     if (message.nextChunk > transfer.nextChunk) {
+      transfer.waitTicks = 2 * (state.now - transfer.advancedTick);
       transfer.advancedTick = state.now;
     }
     transfer.nextChunk = message.nextChunk;
@@ -62,13 +67,28 @@ export function handleInstallSnapshotResponse(state: RaftState, message: Install
   }
 }
 
-/** Asks again for chunks that got no answer for an election timeout: the follower may have restarted. */
+/**
+ * Asks again for chunks that were not acknowledged in time: they may be lost, or the follower may have restarted.
+ *
+ * On a slow link each copy delays the chunks behind it. So a chunk gets twice the time that the one before took, and twice as much
+ * after each copy.
+ */
 export function resendOverdueChunks(state: RaftState): void {
   for (const [id, progress] of state.progress) {
-    if (progress.snapshot !== null && !state.isRecent(progress.snapshot.sentTick)) {
+    if (progress.snapshot !== null && isOverdue(state, id, progress.snapshot)) {
+      if (state.isRecentlyActive(id)) {
+        progress.snapshot.waitTicks = 2 * Math.max(progress.snapshot.waitTicks, state.config.electionTimeoutTicks);
+      }
       askForChunk(state, id, progress);
     }
   }
+}
+
+/** A silent follower is down or its link is congested. It gets the time of the slowest link, or a copy as soon as it responds again. */
+function isOverdue(state: RaftState, id: NodeId, { sentTick, sentBytes, waitTicks }: SnapshotTransfer): boolean {
+  const slowestTicks = Math.floor(sentBytes / sentBytesPerTimeoutMin) * state.config.electionTimeoutTicks;
+  const dueTicks = state.isRecentlyActive(id) ? Math.min(waitTicks, slowestTicks) : slowestTicks;
+  return !state.isRecent(sentTick) && state.now - sentTick >= dueTicks;
 }
 
 /**

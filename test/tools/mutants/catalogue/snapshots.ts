@@ -45,7 +45,7 @@ export const snapshotMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'src/raft/replication/send-snapshot.ts',
-        before: '!state.isRecent(progress.snapshot.sentTick)',
+        before: 'isOverdue(state, id, progress.snapshot)',
         after: 'state.now < progress.snapshot.sentTick',
       },
     ],
