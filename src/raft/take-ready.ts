@@ -6,6 +6,12 @@ import { replicateToAll } from './replication/replicate.js';
 import { startReadRound, stepDownIfRemoved } from './roles/leader.js';
 import type { Entry, HardState } from './facts/types.js';
 
+/**
+ * Behind this many writes, responses that bring nothing to store are dropped, as the network might drop them. A hung disk would
+ * otherwise collect one for each probe of the leader.
+ */
+const outstandingWritesMax = 1024;
+
 /** Empties the outbox: everything that has to be done for the inputs since the last Ready. */
 export function takeReady(state: RaftState, lastChange: StatusChange | null): Ready {
   if (state.isLeader) {
@@ -38,7 +44,8 @@ function takeWrite(state: RaftState): CoreWrite | null {
   const hardState = takeHardState(state, entries.length > 0 || reset !== null);
   const messagesAfter = state.messagesAfterWrite;
   state.messagesAfterWrite = [];
-  if (reset === null && entries.length === 0 && hardState === null && messagesAfter.length === 0) {
+  const queuesMessages = messagesAfter.length > 0 && state.log.writes.outstandingCount < outstandingWritesMax;
+  if (reset === null && entries.length === 0 && hardState === null && !queuesMessages) {
     return null;
   }
   const sequence = state.log.writes.begin(state.log.lastIndex, state.now);

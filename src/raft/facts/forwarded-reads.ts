@@ -2,6 +2,9 @@ import { textHash } from '../../lib/text-hash.js';
 import type { CoreConfig } from './core-config.js';
 import type { ReadConfirmation } from './messages.js';
 
+/** Requests without a response. With default settings they take at least 25 seconds to collect. */
+const sentBatchesMax = 256;
+
 interface ForwardedBatch {
   readonly batch: number;
   /** The reads that have arrived since the batch before. */
@@ -24,6 +27,10 @@ export class ForwardedReads {
   get isEmpty(): boolean {
     const { sent, unsent } = this;
     return sent.quorum.length + sent.contact.length + unsent.quorum.length + unsent.contact.length === 0;
+  }
+
+  get isFull(): boolean {
+    return this.sent.quorum.length + this.sent.contact.length >= sentBatchesMax;
   }
 
   add(ids: readonly number[], confirmation: ReadConfirmation): void {

@@ -42,6 +42,11 @@ export class WriteTracker {
     return this.lastSequence;
   }
 
+  /** Writes that are not durable yet. */
+  get outstandingCount(): number {
+    return this.outstanding.length;
+  }
+
   /** When the oldest write that is not durable yet was handed out; null where all are durable. */
   get oldestTick(): number | null {
     return this.outstanding[0]?.tick ?? null;

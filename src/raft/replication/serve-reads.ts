@@ -62,7 +62,7 @@ export function abandonLeaderReads(state: RaftState): void {
   }
 }
 
-/** The leader is lost or another: callers here may ask again. */
+/** The leader is lost, has changed or does not respond: callers here may ask again. */
 export function abandonForwardedReads(state: RaftState): void {
   const ids = state.forwardedReads.takeAll();
   if (ids.length > 0) {
@@ -73,6 +73,10 @@ export function abandonForwardedReads(state: RaftState): void {
 /** Sends the waiting reads of this follower's callers to the leader, in one message for each kind. */
 export function forwardReads(state: RaftState): void {
   if (state.forwardedReads.isEmpty || state.isLeader || state.leaderId === null) {
+    return;
+  }
+  if (state.forwardedReads.isFull) {
+    abandonForwardedReads(state);
     return;
   }
   const overdueTick = state.now - 2 * state.config.heartbeatIntervalTicks;
