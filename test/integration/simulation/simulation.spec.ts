@@ -25,8 +25,8 @@ describe('a simulated cluster', () => {
     timeoutMs,
   );
 
-  // Readers follow the changes in the run of seed 5.
-  test.each([1, 2, 3, 5])(
+  // Readers follow the changes in the run of seed 5, and connections are refused in that of seed 19.
+  test.each([1, 2, 3, 5, 19])(
     'does the same again with seed %i',
     (seed) => {
       const [first, second] = [simulate(seed, { events }), simulate(seed, { events })];

@@ -2,6 +2,8 @@
 export const situations = [
   'election',
   'leaderCrash',
+  'deadLeaderRefuses',
+  'liveLeaderRefuses',
   'crash',
   'clusterCrash',
   'crashInsideStep',

@@ -94,6 +94,8 @@ export interface RunParameters {
   readonly leases: LeaseParameters | null;
   /** Clients give their writes an expiry once the level allows it. Otherwise they are like those that omit the header. */
   readonly hasExpiries: boolean;
+  /** Nodes learn of refused connections. Otherwise every failure is silent. */
+  readonly hasRefusals: boolean;
   readonly severity: Severity;
   /** Mean time between two faults of one class. */
   readonly faultEveryMs: number;
@@ -165,6 +167,9 @@ const expiriesSalt = 0xe00f4b;
 /** With this number no fixed seed that shows an older bug is extreme. */
 const severitySalt = 0xc10041e;
 
+/** With this number no fixed seed that shows an older bug has refused connections. */
+const refusalsSalt = 0x4ef226d;
+
 const moderate: Severity = {
   isExtreme: false,
   clockFactorMax: 2,
@@ -227,6 +232,7 @@ export function drawParameters(
     watches: drawWatches(new Random(seed ^ watchesSalt)),
     leases,
     hasExpiries: new Random(seed ^ expiriesSalt).chance(0.5),
+    hasRefusals: new Random(seed ^ refusalsSalt).chance(1 / 3),
     severity,
     faultEveryMs: timeoutMs * spread(time, { from: 3, to: 30 }),
   };

@@ -12,6 +12,7 @@ import { Leases } from './leases/leases.js';
 import { drawParameters } from './parameters.js';
 import type { RunParameters, RunShape } from './parameters.js';
 import { RecoveryPhase } from './recovery-phase.js';
+import { startRefusals } from './refusals.js';
 import { SimCluster } from './sim-cluster.js';
 import type { SimHost } from './sim-cluster.js';
 import { SimNetwork } from './sim-network.js';
@@ -162,6 +163,7 @@ class Run {
     }
     this.cluster.found();
     this.faults.start();
+    startRefusals(this.world, this.cluster);
     this.administrator.start();
     this.upgrades.start();
     this.watches.start();
