@@ -1,4 +1,5 @@
 import { awaitOperator, requireReadyNodes } from './checks/convergence-check.js';
+import { boundsMs } from './checks/progress-check.js';
 import { delayMsMax } from './faults/request-faults.js';
 import type { Schedule } from './faults/schedule.js';
 import { reconcile } from './operator/reconcile.js';
@@ -52,7 +53,7 @@ async function settle(world: World): Promise<boolean> {
   const [{ resetMs }, { members }] = [world, world.epoch];
   await clock.sleep(calmMs);
   world.enter('quiet');
-  await clock.sleep(quietMs);
+  await clock.sleep(world.workload === 'failover' ? Math.max(...Object.values(boundsMs)) : quietMs);
   return (resetMs === world.resetMs && members === world.epoch.members) || settle(world);
 }
 

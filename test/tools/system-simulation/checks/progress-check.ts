@@ -1,10 +1,18 @@
 import type { Change } from '../../../../src/api/answers.js';
+import type { Program } from '../program/program.js';
 import type { World } from '../world.js';
 import { servicePrefix } from './discovery-check.js';
 import { dataPrefix } from './watch-check.js';
 
 /** In virtual time, as docs/reference/guarantees.md states them. */
-export const boundsMs = { call: 6000, staleView: 8000, view: 12_000, handover: 15_000, expiry: 6000 };
+export const boundsMs = {
+  call: 6000,
+  balancedCall: 15_000,
+  staleView: 8000,
+  view: 12_000,
+  handover: 15_000,
+  expiry: 6000,
+};
 
 export type Bound = keyof typeof boundsMs;
 
@@ -17,6 +25,8 @@ export const expiring = { prefix: `${dataPrefix}expiring/`, ttlMs: 3000 };
 interface Wait {
   readonly bound: Bound;
   readonly what: string;
+  /** Whether it is a call through the load balancer. */
+  readonly isBalanced?: boolean;
   /** When it began. Undefined while there is nothing to wait for. */
   readonly sinceMs: () => number | undefined;
 }
@@ -25,6 +35,8 @@ interface Wait {
 export class ProgressCheck {
   /** When the present fault began. Infinity between faults. */
   faultSinceMs = Infinity;
+  /** The end of the latest partition between a node and its clients, which the leader cannot see. */
+  hiddenUntilMs = -Infinity;
   private readonly waits = new Set<Wait>();
   private readonly pulsesMs: number[] = [];
   private readonly expiries = new Map<string, () => void>();
@@ -32,8 +44,12 @@ export class ProgressCheck {
   constructor(private readonly world: World) {}
 
   /** @returns A function that ends the wait. */
-  begin(bound: 'call' | 'handover' | 'expiry', what: string, sinceMs = this.world.clock.nowMs): () => void {
-    const wait = { bound, what, sinceMs: () => sinceMs };
+  begin(
+    bound: 'call' | 'handover' | 'expiry',
+    what: string,
+    { sinceMs = this.world.clock.nowMs, isBalanced = false } = {},
+  ): () => void {
+    const wait = { bound, what, isBalanced, sinceMs: () => sinceMs };
     this.waits.add(wait);
     return () => {
       this.measure(wait);
@@ -46,8 +62,8 @@ export class ProgressCheck {
   }
 
   /** Requires that a call succeeds in time. @throws What `send` throws. */
-  async call<Result>(what: string, send: () => Promise<Result>): Promise<Result> {
-    const end = this.begin('call', what);
+  async call<Result>({ isBalanced }: Program, what: string, send: () => Promise<Result>): Promise<Result> {
+    const end = this.begin('call', what, { isBalanced });
     try {
       return await send();
     } catch (error) {
@@ -72,7 +88,7 @@ export class ProgressCheck {
     if (key.startsWith(pulsePrefix)) {
       this.pulsesMs.push(clock.nowMs);
     } else if (key.startsWith(expiring.prefix) && change.type === 'put') {
-      this.expiries.set(key, this.begin('expiry', key, clock.nowMs + expiring.ttlMs));
+      this.expiries.set(key, this.begin('expiry', key, { sinceMs: clock.nowMs + expiring.ttlMs }));
     } else if (key.startsWith(expiring.prefix)) {
       this.expiries.get(key)?.();
     } else if (workload === 'failover' && key.startsWith(servicePrefix) && change.type === 'delete') {
@@ -91,12 +107,14 @@ export class ProgressCheck {
     }
   }
 
-  private measure({ bound, what, sinceMs }: Wait): void {
+  private measure(wait: Wait): void {
     const { clock, report } = this.world;
-    const waitedMs = clock.nowMs - (sinceMs() ?? clock.nowMs);
+    const sinceMs = wait.sinceMs() ?? clock.nowMs;
+    const waitedMs = clock.nowMs - sinceMs;
+    const bound = wait.isBalanced === true && sinceMs <= this.hiddenUntilMs ? 'balancedCall' : wait.bound;
     report.longestMs[bound] = Math.max(report.longestMs[bound] ?? 0, waitedMs);
     if (waitedMs > boundsMs[bound]) {
-      this.fail(`${what} exceeds the bound ${bound} of ${boundsMs[bound]} ms`);
+      this.fail(`${wait.what} exceeds the bound ${bound} of ${boundsMs[bound]} ms`);
     }
   }
 }

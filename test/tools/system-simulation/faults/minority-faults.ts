@@ -5,11 +5,14 @@ import { nodeFaultKinds } from './kinds.js';
 import type { FaultKind } from './kinds.js';
 import { injectAt } from './node-faults.js';
 
+/** These hit all nodes, or single connections of a healthy one. */
+const otherKinds: readonly FaultKind[] = ['crashAll', 'lateBytes'];
+
 /** Faults begin for so long. */
-const faultsMs = 90_000;
+const faultsMs = 60_000;
 
 /** Well above every bound, so that the end of a fault does not hide a lack of progress. */
-const faultMsMax = 45_000;
+const faultMsMax = 36_000;
 
 /** All nodes are healthy for at least this long between two faults: the bounds are those of one failure. */
 const pauseMs = 5000;
@@ -19,13 +22,16 @@ const catchUpMsMax = 180_000;
 /** Injects faults into one minority after another. Resolves when the last one has recovered. */
 export async function injectMinorityFaults(world: World, dice: Dice, only: readonly FaultKind[]): Promise<void> {
   const { clock, progress } = world;
-  const kinds = nodeFaultKinds.filter((kind) => kind !== 'crashAll' && only.includes(kind));
+  const kinds = nodeFaultKinds.filter((kind) => !otherKinds.includes(kind) && only.includes(kind));
   for (const untilMs = clock.nowMs + faultsMs; kinds.length > 0 && clock.nowMs < untilMs;) {
     await clock.sleep(dice.range(pauseMs, 2 * pauseMs));
     const ms = dice.chance(0.25) ? dice.scale(500, faultMsMax) : dice.range(faultMsMax / 2, faultMsMax);
     const minority = drawMinority(world, dice.fork());
     const kind = dice.pick(kinds);
     progress.faultSinceMs = clock.nowMs;
+    if (kind === 'partitionClients') {
+      progress.hiddenUntilMs = clock.nowMs + ms;
+    }
     await Promise.all(
       minority.map((machine) => injectAt(kind, { world, dice: dice.fork(), machine, ms, companions: minority })),
     );

@@ -107,7 +107,8 @@ async function crashAfterWrite(fault: Fault): Promise<void> {
 
 /** Freezes a node again and again, as a throttled CPU or long collections of garbage do. */
 async function stall({ world: { clock, report }, dice, machine, ms }: Fault): Promise<void> {
-  const [stallMs, runMs] = [dice.scale(100, 3000), dice.scale(5, 1000)];
+  // A leader keeps leading through stalls that are just below the election timeout.
+  const [stallMs, runMs] = [dice.pick([dice.scale(100, 3000), 480]), dice.scale(5, 1000)];
   report.headline(`  stands still for ${stallMs} to ${2 * stallMs} ms, and runs for up to ${runMs} ms`);
   for (const untilMs = clock.nowMs + ms; clock.nowMs < untilMs;) {
     await machine.process?.freeze('stop', dice.range(stallMs, 2 * stallMs));

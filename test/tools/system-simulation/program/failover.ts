@@ -32,7 +32,7 @@ function startCalls(program: Program): void {
   const { dice, progress, reads } = world;
   const pauseMsMax = dice.pick([1000, 4000, 20_000]);
   const repeat = (what: string, send: () => Promise<unknown>): void => {
-    program.repeatUntilQuiet(pauseMsMax, () => progress.call(`${what} of ${name}`, send));
+    program.repeatUntilQuiet(pauseMsMax, () => progress.call(program, `${what} of ${name}`, send));
   };
   const key = pulsePrefix + name;
   let count = 0;

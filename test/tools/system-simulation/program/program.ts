@@ -1,5 +1,5 @@
 import type { ClientOptions, RaftdbClient } from '../../../../packages/client/src/index.js';
-import { programSubnet } from '../cluster/deployment.js';
+import { balancerHost, programSubnet } from '../cluster/deployment.js';
 import { SimulatedProcess } from '../kernel/simulated-process.js';
 import { latencyMsMax } from '../traffic/exchange.js';
 import { ObservedTransport } from '../traffic/observed-transport.js';
@@ -20,6 +20,7 @@ export class Program {
   /** The default of its calls. */
   readonly timeoutMs: number;
   readonly attemptMs: number;
+  readonly isBalanced: boolean;
   /** Keys that it has written once, and that no call has tried to delete. */
   readonly deletableKeys: string[] = [];
   /** Run at the end of the quiet phase. */
@@ -50,6 +51,7 @@ export class Program {
     this.transport = new ObservedTransport(world, this.process);
     this.timeoutMs = chosen.timeoutMs ?? 15_000;
     this.attemptMs = chosen.attemptMs ?? 6000;
+    this.isBalanced = String(chosen.endpoints) === balancerHost;
     const options: ClientOptions & { runtime: SimulatedProcess } = {
       ...chosen,
       token: world.tokens.optionOf(tokenName),
