@@ -63,7 +63,7 @@ async function tokenFor(name: string, ...rules: readonly Rule[]): Promise<string
 }
 
 describe('every operation of the API document', () => {
-  const open = ['GET /livez', 'GET /readyz', 'DELETE /session'];
+  const open = ['GET /livez', 'GET /probe', 'GET /readyz', 'DELETE /session'];
   /** A token that has rules for other keys gets in, and reaches nothing. */
   const forAnyToken = ['GET /token/self', 'POST /session'];
 

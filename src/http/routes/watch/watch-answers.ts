@@ -9,8 +9,8 @@ import { OneAnswer } from './one-answer.js';
 import { StreamOutlet } from './outlets.js';
 import type { WatchOptions } from './watch-options.js';
 
-/** Proxies must neither keep events back nor store them. After the end of a stream, a load balancer gets to choose another node. */
-const streamHeaders: HeaderList = ['cache-control', 'no-store', 'x-accel-buffering', 'no', 'connection', 'close'];
+/** Proxies must neither keep events back nor store them. */
+const streamHeaders: HeaderList = ['cache-control', 'no-store', 'x-accel-buffering', 'no'];
 
 /** A response that stays open and carries the events. */
 export function streamAnswer(watch: AdmittedWatch, options: WatchOptions, headers: HeaderList): Answer {

@@ -25,8 +25,10 @@ export class WatchController {
     const options = watchOptions(request);
     const watch = await this.watches.admit(request, options);
     const headers = [...this.cluster.headers(), 'raftdb-revision', String(watch.holders.revision())];
+    // When the node ends a stream, a load balancer must get to choose another node.
+    const closing = request.method === 'HEAD' ? [] : ['connection', 'close'];
     return options.waitMs === null
-      ? streamAnswer(watch, options, headers)
+      ? streamAnswer(watch, options, [...headers, ...closing])
       : pollAnswer(watch, options, { waitMs: options.waitMs, headers });
   }
 }
