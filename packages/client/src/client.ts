@@ -20,7 +20,6 @@ import { Discovery, folderOf } from './registry/discovery.js';
 import { Registration } from './registry/registration.js';
 import type { RegisterOptions } from './registry/registration.js';
 import type { AttemptReport, CallOptions, Method } from './requests/call.js';
-import { defaultAttemptMs } from './requests/deadline.js';
 import { Endpoints } from './requests/endpoints.js';
 import { rawCall } from './requests/raw-call.js';
 import type { RetryOptions } from './requests/raw-call.js';
@@ -75,6 +74,8 @@ export interface ClientOptions {
   readonly transport?: Transport | undefined;
   /** Clocks, timers and randomness, for the test server and the simulator. @internal */
   readonly runtime?: Runtime | undefined;
+  /** False turns the probes off, for the test server. @internal */
+  readonly failsOverEarly?: boolean | undefined;
 }
 
 const clientNames = [
@@ -113,7 +114,7 @@ export class RaftdbClient extends Reader {
       namespace = '',
       tls,
       timeoutMs = 15_000,
-      attemptMs = defaultAttemptMs,
+      attemptMs = 6000,
       waitWhenLimited = false,
       batching = true,
       onAttempt,
@@ -131,7 +132,7 @@ export class RaftdbClient extends Reader {
         ...credentials,
         timeoutMs,
         attemptMs,
-        failsOverEarly: given.attemptMs === undefined,
+        failsOverEarly: given.failsOverEarly ?? given.attemptMs === undefined,
         waitWhenLimited,
         batching,
         ordering: given.ordering !== false,

@@ -38,6 +38,7 @@ export class HeldLease {
   /** @internal */
   readonly renewing: Scope;
   private isOver = false;
+  private silentAttempts = 0;
   private cancelExpiry: Cancel | undefined;
   /** Why renewals fail while the client waits for its next token. */
   private refusal: string | undefined;
@@ -142,7 +143,8 @@ export class HeldLease {
     this.extendFrom(this.sinceMs);
     for (;;) {
       this.checkClock();
-      const limits = { patienceMs: ttlMs * responsePart, untilMs: this.safeUntilMs, signal: scope.signal };
+      const { safeUntilMs: untilMs, silentAttempts } = this;
+      const limits = { patienceMs: ttlMs * responsePart, untilMs, silentAttempts, signal: scope.signal };
       await this.requester
         .runRenewal(this.renewOnce.bind(this, renew), limits)
         .catch((error: unknown) => loop.recover(error, scope));
@@ -151,6 +153,7 @@ export class HeldLease {
   }
 
   private async renewOnce(renew: Renewal, limits: RenewalLimits): Promise<void> {
+    this.silentAttempts += 1;
     try {
       this.extendFrom(await renew(limits));
     } catch (error) {
@@ -161,6 +164,8 @@ export class HeldLease {
         this.lose(lossError(reason));
       }
       throw error;
+    } finally {
+      this.silentAttempts = 0;
     }
   }
 

@@ -22,6 +22,8 @@ export class LockRequest {
   private idempotencyKey: string;
   /** Whether an attempt has an unknown outcome: it may hold the lock, or still be on its way. */
   private isUnclear = false;
+  /** The fence of the holder that the latest refusal has named. */
+  private otherFence = 0;
 
   constructor(
     private readonly requester: Requester,
@@ -38,7 +40,9 @@ export class LockRequest {
       // At nodes of version 0.2.0, an abandoned attempt can withdraw a waiter's grant until another one confirms it.
       return this.isUnclear && waitMs > 0 ? await this.send(0, { signal }) : grant;
     } catch (error) {
-      if (!signal.aborted && hasCode(error, 'LOCK_LOST')) {
+      if (hasCode(error, 'LOCKED')) {
+        this.otherFence = Number((error.details.holder as Holder | null)?.fence);
+      } else if (!signal.aborted && hasCode(error, 'LOCK_LOST')) {
         // This key had its grant. The next attempt is a new request, behind the other waiters.
         this.idempotencyKey = this.requester.newIdempotencyKey();
         this.isUnclear = false;
@@ -81,7 +85,7 @@ export class LockRequest {
       idempotencyKey,
       isCanceledOnFailure: true,
       waitMs,
-      isResponseDue: waitMs === 0 ? undefined : (): Promise<boolean> => this.isLockFree(signal),
+      isResponseDue: waitMs === 0 ? undefined : this.isResponseDue.bind(this, signal),
       onFailure,
       prepare,
       lane,
@@ -96,12 +100,15 @@ export class LockRequest {
     return { name, fence, lease, ttlMs, waitedMs, sinceMs, headers: fenceHeaders };
   }
 
-  private isLockFree(signal: Call['signal']): Promise<boolean> {
+  /** Whether the lock is free, or has a new holder that may be this request. Holders change all the time, so that counts only after a failure. */
+  private async isResponseDue(signal: Call['signal'], isLikelyLost: boolean): Promise<boolean> {
     const call = { method: 'GET', path: lockPath(this.name), lane: 'locks', isUnreported: true, signal } as const;
-    return this.requester.timed(call).then(
-      () => false,
-      (error: unknown) => hasCode(error, 'NOT_LOCKED'),
-    );
+    try {
+      const { fence } = (await this.requester.timed<Holder>(call)).body;
+      return isLikelyLost && fence !== this.otherFence;
+    } catch (error) {
+      return hasCode(error, 'NOT_LOCKED');
+    }
   }
 }
 

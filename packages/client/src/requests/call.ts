@@ -37,9 +37,9 @@ export interface Call extends Omit<CallOptions, 'signal'> {
   /** The node may wait this much longer before it responds, in milliseconds. */
   readonly waitMs?: number;
   /** For a wait behind a load balancer, whose silence proves nothing: finds out whether it should have ended. Must not reject. */
-  readonly isResponseDue?: (() => Promise<boolean>) | undefined;
-  /** When a silent attempt is repeated: as soon as it may be lost, or only at its time limit. Default: once it is likely lost. */
-  readonly repeats?: 'eagerly' | 'atTimeLimit' | undefined;
+  readonly isResponseDue?: ((isLikelyLost: boolean) => Promise<boolean>) | undefined;
+  /** When a silent attempt is repeated. Default: `ifLikelyLost` where that is safe and cheap. */
+  readonly repeats?: 'ifPossiblyLost' | 'ifLikelyLost' | 'atTimeLimit' | undefined;
   /** Shortens the client's `attemptMs`. */
   readonly attemptMs?: number | undefined;
   /** The call is sent when this has settled, or after half of its timeout. */

@@ -1,9 +1,6 @@
 import { retentionMarginMs } from '../../../../src/api/retries.js';
 import type { Runtime } from '../runtime.js';
 
-/** A second longer than a node takes by default to report a timeout itself. */
-export const defaultAttemptMs = 6000;
-
 /** How long nodes remember the result of a write by default. */
 export const defaultRetentionMs = 10 * 60_000;
 

@@ -48,6 +48,15 @@ export interface Timed<Body> {
 /** For the calls of one renewal. */
 export type RenewalLimits = Pick<Call, 'signal' | 'timeoutMs' | 'waitMs' | 'lane' | 'repeats'>;
 
+interface RenewalOptions {
+  readonly patienceMs: number;
+  /** When the lease ends. The most urgent renewal goes first. */
+  readonly untilMs: number;
+  /** The renewals of this lease since the last response. */
+  readonly silentAttempts: number;
+  readonly signal: AbortSignal;
+}
+
 /** A request of a renewal is abandoned once so many later renewals have become overdue too. */
 const overdueRenewalsMax = 3;
 
@@ -163,30 +172,30 @@ export class Requester {
   /**
    * Runs a renewal when a connection is free, and waits for it for `patienceMs` or the client's `attemptMs`. A renewal that takes longer,
    * or whose node seems to have failed, goes on outside its lane, while further calls go to another node.
-   *
-   * @param untilMs - When the lease ends. The most urgent renewal goes first.
    */
   async runRenewal(
     renew: (limits: RenewalLimits) => Promise<void>,
-    {
-      patienceMs,
-      untilMs,
-      signal,
-    }: { readonly patienceMs: number; readonly untilMs: number; readonly signal: AbortSignal },
+    { patienceMs, untilMs, silentAttempts, signal }: RenewalOptions,
   ): Promise<void> {
     const timeoutMs = Math.min(patienceMs, this.options.attemptMs);
     const waitMs = timeoutMs * overdueRenewalsMax;
     const send = (): Promise<void> =>
-      this.awaitRenewal(renew({ signal, timeoutMs, waitMs, lane: 'streams', repeats: 'atTimeLimit' }), timeoutMs);
+      this.awaitRenewal(renew({ signal, timeoutMs, waitMs, lane: 'streams', repeats: 'atTimeLimit' }), {
+        timeoutMs,
+        silentAttempts,
+      });
     await this.poolOf({ lane: 'renewals' }).run(send, { leaveQueueByMs: untilMs }, signal);
   }
 
-  private async awaitRenewal(renewal: Promise<void>, timeoutMs: number): Promise<void> {
+  private async awaitRenewal(
+    renewal: Promise<void>,
+    { timeoutMs, silentAttempts }: { readonly timeoutMs: number; readonly silentAttempts: number },
+  ): Promise<void> {
     const { endpoints } = this.options;
     const endpoint = endpoints.current;
     let untrack: ((isServed: boolean) => void) | undefined;
     const stall = new Promise<unknown>((onStalled) => {
-      untrack = this.failover?.track({ endpoint, kind: 'write', silentAttempts: 0, onStalled });
+      untrack = this.failover?.track({ endpoint, kind: 'renewal', silentAttempts, onStalled });
     });
     const outcome = Promise.race([renewal.then(() => untrack?.(true)), stall]);
     if (await this.scope.settlesWithin(outcome, timeoutMs).finally(() => untrack?.(false))) {

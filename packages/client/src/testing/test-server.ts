@@ -1,4 +1,3 @@
-import { defaultAttemptMs } from '../requests/deadline.js';
 import type { Runtime } from '../runtime.js';
 import type { Transport } from '../transport/transport.js';
 import { InMemoryNode, transportTo } from './bundled-server.js';
@@ -8,8 +7,8 @@ import { SkippingRuntime } from './skipping-runtime.js';
 export interface TestServerOptions {
   readonly endpoints: string;
   readonly transport: Transport;
-  /** Explicit, so that a client sends no probes when a test advances its fake timers. @internal */
-  readonly attemptMs: number;
+  /** Advancing fake timers would make every response overdue. @internal */
+  readonly failsOverEarly: false;
   /** @internal */
   readonly runtime: Runtime;
 }
@@ -39,7 +38,7 @@ export class TestServer {
     return {
       endpoints: 'http://localhost',
       transport: transportTo(this.node),
-      attemptMs: defaultAttemptMs,
+      failsOverEarly: false,
       runtime: this.runtime,
     };
   }

@@ -54,16 +54,20 @@ describe('at a silent node', () => {
   it('moves all calls after one search, past a second failed node', async () => {
     const { client, to } = clientOf((request) => (request.node === 'b' ? problem(503, 'NO_LEADER') : frozenA(request)));
     const calls = Array.from({ length: 20 }, (_, n) => after(n * 50, {}).then(() => client.put(`k${n}`, 1)));
-    expect(await outcomeAfter(1200, Promise.all(calls))).toEqual(Array(20).fill(written));
+    expect(await outcomeAfter(1400, Promise.all(calls))).toEqual(Array(20).fill(written));
     expect(to('/probe').map(({ node }) => node)).toEqual(['a', 'b', 'c']);
     expect(to('/key').filter(({ node }) => node === 'b')).toEqual([]);
   });
 
-  it.each([1, 2, 5])('keeps trying a load balancer that gives %d requests to the failed node', async (lost) => {
+  it.each([
+    [1, 650],
+    [2, 900],
+    [5, 2900],
+  ])('keeps trying a load balancer that gives %d requests to the failed node', async (lost, ms) => {
     let count = 0;
     const respond: Respond = (request) => ((count += 1) <= lost ? silence(request) : degraded(request));
     const { client, to } = clientOf(respond, { endpoints: 'a' });
-    expect(await outcomeAfter(400 + 250 * lost, client.put('k', 1))).toEqual(written);
+    expect(await outcomeAfter(ms, client.put('k', 1))).toEqual(written);
     expect(to('/key')).toHaveLength(2);
   });
 
@@ -112,11 +116,26 @@ describe('at a silent node', () => {
     expect(to('/').map(({ atMs }) => atMs)).toEqual([0, 3000]);
   });
 
-  it('sends ten probes and then one a second while no node responds, and none after its calls', async () => {
+  it('sends few probes while no node responds, and none after its calls', async () => {
     const { client, to } = clientOf(silence);
     await outcomeAfter(60_000, Promise.allSettled(Array.from({ length: 50 }, (_, n) => client.put(`k${n}`, 1))));
-    expect(to('/probe')).toHaveLength(10 + 14);
+    expect(to('/probe').length).toBeLessThan(25);
+    expect(to('/probe').at(-1)?.atMs).toBeLessThan(15_000);
     expect(jest.getTimerCount()).toBe(0);
+  });
+
+  it('fails over as quickly after many calls have waited for an election', async () => {
+    const { client } = clientOf((request) =>
+      request.atMs < 2000 ? after(2000 - request.atMs, { degraded: true }) : frozenA(request),
+    );
+    await outcomeAfter(2000, Promise.all(Array.from({ length: 20 }, (_, n) => client.put(`k${n}`, 1))));
+    expect(await outcomeAfter(1000, client.put('k', 1))).toEqual(written);
+  });
+
+  it('does not hold concurrent calls back for a lost request that asks about batches', async () => {
+    const { client } = clientOf(frozenA, { batching: true });
+    const calls = ['x', 'y', 'z'].map((key) => client.put(key, 1));
+    expect(await outcomeAfter(1000, Promise.all(calls))).toEqual([written, written, written]);
   });
 
   it('renews a lease elsewhere, and leaves the first renewal open', async () => {
@@ -140,7 +159,33 @@ describe('in a slow cluster', () => {
       expect(await outcomeAfter(2000, client.put('k', 1))).toEqual(written);
     }
     expect(to('/key')).toHaveLength(20);
-    expect(to('/probe').at(-1)?.atMs).toBeLessThan(12_000);
+    expect(to('/probe').at(-1)?.atMs).toBeLessThan(4000);
+  });
+
+  it('sends ten probes and then two a second, however many calls are overdue', async () => {
+    const { client, to } = clientOf(slowWrites(5500, { degraded: false }));
+    const calls = Array.from({ length: 90 }, (_, n) => after(n * 50, {}).then(() => client.put(`k${n}`, 1)));
+    await outcomeAfter(5600, Promise.all(calls));
+    expect(to('/probe').filter(({ atMs }) => atMs < 4750)).toHaveLength(10 + 2 * 4);
+  });
+
+  it('stays at a node that is busier than the others, and keeps the connection of its probe', async () => {
+    const { client, to } = clientOf((request) =>
+      isProbe(request) ? after(request.node === 'a' ? 2000 : 0, { degraded: false }) : after(2000, written),
+    );
+    expect(await outcomeAfter(2000, client.put('k', 1))).toEqual(written);
+    expect(to('/key')).toHaveLength(1);
+    expect(to('/probe')[0]?.signal.aborted).toBe(false);
+  });
+
+  it('doubles the time between the overlapping renewals of a lease', async () => {
+    const slow = slowWrites(5000, { degraded: false });
+    const { client, to } = clientOf(
+      (request) => (request.path === '/lease' ? Response.json({ lease: 'l', ttlMs: 30_000 }) : slow(request)),
+      { endpoints: 'a' },
+    );
+    await outcomeAfter(16_000, client.lease('30s'));
+    expect(to('/lease/').map(({ atMs }) => Math.round(atMs / 1000))).toEqual([10, 11, 12, 14]);
   });
 
   it('finishes a slow write behind one address while a member is down', async () => {
@@ -166,7 +211,7 @@ describe('a lock wait', () => {
         if (request.method === 'GET') {
           return respond(request);
         }
-        return request.path.includes('wait=') ? silence(request) : problem(409, 'LOCKED');
+        return request.path.includes('wait=') ? silence(request) : problem(409, 'LOCKED', { holder: { fence: 7 } });
       },
       { endpoints },
     );
@@ -180,11 +225,18 @@ describe('a lock wait', () => {
     expect(waits()).toEqual(['a 20s', 'b 14s']);
   });
 
-  it('is repeated behind one address only once the lock is free', async () => {
-    const isFree = (request: Request) => !isProbe(request) && request.atMs > 12_000;
-    const waits = waiter((request) => (isFree(request) ? problem(404, 'NOT_LOCKED') : degraded(request)), 'a');
+  it.each([
+    { holder: null, degraded: false, waits: ['a 20s', 'a 4s'] },
+    { holder: { fence: 8 }, degraded: true, waits: ['a 20s', 'a 4s'] },
+    { holder: { fence: 8 }, degraded: false, waits: ['a 20s'] },
+    { holder: { fence: 7 }, degraded: true, waits: ['a 20s'] },
+  ])('behind one address makes $waits if the holder becomes $holder and degraded is $degraded', async (row) => {
+    const waits = waiter((request) => {
+      const body = isProbe(request) ? { degraded: row.degraded } : request.atMs < 12_000 ? { fence: 7 } : row.holder;
+      return body === null ? problem(404, 'NOT_LOCKED') : Response.json(body);
+    }, 'a');
     await jest.advanceTimersByTimeAsync(19_000);
-    expect(waits()).toEqual(['a 20s', 'a 4s']);
+    expect(waits()).toEqual(row.waits);
   });
 });
 

@@ -15,6 +15,7 @@ const probe: Call = {
   lane: 'probes',
   isOptional: true,
   isUnreported: true,
+  repeats: 'ifLikelyLost',
 };
 
 /**

@@ -2,13 +2,7 @@ import type { Scope } from '../../lifetime/scope.js';
 import type { Cancel } from '../../runtime.js';
 import { NodeSearch } from './node-search.js';
 import type { Finding, SearchOptions } from './node-search.js';
-
-/** A response is overdue after this long, or after `usualTimesMax` times the usual response time if that is longer. */
-const overdueMsMin = 500;
-const usualTimesMax = 3;
-
-/** The weight of the latest response time in the usual one. */
-const sampleWeight = 1 / 4;
+import { ResponseTimes } from './response-times.js';
 
 /** All lock waits of a client are checked together at this interval, so that they share a probe. */
 const waitCheckMs = 5000;
@@ -16,7 +10,7 @@ const waitCheckMs = 5000;
 /** A request that awaits its response. */
 export interface Pending {
   readonly endpoint: URL;
-  readonly kind: 'read' | 'write' | 'wait';
+  readonly kind: 'read' | 'write' | 'renewal' | 'wait';
   /** The earlier attempts of its call that stayed silent. Each doubles its allowance, so a call that is merely slow finishes in the end. */
   readonly silentAttempts: number;
   /** It may be lost, and a node that responds was found. */
@@ -40,14 +34,14 @@ export class Failover {
   private readonly search: NodeSearch;
   private readonly tracked = new Set<Tracked>();
   private readonly suspicions = new Map<URL, Suspicion>();
-  private readonly usualMs = { read: 0, write: 0 };
+  private readonly times = { read: new ResponseTimes(), write: new ResponseTimes(), renewal: new ResponseTimes() };
   private readonly createdMs: number;
 
   constructor(
     private readonly scope: Scope,
     private readonly options: SearchOptions,
   ) {
-    this.search = new NodeSearch(options);
+    this.search = new NodeSearch(scope, options);
     this.createdMs = scope.runtime.nowMs();
   }
 
@@ -63,15 +57,13 @@ export class Failover {
     return (isServed) => {
       this.forget(tracked);
       if (isServed && kind !== 'wait') {
-        // Capped, so that the requests which have waited for one election do not pass for a slow cluster.
-        const sampleMs = Math.min(runtime.nowMs() - sentMs, allowedMs);
-        this.usualMs[kind] += (sampleMs - this.usualMs[kind]) * sampleWeight;
+        this.times[kind].note({ sentMs, respondedMs: runtime.nowMs() });
       }
     };
   }
 
   private overdueMs(kind: Pending['kind']): number {
-    return Math.max(overdueMsMin, usualTimesMax * this.usualMs[kind === 'read' ? 'read' : 'write']);
+    return this.times[kind === 'wait' ? 'write' : kind].overdueMs;
   }
 
   private schedule(tracked: Tracked): void {

@@ -1,25 +1,29 @@
 import type { Scope } from '../../lifetime/scope.js';
-import type { ScopedTransport } from '../../transport/transport.js';
 import type { Endpoints } from '../endpoints.js';
-import { objectIn } from '../verdict.js';
+import { Prober } from './prober.js';
+import type { ProbeOptions, ProbeOutcome } from './prober.js';
 
-/** A client may send this many probes at once, and regains one in each interval. */
-const probeBudget = { count: 10, intervalMs: 1000 };
+/** The pause after each probe of a search grows by a head start, up to this many. */
+const headStartsMax = 3;
 
-export interface SearchOptions {
-  readonly transport: ScopedTransport;
+/** So many silent probes suggest that all idle connections are dead, as after the failover of a proxy. */
+const pooledProbesMax = 3;
+
+/**
+ * For how many head starts the first probe and the requests may still complete after a reply. At the end of an election they do so within
+ * a moment. If another probe has overtaken the first although no member has failed, the suspect is probably just busier.
+ */
+const graceHeadStarts = { usual: 1 / 2, overtaken: 6 };
+
+export interface SearchOptions extends ProbeOptions {
   readonly endpoints: Endpoints;
-  readonly headers: Readonly<Record<string, string>>;
-  /** The time limit of a probe. */
-  readonly attemptMs: number;
 }
 
 interface Search {
-  /** Ends the search and its probes. */
   readonly scope: Scope;
   /** Where a response is overdue. */
   readonly suspect: URL;
-  /** How long a probe has before the next one is sent. */
+  /** How long the first probe has before the second is sent. */
   readonly headStartMs: number;
 }
 
@@ -38,9 +42,6 @@ interface SearchResult {
   readonly endpoint: URL;
 }
 
-/** `unsupported`: the cluster is below level 8, or a proxy refuses the route. */
-type ProbeOutcome = 'healthy' | 'degraded' | 'unsupported' | 'failed';
-
 interface Reply {
   readonly endpoint: URL;
   /** Of the probe in its search, from 1. */
@@ -50,10 +51,14 @@ interface Reply {
 
 /** Finds out by probes whether a silent request is lost or only slow, and where to repeat it (ADR 37). */
 export class NodeSearch {
-  /** When the whole budget is available again. */
-  private refilledMs = -Infinity;
+  private readonly prober: Prober;
 
-  constructor(private readonly options: SearchOptions) {}
+  constructor(
+    scope: Scope,
+    private readonly options: SearchOptions,
+  ) {
+    this.prober = new Prober(scope, options);
+  }
 
   /**
    * Probes the suspect, and then one endpoint after another until a node responds. Each probe that is still open occupies its connection,
@@ -64,11 +69,14 @@ export class NodeSearch {
   async run(search: Search): Promise<SearchResult | null> {
     const { scope, suspect, headStartMs } = search;
     const replies = await this.probeUntilReply(search);
-    if (this.conclude(suspect, replies) === null) {
-      return null;
+    const isOvertaken = replies[0]?.outcome === 'healthy' && replies[0].number > 1;
+    const graceMs = headStartMs * graceHeadStarts[isOvertaken ? 'overtaken' : 'usual'];
+    const result = (await scope.pause(graceMs)) ? this.conclude(suspect, replies) : null;
+    if (result?.finding === 'moved') {
+      this.prober.abortAt(suspect);
+      this.options.transport.closeIdle?.(suspect);
     }
-    // At the end of an election or a stall, the other probes and the request itself complete a moment later.
-    return (await scope.pause(headStartMs / 2)) ? this.conclude(suspect, replies) : null;
+    return result;
   }
 
   /** @returns The replies in the order of their arrival. Later ones are still added. */
@@ -77,51 +85,21 @@ export class NodeSearch {
     const replies: Reply[] = [];
     const waiting = scope.child();
     let endpoint = suspect;
-    for (let number = 1; await this.takeFromBudget(waiting); number += 1) {
-      if (number === 2) {
+    for (let number = 1; await this.prober.takeFromBudget(waiting); number += 1) {
+      if (number === pooledProbesMax + 1) {
         transport.closeIdle?.(suspect);
       }
       const sent = { endpoint, number };
-      void this.probe(scope, endpoint).then((outcome) => {
+      void this.prober.probe(endpoint).then((outcome) => {
         if (outcome !== 'failed') {
           replies.push({ ...sent, outcome });
           waiting.end();
         }
       });
       endpoint = endpoints.after(endpoint);
-      await waiting.pause(headStartMs);
+      await waiting.pause(headStartMs * Math.min(number, headStartsMax));
     }
     return replies;
-  }
-
-  /** Waits until a probe may be sent. @returns False if the scope has ended. */
-  private async takeFromBudget(scope: Scope): Promise<boolean> {
-    const { count, intervalMs } = probeBudget;
-    while (!scope.isEnded) {
-      const nowMs = scope.runtime.nowMs();
-      const missingMs = this.refilledMs - (count - 1) * intervalMs - nowMs;
-      if (missingMs <= 0) {
-        this.refilledMs = Math.max(this.refilledMs, nowMs) + intervalMs;
-        return true;
-      }
-      await scope.pause(missingMs);
-    }
-    return false;
-  }
-
-  private async probe(signal: Scope, base: URL): Promise<ProbeOutcome> {
-    const { transport, headers, attemptMs } = this.options;
-    const limits = { signal, patienceMs: attemptMs, wholeMs: attemptMs };
-    try {
-      const response = await transport.send({ method: 'GET', base, path: '/probe', headers, body: null, ...limits });
-      const { degraded, code } = objectIn(await response.text()) ?? {};
-      if (typeof degraded === 'boolean') {
-        return degraded ? 'degraded' : 'healthy';
-      }
-      return response.status < 500 || code === 'UPGRADE_PENDING' ? 'unsupported' : 'failed';
-    } catch {
-      return 'failed';
-    }
   }
 
   private conclude(suspect: URL, replies: readonly Reply[]): SearchResult | null {

@@ -14,8 +14,10 @@ interface Attempt extends Pick<Pending, 'endpoint' | 'silentAttempts'> {
 
 /** Whether a call can be repeated at no great cost, and its silence says something about its node. */
 export function mayAbandon(call: Call): boolean {
-  const isSafe = !isWrite(call) || (isRepeatable(call) && call.hasOwnScope !== true);
-  return isSafe && typeof call.body !== 'function' && call.repeats !== 'atTimeLimit';
+  if (call.repeats !== undefined) {
+    return call.repeats !== 'atTimeLimit';
+  }
+  return typeof call.body !== 'function' && (!isWrite(call) || (isRepeatable(call) && call.hasOwnScope !== true));
 }
 
 /** An attempt that is abandoned if its node fails before the response begins. */
@@ -58,9 +60,11 @@ export class TrackedAttempt {
   private isWorthRepeating(finding: Finding): boolean | Promise<boolean> {
     const { call, deadline, silentAttempts } = this.attempt;
     if (call.isResponseDue !== undefined) {
-      return finding === 'moved' || call.isResponseDue();
+      return finding === 'moved' || call.isResponseDue(finding === 'likelyLost');
     }
     // Abandoning a request that is only slow wastes its work, and makes the outcome of a write uncertain.
-    return deadline.allows(0) && (finding !== 'possiblyLost' || silentAttempts > 0 || call.repeats === 'eagerly');
+    return (
+      deadline.allows(0) && (finding !== 'possiblyLost' || silentAttempts > 0 || call.repeats === 'ifPossiblyLost')
+    );
   }
 }
