@@ -4,6 +4,7 @@ import type { Check } from '../report.js';
 import type { Workload } from '../run.js';
 import { clientDefects } from './client.js';
 import { clusterDefects } from './cluster.js';
+import { failoverDefects } from './failover.js';
 import { serverDefects } from './server.js';
 
 /** A bug that the product once had or could easily have, as edits of its present sources. */
@@ -18,7 +19,7 @@ export interface Defect {
   readonly faults?: readonly FaultKind[];
 }
 
-export const defects: readonly Defect[] = [...clientDefects, ...clusterDefects, ...serverDefects];
+export const defects: readonly Defect[] = [...clientDefects, ...clusterDefects, ...failoverDefects, ...serverDefects];
 
 export function defectNamed(name: string): Defect {
   const defect = defects.find((each) => each.name === name);

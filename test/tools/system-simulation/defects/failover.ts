@@ -1,0 +1,63 @@
+import type { Edit } from '../../mutants/mutant.js';
+import type { Defect } from './defects.js';
+
+const progress = { check: 'progress', workload: 'failover' } as const;
+
+/** Probes also get a client away from a node that should have sent it away, so they would hide that defect. */
+const withoutProbes: Edit = {
+  file: 'packages/client/src/requests/requester.ts',
+  before: 'options.failsOverEarly ?',
+  after: 'false ?',
+};
+
+export const failoverDefects: readonly Defect[] = [
+  {
+    name: 'unnoticed-lag',
+    bug: 'a node whose disk hangs keeps its watches open',
+    edits: [{ file: 'src/services/health/lag-monitor.ts', before: "this.fallBehind('TIMEOUT');", after: '' }],
+    ...progress,
+    faults: ['hangDisk'],
+  },
+  {
+    name: 'patient-call',
+    bug: 'a call waits for a frozen node until its attempt times out',
+    edits: [withoutProbes],
+    ...progress,
+    faults: ['freezeNode'],
+  },
+  {
+    name: 'patient-watch',
+    bug: 'a watch waits 40 seconds for a frozen node',
+    edits: [{ file: 'packages/client/src/watching/connection.ts', before: '; ${heartbeatParameter}', after: '' }],
+    ...progress,
+    faults: ['freezeNode'],
+  },
+  {
+    name: 'kept-connection',
+    bug: 'every retry returns to a node that has lost its peers',
+    edits: [{ file: 'src/http/configure-http.ts', before: '!lag.isCurrent || ', after: '' }, withoutProbes],
+    ...progress,
+    faults: ['splitNodes'],
+  },
+  {
+    name: 'stranded-waiter',
+    bug: 'a lock waiter stays at a node that has lost its peers',
+    edits: [
+      { file: 'src/services/lock/lock-waits.ts', before: 'this.interruptions += 1;', after: 'return;' },
+      {
+        file: 'packages/client/src/locking/lock-request.ts',
+        before: 'isCanceledOnFailure: true,',
+        after: 'isCanceledOnFailure: true, ...(waitMs > 0 && { repeats: "atTimeLimit" }),',
+      },
+    ],
+    ...progress,
+    faults: ['splitNodes'],
+  },
+  {
+    name: 'postponed-expiry',
+    bug: 'a leader that stalls again and again expires no keys',
+    edits: [{ file: 'src/services/lease/time-to-note.ts', before: '!this.isWaiting && ', after: '' }],
+    ...progress,
+    faults: ['stallNode'],
+  },
+];
