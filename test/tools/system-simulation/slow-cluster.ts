@@ -34,8 +34,6 @@ export type Figures = Record<
   number
 >;
 
-export const clientCount = 2 * tokenNames.length;
-
 const warmUpMs = 5000;
 const slowMs = 60_000;
 
@@ -93,11 +91,11 @@ function startLoad(program: Program, counts: Pick<Figures, 'calls' | 'failedCall
 function totalsOf({ programs, deployment, epoch }: World): Omit<Figures, 'calls' | 'failedCalls'> {
   const sent = programs.map(({ transport }) => transport.exchangesSince(0));
   const isProbe = ({ request }: Exchange): boolean => request.path.startsWith('/probe');
-  const isWatch = ({ request }: Exchange): boolean => request.path.startsWith('/watch');
+  const isOpenedWatch = ({ request, status }: Exchange): boolean => status === 200 && request.path.startsWith('/watch');
   const changes = epoch.log.flatMap((revision) => revision.changes);
   return {
     elections: Math.max(...deployment.wanted.map((machine) => machine.status()?.term ?? 0)),
-    watchReconnects: sent.flatMap((exchanges) => exchanges.filter(isWatch).slice(1)).length,
+    watchReconnects: sent.flatMap((exchanges) => exchanges.filter(isOpenedWatch).slice(1)).length,
     abandonedAttempts: sent.flat().filter((each) => !isProbe(each) && each.status === null && each.endedMs < Infinity)
       .length,
     expiredKeys: changes.filter((change) => change.type === 'delete' && change.reason === 'expired').length,
