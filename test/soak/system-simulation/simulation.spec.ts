@@ -17,6 +17,7 @@ const coverageSeedsMax = 150;
 /** Random runs seldom meet these, so every third run aims at one that is missing. */
 const aims: Partial<Record<Situation, Partial<Run>>> = {
   readAtDeposedLeader: { workload: 'transfers', faults: ['splitNodes'] },
+  viewInterrupted: { workload: 'failover', faults: ['freezeNode'] },
   staleTicketPublished: { faults: ['staleTicket'] },
   copyReportedError: { workload: 'single', faults: ['narrowToken'] },
   configurationWithheld: { workload: 'services', faults: ['slowResponses'] },

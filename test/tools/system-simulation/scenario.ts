@@ -53,7 +53,7 @@ async function settle(world: World): Promise<boolean> {
   const [{ resetMs }, { members }] = [world, world.epoch];
   await clock.sleep(calmMs);
   world.enter('quiet');
-  await clock.sleep(world.workload === 'failover' ? Math.max(...Object.values(boundsMs)) : quietMs);
+  await clock.sleep(world.workload === 'failover' ? boundsMs.handover : quietMs);
   return (resetMs === world.resetMs && members === world.epoch.members) || settle(world);
 }
 

@@ -7,14 +7,19 @@ import { dataPrefix } from './watch-check.js';
 /** In virtual time, as docs/reference/guarantees.md states them. */
 export const boundsMs = {
   call: 6000,
-  balancedCall: 15_000,
+
   staleView: 8000,
   view: 12_000,
   handover: 15_000,
   expiry: 6000,
+  hiddenCall: 15_000,
+  hiddenHandover: 30_000,
 };
 
 export type Bound = keyof typeof boundsMs;
+
+/** They apply instead while probes cannot detect the fault. */
+const hiddenBounds: Partial<Record<Bound, Bound>> = { call: 'hiddenCall', handover: 'hiddenHandover' };
 
 /** Each write adds one to a key with this prefix, so the sum of the values in a view is the number of writes that it has seen. */
 export const pulsePrefix = `${dataPrefix}pulse/`;
@@ -25,7 +30,7 @@ export const expiring = { prefix: `${dataPrefix}expiring/`, ttlMs: 3000 };
 interface Wait {
   readonly bound: Bound;
   readonly what: string;
-  /** Whether it is a call through the load balancer. */
+  /** Whether it depends on a client behind the load balancer. */
   readonly isBalanced?: boolean;
   /** When it began. Undefined while there is nothing to wait for. */
   readonly sinceMs: () => number | undefined;
@@ -35,8 +40,8 @@ interface Wait {
 export class ProgressCheck {
   /** When the present fault began. Infinity between faults. */
   faultSinceMs = Infinity;
-  /** The end of the latest partition between a node and its clients, which the leader cannot see. */
-  hiddenUntilMs = -Infinity;
+  /** Until when a request can be stuck although probes succeed, by the way in which its client reaches the nodes. */
+  readonly hiddenUntilMs = { direct: -Infinity, balanced: -Infinity };
   private readonly waits = new Set<Wait>();
   private readonly pulsesMs: number[] = [];
   private readonly expiries = new Map<string, () => void>();
@@ -111,7 +116,8 @@ export class ProgressCheck {
     const { clock, report } = this.world;
     const sinceMs = wait.sinceMs() ?? clock.nowMs;
     const waitedMs = clock.nowMs - sinceMs;
-    const bound = wait.isBalanced === true && sinceMs <= this.hiddenUntilMs ? 'balancedCall' : wait.bound;
+    const isHidden = sinceMs <= this.hiddenUntilMs[wait.isBalanced === true ? 'balanced' : 'direct'];
+    const bound = isHidden ? (hiddenBounds[wait.bound] ?? wait.bound) : wait.bound;
     report.longestMs[bound] = Math.max(report.longestMs[bound] ?? 0, waitedMs);
     if (waitedMs > boundsMs[bound]) {
       this.fail(`${wait.what} exceeds the bound ${bound} of ${boundsMs[bound]} ms`);

@@ -5,8 +5,8 @@ import { nodeFaultKinds } from './kinds.js';
 import type { FaultKind } from './kinds.js';
 import { injectAt } from './node-faults.js';
 
-/** These hit all nodes, or single connections of a healthy one. */
-const otherKinds: readonly FaultKind[] = ['crashAll', 'lateBytes'];
+/** These hit all nodes or single connections, or make a leader refuse writes until it has handed over. */
+const otherKinds: readonly FaultKind[] = ['crashAll', 'lateBytes', 'fillDisk'];
 
 /** Faults begin for so long. */
 const faultsMs = 60_000;
@@ -16,6 +16,12 @@ const faultMsMax = 36_000;
 
 /** All nodes are healthy for at least this long between two faults: the bounds are those of one failure. */
 const pauseMs = 5000;
+
+/** A machine that restarts within this time can be back before a lock waiter's next probe. */
+const quickRestartMs = 6000;
+
+/** The longest time for which a request stays on a silent connection. */
+const lockAttemptMs = 26_000;
 
 const catchUpMsMax = 180_000;
 
@@ -29,14 +35,15 @@ export async function injectMinorityFaults(world: World, dice: Dice, only: reado
     const minority = drawMinority(world, dice.fork());
     const kind = dice.pick(kinds);
     progress.faultSinceMs = clock.nowMs;
-    if (kind === 'partitionClients') {
-      progress.hiddenUntilMs = clock.nowMs + ms;
+    for (const way of hiddenFrom(kind, ms)) {
+      progress.hiddenUntilMs[way] = clock.nowMs + ms + lockAttemptMs;
     }
     await Promise.all(
       minority.map((machine) => injectAt(kind, { world, dice: dice.fork(), machine, ms, companions: minority })),
     );
     progress.faultSinceMs = Infinity;
     await awaitCatchUp(world);
+    await clock.sleep(progress.hiddenUntilMs.balanced - clock.nowMs);
   }
 }
 
@@ -47,6 +54,14 @@ function drawMinority({ deployment: { wanted, leader }, programs, report }: Worl
   const first = wanted.find((machine) => machine.host === host) ?? dice.pick(wanted);
   report.count(first === leader ? 'minorityWithLeader' : 'minorityWithClients');
   return wanted.length >= 5 && dice.chance(0.5) ? [first, dice.pick(wanted.filter((each) => each !== first))] : [first];
+}
+
+/** The clients whose probes can miss this fault: see docs/reference/guarantees.md. */
+function hiddenFrom(kind: FaultKind, ms: number): ('direct' | 'balanced')[] {
+  if ((kind === 'crashNode' || kind === 'crashAfterWrite') && ms < quickRestartMs) {
+    return ['direct', 'balanced'];
+  }
+  return kind === 'partitionClients' ? ['balanced'] : [];
 }
 
 /** A node is healthy again when it has stored and applied an entry from after its fault. */

@@ -80,6 +80,7 @@ async function openViews(program: Program): Promise<void> {
 /** Two programs pass a lock back and forth. It never has a second waiter, whose success would hide that the first is stuck. */
 function takeTurns(world: World, pair: readonly [Program, Program]): void {
   const name = `locks/${pair[0].name}`;
+  const isBalanced = pair.some((program) => program.isBalanced);
   let endHandover: (() => void) | undefined;
   const acquire = (program: Program, next: Program): void => {
     const work = async (held: HeldLock): Promise<void> => {
@@ -87,7 +88,7 @@ function takeTurns(world: World, pair: readonly [Program, Program]): void {
       if (!world.isQuiet) {
         next.process.post(acquire.bind(undefined, next, program));
         await hold(program, held, world.dice.range(500, 12_000));
-        endHandover = world.progress.begin('handover', `the wait of ${next.name} for ${name}`);
+        endHandover = world.progress.begin('handover', `the wait of ${next.name} for ${name}`, { isBalanced });
       }
     };
     keep(program, 'lock', () => program.client.lock(name, { ttl, signal: program.signal() }, work));
