@@ -32,10 +32,11 @@ export function optionsThrough(
   server: TestServer,
   between: (request: HttpRequest, send: () => Promise<HttpAnswer>) => Promise<HttpAnswer>,
 ): ClientOptions {
-  const { endpoints, transport } = server.options();
+  const { endpoints, failsOverEarly, transport } = server.options();
   const base = new URL(endpoints);
   return {
     endpoints,
+    failsOverEarly,
     transport: withSend(transport, (request) => between(request, () => transport.send({ ...request, base }))),
   };
 }
