@@ -38,7 +38,6 @@ export class HeldLease {
   /** @internal */
   readonly renewing: Scope;
   private isOver = false;
-  private silentAttempts = 0;
   private cancelExpiry: Cancel | undefined;
   /** Why renewals fail while the client waits for its next token. */
   private refusal: string | undefined;
@@ -143,8 +142,7 @@ export class HeldLease {
     this.extendFrom(this.sinceMs);
     for (;;) {
       this.checkClock();
-      const { safeUntilMs: untilMs, silentAttempts } = this;
-      const limits = { patienceMs: ttlMs * responsePart, untilMs, silentAttempts, signal: scope.signal };
+      const limits = { patienceMs: ttlMs * responsePart, untilMs: this.safeUntilMs, signal: scope.signal };
       await this.requester
         .runRenewal(this.renewOnce.bind(this, renew), limits)
         .catch((error: unknown) => loop.recover(error, scope));
@@ -153,7 +151,6 @@ export class HeldLease {
   }
 
   private async renewOnce(renew: Renewal, limits: RenewalLimits): Promise<void> {
-    this.silentAttempts += 1;
     try {
       this.extendFrom(await renew(limits));
     } catch (error) {
@@ -164,8 +161,6 @@ export class HeldLease {
         this.lose(lossError(reason));
       }
       throw error;
-    } finally {
-      this.silentAttempts = 0;
     }
   }
 

@@ -40,6 +40,10 @@ export interface Call extends Omit<CallOptions, 'signal'> {
   readonly isResponseDue?: ((isLikelyLost: boolean) => Promise<boolean>) | undefined;
   /** When a silent attempt is repeated. Default: `ifLikelyLost` where that is safe and cheap. */
   readonly repeats?: 'ifPossiblyLost' | 'ifLikelyLost' | 'atTimeLimit' | undefined;
+  /** A request of a renewal, see `hedge`. */
+  readonly isHedged?: boolean;
+  /** Called instead of abandoning an attempt that may be lost. */
+  readonly onStalled?: (() => void) | undefined;
   /** Shortens the client's `attemptMs`. */
   readonly attemptMs?: number | undefined;
   /** The call is sent when this has settled, or after half of its timeout. */

@@ -12,6 +12,7 @@ import { Deadline } from './deadline.js';
 import type { Endpoints } from './endpoints.js';
 import { LogClock } from './expiry.js';
 import { Failover } from './failover/failover.js';
+import { hedge } from './failover/hedge.js';
 import { WriteOrder } from './ordering/write-order.js';
 import { abortOutcomeOf, outcomeOf, unlessUncertain } from './outcome.js';
 import { laneSizes, Pool } from './pool.js';
@@ -46,16 +47,7 @@ export interface Timed<Body> {
 }
 
 /** For the calls of one renewal. */
-export type RenewalLimits = Pick<Call, 'signal' | 'timeoutMs' | 'waitMs' | 'lane' | 'repeats'>;
-
-interface RenewalOptions {
-  readonly patienceMs: number;
-  /** When the lease ends. The most urgent renewal goes first. */
-  readonly untilMs: number;
-  /** The renewals of this lease since the last response. */
-  readonly silentAttempts: number;
-  readonly signal: AbortSignal;
-}
+export type RenewalLimits = Pick<Call, 'signal' | 'timeoutMs' | 'waitMs' | 'lane' | 'isHedged'>;
 
 /** A request of a renewal is abandoned once so many later renewals have become overdue too. */
 const overdueRenewalsMax = 3;
@@ -72,7 +64,6 @@ export class Requester {
   private readonly scope: Scope;
   private readonly pools = new Map<Lane, Pool>();
   private readonly clock = new LogClock();
-  private readonly failover: Failover | null;
   private readonly sender: Sender;
   private readonly order: WriteOrder;
   private readonly keyPrefix: string;
@@ -87,8 +78,8 @@ export class Requester {
     private readonly options: RequesterOptions,
   ) {
     this.scope = lifecycle.requests;
-    this.failover = options.failsOverEarly ? new Failover(this.scope, options) : null;
-    this.sender = new Sender(this.scope, options, this.clock, this.failover);
+    const failover = options.failsOverEarly ? new Failover(this.scope, options) : null;
+    this.sender = new Sender(this.scope, options, this.clock, failover);
     const channel: Channel = {
       scope: this.scope,
       format: options.json,
@@ -148,7 +139,10 @@ export class Requester {
 
   /** A response for the client's own use. The program's JSON format does not apply, so it cannot cost a lock. */
   async timed<Body>(call: Call): Promise<Timed<Body>> {
-    const { attempt, response, body } = await this.perform(call, asJson);
+    const perform = (each: Call): Promise<Success> => this.perform(each, asJson);
+    const { attempt, response, body } = await (call.isHedged === true
+      ? hedge(this.scope, call, perform)
+      : perform(call));
     const { sentMs, number } = attempt;
     return { body: body as Body, sentMs, isRepeated: number > 1, clusterId: response.header(clusterIdHeader) };
   }
@@ -170,39 +164,36 @@ export class Requester {
   }
 
   /**
-   * Runs a renewal when a connection is free, and waits for it for `patienceMs` or the client's `attemptMs`. A renewal that takes longer,
-   * or whose node seems to have failed, goes on outside its lane, while further calls go to another node.
+   * Runs a renewal when a connection is free, and waits for it for `patienceMs` or the client's `attemptMs`. A renewal that takes longer goes
+   * on outside its lane, while further calls go to the next node.
+   *
+   * @param untilMs - When the lease ends. The most urgent renewal goes first.
    */
   async runRenewal(
     renew: (limits: RenewalLimits) => Promise<void>,
-    { patienceMs, untilMs, silentAttempts, signal }: RenewalOptions,
+    {
+      patienceMs,
+      untilMs,
+      signal,
+    }: { readonly patienceMs: number; readonly untilMs: number; readonly signal: AbortSignal },
   ): Promise<void> {
-    const timeoutMs = Math.min(patienceMs, this.options.attemptMs);
-    const waitMs = timeoutMs * overdueRenewalsMax;
-    const send = (): Promise<void> =>
-      this.awaitRenewal(renew({ signal, timeoutMs, waitMs, lane: 'streams', repeats: 'atTimeLimit' }), {
+    const { endpoints, attemptMs } = this.options;
+    const timeoutMs = Math.min(patienceMs, attemptMs);
+    const send = async (): Promise<void> => {
+      const { current } = endpoints;
+      const renewal = renew({
+        signal,
         timeoutMs,
-        silentAttempts,
+        waitMs: timeoutMs * overdueRenewalsMax,
+        lane: 'streams',
+        isHedged: true,
       });
+      if (await this.scope.settlesWithin(renewal, timeoutMs)) {
+        return renewal;
+      }
+      endpoints.leave(current);
+    };
     await this.poolOf({ lane: 'renewals' }).run(send, { leaveQueueByMs: untilMs }, signal);
-  }
-
-  private async awaitRenewal(
-    renewal: Promise<void>,
-    { timeoutMs, silentAttempts }: { readonly timeoutMs: number; readonly silentAttempts: number },
-  ): Promise<void> {
-    const { endpoints } = this.options;
-    const endpoint = endpoints.current;
-    let untrack: ((isServed: boolean) => void) | undefined;
-    const stall = new Promise<unknown>((onStalled) => {
-      untrack = this.failover?.track({ endpoint, kind: 'renewal', silentAttempts, onStalled });
-    });
-    const outcome = Promise.race([renewal.then(() => untrack?.(true)), stall]);
-    if (await this.scope.settlesWithin(outcome, timeoutMs).finally(() => untrack?.(false))) {
-      await outcome;
-    } else {
-      endpoints.leave(endpoint);
-    }
   }
 
   private perform(call: Call, parser: Parser): Promise<Success> {

@@ -77,7 +77,7 @@ describe('at a silent node', () => {
       isProbe(request) ? Response.json({ degraded: false }) : (count += 1) <= 3 ? silence(request) : degraded(request);
     const { client, to } = clientOf(respond, { endpoints: 'a' });
     expect(await outcomeAfter(10_000, client.put('k', 1))).toEqual(written);
-    expect(to('/key').map(({ atMs }) => Math.floor(atMs / 1000))).toEqual([0, 6, 7, 9]);
+    expect(to('/key').map(({ atMs }) => Math.floor(atMs / 1000))).toEqual([0, 6, 6, 7]);
   });
 
   it('reports an unknown outcome if the retry of an abandoned write is refused', async () => {
@@ -138,13 +138,33 @@ describe('at a silent node', () => {
     expect(await outcomeAfter(1000, Promise.all(calls))).toEqual([written, written, written]);
   });
 
-  it('renews a lease elsewhere, and leaves the first renewal open', async () => {
+  it('renews a lease elsewhere', async () => {
     const { client, to } = clientOf((request) =>
       request.path === '/lease' ? Response.json({ lease: 'l', ttlMs: 9000 }) : frozenA(request),
     );
     await outcomeAfter(4000, client.lease('9s'));
     expect(to('/lease/').map(({ node }) => node)).toEqual(['a', 'b']);
-    expect(to('/lease/')[0]?.signal.aborted).toBe(false);
+  });
+
+  it.each([0, 1, 2])('keeps a lock behind a proxy that loses every third request, in phase %d', async (phase) => {
+    let count = 0;
+    const lock = { name: 'job', fence: 1, lease: 'l', ttlMs: 10_000, waitedMs: 0 };
+    const respond: Respond = (request) =>
+      (count += 1) % 3 === phase ? silence(request) : Response.json(isProbe(request) ? { degraded: true } : lock);
+    const { client } = clientOf(respond, { endpoints: 'a' });
+    const work = client.lock('job', {}, () => after(60_000, {}).then(() => 'kept'));
+    expect(await outcomeAfter(65_000, work)).toBe('kept');
+  });
+
+  it.each([200, 700])('moves although the program aborts each call after %d ms', async (ms) => {
+    const { client } = clientOf(frozenA);
+    let outcome;
+    while (performance.now() <= 1400) {
+      const deadline = new AbortController();
+      setTimeout(deadline.abort.bind(deadline), ms);
+      outcome = await outcomeAfter(ms, client.put('k', 1, { signal: deadline.signal }));
+    }
+    expect(outcome).toEqual(written);
   });
 });
 
@@ -178,14 +198,16 @@ describe('in a slow cluster', () => {
     expect(to('/probe')[0]?.signal.aborted).toBe(false);
   });
 
-  it('doubles the time between the overlapping renewals of a lease', async () => {
-    const slow = slowWrites(5000, { degraded: false });
+  it.each([false, true])('keeps a lease whose renewals take half of its TTL, with degraded %s', async (isDegraded) => {
+    const slow = slowWrites(5000, { degraded: isDegraded });
     const { client, to } = clientOf(
-      (request) => (request.path === '/lease' ? Response.json({ lease: 'l', ttlMs: 30_000 }) : slow(request)),
+      (request) => (request.path === '/lease' ? Response.json({ lease: 'l', ttlMs: 10_000 }) : slow(request)),
       { endpoints: 'a' },
     );
-    await outcomeAfter(16_000, client.lease('30s'));
-    expect(to('/lease/').map(({ atMs }) => Math.round(atMs / 1000))).toEqual([10, 11, 12, 14]);
+    const lease = await outcomeAfter(5500, client.lease('10s'));
+    expect(to('/lease/').filter(({ signal }) => !signal.aborted)).toHaveLength(2);
+    await jest.advanceTimersByTimeAsync(30_000);
+    expect(lease).toHaveProperty('signal.aborted', false);
   });
 
   it('finishes a slow write behind one address while a member is down', async () => {

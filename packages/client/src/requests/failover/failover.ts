@@ -7,11 +7,19 @@ import { ResponseTimes } from './response-times.js';
 /** All lock waits of a client are checked together at this interval, so that they share a probe. */
 const waitCheckMs = 5000;
 
+/**
+ * So many retries of a call get no more time than its first attempt, since a load balancer may choose the failed node again. Each further
+ * one gets twice as much, so that a call which is merely slow finishes in the end.
+ */
+const quickRetries = 2;
+
+export type Ending = 'served' | 'failed' | 'aborted';
+
 /** A request that awaits its response. */
 export interface Pending {
   readonly endpoint: URL;
   readonly kind: 'read' | 'write' | 'renewal' | 'wait';
-  /** The earlier attempts of its call that stayed silent. Each doubles its allowance, so a call that is merely slow finishes in the end. */
+  /** The earlier attempts of its call that stayed silent. */
   readonly silentAttempts: number;
   /** It may be lost, and a node that responds was found. */
   readonly onStalled: (finding: Finding) => void;
@@ -19,11 +27,12 @@ export interface Pending {
 
 interface Tracked {
   readonly pending: Pending;
+  readonly sentMs: number;
   allowedMs: number;
   cancelTimer?: Cancel;
 }
 
-/** The overdue requests at one endpoint. Its scope ends with the last of them. */
+/** The overdue requests at one endpoint. Its scope is that of their search. */
 interface Suspicion {
   readonly scope: Scope;
   readonly overdue: Set<Tracked>;
@@ -36,6 +45,9 @@ export class Failover {
   private readonly suspicions = new Map<URL, Suspicion>();
   private readonly times = { read: new ResponseTimes(), write: new ResponseTimes(), renewal: new ResponseTimes() };
   private readonly createdMs: number;
+  private servedMs = -Infinity;
+  /** Since when the program has aborted all requests before their responses, as short deadlines do at a frozen node. */
+  private abortedSinceMs: number | null = null;
 
   constructor(
     private readonly scope: Scope,
@@ -46,39 +58,55 @@ export class Failover {
   }
 
   /** @returns What to call when the request has its response, or has failed. */
-  track(pending: Pending): (isServed: boolean) => void {
+  track(pending: Pending): (ending: Ending) => void {
     const { kind, silentAttempts } = pending;
-    const { runtime } = this.scope;
-    const sentMs = runtime.nowMs();
-    const allowedMs = this.overdueMs(kind) * 2 ** silentAttempts;
-    const tracked = { pending, allowedMs };
+    const sentMs = this.scope.runtime.nowMs();
+    const allowedMs = this.overdueMs(kind) * 2 ** Math.max(0, silentAttempts - quickRetries);
+    const tracked = { pending, sentMs, allowedMs };
     this.tracked.add(tracked);
-    this.schedule(tracked);
-    return (isServed) => {
-      this.forget(tracked);
-      if (isServed && kind !== 'wait') {
-        this.times[kind].note({ sentMs, respondedMs: runtime.nowMs() });
-      }
-    };
+    this.schedule(tracked, Math.max(0, (this.abortedSinceMs ?? sentMs) - sentMs + allowedMs));
+    return this.forget.bind(this, tracked);
   }
 
   private overdueMs(kind: Pending['kind']): number {
     return this.times[kind === 'wait' ? 'write' : kind].overdueMs;
   }
 
-  private schedule(tracked: Tracked): void {
+  private schedule(tracked: Tracked, afterMs: number): void {
     const { runtime } = this.scope;
     const isWait = tracked.pending.kind === 'wait';
-    const ms = isWait ? waitCheckMs - ((runtime.nowMs() - this.createdMs) % waitCheckMs) : tracked.allowedMs;
+    const ms = isWait ? waitCheckMs - ((runtime.nowMs() - this.createdMs) % waitCheckMs) : afterMs;
     tracked.cancelTimer = runtime.setTimer(this.suspect.bind(this, tracked), ms);
   }
 
-  private forget(tracked: Tracked): void {
+  private forget(tracked: Tracked, ending: Ending): void {
+    const { pending, sentMs } = tracked;
     tracked.cancelTimer?.();
     this.tracked.delete(tracked);
-    const suspicion = this.suspicions.get(tracked.pending.endpoint);
-    if (suspicion?.overdue.delete(tracked) === true && suspicion.overdue.size === 0) {
-      suspicion.scope.end();
+    if (pending.kind !== 'wait' && ending === 'served') {
+      this.servedMs = this.scope.runtime.nowMs();
+      this.abortedSinceMs = null;
+      this.times[pending.kind].note({ sentMs, respondedMs: this.servedMs });
+    } else if (pending.kind !== 'wait' && ending === 'aborted' && this.servedMs <= sentMs) {
+      this.abortedSinceMs ??= sentMs;
+    }
+    const suspicion = this.suspicions.get(pending.endpoint);
+    if (suspicion?.overdue.delete(tracked) === true) {
+      this.release(suspicion);
+    }
+  }
+
+  /** A search ends with its last request. After an abort it goes on for a while, or the next call would meet the same silence. */
+  private release({ scope, overdue }: Suspicion): void {
+    const endIfUnused = (): void => {
+      if (overdue.size === 0) {
+        scope.end();
+      }
+    };
+    if (this.abortedSinceMs === null) {
+      endIfUnused();
+    } else {
+      scope.setTimer(endIfUnused, this.options.attemptMs);
     }
   }
 
@@ -106,8 +134,9 @@ export class Failover {
       return;
     }
     scope.end();
+    this.abortedSinceMs = null;
     for (const tracked of overdue) {
-      this.schedule(tracked);
+      this.schedule(tracked, tracked.allowedMs);
       tracked.allowedMs *= 2;
     }
     if (found !== null) {

@@ -4,7 +4,7 @@ import type { Cancel, Runtime } from '../../runtime.js';
 import { isRepeatable, isWrite } from '../call.js';
 import type { Call } from '../call.js';
 import type { Deadline } from '../deadline.js';
-import type { Failover, Pending } from './failover.js';
+import type { Ending, Failover, Pending } from './failover.js';
 import type { Finding } from './node-search.js';
 
 interface Attempt extends Pick<Pending, 'endpoint' | 'silentAttempts'> {
@@ -27,7 +27,7 @@ export class TrackedAttempt {
   /** Call it when the response is complete. */
   readonly detach: Cancel;
   isAbandoned = false;
-  private untrack: ((isServed: boolean) => void) | null;
+  private untrack: ((ending: Ending) => void) | null;
 
   constructor(
     private readonly attempt: Attempt,
@@ -39,14 +39,13 @@ export class TrackedAttempt {
     this.detach = onAbort(call.signal, () => {
       this.signal.end(call.signal?.reason);
     });
-    const kind = call.isResponseDue === undefined ? (isWrite(call) ? 'write' : 'read') : 'wait';
-    const onStalled = (finding: Finding): void => void this.abandon(finding);
-    this.untrack = failover.track({ endpoint, kind, silentAttempts, onStalled });
+    const onStalled = call.onStalled ?? ((finding: Finding): void => void this.abandon(finding));
+    this.untrack = failover.track({ endpoint, kind: kindOf(call), silentAttempts, onStalled });
   }
 
   /** The response has begun, or the attempt has failed. Only the first call has an effect. */
   settle(isServed: boolean): void {
-    this.untrack?.(isServed);
+    this.untrack?.(isServed ? 'served' : this.attempt.call.signal?.aborted === true ? 'aborted' : 'failed');
     this.untrack = null;
   }
 
@@ -67,4 +66,12 @@ export class TrackedAttempt {
       deadline.allows(0) && (finding !== 'possiblyLost' || silentAttempts > 0 || call.repeats === 'ifPossiblyLost')
     );
   }
+}
+
+/** Renewals have response times of their own, because a busy node serves them first. */
+function kindOf(call: Call): Pending['kind'] {
+  if (call.isResponseDue !== undefined) {
+    return 'wait';
+  }
+  return isWrite(call) ? (call.isHedged === true ? 'renewal' : 'write') : 'read';
 }
