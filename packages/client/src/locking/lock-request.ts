@@ -75,8 +75,18 @@ export class LockRequest {
       // The next attempt continues this wait.
       leftMs = Math.max(1, Math.round(endMs - runtime.nowMs()));
     };
+    // A response that is due needs no further wait, so its next attempts can fail over as quickly as those of a write.
+    let isDue = false;
+    const isResponseDue = async (isLikelyLost: boolean): Promise<boolean> =>
+      (isDue = await this.isResponseDue(signal, isLikelyLost));
     const prepare = (next: Call): Call =>
-      leftMs === waitMs ? next : { ...next, path: next.path.replace(/\?wait=\d+/, `?wait=${leftMs}`) };
+      waitMs === 0
+        ? next
+        : {
+            ...next,
+            path: next.path.replace(/\?wait=\d+/, `?wait=${isDue ? 1 : leftMs}`),
+            isResponseDue: isDue ? undefined : isResponseDue,
+          };
     const lane = waitMs === 0 ? 'locks' : 'streams';
     const call: Call = {
       method: 'POST',
@@ -85,7 +95,6 @@ export class LockRequest {
       idempotencyKey,
       isCanceledOnFailure: true,
       waitMs,
-      isResponseDue: waitMs === 0 ? undefined : this.isResponseDue.bind(this, signal),
       onFailure,
       prepare,
       lane,

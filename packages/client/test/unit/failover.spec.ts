@@ -238,7 +238,7 @@ describe('a lock wait', () => {
       { endpoints },
     );
     void client.lock('job', {}, () => 1);
-    return () => to('/lock/job?').map(({ node, path }) => `${node} ${/wait=(\d+)\d{3}ms/.exec(path)?.[1]}s`);
+    return () => to('/lock/job?').map(({ node, path }) => `${node} ${/wait=(\d+)\d{3}ms/.exec(path)?.[1] ?? 0}s`);
   }
 
   it('continues at another node if its own has failed', async () => {
@@ -248,8 +248,8 @@ describe('a lock wait', () => {
   });
 
   it.each([
-    { holder: null, degraded: false, waits: ['a 20s', 'a 4s'] },
-    { holder: { fence: 8 }, degraded: true, waits: ['a 20s', 'a 4s'] },
+    { holder: null, degraded: false, waits: ['a 20s', 'a 0s', 'a 0s'] },
+    { holder: { fence: 8 }, degraded: true, waits: ['a 20s', 'a 0s', 'a 0s'] },
     { holder: { fence: 8 }, degraded: false, waits: ['a 20s'] },
     { holder: { fence: 7 }, degraded: true, waits: ['a 20s'] },
   ])('behind one address makes $waits if the holder becomes $holder and degraded is $degraded', async (row) => {
@@ -257,7 +257,7 @@ describe('a lock wait', () => {
       const body = isProbe(request) ? { degraded: row.degraded } : request.atMs < 12_000 ? { fence: 7 } : row.holder;
       return body === null ? problem(404, 'NOT_LOCKED') : Response.json(body);
     }, 'a');
-    await jest.advanceTimersByTimeAsync(19_000);
+    await jest.advanceTimersByTimeAsync(16_000);
     expect(waits()).toEqual(row.waits);
   });
 });
