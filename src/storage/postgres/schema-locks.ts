@@ -13,18 +13,21 @@ interface Holder {
   readonly name: string | null;
   readonly address: string | null;
   readonly since: Date | null;
+  /** Whether it is an earlier session of this process. */
+  readonly isOwn: boolean;
 }
 
 /** `pg_locks` shows the two halves of a 64-bit key in `classid` and `objid`. */
 const holderQuery =
-  'SELECT pid, application_name AS name, host(client_addr) AS address, backend_start AS since ' +
+  'SELECT pid, application_name AS name, host(client_addr) AS address, backend_start AS since, ' +
+  `application_name = current_setting('application_name') AS "isOwn" ` +
   "FROM pg_locks JOIN pg_stat_activity USING (pid) WHERE locktype = 'advisory' AND granted AND objsubid = 1 " +
   'AND datname = current_database() AND ((classid::bigint << 32) | objid::bigint) = $1::bigint';
 
 /**
  * Takes the lock on `what` of a schema, which the session holds until it ends.
  *
- * @throws StorageError LOCKED, which names the holder.
+ * @throws StorageError LOCKED, which names the holder; DISCONNECTED if that is a session of this process which hangs.
  */
 export async function takeLock(
   { connection }: PostgresSession,
@@ -43,6 +46,9 @@ export async function takeLock(
     }
     if (performance.now() > deadline) {
       const [holder] = (await connection.query<Holder>(holderQuery, [key])).rows;
+      if (holder?.isOwn === true) {
+        throw new StorageError('DISCONNECTED', `the Postgres backend ${holder.pid} of an earlier session does not end`);
+      }
       throw new StorageError(
         'LOCKED',
         `another process uses the schema ${schema}; stop it, or give this node a schema of its own` +

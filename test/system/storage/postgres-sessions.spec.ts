@@ -76,6 +76,20 @@ describeWithPostgres('the sessions of a node', () => {
     }
   });
 
+  it('wait for an earlier session of their own whose backend hangs', async () => {
+    await startServer([]);
+    const connecting = { name: 'test', areReplaced: true, ownerEpoch: new OwnerEpoch(), warn: () => undefined };
+    const earlier = await connectPostgres(fixture.options, connecting);
+    const backend = await earlier.log.backendId();
+    process.kill(backend, 'SIGSTOP');
+
+    const again = connectPostgres(fixture.options, connecting).finally(() => process.kill(backend, 'SIGCONT'));
+    await expect(again).rejects.toMatchObject({ code: 'DISCONNECTED', isOutage: true });
+
+    const later = await connectPostgres(fixture.options, connecting);
+    await Promise.allSettled([earlier, later].flatMap(({ log, snapshots }) => [log.close(), snapshots.close()]));
+  });
+
   it('wait for a database that allows no connections', async () => {
     await startServer([]);
     const closed = new PostgresFixture(server, { url: await server.database('maintained') });
