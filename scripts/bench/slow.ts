@@ -26,7 +26,7 @@ const defaults = {
   'crowd-clients': 1000,
 };
 
-const counts = ['failedCalls', 'lostLeases', 'elections', 'connections', 'watchReconnects', 'probes'] as const;
+const counts = ['failedCalls', 'lostLeases', 'elections', 'connections', 'watchErrors', 'probes'] as const;
 
 type Block = Counted & { readonly elections: number };
 

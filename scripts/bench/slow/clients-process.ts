@@ -30,7 +30,6 @@ subscribe('net.client.socket', () => {
 subscribe('http.client.request.start', (message) => {
   const { path } = (message as { request: ClientRequest }).request;
   seen.probes += Number(path.startsWith('/probe'));
-  seen.watchReconnects += Number(path.startsWith('/watch'));
 });
 process.on('message', (order: Order) => void runBlock(order).then((counted) => process.send?.(counted)));
 process.on('disconnect', () => process.exit(0));
@@ -73,14 +72,15 @@ async function runBlock({ workload, endpoints, clients, seconds, pauseMs }: Orde
   return counted;
 }
 
-function nothingSeen(): Record<'failedCalls' | 'connections' | 'watchReconnects' | 'probes', number> {
-  return { failedCalls: 0, connections: 0, watchReconnects: 0, probes: 0 };
+function nothingSeen(): Record<'failedCalls' | 'connections' | 'watchErrors' | 'probes', number> {
+  return { failedCalls: 0, connections: 0, watchErrors: 0, probes: 0 };
 }
 
 /** A client that watches its key and holds a lease. */
 async function startMember(key: string, endpoints: readonly string[]): Promise<Member> {
   const client = new Client({ endpoints, onAttempt });
-  const events = client.watch({ keys: key, initial: true });
+  // A watch that has fallen behind the history also starts again, but without an error.
+  const events = client.watch({ keys: key, initial: true, onError: () => void (seen.watchErrors += 1) });
   await events.next();
   void drain(events);
   return { key, client, lease: await client.lease('10s') };

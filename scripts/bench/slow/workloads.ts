@@ -33,6 +33,6 @@ export interface Counted {
   readonly failedCalls: number;
   readonly lostLeases: number;
   readonly connections: number;
-  readonly watchReconnects: number;
+  readonly watchErrors: number;
   readonly probes: number;
 }
