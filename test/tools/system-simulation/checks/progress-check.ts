@@ -7,7 +7,6 @@ import { dataPrefix } from './watch-check.js';
 /** In virtual time, as docs/reference/guarantees.md states them. */
 export const boundsMs = {
   call: 6000,
-
   staleView: 8000,
   view: 12_000,
   handover: 15_000,

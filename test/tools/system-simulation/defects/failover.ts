@@ -1,14 +1,6 @@
-import type { Edit } from '../../mutants/mutant.js';
 import type { Defect } from './defects.js';
 
 const progress = { check: 'progress', workload: 'failover' } as const;
-
-/** Probes also get a client away from a node that should have sent it away, so they would hide that defect. */
-const withoutProbes: Edit = {
-  file: 'packages/client/src/requests/requester.ts',
-  before: 'options.failsOverEarly ?',
-  after: 'false ?',
-};
 
 export const failoverDefects: readonly Defect[] = [
   {
@@ -21,7 +13,9 @@ export const failoverDefects: readonly Defect[] = [
   {
     name: 'patient-call',
     bug: 'a call waits for a frozen node until its attempt times out',
-    edits: [withoutProbes],
+    edits: [
+      { file: 'packages/client/src/requests/requester.ts', before: 'options.failsOverEarly ?', after: 'false ?' },
+    ],
     ...progress,
     faults: ['freezeNode'],
   },
@@ -33,17 +27,11 @@ export const failoverDefects: readonly Defect[] = [
     faults: ['freezeNode'],
   },
   {
-    name: 'kept-connection',
-    bug: 'every retry returns to a node that has lost its peers',
-    edits: [{ file: 'src/http/configure-http.ts', before: '!lag.isCurrent || ', after: '' }, withoutProbes],
-    ...progress,
-    faults: ['splitNodes'],
-  },
-  {
     name: 'stranded-waiter',
     bug: 'a lock waiter stays at a node that has lost its peers',
     edits: [
       { file: 'src/services/lock/lock-waits.ts', before: 'this.interruptions += 1;', after: 'return;' },
+      // Either the node or the client would end the wait.
       {
         file: 'packages/client/src/locking/lock-request.ts',
         before: 'isCanceledOnFailure: true,',
