@@ -70,7 +70,7 @@ const checks = {
 } as const satisfies Readonly<Record<string, Check>>;
 
 /** Options by which the Nest module, the test server and the simulator take part. No message offers them. */
-const internalNames = ['failsOverEarly', 'loop', 'onOtherCluster', 'runtime'];
+const internalNames = ['failsOverEarly', 'fenceHeaders', 'loop', 'onOtherCluster', 'runtime'];
 
 export type OptionName = keyof typeof checks;
 

@@ -43,6 +43,11 @@ export interface Fence {
   readonly fence: number;
 }
 
+interface TransactionOptions extends CallOptions {
+  /** See `HeldLock.fenceHeaders`. @internal */
+  readonly fenceHeaders?: Call['headers'];
+}
+
 /** The body of a `PUT`. */
 interface Content {
   readonly body: string | Uint8Array;
@@ -194,7 +199,7 @@ export class Writer {
   }
 
   /** Reads and writes many keys in one atomic step, under conditions. */
-  async txn(transaction: Transaction, options: CallOptions = {}): Promise<TransactionAnswer> {
+  async txn(transaction: Transaction, options: TransactionOptions = {}): Promise<TransactionAnswer> {
     checkOptions('txn', options, callNames);
     const full = this.keyNames.fullTransaction(transaction);
     const body = transactionJson(full, this.requester.format);
@@ -202,6 +207,7 @@ export class Writer {
       method: 'POST',
       path: `/txn${this.queryOf({})}`,
       body,
+      headers: options.fenceHeaders,
       targets: targetsOf(full),
     });
     return this.keyNames.relativeResults(await written.catch(explainOlderNode).catch(explainKeepTtl));

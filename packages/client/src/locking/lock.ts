@@ -50,6 +50,11 @@ export class HeldLock extends Writer {
     return this.lease.expiryReason;
   }
 
+  /** They make a rebuilt cluster, which issues the same fences and revisions again, refuse a write. @internal */
+  get fenceHeaders(): Call['headers'] {
+    return this.grant.headers;
+  }
+
   /** Unlike `signal`, this aborts only if the lock may be lost. @internal */
   get lost(): AbortSignal {
     return this.lease.signal;

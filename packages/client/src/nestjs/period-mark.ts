@@ -158,11 +158,14 @@ export class PeriodMark {
   }
 
   private async writeKeys(startedMs: number): Promise<TransactionAnswer | undefined> {
-    const { name: lock, fence } = this.held;
+    const { name: lock, fence, fenceHeaders } = this.held;
     const then = this.putsFor(startedMs);
     const unchanged = { key: this.key, modRevision: this.readRevision + 1, is: '<' } as const;
     try {
-      return await this.client.txn({ if: [{ lock, fence }], then, else: [{ op: 'txn', if: [unchanged], then }] });
+      return await this.client.txn(
+        { if: [{ lock, fence }], then, else: [{ op: 'txn', if: [unchanged], then }] },
+        { fenceHeaders },
+      );
     } catch (error) {
       this.dropAliasAfter(error);
       return this.writeKeys(startedMs);

@@ -151,6 +151,16 @@ describe('periods', () => {
     expect([outcome, await second]).toMatchObject([{ status: 'rejected', reason: { code: 'LOCK_LOST' } }, 'ran']);
   });
 
+  it('does not record a run in a rebuilt cluster, where it could replace the mark of a later one', async () => {
+    const rebuilt = await startTestServer();
+    const { transport } = rebuilt.options();
+    const options = optionsThrough(server, (request, send) =>
+      request.path === '/txn' ? transport.send(request) : send(),
+    );
+    const run = (await startReplica(Job, options)).run().finally(() => rebuilt.stop());
+    await expect(run).rejects.toMatchObject({ code: 'LOCK_LOST', details: { clusterId: expect.any(String) } });
+  });
+
   it('records a run after an outage, before the next holder looks', async () => {
     let writes = 0;
     const isDown = ({ path }: HttpRequest): boolean => path.startsWith('/txn') && (writes += 1) <= 2;
