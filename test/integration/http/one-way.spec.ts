@@ -49,7 +49,7 @@ class Marks implements NestInterceptor {
   }
 }
 
-const open = ['DELETE /session', 'GET /livez', 'GET /readyz'];
+const open = ['DELETE /session', 'GET /livez', 'GET /readyz', 'GET /probe'];
 
 let guarded: HttpHarness;
 let operations: { readonly name: string; readonly method: Method; readonly url: string }[];
