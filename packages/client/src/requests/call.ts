@@ -38,10 +38,8 @@ export interface Call extends Omit<CallOptions, 'signal'> {
   readonly waitMs?: number;
   /** For a wait behind a load balancer, whose silence proves nothing: finds out whether it should have ended. Must not reject. */
   readonly isResponseDue?: ((isLikelyLost: boolean) => Promise<boolean>) | undefined;
-  /** When a silent attempt is repeated. Default: `ifLikelyLost` where that is safe and cheap. */
-  readonly repeats?: 'ifPossiblyLost' | 'ifLikelyLost' | 'atTimeLimit' | undefined;
-  /** A request of a renewal, see `hedge`. */
-  readonly isHedged?: boolean;
+  /** How a silent attempt is repeated. Renewals are `hedged`, see `hedge`. Default: `ifLikelyLost` where that is safe and cheap. */
+  readonly repeats?: 'ifPossiblyLost' | 'ifLikelyLost' | 'atTimeLimit' | 'hedged' | undefined;
   /** Called instead of abandoning an attempt that may be lost. */
   readonly onStalled?: (() => void) | undefined;
   /** Shortens the client's `attemptMs`. */

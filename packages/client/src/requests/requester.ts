@@ -47,7 +47,7 @@ export interface Timed<Body> {
 }
 
 /** For the calls of one renewal. */
-export type RenewalLimits = Pick<Call, 'signal' | 'timeoutMs' | 'waitMs' | 'lane' | 'isHedged'>;
+export type RenewalLimits = Pick<Call, 'signal' | 'timeoutMs' | 'waitMs' | 'lane' | 'repeats'>;
 
 /** A request of a renewal is abandoned once so many later renewals have become overdue too. */
 const overdueRenewalsMax = 3;
@@ -140,7 +140,7 @@ export class Requester {
   /** A response for the client's own use. The program's JSON format does not apply, so it cannot cost a lock. */
   async timed<Body>(call: Call): Promise<Timed<Body>> {
     const perform = (each: Call): Promise<Success> => this.perform(each, asJson);
-    const { attempt, response, body } = await (call.isHedged === true
+    const { attempt, response, body } = await (call.repeats === 'hedged'
       ? hedge(this.scope, call, perform)
       : perform(call));
     const { sentMs, number } = attempt;
@@ -186,7 +186,7 @@ export class Requester {
         timeoutMs,
         waitMs: timeoutMs * overdueRenewalsMax,
         lane: 'streams',
-        isHedged: true,
+        repeats: 'hedged',
       });
       if (await this.scope.settlesWithin(renewal, timeoutMs)) {
         return renewal;

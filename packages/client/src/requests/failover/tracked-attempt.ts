@@ -73,5 +73,5 @@ function kindOf(call: Call): Pending['kind'] {
   if (call.isResponseDue !== undefined) {
     return 'wait';
   }
-  return isWrite(call) ? (call.isHedged === true ? 'renewal' : 'write') : 'read';
+  return isWrite(call) ? (call.repeats === 'hedged' ? 'renewal' : 'write') : 'read';
 }
