@@ -1,7 +1,6 @@
 import { Logger } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { FastifyInstance, FastifyReply } from 'fastify';
-import { RaftService } from '../consensus/raft.service.js';
 import { assert } from '../lib/assert.js';
 import { QuietLog } from '../lib/quiet-log.js';
 import { Metrics } from '../metrics/metrics.js';
@@ -24,12 +23,9 @@ export function configureHttp(app: NestFastifyApplication): void {
   const metrics = app.get(Metrics, { strict: false });
   const instance = adapter.getInstance();
   addRequestChecks(app, adapter);
-  const raft = app.get(RaftService, { strict: false });
   const lag = app.get(LagMonitor, { strict: false });
   // A load balancer picks a node for each connection, so a client that kept its own would be refused for good.
-  sender.closeWhile(
-    (status) => (status === 503 || status === 504) && (!lag.isCurrent || raft.status().exclusion !== null),
-  );
+  sender.closeWhile((status) => (status === 503 || status === 504) && !lag.isCurrent);
   observeBudgets(adapter, metrics);
   observeAnswers(instance, sender, metrics);
   app.useGlobalFilters(new ProblemFilter(sender));

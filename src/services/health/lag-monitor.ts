@@ -42,9 +42,12 @@ export class LagMonitor implements OnModuleInit, OnModuleDestroy {
     this.electionMsMax = settings.electionTimeoutMs * electionTimeoutsMax;
   }
 
-  /** False once a read has timed out, or has waited for a leader for longer than an election takes. True again after the next read. */
+  /**
+   * False once a read has timed out, or has waited for a leader for longer than an election takes, until the next one succeeds. A node
+   * that was removed from its cluster is never current.
+   */
   get isCurrent(): boolean {
-    return !this.isBehind;
+    return !this.isBehind && this.raft.status().exclusion === null;
   }
 
   onModuleInit(): void {

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import {
   NoLeaderError,
+  NoMemberError,
   OutcomeUnknownError,
   OverloadedError,
   ReadTimeoutError,
@@ -114,6 +115,13 @@ test.each([new NoLeaderError('none'), new OutcomeUnknownError('late'), new Overl
     expect(closes).toEqual([false, true, false]);
   },
 );
+
+test('a removed node closes the connection from its first refusal on', async () => {
+  http.raft.exclusion = 'removed';
+  http.raft.failWith = new NoMemberError('removed');
+  const response = await http.app.inject({ method: 'PUT', url: '/key/a', payload: '1' });
+  expect(response).toMatchObject({ statusCode: 503, headers: { connection: 'close' } });
+});
 
 describe('GET /probe', () => {
   async function isDegraded(member: { matchIndex?: number; lastContactMs?: number | null }) {
