@@ -43,6 +43,19 @@ test.each(cases)(
   timeoutMs,
 );
 
+// Every probe then reports a failed member, so a client at one address may repeat a request that is only slow.
+test.each(['kill', 'powerLoss'] as const)(
+  'a slow cluster behind a load balancer keeps serving after it has lost a follower by %s',
+  async (lostFollower) => {
+    const slowness = { diskMs: 800, isSudden: true, isBalanced: true, lostFollower };
+    const baseline = await measure({ ...slowness, attemptMs: 6000 });
+    const figures = await measure(slowness);
+    expect(figures).toMatchObject({ failedCalls: 0, elections: 0, watchReconnects: 0, expiredKeys: 0 });
+    expect(figures.calls).toBeGreaterThan(callsPartMin * baseline.calls);
+  },
+  timeoutMs,
+);
+
 async function measure(slowness: Slowness): Promise<Figures> {
   const { violations, figures } = await worker.run({ seed: 1, workload: 'failover', slowness });
   expect(violations).toEqual([]);
