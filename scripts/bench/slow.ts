@@ -40,7 +40,10 @@ interface Subject {
 export const slow = command(defaults, async (flags) => {
   const workloads = readNames(flags.only, ['overload', 'crowd']);
   const setups = readNames(flags.setups, ['endpoints', 'balanced']);
-  const subjects = await Promise.all([...buildsIn(flags.from)].map(startSubject));
+  const builds = [...buildsIn(flags.from)];
+  // A missing build is reported before any process starts.
+  builds.forEach(([, checkout]) => builtClientUrl(checkout));
+  const subjects = await Promise.all(builds.map(startSubject));
   const tables: Record<string, Table> = {};
   for (const workload of workloads) {
     await withRaftdb({}, async (cluster) => {
@@ -67,7 +70,6 @@ export const slow = command(defaults, async (flags) => {
 });
 
 async function startSubject([name, checkout]: readonly [string, string]): Promise<Subject> {
-  builtClientUrl(checkout);
   const child = fork(new URL('slow/clients-process.ts', import.meta.url), [checkout], { serialization: 'advanced' });
   const ended = once(child, 'exit').then(() => Promise.reject(new Error(`the clients of ${name} have ended`)));
   await Promise.race([once(child, 'message'), ended]);
