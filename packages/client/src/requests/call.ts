@@ -108,6 +108,10 @@ export function isWrite({ method, isRead }: Call): boolean {
   return method !== 'GET' && isRead !== true;
 }
 
+export function isRenewal(call: Call): boolean {
+  return call.repeats === 'hedged';
+}
+
 export function isRepeatable(call: Call): boolean {
   return call.isRepeatable ?? call.idempotencyKey !== undefined;
 }

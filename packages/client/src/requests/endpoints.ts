@@ -11,6 +11,7 @@ export class Endpoints {
   isConfirmed = false;
   private readonly urls: readonly URL[];
   private place: number;
+  private keptForRenewals: URL | null = null;
 
   /**
    * An address without a scheme uses HTTPS if a TLS option is set or another address uses it: a token must not travel in clear text
@@ -33,6 +34,10 @@ export class Endpoints {
     this.place = Math.floor(runtime.random() * this.urls.length);
   }
 
+  get forRenewals(): URL {
+    return this.keptForRenewals ?? this.current;
+  }
+
   get count(): number {
     return this.urls.length;
   }
@@ -51,6 +56,16 @@ export class Endpoints {
     if (this.current === failed) {
       this.place = this.urls.indexOf(next);
     }
+    if (this.keptForRenewals === failed) {
+      this.keptForRenewals = null;
+    }
+  }
+
+  /** As {@link leave}, but renewals stay: an overloaded node serves them first, and the next may take seconds to accept a connection. */
+  leaveOverloaded(overloaded: URL): void {
+    const { forRenewals } = this;
+    this.leave(overloaded);
+    this.keptForRenewals = forRenewals;
   }
 
   private at(place: number): URL {

@@ -180,7 +180,7 @@ export class Requester {
     const { endpoints, attemptMs } = this.options;
     const timeoutMs = Math.min(patienceMs, attemptMs);
     const send = async (): Promise<void> => {
-      const { current } = endpoints;
+      const { forRenewals } = endpoints;
       const renewal = renew({
         signal,
         timeoutMs,
@@ -191,7 +191,7 @@ export class Requester {
       if (await this.scope.settlesWithin(renewal, timeoutMs)) {
         return renewal;
       }
-      endpoints.leave(current);
+      endpoints.leave(forRenewals);
     };
     await this.poolOf({ lane: 'renewals' }).run(send, { leaveQueueByMs: untilMs }, signal);
   }

@@ -2,7 +2,7 @@ import { unknownExpiry } from '../../../../src/api/expiry.js';
 import type { ErrorCode, RaftdbError } from '../errors.js';
 import type { Runtime } from '../runtime.js';
 import { retryPauseMs } from './back-off.js';
-import { isRepeatable, isWrite } from './call.js';
+import { isRenewal, isRepeatable, isWrite } from './call.js';
 import type { Call } from './call.js';
 import type { Deadline } from './deadline.js';
 import type { Endpoints } from './endpoints.js';
@@ -57,7 +57,7 @@ export class Retries {
 
   /** The attempt to send now. */
   next(parser: Parser): Attempt {
-    const { runtime, endpoints, deadline } = this.context;
+    const { runtime, deadline } = this.context;
     const call = this.call.prepare?.(this.call) ?? this.call;
     const sentMs = runtime.nowMs();
     const expiry = this.expiry?.next(sentMs);
@@ -66,7 +66,7 @@ export class Retries {
     const omitsBody = mayPrepare && expiry === unknownExpiry && typeof call.body === 'function';
     return {
       call: omitsBody ? { ...call, body: '', isRead: true } : call,
-      endpoint: this.detour ?? endpoints.current,
+      endpoint: this.nextEndpoint(),
       parser,
       deadline,
       number: this.verdicts.length + 1,
@@ -108,8 +108,8 @@ export class Retries {
       return null;
     }
     if (failed.isAbandoned === true) {
-      // The client is at a healthy node already.
-      this.detour = null;
+      // The client is at a healthy node already. A call that searches alone has yet to move.
+      this.detour &&= endpoints.after(attempt.endpoint);
       deadline.noteAttempt(runtime.nowMs() - attempt.sentMs);
       return 0;
     }
@@ -130,6 +130,11 @@ export class Retries {
       this.askToForward();
     }
     return pauseMs;
+  }
+
+  private nextEndpoint(): URL {
+    const { endpoints } = this.context;
+    return this.detour ?? (isRenewal(this.call) ? endpoints.forRenewals : endpoints.current);
   }
 
   private isFinal({ error, next }: Verdict): boolean {
@@ -156,7 +161,10 @@ export class Retries {
     const { endpoints, deadline } = this.context;
     const limit = limitOf(error);
     // What other attempts have left of the call's time can be too short for any node.
-    if (limit === null && (number === 1 || deadline.wasFair(sentMs) || !isTimeout(error))) {
+    const wasFair = number === 1 || deadline.wasFair(sentMs) || !isTimeout(error);
+    if (error.code === 'OVERLOADED' && !isRenewal(this.call)) {
+      endpoints.leaveOverloaded(endpoint);
+    } else if (limit === null && wasFair) {
       endpoints.leave(endpoint);
     }
     if (limit !== 'requests' && (this.detour !== null || limit !== null)) {

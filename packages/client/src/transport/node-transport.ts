@@ -11,6 +11,9 @@ import { resetConnection, TcpAgent, TlsAgent } from './resettable-agents.js';
 import { linesOf, NotSentError, Patience } from './transport.js';
 import type { HttpAnswer, HttpRequest, ScopedRequest, ScopedTransport, TlsOptions } from './transport.js';
 
+/** So many idle connections to each node are not replaced by ones to other nodes: one for a renewal, and one for a probe. */
+const keptIdleCount = 2;
+
 /** HTTP by Node's own client: `fetch` takes no authority, and refuses some ports. */
 export class NodeTransport implements ScopedTransport {
   private readonly places = new Map<URL, Place>();
@@ -132,10 +135,10 @@ export class NodeTransport implements ScopedTransport {
     return place;
   }
 
-  /** A new connection replaces one to a node that the client has left, so their total stays within the pool. */
+  /** A new connection replaces one to a node that the client has left, so their total stays near the size of the pool. */
   private dropOneIdleBeside(base: URL): void {
     const others = [...this.places].filter(([other]) => other !== base);
-    others.flatMap(([, place]) => idleSocketsOf(place))[0]?.destroy();
+    others.flatMap(([, place]) => idleSocketsOf(place).slice(0, -keptIdleCount))[0]?.destroy();
   }
 }
 

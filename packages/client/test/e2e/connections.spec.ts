@@ -110,3 +110,18 @@ it.each<[string, (near: Socket) => void]>([
   expect(codes).toEqual(['UNREACHABLE', null]);
   await store.close();
 });
+
+it('replaces the idle connections to one node by those to the next, except for two', async () => {
+  const { url } = cluster.node('node01');
+  const [first, next] = [new URL(`http://${await relayTo(url)}`), new URL(`http://${await relayTo(url)}`)];
+  const transport = defaultTransport(undefined);
+  const request = { path: '/livez', headers: {}, body: null, signal: null, patienceMs: minuteMs, wholeMs: minuteMs };
+  let connections = 0;
+  relays[0]?.on('connection', () => (connections += 1));
+  for (const base of [first, next, first]) {
+    const send = async () => (await transport.send({ ...request, method: 'GET', base })).text();
+    await Promise.all(Array.from({ length: 5 }, send));
+  }
+  transport.close();
+  expect(connections).toBe(5 + 3);
+});

@@ -138,6 +138,17 @@ describe('at a silent node', () => {
     expect(await outcomeAfter(1000, Promise.all(calls))).toEqual([written, written, written]);
   });
 
+  it('searches for a free slot beyond it', async () => {
+    const { client, to } = clientOf((request) => {
+      if (request.node === 'a') {
+        return problem(429, 'TOO_MANY_REQUESTS', { limit: 'watches' });
+      }
+      return request.node === 'b' ? silence(request) : degraded(request);
+    });
+    expect(await outcomeAfter(5000, client.put('k', 1))).toEqual(written);
+    expect(to('/key').map(({ node }) => node)).toEqual(['a', 'b', 'c']);
+  });
+
   it('renews a lease elsewhere', async () => {
     const { client, to } = clientOf((request) =>
       request.path === '/lease' ? Response.json({ lease: 'l', ttlMs: 9000 }) : frozenA(request),
@@ -208,6 +219,24 @@ describe('in a slow cluster', () => {
     expect(to('/lease/').filter(({ signal }) => !signal.aborted)).toHaveLength(2);
     await jest.advanceTimersByTimeAsync(30_000);
     expect(lease).toHaveProperty('signal.aborted', false);
+  });
+
+  it.each<[string, Respond]>([
+    ['refuses them too', () => problem(503, 'OVERLOADED')],
+    ['falls silent', silence],
+  ])('keeps renewals at an overloaded node that other calls have left, until it %s', async (_how, fail) => {
+    const { client, to } = clientOf((request) => {
+      if (request.node === 'a' && request.atMs > 5000) {
+        return fail(request);
+      }
+      const isRefused = request.node !== 'c' && request.method === 'PUT';
+      return isRefused ? problem(503, 'OVERLOADED') : Response.json({ lease: 'l', ttlMs: 9000, degraded: true });
+    });
+    await outcomeAfter(1, client.lease('9s'));
+    await outcomeAfter(1000, client.put('k', 1));
+    await outcomeAfter(9500, client.put('next', 1));
+    expect(to('/key').map(({ node }) => node)).toEqual(['a', 'b', 'c', 'c']);
+    expect(to('/lease/').map(({ node }) => node)).toEqual(['a', 'a', 'c', 'c']);
   });
 
   it('finishes a slow write behind one address while a member is down', async () => {

@@ -1,7 +1,7 @@
 import { Scope } from '../../lifetime/scope.js';
 import { onAbort } from '../../lifetime/signals.js';
 import type { Cancel, Runtime } from '../../runtime.js';
-import { isRepeatable, isWrite } from '../call.js';
+import { isRenewal, isRepeatable, isWrite } from '../call.js';
 import type { Call } from '../call.js';
 import type { Deadline } from '../deadline.js';
 import type { Ending, Failover, Pending } from './failover.js';
@@ -73,5 +73,5 @@ function kindOf(call: Call): Pending['kind'] {
   if (call.isResponseDue !== undefined) {
     return 'wait';
   }
-  return isWrite(call) ? (call.repeats === 'hedged' ? 'renewal' : 'write') : 'read';
+  return isWrite(call) ? (isRenewal(call) ? 'renewal' : 'write') : 'read';
 }
