@@ -10,12 +10,13 @@ import { isStoreFull, isTransient } from '../requests/verdict.js';
 export class ErrorFilter implements ExceptionFilter<RaftdbError> {
   private readonly logger = new Logger('Raftdb');
 
+  /** @param config - Undefined in a standalone application of early Nest 10, which has no requests to filter. */
   constructor(
-    @Inject(ApplicationConfig) config: ApplicationConfig,
+    @Inject(ApplicationConfig) config: ApplicationConfig | undefined,
     @Inject(HttpAdapterHost) private readonly adapterHost: HttpAdapterHost,
   ) {
     // Nest tries the last filter first. As an APP_FILTER, this one would take errors away from the application's own filters.
-    config.getGlobalFilters().unshift(this);
+    config?.getGlobalFilters().unshift(this);
   }
 
   catch(error: RaftdbError, host: ArgumentsHost): void {
