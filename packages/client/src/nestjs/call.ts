@@ -1,5 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type { Logger } from '@nestjs/common';
+import { Logger } from '@nestjs/common';
+import { messageOf } from '../message-of.js';
 import { isLocalShutdown } from '../requests/verdict.js';
 import { copyMetadata, metadata } from './metadata.js';
 
@@ -8,7 +9,7 @@ export interface Call {
   /** The method with its class: `Reports.send`. */
   readonly method: string;
   readonly args: readonly unknown[];
-  /** A timer of `@nestjs/schedule` calls, and nobody waits for the result. */
+  /** A timer calls, by `@nestjs/schedule` or {@link scheduled}, and nobody waits for the result. */
   readonly isTimed: boolean;
   /** Neither the scheduler nor a method that it runs has made the call. */
   readonly isManual: boolean;
@@ -34,16 +35,39 @@ interface Tick {
   readonly passed: Set<object>;
 }
 
+/** Follows a call through the other decorators of its method, which may be asynchronous. */
+const ticks = new AsyncLocalStorage<Tick>();
+
+const logger = new Logger('Raftdb');
+
+/**
+ * Makes the callback for a job that is scheduled at run time. It calls the method as `@Cron` does: in an outage, the call is skipped or,
+ * with `oncePer`, postponed. The callback logs errors instead of rejecting, because an unhandled rejection would end the process.
+ *
+ * ```ts
+ * registry.addCronJob('report', new CronJob(time, scheduled(this, 'sendReport'), null, true));
+ * ```
+ */
+export function scheduled<Name extends string, Args extends unknown[]>(
+  instance: Readonly<Record<Name, (...args: Args) => unknown>>,
+  name: Name,
+  ...args: Args
+): () => Promise<void> {
+  return async () => {
+    try {
+      await runTick(instance, name, () => instance[name](...args));
+    } catch (error) {
+      const stack = error instanceof Error ? error.stack : undefined;
+      logger.error(`${instance.constructor.name}.${name} failed: ${messageOf(error)}`, stack);
+    }
+  };
+}
+
 /**
  * Marks the calls of the scheduler, which alone may be skipped or postponed without an error. Routers and message handlers take the
  * same function from a class as the scheduler does, so the mark is added where the scheduler takes it.
  */
 export class ScheduledCalls {
-  /** Follows a call through the other decorators of its method, which may be asynchronous. */
-  private readonly ticks = new AsyncLocalStorage<Tick>();
-
-  constructor(private readonly logger: Logger) {}
-
   /** If the provider is the scheduler's explorer, it registers marked methods from now on. */
   intercept(provider: unknown): void {
     if (!isExplorer(provider)) {
@@ -62,7 +86,7 @@ export class ScheduledCalls {
 
   /** Notes that a call has reached a decorator of this method. @returns Who made it. */
   enter(instance: object, name: string | symbol, decorator: object): Pick<Call, 'isTimed' | 'isManual'> {
-    const tick = this.ticks.getStore();
+    const tick = ticks.getStore();
     const isTimed = tick?.instance === instance && tick.name === name && !tick.passed.has(decorator);
     if (isTimed) {
       tick.passed.add(decorator);
@@ -71,21 +95,22 @@ export class ScheduledCalls {
   }
 
   private marked(instance: Instance, name: string, method: Method): Method {
-    const marked = async (...args: unknown[]): Promise<unknown> => {
-      try {
-        return await this.ticks.run({ instance, name, passed: new Set() }, () => method.apply(instance, args));
-      } catch (error) {
-        if (!isLocalShutdown(error)) {
-          throw error;
-        }
-        this.logger.warn(
-          `${instance.constructor.name}.${name} did not finish, because the application is shutting down.`,
-        );
-        return undefined;
-      }
-    };
+    const marked = (...args: unknown[]): Promise<unknown> =>
+      runTick(instance, name, () => method.apply(instance, args));
     copyMetadata(method, marked);
     return Object.defineProperty(marked, 'name', { value: method.name });
+  }
+}
+
+async function runTick(instance: object, name: string, call: () => unknown): Promise<unknown> {
+  try {
+    return await ticks.run({ instance, name, passed: new Set() }, call);
+  } catch (error) {
+    if (!isLocalShutdown(error)) {
+      throw error;
+    }
+    logger.warn(`${instance.constructor.name}.${name} did not finish, because the application is shutting down.`);
+    return undefined;
   }
 }
 

@@ -61,7 +61,7 @@ export class Coordination implements BeforeApplicationShutdown, OnApplicationShu
   private readonly leaderships = new Map<string, Leadership>();
   private readonly running = new Running();
   private readonly outage: Outage;
-  readonly scheduled = new ScheduledCalls(this.logger);
+  readonly scheduled = new ScheduledCalls();
   readonly locks: LockedCalls;
   readonly runtime: Runtime;
 

@@ -3,11 +3,14 @@ import type { OnApplicationBootstrap, OnModuleInit } from '@nestjs/common';
 import { DiscoveryService, MetadataScanner } from '@nestjs/core';
 import { dutiesOf, startupMsMax } from './coordination.js';
 import type { Coordination, KeyChange } from './coordination.js';
-import { COORDINATION } from './metadata.js';
+import { COORDINATION, metadata } from './metadata.js';
 import { FarthestModule } from './shutdown-order.js';
 import { attach } from './wrap-method.js';
 
 type Instance = Readonly<Record<string, unknown>>;
+
+/** Metadata key under which `@Get`, `@Post` and the like store the HTTP method of a route. */
+const ROUTE_METHOD = 'method';
 
 /** Finds the decorated methods of an application, and delays its startup until they work. */
 @Injectable()
@@ -69,6 +72,7 @@ export class DecoratedProviders implements OnModuleInit, OnApplicationBootstrap 
       for (const duty of dutiesOf(method)) {
         const who = `${instance.constructor.name}.${name}`;
         if (duty.kind === 'leader') {
+          this.warnIfRoute(method, who);
           yield this.coordination.join(duty);
         } else if (isSingleton) {
           yield this.coordination.tellChanges(duty, who, (method as (change: KeyChange) => unknown).bind(instance));
@@ -76,6 +80,14 @@ export class DecoratedProviders implements OnModuleInit, OnApplicationBootstrap 
           this.logger.warn(`${who} receives no changes: @OnKeyChange requires a singleton provider.`);
         }
       }
+    }
+  }
+
+  private warnIfRoute(method: object, who: string): void {
+    if (metadata.getMetadata(ROUTE_METHOD, method) !== undefined) {
+      this.logger.warn(
+        `${who} is a route with @LeaderOnly, so a replica that is not the leader reports success without running it. Use @WithLock instead.`,
+      );
     }
   }
 }

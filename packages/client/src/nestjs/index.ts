@@ -1,3 +1,4 @@
+export { scheduled } from './call.js';
 export type {
   LiveConfigOptions,
   LiveDocumentOptions,

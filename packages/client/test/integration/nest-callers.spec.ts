@@ -8,7 +8,7 @@ import { Deferred } from '../../../../src/lib/deferred.js';
 import { RaftdbClient } from '../../src/index.js';
 import type { RaftdbError } from '../../src/index.js';
 import type { Coordination } from '../../src/nestjs/coordination.js';
-import { LeaderOnly, RaftdbModule, WithLock } from '../../src/nestjs/index.js';
+import { LeaderOnly, RaftdbModule, scheduled, WithLock } from '../../src/nestjs/index.js';
 import { COORDINATION } from '../../src/nestjs/metadata.js';
 import type { AsyncMethodDecorator } from '../../src/nestjs/wrap-method.js';
 import type { TestServer } from '../../src/testing/test-server.js';
@@ -32,12 +32,14 @@ let job: { run(): Promise<string> };
 /** The runs of the job, and the errors that were logged. */
 let events: string[];
 let warnings: string[];
+let startupWarnings: string[];
 /** Sees each request for a lock. @returns Whether the store is unavailable for it. */
 let isDown: (path: string) => boolean;
 
 /** Each returns what the caller learns. */
 const callers = {
   scheduler: () => tick('run'),
+  'dynamic job': () => scheduled(job, 'run')().then(() => ''),
   route: async () => String((await app.inject({ method: 'POST', url: '/' })).statusCode),
   method: () => job.run().then(String, (error: unknown) => (error as RaftdbError).code),
   'scheduled method': () => tick('delegate'),
@@ -90,11 +92,12 @@ async function start(Decorator: AsyncMethodDecorator, { isSchedulerFirst = true 
   app.useLogger({
     log: () => undefined,
     warn: (line: string) => warnings.push(line),
-    error: ({ code }: RaftdbError) => events.push(`logged ${code}`),
+    error: (error: RaftdbError | string) => events.push(`logged ${typeof error === 'string' ? error : error.code}`),
   });
   await app.init();
   await holdClock(Promise.resolve(app.getHttpAdapter().getInstance().ready()));
   job = app.get(Job);
+  startupWarnings = warnings.splice(0);
 }
 
 async function tick(name: string): Promise<string> {
@@ -115,6 +118,7 @@ function startOutage(): void {
 describe.each(['lock', 'oncePer', 'leaderAndLock'] as const)('a job with %s', (kind) => {
   describe.each([
     ['scheduler', 'ran', kind === 'oncePer' ? 'ran' : '', ''],
+    ['dynamic job', 'ran', kind === 'oncePer' ? 'ran' : '', ''],
     ['route', 'ran 201', '503', '503'],
     ['method', 'ran result', 'NO_LEADER', 'SHUTTING_DOWN'],
     ['scheduled method', 'ran continued', 'logged NO_LEADER', ''],
@@ -149,6 +153,7 @@ describe.each(['lock', 'oncePer', 'leaderAndLock'] as const)('a job with %s', (k
 
 describe.each([
   ['scheduler', 'ran', ''],
+  ['dynamic job', 'ran', ''],
   ['route', 'ran 201', '201'],
   ['method', 'ran result', 'undefined'],
   ['scheduled method', 'ran continued', 'continued'],
@@ -182,6 +187,8 @@ it.each([
   ['method', 'scheduled method', 1],
   ['scheduler', 'scheduler', 0],
   ['scheduled method', 'scheduler', 0],
+  ['dynamic job', 'scheduler', 0],
+  ['route', 'dynamic job', 1],
   ['route', 'route', 0],
 ] as const)('after a run by a %s, the skipped calls of a %s log %i warnings', async (first, next, count) => {
   await start(oncePer);
@@ -190,4 +197,29 @@ it.each([
   }
   expect(events.filter((event) => event === 'ran')).toHaveLength(1);
   expect(warnings).toEqual(Array(count).fill(expect.stringMatching(/Job\.run is skipped.* manual run at \d{4}-/)));
+});
+
+it('passes its arguments to a dynamic job, and logs its error instead of rejecting', async () => {
+  class Reports {
+    callbackFor(tenant: string, isUrgent: boolean): () => Promise<void> {
+      return scheduled(this, 'send', isUrgent ? 1 : 7, tenant);
+    }
+
+    send(days: number, tenant: string): Promise<void> {
+      return Promise.reject(new Error(`${tenant}, ${days}`));
+    }
+  }
+  await start(lock);
+  await new Reports().callbackFor('acme', false)();
+  expect(events).toEqual(['logged Reports.send failed: acme, 7']);
+});
+
+it.each([
+  ['leader', 1],
+  ['leaderAndLock', 1],
+  ['lock', 0],
+  ['oncePer', 0],
+] as const)('a route with %s causes %i warnings at startup', async (kind, count) => {
+  await start(decorators[kind]);
+  expect(startupWarnings).toEqual(Array(count).fill(expect.stringContaining('Job.run is a route with @LeaderOnly')));
 });
