@@ -12,7 +12,9 @@ metadata:
   {{- $annotations = merge $annotations (dict "traefik.ingress.kubernetes.io/service.serversscheme" "https") }}
   {{- end }}
   {{- if include "raftdb.hasTraefikTransport" . }}
-  {{- $transport := printf "%s-%s@kubernetescrd" .Release.Namespace (include "raftdb.fullname" .) }}
+  {{- /* Traefik names the transport with one hyphen for each run of characters other than letters and digits. */}}
+  {{- $id := printf "%s-%s" .Release.Namespace (include "raftdb.fullname" .) }}
+  {{- $transport := printf "%s@kubernetescrd" (regexReplaceAll "[^a-zA-Z0-9]+" $id "-") }}
   {{- $annotations = merge $annotations (dict "traefik.ingress.kubernetes.io/service.serverstransport" $transport) }}
   {{- end }}
   {{- if eq .Values.service.type "LoadBalancer" }}

@@ -34,4 +34,11 @@ describeWithHelm('behind Traefik', () => {
       hasTransport ? [{ metadata: { name: 'raftdb', namespace: 'data' }, spec }] : [],
     );
   });
+
+  it('the annotation collapses repeated hyphens, as Traefik does in the name of a transport', () => {
+    const objects = render({ set: exposed, flags: clusters['with the CRD'], namespace: 'a--b', release: 'raftdb---c' });
+    expect(one(objects, 'Service', 'raftdb---c').metadata.annotations?.[transportKey]).toBe(
+      'a-b-raftdb-c@kubernetescrd',
+    );
+  });
 });
