@@ -1,4 +1,4 @@
-import { Controller, Get } from '@nestjs/common';
+import { Controller, Get, Logger } from '@nestjs/common';
 import { ApiOperation, ApiQuery, ApiTags } from '@nestjs/swagger';
 import { z } from 'zod';
 import { KeyService } from '../../../services/kv/key.service.js';
@@ -9,20 +9,28 @@ import {
   ApiProblems,
   ApiReadLevel,
   ApiRequestId,
+  headersOf,
   joinIfRoom,
   lengthOf,
   ParsedRequest,
   Problem,
+  requestIdHeader,
   Traits,
   waitingProblems,
 } from '../../index.js';
-import type { ApiRequest } from '../../index.js';
+import type { ApiRequest, HeaderList } from '../../index.js';
 import { contentHeaders } from '../shared/content-headers.js';
 import { checkedPrefix, freshnessOf, LIST_LIMIT_MAX } from '../shared/read-options.js';
 import { scrapeTargetOf } from './scrape-target.js';
 
 /** The values of a service are parsed in one step, so together they are limited like a request body. */
 const VALUES_MIB_MAX = 2;
+
+/** Prometheus asks every few seconds, so the warning about skipped instances is repeated only this often. */
+const WARNING_INTERVAL_MS = 3_600_000;
+
+/** Characters of an instance's ID in a header. Proxies limit the size of headers. */
+const SKIPPED_ID_LENGTH_MAX = 100;
 
 const targetGroupsSchema = z
   .array(
@@ -37,17 +45,26 @@ const targetGroupsSchema = z
 
 type TargetGroups = z.infer<typeof targetGroupsSchema>;
 
+interface Instances {
+  readonly groups: TargetGroups;
+  /** The IDs of the instances without an address. */
+  readonly skipped: string[];
+}
+
 /** The service registry in the formats of other programs. */
 @ApiTags('discovery')
 @ApiRequestId()
 @Controller('discovery')
 export class DiscoveryController {
+  private readonly logger = new Logger('Discovery');
+  private warnedMs = -Infinity;
+
   constructor(private readonly keys: KeyService) {}
 
   @ApiOperation({
     summary: 'List instances for Prometheus',
     description:
-      'For `http_sd_configs`. Lists each instance whose value is `host:port` or an HTTP URL, or an object with one in `url` or `address`. The response is the complete list or an error.',
+      'For `http_sd_configs`. Lists each instance whose value is `host:port` or an HTTP URL, an object with one in `url` or `address`, or an object with `host` or `address` and `port`. The response is the complete list or an error.',
   })
   @ApiQuery({
     name: 'service',
@@ -56,7 +73,13 @@ export class DiscoveryController {
     schema: { type: 'string', example: 'services/web' },
   })
   @ApiReadLevel()
-  @ApiJsonResponse('One target group for each instance.', targetGroupsSchema)
+  @ApiJsonResponse('One target group for each instance.', targetGroupsSchema, {
+    ...requestIdHeader,
+    ...headersOf({
+      'Raftdb-Skipped':
+        'If instances have no address: their number and the percent-encoded ID of the first, as in `2;first=web-1`.',
+    }),
+  })
   @ApiProblems([...waitingProblems, 'INVALID_KEY', 'INVALID_LEVEL', 'RESULT_TOO_LARGE', 'TIMEOUT'])
   @Get('prometheus')
   @Traits({ access: 'token' })
@@ -69,30 +92,49 @@ export class DiscoveryController {
     const prefix = checkedPrefix(`${service}/`);
     const range = { prefix, delimiter: '/', after: null, limit: LIST_LIMIT_MAX };
     return this.keys.list(request, range, { freshness: freshnessOf(query), revision: null }, (page) => {
-      const json = `${JSON.stringify(targetGroupsOf(service, page))}\n`;
-      return new Answer(200, contentHeaders, joinIfRoom(socket, [json]));
+      const { groups, skipped } = instancesOf(service, page);
+      const headers = [...contentHeaders, ...this.reportSkipped(skipped)];
+      return new Answer(200, headers, joinIfRoom(socket, [`${JSON.stringify(groups)}\n`]));
     });
+  }
+
+  /** Prometheus's format has no place for a warning, and the log must not contain keys, so a header names the instance. */
+  private reportSkipped(ids: readonly string[]): HeaderList {
+    if (ids[0] === undefined) {
+      return [];
+    }
+    if (performance.now() - this.warnedMs >= WARNING_INTERVAL_MS) {
+      this.warnedMs = performance.now();
+      this.logger.warn(
+        'GET /discovery/prometheus skipped instances without a host and port; its response header Raftdb-Skipped names the first',
+      );
+    }
+    const first = Array.from(ids[0]).slice(0, SKIPPED_ID_LENGTH_MAX).join('');
+    return ['raftdb-skipped', `${ids.length};first=${encodeURIComponent(first)}`];
   }
 }
 
 /** Prometheus drops the targets that a list leaves out, but keeps its last list after an error. @throws Problem RESULT_TOO_LARGE. */
-function targetGroupsOf(service: string, { items, next }: RangeResult): TargetGroups {
+function instancesOf(service: string, { items, next }: RangeResult): Instances {
   if (next !== null || lengthOf(items.map(({ value }) => value)) > VALUES_MIB_MAX * 2 ** 20) {
     throw new Problem(
       'RESULT_TOO_LARGE',
       `The folder has more than ${LIST_LIMIT_MAX} entries, or more than ${VALUES_MIB_MAX} MiB of values. Split the service into several folders.`,
     );
   }
-  return items.flatMap((item) => {
+  const instances: Instances = { groups: [], skipped: [] };
+  for (const item of items.filter(({ key }) => key !== `${service}/`)) {
     const id = item.key.slice(service.length + 1);
-    const target = id === '' ? null : scrapeTargetOf(item);
+    const target = scrapeTargetOf(item);
     if (target === null) {
-      return [];
+      instances.skipped.push(id);
+      continue;
     }
     const labels = { __meta_raftdb_service: service, __meta_raftdb_id: id };
-    return {
+    instances.groups.push({
       targets: [target.address],
       labels: target.scheme === null ? labels : { ...labels, __scheme__: target.scheme },
-    };
-  });
+    });
+  }
+  return instances;
 }
