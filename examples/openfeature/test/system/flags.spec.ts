@@ -59,6 +59,41 @@ it('refuses a misspelled field', async () => {
   expect(run).toMatchObject({ code: 4, errors: expect.stringContaining('targetting') });
 });
 
+it('confines a misspelled variant to its flag, on running and new replicas', async () => {
+  const store = new RaftdbClient(env.RAFTDB_ENDPOINTS);
+  const errors: string[] = [];
+  const on = { state: 'ENABLED', variants: { on: 'on', off: 'off' }, defaultVariant: 'on' };
+  const [off, typo] = ['off', 'of'].map((defaultVariant) => ({ ...on, defaultVariant }));
+  const start = async (): Promise<RaftdbProvider> => {
+    const provider = new RaftdbProvider(store, 'flags/typo', (error) => errors.push(String(error)));
+    await provider.initialize();
+    return provider;
+  };
+  const valuesOf = async (provider: RaftdbProvider): Promise<string> => {
+    const results = ['a', 'b', 'c'].map((flag) => provider.resolveStringEvaluation(flag, 'default', {}));
+    return (await Promise.all(results)).map(({ value }) => value).join(' ');
+  };
+  try {
+    await store.put('flags/typo', { flags: { a: on, b: on } });
+    const running = await start();
+    for (const [flags, values] of [
+      [{ a: on, b: typo }, 'on on default'],
+      [{ a: off, b: typo, c: typo }, 'off on default'],
+      [{ a: off, b: { ...typo, state: 'DISABLED' }, c: on }, 'off default on'],
+    ] as const) {
+      errors.length = 0;
+      await store.put('flags/typo', { flags });
+      await until(() => errors.length > 0);
+      const started = await start();
+      expect([await valuesOf(running), await valuesOf(started)]).toEqual([values, values]);
+      expect(errors.filter((error) => error.includes('"b" in flags/typo is invalid'))).toHaveLength(2);
+      await started.onClose();
+    }
+  } finally {
+    await store.close();
+  }
+});
+
 it('keeps users in a growing rollout, and its flags through a mistake, a deletion and an outage', async () => {
   const store = new RaftdbClient(env.RAFTDB_ENDPOINTS);
   const errors: unknown[] = [];
