@@ -1,10 +1,15 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcessWithoutNullStreams } from 'node:child_process';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { request as httpRequest } from 'node:http';
+import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeAll, expect, it } from '@jest/globals';
 import type { NodeProcess } from '../../../../test/support/cluster/node-process.js';
 import { describeIf, hasProgram } from '../../../../test/support/optional.js';
 import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
+import { at } from '../../../../src/lib/assert.js';
+import { withServer } from '../../../../test/support/raftctl.js';
 
 const script = fileURLToPath(new URL('../../worker.py', import.meta.url));
 const workers: Worker[] = [];
@@ -13,12 +18,13 @@ let node: NodeProcess;
 
 class Worker {
   readonly child: ChildProcessWithoutNullStreams;
+  /** Without the reports of retries, which a busy machine causes too. */
   output = '';
 
-  constructor(ttl: string) {
-    this.child = spawn('python3', ['-I', '-S', script, node.url, ttl], { env: { ...process.env, no_proxy: '*' } });
-    for (const stream of [this.child.stdout, this.child.stderr]) {
-      stream.on('data', (chunk: Buffer) => (this.output += chunk.toString()));
+  constructor(ttl: string, urls = [node.url]) {
+    this.child = spawn('python3', ['-I', '-S', script, urls.join(), ttl], { env: { ...process.env, no_proxy: '*' } });
+    for (const input of [this.child.stdout, this.child.stderr]) {
+      createInterface({ input }).on('line', (line) => (this.output += line.startsWith('retrying') ? '' : `${line}\n`));
     }
     this.child.on('close', (status) => (this.output += `exit ${String(status)}\n`));
     workers.push(this);
@@ -45,6 +51,12 @@ async function put(path: string): Promise<void> {
   expect(await node.json(`/key/${path}`, { method: 'PUT', body: '"grüß"' })).toMatchObject({ status: 200 });
 }
 
+/** Waits by the clock that expires leases. */
+async function outlast(ttl: string): Promise<void> {
+  await put(`timer?ttl=${ttl}`);
+  await node.until(async () => (await node.json('/key/timer')).status === 404, 'past the timer');
+}
+
 describeIf(hasProgram('python3'))('the Python worker', () => {
   beforeAll(async () => {
     cluster = await ProcessCluster.start(1);
@@ -63,13 +75,12 @@ describeIf(hasProgram('python3'))('the Python worker', () => {
     await put('jobs/old');
     const worker = new Worker('12s');
     await worker.says('processed "jobs/old"');
-    await put('timer?ttl=13s');
-    await node.until(async () => (await node.json('/key/timer')).status === 404, 'past the timer');
+    await outlast('13s');
     await put('jobs/new');
     await worker.says('processed "jobs/new"');
     expect((await node.json('/key/done/jobs/new')).body).toEqual({ 'done/jobs/new': 'GRÜSS' });
     await node.json(await worker.lease(), { method: 'DELETE' });
-    await worker.says('LOCK_LOST: The lease could not be renewed.\nexit 1\n');
+    await worker.says('LOCK_LOST: The lock could not be renewed.\nexit 1\n');
   });
 
   it('releases the lock to the next worker on Ctrl+C', async () => {
@@ -89,6 +100,36 @@ describeIf(hasProgram('python3'))('the Python worker', () => {
     expect(await node.json('/key/done/jobs/late')).toMatchObject({ status: 404 });
   });
 
+  it.each([false, true])("stops when the holder's key is deleted (another client acquires: %s)", async (isTaken) => {
+    const worker = new Worker('12s');
+    await worker.lease();
+    await node.json('/key?prefix=locks/', { method: 'DELETE' });
+    if (isTaken) {
+      await node.json('/lock/locks/worker', { method: 'POST', body: '{"ttl": "1h"}' });
+    }
+    await worker.expectLockLost();
+  });
+
+  it.each(['/lock/', '/txn'])('learns the result of %s after its response is lost', async (path) => {
+    let isLost = false;
+    const forward = (request: IncomingMessage, response: ServerResponse): void => {
+      const { url = '', method, headers } = request;
+      const upstream = httpRequest(node.url + url, { method, headers }, (result) => {
+        if (!isLost && url.startsWith(path)) {
+          isLost = true;
+          result.resume();
+          response.destroy();
+        } else {
+          result.pipe(response.writeHead(result.statusCode ?? 502, result.headers));
+        }
+      });
+      request.pipe(upstream).on('error', () => response.destroy());
+    };
+    await put('jobs/once');
+    await withServer(forward, (proxy) => new Worker('1h', [`http://${proxy}`]).says('processed "jobs/once"'));
+    expect(isLost).toBe(true);
+  });
+
   it('stops by its own clock when the node does not respond', async () => {
     const worker = new Worker('10s');
     await worker.lease();
@@ -101,13 +142,38 @@ describeIf(hasProgram('python3'))('the Python worker', () => {
   });
 });
 
-describeIf(hasProgram('python3'))('the Python worker at one request per second', () => {
-  afterAll(async () => {
+describeIf(hasProgram('python3'))('the Python worker in its own cluster', () => {
+  afterEach(async () => {
     workers.splice(0).forEach(({ child }) => child.kill('SIGKILL'));
     await cluster.destroy();
   });
 
-  it('backs off, and processes its job', async () => {
+  it.each(['SIGKILL', 'SIGSTOP'] as const)(
+    'keeps its lock, or keeps waiting, after %s of the leader',
+    async (signal) => {
+      cluster = await ProcessCluster.start(3);
+      const { leader, followers } = await cluster.roles(cluster.node('node01'));
+      node = at(followers, 0);
+      const urls = [leader, ...followers].map(({ url }) => url);
+      const holder = new Worker('20s', urls);
+      await holder.lease();
+      const waiter = new Worker('20s', urls);
+      await outlast('1s');
+      leader.signal(signal);
+      await node.until(
+        async () => ![null, leader.id].includes((await cluster.view(node)).leaderId),
+        'under a new leader',
+      );
+      await outlast('21s');
+      await put('jobs/after');
+      await holder.says('processed "jobs/after"');
+      expect(waiter.output).toBe('');
+      holder.child.kill('SIGINT');
+      await waiter.lease();
+    },
+  );
+
+  it('backs off at one request per second, and processes its job', async () => {
     cluster = await ProcessCluster.start(1, ['--client-requests-per-second', '1']);
     node = cluster.node('node01');
     await put('jobs/slow');
