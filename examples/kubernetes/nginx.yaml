@@ -1,6 +1,6 @@
-# nginx serves the configuration in the key `web/site.conf`, and reloads it after each change. It needs the release `raftdb` with
-# `secure=true` in the same namespace, and an `access` entry that lets the service account `web` read `web/`.
-# Replace RAFTDB_IMAGE, NGINX_IMAGE and NAMESPACE, and store a `server { listen 8080; ... }` block in the key.
+# nginx serves the configuration in the key `web/site.conf`, and reloads it after each change that passes `nginx -t`. It needs the
+# release `raftdb` with `secure=true` in the same namespace, and an `access` entry that lets the service account `web` read `web/`.
+# Build nginx.Dockerfile, replace WEB_IMAGE and NAMESPACE, and store a `server { listen 8080; ... }` block in the key.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -25,6 +25,11 @@ data:
       scgi_temp_path /run/web/scgi;
       include /run/web/site.conf;
     }
+  # nginx tests only whole configurations, so this tests a copy of nginx.conf that includes the new file.
+  check.sh: |
+    set -e
+    sed "s|/run/web/site.conf|$1|" /etc/web/nginx.conf > /run/web/check.conf
+    nginx -e stderr -q -t -c /run/web/check.conf
 ---
 apiVersion: v1
 kind: Pod
@@ -39,8 +44,8 @@ spec:
     # With this restart policy it is a sidecar: it keeps running, and nginx starts once its probe has found the file.
     - name: sync
       restartPolicy: Always
-      image: RAFTDB_IMAGE
-      command: [raftctl, config, sync, web/site.conf, --out, /run/web/site.conf, --]
+      image: WEB_IMAGE
+      command: [raftctl, config, sync, web/site.conf, --out, /run/web/site.conf, --check, sh /etc/web/check.sh, --]
       # It fails until nginx has written its pid, and raftctl retries it.
       args: [sh, -c, 'kill -HUP "$(cat /run/web/nginx.pid)"']
       startupProbe: { exec: { command: [test, -f, /run/web/site.conf] }, periodSeconds: 1, failureThreshold: 300 }
@@ -49,10 +54,14 @@ spec:
         - { name: RAFTDB_ENDPOINTS, value: 'https://raftdb:8091' }
         - { name: RAFTDB_TOKEN_FILE, value: /var/run/raftdb/token }
         - { name: RAFTDB_CACERT, value: /var/run/raftdb/ca.crt }
-      volumeMounts: [{ name: run, mountPath: /run/web }, { name: raftdb, mountPath: /var/run/raftdb }]
+      # The check needs every file that the configuration names, so mount certificates in both containers.
+      volumeMounts:
+        - { name: run, mountPath: /run/web }
+        - { name: config, mountPath: /etc/web }
+        - { name: raftdb, mountPath: /var/run/raftdb }
   containers:
     - name: nginx
-      image: NGINX_IMAGE
+      image: WEB_IMAGE
       command: [nginx, -e, stderr, -c, /etc/web/nginx.conf]
       ports: [{ containerPort: 8080 }]
       securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }

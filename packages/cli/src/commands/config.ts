@@ -3,13 +3,13 @@ import type { Command } from 'commander';
 import { withClient } from '../command.js';
 import type { ApplyFlags, SetFlags } from '../config/documents.js';
 import type { ExecFlags } from '../config/exec.js';
-import type { SyncFlags } from '../config/sync.js';
 import type { RollbackFlags } from '../config/versions.js';
 import { documentOption, formats } from '../documents/formats.js';
 import { collect, wholeNumber } from '../input.js';
 import { requireSeparator } from '../job/child.js';
 import { addFolderOptions, refuseFolderFlags } from '../recovery/folder-options.js';
 import type { RecoveryFlags } from '../recovery/folder-options.js';
+import type { SyncFlags } from '../sync/installer.js';
 
 const dryRunHelp = 'only show the difference; exits with 4 if a schema or the permissions refuse the write';
 const pathNotes = '\nA path is dotted, such as db.hosts.0, or a JSON Pointer, such as /limits/~1login.';
@@ -18,7 +18,8 @@ Files are YAML, JSON (also with comments), .env or .properties; - is standard in
 Later files override earlier ones: objects merge, arrays replace, and null deletes a member.`;
 const syncNotes = `
 Strings and bytes are written unchanged, and other values as JSON. The file stays as it is during an outage and when
-the key is deleted. The command runs without a shell, at the start and after each change, and is retried if it fails.`;
+the key is deleted. The command runs without a shell, at the start and after each change, and is retried if it fails.
+The check also runs without a shell. It gets the path of the new file as its last argument, or in place of %s.`;
 const execNotes = `
 The document is read once. Strings are passed unchanged, and other values as JSON. --env-prefix or --names is
 required, so that whoever may write the key cannot set variables such as NODE_OPTIONS.`;
@@ -105,14 +106,15 @@ function addProgramCommands(config: Command): void {
     .usage('[options] <key> --out <file> [-- command...]')
     .description('keep a file equal to a key, and run a command after each change')
     .requiredOption('--out <file>', 'the file to replace')
+    .option('--check <program>', "replace the file only if this program accepts the new one, such as 'nginx -t -c'")
     .option('--mode <octal>', "the file's permissions (default: its current ones, or 600 for a new file)", fileMode)
     .option('--once', 'write the file, run the command and exit')
-    .option('--kill-after <time>', 'kill a command that runs longer than this', '1m')
+    .option('--kill-after <time>', 'kill a check or command that runs longer than this', '1m')
     .addHelpText('after', syncNotes)
     .action(
       withClient<SyncFlags>(async (context, key = '', ...command) => {
         requireSeparator(`config sync ${key} --out ${context.options.out}`, command);
-        const { syncFile } = await import('../config/sync.js');
+        const { syncFile } = await import('../sync/sync.js');
         await syncFile(context, key, command as string[]);
       }),
     );

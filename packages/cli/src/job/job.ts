@@ -1,3 +1,4 @@
+import type { StdioOptions } from 'node:child_process';
 import { closeSync, constants, openSync } from 'node:fs';
 import { exitOf, spawnCommand, untilSpawned } from './child.js';
 import { findProcesses, markerPrefix } from './job-processes.js';
@@ -16,7 +17,7 @@ export class Job {
   exitCode: number | undefined;
   private session: number | undefined;
 
-  constructor() {
+  constructor(private readonly stdio: StdioOptions = 'inherit') {
     const self = listProcesses().find(({ pid }) => pid === process.pid);
     // The id is in the name, so that a job under nested locks has the marker of each.
     const marker = `${markerPrefix}${crypto.randomUUID().replaceAll('-', '')}`;
@@ -27,7 +28,7 @@ export class Job {
   /** @throws CommandFailure if the program cannot be run. */
   async start(command: readonly string[], variables: NodeJS.ProcessEnv, onExit: () => void): Promise<void> {
     const env = { ...process.env, ...variables, [this.processes.marker]: String(process.pid) };
-    const child = spawnCommand(command, { stdio: 'inherit', env, detached: this.hasOwnSession });
+    const child = spawnCommand(command, { stdio: this.stdio, env, detached: this.hasOwnSession });
     this.processes.command = child.pid;
     if (this.hasOwnSession) {
       this.session = child.pid;

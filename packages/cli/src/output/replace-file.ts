@@ -1,8 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { createWriteStream } from 'node:fs';
-import { chmod, chown, open, rename, rm } from 'node:fs/promises';
+import { open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
+import { CommandFailure } from '../exit-codes.js';
 
 /** Windows, some network file systems and write-only directories do not allow a directory to be synced. */
 const cannotSync: readonly unknown[] = ['EACCES', 'EINVAL', 'EISDIR', 'ENOTSUP', 'EPERM'];
@@ -12,35 +13,44 @@ export function targetOfDraft(name: string): string | null {
   return /^(.+?)(?:\.[0-9a-f]{12})?\.new$/s.exec(name)?.[1] ?? null;
 }
 
-export interface FileAccess {
-  /** Applies whatever the umask is. By default only the owner can read the file. */
-  readonly mode?: number;
-  /** Applies as far as it is permitted: only root can give a file away, and others only to a group of their own. */
-  readonly owner?: { readonly uid: number; readonly gid: number };
+export interface DraftOptions {
+  /** A unique path in the directory of the file. */
+  readonly draft?: string;
+  /** Gets the complete draft, which only its owner can read so far. If it throws, the old file stays. */
+  readonly prepare?: (draft: string) => Promise<void>;
 }
 
 /** A crash leaves the old content or the new. Durable when the promise resolves. */
 export async function replaceFile(
   file: string,
   content: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
-  { mode, owner }: FileAccess = {},
+  { draft = `${file}.${draftId()}.new`, prepare }: DraftOptions = {},
 ): Promise<void> {
-  // Runs that overlap must not write into one draft.
-  const draft = `${file}.${randomBytes(6).toString('hex')}.new`;
   try {
     await pipeline(content, createWriteStream(draft, { mode: 0o600, flush: true }));
-    if (owner !== undefined) {
-      await Promise.allSettled([chown(draft, -1, owner.gid), chown(draft, owner.uid, -1)]);
-    }
-    if (mode !== undefined) {
-      await chmod(draft, mode);
-    }
-    await rename(draft, file);
+    await prepare?.(draft);
+    await rename(draft, file).catch((error: unknown) => {
+      throw renameFailure(file, error);
+    });
   } catch (error) {
     await rm(draft, { force: true });
     throw error;
   }
   await syncDirectory(dirname(file));
+}
+
+/** Runs that overlap must not write into one draft. */
+export function draftId(): string {
+  return randomBytes(6).toString('hex');
+}
+
+function renameFailure(file: string, error: unknown): unknown {
+  // On Windows, the code means that the file is open.
+  return (error as NodeJS.ErrnoException).code === 'EBUSY' && process.platform !== 'win32'
+    ? new CommandFailure(
+        `${file} is a mount point, so it cannot be replaced atomically. Mount its directory instead (in Kubernetes, without subPath).`,
+      )
+    : error;
 }
 
 async function syncDirectory(path: string): Promise<void> {

@@ -1,3 +1,4 @@
+import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import * as fs from 'node:fs';
@@ -6,8 +7,8 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
 import { until } from '../../../../test/support/eventually.js';
-import { checkCapability, describeIf } from '../../../../test/support/optional.js';
-import { endOf, startIn } from '../../../../test/support/raftctl.js';
+import { checkCapability, describeIf, mayRun } from '../../../../test/support/optional.js';
+import { endOf, program, startIn } from '../../../../test/support/raftctl.js';
 import type { Run } from '../../../../test/support/raftctl.js';
 
 const children: ChildProcess[] = [];
@@ -168,10 +169,147 @@ describe('config sync', () => {
     ['present --out file true', 2, 'Put -- before the command'],
     ['present --out file --mode 999', 2, 'three octal digits'],
     ['present --out file -- ./file/x', 1, './file/x cannot be run'],
+    ['present --out file --check no-such-program', 1, 'no-such-program cannot be run'],
     ['absent --out file --once', 3, 'There is no key'],
   ])('ends at a mistake: %s', async (words, code, message) => {
     await put('present', '1');
     expect(await raftctl(`config sync ${words}`)).toMatchObject({ code, errors: expect.stringContaining(message) });
+  });
+});
+
+describe('a file that cannot be replaced as it is', () => {
+  function runUnder([wrapper = '', ...args]: readonly string[], words: string): Promise<Run> {
+    const env = { PATH: process.env.PATH, HOME: folder, RAFTDB_ENDPOINTS: cluster.node('node01').url };
+    return endOf(spawn(wrapper, [...args, process.execPath, program, ...words.split(' ')], { cwd: folder, env }));
+  }
+
+  beforeEach(async () => {
+    await put('kept', '"new"');
+    fs.writeFileSync(path('file'), 'old');
+  });
+
+  const withoutChown = ['--bounding-set=-chown', '--inh-caps=-chown', '--clear-groups'];
+  describeIf(mayRun('setpriv', [...withoutChown, 'true']))('for lack of permission', () => {
+    it.each([
+      [0, '640', '', '600', /group 5678, so its mode is now 600/],
+      [0, '664', '', '644', /group 5678/],
+      [0, '604', '', '600', /group 5678/],
+      [0, '600', ' --mode 640', '640', /--mode now applies to group/],
+      [1234, '600', '', '600', /could not keep its owner 1234/],
+      [1234, '644', '', '644', /^Wrote.*\n$/],
+    ])('with owner %i and mode %s%s gets mode %s', async (uid, before, flags, after, notes) => {
+      fs.chownSync(path('file'), uid, 5678);
+      fs.chmodSync(path('file'), before);
+      const run = await runUnder(['setpriv', ...withoutChown], `config sync kept --out file --once${flags}`);
+      expect(run).toMatchObject({ code: 0, errors: expect.stringMatching(notes) });
+      expect([read('file'), modeOf('file')]).toEqual(['new', after]);
+    });
+  });
+
+  describeIf(mayRun('unshare', ['--mount', 'true']))('because it is mounted', () => {
+    it.each(['config sync kept --out file', 'backup file --force'])('makes %s name the remedy', async (words) => {
+      const run = await runUnder(
+        ['unshare', '--mount', 'sh', '-c', 'mount --bind file file && exec "$@"', 'sh'],
+        words,
+      );
+      expect(run).toMatchObject({ code: 1, errors: expect.stringContaining('Mount its directory') });
+      expect([read('file'), fs.readdirSync(folder)]).toEqual(['old', ['file']]);
+    });
+  });
+});
+
+describe('config sync --check', () => {
+  const sync = 'config sync checked --out etc/a.conf --check ./check';
+  const files = (): string[] => fs.readdirSync(path('etc'));
+
+  function checkWith(script: string): void {
+    fs.writeFileSync(path('check'), `#!/bin/sh\n${script}`, { mode: 0o700 });
+  }
+
+  /** @returns A function that waits for a text on standard error. */
+  function follow(script: string, flags = '') {
+    let notes = '';
+    start(sync + flags, script).stderr.on('data', (chunk: Buffer) => (notes += String(chunk)));
+    return (text: string) => until(() => notes.includes(text), text);
+  }
+
+  beforeEach(async () => {
+    fs.mkdirSync(path('etc'));
+    checkWith('cat "$1" >> checks; ! grep bad "$1"');
+    await put('checked', '"bad"');
+  });
+
+  it('neither writes nor reloads a rejected value, and waits for the next', async () => {
+    const says = follow('cat etc/a.conf >> reloads');
+    await says('./check exited with 1. etc/a.conf was not created. Waiting');
+    expect([files(), fs.existsSync(path('reloads'))]).toEqual([[], false]);
+    await put('checked', '1');
+    await until(() => read('reloads') === '1');
+    await put('checked', '"bad"');
+    await says('etc/a.conf stays as it is');
+    expect([files(), read('etc/a.conf')]).toEqual([['a.conf'], '1']);
+    await put('checked', '1');
+    await says('already has its content');
+    await put('checked', '2');
+    await until(() => read('reloads') === '12');
+  });
+
+  it.each(['old', 'bad'])('exits with 4 under --once, and keeps a file with the content %s', async (content) => {
+    fs.writeFileSync(path('etc/a.conf'), content);
+    expect(await raftctl(`${sync} --once`, 'echo reloaded')).toEqual({
+      code: 4,
+      out: '',
+      errors: expect.stringMatching(/^bad\n.*failed the check/),
+    });
+    expect([files(), read('etc/a.conf')]).toEqual([['a.conf'], content]);
+  });
+
+  it('passes a hidden file in the same directory, with the final extension and mode', async () => {
+    checkWith('cd / && ls -l "$1"');
+    const { errors } = await raftctl(`${sync} --once --mode 640`);
+    expect(errors).toMatch(/^-rw-r-----.*\/etc\/\.\w+\.a\.conf\nWrote/);
+  });
+
+  it('hides what the check prints about a concealed value', async () => {
+    fs.writeFileSync(path('schema.yaml'), 'writeOnly: true');
+    await raftctl('schema set secret schema.yaml');
+    await put('secret', '"bad"');
+    const { out, errors } = await raftctl('config sync secret --out file --once --check ./check');
+    expect(errors).toContain('Its output is not shown');
+    expect(out + errors).not.toContain('bad');
+  });
+
+  it('checks a value that arrives during a check, and still retries the command for the accepted one', async () => {
+    checkWith('cat "$1" >> checks; while [ -e hold ]; do sleep 0.05; done; ! grep bad "$1"');
+    fs.writeFileSync(path('hold'), '');
+    await put('checked', '1');
+    const says = follow('test -e ready && cat etc/a.conf >> reloads');
+    await until(() => read('checks') === '1');
+    await put('checked', '"bad"');
+    fs.rmSync(path('hold'));
+    await says('next change.\nsh exited with 1. Retrying');
+    fs.writeFileSync(path('ready'), '');
+    await until(() => read('reloads') === '1');
+    expect(read('checks')).toMatch(/^1+bad$/);
+  });
+
+  it('retries a check that hangs', async () => {
+    checkWith('while [ -e hold ]; do sleep 0.05; done');
+    fs.writeFileSync(path('hold'), '');
+    await follow('true', ' --kill-after 1s')('longer than --kill-after. Retrying');
+    expect(read('etc/a.conf')).toBe('');
+    fs.rmSync(path('hold'));
+    await until(() => read('etc/a.conf') === 'bad');
+  });
+
+  // `endOf` waits for `sleep`, which has inherited standard error.
+  it('leaves neither a candidate nor a process after a signal', async () => {
+    checkWith('trap "" TERM; sleep 300 & touch running; wait');
+    const child = start(sync);
+    const run = endOf(child);
+    await until(() => fs.existsSync(path('running')));
+    child.kill('SIGTERM');
+    expect([await run, files()]).toEqual([{ code: 143, out: '', errors: '' }, []]);
   });
 });
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { Deferred } from '../../../../src/lib/deferred.js';
-import { LatestWork } from '../../src/config/latest-work.js';
+import { LatestWork } from '../../src/sync/latest-work.js';
 
 beforeEach(() => {
   jest.useFakeTimers({ now: 0 });

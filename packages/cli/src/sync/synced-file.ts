@@ -1,11 +1,24 @@
 import type { Stats } from 'node:fs';
-import { access, constants, readFile, readlink, stat } from 'node:fs/promises';
-import { dirname, isAbsolute } from 'node:path';
+import { access, constants, readFile, readlink, realpath, stat } from 'node:fs/promises';
+import { basename, dirname, isAbsolute, join } from 'node:path';
 import { exactJson, unquoted } from '../../../client/src/exact-json.js';
 import { messageOf } from '../../../client/src/message-of.js';
 import { isBytes } from '../../../client/src/values/bytes.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
-import { replaceFile } from '../output/replace-file.js';
+import { draftId, replaceFile } from '../output/replace-file.js';
+import { inheritAccess } from './file-access.js';
+
+interface UpdateOptions {
+  /** By default that of the existing file. */
+  readonly mode?: number;
+  /** Gets the absolute path of a file with the new content and permissions, and throws to keep the old one. */
+  readonly check?: (candidate: string) => Promise<void>;
+}
+
+export interface Update {
+  readonly isReplaced: boolean;
+  readonly warnings: readonly string[];
+}
 
 /** The bytes that `get --file` saves for a value. */
 export function fileContentOf(value: unknown): Buffer {
@@ -25,20 +38,28 @@ export async function checkWritable(file: string): Promise<void> {
 /**
  * Replaces a file, or the file that a symbolic link names, unless it has this content and mode already.
  *
- * @param mode - By default that of the existing file.
- * @returns Whether it was replaced.
  * @throws CommandFailure
  */
-export async function updateFile(file: string, content: Buffer, mode?: number): Promise<boolean> {
+export async function updateFile(file: string, content: Buffer, { mode, check }: UpdateOptions): Promise<Update> {
   try {
     const existing = await regularFileAt(file);
     const currentMode = existing === undefined ? undefined : existing.mode & 0o777;
     const mayBeCurrent = existing?.size === content.length && (mode ?? currentMode) === currentMode;
     if (mayBeCurrent && content.equals(await readFile(file))) {
-      return false;
+      // A check that cannot work is then noticed at the start, and not at the first change.
+      await check?.(await realpath(file));
+      return { isReplaced: false, warnings: [] };
     }
-    await replaceFile(await targetOf(file), [content], { mode: mode ?? currentMode, owner: existing });
-    return true;
+    const target = await targetOf(file);
+    let warnings: readonly string[] = [];
+    await replaceFile(target, [content], {
+      draft: check === undefined ? undefined : await candidateFor(target),
+      prepare: async (draft) => {
+        warnings = await inheritAccess(draft, existing, mode);
+        await check?.(draft);
+      },
+    });
+    return { isReplaced: true, warnings: warnings.map((warning) => `${file} ${warning}`) };
   } catch (error) {
     throw writeFailure(file, error);
   }
@@ -66,6 +87,11 @@ async function targetOf(file: string): Promise<string> {
   const link = await readlink(file).catch(() => null);
   // `join` would resolve a `..` without regard to linked directories.
   return link === null ? file : targetOf(isAbsolute(link) ? link : `${dirname(file)}/${link}`);
+}
+
+/** It keeps the extension, by which programs choose a parser, and is hidden, so that `include *.conf` does not load it. */
+async function candidateFor(target: string): Promise<string> {
+  return join(await realpath(dirname(target)), `.${draftId()}.${basename(target)}`);
 }
 
 function writeFailure(file: string, error: unknown): CommandFailure {
