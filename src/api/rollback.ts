@@ -1,4 +1,4 @@
-/** The command that undoes a change to a folder, as raftctl and the console print it. */
+/** The command that undoes a change to a folder or a key, as raftctl and the console print it. */
 
 /** Most keys of one import or rollback. */
 export const treeKeysMax = 100_000;
@@ -15,9 +15,16 @@ export interface Rollback {
 const hidden = /(?! )[\p{Cc}\p{Z}\p{Default_Ignorable_Code_Point}]/gu;
 
 export function rollbackCommand({ prefix, revision, flags = [] }: Rollback): string {
-  const options = ['--to', String(revision), ...(prefix.endsWith('/') ? [] : ['--literal']), ...flags];
-  const words = prefix.startsWith('-') ? [...options, '--', prefix] : [prefix, ...options];
-  return `raftctl rollback --prefix ${words.map(shellWord).join(' ')}`;
+  return `raftctl rollback --prefix ${argumentsOf(prefix, revision, prefix.endsWith('/') ? flags : ['--literal', ...flags])}`;
+}
+
+export function keyRollbackCommand(key: string, revision: number, flags: readonly string[]): string {
+  return `raftctl rollback ${argumentsOf(key, revision, flags)}`;
+}
+
+function argumentsOf(name: string, revision: number, flags: readonly string[]): string {
+  const options = ['--to', String(revision), ...flags];
+  return (name.startsWith('-') ? [...options, '--', name] : [name, ...options]).map(shellWord).join(' ');
 }
 
 /** Quotes for a POSIX shell. Only hidden characters need the `$'...'` of bash and zsh; older shells still see a quoted word. */

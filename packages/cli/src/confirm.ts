@@ -1,6 +1,11 @@
 import { once } from 'node:events';
 import { CommandFailure, exitCodes } from './exit-codes.js';
 
+/** Whether to ask a question that scripts do not get. One that redirects any of the streams could not show it, or answer it. */
+export function shouldAsk({ yes, dryRun }: { readonly yes?: boolean; readonly dryRun?: boolean }): boolean {
+  return yes !== true && dryRun !== true && process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY;
+}
+
 /** Asks at the terminal. @throws CommandFailure unless the answer is yes. */
 export async function confirm(warning: string, signal?: AbortSignal): Promise<void> {
   if (!process.stdin.isTTY) {

@@ -1,8 +1,9 @@
 import { InvalidArgumentError, Option } from 'commander';
 import type { Command } from 'commander';
 import { withClient } from '../command.js';
-import type { ApplyFlags, SetFlags } from '../config/documents.js';
+import type { ApplyFlags } from '../config/documents.js';
 import type { ExecFlags } from '../config/exec.js';
+import type { SetFlags } from '../config/set-member.js';
 import type { RollbackFlags } from '../config/versions.js';
 import { documentOption, formats } from '../documents/formats.js';
 import { collect, wholeNumber } from '../input.js';
@@ -32,6 +33,7 @@ export function addConfigCommands(program: Command): void {
     .option('--dry-run', dryRunHelp)
     .addOption(new Option('--format <format>', 'how to read the files (default: detected)').choices(formats))
     .addOption(documentOption())
+    .option('-y, --yes', 'at a terminal, do not ask if a name without a value deletes values of an earlier file')
     .addHelpText('after', applyNotes)
     .action(
       withClient<ApplyFlags>(async (context, key = '', ...files) => {
@@ -53,11 +55,12 @@ export function addConfigCommands(program: Command): void {
     .command('set <key> <path> <value>')
     .description('set one member and keep the others; the value - is standard input')
     .option('--json', 'store the value as JSON, not as a string')
+    .option('-y, --yes', 'at a terminal, do not ask if the document was deleted and its other members are lost')
     .option('--dry-run', dryRunHelp)
     .addHelpText('after', pathNotes)
     .action(
       withClient<SetFlags>(async (context, key = '', path = '', value = '') => {
-        const { setMember } = await import('../config/documents.js');
+        const { setMember } = await import('../config/set-member.js');
         await setMember(context, { key, path }, value);
       }),
     );

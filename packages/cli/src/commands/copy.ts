@@ -5,6 +5,7 @@ import { withClient } from '../command.js';
 import type { Context } from '../command.js';
 import { CommandFailure, exitCodes, partialFailure } from '../exit-codes.js';
 import { asFolder } from '../input.js';
+import { CopyWarnings } from '../moving/copy-warnings.js';
 import { counted } from '../output/output.js';
 import { showProgress } from '../output/progress.js';
 
@@ -37,8 +38,10 @@ function requestOf({ from, to, move }: CopyRequest, { prefix, overwrite, inSteps
   return { from, to: to.endsWith('/') ? to + from.slice(from.lastIndexOf('/') + 1) : to, move, overwrite };
 }
 
-async function copy({ client, output, interruption }: Context<CopyFlags>, request: CopyRequest): Promise<void> {
+/** `raftctl cp` and `raftctl mv`. */
+export async function copy({ client, output, interruption }: Context<CopyFlags>, request: CopyRequest): Promise<void> {
   const verb = request.move === true ? 'Moved' : 'Copied';
+  const warnings = await CopyWarnings.load(client);
   const progress = request.inSteps === true ? await showProgress(verb, 'keys', null) : null;
   let shown = 0;
   const onProgress: CopyRequest['onProgress'] = ({ done }) => {
@@ -46,8 +49,11 @@ async function copy({ client, output, interruption }: Context<CopyFlags>, reques
     shown = done;
   };
   try {
-    const running = copyKeys(client, { ...request, onProgress, signal: interruption() });
-    const copied = await running.finally(() => progress?.stop());
+    const running = copyKeys(client, { ...request, onProgress, onCopied: warnings.onCopied, signal: interruption() });
+    const copied = await running.finally(() => {
+      progress?.stop();
+      warnings.print(output);
+    });
     const steps = copied.steps > 1 ? ` in ${copied.steps} steps` : '';
     await output.result(copied, () => `${verb} ${counted(copied.keys, 'key')}${steps}`);
   } catch (error) {

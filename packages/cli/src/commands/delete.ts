@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { withClient } from '../command.js';
 import type { Context } from '../command.js';
-import { confirm } from '../confirm.js';
+import { confirm, shouldAsk } from '../confirm.js';
 import { CommandFailure, exitCodes, partialFailure } from '../exit-codes.js';
 import { asFolder } from '../input.js';
 import { inLine } from '../output/escape.js';
@@ -22,10 +22,7 @@ export function addDeleteCommand(program: Command): void {
     .option('-y, --yes', 'at a terminal, do not ask if a prefix matches keys outside its folder')
     .action(
       withClient<DeleteFlags>(async (context, ...operands) => {
-        const { prefix, yes } = context.options;
-        // A script that redirects any of the streams could not show the question, or answer it.
-        const isInteractive = process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY;
-        if (prefix === true && yes !== true && isInteractive) {
+        if (context.options.prefix === true && shouldAsk(context.options)) {
           await confirmOutsideFolders(context, operands as string[]);
         }
         await deleteKeys(context, operands as string[]);

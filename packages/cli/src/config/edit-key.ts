@@ -19,6 +19,8 @@ interface Edit {
   readonly onConflict: 'retry' | 'fail';
   /** Whether there is nothing to write. Default: if the diff is empty. */
   readonly isSame?: (versions: Versions) => boolean;
+  /** Gets the value before a missing key is created, also in a dry run. It may take any time, and throws to prevent the write. */
+  readonly beforeCreating?: (value: unknown) => Promise<void>;
 }
 
 interface Outcome {
@@ -52,10 +54,15 @@ export async function editKey(context: Context<EditFlags>, edit: Edit): Promise<
 }
 
 async function carryOut(
-  { client, options }: Context<EditFlags>,
-  { key, valueFrom, onConflict, isSame }: Edit,
+  context: Context<EditFlags>,
+  edit: Edit,
   { item, concealed }: { readonly item: Item | undefined; readonly concealed: boolean },
 ): Promise<Outcome> {
+  const { client, options } = context;
+  const { key, valueFrom, onConflict, isSame, beforeCreating } = edit;
+  if (item === undefined) {
+    await beforeCreating?.(await valueFrom(undefined));
+  }
   let planned: Omit<Outcome, 'revision'> = { changed: false, changes: [] };
   const plan = async (previous: unknown): Promise<unknown> => {
     const versions = { previous, value: await valueFrom(previous) };
@@ -77,10 +84,15 @@ async function carryOut(
         exitCodes.refused,
       );
     }
+    if (previous === undefined && item !== undefined) {
+      return undefined;
+    }
     const value = await plan(previous);
     return planned.changed ? value : undefined;
   });
-  return { ...planned, revision };
+  // `beforeCreating` cannot run inside the update, which has a time limit.
+  const isDeletedMeanwhile = item !== undefined && revision === 0;
+  return isDeletedMeanwhile ? carryOut(context, edit, { item: undefined, concealed }) : { ...planned, revision };
 }
 
 /** A node names the refused operation of the dry run's transaction, which the user never wrote. */

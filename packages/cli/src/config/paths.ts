@@ -37,7 +37,7 @@ export function valueAt(document: JsonTree, path: Path): JsonTree | undefined {
   return path.reduce<JsonTree | undefined>(childOf, document);
 }
 
-/** A copy with the value at the path. Missing or null parents become objects, and the index `-` appends to an array. */
+/** A copy with the value at the path. The index `-` appends. A missing or null parent becomes an array for it, and otherwise an object. */
 export function withValue(document: JsonTree, path: Path, value: JsonTree): JsonTree {
   const replace = (tree: JsonTree | undefined, depth: number): JsonTree => {
     const name = path[depth];
@@ -45,8 +45,11 @@ export function withValue(document: JsonTree, path: Path, value: JsonTree): Json
       return value;
     }
     const child = childOf(tree, name);
-    if (tree instanceof Map || tree === undefined || tree === 'null') {
-      return new Map(tree instanceof Map ? tree : []).set(name, replace(child, depth + 1));
+    if (tree === undefined || tree === 'null') {
+      return replace(name === '-' ? [] : new Map(), depth);
+    }
+    if (tree instanceof Map) {
+      return new Map(tree).set(name, replace(child, depth + 1));
     }
     if (Array.isArray(tree) && (child !== undefined || name === '-')) {
       return tree.toSpliced(name === '-' ? tree.length : Number(name), 1, replace(child, depth + 1));

@@ -1,7 +1,5 @@
 import type { PastChange } from '../../../../src/api/answers.js';
 import { exactJson } from '../../../client/src/exact-json.js';
-import { hasCode } from '../../../client/src/index.js';
-import type { RaftdbClient } from '../../../client/src/index.js';
 import { isBytes } from '../../../client/src/values/bytes.js';
 import type { Context } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
@@ -13,6 +11,7 @@ import type { Change, Versions } from './diff.js';
 import { editKey } from './edit-key.js';
 import type { EditFlags } from './edit-key.js';
 import { KeySchemas } from './key-schemas.js';
+import { newestChange } from './last-version.js';
 
 export interface RollbackFlags extends EditFlags {
   readonly to: number;
@@ -73,18 +72,6 @@ async function pastValue({ client, options: { to }, output }: Context<RollbackFl
     output.note(`Warning: ${name} had a TTL or lease. A rollback restores it as a permanent key.`);
   }
   return past.value;
-}
-
-async function newestChange(client: RaftdbClient, key: string, before?: number): Promise<PastChange | undefined> {
-  try {
-    const result = await client.history(key, { before, pageSize: 1, level: 'consistent' }).next();
-    return result.done === true ? undefined : result.value;
-  } catch (error) {
-    if (hasCode(error, 'KEY_NOT_FOUND')) {
-      return undefined;
-    }
-    throw error;
-  }
 }
 
 function isIdentical({ previous, value }: Versions): boolean {

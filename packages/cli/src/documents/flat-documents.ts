@@ -49,7 +49,14 @@ export function propertiesDocuments(source: SourceText): SourceDocument[] {
       groups.push([]);
     }
   }
-  return groups.flatMap((assignments) => documentsOf(source, assignments));
+  // Comments before the first separator are a header.
+  const firstEmpty = groups.findIndex((assignments, index) => index > 0 && assignments.length === 0);
+  return groups.flatMap((assignments, index) =>
+    documentsOf(source, assignments).map((document) => ({
+      ...document,
+      followsEmpty: firstEmpty !== -1 && firstEmpty < index,
+    })),
+  );
 }
 
 /** One document, or none without assignments. */

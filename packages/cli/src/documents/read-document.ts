@@ -1,11 +1,11 @@
+import { statSync } from 'node:fs';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { decodeText, isDirectory, nameOf, readInput } from '../input.js';
 import type { Output } from '../output/output.js';
 import { envDocuments, propertiesDocuments } from './flat-documents.js';
-import { formatOf, otherFormats } from './formats.js';
+import { formatOf } from './formats.js';
 import type { DocumentFlags, Format } from './formats.js';
 import { jsonDocuments } from './json-documents.js';
-import { jsonOf, merged, treeOf } from './json-tree.js';
 import { beyondLimit, fileMebibytesMax } from './limits.js';
 import { SourceText } from './source-text.js';
 import type { SourceDocument } from './source-text.js';
@@ -14,8 +14,13 @@ import { yamlDocuments } from './yaml-to-json.js';
 export interface ParsedFile {
   readonly source: SourceText;
   readonly format: Format;
-  /** At least one. */
+  /** Only an override can have none. */
   readonly documents: readonly SourceDocument[];
+}
+
+interface ReadOptions extends DocumentFlags {
+  /** Whether an earlier file has values, so that this one needs none. */
+  readonly isOverride?: boolean;
 }
 
 const parsers: Readonly<Record<Format, (source: SourceText) => SourceDocument[]>> = {
@@ -26,17 +31,17 @@ const parsers: Readonly<Record<Format, (source: SourceText) => SourceDocument[]>
 };
 
 /** Reads a configuration file for `config apply` or `import`; `-` is standard input. @throws CommandFailure */
-export async function readConfigFile(path: string, flags: DocumentFlags, output: Output): Promise<ParsedFile> {
+export async function readConfigFile(path: string, flags: ReadOptions, output: Output): Promise<ParsedFile> {
   if (isDirectory(path)) {
     throw new CommandFailure(`${path} is a directory. Name its files, or use \`raftctl import\`.`, exitCodes.wrongUse);
   }
   const bytes = await readInput(path, { mebibytesMax: fileMebibytesMax.json, remedy: 'Split it into smaller parts.' });
-  return parseFile({ name: nameOf(path), bytes }, flags, output);
+  return parseFile({ name: nameOf(path), bytes, isPipe: path === '-' || !statSync(path).isFile() }, flags, output);
 }
 
 export function parseFile(
-  { name, bytes }: { readonly name: string; readonly bytes: Buffer },
-  flags: DocumentFlags,
+  { name, bytes, isPipe = false }: { readonly name: string; readonly bytes: Buffer; readonly isPipe?: boolean },
+  flags: ReadOptions,
   output: Pick<Output, 'note'>,
 ): ParsedFile {
   const source = decode(name, bytes, output);
@@ -50,23 +55,33 @@ export function parseFile(
   if (source.text.trimStart().startsWith('```')) {
     throw source.failure(source.text.indexOf('`'), 'the text is in a Markdown code block. Remove the ``` lines.');
   }
+  if (source.text.includes('\u001b[')) {
+    source.warn(
+      source.text.indexOf('\u001b['),
+      "a terminal's color codes are read as text. Save the file without colors.",
+    );
+  }
   const documents = parsers[format](source);
   if (documents.length === 0) {
-    throw source.failure(0, 'the document is empty. If that is intended, write {} in a YAML or JSON file.');
+    checkEmpty(source, { ...flags, isPipe });
   }
   return { source, format, documents };
 }
 
-/** Merges the chosen documents of the files in order. @returns The text of a JSON object. @throws CommandFailure */
-export function mergeFiles(
-  files: readonly ParsedFile[],
-  { document: numbers }: Pick<DocumentFlags, 'document'>,
-): string {
-  // Beside a file with several documents, the others are read whole.
-  const hasChoice = files.some(({ documents }) => documents.length > 1);
-  return files
-    .flatMap((file) => chosenObjects(file, hasChoice && file.documents.length === 1 ? undefined : numbers))
-    .reduce((base, patch) => jsonOf(merged(treeOf(base), treeOf(patch))));
+function checkEmpty(source: SourceText, { isOverride, isPipe }: ReadOptions & { readonly isPipe: boolean }): void {
+  if (isOverride !== true) {
+    throw source.failure(0, 'the document is empty. If that is intended, write {} in a YAML or JSON file.');
+  }
+  // No text at all is also what a program leaves that has failed to generate or decrypt the overrides.
+  if (source.text.trim() === '') {
+    if (isPipe) {
+      throw source.failure(
+        0,
+        'the document is empty. If the program that writes it has not failed, let it print a comment.',
+      );
+    }
+    source.warn(0, 'the file is empty, so it overrides nothing. If that is intended, put a comment in it.');
+  }
 }
 
 function decode(name: string, bytes: Buffer, output: Pick<Output, 'note'>): SourceText {
@@ -76,26 +91,4 @@ function decode(name: string, bytes: Buffer, output: Pick<Output, 'note'>): Sour
     const damaged = new SourceText({ name, text: bytes.toString() }, output);
     throw damaged.failure(damaged.text.indexOf('\ufffd'), 'the text is not valid UTF-8. Save it as UTF-8.');
   }
-}
-
-function chosenObjects({ source, documents }: ParsedFile, numbers: readonly number[] | undefined): string[] {
-  const [, second] = documents;
-  if (numbers === undefined && second !== undefined) {
-    throw source.failure(
-      second.offset,
-      `the second of ${documents.length} documents begins. Choose one with --document 1, or merge several with --document 1,2.`,
-    );
-  }
-  return (numbers ?? [1]).map((number) => {
-    const document = documents[number - 1];
-    if (document === undefined) {
-      const problem = `${source.name} has no document ${number}, only ${documents.length}. Correct --document.`;
-      throw new CommandFailure(problem, exitCodes.wrongUse);
-    }
-    const json = document.toJson();
-    if (!json.startsWith('{')) {
-      throw source.failure(document.offset, `the document is not a YAML mapping or a JSON object. ${otherFormats}`);
-    }
-    return json;
-  });
 }

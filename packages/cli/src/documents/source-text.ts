@@ -4,7 +4,15 @@ import type { Output } from '../output/output.js';
 /** One of the documents of a file. It is converted, and so checked, only if it is chosen. */
 export interface SourceDocument {
   readonly offset: number;
-  readonly toJson: () => string;
+  /** Whether the file has an empty document before it, which `--document` does not count. */
+  readonly followsEmpty?: boolean;
+  readonly toJson: (onBlank?: (blank: BlankMember) => void) => string;
+}
+
+/** A name without a value, which YAML reads as null. It is what remains of a section whose lines are commented out. */
+export interface BlankMember {
+  readonly offset: number | undefined;
+  readonly path: readonly string[];
 }
 
 /** The text of a file, which reports problems with their line. A message never quotes a value, because it may be a secret. */

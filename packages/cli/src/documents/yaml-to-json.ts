@@ -1,16 +1,11 @@
-import { isAlias, isMap, isScalar, isSeq, parseAllDocuments, visit } from 'yaml';
-import type { Document, ErrorCode, Node, Scalar, YAMLMap } from 'yaml';
-import { valueDepthMax } from '../../../../src/state-machine/commands/values.js';
-import { exactJson, rawJson } from '../../../client/src/exact-json.js';
-import { messageOf } from '../../../client/src/message-of.js';
-import { CommandFailure, exitCodes } from '../exit-codes.js';
+import { isAlias, isMap, isScalar, isSeq, parseAllDocuments, Scalar, visit } from 'yaml';
+import type { Document, ErrorCode, Node, YAMLMap } from 'yaml';
+import { rawJson } from '../../../client/src/exact-json.js';
 import type { Output } from '../output/output.js';
-import { beyondLimit, treeLimits } from './limits.js';
+import { Blank, expandedJson } from './expand-yaml.js';
 import { SourceText } from './source-text.js';
 import type { SourceDocument } from './source-text.js';
 
-const aliasesMax = 10_000;
-const expandedValuesMax = 2_000_000;
 const parseOptions = {
   merge: true,
   stringKeys: true,
@@ -65,17 +60,30 @@ export function yamlDocuments(source: SourceText): SourceDocument[] {
       `invalid YAML. ${cause}. Check the indentation, and quote special characters.`,
     );
   }
-  return documents
-    .filter(({ contents }) => !isScalar(contents) || contents.value !== null)
-    .map((document) => ({ offset: document.range[0], toJson: () => convert(document, source) }));
+  return [...documents.entries()]
+    .filter(([, { contents }]) => !isScalar(contents) || contents.value !== null)
+    .map(([position, document], index) => ({
+      offset: document.range[0],
+      followsEmpty: position > index,
+      toJson: (onBlank) => {
+        convertNodes(document, source);
+        return expandedJson(document, source.name, onBlank);
+      },
+    }));
 }
 
-function convert(document: Document.Parsed, source: SourceText): string {
+/** Checks the document, and prepares its scalars for {@link expandedJson}. */
+function convertNodes(document: Document.Parsed, source: SourceText): void {
   const anchors = new Map<string | undefined, Node>();
   visit(document, {
-    Pair: (_, { key, value }) => {
+    Pair: (_, pair) => {
+      const { key, value } = pair;
       if (isScalar(key) && key.type === 'PLAIN' && key.value === '<<' && !isMergeable(value, anchors)) {
         throw source.failure(key.range?.[0], '<< merges only mappings. Quote it to use it as a name.');
+      }
+      if (isScalar(key) && isBlank(value)) {
+        // An existing node stays, because it may have an anchor.
+        pair.value = Object.assign(value ?? new Scalar(null), { value: new Blank(key.range?.[0]) });
       }
     },
     Node: (role, node, ancestors) => {
@@ -93,7 +101,6 @@ function convert(document: Document.Parsed, source: SourceText): string {
       }
     },
   });
-  return jsonOf(resolveAliases(document, source.name), source.name);
 }
 
 /** An alias without an anchor passes, because it gets its own message. */
@@ -101,6 +108,10 @@ function isMergeable(value: unknown, anchors: ReadonlyMap<string | undefined, No
   const resolve = (node: unknown): unknown => (isAlias(node) ? anchors.get(node.source) : node);
   const target = resolve(value);
   return (isSeq(target) ? target.items.map(resolve) : [target]).every((node) => node === undefined || isMap(node));
+}
+
+function isBlank(node: unknown): boolean {
+  return node === null || (isScalar(node) && node.value === null && node.source === '' && node.tag === undefined);
 }
 
 function refuseDuplicates({ items }: YAMLMap, source: SourceText): void {
@@ -153,45 +164,4 @@ function numberJson({ value, source: text = '', range }: Scalar, source: SourceT
   }
   const [, sign = '', whole = '', fraction = '', exponent = ''] = parts;
   return sign + (whole === '' ? '0' : whole) + fraction + exponent;
-}
-
-function resolveAliases(document: Document.Parsed, name: string): unknown {
-  try {
-    return document.toJS({ mapAsMap: true, maxAliasCount: aliasesMax });
-  } catch (error) {
-    const reason = messageOf(error).replace(/: .*/s, '');
-    throw invalid(`${name} has an unusable alias. ${reason}. Quote a string that begins with *.`);
-  }
-}
-
-/** Aliases can make a small document huge or deep, so size and depth are checked on the way. */
-function jsonOf(root: unknown, name: string): string {
-  let characters = 0;
-  let values = 0;
-  const textOf = (value: unknown, depth: number): string => {
-    if (depth > valueDepthMax) {
-      throw invalid(`${name} is nested deeper than ${valueDepthMax} levels.`);
-    }
-    values += 1;
-    if (values > expandedValuesMax) {
-      throw beyondLimit(name, `${expandedValuesMax} values once its aliases are expanded`);
-    }
-    if (value instanceof Map) {
-      return `{${Array.from(value, ([key, member]) => `${textOf(key, depth)}:${textOf(member, depth + 1)}`).join(',')}}`;
-    }
-    if (Array.isArray(value)) {
-      return `[${value.map((element) => textOf(element, depth + 1)).join(',')}]`;
-    }
-    const text = exactJson.stringify(value);
-    characters += text.length;
-    if (characters > treeLimits.mebibytesMax * 2 ** 20) {
-      throw beyondLimit(name, `${treeLimits.mebibytesMax} MiB once its aliases are expanded`);
-    }
-    return text;
-  };
-  return textOf(root, 0);
-}
-
-function invalid(message: string): CommandFailure {
-  return new CommandFailure(message, exitCodes.wrongUse);
 }

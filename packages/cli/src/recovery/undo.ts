@@ -35,12 +35,13 @@ export async function noteUndo(context: Context<unknown>, { prefix, revision, ke
   output.note(`To undo (except keys with a lease or TTL)${parts}: ${command}`);
 }
 
-/** Repeats the connection flags, without which the command could reach another cluster. It leaves out secrets. */
-export function undoCommand({ options }: Context<unknown>, { flags = [], ...rollback }: Rollback): string {
+export function undoCommand(context: Context<unknown>, { flags = [], ...rollback }: Rollback): string {
+  return rollbackCommand({ ...rollback, flags: [...flags, ...connectionFlags(context)] });
+}
+
+/** For a suggested command, which could reach another cluster without them. Secrets are left out. */
+export function connectionFlags({ options }: Context<unknown>): string[] {
   const { profile, endpoints, tokenFile, cacert, cert, key } = options as ConnectionOptions;
   const given = { profile, endpoints: endpoints?.replace(/[^/,]*@/g, ''), 'token-file': tokenFile, cacert, cert, key };
-  const connection = Object.entries(given).flatMap(([name, value]) =>
-    value === undefined ? [] : [`--${name}`, value],
-  );
-  return rollbackCommand({ ...rollback, flags: [...flags, ...connection] });
+  return Object.entries(given).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value]));
 }

@@ -2,7 +2,8 @@ import ignore from 'ignore';
 import type { KeySchemas } from '../config/key-schemas.js';
 import type { DocumentFlags, Format } from '../documents/formats.js';
 import { beyondLimit, treeLimits } from '../documents/limits.js';
-import { mergeFiles, readConfigFile } from '../documents/read-document.js';
+import { mergeFiles } from '../documents/merge-files.js';
+import { readConfigFile } from '../documents/read-document.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { isDirectory, nameOf } from '../input.js';
 import { detectSource } from '../moving/detect-source.js';
@@ -69,7 +70,7 @@ export async function readTree(path: string, options: TreeOptions, output: Outpu
       return readExport(file, { ...options, source });
     }
   }
-  const file = inMemory(name, mergeFiles([parsed], { document }));
+  const file = inMemory(name, mergeFiles([parsed], { document }).json);
   return collect(nestedEntries(file, options, output), parsed.format, { name, prefix });
 }
 

@@ -58,3 +58,9 @@ it('conceals values from a read-only token, and fails its dry run even without a
     errors: expect.stringContaining('schemas were not checked'),
   });
 });
+
+it('refuses an empty pipe as an override, because its writer may have failed', async () => {
+  writeFileSync(join(folder, 'base.yaml'), 'a: 1');
+  expect(await raftctl('config apply piped base.yaml -')).toMatchObject({ code: 2 });
+  expect(await raftctl('config apply piped base.yaml -', '# none')).toMatchObject({ code: 0 });
+});

@@ -1,7 +1,11 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { until } from '../../../../test/support/eventually.js';
 import { rawJson } from '../../../client/src/index.js';
-import { applyFiles, diffKeys, getMember, setMember } from '../../src/config/documents.js';
-import type { ApplyFlags, SetFlags } from '../../src/config/documents.js';
+import { copy } from '../../src/commands/copy.js';
+import { applyFiles, diffKeys, getMember } from '../../src/config/documents.js';
+import type { ApplyFlags } from '../../src/config/documents.js';
+import { setMember } from '../../src/config/set-member.js';
+import type { SetFlags } from '../../src/config/set-member.js';
 import { rollBack } from '../../src/config/versions.js';
 import { jsonOf, treeOf } from '../../src/documents/json-tree.js';
 import { InProcess } from '../support/in-process.js';
@@ -32,9 +36,13 @@ const indented = (json: string) => jsonOf(treeOf(json), '\n');
 const ending = (code: number, text: string) => ({ code, errors: expect.stringContaining(text) });
 
 function writeBeforeNextPut(json: string): void {
+  beforeNextPut(() => put(json));
+}
+
+function beforeNextPut(interfere: () => Promise<unknown>): void {
   const spy = jest.spyOn(cli.client, 'put').mockImplementation(async (...given) => {
     spy.mockRestore();
-    await put(json);
+    await interfere();
     return cli.client.put(...given);
   });
 }
@@ -88,7 +96,7 @@ describe('config apply', () => {
   });
 
   it('changes nothing if a later file is bad', async () => {
-    expect(await apply(['a: 1', ''])).toMatchObject(ending(2, '1.yaml, line 1: the document is empty'));
+    expect(await apply(['a: 1', 'b: ['])).toMatchObject(ending(2, '1.yaml, line 1: invalid YAML'));
     expect(await cli.stored()).toEqual({});
   });
 
@@ -210,5 +218,74 @@ describe('rollback', () => {
     expect(await rollback(0)).toMatchObject(ending(3, 'no value'));
     expect(await rollback(last + 1)).toMatchObject(ending(3, 'last changed'));
     expect(await cli.stored()).toEqual({ app: '2' });
+  });
+});
+
+describe('a missing list', () => {
+  it.each(['{}', '{"list":null}'])('is created by an append to %s', async (json) => {
+    await put(json);
+    await set('list.-.name', '1');
+    expect(await cli.stored()).toEqual({ app: indented('{"list":[{"name":1}]}') });
+  });
+
+  it.each(['list.0', 'object.-'])('is not created by %s, which warns', async (path) => {
+    await put('{"object":{}}');
+    expect(await set(path, '1')).toMatchObject(ending(0, 'is the name of a member'));
+  });
+});
+
+describe('a deleted document', () => {
+  const last = '{"banner":"a","db":{"password":"hidden"},"list":[1]}';
+
+  it.each([
+    ['set', () => set('banner', '1'), '- db\n- list'],
+    ['a dry run', () => set('db.port', '1', { dryRun: true }), '- banner\n- db.password\n- list'],
+    ['an append', () => set('list.-', '2'), '- banner\n- db\n- list.0'],
+    ['apply', () => apply(['{banner: b, list: [2]}']), '- db'],
+  ])('makes %s name the lost members and the rollback, but no values', async (_, edit, lost) => {
+    const revision = await put(last);
+    await cli.client.delete('app');
+    const run = await edit();
+    expect(run).toMatchObject(
+      ending(0, `version:\n${lost}\nTo restore that version: raftctl rollback app --to ${revision}\n`),
+    );
+    expect(run.out + run.errors).not.toContain('hidden');
+  });
+
+  it('is noticed if it has expired', async () => {
+    await cli.client.put('app', rawJson(last), { ttl: '1s' });
+    await until(async () => (await cli.client.getItem('app')) === undefined);
+    expect(await set('banner', '1')).toMatchObject(ending(0, '"app" expired at revision'));
+  });
+
+  it('is noticed if the deletion comes during the command', async () => {
+    await put(last);
+    beforeNextPut(() => cli.client.delete('app'));
+    expect(await set('banner', '1')).toMatchObject(ending(0, 'lacks 2 members'));
+    expect(await cli.stored()).toEqual({ app: indented('{"banner":1}') });
+  });
+
+  it('causes no warning if nothing is lost', async () => {
+    await put('{"banner":{"text":"a"}}');
+    await cli.client.delete('app');
+    expect((await set('banner', '{}')).errors).not.toContain('deleted');
+  });
+});
+
+describe.each([false, true])('a copy with move: %s', (move) => {
+  const run = (from: string, to: string) =>
+    cli.run({}, (context) => copy(context, { from, to, move, prefix: from.endsWith('/'), overwrite: true }));
+
+  it('warns only of the permanent keys that it makes expire', async () => {
+    await Promise.all(['a/1', 'a/2', 'a/3', 'a/4', 'b/1'].map((key) => cli.client.put(key, 1, { ttl: '1h' })));
+    await cli.client.putMany({ 'b/2': 1, 'b/3': 1, 'a/5': 1, 'b/5': 1 });
+    expect(await run('a/', 'b/')).toMatchObject(ending(0, '"b/2" and 1 other key: a permanent key was replaced'));
+  });
+
+  it('warns if it takes a value out of concealment', async () => {
+    await cli.client.putSchema({ prefix: 'secrets/' }, { writeOnly: true });
+    await cli.client.put('secrets/a', 1);
+    expect(await run('secrets/a', 'secrets/b')).toMatchObject({ code: 0, errors: '' });
+    expect(await run('secrets/b', 'open')).toMatchObject(ending(0, '"open": the source is concealed'));
   });
 });

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
 import { until } from '../../../../test/support/eventually.js';
 import { describeIf, hasProgram } from '../../../../test/support/optional.js';
@@ -101,18 +101,36 @@ it('points to backups if the deleted folder does not fit the history, and restor
   expect([await client.count('big/'), await client.get('later')]).toEqual([2, 1]);
 });
 
-describeIf(hasProgram('script', ['-qec', 'true', '/dev/null']))('del --prefix at a terminal', () => {
+describeIf(hasProgram('script', ['-qec', 'true', '/dev/null']))('at a terminal', () => {
   it.each([
     ['shop', 'no', true, 2],
     ['shop', 'yes', true, 0],
     ['shop --yes', '', false, 0],
     ['shop/', '', false, 1],
     ['shop-admin', '', false, 1],
-  ])('%s with the answer "%s" asks: %s, and leaves %i keys', async (args, answer, asks, left) => {
+  ])('del --prefix %s with the answer "%s" asks: %s, and leaves %i keys', async (args, answer, asks, left) => {
     await client.putMany({ 'shop/x': 1, 'shop-admin/x': 1 });
     const { out } = await shell(`echo ${answer} | script -qec 'raftctl del --prefix ${args}' /dev/null`);
     expect(out.includes('1 key outside the folder "shop/", such as "shop-admin/"')).toBe(asks);
     expect(await client.count('shop')).toBe(left);
+  });
+
+  describe.each(['set doc a 1', 'apply doc base.yaml blank.yaml'])('config %s, which loses values,', (command) => {
+    it.each([
+      ['', 'no', true, false],
+      ['', 'yes', true, true],
+      ['--yes', '', false, true],
+      ['--dry-run', '', false, false],
+      ['| cat', '', false, true],
+    ])('with "%s" and the answer "%s" asks: %s, and writes: %s', async (args, answer, asks, writes) => {
+      writeFileSync(join(folder, 'base.yaml'), 'b: 1');
+      writeFileSync(join(folder, 'blank.yaml'), 'b:');
+      await client.put('doc', { b: 1 });
+      await client.delete('doc');
+      const { out } = await shell(`echo ${answer} | script -qec 'raftctl config ${command} ${args}' /dev/null`);
+      expect(out).toMatch(/lacks 1 member|deletes 1 earlier value/);
+      expect([out.includes('Type yes'), (await client.get('doc')) !== undefined]).toEqual([asks, writes]);
+    });
   });
 });
 

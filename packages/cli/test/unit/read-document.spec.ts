@@ -1,10 +1,13 @@
 import { expect, it, jest } from '@jest/globals';
 import { compactJson, rawJson } from '../../../client/src/exact-json.js';
 import type { DocumentFlags } from '../../src/documents/formats.js';
-import { mergeFiles, parseFile } from '../../src/documents/read-document.js';
+import { mergeFiles } from '../../src/documents/merge-files.js';
+import { parseFile } from '../../src/documents/read-document.js';
 
 function read(name: string, contents: string | Buffer, flags: DocumentFlags = {}, note = jest.fn()): string {
-  return compactJson(rawJson(mergeFiles([parseFile({ name, bytes: Buffer.from(contents) }, flags, { note })], flags)));
+  return compactJson(
+    rawJson(mergeFiles([parseFile({ name, bytes: Buffer.from(contents) }, flags, { note })], flags).json),
+  );
 }
 
 it.each([
@@ -53,6 +56,7 @@ it.each([
   ['a.yaml', 'a:\n\u00a0\u00a0b: 1', 'no-break'],
   ['a.yaml', 'a:\n  b:\u00a01', 'no-break'],
   ['a.properties', 'a="b"', 'quotes'],
+  ['a.properties', '\u001b[32m# comment\u001b[0m', 'color codes'],
   ['a.yaml', 'commit: 12345e6', 'commit hash'],
   ['a.json', '{"a": 1e999}', 'Infinity'],
   ['a.env', 'A=1\nA=2', 'twice'],

@@ -14,6 +14,9 @@ export interface CopyRequest {
   readonly inSteps?: boolean | undefined;
   /** Called after each step, with numbers of keys. */
   readonly onProgress?: ((progress: { readonly done: number; readonly total: number }) => void) | undefined;
+  /** Called for each key once its copy is written, with the name of the copy and the item that it has replaced. */
+  readonly onCopied?:
+    ((copy: { readonly source: Item; readonly key: string; readonly replaced: Item | undefined }) => void) | undefined;
   /** Stops before the next step. A step that was sent is awaited, so that its outcome is known. */
   readonly signal?: AbortSignal | undefined;
 }

@@ -48,15 +48,17 @@ export async function writeStep(store: Reader, request: CopyRequest, items: read
   const copies = items.map((item) => ({ item, key: destinationOf(item, request) }));
   const puts = copies.map(({ item, key }) => putOf(item, key));
   const deletes = request.move === true ? items.map(({ key }): Operation => ({ op: 'delete', key })) : [];
+  const replaced = await Promise.all(copies.map(({ key }) => itemToReplace(store, request, key)));
   const conditions = [
     ...items.map(({ key, modRevision }) => ({ key, modRevision })),
-    ...(await Promise.all(copies.map(({ key }) => destinationGuard(store, request, key)))),
+    ...copies.map(({ key }, index) => destinationGuard(key, replaced[index])),
   ];
   request.signal?.throwIfAborted();
   const { succeeded, revision } = await store.txn({ if: conditions, then: [...deletes, ...puts] });
   if (!succeeded) {
     throw new CopyError('changed', 'A source or destination key changed after it was read. Check it, and retry.');
   }
+  copies.forEach(({ item, key }, index) => request.onCopied?.({ source: item, key, replaced: replaced[index] }));
   return revision;
 }
 
@@ -70,12 +72,15 @@ function putOf({ value, lease, remainingMs }: Item, key: string): Operation {
   return { op: 'put', key, value, ttl: `${Math.max(ttlSecondsMin, Math.ceil(remainingMs / 1000))}s` };
 }
 
-async function destinationGuard(
+async function itemToReplace(
   store: Reader,
   { overwrite, signal }: CopyRequest,
   key: string,
-): Promise<TransactionCondition> {
-  const present = overwrite === true ? await store.getItem(key, { level: 'consistent', signal }) : undefined;
+): Promise<Item | undefined> {
+  return overwrite === true ? store.getItem(key, { level: 'consistent', signal }) : undefined;
+}
+
+function destinationGuard(key: string, present: Item | undefined): TransactionCondition {
   if (present === undefined) {
     return { key, exists: false };
   }

@@ -1,0 +1,74 @@
+import type { PastChange } from '../../../../src/api/answers.js';
+import { keyRollbackCommand } from '../../../../src/api/rollback.js';
+import { hasCode } from '../../../client/src/index.js';
+import type { RaftdbClient } from '../../../client/src/index.js';
+import type { Context } from '../command.js';
+import { inLine } from '../output/escape.js';
+import { counted } from '../output/output.js';
+import { connectionFlags } from '../recovery/undo.js';
+import { diff } from './diff.js';
+import type { Change } from './diff.js';
+import { pathText } from './paths.js';
+
+const listedMembersMax = 20;
+
+interface Creation {
+  readonly key: string;
+  readonly value: unknown;
+  /** Whether the author may not expect this difference from the last version. */
+  readonly isLoss: (change: Change) => boolean;
+}
+
+/**
+ * Warns of what a new document lacks of a deleted one, which running applications still use. It prints no values, because the
+ * schema that concealed them may have been deleted with the key.
+ *
+ * @returns Whether it has warned.
+ */
+export async function warnOfLostMembers(context: Context<unknown>, { key, value, isLoss }: Creation): Promise<boolean> {
+  const { client, output } = context;
+  const deletion = await newestChange(client, key);
+  if (deletion?.type !== 'delete') {
+    return false;
+  }
+  const event = `${JSON.stringify(key)} ${deletion.reason === 'expired' ? 'expired' : 'was deleted'} at revision ${deletion.revision}`;
+  const last = await newestChange(client, key, deletion.revision);
+  if (last === undefined) {
+    output.note(
+      `Warning: ${event}. Its former members are not kept, and the history no longer has them for a rollback.`,
+    );
+    return true;
+  }
+  const lost = diff({ previous: last.value, value }, { concealed: true }).filter(
+    (change) => change.path.length > 0 && isLoss(change),
+  );
+  if (lost.length === 0) {
+    return false;
+  }
+  output.note(
+    [
+      `Warning: ${event}. The new document lacks ${counted(lost.length, 'member')} of its last version:`,
+      ...lost.slice(0, listedMembersMax).map(({ path }) => `- ${inLine(pathText(path))}`),
+      ...(lost.length > listedMembersMax ? [`and ${lost.length - listedMembersMax} more`] : []),
+      `To restore that version: ${keyRollbackCommand(key, last.revision, connectionFlags(context))}`,
+    ].join('\n'),
+  );
+  return true;
+}
+
+/** Undefined if the history has none. */
+export async function newestChange(
+  client: RaftdbClient,
+  key: string,
+  before?: number,
+): Promise<PastChange | undefined> {
+  try {
+    const result = await client.history(key, { before, pageSize: 1, level: 'consistent' }).next();
+    return result.done === true ? undefined : result.value;
+  } catch (error) {
+    if (hasCode(error, 'KEY_NOT_FOUND')) {
+      return undefined;
+    }
+    throw error;
+  }
+}

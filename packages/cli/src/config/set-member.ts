@@ -1,0 +1,93 @@
+import type { SchemaViolation } from '../../../../src/api/schemas.js';
+import { compactJson } from '../../../client/src/exact-json.js';
+import { hasCode } from '../../../client/src/index.js';
+import type { Context } from '../command.js';
+import { givenValue, suggestJson } from '../commands/put.js';
+import { confirm, shouldAsk } from '../confirm.js';
+import { jsonOf, treeOf } from '../documents/json-tree.js';
+import type { JsonTree } from '../documents/json-tree.js';
+import { CommandFailure, exitCodes } from '../exit-codes.js';
+import { checkedJson, decodeText } from '../input.js';
+import { inLine } from '../output/escape.js';
+import type { Output } from '../output/output.js';
+import type { Change } from './diff.js';
+import { documentOf, storedForm } from './documents.js';
+import type { Member } from './documents.js';
+import { editKey } from './edit-key.js';
+import type { EditFlags } from './edit-key.js';
+import { warnOfLostMembers } from './last-version.js';
+import { parsePath, pathText, pointerOf, valueAt, withValue } from './paths.js';
+import type { Path } from './paths.js';
+
+export interface SetFlags extends EditFlags {
+  readonly json?: boolean;
+  readonly yes?: boolean;
+}
+
+interface Target {
+  /** As it was before the change. */
+  readonly document: JsonTree;
+  readonly path: Path;
+}
+
+/** `raftctl config set`. */
+export async function setMember(
+  context: Context<SetFlags>,
+  { key, path: text }: Member,
+  argument: string,
+): Promise<void> {
+  if (text === '') {
+    throw new CommandFailure(
+      'The path is empty. To replace the document, use `raftctl config apply`.',
+      exitCodes.wrongUse,
+    );
+  }
+  const isString = context.options.json !== true;
+  const given = await givenValue(context, argument);
+  const input = typeof given === 'string' ? given : decodeText(given, 'The value');
+  const value = isString ? JSON.stringify(input) : compactJson(checkedJson(input, 'The value'));
+  let target: Target = { document: 'null', path: [] };
+  const valueFrom = (previous: unknown): unknown => {
+    const document = documentOf(key, previous === undefined ? {} : previous);
+    const path = parsePath(text, document);
+    target = { document, path };
+    return storedForm(withValue(document, path, treeOf(value)));
+  };
+  const beforeCreating = async (created: unknown): Promise<void> => {
+    const isLoss = (change: Change): boolean => isLossOutside(target.path, change);
+    if ((await warnOfLostMembers(context, { key, value: created, isLoss })) && shouldAsk(context.options)) {
+      await confirm(`The document will contain only ${inLine(pathText(target.path))}.`);
+    }
+  };
+  await editKey(context, { key, valueFrom, onConflict: 'retry', beforeCreating }).catch((error: unknown) => {
+    if (isString && isViolationAt(target.path, error)) {
+      suggestJson(error);
+    }
+    throw error;
+  });
+  warnOfIndexAsName(context.output, target);
+  if (isString && !/^(?:"|null)/.test(jsonOf(valueAt(target.document, target.path) ?? 'null'))) {
+    context.output.note(`Warning: this makes ${pathText(target.path)} a string. For another type, add --json.`);
+  }
+}
+
+/** Whether a change removes or replaces something other than the member at `target`. */
+function isLossOutside(target: Path, { type, path }: Change): boolean {
+  return type !== 'added' && target.some((name, depth) => name !== path[depth]);
+}
+
+function isViolationAt(path: Path, error: unknown): boolean {
+  return hasCode(error, 'SCHEMA_VIOLATION') && (error.details.violation as SchemaViolation).path === pointerOf(path);
+}
+
+function warnOfIndexAsName(output: Output, { document, path }: Target): void {
+  for (const [depth, name] of path.entries()) {
+    const parentPath = path.slice(0, depth);
+    const parent = valueAt(document, parentPath) ?? 'null';
+    if ((name === '-' && parent instanceof Map) || (name === '0' && parent === 'null')) {
+      output.note(
+        `Warning: ${inLine(pathText(parentPath))} is an object, so "${name}" is the name of a member. For an array, set it to [] with --json, and append with the index -.`,
+      );
+    }
+  }
+}
