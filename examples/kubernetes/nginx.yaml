@@ -47,7 +47,7 @@ spec:
       image: WEB_IMAGE
       command: [raftctl, config, sync, web/site.conf, --out, /run/web/site.conf, --check, sh /etc/web/check.sh, --]
       # It fails until nginx has written its pid, and raftctl retries it.
-      args: [sh, -c, 'kill -HUP "$(cat /run/web/nginx.pid)"']
+      args: [sh, -c, 'test -s /run/web/nginx.pid && kill -HUP "$(cat /run/web/nginx.pid)"']
       startupProbe: { exec: { command: [test, -f, /run/web/site.conf] }, periodSeconds: 1, failureThreshold: 300 }
       securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
       env:
