@@ -3,7 +3,9 @@ import { CommandFailure, exitCodes } from './exit-codes.js';
 
 /** Whether to ask a question that scripts do not get. One that redirects any of the streams could not show it, or answer it. */
 export function shouldAsk({ yes, dryRun }: { readonly yes?: boolean; readonly dryRun?: boolean }): boolean {
-  return yes !== true && dryRun !== true && process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY;
+  // Nothing more can be read after a value that was typed for `-`.
+  const canAnswer = process.stdin.isTTY && process.stdin.readable;
+  return yes !== true && dryRun !== true && canAnswer && process.stdout.isTTY && process.stderr.isTTY;
 }
 
 /** Asks at the terminal. @throws CommandFailure unless the answer is yes. */

@@ -115,6 +115,13 @@ describeIf(hasProgram('script', ['-qec', 'true', '/dev/null']))('at a terminal',
     expect(await client.count('shop')).toBe(left);
   });
 
+  it('config set only warns if its value has used up standard input', async () => {
+    await client.put('typed', { b: 1 });
+    await client.delete('typed');
+    const run = await shell(String.raw`printf 'x\n\004' | script -qec 'raftctl config set typed a -' /dev/null`);
+    expect(run).toMatchObject({ code: 0, out: expect.stringContaining('lacks 1 member') });
+  });
+
   describe.each(['set doc a 1', 'apply doc base.yaml blank.yaml'])('config %s, which loses values,', (command) => {
     it.each([
       ['', 'no', true, false],
