@@ -97,6 +97,24 @@ export function compactJson(value: unknown): string {
   return compact + json.slice(end).replace(/\s+/g, '');
 }
 
+/** How deeply the arrays and objects of a JSON text are nested. */
+export function depthOf(json: string): number {
+  let open = 0;
+  let depth = 0;
+  for (let index = 0; index < json.length; index += 1) {
+    const character = json[index];
+    if (character === '"') {
+      index = closingQuote(json, index);
+    } else if (character === '{' || character === '[') {
+      open += 1;
+      depth = Math.max(depth, open);
+    } else if (character === '}' || character === ']') {
+      open -= 1;
+    }
+  }
+  return depth;
+}
+
 /** Where the value at `start` of valid JSON ends. */
 function endOfValue(json: string, start: number): number {
   let open = 0;

@@ -1,13 +1,10 @@
 import type { BatchResult } from '../../../src/api/batches.js';
-import { exactJson } from './exact-json.js';
+import { depthOf, exactJson } from './exact-json.js';
 import type { JsonFormat } from './json-format.js';
 import type { Operation } from './requests/call.js';
 import { toBase64 } from './values/bytes.js';
 
 /* Gets, puts and deletes as operations of a batch. Their JSON is made only if they join one. */
-
-/** A longer value is sent alone, so nothing is spent on encoding it. */
-const valueLengthMax = 4096;
 
 /** The limit of the nodes. */
 const valueDepthMax = 128;
@@ -56,7 +53,7 @@ export function getOperation({ key, options, format }: Read, form: 'value' | 'it
 
 /** @param value - JSON in the client's format, or bytes. */
 export function putOperation(target: WriteTarget, value: string | Uint8Array, format: JsonFormat): Operation {
-  const toJson = (): string | null => {
+  const toJson = (valueLengthMax: number): string | null => {
     if (value.length > valueLengthMax || (typeof value === 'string' && !isHarmless(value, format))) {
       return null;
     }
@@ -98,9 +95,8 @@ function writeJson(op: string, { key, options, under }: WriteTarget, value: stri
 
 /** Whether a value can neither make a node refuse the whole body, nor add members or operations of its own. */
 function isHarmless(json: string, format: JsonFormat): boolean {
-  const mayBeTooDeep = (json.match(/[[{]/g)?.length ?? 0) > valueDepthMax;
   const mayHaveLoneSurrogate = /\\ud[89a-f]/i.test(json);
-  return !mayBeTooDeep && !mayHaveLoneSurrogate && (format === JSON || isJson(json));
+  return depthOf(json) <= valueDepthMax && !mayHaveLoneSurrogate && (format === JSON || isJson(json));
 }
 
 function isJson(text: string): boolean {

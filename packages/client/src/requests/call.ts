@@ -79,8 +79,8 @@ export interface WriteTargets {
 export interface Operation {
   /** The read level; null for a write. */
   readonly level: string | null;
-  /** Null if a batch cannot express this call. */
-  toJson(): string | null;
+  /** Null if a batch cannot express this call, or if its value is too long to be worth encoding. */
+  toJson(valueLengthMax: number): string | null;
   /** What the call resolves with. */
   bodyOf(result: BatchResult): unknown;
 }

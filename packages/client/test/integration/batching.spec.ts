@@ -430,6 +430,15 @@ test('a full disk fails the puts of a batch, but no concurrent delete', async ()
   expect((await outcomes(calls)).slice(2)).toMatchObject([full, deleted, full, deleted]);
 });
 
+test('a full disk does not fail a delete that is queued between puts to its key', async () => {
+  const isPutting = ({ method, path, body }: HttpRequest) =>
+    method === 'PUT' || (typeof body === 'string' && body.includes('"put"') && !path.includes('skip='));
+  connect((request, send) => (isPutting(request) ? respond(request, problem(507, 'STORAGE_FULL')) : send()));
+  const calls = [client.put('k', 1), client.put('k', 2), client.delete('k'), client.put('k', 3)];
+  const full = { code: 'STORAGE_FULL', mayHaveHappened: false };
+  expect(await outcomes(calls)).toMatchObject([full, full, { deleted: 0 }, full]);
+});
+
 test('a reviver of the program sees the response of a single read', async () => {
   const parse = (text: string): unknown =>
     JSON.parse(text, (name, value: unknown) => (name === 'k1' ? 'revived' : value));

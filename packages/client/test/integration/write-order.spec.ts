@@ -91,6 +91,21 @@ it('combines a burst of writes to one key, and the second writes of many keys', 
   expect(sent.length).toBeLessThan(50);
 });
 
+it('applies a queue of large values and deletes in order, and fails only the invalid ones', async () => {
+  const store = shuffled();
+  const tooDeep: unknown = JSON.parse('['.repeat(129) + ']'.repeat(129));
+  const fill = () =>
+    Array.from({ length: 50 }, (_, index) =>
+      index % 5 === 3 ? store.delete('k') : store.put('k', String(index).padEnd(20_000)),
+    );
+  const before = fill();
+  const refused = Promise.allSettled([store.put('k', tooDeep), store.put('k', 'x'.repeat(2 ** 20))]);
+  const revisions = await revisionsOf([...before, ...fill()]);
+  expect(revisions).toEqual(revisions.map((_, index) => Number(revisions[0]) + index));
+  expect(await refused).toMatchObject([{ reason: { status: 400 } }, { reason: { code: 'VALUE_TOO_LARGE' } }]);
+  expect(sent.length).toBeLessThan(20);
+});
+
 it('ends a waiting write by its signal or timeout, keeps the order of the others, and delays no other key', async () => {
   const held = new Deferred<null>();
   const through = optionsThrough(server, ({ body }, send) => (body === '1' ? held.promise.then(send) : send()));

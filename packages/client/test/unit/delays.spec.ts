@@ -81,13 +81,58 @@ describe('slow responses', () => {
 describe('writes to one key over a slow link', () => {
   async function respond({ body = '', signal }: Sent): Promise<Response> {
     await pause(100, signal);
-    return Response.json({ results: (body.match(/"op"/g) ?? []).map(() => ({ status: 200 })) });
+    return Response.json({
+      results: ((await new Response(body).text()).match(/"op"/g) ?? []).map(() => ({ status: 200 })),
+    });
   }
 
-  it('keep up with a steady stream', async () => {
+  const burst = (client: RaftdbClient, value: unknown, length = 400) =>
+    Promise.all(Array.from({ length }, () => client.put('k', value)));
+  const large = 'x'.repeat(5000);
+
+  it.each<[string, (client: RaftdbClient, index: number) => Promise<unknown>]>([
+    ['small values', (client, index) => client.put('k', index)],
+    ['values of 5 kB', (client) => client.put('k', large)],
+    ['values of 100 kB', (client) => client.put('k', large.repeat(20))],
+    ['bytes', (client) => client.put('k', new Uint8Array(5000))],
+    ['values with many objects', (client) => client.put('k', new Array(200).fill({ text: '"[' }))],
+    ['puts and deletes', (client, index) => (index % 2 === 0 ? client.put('k', 1) : client.delete('k'))],
+  ])('keep up with a steady stream of %s', async (_name, write) => {
     const { client } = scriptedClient(respond, { timeoutMs: 1000 });
-    const puts = Array.from({ length: 200 }, (_, index) => pause(20 * index).then(() => client.put('k', index)));
-    expect(await outcomeAfter(4300, Promise.all(puts))).toHaveLength(200);
+    const writes = Array.from({ length: 200 }, (_, index) => pause(20 * index).then(() => write(client, index)));
+    expect(await outcomeAfter(4300, Promise.all(writes))).toHaveLength(200);
+  });
+
+  it('travel in batches that a link of 50 kB a second can carry in time', async () => {
+    const { client } = scriptedClient((request) =>
+      pause((request.body?.length ?? 0) / 50, request.signal).then(() => respond(request)),
+    );
+    expect(await outcomeAfter(45_000, burst(client, large))).toHaveLength(400);
+  });
+
+  it.each([
+    [2 ** 20, 0],
+    [300_000, 1],
+  ])('adapt to a body limit of %i bytes after %i refusals', async (bytesMax, expected) => {
+    let refusals = 0;
+    const { client } = scriptedClient((request) => {
+      const isTooLarge = Buffer.byteLength(request.body ?? '') > bytesMax;
+      refusals += Number(isTooLarge);
+      return isTooLarge ? new Response('too large', { status: 413 }) : respond(request);
+    });
+    expect(await outcomeAfter(35_000, burst(client, '€'.repeat(1700), 1000))).toHaveLength(1000);
+    expect(refusals).toBe(expected);
+  });
+
+  it('cause one warning if they fall behind by a whole timeout', async () => {
+    const warn = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+    const { client } = scriptedClient(respond);
+    const writes = Promise.all(Array.from({ length: 200 }, () => client.putMany({ k: 1 })));
+    await jest.advanceTimersByTimeAsync(10_000);
+    expect(warn).not.toHaveBeenCalled();
+    await outcomeAfter(11_000, writes);
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('ordering'), 'RaftdbWarning']]);
+    warn.mockRestore();
   });
 
   it.each([

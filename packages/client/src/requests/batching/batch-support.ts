@@ -1,3 +1,4 @@
+import { utf8Length } from '../../values/bytes.js';
 import type { Call } from '../call.js';
 import { resultsIn } from './channel.js';
 import type { Channel } from './channel.js';
@@ -47,7 +48,7 @@ export class BatchSupport {
     }
   }
 
-  /** The route is refused, or the client is at its rate limit or the quota, where batches gain nothing. Concurrent refusals count once. */
+  /** The route is refused, or the client is at its rate limit or a full store, where batches gain nothing. Concurrent refusals count once. */
   noteRefusal(): void {
     if (this.isConfirmed) {
       this.pause();
@@ -56,7 +57,7 @@ export class BatchSupport {
 
   /** No node has responded to a batch. A proxy may drop only long bodies, so a probe of its size must pass before the next one. */
   noteDropped(body: string): void {
-    this.probeBytes = Math.max(this.probeBytes, new TextEncoder().encode(body).length);
+    this.probeBytes = Math.max(this.probeBytes, utf8Length(body));
     this.isConfirmed = false;
   }
 

@@ -8,15 +8,14 @@ import { clusterIdHeader } from '../call.js';
 import type { Call } from '../call.js';
 import { WriteOrder } from '../ordering/write-order.js';
 import type { Success } from '../sender.js';
-import { isFromNode, isNodeUnavailable, isObstructed, isWrongSite } from '../verdict.js';
+import { isFromNode, isNodeUnavailable, isObstructed, isStoreFull, isWrongSite } from '../verdict.js';
 import { BatchedCall } from './batched-call.js';
 import type { CallParts } from './batched-call.js';
+import { smallBatchBytesMax } from './batch-size.js';
+import type { QueuedBatchSize } from './batch-size.js';
 import type { BatchSupport } from './batch-support.js';
 import { resultsIn, withoutBatches } from './channel.js';
 import type { Channel } from './channel.js';
-
-/** Nodes make larger bodies wait among the bulk writes. */
-const bodyLengthMax = 60_000;
 
 /** The calls of a batch share the deadline of the first, so a later one loses at most this much of its timeout. */
 const joiningMsMax = 20;
@@ -32,6 +31,8 @@ type Outcome = Success | { readonly error: unknown };
 interface BatchOptions {
   readonly channel: Channel;
   readonly support: BatchSupport;
+  /** Null unless the calls have waited for earlier writes. */
+  readonly size: QueuedBatchSize | null;
   /** All calls have its timeout and its cluster id, and a signal if it has one. */
   readonly first: Call;
   /** The read level; null for writes. */
@@ -49,7 +50,7 @@ export class Batch {
   /** Ends when no call wants a result any more; null if they have no signals. */
   private readonly scope: Scope | null;
   private calls: BatchedCall[] = [];
-  private length = 0;
+  private bytes = 0;
   private abortedCount = 0;
   private isStarted = false;
   private isOpen = true;
@@ -71,11 +72,11 @@ export class Batch {
     return this.calls.at(-1)?.result;
   }
 
-  hasRoomFor(json: string): boolean {
+  hasRoomFor({ bytes }: CallParts, bytesMax: number): boolean {
     return (
       this.isOpen &&
       this.calls.length < batchOperationsMax &&
-      this.length + json.length < bodyLengthMax &&
+      this.bytes + bytes < bytesMax &&
       this.options.channel.scope.runtime.nowMs() - this.startedMs <= joiningMsMax
     );
   }
@@ -83,7 +84,7 @@ export class Batch {
   add(parts: CallParts): Promise<unknown> {
     const call = new BatchedCall(parts);
     this.calls.push(call);
-    this.length += parts.json.length + 1;
+    this.bytes += parts.bytes + 1;
     call.followSignal(() => this.noteAborted());
     return call.result;
   }
@@ -97,14 +98,14 @@ export class Batch {
   }
 
   private async run(): Promise<void> {
-    const { channel, support, first, onEnd } = this.options;
+    const { channel, support, first } = this.options;
     if (!support.isConfirmed && this.calls.length > 1) {
       await support.untilKnown((first.timeoutMs ?? channel.timeoutMs) * probePart);
     }
     if (!support.isConfirmed || this.calls.length === 1) {
       this.isOpen = false;
       await Promise.allSettled(this.calls.map((call) => this.sendAlone(call)));
-      onEnd();
+      this.end();
       return;
     }
     const request = this.request();
@@ -113,13 +114,19 @@ export class Batch {
       support.noteRefusal();
       outcome = this.options.level === null && isFromNode(outcome.error) ? await this.withdraw(request) : outcome;
     }
-    this.isOpen = false;
-    onEnd();
+    this.end();
     if ('error' in outcome) {
       this.fail(outcome.error);
     } else {
       this.deliver(outcome);
     }
+  }
+
+  private end(): void {
+    const { channel, size, onEnd } = this.options;
+    this.isOpen = false;
+    size?.noteEnded({ bytes: this.bytes, ms: channel.scope.runtime.nowMs() - this.startedMs });
+    onEnd();
   }
 
   private perform(request: Call): Promise<Outcome> {
@@ -135,6 +142,7 @@ export class Batch {
   private request(): Call {
     const { channel, first, level } = this.options;
     const clusterId = first.headers?.[clusterIdHeader];
+    const lane = level === null ? 'writeBatches' : 'readBatches';
     return {
       method: 'POST',
       path: `/batch${queryOf({ level: level ?? undefined })}`,
@@ -146,7 +154,8 @@ export class Batch {
         this.startedMs += ms;
       },
       signal: this.scope?.signal,
-      lane: level === null ? 'writeBatches' : 'readBatches',
+      // A batch that may wait among the bulk writes must not take the connection of a small one.
+      lane: this.bytes > smallBatchBytesMax ? 'calls' : lane,
       isOptional: true,
       prepare: (call) => this.prepare(call),
       onFailure: (error) => {
@@ -218,13 +227,8 @@ export class Batch {
   }
 
   private fail(error: unknown): void {
-    const { channel, support, first } = this.options;
-    if (isWrongSite(error) || isObstructed(this.failures) || hasCode(error, 'NOT_FOUND', 'UPGRADE_PENDING')) {
-      support.noteRefusal();
-    }
-    if (this.body !== null && hasCode(error, 'UNREACHABLE', 'UNEXPECTED_ANSWER')) {
-      support.noteDropped(this.body);
-    }
+    const { channel, first } = this.options;
+    this.noteFailure(error);
     const isRefused = error instanceof RaftdbError && this.mayGoAloneAfter(error);
     const hasTime = channel.scope.runtime.nowMs() - this.startedMs < (first.timeoutMs ?? channel.timeoutMs);
     for (const call of this.calls) {
@@ -233,6 +237,20 @@ export class Batch {
       } else {
         call.reject(error);
       }
+    }
+  }
+
+  private noteFailure(error: unknown): void {
+    const { support, size } = this.options;
+    if (error instanceof RaftdbError && error.status === 413 && this.bytes > smallBatchBytesMax) {
+      size?.noteTooLarge(this.bytes);
+      return;
+    }
+    if (isWrongSite(error) || isObstructed(this.failures) || hasCode(error, 'NOT_FOUND', 'UPGRADE_PENDING')) {
+      support.noteRefusal();
+    }
+    if (this.body !== null && hasCode(error, 'UNREACHABLE', 'UNEXPECTED_ANSWER')) {
+      support.noteDropped(this.body);
     }
   }
 
@@ -252,9 +270,7 @@ export class Batch {
   }
 }
 
-/** Whether a rate limit or the quota has refused a batch. Some of its calls may pass alone. */
+/** Whether a rate limit or a full store has refused a batch. Some of its calls may pass alone. */
 function isAtLimit(error: unknown): error is RaftdbError {
-  return (
-    error instanceof RaftdbError && !error.mayHaveHappened && (error.status === 429 || 'usedBytes' in error.details)
-  );
+  return error instanceof RaftdbError && !error.mayHaveHappened && (error.status === 429 || isStoreFull(error));
 }

@@ -13,6 +13,8 @@ export interface CallParts {
   /** For the response, if the call is sent alone. */
   readonly parser: Parser;
   readonly json: string;
+  /** The size of the JSON in UTF-8. */
+  readonly bytes: number;
 }
 
 interface ResultSource {

@@ -1,13 +1,15 @@
+import { utf8Length } from '../../values/bytes.js';
 import { clusterIdHeader } from '../call.js';
 import type { Call, Operation } from '../call.js';
 import type { Outlet } from '../ordering/write-order.js';
 import type { Parser } from '../sender.js';
+import { QueuedBatchSize, smallBatchBytesMax } from './batch-size.js';
 import { BatchSupport } from './batch-support.js';
 import { Batch } from './batch.js';
 import type { CallParts } from './batched-call.js';
 import type { Channel } from './channel.js';
 
-/** A longer operation gains little from a batch, and would delay the others. */
+/** A longer operation gains little from a batch, and would delay the others. That is not so for the queued writes to one key. */
 const operationLengthMax = 4096;
 
 /** The calls that can share a request. */
@@ -28,6 +30,7 @@ interface Group {
 export class Combiner implements Outlet {
   private readonly groups = new Map<string, Group>();
   private readonly support: BatchSupport;
+  private readonly size = new QueuedBatchSize();
 
   constructor(private readonly channel: Channel) {
     this.support = new BatchSupport(channel);
@@ -45,7 +48,7 @@ export class Combiner implements Outlet {
     if (parts === null) {
       return this.runAlone(group, call, parser);
     }
-    if (group.open?.hasRoomFor(parts.json) !== true) {
+    if (group.open?.hasRoomFor(parts, smallBatchBytesMax) !== true) {
       group.open = this.openBatch(group, call, operation);
     }
     return group.open.add(parts);
@@ -57,7 +60,7 @@ export class Combiner implements Outlet {
       return null;
     }
     const parts = partsOf(call, parser);
-    return parts !== null && batch.hasRoomFor(parts.json) ? batch.add(parts) : null;
+    return parts !== null && batch.hasRoomFor(parts, this.size.bytesMax) ? batch.add(parts) : null;
   }
 
   private groupOf(key: string): Group {
@@ -84,6 +87,7 @@ export class Combiner implements Outlet {
     const batch = new Batch({
       channel: this.channel,
       support: this.support,
+      size: first.hasWaited === true ? this.size : null,
       first,
       level,
       onEnd: () => {
@@ -111,16 +115,18 @@ export class Combiner implements Outlet {
   }
 }
 
-/** Deletes stay apart from puts, because a full store accepts a batch of deletes. */
+/** Deletes stay apart from puts, because a full store accepts a batch of deletes. Only the queue of one key must mix them. */
 function groupKey({ method, operation, timeoutMs, hasWaited, signal, headers }: Call): string {
-  return `${method} ${operation?.level} ${timeoutMs} ${hasWaited} ${signal === undefined} ${headers?.[clusterIdHeader]}`;
+  const kind = hasWaited === true ? 'queued' : method;
+  return `${kind} ${operation?.level} ${timeoutMs} ${signal === undefined} ${headers?.[clusterIdHeader]}`;
 }
 
 /** Null if the call cannot travel in a batch. */
 function partsOf(call: Call, parser: Parser): CallParts | null {
   const { operation } = call;
-  const json = operation?.toJson() ?? null;
-  return operation === undefined || json === null || json.length > operationLengthMax
+  const lengthMax = call.hasWaited === true ? Infinity : operationLengthMax;
+  const json = operation?.toJson(lengthMax) ?? null;
+  return operation === undefined || json === null || json.length > lengthMax
     ? null
-    : { call, operation, parser, json };
+    : { call, operation, parser, json, bytes: utf8Length(json) };
 }

@@ -3,6 +3,8 @@ import { Scope } from '../../lifetime/scope.js';
 import type { Call } from '../call.js';
 import { queueMarginMs } from '../deadline.js';
 
+const warnedClients = new WeakSet<Scope>();
+
 /**
  * The timeout of a write that waits for earlier ones. It acts through a signal, so that writes which have waited for different times can
  * share a batch.
@@ -13,9 +15,9 @@ export class WaitLimit {
   private endMs: number;
   private isSent = false;
 
-  /** @param mayWaitLonger - Asked when the write would give up. If so, its timeout starts again. */
+  /** @param mayWaitLonger - Whether the wait so far is left out of the timeout. */
   constructor(
-    client: Scope,
+    private readonly client: Scope,
     { signal, startedMs = client.runtime.nowMs() }: Call,
     private readonly timeoutMs: number,
     private readonly mayWaitLonger: () => boolean,
@@ -25,8 +27,10 @@ export class WaitLimit {
     this.arm();
   }
 
+  /** If the wait does not count, the write is left to the timeout of its request. */
   noteSent(): void {
     this.isSent = true;
+    this.endMs = this.mayWaitLonger() ? Infinity : this.endMs;
   }
 
   private get leftMs(): number {
@@ -45,10 +49,22 @@ export class WaitLimit {
     }
     if (!this.isSent && this.mayWaitLonger()) {
       this.endMs = this.scope.runtime.nowMs() + this.timeoutMs;
+      warnOfBacklog(this.client);
       return;
     }
     const message =
       'The call timed out behind earlier writes to the same key. If the nodes are up, raise timeoutMs or set the option ordering to false.';
     this.scope.end(new RaftdbError(message, { code: 'UNREACHABLE', status: null }));
+  }
+}
+
+/** No call fails, so the program would not notice that the stored value falls behind. Browsers have no process warnings. */
+function warnOfBacklog(client: Scope): void {
+  if (!warnedClients.has(client)) {
+    warnedClients.add(client);
+    (globalThis as { process?: { emitWarning?(message: string, type: string): void } }).process?.emitWarning?.(
+      'Writes to one key are made faster than they can be sent in order. Await them, or set the option ordering to false.',
+      'RaftdbWarning',
+    );
   }
 }

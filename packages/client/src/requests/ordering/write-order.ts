@@ -1,11 +1,12 @@
 import type { Scope } from '../../lifetime/scope.js';
+import { largeBatchMs } from '../batching/batch-size.js';
 import type { Call, WriteTargets } from '../call.js';
 import type { Parser } from '../sender.js';
 import { PendingWrites } from './pending-writes.js';
 import { WaitLimit } from './wait-limit.js';
 
-/** The queues count as moving for this long after a write ahead of others has succeeded. */
-const movingMs = 1000;
+/** The queues count as moving for this long after a write ahead of others has succeeded: twice the time of a large batch. */
+const movingMs = 2 * largeBatchMs;
 
 /** Where calls go when no earlier write is in their way. */
 export interface Outlet {
