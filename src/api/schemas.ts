@@ -21,7 +21,7 @@ export interface SchemaViolation {
   readonly path: string;
   /** The name that is unknown, invalid or missing in the object at `path`. */
   readonly member?: string;
-  /** The keyword, such as `maximum`. `limit` if the value could not be checked. */
+  /** The keyword, such as `maximum`. `limit` if the value could not be checked. `application` if `publishSchema` has found it. */
   readonly rule: string;
   /** Such as `must be integer`. */
   readonly message: string;
@@ -36,6 +36,21 @@ export interface SchemaReport {
   readonly violations: readonly SchemaViolation[];
   /** Null if all values were checked. Otherwise pass it as `after` in a dry run. */
   readonly next: string | null;
-  /** Parts of the schema that have no effect, such as a misspelled keyword, or that refuse valid keys of a tree. */
+  /** About rules that are not checked or that refuse valid keys of a tree, and about values that are no longer concealed. */
   readonly warnings: readonly string[];
 }
+
+/**
+ * The patterns that the client publishes for URLs, and what a node says in place of quoting them. They check only the scheme, and allow
+ * for the spaces and control characters that the parser skips, so they refuse no valid URL: https://url.spec.whatwg.org/#url-parsing
+ */
+export const urlRules = {
+  any: {
+    pattern: String.raw`^[^!-~]*[A-Za-z][-+.A-Za-z0-9\t\n\r]*:`,
+    message: 'must be a URL with a scheme, such as https://',
+  },
+  http: {
+    pattern: String.raw`^[^!-~]*[Hh]\s*[Tt]\s*[Tt]\s*[Pp]\s*(?:[Ss]\s*)?:`,
+    message: 'must be a URL that begins with https:// or http://',
+  },
+} as const;

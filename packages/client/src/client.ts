@@ -28,9 +28,11 @@ import type { SenderOptions } from './requests/sender.js';
 import type { TokenProvider } from './requests/token-source.js';
 import { systemRuntime } from './runtime.js';
 import type { Runtime } from './runtime.js';
-import type { PublishableSchema } from './schemas/published-schema.js';
+import type { PublishableSchema } from './schemas/conversion.js';
+import { SchemaPublisher } from './schemas/schema-publisher.js';
+import type { PublishDocumentOptions } from './schemas/schema-publisher.js';
 import { SchemaRequests } from './schemas/schema-requests.js';
-import type { PublishDocumentOptions, SchemaOptions } from './schemas/schema-requests.js';
+import type { SchemaOptions } from './schemas/schema-requests.js';
 import { defaultTransport, tokenFileReader } from './transport/default-transport.js';
 import { withAbortSignals } from './transport/transport.js';
 import type { TlsOptions, Transport } from './transport/transport.js';
@@ -298,11 +300,11 @@ export class RaftdbClient extends Reader {
   }
 
   /**
-   * As {@link putSchema}, for the Zod schema that `LiveConfig` takes. Refinements and coerced values are left for the application to check.
+   * As {@link putSchema}, for the Zod schema that `LiveConfig` takes. The `warnings` name the members whose rules the store cannot check.
    *
    * @param scope - `{ key }` for a document, in which the store then refuses unknown and missing names. A string is the prefix of a
    *   folder, whose keys are checked one at a time.
-   * @throws RaftdbError `SCHEMA_VIOLATION` if the stored document breaks the schema, except with `force` or `dryRun`.
+   * @throws RaftdbError `SCHEMA_VIOLATION` if the stored document breaks the schema or its refinements, except with `force` or `dryRun`.
    */
   async publishSchema(
     scope: SchemaScope | string,
@@ -310,8 +312,12 @@ export class RaftdbClient extends Reader {
     options: PublishDocumentOptions = {},
   ): Promise<SchemaReport> {
     checkOptions('publishSchema', options, ['force', 'dryRun', 'after', ...callNames]);
-    const requests = new SchemaRequests(this.requester, this.keyNames);
-    return requests.publish(typeof scope === 'string' ? { prefix: scope } : scope, schema, options);
+    const publisher = new SchemaPublisher(
+      new SchemaRequests(this.requester, this.keyNames),
+      this,
+      this.requester.format,
+    );
+    return publisher.publish(typeof scope === 'string' ? { prefix: scope } : scope, schema, options);
   }
 
   /** The schemas whose key or prefix this client may read. */

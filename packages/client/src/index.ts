@@ -26,8 +26,9 @@ export type { RegisterOptions } from './registry/registration.js';
 export type { AttemptReport, CallOptions, Method } from './requests/call.js';
 export type { TokenProvider } from './requests/token-source.js';
 export type { RetryOptions } from './requests/raw-call.js';
-export type { PublishableSchema } from './schemas/published-schema.js';
-export type { PublishDocumentOptions, PublishOptions, SchemaOptions } from './schemas/schema-requests.js';
+export type { PublishableSchema } from './schemas/conversion.js';
+export type { PublishDocumentOptions } from './schemas/schema-publisher.js';
+export type { PublishOptions, SchemaOptions } from './schemas/schema-requests.js';
 export type {
   Comparison,
   Operation,

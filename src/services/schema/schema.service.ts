@@ -1,4 +1,6 @@
+import { isDeepStrictEqual } from 'node:util';
 import { Injectable } from '@nestjs/common';
+import { isConcealed } from '../../api/concealed.js';
 import type { SchemaReport, SchemaScope } from '../../api/schemas.js';
 import { sizeText } from '../../lib/size-text.js';
 import { KeyValueStore, schemaLevel, schemasBytesMax, schemasMax } from '../../state-machine/index.js';
@@ -15,6 +17,9 @@ import { Validator } from '../validation/validator.js';
 import { convertDraft07 } from './draft-07.js';
 import { nestedWarnings } from './nested-warnings.js';
 import { StoredValueCheck } from './stored-value-check.js';
+
+const revealWarning =
+  'Unlike the schema before it, this one has no writeOnly, so the console and raftctl stop concealing the values, including secrets in earlier versions. Rotate those secrets, or set writeOnly: true at the top of the schema.';
 
 /** Attaches, tries, lists and removes schemas. Every method can throw `Problem` or `ConsensusError`. */
 @Injectable()
@@ -71,7 +76,17 @@ export class SchemaService {
     const { text, warnings } = convertDraft07(given.text);
     const schema = { ...given, text };
     const compilerWarnings = await this.validator.compile(schema, deadline);
-    return { schema, warnings: [...(schema.isNested ? nestedWarnings(text) : []), ...warnings, ...compilerWarnings] };
+    const ownWarnings = [
+      ...(this.reveals(schema) ? [revealWarning] : []),
+      ...(schema.isNested ? nestedWarnings(text) : []),
+    ];
+    return { schema, warnings: [...ownWarnings, ...warnings, ...compilerWarnings] };
+  }
+
+  /** Whether a schema would end the concealment of the one that it replaces. */
+  private reveals({ scope, text }: Schema): boolean {
+    const replaced = this.store.peek().schemas.table.all.find((each) => isDeepStrictEqual(each.scope, scope));
+    return replaced !== undefined && isConcealed(JSON.parse(replaced.text)) && !isConcealed(JSON.parse(text));
   }
 }
 

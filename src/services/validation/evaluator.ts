@@ -1,4 +1,5 @@
 import type { ErrorObject, ValidateFunction } from 'ajv';
+import { urlRules } from '../../api/schemas.js';
 import { oneLine } from '../../lib/one-line.js';
 import { compileSchema } from './compile-schema.js';
 import { checkedBytesMax, tooCostly } from './engine.js';
@@ -110,7 +111,8 @@ function memberOf({ params }: Failure): string | undefined {
 
 function messageOf({ message = '', params }: Failure): string {
   const named = refusedName(params) ?? params.allowedValues ?? params.allowedValue;
-  return named === undefined ? message : `${message}: ${JSON.stringify(named)}`;
+  const urlRule = Object.values(urlRules).find(({ pattern }) => pattern === params.pattern);
+  return named === undefined ? (urlRule?.message ?? message) : `${message}: ${JSON.stringify(named)}`;
 }
 
 function refusedName(params: Failure['params']): unknown {

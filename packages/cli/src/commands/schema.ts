@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { isConcealed } from '../../../../src/api/concealed.js';
 import type {
   AttachedSchema,
   JsonSchema,
@@ -7,6 +8,7 @@ import type {
   SchemaViolation,
 } from '../../../../src/api/schemas.js';
 import { compactJson } from '../../../client/src/exact-json.js';
+import type { RaftdbClient } from '../../../client/src/index.js';
 import { withClient } from '../command.js';
 import type { Context } from '../command.js';
 import { CommandFailure, exitCodes, partialFailure } from '../exit-codes.js';
@@ -109,7 +111,7 @@ function violationLine({ key, path, rule, message }: SchemaViolation): string {
 
 async function getSchema({ client, options, output }: Context<ScopeFlags>, key = ''): Promise<void> {
   const scope = scopeOf(key, options);
-  const found = (await client.listSchemas()).find((each) => describe(each) === describe(scope));
+  const found = await findSchema(client, scope);
   if (found === undefined) {
     throw noSchema(scope);
   }
@@ -127,10 +129,18 @@ async function listSchemas({ client, output }: Context<unknown>): Promise<void> 
 
 async function deleteSchema({ client, options, output }: Context<ScopeFlags>, key = ''): Promise<void> {
   const scope = scopeOf(key, options);
+  const found = await findSchema(client, scope);
   if (!(await client.deleteSchema(scope))) {
     throw noSchema(scope);
   }
+  if (isConcealed(found?.schema)) {
+    output.note('Warning: the values that this schema concealed are now shown, including earlier versions.');
+  }
   await output.result({ deleted: 1 }, () => `Deleted the schema of ${describe(scope)}`);
+}
+
+async function findSchema(client: RaftdbClient, scope: SchemaScope): Promise<AttachedSchema | undefined> {
+  return (await client.listSchemas()).find((each) => describe(each) === describe(scope));
 }
 
 function scopeOf(key: string, { prefix }: ScopeFlags): SchemaScope {

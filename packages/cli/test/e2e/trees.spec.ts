@@ -224,6 +224,12 @@ describe('schema', () => {
     expect(await client.listSchemas()).toEqual([]);
   });
 
+  it.each(['schema set a -', 'schema del a'])('warns if `%s` ends the concealment', async (command) => {
+    await client.putSchema({ key: 'a' }, { writeOnly: true });
+    expect(await raftctl(command, '{}')).toMatchObject({ code: 0, errors: expect.stringContaining('earlier versions') });
+    await client.deleteSchema({ key: 'a' });
+  });
+
   it('lists the violations of all pages in a dry run', async () => {
     await client.putMany(numbered(250));
     const { code, out } = await raftctl('schema set a/ - --prefix --dry-run', '{"type":"string"}');

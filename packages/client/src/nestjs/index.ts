@@ -1,9 +1,9 @@
+export type { StandardSchema } from '../schemas/standard-schema.js';
 export { scheduled } from './call.js';
 export type {
   LiveConfigOptions,
   LiveDocumentOptions,
   Schema,
-  StandardSchema,
   StoredConfigOptions,
   StoredDocumentOptions,
 } from './config/config-options.js';

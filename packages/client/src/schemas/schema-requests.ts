@@ -1,23 +1,15 @@
 import type { AttachedSchema, JsonSchema, SchemaList, SchemaReport, SchemaScope } from '../../../../src/api/schemas.js';
-import { RaftdbError } from '../errors.js';
 import { queryOf } from '../keys.js';
 import type { Namespace } from '../namespace.js';
 import type { CallOptions } from '../requests/call.js';
 import type { Requester } from '../requests/requester.js';
 import { jsonOf } from '../values/checked-json.js';
-import { documentSchema, folderSchema } from './published-schema.js';
-import type { PublishableSchema } from './published-schema.js';
 
 export interface PublishOptions extends CallOptions {
   /** Only checks the present values. */
   readonly dryRun?: boolean | undefined;
   /** In a dry run: the `next` of the report to continue. */
   readonly after?: string | undefined;
-}
-
-export interface PublishDocumentOptions extends PublishOptions {
-  /** Publishes the schema of a key even if the stored document breaks it. */
-  readonly force?: boolean | undefined;
 }
 
 export interface SchemaOptions extends PublishOptions {
@@ -53,29 +45,6 @@ export class SchemaRequests {
     return { ...report, violations, next: report.next && names.relative(report.next) };
   }
 
-  async publish(
-    scope: SchemaScope,
-    schema: PublishableSchema,
-    { force, ...options }: PublishDocumentOptions,
-  ): Promise<SchemaReport> {
-    if ('prefix' in this.fullScope(scope)) {
-      return this.put(scope, folderSchema(schema), { ...options, nested: true });
-    }
-    const published = documentSchema(schema);
-    if (force !== true && options.dryRun !== true) {
-      // One obsolete member would block every edit of the others.
-      const [violation] = (await this.put(scope, published, { ...options, dryRun: true })).violations;
-      if (violation !== undefined) {
-        const { key, path, message } = violation;
-        throw new RaftdbError(
-          `The schema was not published, because the stored document breaks it: ${JSON.stringify(key)}${path && ` at ${path}`} ${message}. Change the document or the schema, or pass { force: true }.`,
-          { code: 'SCHEMA_VIOLATION', status: null, details: { violation } },
-        );
-      }
-    }
-    return this.put(scope, published, options);
-  }
-
   async list(options: CallOptions): Promise<AttachedSchema[]> {
     const { requester, names } = this;
     // The program's format would take a member named `value` for a stored value.
@@ -95,14 +64,20 @@ export class SchemaRequests {
     return deleted > 0;
   }
 
-  private fullScope(scope: SchemaScope): SchemaScope {
-    const { key, prefix } = Object(scope) as Record<string, unknown>;
-    if (typeof key === 'string' && prefix === undefined) {
-      return { key: this.names.full(key) };
-    }
-    if (typeof prefix === 'string' && key === undefined) {
-      return { prefix: this.names.fullPrefix(prefix) };
-    }
-    throw new TypeError("The scope of a schema must be like { key: 'a' } or { prefix: 'a/' }.");
+  private fullScope(given: SchemaScope): SchemaScope {
+    const scope = checkedScope(given);
+    return 'key' in scope ? { key: this.names.full(scope.key) } : { prefix: this.names.fullPrefix(scope.prefix) };
   }
+}
+
+/** The scope with exactly one member. @throws TypeError */
+export function checkedScope(scope: SchemaScope): SchemaScope {
+  const { key, prefix } = Object(scope) as Record<string, unknown>;
+  if (typeof key === 'string' && prefix === undefined) {
+    return { key };
+  }
+  if (typeof prefix === 'string' && key === undefined) {
+    return { prefix };
+  }
+  throw new TypeError("The scope of a schema must be like { key: 'a' } or { prefix: 'a/' }.");
 }

@@ -144,7 +144,8 @@ describe('the published schema of a document', () => {
       'stored',
     ],
   ])('judges %s', async (key, schema, value, outcome) => {
-    expect(await store.publishSchema({ key }, schema)).toMatchObject({ warnings: [] });
+    const { warnings } = await store.publishSchema({ key }, schema);
+    expect(warnings).toHaveLength(/refined|transformed/.test(key) ? 1 : 0);
     expect(await outcomeOf(store.put(key, value))).toBe(outcome);
   });
 

@@ -31,7 +31,9 @@ const reportSchema = z
       .meta({ description: 'Null if all values were checked. Otherwise pass it as `after` in a dry run.' }),
     warnings: z
       .array(z.string())
-      .meta({ description: 'Parts of the schema that have no effect, or that refuse valid keys of a tree.' }),
+      .meta({
+        description: 'Rules that have no effect or that refuse valid keys of a tree, and the loss of `writeOnly`.',
+      }),
   })
   .meta({ id: 'SchemaReport' });
 

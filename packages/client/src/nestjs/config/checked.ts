@@ -1,7 +1,9 @@
+import { messageWithoutValue, pathOf } from '../../schemas/standard-schema.js';
+import type { SchemaIssue } from '../../schemas/standard-schema.js';
 import { isBytes } from '../../values/bytes.js';
 import { deepCopy } from '../../values/deep-copy.js';
 import { isDocument } from './config-options.js';
-import type { ConfigOptions, SchemaIssue } from './config-options.js';
+import type { ConfigOptions } from './config-options.js';
 
 const shownIssuesMax = 20;
 
@@ -41,20 +43,13 @@ export function blamedPaths(error: unknown): string[][] {
 }
 
 function invalid(issues: readonly SchemaIssue[], value: unknown, options: ConfigOptions<unknown>): Error {
-  const faults = [...issues].slice(0, shownIssuesMax).map((issue) => {
-    const path = pathOf(issue);
-    return `${placeOf(path, options)}: ${withoutValue(issue.message, value, path)}`;
-  });
+  const faults = [...issues]
+    .slice(0, shownIssuesMax)
+    .map((issue) => `${placeOf(pathOf(issue), options)}: ${messageWithoutValue(issue, value)}`);
   const rest = issues.length > faults.length ? `; and ${issues.length - faults.length} more` : '';
   const error = new Error(`The stored configuration is invalid. ${faults.join('; ')}${rest}`);
   issuesOfErrors.set(error, issues);
   return error;
-}
-
-function pathOf({ path }: SchemaIssue): string[] {
-  return Array.from(path ?? [], (part) =>
-    String((Object(part) as { readonly key?: PropertyKey }).key ?? (part as PropertyKey)),
-  );
 }
 
 function placeOf(path: readonly string[], options: ConfigOptions<unknown>): string {
@@ -62,12 +57,4 @@ function placeOf(path: readonly string[], options: ConfigOptions<unknown>): stri
     return options.prefix + path.join('/');
   }
   return path.length === 0 ? options.key : `${options.key} at ${path.join('.')}`;
-}
-
-/** Some libraries quote the string that they reject, which may be a secret. */
-function withoutValue(message: string, root: unknown, path: readonly string[]): string {
-  const value = path.reduce((parent, name) => (Object(parent) as Record<string, unknown>)[name], root);
-  return typeof value === 'string'
-    ? message.replaceAll(JSON.stringify(value), 'a string').replaceAll(`"${value}"`, 'a string')
-    : message;
 }

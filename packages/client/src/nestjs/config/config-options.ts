@@ -1,17 +1,4 @@
-/** What libraries such as Zod, Valibot and ArkType have in common: https://standardschema.dev */
-export interface StandardSchema<Values> {
-  readonly '~standard': {
-    readonly validate: (value: unknown) => SchemaResult<Values> | Promise<SchemaResult<Values>>;
-  };
-}
-
-type SchemaResult<Values> =
-  { readonly value: Values; readonly issues?: undefined } | { readonly issues: readonly SchemaIssue[] };
-
-export interface SchemaIssue {
-  readonly message: string;
-  readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
-}
+import type { StandardSchema } from '../../schemas/standard-schema.js';
 
 /** Checks values and returns them in their final form, or throws. */
 export type Schema<Values> = StandardSchema<Values> | ((value: unknown) => Values | Promise<Values>);
@@ -29,6 +16,13 @@ export interface StoredConfigOptions<Values> {
    * - `copy`: it starts with the last known values, from `copyFile`.
    */
   readonly whenUnreachable?: 'fail' | 'wait' | 'empty' | 'copy' | undefined;
+  /**
+   * What happens if the stored values are invalid at the start, or the document was deleted.
+   *
+   * - `fallback` (default): the application starts with the last valid values, and logs an error.
+   * - `fail`: it does not start.
+   */
+  readonly whenInvalid?: 'fallback' | 'fail' | undefined;
   /** Where the last valid values are kept, readable for the user of the program alone. They also replace invalid ones at the start. */
   readonly copyFile?: string | undefined;
   /** How long a node may take to answer at the start, in milliseconds. */
