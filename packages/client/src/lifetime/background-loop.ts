@@ -79,6 +79,9 @@ const lateTokenPauseMs = 1000;
 /** The status shows a backlog that is older than this, in milliseconds. */
 const backlogMsMax = 1000;
 
+/** The `error` of a status that shows a backlog. */
+export const backlogError = new Error('Changes are waiting to be applied.');
+
 /** Owns the backoff, the status and the error reports of work that reconnects by itself. */
 export class BackgroundLoop {
   private state: Exclude<BackgroundState, 'closed'> = 'starting';
@@ -129,7 +132,7 @@ export class BackgroundLoop {
 
   private backlogAt(nowMs: number): Problem | null {
     const sinceMs = this.backlogSinceMs ?? nowMs;
-    return nowMs - sinceMs > backlogMsMax ? { error: new Error('Changes are waiting to be applied.'), sinceMs } : null;
+    return nowMs - sinceMs > backlogMsMax ? { error: backlogError, sinceMs } : null;
   }
 
   /** The store has responded as expected. */

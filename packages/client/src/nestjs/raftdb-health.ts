@@ -1,9 +1,11 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { RaftdbClient } from '../client.js';
-import { hasCode } from '../errors.js';
+import { hasCode, RaftdbError } from '../errors.js';
+import { backlogError } from '../lifetime/background-loop.js';
 import type { BackgroundStatus } from '../lifetime/background-loop.js';
 import { messageOf } from '../message-of.js';
 import { isInterruption } from '../requests/verdict.js';
+import { blamedPaths } from './config/checked.js';
 import { namesOf } from './followed-keys.js';
 import { lifecycleOf } from './mock-client.js';
 
@@ -49,7 +51,7 @@ export class RaftdbHealth {
       return [];
     }
     return [...lifecycleOf(this.client).loops].flatMap(({ status: { withheldKeys } }) =>
-      withheldKeys === undefined ? [] : `The stored values of ${namesOf(withheldKeys)} are invalid and not in use.`,
+      withheldKeys === undefined ? [] : withheldText(withheldKeys),
     );
   }
 
@@ -74,9 +76,27 @@ export class RaftdbHealth {
         ({ state, inactiveMs }) =>
           state === 'failed' || state === 'closed' || (state !== 'active' && inactiveMs >= graceMs),
       )
-      .map(({ kind, name, state, error }) => {
+      .map((status) => {
+        const { kind, name, state } = status;
+        const reason = reasonOf(status);
         const condition = state === 'failed' ? 'has failed' : `is ${state}`;
-        return `The ${kind} ${JSON.stringify(name)} ${condition}${error === null ? '.' : `: ${messageOf(error)}`}`;
+        return `The ${kind} ${JSON.stringify(name)} ${condition}${reason === null ? '.' : `: ${reason}`}`;
       });
   }
+}
+
+/** A health response is usually public, and an error of the program, its schema or its parser can quote a stored value. */
+function reasonOf({ error, withheldKeys }: BackgroundStatus): string | null {
+  if (error === backlogError || (error instanceof RaftdbError && error.code !== 'PARSE_FAILED')) {
+    return messageOf(error);
+  }
+  if (withheldKeys === undefined) {
+    return null;
+  }
+  const paths = new Set(blamedPaths(error).flatMap((path) => (path.length === 0 ? [] : path.join('.'))));
+  return withheldText(withheldKeys) + (paths.size === 0 ? '' : ` Check ${namesOf([...paths])}.`);
+}
+
+function withheldText(keys: readonly string[]): string {
+  return `The stored values of ${namesOf(keys)} are invalid and not in use.`;
 }

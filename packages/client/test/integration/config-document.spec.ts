@@ -101,6 +101,44 @@ it.each([
   });
 });
 
+it.each([
+  ['invalid', () => store.put(key, { percent: 101 })],
+  ['deleted', () => store.delete(key)],
+])("does not start with whenInvalid: 'fail' if the document is %s, but keeps running", async (word, damage) => {
+  const options = { schema, copyFile, whenInvalid: 'fail' } as const;
+  const settings = await start(options);
+  await after(settings, () => store.put(key, { percent: 5 }));
+  await damage();
+  await expect(start(options)).rejects.toThrow(word);
+  await expect(load(options)).rejects.toThrow(word);
+  await until(() => settings.status.state === 'retrying');
+  expect(settings.values).toEqual({ percent: 5 });
+});
+
+it("does not start from the copy of a folder with whenInvalid: 'fail', or with a misspelled one", async () => {
+  const options = { key: undefined, prefix: 'f/', schema, copyFile };
+  await load(options);
+  await store.put('f/percent', 101);
+  expect(await load(options)).toEqual({ percent: 0 });
+  await expect(load({ ...options, whenInvalid: 'fail' })).rejects.toThrow('is invalid');
+  await expect(load({ ...options, whenInvalid: 'throw' })).rejects.toThrow(TypeError);
+});
+
+it('names only the key and the path in the health check, and logs no object that a schema quotes', async () => {
+  const db = z
+    .any()
+    .refine((value) => value === 1, { error: ({ input }) => `must fit (was ${JSON.stringify(input)})` });
+  await store.put(key, { percent: 1, db: 1 });
+  await start({ schema: z.object({ percent: z.int(), db }) });
+  await store.put(key, { percent: 1, db: { password: 'made-up' } });
+  await until(() => logged.length === 1);
+  const { s } = await new RaftdbHealth(store).isHealthy('s', { timeoutMs: 20_000, include: 'all', graceMs: 0 });
+  expect(s.message).toBe(
+    `The configuration "${key}" is retrying: The stored values of "${key}" are invalid and not in use. Check "db".`,
+  );
+  expect(logged).toEqual([expect.stringContaining('at db: must fit. Keeping')]);
+});
+
 it('prefers the copy to the defaults if the store has forgotten the document', async () => {
   await load({ schema, copyFile });
   expect([await load({ schema, copyFile }), logged]).toEqual([{ percent: 0 }, []]);

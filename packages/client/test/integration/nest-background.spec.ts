@@ -184,7 +184,10 @@ it('shows invalid values in the status, the callback and the health check, until
     { kind: 'configuration', state: 'retrying' },
   ]);
   expect([await check(0), await check(3_600_000)]).toEqual([
-    { status: 'down', message: 'The configuration "f/" is retrying: f/bad is not allowed.' },
+    {
+      status: 'down',
+      message: 'The configuration "f/" is retrying: The stored values of "f/bad" are invalid and not in use.',
+    },
     { status: 'up' },
   ]);
   const changed = new Promise((resolve) => flags.onChange(resolve));

@@ -51,6 +51,9 @@ function checkConfigOptions(options: ConfigOptions<unknown>): void {
   if (prefix !== undefined && !/(^|\/)$/.test(prefix)) {
     throw new Error(`A configuration prefix must end with a slash: ${prefix}/`);
   }
+  if (!['fallback', 'fail', undefined].includes(options.whenInvalid)) {
+    throw new TypeError("whenInvalid must be 'fallback' or 'fail'.");
+  }
   if (options.whenUnreachable === 'copy') {
     // An outage would be too late to find out.
     copyFileOf(options);
@@ -74,12 +77,20 @@ async function loadDocument<Values>(
   const { values, value: stored, revision } = used;
   const error = isUnknown && isDeepStrictEqual(stored, {}) ? null : choice.error;
   if (error !== null) {
+    requireFallback(options, error);
     const source = revision === undefined ? `the copy in ${copyFileOf(options)}` : `revision ${revision}`;
     logger.error(
       `Starting with the last valid version of ${namesOf([options.key])}, from ${source}. ${messageOf(error)}`,
     );
   }
   return { values, stored, taken: new Map([[options.key, stored]]), error };
+}
+
+/** @throws The error, if the application must not start with earlier values. */
+function requireFallback({ whenInvalid }: ConfigOptions<unknown>, error: unknown): void {
+  if (whenInvalid === 'fail') {
+    throw error;
+  }
 }
 
 /** A key that the store does not know counts as `{}`. The copy comes first, because it shows that the key once had a value. */
@@ -125,6 +136,7 @@ async function validPart<Values>(
   try {
     return { values: await checked(treeBelow(options.prefix, stored), options), taken: stored };
   } catch (error) {
+    requireFallback(options, error);
     const keys = await validCopy(client, options, stored.keys()).catch(() => {
       throw error;
     });
@@ -238,7 +250,11 @@ export function storedConfig<Values extends object = Record<string, unknown>>(
   options: ClientOptions & ConfigOptions<Values>,
 ): () => Promise<Values> {
   return async () => {
-    const { key, prefix, schema, whenUnreachable, copyFile, ...client } = { key: null, prefix: null, ...options };
+    const { key, prefix, schema, whenUnreachable, whenInvalid, copyFile, ...client } = {
+      key: null,
+      prefix: null,
+      ...options,
+    };
     const store = new RaftdbClient(client);
     try {
       return (await valuesAtStart(store, options)).values;
