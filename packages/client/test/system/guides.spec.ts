@@ -6,6 +6,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, expect, it } from '@jest/globals';
+import { makeCertificates } from '../../../../src/commands/make-certificates.js';
+import { startNode } from '../../../../src/index.js';
 import { freePorts } from '../../../../test/support/ports.js';
 import { blocksOf, commandsOf } from '../../../../test/support/documented-commands.js';
 import type { NodeProcess } from '../../../../test/support/cluster/node-process.js';
@@ -101,6 +103,23 @@ itWithCurl('service registry: calls reach both replicas, which deregister at shu
   expect((await node.json('/key?prefix=services/')).body).toMatchObject({ items: [] });
 });
 
+it('configuration: the script publishes with TLS and a token, and prints warnings', async () => {
+  await makeCertificates({ hosts: ['localhost'], folder: join(folder, 'tls') });
+  const rootTokenFile = join(folder, 'root-token');
+  await writeFile(rootTokenFile, '0123456789abcdef'.repeat(4), { mode: 0o600 });
+  const haddr = `localhost:${String(ports[0])}`;
+  const secure = await startNode({ haddr, tlsDir: join(folder, 'tls/localhost'), rootTokenFile });
+  try {
+    const output = await shell(`export RAFTDB_ENDPOINTS=${haddr} RAFTDB_CACERT=tls/ca.crt RAFTDB_TOKEN_FILE=root-token
+      echo 'writeOnly: true' | raftctl schema set staging/flags -
+      node configuration/publish-schema.js 2>&1
+      raftctl schema list`);
+    expect(output).toMatch(/stop concealing.*production\/flags/s);
+  } finally {
+    await secure.stop();
+  }
+});
+
 itWithCurl('service registry: no call fails while a crashed replica is still listed', async () => {
   await startReplicas('service-registry', 2);
   const [survivor, crashed] = replicas;
@@ -142,7 +161,7 @@ function pageOf(guide: string): string {
 function withRealAddresses(text: string): string {
   return text
     .replace(/localhost:8091(,localhost:809\d)*/g, node.url)
-    .replace(/localhost:300(\d)/g, (_, index: string) => `localhost:${String(ports[Number(index)])}`);
+    .replace(/localhost:300(\d)\b/g, (_, index: string) => `localhost:${String(ports[Number(index)])}`);
 }
 
 async function save(name: string, text: string): Promise<void> {
