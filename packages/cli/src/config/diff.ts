@@ -1,10 +1,11 @@
+import { pointerOf } from '../../../../src/api/json-pointer.js';
 import { compactJson, exactJson, rawJson } from '../../../client/src/exact-json.js';
 import { isBytes } from '../../../client/src/values/bytes.js';
 import { jsonOf, treeOf } from '../documents/json-tree.js';
 import type { JsonTree } from '../documents/json-tree.js';
 import { inLine } from '../output/escape.js';
 import { counted } from '../output/output.js';
-import { pathText, pointerOf } from './paths.js';
+import { pathText } from './paths.js';
 import type { Path } from './paths.js';
 
 /** One difference between two values. A concealed one has neither `previous` nor `value`. */

@@ -1,3 +1,4 @@
+import { pointerOf } from '../../../../src/api/json-pointer.js';
 import { exactJson, rawJson } from '../../../client/src/exact-json.js';
 import { isBytes } from '../../../client/src/values/bytes.js';
 import type { Item, RaftdbClient } from '../../../client/src/index.js';
@@ -18,7 +19,7 @@ import { editKey } from './edit-key.js';
 import type { EditFlags } from './edit-key.js';
 import { KeySchemas } from './key-schemas.js';
 import { warnOfLostMembers } from './last-version.js';
-import { parsePath, pathText, pointerOf, valueAt } from './paths.js';
+import { parsePath, pathText, valueAt } from './paths.js';
 
 /** A longer document is stored without whitespace, so that indentation does not push it over the default limit of a value. */
 const indentedBytesMax = 256 * 1024;

@@ -1,4 +1,4 @@
-import { decodePointerSegment } from '../../../../src/api/json-pointer.js';
+import { decodePointerSegment, pointerOf } from '../../../../src/api/json-pointer.js';
 import type { JsonTree } from '../documents/json-tree.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 
@@ -27,10 +27,6 @@ export function pathText(path: Path): string {
     return 'the document';
   }
   return path.every((name) => /^[\p{L}\p{N}_$@-]+$/u.test(name)) ? path.join('.') : pointerOf(path);
-}
-
-export function pointerOf(path: Path): string {
-  return path.map((name) => `/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`).join('');
 }
 
 export function valueAt(document: JsonTree, path: Path): JsonTree | undefined {

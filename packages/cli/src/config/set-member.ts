@@ -1,3 +1,4 @@
+import { pointerOf } from '../../../../src/api/json-pointer.js';
 import type { SchemaViolation } from '../../../../src/api/schemas.js';
 import { compactJson } from '../../../client/src/exact-json.js';
 import { hasCode } from '../../../client/src/index.js';
@@ -16,7 +17,7 @@ import type { Member } from './documents.js';
 import { editKey } from './edit-key.js';
 import type { EditFlags } from './edit-key.js';
 import { warnOfLostMembers } from './last-version.js';
-import { parsePath, pathText, pointerOf, valueAt, withValue } from './paths.js';
+import { parsePath, pathText, valueAt, withValue } from './paths.js';
 import type { Path } from './paths.js';
 
 export interface SetFlags extends EditFlags {
