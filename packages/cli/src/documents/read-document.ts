@@ -1,4 +1,3 @@
-import { statSync } from 'node:fs';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { decodeText, isDirectory, nameOf, readInput } from '../input.js';
 import type { Output } from '../output/output.js';
@@ -36,11 +35,11 @@ export async function readConfigFile(path: string, flags: ReadOptions, output: O
     throw new CommandFailure(`${path} is a directory. Name its files, or use \`raftctl import\`.`, exitCodes.wrongUse);
   }
   const bytes = await readInput(path, { mebibytesMax: fileMebibytesMax.json, remedy: 'Split it into smaller parts.' });
-  return parseFile({ name: nameOf(path), bytes, isPipe: path === '-' || !statSync(path).isFile() }, flags, output);
+  return parseFile({ name: nameOf(path), bytes }, flags, output);
 }
 
 export function parseFile(
-  { name, bytes, isPipe = false }: { readonly name: string; readonly bytes: Buffer; readonly isPipe?: boolean },
+  { name, bytes }: { readonly name: string; readonly bytes: Buffer },
   flags: ReadOptions,
   output: Pick<Output, 'note'>,
 ): ParsedFile {
@@ -63,24 +62,18 @@ export function parseFile(
   }
   const documents = parsers[format](source);
   if (documents.length === 0) {
-    checkEmpty(source, { ...flags, isPipe });
+    checkEmpty(source, flags);
   }
   return { source, format, documents };
 }
 
-function checkEmpty(source: SourceText, { isOverride, isPipe }: ReadOptions & { readonly isPipe: boolean }): void {
+function checkEmpty(source: SourceText, { isOverride }: ReadOptions): void {
   if (isOverride !== true) {
     throw source.failure(0, 'the document is empty. If that is intended, write {} in a YAML or JSON file.');
   }
-  // No text at all is also what a program leaves that has failed to generate or decrypt the overrides.
+  // No text at all is what a program leaves that has failed to generate or decrypt the overrides.
   if (source.text.trim() === '') {
-    if (isPipe) {
-      throw source.failure(
-        0,
-        'the document is empty. If the program that writes it has not failed, let it print a comment.',
-      );
-    }
-    source.warn(0, 'the file is empty, so it overrides nothing. If that is intended, put a comment in it.');
+    throw source.failure(0, 'the document is empty. If it should override nothing, put a comment in it.');
   }
 }
 

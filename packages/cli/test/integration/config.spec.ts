@@ -96,7 +96,7 @@ describe('config apply', () => {
   });
 
   it('changes nothing if a later file is bad', async () => {
-    expect(await apply(['a: 1', 'b: ['])).toMatchObject(ending(2, '1.yaml, line 1: invalid YAML'));
+    expect(await apply(['a: 1', ''])).toMatchObject(ending(2, '1.yaml, line 1: the document is empty'));
     expect(await cli.stored()).toEqual({});
   });
 

@@ -47,10 +47,7 @@ it.each([
   ['properties', 'a=b', '! a=c'],
 ])('accepts a %s file without values only as an override', (type, base, comments) => {
   expect(merge([base, comments], { type, document: [1] })).toMatchObject({ json: '{"a":"b"}', notes: [] });
-  expect(merge([base, ''], { type })).toMatchObject({
-    json: '{"a":"b"}',
-    notes: [expect.stringContaining('overrides nothing')],
-  });
+  expect(() => merge([base, ''], { type })).toThrow('put a comment in it');
   expect(() => merge([comments, base], { type })).toThrow('the document is empty');
 });
 
