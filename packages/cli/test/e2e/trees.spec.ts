@@ -226,7 +226,10 @@ describe('schema', () => {
 
   it.each(['schema set a -', 'schema del a'])('warns if `%s` ends the concealment', async (command) => {
     await client.putSchema({ key: 'a' }, { writeOnly: true });
-    expect(await raftctl(command, '{}')).toMatchObject({ code: 0, errors: expect.stringContaining('earlier versions') });
+    expect(await raftctl(command, '{}')).toMatchObject({
+      code: 0,
+      errors: expect.stringContaining('earlier versions'),
+    });
     await client.deleteSchema({ key: 'a' });
   });
 

@@ -29,11 +29,9 @@ const reportSchema = z
       .string()
       .nullable()
       .meta({ description: 'Null if all values were checked. Otherwise pass it as `after` in a dry run.' }),
-    warnings: z
-      .array(z.string())
-      .meta({
-        description: 'Rules that have no effect or that refuse valid keys of a tree, and the loss of `writeOnly`.',
-      }),
+    warnings: z.array(z.string()).meta({
+      description: 'Rules that have no effect or that refuse valid keys of a tree, and the loss of `writeOnly`.',
+    }),
   })
   .meta({ id: 'SchemaReport' });
 
