@@ -1,4 +1,5 @@
 import type { CopyRequest, RaftdbClient } from '../../../client/src/index.js';
+import { isWrongSite } from '../../../client/src/requests/verdict.js';
 import { KeySchemas } from '../config/key-schemas.js';
 import { counted } from '../output/output.js';
 import type { Output } from '../output/output.js';
@@ -15,8 +16,16 @@ export class CopyWarnings {
 
   private constructor(private readonly schemas: KeySchemas) {}
 
+  /** A copy prints no value, so it need not fail where a proxy refuses the list of schemas. */
   static async load(client: RaftdbClient): Promise<CopyWarnings> {
-    return new CopyWarnings(await KeySchemas.load(client));
+    return new CopyWarnings(
+      await KeySchemas.load(client).catch((error: unknown) => {
+        if (!isWrongSite(error)) {
+          throw error;
+        }
+        return new KeySchemas([]);
+      }),
+    );
   }
 
   readonly onCopied: CopyRequest['onCopied'] = ({ source, key, replaced }) => {

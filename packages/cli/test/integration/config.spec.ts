@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { until } from '../../../../test/support/eventually.js';
-import { rawJson } from '../../../client/src/index.js';
+import { RaftdbError, rawJson } from '../../../client/src/index.js';
 import { copy } from '../../src/commands/copy.js';
 import { applyFiles, diffKeys, getMember } from '../../src/config/documents.js';
 import type { ApplyFlags } from '../../src/config/documents.js';
@@ -280,6 +280,13 @@ describe.each([false, true])('a copy with move: %s', (move) => {
     await Promise.all(['a/1', 'a/2', 'a/3', 'a/4', 'b/1'].map((key) => cli.client.put(key, 1, { ttl: '1h' })));
     await cli.client.putMany({ 'b/2': 1, 'b/3': 1, 'a/5': 1, 'b/5': 1 });
     expect(await run('a/', 'b/')).toMatchObject(ending(0, '"b/2" and 1 other key: a permanent key was replaced'));
+  });
+
+  it('works behind a proxy that refuses the list of schemas', async () => {
+    const refusal = new RaftdbError('Not Found', { code: 'UNEXPECTED_ANSWER', status: 404 });
+    jest.spyOn(cli.client, 'listSchemas').mockRejectedValueOnce(refusal);
+    await cli.client.put('a', 1);
+    expect(await run('a', 'b')).toMatchObject({ code: 0, errors: '' });
   });
 
   it('warns if it takes a value out of concealment', async () => {
