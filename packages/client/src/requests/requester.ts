@@ -85,6 +85,7 @@ export class Requester {
       format: options.json,
       timeoutMs: options.timeoutMs,
       hasOwnTimeout: options.hasOwnTimeout,
+      attemptMs: options.attemptMs,
       waitWhenLimited: options.waitWhenLimited,
       perform: (call, parser) => this.perform(call, parser),
       newIdempotencyKey: () => this.newIdempotencyKey(),

@@ -93,7 +93,16 @@ describe('writes to one key over a slow link', () => {
   it.each<[string, (client: RaftdbClient, index: number) => Promise<unknown>]>([
     ['small values', (client, index) => client.put('k', index)],
     ['values of 5 kB', (client) => client.put('k', large)],
-    ['values of 100 kB', (client) => client.put('k', large.repeat(20))],
+    ['values of 40 kB', (client) => client.put('k', large.repeat(8))],
+    [
+      'puts between aborted ones',
+      (client) => {
+        const controller = new AbortController();
+        client.put('k', 0, { signal: controller.signal }).catch(() => undefined);
+        controller.abort();
+        return client.put('k', 1);
+      },
+    ],
     ['bytes', (client) => client.put('k', new Uint8Array(5000))],
     ['values with many objects', (client) => client.put('k', new Array(200).fill({ text: '"[' }))],
     ['puts and deletes', (client, index) => (index % 2 === 0 ? client.put('k', 1) : client.delete('k'))],
@@ -103,16 +112,24 @@ describe('writes to one key over a slow link', () => {
     expect(await outcomeAfter(4300, Promise.all(writes))).toHaveLength(200);
   });
 
-  it('travel in batches that a link of 50 kB a second can carry in time', async () => {
-    const { client } = scriptedClient((request) =>
-      pause((request.body?.length ?? 0) / 50, request.signal).then(() => respond(request)),
+  it.each([
+    ['during a burst', { kilobytes: 50, idleMs: 0 }, {}],
+    ['between bursts', { kilobytes: 20, idleMs: 5000 }, {}],
+    ['with a short attemptMs', { kilobytes: 200, idleMs: 5000 }, { attemptMs: 1000 }],
+  ])('succeed if the link slows down %s', async (_name, { kilobytes, idleMs }, options) => {
+    let bytesPerMs = Infinity;
+    const { client } = scriptedClient(
+      (request) => pause((request.body?.length ?? 0) / bytesPerMs, request.signal).then(() => respond(request)),
+      options,
     );
-    expect(await outcomeAfter(45_000, burst(client, large))).toHaveLength(400);
+    expect(await outcomeAfter(1500 + idleMs, burst(client, large))).toHaveLength(400);
+    bytesPerMs = kilobytes;
+    expect(await outcomeAfter(120_000, burst(client, large))).toHaveLength(400);
   });
 
   it.each([
-    [2 ** 20, 0],
-    [300_000, 1],
+    [300_000, 0],
+    [200_000, 1],
   ])('adapt to a body limit of %i bytes after %i refusals', async (bytesMax, expected) => {
     let refusals = 0;
     const { client } = scriptedClient((request) => {
@@ -120,7 +137,7 @@ describe('writes to one key over a slow link', () => {
       refusals += Number(isTooLarge);
       return isTooLarge ? new Response('too large', { status: 413 }) : respond(request);
     });
-    expect(await outcomeAfter(35_000, burst(client, '€'.repeat(1700), 1000))).toHaveLength(1000);
+    expect(await outcomeAfter(15_000, burst(client, '€'.repeat(1700), 1000))).toHaveLength(1000);
     expect(refusals).toBe(expected);
   });
 

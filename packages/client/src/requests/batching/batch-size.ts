@@ -1,10 +1,12 @@
+import type { Channel } from './channel.js';
+
 /** Most bytes of a batch of unrelated calls. Nodes make larger bodies wait among the bulk writes. */
 export const smallBatchBytesMax = 60_000;
 
-/** Below the default body limits of the nodes and of nginx. */
-const largeBatchBytesMax = 1_000_000;
+/** A batch cannot be split once it is sent. This much arrives within the default `attemptMs` if the link slows to 400 kbit/s meanwhile. */
+const largeBatchBytesMax = 256 * 1024;
 
-/** How long a large batch should take: a third of the default `attemptMs`. */
+/** How long a large batch should take at most, and for how long its speed predicts that of the next. */
 export const largeBatchMs = 2000;
 
 /**
@@ -12,17 +14,23 @@ export const largeBatchMs = 2000;
  * keep up, but not so large that it times out on a slow link.
  */
 export class QueuedBatchSize {
-  private deliverableBytes = 0;
   private acceptedBytes = largeBatchBytesMax;
+  private measured = { bytes: 0, untilMs: -Infinity };
+
+  constructor(private readonly channel: Pick<Channel, 'scope' | 'attemptMs'>) {}
 
   get bytesMax(): number {
-    return Math.max(smallBatchBytesMax, Math.min(this.deliverableBytes, this.acceptedBytes));
+    const { bytes, untilMs } = this.measured;
+    const deliverableBytes = this.channel.scope.runtime.nowMs() < untilMs ? bytes : 0;
+    return Math.max(smallBatchBytesMax, Math.min(deliverableBytes, this.acceptedBytes));
   }
 
   /** The time of a short body is mostly latency, so only a slow batch lowers the limit. */
-  noteEnded({ bytes, ms }: Record<'bytes' | 'ms', number>): void {
-    const estimate = (bytes * largeBatchMs) / Math.max(1, ms);
-    this.deliverableBytes = ms > largeBatchMs ? estimate : Math.max(estimate, this.deliverableBytes);
+  noteEnded({ bytes, startedMs }: Record<'bytes' | 'startedMs', number>): void {
+    const { scope, attemptMs } = this.channel;
+    const nowMs = scope.runtime.nowMs();
+    const factor = Math.min(largeBatchMs, attemptMs / 3) / Math.max(1, nowMs - startedMs);
+    this.measured = { bytes: Math.max(bytes * factor, factor < 1 ? 0 : this.bytesMax), untilMs: nowMs + largeBatchMs };
   }
 
   /** A node or a proxy has a lower body limit. */

@@ -123,9 +123,9 @@ export class Batch {
   }
 
   private end(): void {
-    const { channel, size, onEnd } = this.options;
+    const { size, onEnd } = this.options;
     this.isOpen = false;
-    size?.noteEnded({ bytes: this.bytes, ms: channel.scope.runtime.nowMs() - this.startedMs });
+    size?.noteEnded({ bytes: this.bytes, startedMs: this.startedMs });
     onEnd();
   }
 

@@ -12,6 +12,7 @@ export interface Channel {
   /** The default of a call. */
   readonly timeoutMs: number;
   readonly hasOwnTimeout: boolean;
+  readonly attemptMs: number;
   readonly waitWhenLimited: boolean;
   /** Sends a call as a request of its own, with retries. */
   perform(call: Call, parser: Parser): Promise<Success>;

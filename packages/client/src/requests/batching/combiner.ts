@@ -30,10 +30,11 @@ interface Group {
 export class Combiner implements Outlet {
   private readonly groups = new Map<string, Group>();
   private readonly support: BatchSupport;
-  private readonly size = new QueuedBatchSize();
+  private readonly size: QueuedBatchSize;
 
   constructor(private readonly channel: Channel) {
     this.support = new BatchSupport(channel);
+    this.size = new QueuedBatchSize(channel);
   }
 
   /** @param parser - For the response, if the call is sent alone. */

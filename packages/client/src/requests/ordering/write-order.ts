@@ -124,9 +124,18 @@ export class WriteOrder {
       resolve(result);
       // Sending reads the signal, which can abort by the clock and end the wait first.
       result.catch(() => undefined);
-      write = write.followers.find(({ blockerCount }) => blockerCount === 1);
+      write = nextInQueue(write);
     }
   }
+}
+
+/** A write that waits only for this one, or for writes behind it that have given up. */
+function nextInQueue(write: Write): Write | undefined {
+  let next: Write | undefined = write;
+  do {
+    next = next.followers.find(({ blockerCount }) => blockerCount === 1);
+  } while (next?.isSettled === true);
+  return next;
 }
 
 /** Makes the newest write wait for an earlier one, once. */
