@@ -41,16 +41,7 @@ export interface SchemaReport {
 }
 
 /**
- * The patterns that the client publishes for URLs, and what a node says in place of quoting them. They check only the scheme, and allow
- * for the spaces and control characters that the parser skips, so they refuse no valid URL: https://url.spec.whatwg.org/#url-parsing
+ * Begins each pattern that the client publishes for a URL, so that a node can explain a violation. It matches the spaces and control
+ * characters that the parser skips: https://url.spec.whatwg.org/#url-parsing
  */
-export const urlRules = {
-  any: {
-    pattern: String.raw`^[^!-~]*[A-Za-z][-+.A-Za-z0-9\t\n\r]*:`,
-    message: 'must be a URL with a scheme, such as https://',
-  },
-  http: {
-    pattern: String.raw`^[^!-~]*[Hh]\s*[Tt]\s*[Tt]\s*[Pp]\s*(?:[Ss]\s*)?:`,
-    message: 'must be a URL that begins with https:// or http://',
-  },
-} as const;
+export const urlPatternStart = '^[^!-~]*';

@@ -1,5 +1,5 @@
 import type { ErrorObject, ValidateFunction } from 'ajv';
-import { urlRules } from '../../api/schemas.js';
+import { urlPatternStart } from '../../api/schemas.js';
 import { oneLine } from '../../lib/one-line.js';
 import { compileSchema } from './compile-schema.js';
 import { checkedBytesMax, tooCostly } from './engine.js';
@@ -110,9 +110,11 @@ function memberOf({ params }: Failure): string | undefined {
 }
 
 function messageOf({ message = '', params }: Failure): string {
+  if (typeof params.pattern === 'string' && params.pattern.startsWith(urlPatternStart)) {
+    return 'must be a URL with an allowed scheme, as in scheme://host';
+  }
   const named = refusedName(params) ?? params.allowedValues ?? params.allowedValue;
-  const urlRule = Object.values(urlRules).find(({ pattern }) => pattern === params.pattern);
-  return named === undefined ? (urlRule?.message ?? message) : `${message}: ${JSON.stringify(named)}`;
+  return named === undefined ? message : `${message}: ${JSON.stringify(named)}`;
 }
 
 function refusedName(params: Failure['params']): unknown {

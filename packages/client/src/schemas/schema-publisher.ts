@@ -2,7 +2,7 @@ import { isConcealed } from '../../../../src/api/concealed.js';
 import { pointerOf } from '../../../../src/api/json-pointer.js';
 import type { SchemaReport, SchemaScope, SchemaViolation } from '../../../../src/api/schemas.js';
 import { callOptionsOf } from '../check-options.js';
-import { RaftdbError } from '../errors.js';
+import { hasCode, RaftdbError } from '../errors.js';
 import { exactJson } from '../exact-json.js';
 import type { JsonFormat } from '../json-format.js';
 import { asSentence, messageOf } from '../message-of.js';
@@ -25,7 +25,7 @@ export interface PublishDocumentOptions extends PublishOptions {
 export class SchemaPublisher {
   constructor(
     private readonly requests: SchemaRequests,
-    private readonly reader: Pick<Reader, 'get'>,
+    private readonly reader: Pick<Reader, 'get' | 'history'>,
     private readonly format: JsonFormat,
   ) {}
 
@@ -55,20 +55,31 @@ export class SchemaPublisher {
       trial.violations.length > 0
         ? trial.violations
         : await this.validate({ key, schema, hasSecrets: isConcealed(published) }, callOptionsOf(options));
+    const deletion = trial.checked === 0 ? await this.deletionWarnings(key, callOptionsOf(options)) : [];
+    // A retry of the real request would be compared with itself, and so not warn about the schema that it has replaced.
+    const warnings = [...trial.warnings, ...deletion];
     if (options.dryRun === true) {
-      return { ...trial, violations };
+      return { ...trial, violations, warnings };
     }
     // New replicas would start on an earlier version, and one obsolete member would block every edit of the others.
     if (force !== true && violations[0] !== undefined) {
       throw refusal(violations[0]);
     }
     const report = await this.requests.put({ key }, published, options);
-    // A retried request would be compared with itself, and so not warn about the schema that it has replaced.
-    return {
-      ...report,
-      violations: report.violations.length > 0 ? report.violations : violations,
-      warnings: trial.warnings,
-    };
+    return { ...report, violations: report.violations.length > 0 ? report.violations : violations, warnings };
+  }
+
+  private async deletionWarnings(key: string, options: CallOptions): Promise<string[]> {
+    try {
+      const { value: newest } = await this.reader.history(key, { ...options, pageSize: 1 }).next();
+      const warning = `${JSON.stringify(key)} was deleted, so new replicas may start on any recent version that fits the schema. Write the document before you deploy.`;
+      return newest?.type === 'delete' ? [warning] : [];
+    } catch (error) {
+      if (hasCode(error, 'KEY_NOT_FOUND')) {
+        return [];
+      }
+      throw error;
+    }
   }
 
   /** Runs the schema on the stored document, as a replica will. */

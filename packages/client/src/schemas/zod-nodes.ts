@@ -1,4 +1,4 @@
-import { urlRules } from '../../../../src/api/schemas.js';
+import { urlPatternStart } from '../../../../src/api/schemas.js';
 
 /** The part of Zod's interface for libraries that is read here. */
 interface ZodNode {
@@ -84,10 +84,26 @@ function addUrlPattern(jsonSchema: ConvertedNode['jsonSchema'], rules: readonly 
   if (url === undefined) {
     return;
   }
-  const { pattern } = /^\^https\??\$$/.test(url.protocol?.source ?? '') ? urlRules.http : urlRules.any;
+  const pattern = `${urlPatternStart}${schemePattern(url.protocol?.source ?? '')}:`;
   if (jsonSchema.pattern === undefined) {
     jsonSchema.pattern = pattern;
   } else {
     jsonSchema.allOf = [jsonSchema.allOf ?? [], { pattern }].flat();
   }
+}
+
+/**
+ * Translates a `protocol` such as `^postgres(ql)?$`, and allows any scheme for a more complex one. Zod applies it after the parser has
+ * lowered the case, and removed tabs and newlines.
+ */
+function schemePattern(protocol: string): string {
+  const [, names] = /^\^((?:\(\?:|\\[+.]|[a-z\d()|?-])+)\$$/.exec(protocol) ?? [];
+  // Outside a group, an alternative would lack one of the anchors.
+  if (names === undefined || names.replace(/\([^()]*\)/g, '').includes('|')) {
+    return String.raw`[A-Za-z][-+.A-Za-z0-9\t\n\r]*`;
+  }
+  return names.replace(
+    /\\?([a-z\d+.-])/g,
+    (_, character: string) => `(?:[${character}${character.toUpperCase()}]\\s*)`,
+  );
 }

@@ -49,6 +49,13 @@ describe('a rule that only the application can check', () => {
     await app.close();
   });
 
+  it('cannot be applied to a deleted document, which causes a warning', async () => {
+    await store.put('deleted', { min: 5, max: 5 });
+    await store.delete('deleted');
+    const { warnings } = await store.publishSchema({ key: 'deleted' }, refined);
+    expect(warnings).toContainEqual(expect.stringContaining('"deleted" was deleted'));
+  });
+
   it('counts as broken if it throws, and its message is concealed with the document', async () => {
     const throwing = z.string().transform((text) => BigInt(text));
     await store.put('thrown', 'made-up');
@@ -102,6 +109,7 @@ describe('the published schema of a URL', () => {
     ['plain', z.url().default('a:'), 'hooks.example/b'],
     ['a check', z.string().check(z.url()), '10.0.0.1:80'],
     ['with a pattern', z.url().endsWith('/b'), 'hooks.example/b'],
+    ['for several protocols', z.url({ protocol: /^(https?|mongodb\+srv)$/ }), 'db.internal:5432/b'],
     ['for HTTP', z.httpUrl(), 'hooks.example:8080/b'],
   ])('refuses an address without a scheme: %s', async (key, webhook, address) => {
     await store.publishSchema({ key }, z.object({ webhook }));
@@ -124,7 +132,8 @@ describe('the published schema of a URL', () => {
   it.each<[string, z.ZodType]>([
     ['any', z.url()],
     ['HTTP', z.httpUrl({ normalize: true })],
-    ['another protocol', z.url({ protocol: /^(https|mailto)$/ })],
+    ['another protocol', z.url({ protocol: /^(?:https?|git\+ssh|a\.b-1)$/ })],
+    ['an open-ended protocol', z.url({ protocol: /^http|ssh$/ })],
     [
       'completed',
       z
