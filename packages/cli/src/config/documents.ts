@@ -15,6 +15,7 @@ import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { counted } from '../output/output.js';
 import { textOf } from '../output/values.js';
 import { changeJson, changeLine, diff } from './diff.js';
+import type { Versions } from './diff.js';
 import { editKey } from './edit-key.js';
 import type { EditFlags } from './edit-key.js';
 import { KeySchemas } from './key-schemas.js';
@@ -41,14 +42,16 @@ export async function applyFiles(context: Context<ApplyFlags>, key: string, path
     files.push(await readConfigFile(path, { ...options, isOverride: files.length > 0 }, output));
   }
   const { json, lostValues } = mergeFiles(files, options);
-  if (lostValues > 0 && shouldAsk(options)) {
-    await confirm(`This leaves out ${counted(lostValues, 'value')}.`);
-  }
   const document = storedForm(treeOf(json));
-  const beforeCreating = async (value: unknown): Promise<void> => {
-    await warnOfLostMembers(context, { key, value, isLoss: ({ type }) => type === 'deleted' });
+  const review = async (versions: Versions): Promise<void> => {
+    if (versions.previous === undefined) {
+      await warnOfLostMembers(context, { key, value: document, isLoss: ({ type }) => type === 'deleted' });
+    }
+    if (lostValues > 0 && shouldAsk(options) && diff(versions, { concealed: true }).length > 0) {
+      await confirm(`This leaves out ${counted(lostValues, 'value')}.`);
+    }
   };
-  await editKey(context, { key, valueFrom: () => document, onConflict: 'fail', beforeCreating });
+  await editKey(context, { key, valueFrom: () => document, onConflict: 'fail', review });
 }
 
 /** `raftctl config get`. */

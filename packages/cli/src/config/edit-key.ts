@@ -19,8 +19,8 @@ interface Edit {
   readonly onConflict: 'retry' | 'fail';
   /** Whether there is nothing to write. Default: if the diff is empty. */
   readonly isSame?: (versions: Versions) => boolean;
-  /** Gets the value before a missing key is created, also in a dry run. It may take any time, and throws to prevent the write. */
-  readonly beforeCreating?: (value: unknown) => Promise<void>;
+  /** Runs once the key has been read, also in a dry run. It may take any time, and throws to prevent the write. */
+  readonly review?: (versions: Versions) => Promise<void>;
 }
 
 interface Outcome {
@@ -59,10 +59,8 @@ async function carryOut(
   { item, concealed }: { readonly item: Item | undefined; readonly concealed: boolean },
 ): Promise<Outcome> {
   const { client, options } = context;
-  const { key, valueFrom, onConflict, isSame, beforeCreating } = edit;
-  if (item === undefined) {
-    await beforeCreating?.(await valueFrom(undefined));
-  }
+  const { key, valueFrom, onConflict, isSame, review } = edit;
+  await review?.({ previous: item?.value, value: await valueFrom(item?.value) });
   let planned: Omit<Outcome, 'revision'> = { changed: false, changes: [] };
   const plan = async (previous: unknown): Promise<unknown> => {
     const versions = { previous, value: await valueFrom(previous) };
@@ -90,7 +88,7 @@ async function carryOut(
     const value = await plan(previous);
     return planned.changed ? value : undefined;
   });
-  // `beforeCreating` cannot run inside the update, which has a time limit.
+  // `review` cannot run inside the update, which has a time limit.
   const isDeletedMeanwhile = item !== undefined && revision === 0;
   return isDeletedMeanwhile ? carryOut(context, edit, { item: undefined, concealed }) : { ...planned, revision };
 }

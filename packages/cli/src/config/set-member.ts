@@ -11,7 +11,7 @@ import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { checkedJson, decodeText } from '../input.js';
 import { inLine } from '../output/escape.js';
 import type { Output } from '../output/output.js';
-import type { Change } from './diff.js';
+import type { Change, Versions } from './diff.js';
 import { documentOf, storedForm } from './documents.js';
 import type { Member } from './documents.js';
 import { editKey } from './edit-key.js';
@@ -54,13 +54,14 @@ export async function setMember(
     target = { document, path };
     return storedForm(withValue(document, path, treeOf(value)));
   };
-  const beforeCreating = async (created: unknown): Promise<void> => {
+  const review = async ({ previous, value: created }: Versions): Promise<void> => {
     const isLoss = (change: Change): boolean => isLossOutside(target.path, change);
-    if ((await warnOfLostMembers(context, { key, value: created, isLoss })) && shouldAsk(context.options)) {
+    const hasLosses = previous === undefined && (await warnOfLostMembers(context, { key, value: created, isLoss }));
+    if (hasLosses && shouldAsk(context.options)) {
       await confirm(`The document will contain only ${inLine(pathText(target.path))}.`);
     }
   };
-  await editKey(context, { key, valueFrom, onConflict: 'retry', beforeCreating }).catch((error: unknown) => {
+  await editKey(context, { key, valueFrom, onConflict: 'retry', review }).catch((error: unknown) => {
     if (isString && isViolationAt(target.path, error)) {
       suggestJson(error);
     }

@@ -76,7 +76,7 @@ function withOverrides(base: JsonTree, overrides: readonly Layer[]): Merged {
     if (count > 0) {
       source.warn(
         offset,
-        `${inLine(pathText(path))} has no value, which deletes ${counted(count, 'earlier value')}. Remove the line to override nothing, or write null to delete.`,
+        `${inLine(pathText(path))} has no value, which deletes ${counted(count, 'earlier value')}. ${deleted instanceof Map ? 'Write {}' : 'Remove the line'} to override nothing, or write null to delete.`,
       );
     }
     lostValues += count;

@@ -122,6 +122,16 @@ describeIf(hasProgram('script', ['-qec', 'true', '/dev/null']))('at a terminal',
     expect(run).toMatchObject({ code: 0, out: expect.stringContaining('lacks 1 member') });
   });
 
+  it('config apply keeps a change that is made while it asks', async () => {
+    writeFileSync(join(folder, 'base.yaml'), 'b: { c: 1 }');
+    writeFileSync(join(folder, 'blank.yaml'), 'b:');
+    await client.put('raced', { b: 1 });
+    const answer = `until grep -qsE 'Type yes|Script done' screen; do sleep 0.1; done; raftctl config set raced urgent on >&2; echo yes`;
+    const run = await shell(`(${answer}) | script -qfec 'raftctl config apply raced base.yaml blank.yaml' screen`);
+    expect(run).toMatchObject({ code: 4, out: expect.stringContaining('Write {} to override nothing') });
+    expect(await client.get('raced')).toEqual({ b: 1, urgent: 'on' });
+  });
+
   describe.each(['set doc a 1', 'apply doc base.yaml blank.yaml'])('config %s, which loses values,', (command) => {
     it.each([
       ['', 'no', true, false],
