@@ -96,3 +96,13 @@ function isEqual(one: Side, other: Side): boolean {
 function withPlainEscapes(side: Side): Side {
   return typeof side === 'string' && side.includes('\\') ? JSON.stringify(JSON.parse(side)) : side;
 }
+
+/** Unlike an empty diff, this also requires the same whitespace and order of members. */
+export function isIdentical({ previous, value }: Versions): boolean {
+  if (isBytes(previous) || isBytes(value)) {
+    return isBytes(previous) && isBytes(value) && Buffer.compare(previous, value) === 0;
+  }
+  return previous === undefined || value === undefined
+    ? previous === value
+    : exactJson.stringify(previous) === exactJson.stringify(value);
+}

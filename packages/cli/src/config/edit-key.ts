@@ -4,7 +4,7 @@ import { DryRun } from '../dry-run.js';
 import { CommandFailure, exitCodes, failureOf } from '../exit-codes.js';
 import { lifetimeOf } from '../moving/expiring-keys.js';
 import { counted } from '../output/output.js';
-import { changeJson, changeLine, diff } from './diff.js';
+import { changeJson, changeLine, diff, isIdentical } from './diff.js';
 import type { Change, Versions } from './diff.js';
 import { KeySchemas } from './key-schemas.js';
 
@@ -76,7 +76,7 @@ async function carryOut(
   let attempts = 0;
   const { revision } = await client.update(key, async (previous) => {
     attempts += 1;
-    if (attempts > 1 && onConflict === 'fail') {
+    if (onConflict === 'fail' && (attempts > 1 || !isIdentical({ previous: item?.value, value: previous }))) {
       throw new CommandFailure(
         `Another client changed ${JSON.stringify(key)} meanwhile, so nothing was written. Review the difference with --dry-run.`,
         exitCodes.refused,

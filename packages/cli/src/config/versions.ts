@@ -1,13 +1,11 @@
 import type { PastChange } from '../../../../src/api/answers.js';
-import { exactJson } from '../../../client/src/exact-json.js';
-import { isBytes } from '../../../client/src/values/bytes.js';
 import type { Context } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { inLine } from '../output/escape.js';
 import { jsonArray, writeAll } from '../output/listing.js';
 import { write } from '../output/output.js';
-import { changeJson, changeLine, diff } from './diff.js';
-import type { Change, Versions } from './diff.js';
+import { changeJson, changeLine, diff, isIdentical } from './diff.js';
+import type { Change } from './diff.js';
 import { editKey } from './edit-key.js';
 import type { EditFlags } from './edit-key.js';
 import { KeySchemas } from './key-schemas.js';
@@ -72,13 +70,6 @@ async function pastValue({ client, options: { to }, output }: Context<RollbackFl
     output.note(`Warning: ${name} had a TTL or lease. A rollback restores it as a permanent key.`);
   }
   return past.value;
-}
-
-function isIdentical({ previous, value }: Versions): boolean {
-  if (isBytes(previous) || isBytes(value)) {
-    return isBytes(previous) && isBytes(value) && Buffer.compare(previous, value) === 0;
-  }
-  return previous !== undefined && exactJson.stringify(previous) === exactJson.stringify(value);
 }
 
 function stepOf(
