@@ -37,8 +37,11 @@ export function requireUnexpired(call: Call, entry: Entry): void {
 
 /** How far log time was ahead of virtual time, at most, when the client can have sampled it. It falls behind while nobody leads. */
 function logLeadMsOf({ program, startedMs }: Call): number {
-  return program.world.epoch.commits
-    .filter(({ atMs }) => atMs >= startedMs - sampleAgeMsMax)
+  const { commits } = program.world.epoch;
+  // Entries that have waited for a quorum understate the lead, so the last commit before the call always counts.
+  const previousMs = commits.findLast(({ atMs }) => atMs <= startedMs)?.atMs ?? Infinity;
+  return commits
+    .filter(({ atMs }) => atMs >= Math.min(previousMs, startedMs - sampleAgeMsMax))
     .reduce((leadMs, { entry, atMs }) => Math.max(leadMs, entry.timeMs - atMs), -Infinity);
 }
 
