@@ -52,9 +52,7 @@ export class SchemaPublisher {
     const published = documentSchema(schema);
     const trial = await this.requests.put({ key }, published, { ...options, dryRun: true });
     const violations =
-      trial.violations.length > 0
-        ? trial.violations
-        : await this.validate({ key, schema, hasSecrets: isConcealed(published) }, callOptionsOf(options));
+      trial.violations.length > 0 ? trial.violations : await this.validate(key, schema, callOptionsOf(options));
     const deletion = trial.checked === 0 ? await this.deletionWarnings(key, callOptionsOf(options)) : [];
     // A retry of the real request would be compared with itself, and so not warn about the schema that it has replaced.
     const warnings = [...trial.warnings, ...deletion];
@@ -83,14 +81,7 @@ export class SchemaPublisher {
   }
 
   /** Runs the schema on the stored document, as a replica will. */
-  private async validate(
-    {
-      key,
-      schema,
-      hasSecrets,
-    }: { readonly key: string; readonly schema: PublishableSchema; readonly hasSecrets: boolean },
-    options: CallOptions,
-  ): Promise<SchemaViolation[]> {
+  private async validate(key: string, schema: PublishableSchema, options: CallOptions): Promise<SchemaViolation[]> {
     const stored = await this.reader.get(key, { ...options, level: 'consistent' });
     if (stored === undefined) {
       return [];
@@ -100,7 +91,9 @@ export class SchemaPublisher {
     if (issue === undefined) {
       return [];
     }
-    const reason = hasSecrets ? 'whose message is concealed' : `which says: ${messageWithoutValue(issue, value)}`;
+    const reason = isConcealed(documentSchema(schema))
+      ? 'whose message is concealed'
+      : `which says: ${messageWithoutValue(issue, value)}`;
     const message = `is rejected by the application's schema, ${reason}`;
     return [{ key, path: pointerOf(pathOf(issue)), rule: 'application', message, scope: { key } }];
   }
