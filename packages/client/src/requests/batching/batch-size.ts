@@ -1,4 +1,4 @@
-import type { Channel } from './channel.js';
+import type { Scope } from '../../lifetime/scope.js';
 
 /** Most bytes of a batch of unrelated calls. Nodes make larger bodies wait among the bulk writes. */
 export const smallBatchBytesMax = 60_000;
@@ -17,17 +17,17 @@ export class QueuedBatchSize {
   private acceptedBytes = largeBatchBytesMax;
   private measured = { bytes: 0, untilMs: -Infinity };
 
-  constructor(private readonly channel: Pick<Channel, 'scope' | 'attemptMs'>) {}
+  constructor(private readonly client: { readonly scope: Scope; readonly attemptMs: number }) {}
 
   get bytesMax(): number {
     const { bytes, untilMs } = this.measured;
-    const deliverableBytes = this.channel.scope.runtime.nowMs() < untilMs ? bytes : 0;
+    const deliverableBytes = this.client.scope.runtime.nowMs() < untilMs ? bytes : 0;
     return Math.max(smallBatchBytesMax, Math.min(deliverableBytes, this.acceptedBytes));
   }
 
   /** The time of a short body is mostly latency, so only a slow batch lowers the limit. */
   noteEnded({ bytes, startedMs }: Record<'bytes' | 'startedMs', number>): void {
-    const { scope, attemptMs } = this.channel;
+    const { scope, attemptMs } = this.client;
     const nowMs = scope.runtime.nowMs();
     const factor = Math.min(largeBatchMs, attemptMs / 3) / Math.max(1, nowMs - startedMs);
     this.measured = { bytes: Math.max(bytes * factor, factor < 1 ? 0 : this.bytesMax), untilMs: nowMs + largeBatchMs };
