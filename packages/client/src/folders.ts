@@ -1,4 +1,5 @@
 import type { FolderPage, Item, Page } from '../../../src/api/answers.js';
+import { utf8Length } from './values/bytes.js';
 
 /** Stands for all keys that begin with `prefix`, which ends with the delimiter. */
 export interface Folder {
@@ -49,7 +50,7 @@ function folderOf(key: string, { prefix, delimiter }: Listing): string | null {
 
 /** The highest key that a folder can hold. */
 function lastKeyOf(folder: string): string {
-  const room = Math.max(0, keyBytesMax - new TextEncoder().encode(folder).length);
+  const room = Math.max(0, keyBytesMax - utf8Length(folder));
   const highestByLength = ['', '\u007f', '\u07ff', '\uffff'];
   return folder + '\u{10ffff}'.repeat(Math.floor(room / 4)) + (highestByLength[room % 4] ?? '');
 }

@@ -1,4 +1,5 @@
 import type { Item } from '../../../../src/api/answers.js';
+import { utf8Length } from '../values/bytes.js';
 import { CopyError } from './copy-error.js';
 
 export interface CopyRequest {
@@ -51,8 +52,4 @@ export function refuseLockHolder({ key, lease }: Item): void {
   if (lease !== undefined && key.endsWith(`/${lease}`)) {
     throw new CopyError('locked', `${JSON.stringify(key)} is the holder of a lock. Retry after the lock is released.`);
   }
-}
-
-export function utf8Length(text: string): number {
-  return new TextEncoder().encode(text).length;
 }

@@ -2,9 +2,9 @@ import type { Item } from '../../../../src/api/answers.js';
 import { exactJson, isRawJson } from '../exact-json.js';
 import type { Reader } from '../reader.js';
 import type { Operation, TransactionCondition } from '../transactions.js';
-import { isBytes } from '../values/bytes.js';
+import { isBytes, utf8Length } from '../values/bytes.js';
 import { CopyError } from './copy-error.js';
-import { copyLimits, destinationOf, refuseLockHolder, utf8Length } from './copy-request.js';
+import { copyLimits, destinationOf, refuseLockHolder } from './copy-request.js';
 import type { CopyRequest } from './copy-request.js';
 
 /** The source keys of one transaction. */
