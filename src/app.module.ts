@@ -5,6 +5,7 @@ import { configModule } from './config/config.module.js';
 import type { Settings } from './config/table/settings.js';
 import { ConsensusModule, groundOf } from './consensus/consensus.module.js';
 import { HttpModule } from './http/http.module.js';
+import { LifecycleModule } from './lifecycle/lifecycle.module.js';
 import { MetricsModule } from './metrics/metrics.module.js';
 import { ServicesModule } from './services/services.module.js';
 import type { NodeTls } from './tls/node-tls.js';
@@ -18,6 +19,7 @@ export class AppModule {
       module: AppModule,
       imports: [
         configModule(settings),
+        LifecycleModule,
         ConsensusModule.register(settings, tls, ground),
         TlsModule.register(tls),
         MetricsModule,

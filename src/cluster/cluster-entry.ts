@@ -2,7 +2,8 @@ import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { BeforeApplicationShutdown } from '@nestjs/common';
 import { SETTINGS } from '../config/config.module.js';
 import type { Settings } from '../config/table/settings.js';
-import { NodeLifecycle } from '../consensus/node-lifecycle.js';
+import { Enrollment } from '../consensus/enrollment.js';
+import { Replica } from '../consensus/replica.js';
 import { RaftService } from '../consensus/raft.service.js';
 import { assert } from '../lib/assert.js';
 import { QuietLog } from '../lib/quiet-log.js';
@@ -32,7 +33,8 @@ export class ClusterEntry implements BeforeApplicationShutdown {
   constructor(
     @Inject(SETTINGS) private readonly settings: Settings,
     private readonly raft: RaftService,
-    private readonly lifecycle: NodeLifecycle,
+    private readonly replica: Replica,
+    private readonly enrollment: Enrollment,
     private readonly bootstrap: Bootstrap,
     private readonly watch: MembershipWatch,
     private readonly membersFile: MembersFile,
@@ -52,19 +54,19 @@ export class ClusterEntry implements BeforeApplicationShutdown {
   /**
    * Starts the node on its data and, if they are empty, joins or bootstraps. Resolves once the node takes part.
    *
-   * @throws What `NodeLifecycle.start` and `foundWith` throw; JoinRefusedError if the members refuse the node for good.
+   * @throws What `Replica.resume` and `Enrollment.bootstrap` throw; JoinRefusedError if the members refuse the node for good.
    */
   async enter(): Promise<void> {
     const { join, bootstrapExpect, rootTokenFile } = this.settings;
     this.memory.start();
     await this.membersFile.start();
-    if ((await this.lifecycle.start(securingCommands(rootTokenFile))) === 'running') {
+    if (await this.replica.resume(securingCommands(rootTokenFile))) {
       if (join.length > 0) {
         this.logger.log('this node has data and belongs to a cluster: -join is ignored');
       }
       void this.updateAddresses();
     } else if (join.length === 0) {
-      await this.lifecycle.found();
+      await this.enrollment.bootstrapAlone();
     } else if (bootstrapExpect === 0 || !(await this.bootstrap.run(this.stopping.signal))) {
       await this.join();
     }
@@ -85,7 +87,7 @@ export class ClusterEntry implements BeforeApplicationShutdown {
   }
 
   private async join(): Promise<void> {
-    const { identity } = this.lifecycle;
+    const { identity } = this.replica;
     assert(identity !== null, 'the node knows who it is');
     const { nodeId: id, instanceId } = identity;
     const { haddr: httpAddr, raddr: raftAddr, join: targets, learner, replace } = this.settings;
@@ -102,7 +104,7 @@ export class ClusterEntry implements BeforeApplicationShutdown {
       log: new QuietLog(this.logger, performance),
       client: this.client,
     });
-    await this.lifecycle.adopt(clusterId);
+    await this.enrollment.join(clusterId);
   }
 
   /** A member that starts with other addresses than the cluster knows joins again, which updates them. Never rejects. */

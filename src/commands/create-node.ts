@@ -6,10 +6,10 @@ import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { AppModule } from '../app.module.js';
 import type { Settings } from '../config/table/settings.js';
 import type { Ground } from '../consensus/consensus.module.js';
-import { NodeLifecycle } from '../consensus/node-lifecycle.js';
 import { Readiness } from '../http/routes/health/readiness.js';
 import { configureHttp } from '../http/configure-http.js';
 import { createHttpAdapter } from '../http/http-adapter.js';
+import { NodeLifecycle } from '../lifecycle/node-lifecycle.js';
 import type { NodeTls } from '../tls/node-tls.js';
 
 /** Milliseconds between two checks whether a starting node can serve. The pauses grow. */

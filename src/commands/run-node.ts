@@ -10,8 +10,9 @@ import type { Restart } from '../cluster/rescue/recovery-watch.js';
 import type { Settings } from '../config/table/settings.js';
 import { storageOptions } from '../consensus/consensus.module.js';
 import type { Ground } from '../consensus/consensus.module.js';
-import { NodeLifecycle } from '../consensus/node-lifecycle.js';
-import type { Shown } from '../consensus/node-lifecycle.js';
+import { Replica } from '../consensus/replica.js';
+import type { Shown } from '../consensus/replica.js';
+import { NodeLifecycle } from '../lifecycle/node-lifecycle.js';
 import { createNode, untilServing } from './create-node.js';
 import { exitCodeOf } from './exit-codes.js';
 import { observeRequests } from '../http/observe-requests.js';
@@ -116,7 +117,7 @@ export async function startOn(host: NodeHost, shown?: Shown): Promise<void> {
   host.adopt(app);
   const lifecycle = app.get(NodeLifecycle);
   if (shown !== undefined) {
-    lifecycle.continueFrom(shown);
+    app.get(Replica).continueFrom(shown);
   }
   await openPorts(app, settings, ports);
   void Promise.race([lifecycle.whenFailed, app.get(StorageFailure).happened]).then((error) => {
@@ -144,7 +145,7 @@ async function restart(app: NestFastifyApplication, host: NodeHost, cause: Resta
   const { settings, logger } = host;
   try {
     await app.close();
-    const shown = app.get(NodeLifecycle).shown();
+    const shown = app.get(Replica).shown();
     // The memory may not hold the data twice.
     app.get(StateMachine).reset();
     logger.warn(await (host.changeData?.(cause) ?? changeData(settings, cause)), 'Node');

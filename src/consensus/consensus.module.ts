@@ -13,12 +13,15 @@ import type { NodeTls } from '../tls/node-tls.js';
 import { PeerMetrics } from '../transport/peer-metrics.js';
 import { TransportModule } from '../transport/transport.module.js';
 import type { TransportOptions } from '../transport/links/transport-options.js';
+import { Enrollment } from './enrollment.js';
+import { RaftNodeFactory } from './raft-node-factory.js';
 import { EventLog } from './reports/event-log.js';
 import { MonotonicClock } from './loop/monotonic-clock.js';
 import { SliceScheduler } from './loop/slice-scheduler.js';
 import { NodeMetrics } from './node-metrics.js';
-import { NodeLifecycle } from './node-lifecycle.js';
+import { Replica } from './replica.js';
 import { RaftService } from './raft.service.js';
+import { StateLoader } from './start/state-loader.js';
 
 /** What a node stands on. */
 export interface Ground {
@@ -47,12 +50,15 @@ export class ConsensusModule {
         { provide: KeyValueStore, useFactory: () => new KeyValueStore() },
         { provide: StateMachine, useExisting: KeyValueStore },
         EventLog,
-        NodeLifecycle,
+        StateLoader,
+        RaftNodeFactory,
+        Replica,
+        Enrollment,
         RaftService,
         NodeMetrics,
         PeerMetrics,
       ],
-      exports: [KeyValueStore, NodeLifecycle, RaftService, Scheduler, transport],
+      exports: [KeyValueStore, Replica, Enrollment, RaftService, Scheduler, transport],
     };
   }
 }

@@ -3,7 +3,7 @@ import { programVersion } from '../config/reading/program-version.js';
 import { SETTINGS } from '../config/config.module.js';
 import type { Settings } from '../config/table/settings.js';
 import { Metrics } from '../metrics/metrics.js';
-import { NodeLifecycle } from './node-lifecycle.js';
+import { Replica } from './replica.js';
 import { RaftService } from './raft.service.js';
 import { failuresTolerated } from './reports/raft-status.js';
 import type { MemberProgress, RaftStatus } from './reports/raft-status.js';
@@ -16,7 +16,7 @@ export class NodeMetrics {
     @Inject(SETTINGS) private readonly settings: Settings,
     private readonly metrics: Metrics,
     private readonly raft: RaftService,
-    private readonly lifecycle: NodeLifecycle,
+    private readonly replica: Replica,
   ) {
     metrics.info.set({ node: settings.id, version: programVersion, storage: settings.storage }, 1);
     metrics.onScrape(() => this.collect());
@@ -30,7 +30,7 @@ export class NodeMetrics {
   }
 
   private collectRaft(status: RaftStatus): void {
-    const { metrics, lifecycle } = this;
+    const { metrics, replica } = this;
     metrics.isLeader.set(Number(status.leaderId === status.nodeId));
     metrics.hasLeader.set(Number(status.leaderId !== null));
     metrics.term.set(status.term);
@@ -43,9 +43,9 @@ export class NodeMetrics {
     metrics.revision.set(status.revision);
     setOrForget(metrics.leaderContact, status.lastContactMs === null ? null : status.lastContactMs / 1000);
     metrics.heartbeatRounds.reset();
-    metrics.heartbeatRounds.inc(lifecycle.node?.core.state.round ?? 0);
-    metrics.proposalsPending.set(lifecycle.node?.loop.proposals.size ?? 0);
-    metrics.readsPending.set(lifecycle.node?.loop.reads.size ?? 0);
+    metrics.heartbeatRounds.inc(replica.node?.core.state.round ?? 0);
+    metrics.proposalsPending.set(replica.node?.loop.proposals.size ?? 0);
+    metrics.readsPending.set(replica.node?.loop.reads.size ?? 0);
   }
 
   private collectStorage(status: RaftStatus, { usedBytes, freeBytes }: StorageSizes): void {

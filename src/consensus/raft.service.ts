@@ -1,10 +1,12 @@
-import type { BeforeApplicationShutdown, OnApplicationShutdown } from '@nestjs/common';
 import { Inject, Injectable } from '@nestjs/common';
 import { SETTINGS } from '../config/config.module.js';
 import type { Settings } from '../config/table/settings.js';
+import type { NodePhase } from '../lifecycle/node-lifecycle.js';
+import { NodeLifecycle } from '../lifecycle/node-lifecycle.js';
 import { Metrics } from '../metrics/metrics.js';
 import { Clock } from '../ports/clock.port.js';
 import { FreeSpace } from '../ports/free-space.port.js';
+import { PeerTransport } from '../ports/peer-transport.port.js';
 import { StateMachine } from '../ports/state-machine.port.js';
 import { StoredSize } from '../ports/stored-size.port.js';
 import { Configuration } from '../raft/index.js';
@@ -21,7 +23,7 @@ import {
 import type { ConsensusError } from './callers/consensus.errors.js';
 import { EventLog } from './reports/event-log.js';
 import type { ClusterEvent } from './reports/event-log.js';
-import { NodeLifecycle } from './node-lifecycle.js';
+import { Replica } from './replica.js';
 import { lastContactMs, nodeStatus } from './node-status.js';
 import type { NodeStatus } from './node-status.js';
 import type { Caller, Content, ProposalObserver } from './callers/pending-proposals.js';
@@ -29,7 +31,7 @@ import type { RaftNode } from './raft-node.js';
 import { exclusionWords } from './reports/raft-status.js';
 import { refusalError } from './callers/refusal-error.js';
 import { RequestMeter } from './callers/request-meter.js';
-import type { Exclusion, NodePhase, RaftStatus } from './reports/raft-status.js';
+import type { Exclusion, RaftStatus } from './reports/raft-status.js';
 import { StorageLook } from './reports/storage-sizes.js';
 import type { StorageSizes } from './reports/storage-sizes.js';
 import { TurnEnd } from './loop/turn-end.js';
@@ -64,7 +66,7 @@ const idleWords: Partial<Record<NodePhase, string>> = {
 
 /** The interface of consensus for other modules. */
 @Injectable()
-export class RaftService implements BeforeApplicationShutdown, OnApplicationShutdown {
+export class RaftService {
   private readonly meter: RequestMeter;
   private readonly storage: StorageLook;
   private readonly turnEnd = new TurnEnd();
@@ -73,6 +75,8 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
   constructor(
     @Inject(SETTINGS) private readonly settings: Settings,
     private readonly lifecycle: NodeLifecycle,
+    private readonly replica: Replica,
+    private readonly transport: PeerTransport,
     private readonly stateMachine: StateMachine,
     private readonly clock: Clock,
     private readonly eventLog: EventLog,
@@ -111,7 +115,7 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
    * spends little time on refused writes.
    */
   get isFull(): boolean {
-    return this.lifecycle.node?.loop.proposals.isFull === true;
+    return this.replica.node?.loop.proposals.isFull === true;
   }
 
   /** Counts a write that a caller refused because of {@link isFull}. */
@@ -151,7 +155,7 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
 
   /** Calls `listener` whenever the state of this node has changed. */
   onApplied(listener: () => void): void {
-    this.lifecycle.onApplied.push(listener);
+    this.replica.onApplied.push(listener);
   }
 
   /** Says whether clients wait for changes on this node, and for which: it learns of each commit at once while any do. */
@@ -161,13 +165,13 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
     } else {
       this.watched.delete(what);
     }
-    this.lifecycle.node?.submit({ type: 'watched', isWatched: this.watched.size > 0 });
+    this.replica.node?.submit({ type: 'watched', isWatched: this.watched.size > 0 });
   }
 
   /** Changes the members and resolves once the change is committed and applied here. Any node will do. */
   async changeMembership(change: MembershipChange, options: RequestOptions): Promise<MembershipOutcome> {
     const configuration = await this.replicate({ kind: 'change', change }, options);
-    const clusterId = this.lifecycle.clusterId ?? '';
+    const clusterId = this.replica.clusterId ?? '';
     // A change of the members is settled by its configuration entry, whose result is the configuration.
     return { clusterId, configuration: configuration as Configuration };
   }
@@ -183,7 +187,7 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
 
   /** Lets this node remove a member that it has no contact with, where it still leads that term. Does not wait for the result. */
   removeSilent(member: SilentMember): void {
-    this.lifecycle.node?.submit({ type: 'removeSilent', ...member });
+    this.replica.node?.submit({ type: 'removeSilent', ...member });
   }
 
   /** Adds to {@link events}. */
@@ -198,24 +202,25 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
 
   /** The cluster is known to have removed or replaced this node; null: it is a member after all. */
   noteExclusion(exclusion: Exclusion | null): void {
-    this.lifecycle.exclusion = exclusion;
+    this.replica.exclusion = exclusion;
     const { id } = this.settings;
     this.eventLog.note(exclusion === null ? `${id} is a member again` : `${id} was ${exclusionWords[exclusion]}`);
   }
 
   /** The leader has said that this instance is a member. */
   confirmMembership(): void {
-    this.lifecycle.confirmMembership();
+    this.replica.confirmMembership();
   }
 
   /** The present status of this node; computed on each call and cheap. */
   status(): RaftStatus {
-    const { node, phase, failure, exclusion } = this.lifecycle;
-    const isMembershipConfirmed = this.lifecycle.isMembershipConfirmed();
+    const { node, outage, exclusion } = this.replica;
+    const { phase, failure } = this.lifecycle;
+    const isMembershipConfirmed = this.replica.isMembershipConfirmed();
     const shell = {
       phase,
       clusterId: this.clusterId,
-      failure,
+      failure: (failure ?? outage)?.message ?? null,
       exclusion,
       isMembershipConfirmed,
     };
@@ -227,12 +232,12 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
    * was not refused for its program.
    */
   readableLevel(id: NodeId, instanceId: InstanceId): number | null {
-    return this.lifecycle.readableLevel(id, instanceId);
+    return this.transport.readableLevel(id, instanceId);
   }
 
   /** Whether this node has a connection to a member, whichever of the two has opened it. */
   isConnectedTo(id: NodeId): boolean {
-    return this.lifecycle.isConnectedTo(id);
+    return this.transport.isConnectedTo(id);
   }
 
   /** Asks the storage; sizes that it does not report within an election timeout are null. Never rejects. */
@@ -245,7 +250,7 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
    * answers within half an election timeout.
    */
   memberProgress(): Promise<readonly MemberProgress[] | null> {
-    const { node } = this.lifecycle;
+    const { node } = this.replica;
     if (node === null || this.leaderId === null) {
       return Promise.resolve(null);
     }
@@ -305,7 +310,7 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
    * entry of its term yet.
    */
   get leaderTime(): { readonly logMs: number; readonly sinceRevision: number } | null {
-    const { node } = this.lifecycle;
+    const { node } = this.replica;
     const logMs = node?.core.logTimeMs ?? null;
     if (node === null || logMs === null || node.loop.termStart.term !== node.core.state.currentTerm) {
       return null;
@@ -315,7 +320,7 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
 
   /** Null while this node belongs to no cluster. */
   get clusterId(): string | null {
-    return this.lifecycle.clusterId ?? this.lifecycle.identity?.clusterId ?? null;
+    return this.replica.clusterId;
   }
 
   /** Level of the state that this node has applied. */
@@ -325,37 +330,29 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
 
   /** Size of the log in memory. */
   get logBytes(): number {
-    return this.lifecycle.node?.core.state.log.bytes ?? 0;
+    return this.replica.node?.core.state.log.bytes ?? 0;
   }
 
   /** The members as far as this node knows. */
   get configuration(): Configuration {
-    return this.lifecycle.node?.core.state.configuration ?? Configuration.empty;
+    return this.replica.node?.core.state.configuration ?? Configuration.empty;
   }
 
   /** Whether {@link configuration} includes this instance of the node. */
   get isInConfiguration(): boolean {
-    const state = this.lifecycle.node?.core.state;
+    const state = this.replica.node?.core.state;
     return state?.configuration.knows(state.config.nodeId, state.config.instanceId) === true;
   }
 
   /** The leader as far as this node knows, null where none is known. */
   get leaderId(): NodeId | null {
-    return this.lifecycle.node?.core.state.leaderId ?? null;
+    return this.replica.node?.core.state.leaderId ?? null;
   }
 
   /** Milliseconds since the last message of the leader: 0 on the leader, null where there was none. */
   get lastContactMs(): number | null {
-    const { node } = this.lifecycle;
+    const { node } = this.replica;
     return node === null ? null : lastContactMs(node.core);
-  }
-
-  async beforeApplicationShutdown(): Promise<void> {
-    await this.lifecycle.transferLeadership();
-  }
-
-  async onApplicationShutdown(): Promise<void> {
-    await this.lifecycle.stop();
   }
 
   private replicate(
@@ -382,16 +379,17 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
 
   private async readStale(): Promise<void> {
     await this.turnEnd.wait();
-    if (this.lifecycle.phase !== 'storageUnavailable' && this.lifecycle.exclusion === null) {
+    if (this.lifecycle.phase !== 'storageUnavailable' && this.replica.exclusion === null) {
       this.runningNode();
     }
-    if (this.stateMachine.revision() < this.lifecycle.shownRevision) {
+    if (this.stateMachine.revision() < this.replica.shownRevision) {
       throw new StartingError('this node is replaying its log');
     }
   }
 
   private runningNode(): RaftNode {
-    const { node, phase, exclusion } = this.lifecycle;
+    const { node, exclusion } = this.replica;
+    const { phase } = this.lifecycle;
     if (phase === 'failed') {
       throw new ShuttingDownError('the storage of this node failed; it is stopping');
     }
@@ -407,7 +405,7 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
   private idleStatus(): NodeStatus {
     return {
       nodeId: this.settings.id,
-      instanceId: this.lifecycle.identity?.instanceId ?? '',
+      instanceId: this.replica.identity?.instanceId ?? '',
       role: 'follower',
       term: 0,
       leaderId: null,
@@ -427,7 +425,7 @@ export class RaftService implements BeforeApplicationShutdown, OnApplicationShut
       configuration: Configuration.empty,
       configurationIndex: 0,
       isStorageStalled: false,
-      isStorageFull: this.lifecycle.isOutOfSpace,
+      isStorageFull: this.replica.outage?.isFull === true,
       hasSnapshotFailed: false,
       fullMemberIds: [],
       isReceivingSnapshot: false,

@@ -8,7 +8,7 @@ import { inlineEngine } from '../services/validation/inline-engine.js';
 import { Validator } from '../services/validation/validator.js';
 import { createNode, untilServing } from '../commands/create-node.js';
 import { MonotonicClock } from '../consensus/loop/monotonic-clock.js';
-import { NodeLifecycle } from '../consensus/node-lifecycle.js';
+import { Replica } from '../consensus/replica.js';
 import { RaftService } from '../consensus/raft.service.js';
 import { createLogger } from '../process/node-logger.js';
 import { KeyValueStore } from '../state-machine/index.js';
@@ -57,7 +57,7 @@ export class InMemoryNode {
   async skip(ms: number): Promise<void> {
     const { app } = this;
     const [raft, store, leases] = [app.get(RaftService), app.get(KeyValueStore), app.get(LeaseClock)];
-    app.get(NodeLifecycle).node?.core.advanceLogTime(ms);
+    app.get(Replica).node?.core.advanceLogTime(ms);
     // A node that is stopped meanwhile has no time of the log.
     while ((store.peek().nextExpiryMs ?? Infinity) <= (raft.leaderTime?.logMs ?? -Infinity)) {
       await leases.look();

@@ -6,12 +6,14 @@ export interface PassingError {
   readonly isFull: boolean;
 }
 
+export type Outage = Error & PassingError;
+
 /** Whether the error is temporary: the store may work again later without a restart of this process. */
-export function isOutage(error: unknown): error is Error & PassingError {
+export function isOutage(error: unknown): error is Outage {
   return error instanceof Error && 'isOutage' in error && error.isOutage === true;
 }
 
 /** Whether a store had no space for an operation. */
-export function isFull(error: unknown): error is Error & PassingError {
+export function isFull(error: unknown): error is Outage {
   return error instanceof Error && 'isFull' in error && error.isFull === true;
 }

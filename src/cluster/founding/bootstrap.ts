@@ -3,7 +3,8 @@ import { Inject, Injectable, Logger } from '@nestjs/common';
 import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { StartingError } from '../../consensus/callers/consensus.errors.js';
-import { NodeLifecycle } from '../../consensus/node-lifecycle.js';
+import { Enrollment } from '../../consensus/enrollment.js';
+import { Replica } from '../../consensus/replica.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { foundingClusterId, foundingPosition } from '../../consensus/start/founding.js';
 import type { Founder } from '../../consensus/start/founding.js';
@@ -36,7 +37,8 @@ export class Bootstrap {
 
   constructor(
     @Inject(SETTINGS) private readonly settings: Settings,
-    private readonly lifecycle: NodeLifecycle,
+    private readonly replica: Replica,
+    private readonly enrollment: Enrollment,
     private readonly raft: RaftService,
     private readonly client: MemberClient,
   ) {}
@@ -56,7 +58,7 @@ export class Bootstrap {
         case 'join':
           return false;
         case 'adopt':
-          await this.lifecycle.adopt(step.clusterId);
+          await this.enrollment.join(step.clusterId);
           return true;
         case 'found':
           await this.found(step.founders);
@@ -70,7 +72,7 @@ export class Bootstrap {
 
   /** What this node reports to the others. @throws StartingError before its data are loaded. */
   report(): PeerReport {
-    const { identity } = this.lifecycle;
+    const { identity } = this.replica;
     if (identity === null) {
       throw new StartingError('this node is loading its data');
     }
@@ -88,7 +90,7 @@ export class Bootstrap {
   }
 
   private async look(signal: AbortSignal): Promise<FoundingStep> {
-    const { identity } = this.lifecycle;
+    const { identity } = this.replica;
     assert(identity !== null, 'the node knows who it is');
     const places = await resolvePeers(this.settings.join);
     if (places === null) {
@@ -107,7 +109,7 @@ export class Bootstrap {
 
   private async found(founders: readonly Founder[]): Promise<void> {
     this.founding = { clusterId: foundingClusterId(founders), founders };
-    await this.lifecycle.foundWith(founders);
+    await this.enrollment.bootstrap(founders);
   }
 }
 

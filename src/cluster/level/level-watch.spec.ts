@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { gatewayOver } from '../../../test/support/gateway.js';
 import type { Settings } from '../../config/table/settings.js';
-import type { NodeLifecycle } from '../../consensus/node-lifecycle.js';
+import type { Enrollment } from '../../consensus/enrollment.js';
 import type { RaftService } from '../../consensus/raft.service.js';
 import type { RaftStatus } from '../../consensus/reports/raft-status.js';
 import { Configuration } from '../../raft/index.js';
@@ -43,15 +43,15 @@ beforeEach(() => {
     },
     noteEvent: () => undefined,
   };
-  const lifecycle = {
-    get hasFounded() {
-      return hasFounded;
+  const enrollment = {
+    get bootstrappedAtMs() {
+      return hasFounded ? 0 : null;
     },
   };
   watch = new LevelWatch(
     raft as unknown as RaftService,
     gatewayOver(raft, 0),
-    lifecycle as unknown as NodeLifecycle,
+    enrollment as unknown as Enrollment,
     { electionTimeoutMs: 1000 } as Settings,
   );
 });

@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { Inject, Injectable } from '@nestjs/common';
 import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
-import { NodeLifecycle } from '../../consensus/node-lifecycle.js';
+import { Enrollment } from '../../consensus/enrollment.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { RequestOptions } from '../../consensus/raft.service.js';
 import { Watch } from '../../services/call/watch.js';
@@ -30,7 +30,7 @@ export class LevelWatch extends Watch {
   constructor(
     private readonly raft: RaftService,
     private readonly gateway: Gateway,
-    private readonly lifecycle: NodeLifecycle,
+    private readonly enrollment: Enrollment,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {
     super();
@@ -45,7 +45,7 @@ export class LevelWatch extends Watch {
     }
     await this.look();
     this.lookEvery(Math.min(intervalMsMax, this.settings.electionTimeoutMs));
-    if (this.lifecycle.hasFounded) {
+    if (this.enrollment.bootstrappedAtMs !== null) {
       void this.lookOften();
     }
   }
@@ -104,7 +104,9 @@ export class LevelWatch extends Watch {
    */
   private isNew(): boolean {
     const { level, revision, appliedIndex, lastLogIndex } = this.raft.status();
-    return level === 0 && (this.lifecycle.hasFounded || (revision === 0 && appliedIndex === lastLogIndex));
+    return (
+      level === 0 && (this.enrollment.bootstrappedAtMs !== null || (revision === 0 && appliedIndex === lastLogIndex))
+    );
   }
 
   /** Whether this node leads and no membership change is in progress. */

@@ -1,18 +1,9 @@
 export { logLimits, unknownInstance } from '../../raft/index.js';
 export type { Divergence, MemberProgress } from '../../ports/member-messages.js';
 export type { Configuration, MembershipChange, RemovalRefusal } from '../../raft/index.js';
+import type { NodePhase } from '../../lifecycle/node-lifecycle.js';
 import type { ComparisonFindings, MemberProgress } from '../../ports/member-messages.js';
 import type { Configuration, LogIndex, NodeId, Role, Term } from '../../raft/index.js';
-
-/**
- * - `starting`: loads its data; nothing can be read or written.
- * - `joining`: has no cluster yet.
- * - `running`: takes part.
- * - `stopping`: transfers leadership and answers the last requests.
- * - `storageUnavailable`: serves stale reads until the storage is back.
- * - `failed`: its storage failed; serves stale reads at most and is about to exit.
- */
-export type NodePhase = 'starting' | 'joining' | 'running' | 'storageUnavailable' | 'stopping' | 'failed';
 
 /** The phase as other nodes and people read it: `storageUnavailable` is called `recovering` there. */
 export function shownPhase(phase: NodePhase): Exclude<NodePhase, 'storageUnavailable'> | 'recovering' {

@@ -9,7 +9,7 @@ import {
   ShuttingDownError,
   StartingError,
 } from '../../../src/consensus/callers/consensus.errors.js';
-import { NodeLifecycle } from '../../../src/consensus/node-lifecycle.js';
+import { Replica } from '../../../src/consensus/replica.js';
 import { QuotaService } from '../../../src/services/quota/quota.service.js';
 import { operations, requestOf } from '../../support/http/api-operations.js';
 import { listenOnLoopback } from '../../support/http/raw-http.js';
@@ -30,7 +30,7 @@ const succeeded = new Set<string>();
 beforeAll(async () => {
   node = await TokenNode.start({ membersFile: '/dev/null', storeBytesMax: 50_000 });
   // The harness lacks what only the bootstrap report and the feature level need.
-  Object.assign(node.http.app.get(NodeLifecycle), { identity: { nodeId: 'node01', instanceId: 'instance-1' } });
+  Object.assign(node.http.app.get(Replica), { identity: { nodeId: 'node01', instanceId: 'instance-1' } });
   Object.assign(node.http.raft, { noteEvent: () => undefined });
   contract = new Contract((await node.http.app.inject('/docs/openapi.json')).body);
   routes = operations(node.http).map((parts) => parts.join(' '));

@@ -5,7 +5,7 @@ import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { RaftdbClient } from '../../../packages/client/src/index.js';
 import type { ClientOptions } from '../../../packages/client/src/index.js';
 import { startOn } from '../../../src/commands/run-node.js';
-import { NodeLifecycle } from '../../../src/consensus/node-lifecycle.js';
+import { Replica } from '../../../src/consensus/replica.js';
 import { RaftService } from '../../../src/consensus/raft.service.js';
 import { settingsOf } from '../../../src/embedded/start-options.js';
 import { at } from '../../../src/lib/assert.js';
@@ -51,7 +51,7 @@ export class SkippingCluster {
   /** As in an idle cluster, no entry tells the follower. */
   skip(ms: number): void {
     for (const app of this.apps) {
-      app.get(NodeLifecycle).node?.core.advanceLogTime(ms);
+      app.get(Replica).node?.core.advanceLogTime(ms);
     }
   }
 

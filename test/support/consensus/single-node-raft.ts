@@ -14,8 +14,9 @@ import type {
   RequestOptions,
   Watched,
 } from '../../../src/consensus/raft.service.js';
-import type { Exclusion, NodePhase, RaftStatus } from '../../../src/consensus/reports/raft-status.js';
+import type { Exclusion, RaftStatus } from '../../../src/consensus/reports/raft-status.js';
 import type { StorageSizes } from '../../../src/consensus/reports/storage-sizes.js';
+import type { NodePhase } from '../../../src/lifecycle/node-lifecycle.js';
 import { Configuration } from '../../../src/raft/index.js';
 import type { ComparisonFindings, MemberProgress } from '../../../src/ports/member-messages.js';
 import type { Member, MembershipChange, NodeId } from '../../../src/raft/index.js';

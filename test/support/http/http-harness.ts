@@ -5,14 +5,16 @@ import { Test } from '@nestjs/testing';
 import { SETTINGS } from '../../../src/config/config.module.js';
 import { loadSettings } from '../../../src/config/reading/load-settings.js';
 import type { Settings } from '../../../src/config/table/settings.js';
+import { Enrollment } from '../../../src/consensus/enrollment.js';
 import { MonotonicClock } from '../../../src/consensus/loop/monotonic-clock.js';
 import { SliceScheduler } from '../../../src/consensus/loop/slice-scheduler.js';
-import { NodeLifecycle } from '../../../src/consensus/node-lifecycle.js';
+import { Replica } from '../../../src/consensus/replica.js';
 import { RaftService } from '../../../src/consensus/raft.service.js';
 import { configureHttp } from '../../../src/http/configure-http.js';
 import { createHttpAdapter } from '../../../src/http/http-adapter.js';
 import { HttpModule } from '../../../src/http/http.module.js';
 import { setUpExplorer } from '../../../src/http/openapi/openapi.js';
+import { LifecycleModule } from '../../../src/lifecycle/lifecycle.module.js';
 import { MetricsModule } from '../../../src/metrics/metrics.module.js';
 import { Scheduler } from '../../../src/ports/scheduler.port.js';
 import { inlineEngine } from '../../../src/services/validation/inline-engine.js';
@@ -122,12 +124,13 @@ function rootModule(settings: Settings, raft: SingleNodeRaft, store: KeyValueSto
       { provide: KeyValueStore, useValue: store },
       { provide: Scheduler, useValue: new SliceScheduler(new MonotonicClock()) },
       // Only needed by what the application calls at its start.
-      { provide: NodeLifecycle, useValue: {} },
+      { provide: Replica, useValue: {} },
+      { provide: Enrollment, useValue: {} },
     ],
-    exports: [SETTINGS, RaftService, KeyValueStore, NodeLifecycle, NodeTls, Scheduler],
+    exports: [SETTINGS, RaftService, KeyValueStore, Replica, Enrollment, NodeTls, Scheduler],
   };
   return {
     module: TestedModule,
-    imports: [surroundings, MetricsModule, HttpModule],
+    imports: [surroundings, LifecycleModule, MetricsModule, HttpModule],
   };
 }

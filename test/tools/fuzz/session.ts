@@ -4,7 +4,7 @@ import { ConsoleLogger } from '@nestjs/common';
 import type { LightMyRequestResponse as Response } from 'fastify';
 import { digestOf } from '../../../src/services/auth/credentials.js';
 import { withinTime } from '../../../src/consensus/callers/within-time.js';
-import { NodeLifecycle } from '../../../src/consensus/node-lifecycle.js';
+import { Replica } from '../../../src/consensus/replica.js';
 import { decodeText } from '../../../src/lib/bytes.js';
 import { Random } from '../../../src/lib/random.js';
 import { Scheduler } from '../../../src/ports/scheduler.port.js';
@@ -73,7 +73,7 @@ export class Session {
     this.node.app.useLogger(new ConsoleLogger({ logLevels: ['error'] }));
     // Two cluster routes use parts that the harness lacks.
     Object.assign(this.node.raft, { noteEvent: (): void => undefined });
-    Object.assign(this.node.app.get(NodeLifecycle), { identity: { nodeId: 'node01', instanceId: 'instance-1' } });
+    Object.assign(this.node.app.get(Replica), { identity: { nodeId: 'node01', instanceId: 'instance-1' } });
     // Whether a list has to queue, and so can time out, depends on the clock.
     for (const { app } of [this.node, this.reloaded]) {
       app.get(Scheduler).tryRun = (step) => {
