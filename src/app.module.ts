@@ -7,6 +7,7 @@ import { ConsensusModule, groundOf } from './consensus/consensus.module.js';
 import { HttpModule } from './http/http.module.js';
 import { LifecycleModule } from './lifecycle/lifecycle.module.js';
 import { MetricsModule } from './metrics/metrics.module.js';
+import { NodeStartup } from './node-startup.js';
 import { ServicesModule } from './services/services.module.js';
 import type { NodeTls } from './tls/node-tls.js';
 import { TlsModule } from './tls/tls.module.js';
@@ -27,6 +28,7 @@ export class AppModule {
         ClusterModule,
         HttpModule,
       ],
+      providers: [NodeStartup],
     };
   }
 }

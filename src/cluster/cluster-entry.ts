@@ -1,5 +1,4 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
-import type { BeforeApplicationShutdown } from '@nestjs/common';
 import { SETTINGS } from '../config/config.module.js';
 import type { Settings } from '../config/table/settings.js';
 import { Enrollment } from '../consensus/enrollment.js';
@@ -7,28 +6,18 @@ import { Replica } from '../consensus/replica.js';
 import { RaftService } from '../consensus/raft.service.js';
 import { assert } from '../lib/assert.js';
 import { QuietLog } from '../lib/quiet-log.js';
+import { NodeLifecycle } from '../lifecycle/node-lifecycle.js';
 import { securingCommands } from '../services/auth/securing-commands.js';
-import { HistoryNotes } from '../services/kv/history-notes.js';
-import { LeaseClock } from '../services/lease/lease-clock.js';
-import { MemoryGuard } from '../services/quota/memory-guard.js';
-import { QuotaService } from '../services/quota/quota.service.js';
-import { TokenWatch } from '../services/token/token-watch.js';
-import { AlarmWatch } from './alarms/alarm-watch.js';
-import { FullWatch } from './alarms/full-watch.js';
 import { MemberClient } from './asking/member-client.js';
 import { Bootstrap } from './founding/bootstrap.js';
 import { joinCluster } from './joining/joiner.js';
-import { LevelWatch } from './level/level-watch.js';
-import { MemberRemoval } from './removal/member-removal.js';
 import { MembersFile } from './removal/members-file.js';
-import { MembershipWatch } from './removal/membership-watch.js';
-import { RecoveryWatch } from './rescue/recovery-watch.js';
 
-/** How a node becomes a member: by its data, by joining through `-join`, or by bootstrapping a cluster. */
+/** Makes a node a member: it resumes from its data, bootstraps a cluster, or joins one through `-join`. */
 @Injectable()
-export class ClusterEntry implements BeforeApplicationShutdown {
+export class ClusterEntry {
   private readonly logger = new Logger('Node');
-  private readonly stopping = new AbortController();
+  private readonly signal: AbortSignal;
 
   constructor(
     @Inject(SETTINGS) private readonly settings: Settings,
@@ -36,20 +25,12 @@ export class ClusterEntry implements BeforeApplicationShutdown {
     private readonly replica: Replica,
     private readonly enrollment: Enrollment,
     private readonly bootstrap: Bootstrap,
-    private readonly watch: MembershipWatch,
     private readonly membersFile: MembersFile,
-    private readonly removal: MemberRemoval,
-    private readonly recovery: RecoveryWatch,
-    private readonly alarms: AlarmWatch,
-    private readonly full: FullWatch,
-    private readonly level: LevelWatch,
-    private readonly historyNotes: HistoryNotes,
-    private readonly leaseClock: LeaseClock,
-    private readonly tokens: TokenWatch,
-    private readonly quota: QuotaService,
-    private readonly memory: MemoryGuard,
     private readonly client: MemberClient,
-  ) {}
+    lifecycle: NodeLifecycle,
+  ) {
+    this.signal = lifecycle.createSignal();
+  }
 
   /**
    * Starts the node on its data and, if they are empty, joins or bootstraps. Resolves once the node takes part.
@@ -58,8 +39,6 @@ export class ClusterEntry implements BeforeApplicationShutdown {
    */
   async enter(): Promise<void> {
     const { join, bootstrapExpect, rootTokenFile } = this.settings;
-    this.memory.start();
-    await this.membersFile.start();
     if (await this.replica.resume(securingCommands(rootTokenFile))) {
       if (join.length > 0) {
         this.logger.log('this node has data and belongs to a cluster: -join is ignored');
@@ -67,23 +46,9 @@ export class ClusterEntry implements BeforeApplicationShutdown {
       void this.updateAddresses();
     } else if (join.length === 0) {
       await this.enrollment.bootstrapAlone();
-    } else if (bootstrapExpect === 0 || !(await this.bootstrap.run(this.stopping.signal))) {
+    } else if (bootstrapExpect === 0 || !(await this.bootstrap.run(this.signal))) {
       await this.join();
     }
-    this.watch.start();
-    this.removal.start();
-    this.recovery.start();
-    this.alarms.start();
-    this.full.start();
-    await this.level.start();
-    await this.tokens.start();
-    this.historyNotes.start();
-    this.leaseClock.start();
-    await this.quota.start();
-  }
-
-  beforeApplicationShutdown(): void {
-    this.stopping.abort();
   }
 
   private async join(): Promise<void> {
@@ -100,7 +65,7 @@ export class ClusterEntry implements BeforeApplicationShutdown {
         ...(learner ? { learner } : {}),
         ...(replace ? { replace } : {}),
       },
-      signal: this.stopping.signal,
+      signal: this.signal,
       log: new QuietLog(this.logger, performance),
       client: this.client,
     });
@@ -123,13 +88,13 @@ export class ClusterEntry implements BeforeApplicationShutdown {
       await joinCluster({
         targets: [...new Set([...others, ...join, httpAddr])],
         self: { id, instanceId, httpAddr, raftAddr, ...(clusterId === null ? {} : { clusterId }) },
-        signal: this.stopping.signal,
+        signal: this.signal,
         log: new QuietLog(this.logger, performance),
         client: this.client,
       });
       this.logger.log('the cluster knows the new addresses of this node');
     } catch (error) {
-      if (!this.stopping.signal.aborted) {
+      if (!this.signal.aborted) {
         const reason = error instanceof Error ? error.message : String(error);
         this.logger.error(`the cluster keeps the old addresses of this node: ${reason}`);
       }

@@ -8,10 +8,10 @@ import { failuresTolerated, shownPhase, unknownInstance } from '../consensus/rep
 import type { Divergence, MemberProgress, RaftStatus } from '../consensus/reports/raft-status.js';
 import { Authenticator } from '../services/auth/authenticator.js';
 import { QuotaService } from '../services/quota/quota.service.js';
-import { AlarmWatch } from './alarms/alarm-watch.js';
-import { FullWatch } from './alarms/full-watch.js';
+import { AlarmMonitor } from './alarms/alarm-monitor.js';
+import { CapacityMonitor } from './alarms/capacity-monitor.js';
 import type { ClusterView, StatusView } from './dto/cluster.dto.js';
-import { LevelWatch } from './level/level-watch.js';
+import { LevelMonitor } from './level/level-monitor.js';
 
 const SECRET_NAME = /password|secret|token|credential|privatekey/i;
 const USER_INFO = /\/\/[^/@\s]*@/g;
@@ -25,9 +25,9 @@ type AlarmView = ClusterView['alarms'][number];
 export class ClusterService {
   constructor(
     private readonly raft: RaftService,
-    private readonly alarms: AlarmWatch,
-    private readonly full: FullWatch,
-    private readonly level: LevelWatch,
+    private readonly alarms: AlarmMonitor,
+    private readonly full: CapacityMonitor,
+    private readonly level: LevelMonitor,
     private readonly quota: QuotaService,
     private readonly authenticator: Authenticator,
     @Inject(SETTINGS) private readonly settings: Settings,

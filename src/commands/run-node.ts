@@ -3,17 +3,15 @@ import type { ConsoleLogger } from '@nestjs/common';
 import { Logger } from '@nestjs/common';
 import type { MicroserviceOptions } from '@nestjs/microservices';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import { ClusterEntry } from '../cluster/cluster-entry.js';
-import { MembershipWatch } from '../cluster/removal/membership-watch.js';
-import { RecoveryWatch } from '../cluster/rescue/recovery-watch.js';
-import type { Restart } from '../cluster/rescue/recovery-watch.js';
+import type { Restart } from '../lifecycle/node-lifecycle.js';
 import type { Settings } from '../config/table/settings.js';
 import { storageOptions } from '../consensus/consensus.module.js';
 import type { Ground } from '../consensus/consensus.module.js';
 import { Replica } from '../consensus/replica.js';
 import type { Shown } from '../consensus/replica.js';
 import { NodeLifecycle } from '../lifecycle/node-lifecycle.js';
-import { createNode, untilServing } from './create-node.js';
+import { NodeStartup } from '../node-startup.js';
+import { createNode } from './create-node.js';
 import { exitCodeOf } from './exit-codes.js';
 import { observeRequests } from '../http/observe-requests.js';
 import { setUpExplorer } from '../http/openapi/openapi.js';
@@ -123,12 +121,9 @@ export async function startOn(host: NodeHost, shown?: Shown): Promise<void> {
   void Promise.race([lifecycle.whenFailed, app.get(StorageFailure).happened]).then((error) => {
     host.fail(error);
   });
-  const removed = app
-    .get(MembershipWatch)
-    .whenToJoinAnew.then((instanceId): Restart => ({ kind: 'rejoin', instanceId }));
-  void Promise.race([removed, app.get(RecoveryWatch).whenToRestart]).then((cause) => restart(app, host, cause));
-  await app.get(ClusterEntry).enter();
-  if (await untilServing(app)) {
+  void lifecycle.whenRestartRequested.then((cause) => restart(app, host, cause));
+  await lifecycle.supervise(app.get(NodeStartup).run());
+  if (lifecycle.isActive) {
     logger.log(`ready: requests are answered at ${tls.scheme}://${settings.haddr}`, 'Node');
   }
 }

@@ -14,6 +14,7 @@ import { PeerMetrics } from '../transport/peer-metrics.js';
 import { TransportModule } from '../transport/transport.module.js';
 import type { TransportOptions } from '../transport/links/transport-options.js';
 import { Enrollment } from './enrollment.js';
+import { FreeSpaceMonitor } from './free-space-monitor.js';
 import { RaftNodeFactory } from './raft-node-factory.js';
 import { EventLog } from './reports/event-log.js';
 import { MonotonicClock } from './loop/monotonic-clock.js';
@@ -55,6 +56,7 @@ export class ConsensusModule {
         Replica,
         Enrollment,
         RaftService,
+        FreeSpaceMonitor,
         NodeMetrics,
         PeerMetrics,
       ],

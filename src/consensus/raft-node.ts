@@ -2,6 +2,7 @@ import { randomInt } from 'node:crypto';
 import { Logger } from '@nestjs/common';
 import { followerLogBytes } from '../config/table/memory-budget.js';
 import type { Settings } from '../config/table/settings.js';
+import { asError } from '../lib/as-error.js';
 import { Random } from '../lib/random.js';
 import type { Metrics } from '../metrics/metrics.js';
 import type { Clock } from '../ports/clock.port.js';
@@ -24,7 +25,6 @@ import type { RaftInput } from './contract/raft-input.js';
 import { RaftLoop } from './loop/raft-loop.js';
 import type { LoadedState, Stores } from './start/load-state.js';
 import { SnapshotWorker } from './snapshots/snapshot-worker.js';
-import { StorageWatch } from './start/storage-watch.js';
 import { Ticker } from './loop/ticker.js';
 
 /** Applying pauses after this long, so that a queue of expensive entries does not hold back heartbeats. */
@@ -70,7 +70,6 @@ export class RaftNode implements LoopEffects {
   private wakeTimer: NodeJS.Timeout | undefined;
   /** When `wakeTimer` fires, by `performance.now()`: unlike the node's clock, timers stand still while the machine is suspended. */
   private wakeMs = Infinity;
-  private readonly storageWatch: StorageWatch;
   private readonly gathering: Gathering;
   private isStopped = false;
   private nextExpiryMs = 0;
@@ -119,9 +118,6 @@ export class RaftNode implements LoopEffects {
     });
     parts.transport.requireLevel(stateMachine.level);
     this.tickTimer = setTimeout(this.tick, settings.tickMs);
-    this.storageWatch = new StorageWatch(freeSpace, settings.storageReserveBytes, (isStorageFull) => {
-      this.submit({ type: 'storage', isFull: isStorageFull });
-    });
     // Applies committed entries, which can end the node: everything that it stops is there now.
     this.tick();
   }
@@ -158,7 +154,7 @@ export class RaftNode implements LoopEffects {
     if (this.isStopped) {
       return;
     }
-    const error = cause instanceof Error ? cause : new Error(String(cause));
+    const error = asError(cause);
     this.stop();
     this.parts.onFailure(error);
   };
@@ -194,7 +190,6 @@ export class RaftNode implements LoopEffects {
     this.isStopped = true;
     clearTimeout(this.tickTimer);
     clearTimeout(this.wakeTimer);
-    this.storageWatch.stop();
     this.loop.proposals.close();
     this.loop.reads.close();
     this.loop.progress.close();

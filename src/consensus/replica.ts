@@ -31,6 +31,8 @@ export class Replica implements BeforeApplicationShutdown, OnApplicationShutdown
   exclusion: Exclusion | null = null;
   /** Called when the state of this node has changed by entries or a snapshot. */
   readonly onApplied: (() => void)[] = [];
+  /** Called when there is a new {@link node}. */
+  onRunning: () => void = () => undefined;
   private readonly logger = new Logger('Node');
   private currentNode: RaftNode | null = null;
   private currentIdentity: StoredIdentity | null = null;
@@ -143,6 +145,7 @@ export class Replica implements BeforeApplicationShutdown, OnApplicationShutdown
         }
       },
     });
+    this.onRunning();
   }
 
   /** Transfers leadership, so that the others need no election. Requests are still served. */

@@ -5,6 +5,7 @@ import type { ConsoleLogger } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { Settings } from '../config/table/settings.js';
 import { exitCodeOf } from '../commands/exit-codes.js';
+import { asError } from '../lib/as-error.js';
 import { Deferred } from '../lib/deferred.js';
 import { createLogger } from '../process/node-logger.js';
 import { startOn } from '../commands/run-node.js';
@@ -81,7 +82,7 @@ export class EmbeddedNode {
       isStopping: () => this.stopping !== null,
       fail: (error) => {
         logger.fatal(exitCodeOf(error).line, 'Node');
-        this.failed.resolve(error instanceof Error ? error : new Error(String(error)));
+        this.failed.resolve(asError(error));
         void this.stop();
       },
     };

@@ -2,11 +2,12 @@ import { duplexPair } from 'node:stream';
 import type { Duplex } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import { ClusterEntry } from '../cluster/cluster-entry.js';
+import { TaskRunner } from '../lifecycle/task-runner.js';
+import { NodeStartup } from '../node-startup.js';
 import { LeaseClock } from '../services/lease/lease-clock.js';
 import { inlineEngine } from '../services/validation/inline-engine.js';
 import { Validator } from '../services/validation/validator.js';
-import { createNode, untilServing } from '../commands/create-node.js';
+import { createNode } from '../commands/create-node.js';
 import { MonotonicClock } from '../consensus/loop/monotonic-clock.js';
 import { Replica } from '../consensus/replica.js';
 import { RaftService } from '../consensus/raft.service.js';
@@ -36,8 +37,7 @@ export class InMemoryNode {
     app.get(Validator).engine = inlineEngine();
     await app.init();
     await app.getHttpAdapter().getInstance().ready();
-    await app.get(ClusterEntry).enter();
-    await untilServing(app);
+    await app.get(NodeStartup).run();
     return new InMemoryNode(app);
   }
 
@@ -60,7 +60,7 @@ export class InMemoryNode {
     app.get(Replica).node?.core.advanceLogTime(ms);
     // A node that is stopped meanwhile has no time of the log.
     while ((store.peek().nextExpiryMs ?? Infinity) <= (raft.leaderTime?.logMs ?? -Infinity)) {
-      await leases.look();
+      await app.get(TaskRunner).runNow(leases);
       await nextTurn();
     }
   }

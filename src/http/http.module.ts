@@ -64,5 +64,6 @@ import { WatchController } from './routes/watch/watch.controller.js';
     RightsService,
     { provide: APP_GUARD, useClass: TokenGuard },
   ],
+  exports: [Readiness],
 })
 export class HttpModule {}

@@ -1,5 +1,6 @@
 import { Injectable } from '@nestjs/common';
 import type { OnModuleDestroy } from '@nestjs/common';
+import { asError } from '../lib/as-error.js';
 import { assert } from '../lib/assert.js';
 import { Deferred } from '../lib/deferred.js';
 
@@ -88,7 +89,7 @@ export class NodeLifecycle implements OnModuleDestroy {
       await work;
     } catch (error) {
       if (this.isActive) {
-        this.fail(error instanceof Error ? error : new Error(String(error)));
+        this.fail(asError(error));
       }
     }
   }

@@ -30,7 +30,7 @@ import { QuotaService } from './quota/quota.service.js';
 import { SchemaService } from './schema/schema.service.js';
 import { StoredValueCheck } from './schema/stored-value-check.js';
 import { TokenMetrics } from './token/token-metrics.js';
-import { TokenWatch } from './token/token-watch.js';
+import { TokenMonitor } from './token/token-monitor.js';
 import { TokenService } from './token/token.service.js';
 import { Validator } from './validation/validator.js';
 import { WatchBegin } from './watch/watch-begin.js';
@@ -44,11 +44,9 @@ const exported = [
   ClientLimits,
   Expiries,
   Gateway,
-  HistoryNotes,
   JwtVerifier,
   KeyService,
   LagMonitor,
-  LeaseClock,
   LeaseService,
   LockListService,
   LockService,
@@ -60,7 +58,6 @@ const exported = [
   ReadBarrier,
   SchemaService,
   TokenService,
-  TokenWatch,
   TxnService,
   BatchService,
   Visitors,
@@ -69,7 +66,18 @@ const exported = [
 
 /** What a node does for its clients, independent of any protocol. The application provides RaftService and KeyValueStore globally. */
 @Module({
-  providers: [...exported, LockLimits, LockWaits, StoredValueCheck, TokenMetrics, Validator, WatchBegin],
+  providers: [
+    ...exported,
+    HistoryNotes,
+    LeaseClock,
+    LockLimits,
+    LockWaits,
+    StoredValueCheck,
+    TokenMetrics,
+    TokenMonitor,
+    Validator,
+    WatchBegin,
+  ],
   exports: exported,
 })
 export class ServicesModule {

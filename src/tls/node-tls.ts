@@ -65,17 +65,6 @@ export class NodeTls {
     }
     return { secureContext: this.forMembers.secureContext };
   }
-
-  /** Takes renewed files over from now on. */
-  start(): void {
-    this.http?.start();
-    this.peers?.start();
-  }
-
-  stop(): void {
-    this.http?.stop();
-    this.peers?.stop();
-  }
 }
 
 /** Node leaves these out of `rootCertificates`, and out of every context that names its own CAs. */

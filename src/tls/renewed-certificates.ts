@@ -4,9 +4,6 @@ import { areSame, describeAuthorities, describeCertificate, isOver, readCertific
 import type { CertificateFiles, Certificates } from './certificates.js';
 import { CertificateError } from './pem.js';
 
-/** Pause between two looks at the files, in milliseconds. There is no event when a mounted Secret is replaced. */
-const intervalMs = 10_000;
-
 /** Pause between two reminders that a certificate ends, in milliseconds. */
 const reminderIntervalMs = 24 * 3_600_000;
 
@@ -29,8 +26,7 @@ export interface CertificateUse {
 export class RenewedCertificates {
   private readonly logger = new Logger('Tls');
   private readonly listeners: (() => void)[] = [];
-  private timer: NodeJS.Timeout | null = null;
-  /** What was wrong at the last look; null: nothing. */
+  /** What was wrong at the last reload; null: nothing. */
   private fault: string | null = null;
   private isFaultLogged = false;
   private remindedMs = performance.now();
@@ -57,19 +53,8 @@ export class RenewedCertificates {
     this.listeners.push(listener);
   }
 
-  start(): void {
-    this.timer ??= setInterval(() => {
-      void this.look();
-    }, intervalMs).unref();
-  }
-
-  stop(): void {
-    clearInterval(this.timer ?? undefined);
-    this.timer = null;
-  }
-
   /** Takes the files over if they have changed. Never rejects. */
-  async look(): Promise<void> {
+  async reload(): Promise<void> {
     try {
       const found = await readCertificates(this.files);
       if (isOver(found) && !isOver(this.present)) {

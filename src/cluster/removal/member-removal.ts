@@ -5,14 +5,15 @@ import { RaftService } from '../../consensus/raft.service.js';
 import type { MemberProgress } from '../../consensus/reports/raft-status.js';
 import { oneLine } from '../../lib/one-line.js';
 import { QuietLog } from '../../lib/quiet-log.js';
-import { Watch } from '../../services/call/watch.js';
+import { Periodic } from '../../lifecycle/periodic-task.js';
+import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import { DeadMembers } from './dead-members.js';
 import { MembersFile } from './members-file.js';
 import { removalProblem } from './refused-change.js';
 import { nextSurplusStep } from './surplus-members.js';
 import type { SurplusStep } from './surplus-members.js';
 
-/** Longest pause between two looks, in milliseconds. */
+/** Longest pause between two runs, in milliseconds. */
 const intervalMsMax = 1000;
 
 /** Characters of the reason for a refusal that are shown. */
@@ -20,10 +21,11 @@ const shownTextMax = 200;
 
 /**
  * Has the leader remove members, one at a time: those that the members file has no place for (docs/internals/adr/0010 says why this way), and those
- * without contact for as long as a setting says. A refused removal is tried again at the next look.
+ * without contact for as long as a setting says. A refused removal is tried again at the next run.
  */
 @Injectable()
-export class MemberRemoval extends Watch {
+@Periodic({ stage: 'member' })
+export class MemberRemoval implements PeriodicTask {
   private readonly deadMembers: DeadMembers;
   private readonly events: QuietLog;
 
@@ -32,7 +34,6 @@ export class MemberRemoval extends Watch {
     private readonly file: MembersFile,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {
-    super();
     const { removeDeadAfterMs: afterMs, removeDeadVotersMin: votersMin, electionTimeoutMs: silentMs } = settings;
     this.deadMembers = new DeadMembers({ afterMs, silentMs, votersMin });
     const note = (line: string): void => {
@@ -41,16 +42,15 @@ export class MemberRemoval extends Watch {
     this.events = new QuietLog({ log: note, warn: note }, performance);
   }
 
-  start(): void {
+  get intervalMs(): number | null {
     const { removeDeadAfterMs, electionTimeoutMs } = this.settings;
-    if (this.file.isGiven || removeDeadAfterMs > 0) {
-      this.lookEvery(Math.min(intervalMsMax, electionTimeoutMs));
-    }
+    return this.file.isGiven || removeDeadAfterMs > 0 ? Math.min(intervalMsMax, electionTimeoutMs) : null;
   }
 
-  protected override async lookOnce(): Promise<void> {
+  async run(signal: AbortSignal): Promise<void> {
     const { nodeId, leaderId, phase } = this.raft.status();
     const progress = leaderId === nodeId && phase === 'running' ? await this.raft.memberProgress() : null;
+    signal.throwIfAborted();
     this.removeDead(progress);
     await this.removeSurplus(progress);
   }

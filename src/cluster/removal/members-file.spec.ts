@@ -6,7 +6,6 @@ import { Logger } from '@nestjs/common';
 import type { Settings } from '../../config/table/settings.js';
 import { MembersFile } from './members-file.js';
 
-const open: MembersFile[] = [];
 let folder: string;
 
 beforeAll(() => {
@@ -14,9 +13,6 @@ beforeAll(() => {
 });
 
 afterEach(() => {
-  open.splice(0).forEach((file) => {
-    file.beforeApplicationShutdown();
-  });
   jest.restoreAllMocks();
 });
 
@@ -32,8 +28,9 @@ async function look(id: string, text: string | null, isThere = true): Promise<Me
   }
   const options: Partial<Settings> = { id, membersFile: text === null ? null : path };
   const file = new MembersFile(options as Settings);
-  open.push(file);
-  await file.start();
+  if (file.intervalMs !== null) {
+    await file.run();
+  }
   return file;
 }
 
@@ -82,7 +79,7 @@ it('an announced size overrides the file for three minutes', async () => {
   const now = jest.spyOn(performance, 'now').mockReturnValue(0);
   const stateAt = async (ms: number): Promise<unknown[]> => {
     now.mockReturnValue(ms);
-    await file.look();
+    await file.run();
     return [file.count, file.hasPlace, file.isLeaving, file.isDraining];
   };
   file.announce({ members: 1, drainOnly: true });

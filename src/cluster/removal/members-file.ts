@@ -5,7 +5,8 @@ import type { Settings } from '../../config/table/settings.js';
 import { oneLine } from '../../lib/one-line.js';
 import { parseOrdinalName } from '../../lib/ordinal-name.js';
 import { QuietLog } from '../../lib/quiet-log.js';
-import { Watch } from '../../services/call/watch.js';
+import { Periodic } from '../../lifecycle/periodic-task.js';
+import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import { isSurplus, parseMemberCount } from './surplus-members.js';
 
 /** Milliseconds between two reads of the file: there is no event when a mounted ConfigMap is replaced. */
@@ -26,14 +27,13 @@ export interface AnnouncedSize {
 
 /** Follows the file that says how many members are wanted. */
 @Injectable()
-export class MembersFile extends Watch {
+@Periodic({ stage: 'listening', firstRun: 'awaited' })
+export class MembersFile implements PeriodicTask {
   private readonly log = new QuietLog(new Logger('Node'), performance);
   private current: number | null = null;
   private announced: (AnnouncedSize & { readonly untilMs: number }) | null = null;
 
-  constructor(@Inject(SETTINGS) private readonly settings: Settings) {
-    super();
-  }
+  constructor(@Inject(SETTINGS) private readonly settings: Settings) {}
 
   /** Whether the settings name a file. */
   get isGiven(): boolean {
@@ -74,15 +74,11 @@ export class MembersFile extends Watch {
     return this.count !== null && parseOrdinalName(id) !== null && !this.hasNoPlaceFor(id);
   }
 
-  /** Resolves after the first look. */
-  async start(): Promise<void> {
-    if (this.isGiven) {
-      this.lookEvery(intervalMs);
-      await this.look();
-    }
+  get intervalMs(): number | null {
+    return this.isGiven ? intervalMs : null;
   }
 
-  protected override async lookOnce(): Promise<void> {
+  async run(): Promise<void> {
     if (this.announced !== null && performance.now() >= this.announced.untilMs) {
       this.announced = null;
       this.log.forget('announcement');

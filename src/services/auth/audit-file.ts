@@ -5,9 +5,6 @@ import type { FileHandle } from 'node:fs/promises';
 /** Lines that wait for the disk, in bytes. More are dropped, so that no write waits for the log. */
 const waitingBytesMax = 4 * 1024 * 1024;
 
-/** How often an idle file is checked for a rotation, in milliseconds. */
-const idleCheckMs = 1000;
-
 const lineFeed = 0x0a;
 
 /**
@@ -16,7 +13,6 @@ const lineFeed = 0x0a;
  * The file stays open between writes, because the reader of a named pipe would take a close for the end.
  */
 export class AuditFile {
-  private readonly timer: NodeJS.Timeout;
   private current: { readonly handle: FileHandle; readonly identity: BigIntStats } | null = null;
   private waiting: string[] = [];
   /** Includes the lines that are being written. */
@@ -35,7 +31,6 @@ export class AuditFile {
     private readonly onError: (error: Error) => void,
   ) {
     void this.flush();
-    this.timer = setInterval(() => void this.flush(), idleCheckMs).unref();
   }
 
   /** Never waits. After records were lost, the next line has their number in `droppedBefore`. */
@@ -61,7 +56,6 @@ export class AuditFile {
   /** Resolves once the waiting lines are written. */
   async close(): Promise<void> {
     this.isClosed = true;
-    clearInterval(this.timer);
     await this.flushing;
     await this.current?.handle.close().catch(this.onError);
   }

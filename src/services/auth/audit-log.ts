@@ -3,8 +3,13 @@ import type { OnApplicationShutdown } from '@nestjs/common';
 import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { QuietLog } from '../../lib/quiet-log.js';
+import { Periodic } from '../../lifecycle/periodic-task.js';
+import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import type { Caller } from '../call/call.js';
 import { AuditFile } from './audit-file.js';
+
+/** How often an idle file is checked for a rotation. */
+const rotationCheckMs = 1000;
 
 /** One change that a client asked for. */
 export interface AuditEntry {
@@ -26,7 +31,8 @@ export interface AuditedWork<T> extends Pick<AuditEntry, 'action' | 'on'> {
 
 /** Writes one JSON line for each change that clients of this node ask for, if an operator wants that. */
 @Injectable()
-export class AuditLog implements OnApplicationShutdown {
+@Periodic({ stage: 'listening' })
+export class AuditLog implements PeriodicTask, OnApplicationShutdown {
   private readonly file: AuditFile | null = null;
 
   constructor(@Inject(SETTINGS) private readonly settings: Settings) {
@@ -42,6 +48,14 @@ export class AuditLog implements OnApplicationShutdown {
 
   get isOn(): boolean {
     return this.file !== null;
+  }
+
+  get intervalMs(): number | null {
+    return this.isOn ? rotationCheckMs : null;
+  }
+
+  async run(): Promise<void> {
+    await this.file?.flush();
   }
 
   note({ client, address }: Caller, entry: AuditEntry): void {

@@ -1,6 +1,7 @@
 import { Injectable } from '@nestjs/common';
-import type { OnModuleDestroy } from '@nestjs/common';
 import { RaftService } from '../../consensus/raft.service.js';
+import { Periodic } from '../../lifecycle/periodic-task.js';
+import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 import type { AccessRefusal, Need, TokenTable } from '../../state-machine/index.js';
 import type { Caller } from '../call/call.js';
@@ -17,10 +18,11 @@ interface OpenRequest {
 
 /** Ends long-running requests when their credentials no longer permit them. */
 @Injectable()
-export class OpenRequests implements OnModuleDestroy {
+@Periodic({ stage: 'listening' })
+export class OpenRequests implements PeriodicTask {
+  readonly intervalMs = intervalMs;
   private readonly checked = new Set<OpenRequest>();
   private readonly unchecked = new Set<OpenRequest>();
-  private readonly timer: NodeJS.Timeout;
   /** All checked requests stay permitted while the store has these tokens, until `nextExpiryMs`. */
   private tokens: TokenTable;
   private nextExpiryMs = Infinity;
@@ -33,15 +35,8 @@ export class OpenRequests implements OnModuleDestroy {
     this.tokens = store.peek().auth.tokens;
     // Services that inject this class subscribe later, so a request ends before they hand it the new changes.
     raft.onApplied(() => {
-      this.check();
+      this.run();
     });
-    this.timer = setInterval(() => {
-      this.check();
-    }, intervalMs).unref();
-  }
-
-  onModuleDestroy(): void {
-    clearInterval(this.timer);
   }
 
   /** Calls `end` once if the request loses a permission that it needs. @returns What to call when it has finished. */
@@ -64,7 +59,7 @@ export class OpenRequests implements OnModuleDestroy {
     });
   }
 
-  private check(): void {
+  run(): void {
     const { tokens } = this.store.peek().auth;
     if (!tokens.required || this.checked.size + this.unchecked.size === 0) {
       return;

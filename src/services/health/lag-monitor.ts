@@ -1,14 +1,13 @@
 import { Inject, Injectable } from '@nestjs/common';
-import type { OnModuleDestroy, OnModuleInit } from '@nestjs/common';
 import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { NoLeaderError, NoMemberError, ReadTimeoutError } from '../../consensus/callers/consensus.errors.js';
 import { RaftService } from '../../consensus/raft.service.js';
+import { Periodic } from '../../lifecycle/periodic-task.js';
+import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 
 /** Why a node is not current, as the code of a read that fails there. */
 export type LagReason = 'NO_LEADER' | 'TIMEOUT';
-
-const checkIntervalMs = 1000;
 
 /** An ordinary election is over within this many election timeouts. */
 const electionTimeoutsMax = 2.5;
@@ -23,10 +22,11 @@ const caughtUpPart = 1 / 2;
  * does not learn of new ones.
  */
 @Injectable()
-export class LagMonitor implements OnModuleInit, OnModuleDestroy {
+@Periodic({ stage: 'listening' })
+export class LagMonitor implements PeriodicTask {
+  readonly intervalMs = 1000;
   private readonly listeners: ((reason: LagReason) => void)[] = [];
   private readonly electionMsMax: number;
-  private timer: NodeJS.Timeout | undefined;
   private isBehind = false;
   private isReading = false;
   /** The time of the first check after the latest successful read. */
@@ -50,12 +50,16 @@ export class LagMonitor implements OnModuleInit, OnModuleDestroy {
     return !this.isBehind && this.raft.status().exclusion === null;
   }
 
-  onModuleInit(): void {
-    this.timer = setInterval(this.check.bind(this), checkIntervalMs).unref();
-  }
-
-  onModuleDestroy(): void {
-    clearInterval(this.timer);
+  /** Does not await its read, so that the next runs can notice the lack of a leader meanwhile. */
+  run(): void {
+    const nowMs = performance.now();
+    this.waitingSinceMs ??= nowMs;
+    if (this.raft.leaderId === null && nowMs - this.waitingSinceMs > this.electionMsMax) {
+      this.fallBehind('NO_LEADER');
+    }
+    if (!this.isReading) {
+      void this.verify();
+    }
   }
 
   /** Calls `listener` when the node stops being current, and again each time that is confirmed. */
@@ -82,22 +86,11 @@ export class LagMonitor implements OnModuleInit, OnModuleDestroy {
     this.catchingUp = null;
   }
 
-  private check(): void {
-    const nowMs = performance.now();
-    this.waitingSinceMs ??= nowMs;
-    if (this.raft.leaderId === null && nowMs - this.waitingSinceMs > this.electionMsMax) {
-      this.fallBehind('NO_LEADER');
-    }
-    if (!this.isReading) {
-      void this.verify();
-    }
-  }
-
   private async verify(): Promise<void> {
     this.isReading = true;
     const error = await this.read(Math.max(this.settings.requestTimeoutMs, this.electionMsMax));
     this.isReading = false;
-    // A node that is starting or has lost its storage refuses the read at once. It has no leader, so `check` decides.
+    // A node that is starting or has lost its storage refuses the read at once. It has no leader, so `run` decides.
     if (error instanceof ReadTimeoutError) {
       this.fallBehind('TIMEOUT');
     } else if (error instanceof NoLeaderError || error instanceof NoMemberError) {

@@ -35,7 +35,11 @@ export class Issuer {
   constructor(
     readonly settings: IssuerSettings,
     private readonly stopping: AbortSignal,
-  ) {}
+  ) {
+    stopping.addEventListener('abort', () => {
+      clearTimeout(this.retry);
+    });
+  }
 
   /** Whether it is the API server of Kubernetes. */
   get isApiServer(): boolean {

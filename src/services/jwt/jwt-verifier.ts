@@ -1,11 +1,12 @@
 import { Inject, Injectable } from '@nestjs/common';
-import type { OnApplicationBootstrap } from '@nestjs/common';
 import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { issuersOf } from '../../config/values/jwt-issuers.js';
+import { NodeLifecycle } from '../../lifecycle/node-lifecycle.js';
+import { Periodic } from '../../lifecycle/periodic-task.js';
+import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import { Metrics } from '../../metrics/metrics.js';
 import { Problem } from '../call/problem.js';
-import { Watch } from '../call/watch.js';
 import type { Identity } from './identity.js';
 import { Issuer } from './issuer.js';
 import type { Verified } from './verify-jwt.js';
@@ -21,15 +22,15 @@ const lookupLength = 32;
 
 /** Verifies each JWT once, and keeps the keys of the issuers current (ADR 33). */
 @Injectable()
-export class JwtVerifier extends Watch implements OnApplicationBootstrap {
+@Periodic({ stage: 'listening', firstRun: 'immediate' })
+export class JwtVerifier implements PeriodicTask {
   readonly issuers: readonly Issuer[];
   /** Oldest first. */
   private readonly cache = new Map<string, Verified & { readonly jwt: string }>();
   private cachedLength = 0;
 
-  constructor(@Inject(SETTINGS) { jwtIssuers }: Settings, metrics: Metrics) {
-    super();
-    this.issuers = issuersOf(jwtIssuers).map((settings) => new Issuer(settings, this.stopping.signal));
+  constructor(@Inject(SETTINGS) { jwtIssuers }: Settings, metrics: Metrics, lifecycle: NodeLifecycle) {
+    this.issuers = issuersOf(jwtIssuers).map((settings) => new Issuer(settings, lifecycle.createSignal()));
     metrics.onScrape(() => {
       for (const { settings, keys, isUp } of this.issuers) {
         metrics.issuerHasKeys.set({ issuer: settings.name }, Number(keys !== null));
@@ -38,11 +39,8 @@ export class JwtVerifier extends Watch implements OnApplicationBootstrap {
     });
   }
 
-  onApplicationBootstrap(): void {
-    if (this.issuers.length > 0) {
-      void this.look();
-      this.lookEvery(refreshIntervalMs);
-    }
+  get intervalMs(): number | null {
+    return this.issuers.length > 0 ? refreshIntervalMs : null;
   }
 
   /** Undefined unless the JWT was verified before, and is still valid. */
@@ -62,7 +60,7 @@ export class JwtVerifier extends Watch implements OnApplicationBootstrap {
     return verified.identity;
   }
 
-  protected override async lookOnce(): Promise<void> {
+  async run(): Promise<void> {
     await Promise.all(this.issuers.map((issuer) => issuer.refresh()));
   }
 

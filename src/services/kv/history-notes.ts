@@ -2,12 +2,10 @@ import { Inject, Injectable } from '@nestjs/common';
 import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
+import { Periodic } from '../../lifecycle/periodic-task.js';
+import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import { historyLevel, KeyValueStore } from '../../state-machine/index.js';
-import { Watch } from '../call/watch.js';
 import { Gateway } from '../gateway/gateway.js';
-
-/** Pause between two looks, in milliseconds. */
-const intervalMs = 1000;
 
 /** Smallest difference between clocks that is noted, in milliseconds. */
 const toleranceMs = 1000;
@@ -19,7 +17,9 @@ const toleranceMs = 1000;
  * since the clock was right last.
  */
 @Injectable()
-export class HistoryNotes extends Watch {
+@Periodic({ stage: 'member' })
+export class HistoryNotes implements PeriodicTask {
+  readonly intervalMs = 1000;
   /** The last revision at which the noted time was right. */
   private rightRevision = 0;
 
@@ -28,15 +28,9 @@ export class HistoryNotes extends Watch {
     private readonly gateway: Gateway,
     private readonly store: KeyValueStore,
     @Inject(SETTINGS) private readonly settings: Settings,
-  ) {
-    super();
-  }
+  ) {}
 
-  start(): void {
-    this.lookEvery(intervalMs);
-  }
-
-  protected override async lookOnce(): Promise<void> {
+  async run(): Promise<void> {
     const time = this.raft.leaderTime;
     if (time === null || this.store.level < historyLevel) {
       return;
@@ -56,7 +50,7 @@ export class HistoryNotes extends Watch {
     const command = { kind: 'history', bytesMax, sinceRevision, epochMs } as const;
     const options = { timeoutMs: 2 * this.settings.electionTimeoutMs };
     await this.gateway.proposeOwn({ command }, options, { noted: () => undefined }).catch(() => {
-      // The next look tries again, if this node still leads.
+      // The next run tries again, if this node still leads.
     });
   }
 

@@ -1,7 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import { RaftService } from '../../consensus/raft.service.js';
+import { Periodic } from '../../lifecycle/periodic-task.js';
+import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import { KeyValueStore } from '../../state-machine/index.js';
-import { Watch } from '../call/watch.js';
 import { Gateway } from '../gateway/gateway.js';
 import { lookIntervalMs, TimeToNote } from './time-to-note.js';
 
@@ -11,7 +12,9 @@ const expire = { command: { kind: 'lease', step: 'expire' } } as const;
 
 /** Lets the leader end leases, keys and locks whose time is over. A cluster without them writes nothing. */
 @Injectable()
-export class LeaseClock extends Watch {
+@Periodic({ stage: 'member', firstRun: 'immediate' })
+export class LeaseClock implements PeriodicTask {
+  readonly intervalMs = lookIntervalMs;
   private readonly time: TimeToNote;
 
   constructor(
@@ -19,19 +22,13 @@ export class LeaseClock extends Watch {
     private readonly gateway: Gateway,
     store: KeyValueStore,
   ) {
-    super();
     this.time = new TimeToNote(store, performance.now());
   }
 
-  start(): void {
-    this.time.end(performance.now());
-    this.lookEvery(lookIntervalMs);
-  }
-
-  protected override async lookOnce(): Promise<void> {
+  async run(signal: AbortSignal): Promise<void> {
     const isAwake = this.time.begin(performance.now());
     while (isAwake && this.time.isDue(this.raft.leaderTime?.logMs ?? null) && (await this.expire())) {
-      // There is more that has ended.
+      signal.throwIfAborted();
     }
     this.time.end(performance.now());
   }
@@ -45,7 +42,7 @@ export class LeaseClock extends Watch {
         { expired: ({ hasMore }) => hasMore },
       );
     } catch {
-      // The next look tries again, if this node still leads.
+      // The next run tries again, if this node still leads.
       return false;
     }
   }

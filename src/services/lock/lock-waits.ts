@@ -2,6 +2,8 @@ import { Injectable } from '@nestjs/common';
 import type { OnModuleDestroy } from '@nestjs/common';
 import { OutcomeUnknownError, ShuttingDownError } from '../../consensus/callers/consensus.errors.js';
 import { RaftService } from '../../consensus/raft.service.js';
+import { Periodic } from '../../lifecycle/periodic-task.js';
+import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 import type { CommandResult, LockCommand } from '../../state-machine/index.js';
 import { Gateway } from '../gateway/gateway.js';
@@ -17,9 +19,10 @@ const STEP_TIMEOUT_MS = 2000;
 
 /** Connects the waiters of this node to its timers and to consensus. */
 @Injectable()
-export class LockWaits implements OnModuleDestroy {
+@Periodic({ stage: 'listening' })
+export class LockWaits implements PeriodicTask, OnModuleDestroy {
+  readonly intervalMs = RENEWAL_MS;
   readonly requests: WaitingRequests;
-  private readonly timer: NodeJS.Timeout;
   /** Whether consensus was told that requests wait. */
   private isWaitingNoted = false;
   private isStopping = false;
@@ -53,16 +56,16 @@ export class LockWaits implements OnModuleDestroy {
       this.interruptions += 1;
       this.requests.stopAll();
     });
-    this.timer = setInterval(() => {
-      this.requests.renew();
-      this.noteWaiting();
-    }, RENEWAL_MS).unref();
+  }
+
+  run(): void {
+    this.requests.renew();
+    this.noteWaiting();
   }
 
   /** An open request would keep the server from closing. */
   onModuleDestroy(): void {
     this.isStopping = true;
-    clearInterval(this.timer);
     this.requests.stopAll();
   }
 

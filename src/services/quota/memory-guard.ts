@@ -1,6 +1,6 @@
 import { getHeapStatistics } from 'node:v8';
 import { Inject, Injectable } from '@nestjs/common';
-import type { OnApplicationShutdown } from '@nestjs/common';
+import type { OnApplicationBootstrap, OnApplicationShutdown } from '@nestjs/common';
 import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
@@ -23,7 +23,7 @@ const shrunkBytesMin = 16 * 2 ** 20;
 
 /** Returns unused memory to the operating system: early while the node is near its limit, otherwise when it is idle. */
 @Injectable()
-export class MemoryGuard implements OnApplicationShutdown {
+export class MemoryGuard implements OnApplicationBootstrap, OnApplicationShutdown {
   private checkedMs = 0;
   private reclaiming: NodeJS.Immediate | undefined;
   private isCollecting = false;
@@ -40,8 +40,8 @@ export class MemoryGuard implements OnApplicationShutdown {
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
-  /** To be called before the data are loaded. */
-  start(): void {
+  /** Starts before the data are loaded. It follows the samples of the event loop, since a timer this fast would keep an idle node awake. */
+  onApplicationBootstrap(): void {
     const pages = PooledPages.exist ? new PooledPages(this.settings.memoryBytes * pooledPart) : null;
     this.eventLoop.onSample = (nowMs, isBusy) => {
       if (nowMs - this.checkedMs >= (isBusy ? intervalsMs.busy : intervalsMs.idle)) {

@@ -5,14 +5,13 @@ import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { sizeText } from '../../lib/size-text.js';
+import { Periodic } from '../../lifecycle/periodic-task.js';
+import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import { Metrics } from '../../metrics/metrics.js';
 import { KeyValueStore, quotaLevel } from '../../state-machine/index.js';
 import type { QuotaCommand } from '../../state-machine/index.js';
-import { Watch } from '../call/watch.js';
 import { Gateway } from '../gateway/gateway.js';
 import { quotaRemedy } from '../gateway/refusals.js';
-
-const intervalMs = 250;
 
 /** The alarm holds from the first part of the quota. It is logged again only after usage fell below the second. */
 const alarmParts = { raised: 0.8, rearmed: 0.75 } as const;
@@ -22,7 +21,9 @@ const expiryDelayMs = 10_000;
 
 /** Keeps the replicated quota in step with the members and their settings, and reports its usage. */
 @Injectable()
-export class QuotaService extends Watch {
+@Periodic({ stage: 'member', firstRun: 'awaited', order: 3 })
+export class QuotaService implements PeriodicTask {
+  readonly intervalMs = 250;
   private warnedAtMs: number | null = null;
 
   constructor(
@@ -32,7 +33,6 @@ export class QuotaService extends Watch {
     @Inject(SETTINGS) private readonly settings: Settings,
     metrics: Metrics,
   ) {
-    super();
     metrics.memoryLimitBytes.set(settings.memoryBytes);
     metrics.onScrape(() => {
       const { usedBytes, limitBytes } = this.usage();
@@ -40,12 +40,6 @@ export class QuotaService extends Watch {
       metrics.storeLimitBytes.set(limitBytes);
       metrics.idempotencyBytes.set(store.peek().idempotency.memoryBytes);
     });
-  }
-
-  /** Resolves after the first run: a node that bootstrapped a cluster alone has its quota then. */
-  async start(): Promise<void> {
-    await this.look();
-    this.lookEvery(intervalMs);
   }
 
   /** Until the cluster has a quota, the limit is that of this node. */
@@ -75,7 +69,8 @@ export class QuotaService extends Watch {
     };
   }
 
-  protected override async lookOnce(): Promise<void> {
+  /** After the first run, a node that bootstrapped a cluster alone has its quota. */
+  async run(): Promise<void> {
     this.maybeWarn();
     const command = this.store.level < quotaLevel || this.raft.leaderId === null ? null : this.nextCommand();
     if (command === null) {

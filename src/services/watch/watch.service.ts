@@ -1,6 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import type { OnModuleDestroy } from '@nestjs/common';
 import { RaftService } from '../../consensus/raft.service.js';
+import { Periodic } from '../../lifecycle/periodic-task.js';
+import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import { Scheduler } from '../../ports/scheduler.port.js';
 import { KeyValueStore, lockNeed } from '../../state-machine/index.js';
 import type { Need } from '../../state-machine/index.js';
@@ -35,9 +37,10 @@ export interface AdmittedWatch {
 
 /** Lets clients follow the changes of keys. */
 @Injectable()
-export class WatchService implements OnModuleDestroy {
+@Periodic({ stage: 'listening' })
+export class WatchService implements PeriodicTask, OnModuleDestroy {
+  readonly intervalMs = watchTickMs;
   private readonly hub: WatchHub;
-  private readonly timer: NodeJS.Timeout;
   private readonly heartbeats = new Set<() => void>();
   /** Requests for one answer. A server does not notice by itself that their clients have gone. */
   private readonly waiting = new Map<() => void, Call>();
@@ -65,9 +68,6 @@ export class WatchService implements OnModuleDestroy {
     lag.onBehind((reason) => {
       this.hub.end(reason);
     });
-    this.timer = setInterval(() => {
-      this.tick();
-    }, watchTickMs).unref();
   }
 
   get readerCount(): number {
@@ -76,7 +76,6 @@ export class WatchService implements OnModuleDestroy {
 
   /** Ends all watches: an open answer would keep the server from closing. */
   onModuleDestroy(): void {
-    clearInterval(this.timer);
     this.hub.end('SHUTTING_DOWN');
   }
 
@@ -106,7 +105,7 @@ export class WatchService implements OnModuleDestroy {
     };
   }
 
-  private tick(): void {
+  run(): void {
     if (this.lag.isCurrent) {
       this.hub.tick();
       for (const send of this.heartbeats) {

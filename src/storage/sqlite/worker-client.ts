@@ -1,4 +1,5 @@
 import type { Worker } from 'node:worker_threads';
+import { asError } from '../../lib/as-error.js';
 import { Deferred } from '../../lib/deferred.js';
 import { Numbered } from '../../lib/numbered.js';
 import type { VerificationStep } from '../../ports/snapshot-store.port.js';
@@ -131,7 +132,7 @@ export class WorkerClient extends StorageClient {
     try {
       this.pending.get(id)?.take?.(batch);
     } catch (error) {
-      this.pending.take(id)?.outcome.reject(error instanceof Error ? error : new Error(String(error)));
+      this.pending.take(id)?.outcome.reject(asError(error));
     }
   }
 

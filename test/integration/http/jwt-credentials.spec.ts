@@ -54,7 +54,7 @@ async function afterUse(change: (jwt: string) => Promise<string> | string): Prom
 async function rotate(jwt: string, { keepsOldKey }: { keepsOldKey: boolean }): Promise<string> {
   issuer.otherKeys = keepsOldKey ? [issuer.key.jwk] : [];
   issuer.key = newKey();
-  await verifier.look();
+  await verifier.run();
   return jwt;
 }
 

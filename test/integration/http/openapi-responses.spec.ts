@@ -191,7 +191,7 @@ test('backup and restore', async () => {
 });
 
 test('a write beyond the quota', async () => {
-  await node.http.app.get(QuotaService).look();
+  await node.http.app.get(QuotaService).run();
   await expectStatus(507, 'PUT /key/large', { body: 'x'.repeat(60_000) });
 });
 

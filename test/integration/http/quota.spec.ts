@@ -30,7 +30,7 @@ async function write(...keys: string[]): Promise<void> {
 describe('a cluster with a quota', () => {
   beforeEach(async () => {
     raiseLevel(http.store);
-    await http.app.get(QuotaService).look();
+    await http.app.get(QuotaService).run();
   });
 
   it('refuses growth with usage, limit and remedy, until a key is deleted', async () => {
@@ -96,16 +96,16 @@ describe('a cluster with a quota', () => {
   it('removes expired responses while no client writes', async () => {
     await write('a');
     Object.assign(http.raft, { leaderTime: { logMs: 60_000 } });
-    await http.app.get(QuotaService).look();
+    await http.app.get(QuotaService).run();
     expect(http.raft.lastCommand?.command.kind).toBe('put');
     Object.assign(http.raft, { leaderTime: { logMs: 3_600_000 } });
-    await http.app.get(QuotaService).look();
+    await http.app.get(QuotaService).run();
     expect(http.raft.lastCommand?.command).toEqual({ kind: 'quota', step: 'expire' });
   });
 });
 
 it('below the level of quotas, a node refuses growth once it is above its own limit', async () => {
-  await http.app.get(QuotaService).look();
+  await http.app.get(QuotaService).run();
   expect(http.raft.lastCommand).toBeNull();
   await write('a', 'b', 'c', 'd', 'e', 'f');
   expect((await ask('PUT', '/key/g', value)).body).toMatchObject({ status: 507, usedBytes: 60_000 });
@@ -127,7 +127,6 @@ it('a node without memory aborts only the backups that keep replaced values', as
   guard.superviseBackup(() => aborted.push('finished'))();
   await write('a');
   guard.superviseBackup(() => aborted.push('after the write'));
-  guard.start();
   expect(await withinTime(warned.promise, 10_000)).toContain('a backup was aborted');
   expect(aborted).toEqual(['before the write']);
 });

@@ -116,13 +116,13 @@ test('renewed files are taken over, and a pair that does not fit leaves the form
   };
   const first = await shown();
   const second = await renew();
-  await tls.http?.look();
+  await tls.http?.reload();
   const renewed = await shown();
   expect(renewed).not.toBe(first);
   const third = await issueCertificate(authority, ['localhost'], valid);
   await writeFile(join(folder, 'tls.crt'), third.cert);
-  await tls.http?.look();
-  await tls.http?.look();
+  await tls.http?.reload();
+  await tls.http?.reload();
   expect(await shown()).toBe(renewed);
   await writeFile(join(folder, 'tls.crt'), second.cert);
 });
@@ -138,7 +138,7 @@ test('requests to members read the public authorities once for each certificate'
   expect(secureContext).toBeDefined();
   expect(tls.memberCertificates.secureContext).toBe(secureContext);
   await renew();
-  await tls.peers?.look();
+  await tls.peers?.reload();
   expect(tls.memberCertificates.secureContext).not.toBe(secureContext);
 });
 
@@ -172,7 +172,7 @@ test('a resumed session counts as much as it did, and nothing once its authority
   expect(await statusOf({ session: anonymous.session })).toMatchObject({ status: '401', isResumed: true });
   expect(await statusOf({ session: known.session })).toMatchObject({ status: '200', isResumed: true });
   await writeFile(join(folder, 'clients.crt'), (await makeAuthority('other', valid)).cert);
-  await tls.http?.look();
+  await tls.http?.reload();
   expect(await statusOf({ cert, key, session: known.session })).toMatchObject({ status: '401', isResumed: false });
 });
 

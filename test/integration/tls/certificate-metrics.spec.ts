@@ -36,7 +36,7 @@ it('reports the certificates in use throughout a rotation of the CA', async () =
   const metrics = new Metrics();
   new CertificateMetrics(metrics, tls);
   const daysLeft = async (): Promise<unknown> => {
-    await Promise.all([tls.http?.look(), tls.peers?.look()]);
+    await Promise.all([tls.http?.reload(), tls.peers?.reload()]);
     const { values } = await metrics.certificateExpiry.get();
     return Object.fromEntries(
       values.map(({ labels, value }) => [

@@ -15,6 +15,7 @@ import { createHttpAdapter } from '../../../src/http/http-adapter.js';
 import { HttpModule } from '../../../src/http/http.module.js';
 import { setUpExplorer } from '../../../src/http/openapi/openapi.js';
 import { LifecycleModule } from '../../../src/lifecycle/lifecycle.module.js';
+import { TaskRunner } from '../../../src/lifecycle/task-runner.js';
 import { MetricsModule } from '../../../src/metrics/metrics.module.js';
 import { Scheduler } from '../../../src/ports/scheduler.port.js';
 import { inlineEngine } from '../../../src/services/validation/inline-engine.js';
@@ -72,6 +73,7 @@ export async function startHttp(
   setUpExplorer(app);
   prepare(app);
   await app.init();
+  await app.get(TaskRunner).start('listening');
   return { app, raft, store, close: () => app.close() };
 }
 

@@ -98,7 +98,7 @@ export class Upgrades {
     this.cluster.start(host);
   }
 
-  /** As the leader does it: see `LevelWatch`. */
+  /** As the leader does it: see `LevelMonitor`. */
   private maybeRaiseLevel(): void {
     const leader = this.cluster.leaders.find((process) => process.phase === 'running');
     if (leader !== undefined && this.canRaiseLevel(leader)) {

@@ -5,7 +5,7 @@ import { askMember, levelHeader, memberUrl } from '../../../cluster/asking/ask-m
 import { MemberClient } from '../../../cluster/asking/member-client.js';
 import { joined, joinSchema, nodeIdSchema, transferSchema } from '../../../cluster/dto/members.dto.js';
 import { versionOfLevel } from '../../../cluster/level/held-back.js';
-import { LevelWatch } from '../../../cluster/level/level-watch.js';
+import { LevelMonitor } from '../../../cluster/level/level-monitor.js';
 import { MembersFile } from '../../../cluster/removal/members-file.js';
 import type { AnnouncedSize } from '../../../cluster/removal/members-file.js';
 import { joinProblem, removalProblem } from '../../../cluster/removal/refused-change.js';
@@ -42,7 +42,7 @@ export class MembersService {
     private readonly raft: RaftService,
     private readonly routing: LeaderRouting,
     private readonly membersFile: MembersFile,
-    private readonly level: LevelWatch,
+    private readonly level: LevelMonitor,
     private readonly client: MemberClient,
     private readonly audit: AuditLog,
     private readonly access: Access,

@@ -1,6 +1,6 @@
 import type { ConsoleLogger } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
-import type { Restart } from '../../../../src/cluster/rescue/recovery-watch.js';
+import type { Restart } from '../../../../src/lifecycle/node-lifecycle.js';
 import type { NodeHost } from '../../../../src/commands/run-node.js';
 import type { Settings } from '../../../../src/config/table/settings.js';
 import type { Ground } from '../../../../src/consensus/consensus.module.js';

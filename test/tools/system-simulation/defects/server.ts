@@ -76,7 +76,7 @@ export const serverDefects: readonly Defect[] = [
     bug: 'a new cluster stays one feature level below the highest',
     edits: [
       {
-        file: 'src/cluster/level/level-watch.ts',
+        file: 'src/cluster/level/level-monitor.ts',
         before: 'commonLevel(this.programs())',
         after: 'commonLevel(this.programs()) - 1',
       },

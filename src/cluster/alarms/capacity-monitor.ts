@@ -3,7 +3,8 @@ import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { RaftStatus } from '../../consensus/reports/raft-status.js';
-import { Watch } from '../../services/call/watch.js';
+import { Periodic } from '../../lifecycle/periodic-task.js';
+import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import type { ClusterView } from '../dto/cluster.dto.js';
 import { fullStates } from './full-states.js';
 import type { FullState } from './full-states.js';
@@ -13,19 +14,18 @@ const warningIntervalMs = 60_000;
 
 /** Raises the alarms for a full disk and a full log. */
 @Injectable()
-export class FullWatch extends Watch {
+@Periodic({ stage: 'member' })
+export class CapacityMonitor implements PeriodicTask {
   private raisedAtMs = new Map<FullState['code'], number>();
   private readonly warnedAtMs = new Map<FullState['code'], number>();
 
   constructor(
     private readonly raft: RaftService,
     @Inject(SETTINGS) private readonly settings: Settings,
-  ) {
-    super();
-  }
+  ) {}
 
-  start(): void {
-    this.lookEvery(this.settings.electionTimeoutMs);
+  get intervalMs(): number {
+    return this.settings.electionTimeoutMs;
   }
 
   /** The alarms of this moment. Logs those that are new. */
@@ -45,8 +45,7 @@ export class FullWatch extends Watch {
     });
   }
 
-  protected override lookOnce(): Promise<void> {
+  run(): void {
     this.alarms(this.raft.status());
-    return Promise.resolve();
   }
 }

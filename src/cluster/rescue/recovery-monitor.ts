@@ -3,45 +3,33 @@ import { Inject, Injectable, Logger } from '@nestjs/common';
 import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
-import { Deferred } from '../../lib/deferred.js';
 import { QuietLog } from '../../lib/quiet-log.js';
-import { Watch } from '../../services/call/watch.js';
+import { NodeLifecycle } from '../../lifecycle/node-lifecycle.js';
+import { Periodic } from '../../lifecycle/periodic-task.js';
+import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import { nextRecoveryStep, parseTicket } from './recovery-ticket.js';
 import { RescueService } from './rescue.service.js';
 
 const intervalMs = 1000;
 
-/** What to do with the data of this instance before the node starts again in the same process. */
-export interface Restart {
-  readonly kind: 'recover' | 'rejoin';
-  readonly instanceId: string;
-}
-
 /** Waits for a recovery ticket beside the members file, for nodes whose orchestrator never leaves them stopped. */
 @Injectable()
-export class RecoveryWatch extends Watch {
+@Periodic({ stage: 'member' })
+export class RecoveryMonitor implements PeriodicTask {
   private readonly log = new QuietLog(new Logger('Node'), performance);
-  private readonly restart = new Deferred<Restart>();
 
   constructor(
     private readonly raft: RaftService,
     private readonly rescue: RescueService,
+    private readonly lifecycle: NodeLifecycle,
     @Inject(SETTINGS) private readonly settings: Settings,
-  ) {
-    super();
+  ) {}
+
+  get intervalMs(): number | null {
+    return this.settings.membersFile === null ? null : intervalMs;
   }
 
-  get whenToRestart(): Promise<Restart> {
-    return this.restart.promise;
-  }
-
-  start(): void {
-    if (this.settings.membersFile !== null) {
-      this.lookEvery(intervalMs);
-    }
-  }
-
-  protected override async lookOnce(): Promise<void> {
+  async run(): Promise<void> {
     const text = await readFile(`${this.settings.membersFile ?? ''}.recovery`, 'utf8').catch(() => '');
     const ticket = parseTicket(text);
     const { clusterId, instanceId, phase } = this.raft.status();
@@ -59,8 +47,8 @@ export class RecoveryWatch extends Watch {
     } else if (step.kind === 'invalidate') {
       // An idle cluster would leave the ticket valid for a later outage. A new leader appends an entry; a failure is retried.
       await this.raft.transferLeadership(null, { timeoutMs: 2 * this.settings.electionTimeoutMs }).catch(() => null);
-    } else if (step.kind !== 'wait' && !this.stopping.signal.aborted) {
-      this.restart.resolve({ kind: step.kind, instanceId });
+    } else if (step.kind !== 'wait') {
+      this.lifecycle.requestRestart({ kind: step.kind, instanceId });
     }
   }
 }

@@ -8,11 +8,11 @@ import { Configuration } from '../../raft/index.js';
 import type { Member } from '../../raft/index.js';
 import { decodeCommand, levelMax, rightsLevel } from '../../state-machine/index.js';
 import { versionOfLevel } from './held-back.js';
-import { LevelWatch } from './level-watch.js';
+import { LevelMonitor } from './level-monitor.js';
 
 const hourMs = 3_600_000;
 
-let watch: LevelWatch;
+let monitor: LevelMonitor;
 let status: RaftStatus;
 /** By member: the highest level that its program reads; null: not connected. */
 let readable: Record<string, number | null>;
@@ -48,7 +48,7 @@ beforeEach(() => {
       return hasFounded ? 0 : null;
     },
   };
-  watch = new LevelWatch(
+  monitor = new LevelMonitor(
     raft as unknown as RaftService,
     gatewayOver(raft, 0),
     enrollment as unknown as Enrollment,
@@ -61,9 +61,9 @@ afterEach(() => {
 });
 
 async function levelAfter(waitMs: number): Promise<number> {
-  await watch.look();
+  await monitor.run();
   jest.advanceTimersByTime(waitMs);
-  await watch.look();
+  await monitor.run();
   return status.level;
 }
 
@@ -83,7 +83,7 @@ test('the leader of the cluster that this process founded waits for nothing but 
 test.each(['first', 'second'])('a lone new node finishes its %s start only at the highest level', async (start) => {
   hasFounded = start === 'first';
   status = { ...status, revision: 0, configuration: new Configuration([member('a')]), leaderId: null };
-  await watch.start();
+  await monitor.run();
   expect(status.level).toBe(levelMax);
 });
 
@@ -114,9 +114,9 @@ test.each<[string, () => void]>([
 
 test('those that hold it back are named', () => {
   readable = { b: 0, c: null };
-  expect(watch.heldBackBy()).toEqual(['b', 'c']);
+  expect(monitor.heldBackBy()).toEqual(['b', 'c']);
   status = { ...status, level: levelMax };
-  expect(watch.heldBackBy()).toEqual([]);
+  expect(monitor.heldBackBy()).toEqual([]);
 });
 
 test('a new cluster of mixed versions gets their common level at once, and the next one an hour after its upgrade', async () => {
@@ -124,7 +124,7 @@ test('a new cluster of mixed versions gets their common level at once, and the n
   readable.b = rightsLevel;
   expect(await levelAfter(0)).toBe(rightsLevel);
   expect(await levelAfter(2 * hourMs)).toBe(rightsLevel);
-  expect(watch.heldBackBy()).toEqual(['b']);
+  expect(monitor.heldBackBy()).toEqual(['b']);
   readable.b = levelMax;
   expect(await levelAfter(hourMs - 1)).toBe(rightsLevel);
   expect(await levelAfter(1)).toBe(levelMax);

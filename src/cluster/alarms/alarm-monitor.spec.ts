@@ -6,11 +6,11 @@ import { Configuration } from '../../raft/index.js';
 import type { Member } from '../../raft/index.js';
 import type { RescueView } from '../rescue/rescue.dto.js';
 import type { RescueService } from '../rescue/rescue.service.js';
-import { AlarmWatch } from './alarm-watch.js';
+import { AlarmMonitor } from './alarm-monitor.js';
 
 const electionTimeoutMs = 1000;
 
-let watch: AlarmWatch;
+let monitor: AlarmMonitor;
 /** Everything that was said, `warn` before what somebody should look at. */
 let said: string[];
 let status: Pick<RaftStatus, 'nodeId' | 'instanceId' | 'leaderId' | 'term' | 'configuration' | 'commitIndex'> &
@@ -41,7 +41,7 @@ function recovery(): Pick<RescueView, 'isQuorumLost' | 'advice'> & { members: ob
   };
 }
 
-const alarms = () => watch.alarms(status as RaftStatus, status.leaderId === null ? null : progress());
+const alarms = () => monitor.alarms(status as RaftStatus, status.leaderId === null ? null : progress());
 
 beforeEach(() => {
   jest.useFakeTimers({ now: 0 });
@@ -58,7 +58,7 @@ beforeEach(() => {
     noteEvent: (text: string) => said.push(text),
     noteWarning: (text: string) => said.push(`warn ${text}`),
   };
-  watch = new AlarmWatch(
+  monitor = new AlarmMonitor(
     raft as unknown as RaftService,
     { view: () => Promise.resolve(recovery()) } as unknown as RescueService,
     { electionTimeoutMs } as unknown as Settings,
@@ -71,32 +71,32 @@ afterEach(() => {
 
 describe('the leader', () => {
   test('warns once for each change of who is missing, and says when nobody is', async () => {
-    await watch.look();
+    await monitor.run();
     expect([said, alarms()]).toEqual([[], []]);
     down = ['c'];
-    await watch.look();
-    await watch.look();
+    await monitor.run();
+    await monitor.run();
     expect(said).toEqual([
       expect.stringMatching(/^warn missing: c\. .*with one more voter lost nothing can be written/),
     ]);
     expect(alarms()).toMatchObject([{ code: 'MEMBER_MISSING', members: ['c'], index: 7, sinceMs: 4000 }]);
     down = [];
-    await watch.look();
+    await monitor.run();
     expect([said.slice(1), alarms()]).toEqual([['no member is missing any more'], []]);
   });
 
   test('names the version that a member needs whose program is too old', async () => {
     down = ['c'];
     older = ['c'];
-    await watch.look();
+    await monitor.run();
     expect(said).toEqual([expect.stringContaining('c (runs a program that is too old: start raftdb 0.2.0 or later)')]);
   });
 
   test('that leads no longer does not take that for the end of it', async () => {
     down = ['c'];
-    await watch.look();
+    await monitor.run();
     status = { ...status, leaderId: 'b', term: 2 };
-    await watch.look();
+    await monitor.run();
     expect(said).toHaveLength(1);
     expect(alarms()).toMatchObject([{ code: 'MEMBER_MISSING', members: ['c'] }]);
   });
@@ -105,17 +105,17 @@ describe('the leader', () => {
 describe('a node without a leader', () => {
   beforeEach(async () => {
     status = { ...status, leaderId: null };
-    await watch.look();
+    await monitor.run();
     jest.advanceTimersByTime(3 * electionTimeoutMs - 1);
-    await watch.look();
+    await monitor.run();
     expect([said, alarms()]).toEqual([[], []]);
     jest.advanceTimersByTime(1);
   });
 
   test('warns that no majority is left, once, and says when there is a leader again', async () => {
     down = ['b', 'c'];
-    await watch.look();
-    await watch.look();
+    await monitor.run();
+    await monitor.run();
     expect(said).toEqual([
       expect.stringMatching(/^warn missing: b, c\. Until 1 of them is back nothing can be written/),
     ]);
@@ -123,19 +123,19 @@ describe('a node without a leader', () => {
     status = { ...status, leaderId: 'b' };
     down = [];
     expect(alarms()).toEqual([]);
-    await watch.look();
+    await monitor.run();
     expect(said.slice(1)).toEqual(['b is the leader: reads and writes continue']);
   });
 
   test('says something else where a majority answers', async () => {
-    await watch.look();
+    await monitor.run();
     expect(alarms()).toMatchObject([{ code: 'NO_LEADER', members: [], detail: expect.stringContaining('peer addr') }]);
   });
 
   test('that was removed has nothing to say about the others', async () => {
     status = { ...status, exclusion: 'removed' };
     down = ['b', 'c'];
-    await watch.look();
+    await monitor.run();
     expect([said, alarms()]).toEqual([[], []]);
   });
 });

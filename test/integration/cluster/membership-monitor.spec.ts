@@ -3,27 +3,32 @@ import { createServer } from 'node:http';
 import type { Server } from 'node:http';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Logger } from '@nestjs/common';
+import { Test } from '@nestjs/testing';
+import type { TestingModule } from '@nestjs/testing';
 import type { Settings } from '../../../src/config/table/settings.js';
 import type { RaftService } from '../../../src/consensus/raft.service.js';
 import type { Exclusion } from '../../../src/consensus/reports/raft-status.js';
+import { LifecycleModule } from '../../../src/lifecycle/lifecycle.module.js';
+import { NodeLifecycle } from '../../../src/lifecycle/node-lifecycle.js';
+import { TaskRunner } from '../../../src/lifecycle/task-runner.js';
 import { Configuration } from '../../../src/raft/index.js';
 import type { Member } from '../../../src/raft/index.js';
 import { MemberClient } from '../../../src/cluster/asking/member-client.js';
 import type { MembersFile } from '../../../src/cluster/removal/members-file.js';
-import { MembershipWatch } from '../../../src/cluster/removal/membership-watch.js';
+import { MembershipMonitor } from '../../../src/cluster/removal/membership-monitor.js';
 
 /** Also the timeout of each request to a member. */
 const electionTimeoutMs = 60_000;
 
 /** Shortens the interval alone, to 10 ms. */
-class FrequentWatch extends MembershipWatch {
-  protected override lookEvery(intervalMs: number): void {
-    super.lookEvery((5 * intervalMs) / electionTimeoutMs);
+class FrequentMonitor extends MembershipMonitor {
+  override get intervalMs(): number {
+    return (5 * super.intervalMs) / electionTimeoutMs;
   }
 }
 
 let leader: Server;
-let watch: MembershipWatch;
+let app: TestingModule;
 /** What the leader knows of the instance that has the id of this node. */
 let instanceAtLeader: string;
 let questions: number;
@@ -83,16 +88,20 @@ beforeEach(async () => {
   };
   const file = { hasPlace: false, hasNoPlaceFor: () => false };
   const options = { electionTimeoutMs, join: [], haddr: 'n2.test:1' };
-  watch = new FrequentWatch(
-    raft as unknown as RaftService,
-    file as unknown as MembersFile,
-    options as unknown as Settings,
-    MemberClient.plain,
-  );
+  const useFactory = (lifecycle: NodeLifecycle) =>
+    new FrequentMonitor(
+      raft as unknown as RaftService,
+      file as unknown as MembersFile,
+      options as unknown as Settings,
+      MemberClient.plain,
+      lifecycle,
+    );
+  const providers = [{ provide: MembershipMonitor, inject: [NodeLifecycle], useFactory }];
+  app = await Test.createTestingModule({ imports: [LifecycleModule], providers }).compile();
 });
 
 afterEach(async () => {
-  watch.beforeApplicationShutdown();
+  await app.close();
   Logger.overrideLogger(true);
   leader.closeAllConnections();
   leader.close();
@@ -102,12 +111,12 @@ afterEach(async () => {
 test('a replaced instance that starts on its old data finds out although it hears the leader', async () => {
   instanceAtLeader = 'successor';
   const found = noted();
-  watch.start();
+  await app.get(TaskRunner).start('member');
   expect(await found).toBe('replaced');
 });
 
 test('so does one that is replaced while it runs and hears the leader on', async () => {
-  watch.start();
+  await app.get(TaskRunner).start('member');
   await asked(1);
   instanceAtLeader = 'successor';
   expect(await noted()).toBe('replaced');
@@ -116,7 +125,7 @@ test('so does one that is replaced while it runs and hears the leader on', async
 test('to hear a leader takes nothing back, the word of a member does', async () => {
   instanceAtLeader = 'successor';
   const found = noted();
-  watch.start();
+  await app.get(TaskRunner).start('member');
   await found;
   await asked(3);
   expect(status.exclusion).toBe('replaced');
@@ -128,7 +137,7 @@ test('to hear a leader takes nothing back, the word of a member does', async () 
 test('whoever leads is a member and asks nobody', async () => {
   status = { ...status, leaderId: 'n2', exclusion: 'removed' };
   const back = noted();
-  watch.start();
+  await app.get(TaskRunner).start('member');
   expect(await back).toBeNull();
   expect(questions).toBe(0);
 });
@@ -136,7 +145,7 @@ test('whoever leads is a member and asks nobody', async () => {
 test('only the leader confirms the membership', async () => {
   status = { ...status, leaderId: null, exclusion: 'removed' };
   const back = noted();
-  watch.start();
+  await app.get(TaskRunner).start('member');
   await back;
   expect(isMembershipConfirmed).toBe(false);
 
@@ -165,7 +174,7 @@ test.each([
       configuration: new Configuration([member('n3', 'third', address)]),
     };
     const found = noted().finally(() => follower.close());
-    watch.start();
+    await app.get(TaskRunner).start('member');
     expect(await found).toBe(exclusion);
   },
 );

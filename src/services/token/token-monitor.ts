@@ -2,20 +2,23 @@ import { Inject, Injectable, Logger } from '@nestjs/common';
 import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
+import { Periodic } from '../../lifecycle/periodic-task.js';
+import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import { KeyValueStore, rightsLevel, rootTokenId } from '../../state-machine/index.js';
 import type { RightsCommand } from '../../state-machine/index.js';
 import { NodeSecrets } from '../auth/node-secrets.js';
-import { Watch } from '../call/watch.js';
 import { Gateway } from '../gateway/gateway.js';
 
-/** Pause between two looks, in milliseconds. While the root token is missing, nobody can come in. */
+/** Pause between two runs, in milliseconds. While the root token is missing, nobody can come in. */
 const intervalMs = 250;
 
 const proposalTimeoutMs = 2000;
 
 /** Gives the cluster the root token that this node was started with, and lets the leader delete tokens that ended long ago. */
 @Injectable()
-export class TokenWatch extends Watch {
+@Periodic({ stage: 'member', firstRun: 'awaited', order: 2 })
+export class TokenMonitor implements PeriodicTask {
+  readonly intervalMs = intervalMs;
   private readonly logger = new Logger('Node');
   /** A reset happens once in the life of the process, so that a later one at another node holds. */
   private mustReset: boolean;
@@ -28,17 +31,11 @@ export class TokenWatch extends Watch {
     private readonly secrets: NodeSecrets,
     @Inject(SETTINGS) { rootTokenReset }: Settings,
   ) {
-    super();
     this.mustReset = rootTokenReset;
   }
 
-  /** Resolves after the first look: a node that founded a cluster alone has its root token then. */
-  async start(): Promise<void> {
-    await this.look();
-    this.lookEvery(intervalMs);
-  }
-
-  protected override async lookOnce(): Promise<void> {
+  /** After the first run, a node that bootstrapped a cluster alone has its root token. */
+  async run(): Promise<void> {
     const { level } = this.store;
     const { tokens } = this.store.peek().auth;
     const { rootDigest } = this.secrets;
@@ -80,7 +77,7 @@ export class TokenWatch extends Watch {
     }
   }
 
-  /** @returns Whether it was applied. Otherwise the next look tries again. */
+  /** @returns Whether it was applied. Otherwise the next run tries again. */
   private propose(command: Extract<RightsCommand, { step: 'root' | 'expire' }>): Promise<boolean> {
     const options = { timeoutMs: proposalTimeoutMs };
     return this.gateway

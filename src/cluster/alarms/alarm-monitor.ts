@@ -3,7 +3,8 @@ import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { MemberProgress, RaftStatus } from '../../consensus/reports/raft-status.js';
-import { Watch } from '../../services/call/watch.js';
+import { Periodic } from '../../lifecycle/periodic-task.js';
+import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import type { ClusterView } from '../dto/cluster.dto.js';
 import type { RescueView } from '../rescue/rescue.dto.js';
 import { RescueService } from '../rescue/rescue.service.js';
@@ -18,10 +19,11 @@ const leaderlessTimeouts = 3;
  * node without a leader asks the others over HTTP.
  */
 @Injectable()
-export class AlarmWatch extends Watch {
+@Periodic({ stage: 'member' })
+export class AlarmMonitor implements PeriodicTask {
   private readonly members: MissingMembers;
   private leaderlessSinceMs: number | null = null;
-  /** What this node found when it last looked without a leader. */
+  /** What this node found in its last run without a leader. */
   private leaderless: Alarm | null = null;
   /** The alarm that was reported last; null: none, or its end. */
   private reported: Alarm | null = null;
@@ -31,12 +33,11 @@ export class AlarmWatch extends Watch {
     private readonly rescue: RescueService,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {
-    super();
     this.members = new MissingMembers(settings.electionTimeoutMs);
   }
 
-  start(): void {
-    this.lookEvery(this.settings.electionTimeoutMs);
+  get intervalMs(): number {
+    return this.settings.electionTimeoutMs;
   }
 
   /**
@@ -57,13 +58,13 @@ export class AlarmWatch extends Watch {
     return alarm === null ? [] : [{ ...alarm, index, sinceMs }];
   }
 
-  protected override async lookOnce(): Promise<void> {
+  async run(): Promise<void> {
     const status = this.raft.status();
     const nowMs = this.note(status);
     if (status.leaderId !== null) {
-      await this.lookAtMembers(status);
+      await this.checkMembers(status);
     } else if (takesPart(status) && this.hasNoLeaderFor(nowMs)) {
-      await this.lookForMajority();
+      await this.checkMajority();
     }
   }
 
@@ -83,7 +84,7 @@ export class AlarmWatch extends Watch {
     return leaderlessSinceMs !== null && nowMs - leaderlessSinceMs >= leaderlessTimeouts * settings.electionTimeoutMs;
   }
 
-  private async lookAtMembers({ leaderId, nodeId }: RaftStatus): Promise<void> {
+  private async checkMembers({ leaderId, nodeId }: RaftStatus): Promise<void> {
     const progress = leaderId === nodeId ? await this.raft.memberProgress() : null;
     const status = this.raft.status();
     const missing = this.missing({ nowMs: performance.now(), status, progress: progress ?? [] });
@@ -99,7 +100,7 @@ export class AlarmWatch extends Watch {
     });
   }
 
-  private async lookForMajority(): Promise<void> {
+  private async checkMajority(): Promise<void> {
     const alarm = leaderlessAlarm(await this.rescue.view());
     const status = this.raft.status();
     if (status.leaderId === null && takesPart(status)) {

@@ -1,29 +1,33 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import { Inject, Injectable } from '@nestjs/common';
 import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { Enrollment } from '../../consensus/enrollment.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { RequestOptions } from '../../consensus/raft.service.js';
-import { Watch } from '../../services/call/watch.js';
+import { Periodic } from '../../lifecycle/periodic-task.js';
+import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import { Gateway } from '../../services/gateway/gateway.js';
 import { levelMax } from '../../state-machine/index.js';
 import { commonLevel, membersBelow } from './held-back.js';
 import type { ProgramLook } from './held-back.js';
 
-/** Longest pause between two looks, in milliseconds. */
+/** Longest pause between two runs, in milliseconds. */
 const intervalMsMax = 1000;
 
-/** For this long after a cluster was founded the pauses are short, in milliseconds. */
-const foundingMs = 10_000;
-const foundingLookMs = 25;
+/** For this long after a bootstrap the interval is short, so that the level rises as soon as the nodes have found each other. */
+const formingMs = 10_000;
+const formingIntervalMs = 25;
 
 /** How long all members must be able to read the next level before the leader raises it. Until then an upgrade can be reversed. */
 const patienceMs = 3_600_000;
 
-/** Raises the level of the replicated state: by itself on the leader, and at once on request. */
+/**
+ * Raises the level of the replicated state: by itself on the leader, and at once on request. It starts before the tasks that store the
+ * root token and the quota, because their commands need the level.
+ */
 @Injectable()
-export class LevelWatch extends Watch {
+@Periodic({ stage: 'member', firstRun: 'awaited', order: 1 })
+export class LevelMonitor implements PeriodicTask {
   /** The higher level that all members can read, and since when while this node led; null: there is none, or it does not lead. */
   private pending: { readonly level: number; readonly sinceMs: number } | null = null;
 
@@ -32,22 +36,12 @@ export class LevelWatch extends Watch {
     private readonly gateway: Gateway,
     private readonly enrollment: Enrollment,
     @Inject(SETTINGS) private readonly settings: Settings,
-  ) {
-    super();
-  }
+  ) {}
 
-  /** Resolves after the first look: the only node of a new cluster has raised the level then. */
-  async start(): Promise<void> {
-    const { level, configuration, nodeId } = this.raft.status();
-    if (level === 0 && configuration.members.length === 1 && configuration.isVoter(nodeId)) {
-      // A read waits until this node leads and has committed an entry. If it fails, a later look raises the level.
-      await this.raft.readOwn({ timeoutMs: foundingMs }).catch(() => undefined);
-    }
-    await this.look();
-    this.lookEvery(Math.min(intervalMsMax, this.settings.electionTimeoutMs));
-    if (this.enrollment.bootstrappedAtMs !== null) {
-      void this.lookOften();
-    }
+  get intervalMs(): number {
+    const sinceBootstrapMs = performance.now() - (this.enrollment.bootstrappedAtMs ?? -Infinity);
+    const isForming = this.raft.level === 0 && sinceBootstrapMs < formingMs;
+    return isForming ? formingIntervalMs : Math.min(intervalMsMax, this.settings.electionTimeoutMs);
   }
 
   /** The members that keep the cluster from the highest level, as far as this node knows; empty if nobody does. */
@@ -71,16 +65,8 @@ export class LevelWatch extends Watch {
     return level;
   }
 
-  /** Raises the level of a new cluster as soon as its nodes have found each other. */
-  private async lookOften(): Promise<void> {
-    const untilMs = performance.now() + foundingMs;
-    while (this.raft.level === 0 && performance.now() < untilMs && !this.stopping.signal.aborted) {
-      await pause(foundingLookMs);
-      await this.look();
-    }
-  }
-
-  protected override async lookOnce(): Promise<void> {
+  async run(): Promise<void> {
+    await this.awaitOwnElection();
     const level = this.mayRaise() ? this.nextLevel() : null;
     if (level === null) {
       this.pending = null;
@@ -94,8 +80,17 @@ export class LevelWatch extends Watch {
       return;
     }
     await this.raise(level, { timeoutMs: 2 * this.settings.electionTimeoutMs }).catch(() => {
-      // The next look tries again, if this node still leads.
+      // The next run tries again, if this node still leads.
     });
+  }
+
+  /** The only node of a new cluster is about to lead, so its first run can raise the level before it serves any client. */
+  private async awaitOwnElection(): Promise<void> {
+    const { level, configuration, nodeId } = this.raft.status();
+    if (level === 0 && configuration.members.length === 1 && configuration.isVoter(nodeId)) {
+      // A read waits until this node leads and has committed an entry. If it fails, a later run raises the level.
+      await this.raft.readOwn({ timeoutMs: formingMs }).catch(() => undefined);
+    }
   }
 
   /**
