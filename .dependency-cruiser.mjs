@@ -43,7 +43,17 @@ const rooms = {
     ...['state.ts', 'snapshot', 'apply'],
   ],
   'state-machine/keyspace': ['records', 'history', 'versions'],
-  consensus: ['callers', 'reports', 'contract', 'members', 'snapshots', 'comparison', 'loop', 'start'],
+  consensus: [
+    'consensus.config.ts',
+    'callers',
+    'reports',
+    'contract',
+    'members',
+    'snapshots',
+    'comparison',
+    'loop',
+    'start',
+  ],
   storage: ['errors', 'entities', 'migrations', 'sql', 'sqlite', 'postgres'],
   transport: ['wire', 'links'],
   cluster: ['dto', 'asking', 'level', 'founding', 'rescue', 'alarms', 'removal', 'joining'],
@@ -59,7 +69,7 @@ const rooms = {
 const folders = Object.keys(imports);
 const either = (names) => names.join('|');
 
-const pathOf = (room) => (room.endsWith('.ts') ? `${room.replace('.', '\\.')}$` : `${room}/`);
+const pathOf = (room) => (room.endsWith('.ts') ? `${room.replaceAll('.', '\\.')}$` : `${room}/`);
 
 const reach = folders.map((folder) => ({
   name: `${folder}-imports`,
@@ -127,6 +137,13 @@ export default {
       comment: 'A route imports, of http/, its own folder, routes/shared and index.ts.',
       from: { path: '^src/http/routes/([^/]+)/', pathNot: '\\.spec\\.ts$' },
       to: { path: '^src/http/', pathNot: '^src/http/(routes/($1|shared)/|index\\.ts$)' },
+    },
+    {
+      name: 'own-settings',
+      severity: 'error',
+      comment: 'These modules see only their own namespace of the configuration.',
+      from: { path: '^src/(consensus|storage|transport)/', pathNot: '\\.(config|spec)\\.ts$' },
+      to: { path: '^src/config/(config\\.module|table/settings)\\.ts$' },
     },
     {
       name: 'services-know-no-protocol',

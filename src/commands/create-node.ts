@@ -3,8 +3,8 @@ import type { ConsoleLogger } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { AppModule } from '../app.module.js';
+import type { NodeOverrides } from '../app.module.js';
 import type { Settings } from '../config/table/settings.js';
-import type { Ground } from '../consensus/consensus.module.js';
 import { configureHttp } from '../http/configure-http.js';
 import { createHttpAdapter } from '../http/http-adapter.js';
 import type { NodeTls } from '../tls/node-tls.js';
@@ -12,8 +12,7 @@ import type { NodeTls } from '../tls/node-tls.js';
 export interface NodeSurroundings {
   readonly logger: ConsoleLogger;
   readonly tls: NodeTls;
-  /** Default: what the settings name. */
-  readonly ground?: Ground;
+  readonly overrides?: NodeOverrides;
   /** Adds hooks that run before the checks of each request. */
   readonly prepare?: (app: NestFastifyApplication) => Promise<void>;
 }
@@ -21,10 +20,10 @@ export interface NodeSurroundings {
 /** The application of a node. It neither listens nor touches any data yet. */
 export async function createNode(
   settings: Settings,
-  { logger, tls, ground, prepare }: NodeSurroundings,
+  { logger, tls, overrides, prepare }: NodeSurroundings,
 ): Promise<NestFastifyApplication> {
   const options = { abortOnError: false, logger };
-  const root = AppModule.register(settings, tls, ground);
+  const root = AppModule.register(settings, tls, overrides);
   const adapter = createHttpAdapter(settings, tls);
   // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- Nest reads a plain object
   const app = await NestFactory.create<NestFastifyApplication>(root, adapter, options);

@@ -8,7 +8,7 @@ import { createLogger } from '../process/node-logger.js';
 import { LogStore } from '../ports/log-store.port.js';
 import { SnapshotStore } from '../ports/snapshot-store.port.js';
 import { StorageModule } from '../storage/storage.module.js';
-import type { StorageOptions } from '../storage/storage.module.js';
+import type { StorageOptions } from '../storage/storage.config.js';
 
 /** Runs `work` on the data of a stopped node. If it fails, the process logs one line and ends with the exit code for it. */
 export async function runOffline(

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RecoverRequest } from '../config/reading/offline-commands.js';
 import type { Settings } from '../config/table/settings.js';
-import { storageOptions } from '../consensus/consensus.module.js';
+import { storageOptions } from '../storage/storage.config.js';
 import { RescueRefusedError } from '../consensus/callers/consensus.errors.js';
 import { newClusterId } from '../consensus/start/founding.js';
 import { loadState } from '../consensus/start/load-state.js';
@@ -13,7 +13,7 @@ import { runOffline, withStores } from './offline.js';
 import { recoveryCommands } from './recovery-commands.js';
 import { KeyValueStore } from '../state-machine/index.js';
 import { logFile } from '../storage/sqlite/data-files.js';
-import type { StorageOptions } from '../storage/storage.module.js';
+import type { StorageOptions } from '../storage/storage.config.js';
 
 interface NextEpoch {
   readonly clusterId: string;

@@ -7,7 +7,7 @@ import type { RestoreRequest } from '../config/reading/offline-commands.js';
 import { usableBytes } from '../config/table/memory-budget.js';
 import type { Settings } from '../config/table/settings.js';
 import { foundingHardState, foundingMembers, foundingPosition, newClusterId } from '../consensus/start/founding.js';
-import { storageOptions } from '../consensus/consensus.module.js';
+import { storageOptions } from '../storage/storage.config.js';
 import type { SnapshotPlan } from '../consensus/contract/loop-effects.js';
 import { MonotonicClock } from '../consensus/loop/monotonic-clock.js';
 import { SliceScheduler } from '../consensus/loop/slice-scheduler.js';

@@ -3,10 +3,10 @@ import type { ConsoleLogger } from '@nestjs/common';
 import { Logger } from '@nestjs/common';
 import type { MicroserviceOptions } from '@nestjs/microservices';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import type { NodeOverrides } from '../app.module.js';
 import type { Restart } from '../lifecycle/node-lifecycle.js';
 import type { Settings } from '../config/table/settings.js';
-import { storageOptions } from '../consensus/consensus.module.js';
-import type { Ground } from '../consensus/consensus.module.js';
+import { storageOptions } from '../storage/storage.config.js';
 import { Replica } from '../consensus/replica.js';
 import type { Shown } from '../consensus/replica.js';
 import { NodeLifecycle } from '../lifecycle/node-lifecycle.js';
@@ -80,9 +80,8 @@ export interface NodeHost {
   readonly logger: ConsoleLogger;
   /** Whether the process belongs to another program. */
   readonly isGuest: boolean;
-  /** The storage and the clock for each start. Default: what the settings name. */
-  ground?(): Ground;
-  /** Changes the closed storage of {@link ground} before a restart. @returns What was done, for the log. */
+  overrides?(): NodeOverrides;
+  /** Changes the closed storage of {@link overrides} before a restart. @returns What was done, for the log. */
   changeData?(cause: Restart): Promise<string>;
   /** Receives the application of the node before it listens. A node that joins again has a new one. */
   adopt(app: NestFastifyApplication): void;
@@ -107,7 +106,7 @@ export async function startOn(host: NodeHost, shown?: Shown): Promise<void> {
   const app = await createNode(withPeerAddress(settings, ports), {
     logger,
     tls,
-    ground: host.ground?.(),
+    overrides: host.overrides?.(),
     prepare: (created) => observe(created, host),
   });
   setUpExplorer(app);

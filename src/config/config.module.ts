@@ -8,10 +8,10 @@ const namespace = 'settings';
 export const SETTINGS = getConfigToken(namespace);
 
 /**
- * Provides the settings to every module of a node.
+ * Provides the settings to the modules that have no namespace of their own.
  *
- * They come from the caller alone. Without these options, Nest would read the environment and the file `.env`, and write to
- * the environment.
+ * They come from the caller alone, because several nodes can share a process. Without these options, Nest would read the environment
+ * and the file `.env`, and write to the environment.
  */
 export function configModule(settings: Settings): Promise<DynamicModule> {
   return ConfigModule.forRoot({

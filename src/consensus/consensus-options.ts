@@ -1,8 +1,8 @@
-import type { Settings } from '../config/table/settings.js';
 import { unappliedCostMax } from '../lib/write-cost.js';
 import type { CoreConfig } from '../raft/index.js';
 import type { StoredIdentity } from '../ports/log-store.port.js';
 import type { StateMachine } from '../ports/state-machine.port.js';
+import type { ConsensusSettings } from './consensus.config.js';
 import type { LoopLimits } from './loop/raft-loop.js';
 
 const KIB = 1024;
@@ -33,7 +33,11 @@ const snapshotStatePart = 1 / 8;
 const snapshotHistoryPart = 2;
 
 /** The core's view of the settings: milliseconds become ticks. */
-export function coreConfig(settings: Settings, identity: StoredIdentity, stateMachine: StateMachine): CoreConfig {
+export function coreConfig(
+  settings: ConsensusSettings,
+  identity: StoredIdentity,
+  stateMachine: StateMachine,
+): CoreConfig {
   const ticks = (milliseconds: number): number => Math.max(1, Math.round(milliseconds / settings.tickMs));
   return {
     nodeId: identity.nodeId,
@@ -71,7 +75,7 @@ export function commandRules(
  * @param earliness - From 0 to 1, each node another one: members apply the same entries at the same time, and those that also took
  *   their snapshots at the same time would leave no majority that is not busy with one.
  */
-export function loopLimits(settings: Settings, earliness: number): LoopLimits {
+export function loopLimits(settings: ConsensusSettings, earliness: number): LoopLimits {
   const part = 1 - snapshotEarlyPart * earliness;
   const drawn = (limit: number): number => Math.ceil(limit * part);
   return {

@@ -1,7 +1,5 @@
 import { once } from 'node:events';
 import { Inject, Injectable, Logger } from '@nestjs/common';
-import { SETTINGS } from '../config/config.module.js';
-import type { Settings } from '../config/table/settings.js';
 import { assert } from '../lib/assert.js';
 import { Deferred } from '../lib/deferred.js';
 import { NodeLifecycle } from '../lifecycle/node-lifecycle.js';
@@ -13,6 +11,8 @@ import type { ForeignGreeting } from '../ports/peer-transport.port.js';
 import { emptyHardState } from '../raft/index.js';
 import { FoundingRefusedError } from './callers/consensus.errors.js';
 import { withinTime } from './callers/within-time.js';
+import { CONSENSUS_SETTINGS } from './consensus.config.js';
+import type { ConsensusSettings } from './consensus.config.js';
 import { Replica } from './replica.js';
 import { foundingClusterId, foundingWrite } from './start/founding.js';
 import type { Founder } from './start/founding.js';
@@ -33,7 +33,7 @@ export class Enrollment {
   private bootstrapMs: number | null = null;
 
   constructor(
-    @Inject(SETTINGS) private readonly settings: Settings,
+    @Inject(CONSENSUS_SETTINGS) private readonly settings: ConsensusSettings,
     private readonly lifecycle: NodeLifecycle,
     private readonly replica: Replica,
     private readonly loader: StateLoader,

@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { Logger } from '@nestjs/common';
-import type { Settings } from '../config/table/settings.js';
 import type { TaskRunner } from '../lifecycle/task-runner.js';
+import type { ConsensusSettings } from './consensus.config.js';
 import { FreeSpaceMonitor } from './free-space-monitor.js';
 import type { Replica } from './replica.js';
 
@@ -19,7 +19,7 @@ beforeEach(() => {
   const submit = ({ isFull }: { isFull: boolean }) => changes.push((state.isStorageFull = isFull));
   replica = { node: { core: { state }, submit } } as unknown as Replica;
   monitor = new FreeSpaceMonitor(
-    { storageReserveBytes: 800 } as Settings,
+    { storageReserveBytes: 800 } as ConsensusSettings,
     replica,
     { bytes: () => Promise.resolve(freeBytes) },
     { runNow: () => monitor.run() } as unknown as TaskRunner,

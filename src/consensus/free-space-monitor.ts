@@ -1,10 +1,10 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
-import { SETTINGS } from '../config/config.module.js';
-import type { Settings } from '../config/table/settings.js';
 import { Periodic } from '../lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../lifecycle/periodic-task.js';
 import { TaskRunner } from '../lifecycle/task-runner.js';
 import { FreeSpace } from '../ports/free-space.port.js';
+import { CONSENSUS_SETTINGS } from './consensus.config.js';
+import type { ConsensusSettings } from './consensus.config.js';
 import { Replica } from './replica.js';
 
 /** A full storage has room again only with this part of the reserve on top, so that its state does not flap. */
@@ -18,7 +18,7 @@ export class FreeSpaceMonitor implements PeriodicTask {
   private readonly logger = new Logger('Storage');
 
   constructor(
-    @Inject(SETTINGS) private readonly settings: Settings,
+    @Inject(CONSENSUS_SETTINGS) private readonly settings: ConsensusSettings,
     private readonly replica: Replica,
     private readonly freeSpace: FreeSpace,
     tasks: TaskRunner,

@@ -1,8 +1,8 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { programVersion } from '../config/reading/program-version.js';
-import { SETTINGS } from '../config/config.module.js';
-import type { Settings } from '../config/table/settings.js';
 import { Metrics } from '../metrics/metrics.js';
+import { CONSENSUS_SETTINGS } from './consensus.config.js';
+import type { ConsensusSettings } from './consensus.config.js';
 import { Replica } from './replica.js';
 import { RaftService } from './raft.service.js';
 import { failuresTolerated } from './reports/raft-status.js';
@@ -13,7 +13,7 @@ import type { StorageSizes } from './reports/storage-sizes.js';
 @Injectable()
 export class NodeMetrics {
   constructor(
-    @Inject(SETTINGS) private readonly settings: Settings,
+    @Inject(CONSENSUS_SETTINGS) private readonly settings: ConsensusSettings,
     private readonly metrics: Metrics,
     private readonly raft: RaftService,
     private readonly replica: Replica,

@@ -1,6 +1,4 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { SETTINGS } from '../config/config.module.js';
-import type { Settings } from '../config/table/settings.js';
 import { Metrics } from '../metrics/metrics.js';
 import { Clock } from '../ports/clock.port.js';
 import { FreeSpace } from '../ports/free-space.port.js';
@@ -9,6 +7,8 @@ import { PeerTransport } from '../ports/peer-transport.port.js';
 import { Scheduler } from '../ports/scheduler.port.js';
 import { SnapshotStore } from '../ports/snapshot-store.port.js';
 import { StateMachine } from '../ports/state-machine.port.js';
+import { CONSENSUS_SETTINGS } from './consensus.config.js';
+import type { ConsensusSettings } from './consensus.config.js';
 import { RaftNode } from './raft-node.js';
 import type { NodeParts } from './raft-node.js';
 import { EventLog } from './reports/event-log.js';
@@ -22,7 +22,7 @@ export class RaftNodeFactory {
   private readonly parts: Omit<NodeParts, keyof Listeners>;
 
   constructor(
-    @Inject(SETTINGS) settings: Settings,
+    @Inject(CONSENSUS_SETTINGS) settings: ConsensusSettings,
     log: LogStore,
     snapshots: SnapshotStore,
     transport: PeerTransport,

@@ -1,7 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { Logger } from '@nestjs/common';
 import { followerLogBytes } from '../config/table/memory-budget.js';
-import type { Settings } from '../config/table/settings.js';
 import { asError } from '../lib/as-error.js';
 import { Random } from '../lib/random.js';
 import type { Metrics } from '../metrics/metrics.js';
@@ -16,6 +15,7 @@ import type { StateMachine } from '../ports/state-machine.port.js';
 import type { LogIndex, NodeId, SnapshotTask, StatusChange } from '../raft/index.js';
 import { logLimits, proposalOrigin, RaftCore } from '../raft/index.js';
 import { coreConfig, loopLimits } from './consensus-options.js';
+import type { ConsensusSettings } from './consensus.config.js';
 import { countChange, describeChange, isRoutine } from './reports/describe-change.js';
 import { describeDivergence } from './comparison/describe-divergence.js';
 import type { EventLog } from './reports/event-log.js';
@@ -32,7 +32,7 @@ const applyTurnMs = 10;
 
 /** What a node is made of. */
 export interface NodeParts {
-  readonly settings: Settings;
+  readonly settings: ConsensusSettings;
   readonly stores: Stores;
   readonly transport: PeerTransport;
   readonly stateMachine: StateMachine;

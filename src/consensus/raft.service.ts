@@ -1,6 +1,4 @@
 import { Inject, Injectable } from '@nestjs/common';
-import { SETTINGS } from '../config/config.module.js';
-import type { Settings } from '../config/table/settings.js';
 import type { NodePhase } from '../lifecycle/node-lifecycle.js';
 import { NodeLifecycle } from '../lifecycle/node-lifecycle.js';
 import { Metrics } from '../metrics/metrics.js';
@@ -21,6 +19,8 @@ import {
   StartingError,
 } from './callers/consensus.errors.js';
 import type { ConsensusError } from './callers/consensus.errors.js';
+import { CONSENSUS_SETTINGS } from './consensus.config.js';
+import type { ConsensusSettings } from './consensus.config.js';
 import { EventLog } from './reports/event-log.js';
 import type { ClusterEvent } from './reports/event-log.js';
 import { Replica } from './replica.js';
@@ -73,7 +73,7 @@ export class RaftService {
   private readonly watched = new Set<Watched>();
 
   constructor(
-    @Inject(SETTINGS) private readonly settings: Settings,
+    @Inject(CONSENSUS_SETTINGS) private readonly settings: ConsensusSettings,
     private readonly lifecycle: NodeLifecycle,
     private readonly replica: Replica,
     private readonly transport: PeerTransport,

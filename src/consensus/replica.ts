@@ -1,7 +1,5 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { BeforeApplicationShutdown, OnApplicationShutdown } from '@nestjs/common';
-import { SETTINGS } from '../config/config.module.js';
-import type { Settings } from '../config/table/settings.js';
 import { NodeLifecycle } from '../lifecycle/node-lifecycle.js';
 import { LogStore } from '../ports/log-store.port.js';
 import type { StoredIdentity } from '../ports/log-store.port.js';
@@ -10,6 +8,8 @@ import type { Outage } from '../ports/outage.js';
 import { PeerTransport } from '../ports/peer-transport.port.js';
 import { StateMachine } from '../ports/state-machine.port.js';
 import { damagedData } from './callers/consensus.errors.js';
+import { CONSENSUS_SETTINGS } from './consensus.config.js';
+import type { ConsensusSettings } from './consensus.config.js';
 import { RaftNodeFactory } from './raft-node-factory.js';
 import type { RaftNode } from './raft-node.js';
 import type { Exclusion } from './reports/raft-status.js';
@@ -40,7 +40,7 @@ export class Replica implements BeforeApplicationShutdown, OnApplicationShutdown
   private shownBefore: Shown = { clusterId: null, revision: 0 };
 
   constructor(
-    @Inject(SETTINGS) private readonly settings: Settings,
+    @Inject(CONSENSUS_SETTINGS) private readonly settings: ConsensusSettings,
     private readonly lifecycle: NodeLifecycle,
     private readonly loader: StateLoader,
     private readonly nodes: RaftNodeFactory,

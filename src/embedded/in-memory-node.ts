@@ -6,9 +6,7 @@ import { TaskRunner } from '../lifecycle/task-runner.js';
 import { NodeStartup } from '../node-startup.js';
 import { LeaseClock } from '../services/lease/lease-clock.js';
 import { inlineEngine } from '../services/validation/inline-engine.js';
-import { Validator } from '../services/validation/validator.js';
 import { createNode } from '../commands/create-node.js';
-import { MonotonicClock } from '../consensus/loop/monotonic-clock.js';
 import { Replica } from '../consensus/replica.js';
 import { RaftService } from '../consensus/raft.service.js';
 import { createLogger } from '../process/node-logger.js';
@@ -32,9 +30,8 @@ export class InMemoryNode {
       dialBackoffMaxMs: 10,
     });
     const logger = createLogger(settings, { isGuest: true });
-    const ground = { storage: { module: VolatileStorageModule }, clock: new MonotonicClock() };
-    const app = await createNode(settings, { logger, tls: NodeTls.none, ground });
-    app.get(Validator).engine = inlineEngine();
+    const overrides = { storage: VolatileStorageModule, validationEngine: inlineEngine() };
+    const app = await createNode(settings, { logger, tls: NodeTls.none, overrides });
     await app.init();
     await app.getHttpAdapter().getInstance().ready();
     await app.get(NodeStartup).run();

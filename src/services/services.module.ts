@@ -32,7 +32,6 @@ import { StoredValueCheck } from './schema/stored-value-check.js';
 import { TokenMetrics } from './token/token-metrics.js';
 import { TokenMonitor } from './token/token-monitor.js';
 import { TokenService } from './token/token.service.js';
-import { Validator } from './validation/validator.js';
 import { WatchBegin } from './watch/watch-begin.js';
 import { WatchService } from './watch/watch.service.js';
 
@@ -75,7 +74,6 @@ const exported = [
     StoredValueCheck,
     TokenMetrics,
     TokenMonitor,
-    Validator,
     WatchBegin,
   ],
   exports: exported,

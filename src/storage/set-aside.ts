@@ -1,7 +1,7 @@
 import type { InstanceId } from '../raft/index.js';
 import { toStorageError } from './errors/classify-error.js';
 import { setFilesAside } from './sqlite/set-files-aside.js';
-import type { StorageOptions } from './storage.module.js';
+import type { StorageOptions } from './storage.config.js';
 
 /**
  * Moves the data of an instance that is no longer a member to another place, so that the next start finds none. They

@@ -1,12 +1,11 @@
-import { Inject, Logger, Module } from '@nestjs/common';
-import type { DynamicModule, OnApplicationShutdown } from '@nestjs/common';
+import { ConfigurableModuleBuilder, Global, Logger, Module } from '@nestjs/common';
+import type { OnApplicationShutdown } from '@nestjs/common';
 import { FreeSpace } from '../ports/free-space.port.js';
 import { LogStore } from '../ports/log-store.port.js';
 import { SnapshotStore } from '../ports/snapshot-store.port.js';
 import { StoredSize } from '../ports/stored-size.port.js';
 import type { StorageEvents } from './errors/storage-events.js';
 import { StorageFailure } from './errors/storage-failure.js';
-import type { PostgresOptions } from './postgres/postgres-options.js';
 import { SqlLogStore } from './sql/sql-log-store.js';
 import { SqlSnapshotStore } from './sql/sql-snapshot-store.js';
 import type { StorageClient } from './sql/storage-client.js';
@@ -14,15 +13,9 @@ import { logFile, snapshotFile } from './sqlite/data-files.js';
 import { DirectoryFreeSpace } from './sqlite/directory-free-space.js';
 import { DirectoryStoredSize } from './sqlite/directory-stored-size.js';
 import { WorkerClient } from './sqlite/worker-client.js';
+import type { StorageOptions } from './storage.config.js';
 
-/** Storage in SQLite files. */
-export interface SqliteOptions {
-  readonly kind: 'sqlite';
-  /** Folder of the node's data, created if it is missing. */
-  readonly dataDir: string;
-}
-
-export type StorageOptions = SqliteOptions | PostgresOptions;
+const { ConfigurableModuleClass, MODULE_OPTIONS_TOKEN } = new ConfigurableModuleBuilder<StorageOptions>().build();
 
 /** The parts in which SQLite and Postgres differ. */
 interface Backend {
@@ -40,31 +33,29 @@ const BACKEND = Symbol('BACKEND');
  *
  * No data are touched before `LogStore.open`, which also reports faults of the directory or the server.
  */
-@Module({})
-export class StorageModule implements OnApplicationShutdown {
-  constructor(@Inject(LogStore) private readonly log: LogStore) {}
-
-  static register(options: StorageOptions): DynamicModule {
-    return {
-      module: StorageModule,
-      providers: [
-        StorageFailure,
-        {
-          provide: BACKEND,
-          inject: [StorageFailure],
-          useFactory: (failure: StorageFailure) => backendOf(options, storageEvents(failure)),
-        },
-        { provide: FreeSpace, inject: [BACKEND], useFactory: ({ freeSpace }: Backend) => freeSpace },
-        { provide: StoredSize, inject: [BACKEND], useFactory: ({ storedSize }: Backend) => storedSize },
-        { provide: LogStore, inject: [BACKEND], useFactory: ({ client }: Backend) => new SqlLogStore(client) },
-        {
-          provide: SnapshotStore,
-          inject: [BACKEND],
-          useFactory: ({ client }: Backend) => new SqlSnapshotStore(client),
-        },
-      ],
-      exports: [FreeSpace, StoredSize, LogStore, SnapshotStore, StorageFailure],
-    };
+@Global()
+@Module({
+  providers: [
+    StorageFailure,
+    {
+      provide: BACKEND,
+      inject: [MODULE_OPTIONS_TOKEN, StorageFailure],
+      useFactory: (options: StorageOptions, failure: StorageFailure) => backendOf(options, storageEvents(failure)),
+    },
+    { provide: FreeSpace, inject: [BACKEND], useFactory: ({ freeSpace }: Backend) => freeSpace },
+    { provide: StoredSize, inject: [BACKEND], useFactory: ({ storedSize }: Backend) => storedSize },
+    { provide: LogStore, inject: [BACKEND], useFactory: ({ client }: Backend) => new SqlLogStore(client) },
+    {
+      provide: SnapshotStore,
+      inject: [BACKEND],
+      useFactory: ({ client }: Backend) => new SqlSnapshotStore(client),
+    },
+  ],
+  exports: [FreeSpace, StoredSize, LogStore, SnapshotStore, StorageFailure],
+})
+export class StorageModule extends ConfigurableModuleClass implements OnApplicationShutdown {
+  constructor(private readonly log: LogStore) {
+    super();
   }
 
   async onApplicationShutdown(): Promise<void> {

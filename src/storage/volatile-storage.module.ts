@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { Module } from '@nestjs/common';
+import { Global, Module } from '@nestjs/common';
 import { FreeSpace } from '../ports/free-space.port.js';
 import { LogStore } from '../ports/log-store.port.js';
 import type { StoredLog } from '../ports/log-store.port.js';
@@ -40,6 +40,7 @@ function none(): Promise<null> {
 }
 
 /** Takes the place of the StorageModule where a node lives in memory alone. */
+@Global()
 @Module({
   providers: [
     StorageFailure,

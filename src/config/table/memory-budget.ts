@@ -39,7 +39,7 @@ export function budgetOf(name: BudgetName, memoryBytes: number): number {
 }
 
 /** The log that a follower has memory for. Its leader may have a higher limit than its own. */
-export function followerLogBytes({ logBytesMax, memoryBytes }: Settings): number {
+export function followerLogBytes({ logBytesMax, memoryBytes }: Pick<Settings, 'logBytesMax' | 'memoryBytes'>): number {
   return Math.max(logBytesMax, shares.logBytesMax * usableBytes(memoryBytes));
 }
 

@@ -1,7 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Injectable, Logger } from '@nestjs/common';
-import { SETTINGS } from '../../config/config.module.js';
-import type { Settings } from '../../config/table/settings.js';
 import { Backoff } from '../../lib/backoff.js';
 import { NodeLifecycle } from '../../lifecycle/node-lifecycle.js';
 import { Clock } from '../../ports/clock.port.js';
@@ -12,6 +10,8 @@ import type { Outage } from '../../ports/outage.js';
 import { SnapshotStore } from '../../ports/snapshot-store.port.js';
 import { StateMachine } from '../../ports/state-machine.port.js';
 import { collectGarbage } from '../../process/memory.js';
+import { CONSENSUS_SETTINGS } from '../consensus.config.js';
+import type { ConsensusSettings } from '../consensus.config.js';
 import { fitsBeside } from '../snapshots/second-state.js';
 import { loadState } from './load-state.js';
 import type { LoadedState } from './load-state.js';
@@ -33,7 +33,7 @@ export class StateLoader {
   private latestOutage: Outage | null = null;
 
   constructor(
-    @Inject(SETTINGS) private readonly settings: Settings,
+    @Inject(CONSENSUS_SETTINGS) private readonly settings: ConsensusSettings,
     private readonly log: LogStore,
     private readonly snapshots: SnapshotStore,
     private readonly freeSpace: FreeSpace,

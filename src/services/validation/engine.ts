@@ -28,6 +28,9 @@ export interface Engine {
   close(): Promise<void>;
 }
 
+/** Injection token of the {@link Engine}. */
+export const ENGINE = Symbol('ENGINE');
+
 /** A call of an engine as a message. Without candidates it is `compile`. */
 export interface EngineRequest {
   readonly schema: string;

@@ -1,6 +1,7 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { encodeText } from '../../lib/bytes.js';
 import { Deadline } from '../call/call.js';
+import { inlineEngine } from './inline-engine.js';
 import { Validator } from './validator.js';
 
 afterEach(() => {
@@ -12,8 +13,9 @@ function start() {
   let [nowMs, wasPaused] = [0, false];
   jest.spyOn(performance, 'now').mockImplementation(() => nowMs);
   const calls: string[] = [];
-  const validator = new Validator();
-  jest.spyOn(validator.engine, 'check').mockImplementation((_schema, candidates) => {
+  const engine = inlineEngine();
+  const validator = new Validator(engine);
+  jest.spyOn(engine, 'check').mockImplementation((_schema, candidates) => {
     const call = candidates.map(({ json }) => json).join();
     const exceeds = call.includes('slow') || (call.includes('paused') && !wasPaused);
     calls.push(call);

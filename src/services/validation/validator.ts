@@ -1,4 +1,4 @@
-import { Injectable } from '@nestjs/common';
+import { Inject, Injectable } from '@nestjs/common';
 import type { OnApplicationShutdown } from '@nestjs/common';
 import type { SchemaViolation } from '../../api/schemas.js';
 import { withinTime } from '../../consensus/callers/within-time.js';
@@ -7,11 +7,10 @@ import { Deferred } from '../../lib/deferred.js';
 import type { Schema, Value } from '../../state-machine/index.js';
 import type { Deadline } from '../call/call.js';
 import { Problem } from '../call/problem.js';
-import { checkedBytesMax } from './engine.js';
+import { checkedBytesMax, ENGINE } from './engine.js';
 import type { Candidate, Compilation, Engine, Verdict } from './engine.js';
 import { SchemaQueue } from './schema-queue.js';
 import type { Task } from './schema-queue.js';
-import { ThreadEngine } from './thread-engine.js';
 
 export const validationBusy = new Problem(
   'OVERLOADED',
@@ -27,14 +26,14 @@ type KeyedValue = Value & { readonly key: string };
 /** Validates values. The schemas share the time of one engine equally, so that a costly one cannot block the keys of the others. */
 @Injectable()
 export class Validator implements OnApplicationShutdown {
-  /** Test servers replace it before the first call. */
-  engine: Engine = new ThreadEngine();
   /** By the texts of their schemas. The engine is served as long as there is one. */
   private readonly queues = new Map<string, SchemaQueue>();
   /** The `usedMs` of the queue that was served last. A new queue starts from it. */
   private leastUsedMs = 0;
   private serving = Promise.resolve();
   private isClosed = false;
+
+  constructor(@Inject(ENGINE) private readonly engine: Engine) {}
 
   /** @returns The warnings. @throws Problem INVALID_SCHEMA, OVERLOADED. */
   async compile({ text }: Schema, deadline: Deadline): Promise<readonly string[]> {

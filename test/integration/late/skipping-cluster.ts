@@ -11,7 +11,6 @@ import { settingsOf } from '../../../src/embedded/start-options.js';
 import { at } from '../../../src/lib/assert.js';
 import { createLogger } from '../../../src/process/node-logger.js';
 import { inlineEngine } from '../../../src/services/validation/inline-engine.js';
-import { Validator } from '../../../src/services/validation/validator.js';
 import { patienceMs, until } from '../../support/eventually.js';
 import { freePorts } from '../../support/ports.js';
 
@@ -75,8 +74,8 @@ export class SkippingCluster {
       settings,
       logger: createLogger(settings, { isGuest: true }),
       isGuest: true,
+      overrides: () => ({ validationEngine: inlineEngine() }),
       adopt: (app) => {
-        app.get(Validator).engine = inlineEngine();
         this.apps.push(app);
       },
       mayRejoin: () => false,

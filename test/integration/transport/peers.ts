@@ -4,6 +4,7 @@ import type { LoggerService } from '@nestjs/common';
 import type { INestApplication } from '@nestjs/common';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import { Test } from '@nestjs/testing';
+import { MetricsModule } from '../../../src/metrics/metrics.module.js';
 import { PeerTransport } from '../../../src/ports/peer-transport.port.js';
 import type { ForeignGreeting } from '../../../src/ports/peer-transport.port.js';
 import { Configuration } from '../../../src/raft/index.js';
@@ -79,7 +80,7 @@ export class TestPeer {
   ): Promise<TestPeer> {
     const { logger, instanceId = `${id}-disk`, ...changes } = options;
     const module = TransportModule.register({ ...testOptions, ...changes });
-    const compiled = await Test.createTestingModule({ imports: [module] })
+    const compiled = await Test.createTestingModule({ imports: [MetricsModule, module] })
       .setLogger(logger)
       .compile();
     const app = compiled.createNestApplication(new FastifyAdapter());

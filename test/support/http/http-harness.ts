@@ -19,7 +19,7 @@ import { TaskRunner } from '../../../src/lifecycle/task-runner.js';
 import { MetricsModule } from '../../../src/metrics/metrics.module.js';
 import { Scheduler } from '../../../src/ports/scheduler.port.js';
 import { inlineEngine } from '../../../src/services/validation/inline-engine.js';
-import { Validator } from '../../../src/services/validation/validator.js';
+import { ValidationModule } from '../../../src/services/validation/validation.module.js';
 import { encodeCommand, KeyValueStore, levelMax } from '../../../src/state-machine/index.js';
 import type { IdempotencyLimits } from '../../../src/state-machine/index.js';
 import { NodeTls } from '../../../src/tls/node-tls.js';
@@ -68,7 +68,6 @@ export async function startHttp(
   const adapter = createHttpAdapter(settings, tls);
   const app = tested.createNestApplication<NestFastifyApplication>(adapter);
   app.useLogger(false);
-  app.get(Validator).engine = inlineEngine();
   configureHttp(app);
   setUpExplorer(app);
   prepare(app);
@@ -133,6 +132,6 @@ function rootModule(settings: Settings, raft: SingleNodeRaft, store: KeyValueSto
   };
   return {
     module: TestedModule,
-    imports: [surroundings, LifecycleModule, MetricsModule, HttpModule],
+    imports: [surroundings, LifecycleModule, MetricsModule, ValidationModule.register(inlineEngine()), HttpModule],
   };
 }

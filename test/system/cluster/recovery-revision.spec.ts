@@ -5,7 +5,7 @@ import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { Logger } from '@nestjs/common';
 import { withStores } from '../../../src/commands/offline.js';
 import { startNextEpoch } from '../../../src/commands/recover-data.js';
-import { storageOptions } from '../../../src/consensus/consensus.module.js';
+import { storageOptions } from '../../../src/storage/storage.config.js';
 import { foundingWrite } from '../../../src/consensus/start/founding.js';
 import { encodeText } from '../../../src/lib/bytes.js';
 import type { Entry } from '../../../src/raft/index.js';

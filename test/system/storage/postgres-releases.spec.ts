@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from '@jest/globals';
 import { PostgresServer } from '../../support/postgres/postgres-server.js';
 import { loadSettings } from '../../../src/config/reading/load-settings.js';
-import { storageOptions } from '../../../src/consensus/consensus.module.js';
+import { storageOptions } from '../../../src/storage/storage.config.js';
 import { Configuration, encodeConfiguration } from '../../../src/raft/index.js';
 import type { Entry } from '../../../src/raft/index.js';
 import type { PostgresOptions } from '../../../src/storage/postgres/postgres-options.js';

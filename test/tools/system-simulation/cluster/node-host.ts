@@ -1,9 +1,9 @@
 import type { ConsoleLogger } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import type { NodeOverrides } from '../../../../src/app.module.js';
 import type { Restart } from '../../../../src/lifecycle/node-lifecycle.js';
 import type { NodeHost } from '../../../../src/commands/run-node.js';
 import type { Settings } from '../../../../src/config/table/settings.js';
-import type { Ground } from '../../../../src/consensus/consensus.module.js';
 import { isFull } from '../../../../src/ports/outage.js';
 import { SimulatedProcess } from '../kernel/simulated-process.js';
 import type { World } from '../world.js';
@@ -38,7 +38,7 @@ export class SimulatedHost implements NodeHost {
     });
   }
 
-  ground(): Ground {
+  overrides(): NodeOverrides {
     const { server } = this.world;
     const { disk } = this.machine;
     const { log, snapshots } = disk.mount();
@@ -49,7 +49,7 @@ export class SimulatedHost implements NodeHost {
       { provide: server.LogStore, useValue: log },
       { provide: server.SnapshotStore, useValue: snapshots },
     ];
-    return { clock: new server.MonotonicClock(), storage: { module: DiskModule, providers, exports: providers } };
+    return { storage: { module: DiskModule, global: true, providers, exports: providers } };
   }
 
   async changeData({ kind }: Restart): Promise<string> {

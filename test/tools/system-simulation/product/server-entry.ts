@@ -4,7 +4,6 @@ export { exitCodeOf, exitCodes } from '../../../../src/commands/exit-codes.js';
 export { writeNextEpoch } from '../../../../src/commands/recover-data.js';
 export { startOn } from '../../../../src/commands/run-node.js';
 export { Applier } from '../../../../src/consensus/contract/applier.js';
-export { MonotonicClock } from '../../../../src/consensus/loop/monotonic-clock.js';
 export { RaftService } from '../../../../src/consensus/raft.service.js';
 export { settingsOf } from '../../../../src/embedded/start-options.js';
 export { FreeSpace } from '../../../../src/ports/free-space.port.js';
