@@ -77,6 +77,15 @@ export default defineConfig(
     },
   },
   {
+    files: ['src/http/routes/**/*.ts', 'src/http/openapi/*.ts'],
+    rules: {
+      'no-restricted-imports': [
+        'error',
+        { name: '@nestjs/swagger', importNames: ['ApiQuery'], message: 'Use QueryParameter, or the route rejects it.' },
+      ],
+    },
+  },
+  {
     files: ['src/lib/**/*.ts', 'src/raft/**/*.ts', 'src/state-machine/**/*.ts'],
     rules: {
       'max-params': ['error', 3],

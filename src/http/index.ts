@@ -17,6 +17,7 @@ export { HttpCaller, ParsedRequest } from './requests/api-request.js';
 export type { ApiRequest } from './requests/api-request.js';
 export { readJsonBody } from './requests/json-body.js';
 export { LeaderRouting } from './requests/leader-routing.js';
+export { QueryParameter } from './requests/query-parameter.decorator.js';
 export type { QueryParameters } from './requests/query-parameters.js';
 export { isWrite } from './requests/request-guards.js';
 export type { RequestCheck } from './requests/request-guards.js';

@@ -1,8 +1,10 @@
 import { applyDecorators } from '@nestjs/common';
-import { ApiHeader, ApiQuery, ApiResponse } from '@nestjs/swagger';
+import { ApiHeader, ApiResponse } from '@nestjs/swagger';
 import type { z } from 'zod';
 import type { ProblemCode } from '../../api/problems.js';
 import { problemKinds } from '../answers/problem.js';
+import { QueryParameter } from '../requests/query-parameter.decorator.js';
+import type { ParameterSchema } from '../requests/query-parameter.decorator.js';
 import { TIMEOUT_MS_MAX } from '../requests/query-parameters.js';
 import { schemaRef } from './named-schemas.js';
 import { problemSchema } from './problem.dto.js';
@@ -131,21 +133,23 @@ function ApiProblemResponse(
   });
 }
 
-type Schema = NonNullable<Parameters<typeof ApiHeader>[0]['schema']>;
-
 /** A revision or a fencing token as a parameter. */
 export const revisionParameter = { type: 'integer', format: 'int64', minimum: 0 } as const;
 
 /** An optional query parameter, by default a boolean. */
-export function ApiOption(name: string, description: string, schema: Schema = { type: 'boolean' }): MethodDecorator {
-  return ApiQuery({ name, required: false, description, schema });
+export function ApiOption(
+  name: string,
+  description: string,
+  schema: ParameterSchema = { type: 'boolean' },
+): MethodDecorator {
+  return QueryParameter({ name, required: false, description, schema });
 }
 
 /** An optional header, by default any text. */
 export function ApiOptionalHeader(
   name: string,
   description: string,
-  schema: Schema = { type: 'string' },
+  schema: ParameterSchema = { type: 'string' },
 ): MethodDecorator & ClassDecorator {
   return ApiHeader({ name, required: false, description, schema });
 }
@@ -154,7 +158,7 @@ export function ApiOptionalHeader(
 export function ApiIdempotency(
   promise = 'A retry with the same key is applied once and gets the original response, on any node.',
 ): MethodDecorator {
-  const duration: Schema = { type: 'string', pattern: '^\\d{1,9}(ms|s|m|h|d)$' };
+  const duration: ParameterSchema = { type: 'string', pattern: '^\\d{1,9}(ms|s|m|h|d)$' };
   return applyDecorators(
     ApiOptionalHeader('Idempotency-Key', `1 to 255 visible ASCII characters. ${promise}`, {
       type: 'string',

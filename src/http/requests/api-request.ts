@@ -11,7 +11,8 @@ import type { Call, Caller, Client } from '../../services/call/call.js';
 import { parseExpiry } from '../../services/call/expiry.js';
 import type { Expiry } from '../../services/call/expiry.js';
 import type { Timeline } from '../../services/call/timeline.js';
-import { parseWaitMs, QueryParser } from './query-parameters.js';
+import { queryParserOf } from './query-parameter.decorator.js';
+import { parseWaitMs } from './query-parameters.js';
 import type { QueryParameters } from './query-parameters.js';
 
 declare module 'fastify' {
@@ -159,7 +160,7 @@ export class ApiRequest extends HttpCaller implements Call {
 }
 
 /**
- * Injects an {@link ApiRequest}. Its query may have only the parameters that the handler documents.
+ * Injects an {@link ApiRequest}. Its query may have only the parameters that the handler declares with `QueryParameter`.
  *
  * @throws Problem INVALID_PARAMETER, INVALID_LEVEL.
  */
@@ -170,30 +171,6 @@ export const ParsedRequest = createParamDecorator((_data: unknown, context: Exec
 });
 
 const noBody = new Uint8Array(0);
-const parsers = new WeakMap<object, QueryParser>();
-
-/** Accepts the query parameters that a handler documents. */
-function queryParserOf(handler: object): QueryParser {
-  let parser = parsers.get(handler);
-  if (parser === undefined) {
-    // The decorators of @nestjs/swagger store their parameters here.
-    const parameters = (Reflect.getMetadata('swagger/apiParameters', handler) ?? []) as readonly Parameter[];
-    const inQuery = parameters.filter((parameter) => parameter.in === 'query');
-    const repeatable = inQuery.filter(({ schema }) => schema?.type === 'array');
-    parser = new QueryParser(
-      inQuery.map(({ name }) => name),
-      repeatable.map(({ name }) => name),
-    );
-    parsers.set(handler, parser);
-  }
-  return parser;
-}
-
-interface Parameter {
-  readonly in?: string;
-  readonly name: string;
-  readonly schema?: { readonly type?: string };
-}
 
 /** Editors on Windows put a byte order mark before a text in UTF-8. */
 function withoutByteOrderMark(body: Uint8Array): Uint8Array {

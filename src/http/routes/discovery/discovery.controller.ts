@@ -1,5 +1,5 @@
 import { Controller, Get, Logger } from '@nestjs/common';
-import { ApiOperation, ApiQuery, ApiTags } from '@nestjs/swagger';
+import { ApiOperation, ApiTags } from '@nestjs/swagger';
 import { z } from 'zod';
 import { KeyService } from '../../../services/kv/key.service.js';
 import type { RangeResult } from '../../../state-machine/index.js';
@@ -14,6 +14,7 @@ import {
   lengthOf,
   ParsedRequest,
   Problem,
+  QueryParameter,
   requestIdHeader,
   Traits,
   waitingProblems,
@@ -66,8 +67,9 @@ export class DiscoveryController {
     description:
       'For `http_sd_configs`. Lists each instance whose value is `host:port` or an HTTP URL, an object with one in `url` or `address`, or an object with `host` or `address` and `port`. The response is the complete list or an error.',
   })
-  @ApiQuery({
+  @QueryParameter({
     name: 'service',
+    required: true,
     description:
       'The folder in which the instances register, such as `services/web`. The token must be able to read it.',
     schema: { type: 'string', example: 'services/web' },

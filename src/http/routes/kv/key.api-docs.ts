@@ -1,5 +1,5 @@
 import { applyDecorators } from '@nestjs/common';
-import { ApiBody, ApiOperation, ApiParam, ApiQuery, ApiResponse } from '@nestjs/swagger';
+import { ApiBody, ApiOperation, ApiParam, ApiResponse } from '@nestjs/swagger';
 import {
   ApiFenceCluster,
   ApiIdempotency,
@@ -12,6 +12,7 @@ import {
   ApiTimeout,
   bodyProblems,
   headersOf,
+  QueryParameter,
   requestIdHeader,
   revisionParameter,
   schemaRef,
@@ -120,7 +121,7 @@ export function ApiListKeys(): MethodDecorator {
 export function ApiDeletePrefix(): MethodDecorator {
   return applyDecorators(
     ApiOperation({ summary: 'Delete keys by prefix', description: 'Atomically deletes all keys with a prefix.' }),
-    ApiQuery({
+    QueryParameter({
       name: 'prefix',
       required: true,
       description: 'Must not be empty.',

@@ -1,5 +1,5 @@
 import { applyDecorators } from '@nestjs/common';
-import { ApiBody, ApiOperation, ApiParam, ApiQuery } from '@nestjs/swagger';
+import { ApiBody, ApiOperation, ApiParam } from '@nestjs/swagger';
 import {
   ApiFenceCluster,
   ApiIdempotency,
@@ -12,6 +12,7 @@ import {
   bodyProblems,
   headersOf,
   leaseWriteProblems,
+  QueryParameter,
   requestIdHeader,
   revisionParameter,
   schemaRef,
@@ -69,7 +70,7 @@ export function ApiReleaseLock(): MethodDecorator {
   return applyDecorators(
     ApiOperation({ summary: 'Release a lock', description: 'The next waiter acquires it.' }),
     ApiLockName(),
-    ApiQuery({
+    QueryParameter({
       name: 'fence',
       required: true,
       description: 'The fencing token returned when the lock was acquired.',
