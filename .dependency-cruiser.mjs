@@ -58,7 +58,7 @@ const rooms = {
   transport: ['wire', 'links'],
   cluster: ['dto', 'asking', 'level', 'founding', 'rescue', 'alarms', 'removal', 'joining'],
   config: ['values', 'table', 'typed', 'reading'],
-  http: ['answers', 'requests', 'limits', 'openapi'],
+  http: ['node-internals.ts', 'answers', 'requests', 'limits', 'openapi'],
   services: [
     ...['call', 'jwt', 'auth', 'limits', 'validation', 'gateway', 'health'],
     ...['kv', 'schema', 'lease', 'lock', 'watch', 'token', 'backup', 'quota'],

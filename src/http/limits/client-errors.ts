@@ -1,9 +1,10 @@
-import { ServerResponse, STATUS_CODES } from 'node:http';
-import type { IncomingMessage, Server } from 'node:http';
+import { STATUS_CODES } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import { Problem } from '../../services/call/problem.js';
 import { endCorked } from '../answers/end-response.js';
 import { PROBLEM_CONTENT_TYPE, problemBody } from '../answers/problem-answer.js';
 import { problemKinds } from '../answers/problem.js';
+import { pendingResponseOf, serverOf } from '../node-internals.js';
 import { newRequestId } from '../requests/api-request.js';
 import { isHeldBack } from './in-turn.js';
 
@@ -42,7 +43,7 @@ export function answerClientError(error: ParserError, socket: Socket): void {
 /** Answers on a connection that Node's parser does not read, and closes it. */
 export function refuseOnSocket(socket: Socket, problem: Problem): void {
   const id = newRequestId();
-  (socket as { readonly server?: Server | null }).server?.emit(REFUSED, socket, problem, id);
+  serverOf(socket)?.emit(REFUSED, socket, problem, id);
   socket.end(rawAnswer(problem, id));
   // If more bytes arrive after a close, the connection is reset and the client may lose the answer.
   setTimeout(() => socket.destroy(), LINGER_MS).unref();
@@ -98,10 +99,6 @@ function rawAnswer(problem: Problem, id: string): string {
  * its outcome must look unknown and not refused.
  */
 function mayNotAnswer(socket: Socket): boolean {
-  const message = '_httpMessage' in socket ? socket._httpMessage : null;
-  return isResponse(message) && (message.headersSent || message.req.complete);
-}
-
-function isResponse(message: unknown): message is ServerResponse {
-  return message instanceof ServerResponse;
+  const response = pendingResponseOf(socket);
+  return response !== null && (response.headersSent || response.req.complete);
 }

@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { ByteBudget } from '../answers/flow/byte-budget.js';
 import { Outflow } from '../answers/flow/outflow.js';
+import { closeUnparsed } from '../node-internals.js';
 
 /** What a server of Node calls for each request. */
 export type RequestHandler = (request: IncomingMessage, response: ServerResponse) => void;
@@ -110,17 +111,6 @@ class PipelinedRequests {
     this.bytes += added;
     this.budget.add(added);
   }
-}
-
-/**
- * Node would still create and abort every request in the bytes that it has read, which takes a second for a hundred connections. It has
- * no public way to stop its parser. llhttp stops when the callback for complete headers returns 2.
- */
-function closeUnparsed(socket: Socket & { parser?: { onIncoming: () => number } | null }): void {
-  if (socket.parser) {
-    socket.parser.onIncoming = (): number => 2;
-  }
-  socket.destroy();
 }
 
 function forgetIfFree(socket: Socket): void {

@@ -1,14 +1,9 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { acceptedBytesOf, descriptorOf, tcpSocketOf } from '../../node-internals.js';
 
 export type Socket = IncomingMessage['socket'];
-
-/** Fields that Node does not document. `_parent` is the TCP socket below one of TLS. */
-interface SocketInternals {
-  readonly _parent?: Socket | null;
-  readonly _handle?: { readonly fd?: number; readonly bytesWritten: number; readonly writeQueueSize: number } | null;
-}
 
 /** The kernel returns a page of about 25 sockets for each read. */
 const READS_PER_TURN = 32;
@@ -20,22 +15,21 @@ const page = Buffer.alloc(8192);
 
 /** The TCP side of a connection, with or without TLS. */
 export class KernelSocket {
-  private readonly tcp: Socket & SocketInternals;
+  private readonly tcp: Socket;
   private knownInode: number | null = null;
 
-  constructor(private readonly socket: Socket & SocketInternals) {
-    this.tcp = socket._parent ?? socket;
+  constructor(private readonly socket: Socket) {
+    this.tcp = tcpSocketOf(socket);
   }
 
   /** False once it is closed, and for a connection within this process. */
   get isOpen(): boolean {
-    return this.tcp._handle?.fd !== undefined;
+    return descriptorOf(this.tcp) !== null;
   }
 
   /** Bytes that the kernel has taken so far, also of a write that is not complete. */
   get acceptedBytes(): number {
-    const handle = this.tcp._handle;
-    return (handle?.bytesWritten ?? 0) - (handle?.writeQueueSize ?? 0);
+    return acceptedBytesOf(this.tcp);
   }
 
   /** The table of the kernel that lists it. */
@@ -45,7 +39,7 @@ export class KernelSocket {
 
   /** @param queues - From {@link readSendQueues}. */
   queuedBytes(queues: ReadonlyMap<number, number>): number {
-    const descriptor = this.tcp._handle?.fd ?? -1;
+    const descriptor = descriptorOf(this.tcp) ?? -1;
     if (queues.size === 0 || descriptor < 0) {
       return 0;
     }
