@@ -5,29 +5,29 @@ import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { AppModule } from '../app.module.js';
 import type { NodeOverrides } from '../app.module.js';
 import type { Settings } from '../config/table/settings.js';
-import { configureHttp } from '../http/configure-http.js';
 import { createHttpAdapter } from '../http/http-adapter.js';
+import { HttpHooks } from '../http/http-hooks.js';
+import type { TelemetryFactory } from '../http/http-hooks.js';
 import type { NodeTls } from '../tls/node-tls.js';
 
 export interface NodeSurroundings {
   readonly logger: ConsoleLogger;
   readonly tls: NodeTls;
   readonly overrides?: NodeOverrides;
-  /** Adds hooks that run before the checks of each request. */
-  readonly prepare?: (app: NestFastifyApplication) => Promise<void>;
+  /** Default: requests are neither logged nor traced. */
+  readonly telemetry?: TelemetryFactory;
 }
 
 /** The application of a node. It neither listens nor touches any data yet. */
 export async function createNode(
   settings: Settings,
-  { logger, tls, overrides, prepare }: NodeSurroundings,
+  { logger, tls, overrides, telemetry }: NodeSurroundings,
 ): Promise<NestFastifyApplication> {
   const options = { abortOnError: false, logger };
   const root = AppModule.register(settings, tls, overrides);
   const adapter = createHttpAdapter(settings, tls);
   // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- Nest reads a plain object
   const app = await NestFactory.create<NestFastifyApplication>(root, adapter, options);
-  await prepare?.(app);
-  configureHttp(app);
+  await app.get(HttpHooks).install(telemetry);
   return app;
 }

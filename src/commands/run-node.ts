@@ -13,10 +13,8 @@ import { NodeLifecycle } from '../lifecycle/node-lifecycle.js';
 import { NodeStartup } from '../node-startup.js';
 import { createNode } from './create-node.js';
 import { exitCodeOf } from './exit-codes.js';
-import { observeRequests } from '../http/observe-requests.js';
 import { setUpExplorer } from '../http/openapi/openapi.js';
 import { revisionBump } from '../lib/revision-bump.js';
-import { Metrics } from '../metrics/metrics.js';
 import { StateMachine } from '../ports/state-machine.port.js';
 import { onLostReader, unblockTerminals } from '../process/log-readers.js';
 import { createLogger } from '../process/node-logger.js';
@@ -107,9 +105,9 @@ export async function startOn(host: NodeHost, shown?: Shown): Promise<void> {
     logger,
     tls,
     overrides: host.overrides?.(),
-    prepare: (created) => observe(created, host),
+    telemetry: (metrics) => startTelemetry(settings, { metrics, isGuest: host.isGuest }),
   });
-  setUpExplorer(app);
+  setUpExplorer(app, settings);
   app.connectMicroservice<MicroserviceOptions>({ strategy: app.get(PeerServer) });
   host.adopt(app);
   const lifecycle = app.get(NodeLifecycle);
@@ -124,13 +122,6 @@ export async function startOn(host: NodeHost, shown?: Shown): Promise<void> {
   await lifecycle.supervise(app.get(NodeStartup).run());
   if (lifecycle.isActive) {
     logger.log(`ready: requests are answered at ${tls.scheme}://${settings.haddr}`, 'Node');
-  }
-}
-
-async function observe(app: NestFastifyApplication, { settings, isGuest }: NodeHost): Promise<void> {
-  const telemetry = await startTelemetry(settings, { metrics: app.get(Metrics), isGuest });
-  if (telemetry !== null) {
-    observeRequests(app, telemetry);
   }
 }
 

@@ -156,7 +156,7 @@ export class HttpAdapter extends FastifyAdapter {
   }
 }
 
-/** The adapter that the application is created with; `configureHttp` completes it. */
+/** The adapter that the application is created with; `HttpHooks` completes it. */
 export function createHttpAdapter(settings: Settings, tls = NodeTls.none): HttpAdapter {
   return new HttpAdapter(settings, tls);
 }

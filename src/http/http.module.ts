@@ -1,8 +1,12 @@
 import { Module } from '@nestjs/common';
-import { APP_GUARD } from '@nestjs/core';
+import { APP_FILTER, APP_GUARD } from '@nestjs/core';
 import { ClusterModule } from '../cluster/cluster.module.js';
 import { ServicesModule } from '../services/services.module.js';
+import { ProblemFilter } from './answers/problem.filter.js';
+import { HttpHooks } from './http-hooks.js';
 import { FrontPageController } from './openapi/front-page.controller.js';
+import { RequestChecks } from './request-checks.js';
+import { RequestObserver } from './request-observer.js';
 import { LeaderRouting } from './requests/leader-routing.js';
 import { BackupController } from './routes/backup/backup.controller.js';
 import { BackupService } from './routes/backup/backup.service.js';
@@ -25,6 +29,7 @@ import { LockListController } from './routes/lock/lock-list.controller.js';
 import { LockController } from './routes/lock/lock.controller.js';
 import { SchemaController } from './routes/schema/schema.controller.js';
 import { HostNames } from './routes/shared/host-names.js';
+import { ClientGate } from './routes/shared/limit-clients.js';
 import { TokenGuard } from './routes/shared/token-guard.js';
 import { RightsService } from './routes/token/rights.service.js';
 import { TokenController } from './routes/token/token.controller.js';
@@ -52,6 +57,10 @@ import { WatchController } from './routes/watch/watch.controller.js';
     HealthController,
   ],
   providers: [
+    HttpHooks,
+    RequestObserver,
+    RequestChecks,
+    ClientGate,
     BackupService,
     ConsoleFiles,
     HostNames,
@@ -63,6 +72,7 @@ import { WatchController } from './routes/watch/watch.controller.js';
     RestoreService,
     RightsService,
     { provide: APP_GUARD, useClass: TokenGuard },
+    { provide: APP_FILTER, useClass: ProblemFilter },
   ],
   exports: [Readiness],
 })

@@ -1,4 +1,4 @@
-import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import { Inject, Injectable } from '@nestjs/common';
 import { SETTINGS } from '../config/config.module.js';
 import type { Settings } from '../config/table/settings.js';
 import { RaftService } from '../consensus/raft.service.js';
@@ -16,44 +16,55 @@ import { certificateProblem } from './limits/secure-port.js';
 import { refuseWritesWhileFull } from './limits/write-refusals.js';
 import { guardRequest } from './requests/request-guards.js';
 import type { RequestCheck } from './requests/request-guards.js';
-import { limitClients, resolveAddresses } from './routes/shared/limit-clients.js';
+import { ClientGate, resolveAddresses } from './routes/shared/limit-clients.js';
 import { verifyJwts } from './routes/shared/verify-jwts.js';
 
 /**
- * Adds everything that a request must pass between the router and Nest, in its order. A check that is not configured costs nothing.
+ * Everything that a request must pass between the router and Nest, in its order. A check that is not configured costs nothing.
  *
  * Nest then runs `TokenGuard`, which checks the host name and the token, and the controller. These checks see one request. What
  * depends on the number of its operations is counted again by `BatchService`.
  */
-export function addRequestChecks(app: NestFastifyApplication, adapter: HttpAdapter): void {
-  const { sender, sites, budgets } = adapter;
-  const instance = adapter.getInstance();
-  const settings = app.get<Settings>(SETTINGS, { strict: false });
-  const limits = { connectionsMax: settings.httpConnectionsMax, allowed: connectionsAllowed(readLimits()) };
-  const connections = new ConnectionLimit(instance.server, limits, app.get(Metrics, { strict: false }));
+@Injectable()
+export class RequestChecks {
+  constructor(
+    @Inject(SETTINGS) private readonly settings: Settings,
+    private readonly metrics: Metrics,
+    private readonly verifier: JwtVerifier,
+    private readonly clients: ClientGate,
+    private readonly raft: RaftService,
+    private readonly scheduler: Scheduler,
+  ) {}
 
-  const ofEveryRequest = [
-    sites?.check(sender) ?? null,
-    settings.tlsClientCa === null ? null : requireCertificate(sender),
-    limitConnections(connections),
-    checkHeaders,
-    resolveAddresses(settings),
-    verifyJwts(app.get(JwtVerifier)),
-    limitClients(app, sender),
-  ];
-  for (const check of ofEveryRequest.filter((each) => each !== null)) {
-    instance.addHook('onRequest', check);
+  install(adapter: HttpAdapter): void {
+    const { settings, scheduler } = this;
+    const { sender, sites, budgets } = adapter;
+    const instance = adapter.getInstance();
+    const limits = { connectionsMax: settings.httpConnectionsMax, allowed: connectionsAllowed(readLimits()) };
+    const connections = new ConnectionLimit(instance.server, limits, this.metrics);
+
+    const ofEveryRequest = [
+      sites?.check(sender) ?? null,
+      settings.tlsClientCa === null ? null : requireCertificate(sender),
+      limitConnections(connections),
+      checkHeaders,
+      resolveAddresses(settings),
+      verifyJwts(this.verifier),
+      this.clients.check(sender),
+    ];
+    for (const check of ofEveryRequest.filter((each) => each !== null)) {
+      instance.addHook('onRequest', check);
+    }
+
+    const refuseWhileFull = refuseWritesWhileFull(sender, this.raft);
+    instance.addHook('onRoute', (route) => {
+      const { isWrite = false, body } = route.config ?? {};
+      const ofRoute = [isWrite ? refuseWhileFull : null, body === 'stream' ? takeAsStream : null];
+      route.onRequest = [route.onRequest ?? [], ofRoute].flat().filter((check) => check !== null);
+    });
+
+    guardBodies(instance, sender, { budget: budgets.request, scheduler, timeoutMs: settings.httpRequestTimeoutMs });
   }
-
-  const refuseWhileFull = refuseWritesWhileFull(sender, app.get(RaftService, { strict: false }));
-  instance.addHook('onRoute', (route) => {
-    const { isWrite = false, body } = route.config ?? {};
-    const ofRoute = [isWrite ? refuseWhileFull : null, body === 'stream' ? takeAsStream : null];
-    route.onRequest = [route.onRequest ?? [], ofRoute].flat().filter((check) => check !== null);
-  });
-
-  const scheduler = app.get(Scheduler, { strict: false });
-  guardBodies(instance, sender, { budget: budgets.request, scheduler, timeoutMs: settings.httpRequestTimeoutMs });
 }
 
 function requireCertificate(sender: AnswerSender): RequestCheck {

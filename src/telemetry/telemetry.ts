@@ -30,6 +30,11 @@ export class Telemetry {
     this.log?.note(record, outcome);
   }
 
+  /** Logs the refusal of bytes that never became a request. */
+  noteUnparsed(outcome: RequestOutcome): void {
+    this.end(new RequestRecord(null, null), outcome);
+  }
+
   /** Delivers the remaining lines and spans, but gives up on a reader or receiver that stalls. */
   async close(): Promise<void> {
     let timer: NodeJS.Timeout | undefined;

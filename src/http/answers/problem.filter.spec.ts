@@ -1,5 +1,6 @@
 import type { ArgumentsHost } from '@nestjs/common';
 import { Logger } from '@nestjs/common';
+import type { HttpAdapterHost } from '@nestjs/core';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { InvariantViolation } from '../../lib/assert.js';
 import type { Answer } from './answer.js';
@@ -17,7 +18,8 @@ function answerTo(exception: unknown, state: { isGone?: boolean } = {}): Answer 
   };
   const reply = { raw: { headersSent: false, destroyed: state.isGone === true }, request };
   const http = { getRequest: () => request, getResponse: () => reply };
-  const filter = new ProblemFilter({ send: (_reply, answer) => (sent = answer) });
+  const httpAdapter = { reply: (_reply: unknown, answer: Answer) => (sent = answer) };
+  const filter = new ProblemFilter({ httpAdapter } as unknown as HttpAdapterHost);
   filter.catch(exception, { switchToHttp: () => http } as unknown as ArgumentsHost);
   return sent;
 }

@@ -1,5 +1,6 @@
 import { Catch, HttpException, Logger } from '@nestjs/common';
 import type { ArgumentsHost, ExceptionFilter } from '@nestjs/common';
+import { HttpAdapterHost } from '@nestjs/core';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { ProblemCode } from '../../api/problems.js';
 import { ConsensusError } from '../../consensus/callers/consensus.errors.js';
@@ -8,7 +9,6 @@ import { oneLine } from '../../lib/one-line.js';
 import { Problem } from '../../services/call/problem.js';
 import type { Answer } from './answer.js';
 import { consensusDetails, problemAnswer, statusAnswer } from './problem-answer.js';
-import type { AnswerSender } from './send-answer.js';
 
 /** Characters of a message that may go to the log, since it can hold what a client sent. */
 const LOGGED_TEXT_MAX = 128;
@@ -21,7 +21,7 @@ const LOGGED_STACK_MAX = 600;
 export class ProblemFilter implements ExceptionFilter {
   private readonly logger = new Logger('Http');
 
-  constructor(private readonly sender: Pick<AnswerSender, 'send'>) {}
+  constructor(private readonly adapterHost: HttpAdapterHost) {}
 
   catch(exception: unknown, host: ArgumentsHost): void {
     const reply = host.switchToHttp().getResponse<FastifyReply>();
@@ -35,7 +35,7 @@ export class ProblemFilter implements ExceptionFilter {
     if (answer.status === 500) {
       this.report(exception, request);
     }
-    this.sender.send(reply, answer);
+    this.adapterHost.httpAdapter.reply(reply, answer);
     if (exception instanceof InvariantViolation) {
       setImmediate(() => {
         throw exception;

@@ -2,7 +2,6 @@ import type { INestApplication } from '@nestjs/common';
 import { DocumentBuilder, SwaggerModule } from '@nestjs/swagger';
 import type { OpenAPIObject } from '@nestjs/swagger';
 import type { ProblemCode } from '../../api/problems.js';
-import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { programVersion } from '../../config/reading/program-version.js';
 import { Problem } from '../../services/call/problem.js';
@@ -98,8 +97,7 @@ const consoleLink = String.raw`document.body.prepend(Object.assign(document.crea
 }));`;
 
 /** Serves the explorer at `/docs` and the document at `/docs/openapi.json`; both work without a leader. */
-export function setUpExplorer(app: INestApplication): void {
-  const { ui } = app.get<Settings>(SETTINGS, { strict: false });
+export function setUpExplorer(app: INestApplication, { ui }: Settings): void {
   SwaggerModule.setup('docs', app, () => makeDocument(app), {
     jsonDocumentUrl: 'docs/openapi.json',
     yamlDocumentUrl: 'docs/openapi.yaml',

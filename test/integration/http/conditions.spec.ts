@@ -210,7 +210,7 @@ describe('idempotent writes', () => {
   });
 
   test('a full table refuses a new key and says when to come back', async () => {
-    const full = await startHttp({}, { entriesMax: 1, bytesMax: 1_000_000 });
+    const full = await startHttp({}, { limits: { entriesMax: 1, bytesMax: 1_000_000 } });
     const put = async (key: string) =>
       full.app.inject({ method: 'PUT', url: '/key/a', payload: '1', headers: { 'idempotency-key': key } });
     expect((await put('first')).statusCode).toBe(200);

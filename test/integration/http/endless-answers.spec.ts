@@ -9,16 +9,21 @@ let http: HttpHarness;
 let begun = 0;
 
 beforeAll(async () => {
-  http = await startHttp({}, undefined, (app) => {
-    const adapter = app.getHttpAdapter();
-    assert(adapter instanceof HttpAdapter, 'the harness has the adapter of the program');
-    adapter.getInstance().get('/endless', (_request, reply) => {
-      const body = (): void => {
-        begun += 1;
-      };
-      adapter.sender.send(reply, new Answer(200, ['content-type', 'text/event-stream'], body));
-    });
-  });
+  http = await startHttp(
+    {},
+    {
+      prepare: (app) => {
+        const adapter = app.getHttpAdapter();
+        assert(adapter instanceof HttpAdapter, 'the harness has the adapter of the program');
+        adapter.getInstance().get('/endless', (_request, reply) => {
+          const body = (): void => {
+            begun += 1;
+          };
+          adapter.sender.send(reply, new Answer(200, ['content-type', 'text/event-stream'], body));
+        });
+      },
+    },
+  );
 });
 
 afterAll(() => http.close());

@@ -55,10 +55,15 @@ let guarded: HttpHarness;
 let operations: { readonly name: string; readonly method: Method; readonly url: string }[];
 
 beforeAll(async () => {
-  guarded = await startHttp({}, undefined, (app) => {
-    app.useGlobalGuards(new NobodyPasses());
-    app.useGlobalInterceptors(new Marks());
-  });
+  guarded = await startHttp(
+    {},
+    {
+      prepare: (app) => {
+        app.useGlobalGuards(new NobodyPasses());
+        app.useGlobalInterceptors(new Marks());
+      },
+    },
+  );
   operations = Object.entries(makeDocument(guarded.app).paths).flatMap(([path, methods]) =>
     Object.keys(methods).map((name) => {
       const method = name.toUpperCase() as Method;

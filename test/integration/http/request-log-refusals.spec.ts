@@ -3,7 +3,6 @@ import { connect } from 'node:net';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { eventually } from '../../support/eventually.js';
 import type { Settings } from '../../../src/config/table/settings.js';
-import { observeRequests } from '../../../src/http/observe-requests.js';
 import { RequestLog } from '../../../src/telemetry/request-log.js';
 import type { RequestTracer } from '../../../src/telemetry/request-record.js';
 import { Telemetry } from '../../../src/telemetry/telemetry.js';
@@ -26,8 +25,8 @@ beforeEach(async () => {
   const write = (line: string): void => {
     lines.push(JSON.parse(line) as Record<string, unknown>);
   };
-  http = await startHttp(settings, undefined, (app) => {
-    observeRequests(app, new Telemetry(new RequestLog(settings, { write, close }), { begin: beginTrace, close }, 1000));
+  http = await startHttp(settings, {
+    telemetry: new Telemetry(new RequestLog(settings, { write, close }), { begin: beginTrace, close }, 1000),
   });
   port = await listenOnLoopback(http.app);
 });

@@ -3,7 +3,6 @@ import { connect } from 'node:net';
 import { afterEach, expect, it, jest } from '@jest/globals';
 import { until } from '../../support/eventually.js';
 import type { Settings } from '../../../src/config/table/settings.js';
-import { observeRequests } from '../../../src/http/observe-requests.js';
 import { Deferred } from '../../../src/lib/deferred.js';
 import { digestOf } from '../../../src/services/auth/credentials.js';
 import { LockService } from '../../../src/services/lock/lock.service.js';
@@ -167,9 +166,7 @@ async function start(overrides: Partial<Settings> = {}): Promise<void> {
     written.emit('line');
   };
   const log = new RequestLog(settings, { write, close: () => Promise.resolve() });
-  http = await startHttp(settings, undefined, (app) => {
-    observeRequests(app, new Telemetry(log, null, 1000));
-  });
+  http = await startHttp(settings, { telemetry: new Telemetry(log, null, 1000) });
   raiseLevel(http.store);
   port = await listenOnLoopback(http.app);
 }

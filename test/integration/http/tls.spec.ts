@@ -54,7 +54,7 @@ async function start(more: Partial<ReturnType<typeof defaultSettings>> = {}) {
     raddr: 'localhost:8089',
     ...settings,
   });
-  http = await startHttp(settings, undefined, undefined, tls);
+  http = await startHttp(settings, { tls });
   await http.app.listen(0, '127.0.0.1');
   return { port: Number(new URL(await http.app.getUrl()).port), tls };
 }

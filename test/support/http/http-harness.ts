@@ -10,8 +10,8 @@ import { MonotonicClock } from '../../../src/consensus/loop/monotonic-clock.js';
 import { SliceScheduler } from '../../../src/consensus/loop/slice-scheduler.js';
 import { Replica } from '../../../src/consensus/replica.js';
 import { RaftService } from '../../../src/consensus/raft.service.js';
-import { configureHttp } from '../../../src/http/configure-http.js';
 import { createHttpAdapter } from '../../../src/http/http-adapter.js';
+import { HttpHooks } from '../../../src/http/http-hooks.js';
 import { HttpModule } from '../../../src/http/http.module.js';
 import { setUpExplorer } from '../../../src/http/openapi/openapi.js';
 import { LifecycleModule } from '../../../src/lifecycle/lifecycle.module.js';
@@ -22,6 +22,7 @@ import { inlineEngine } from '../../../src/services/validation/inline-engine.js'
 import { ValidationModule } from '../../../src/services/validation/validation.module.js';
 import { encodeCommand, KeyValueStore, levelMax } from '../../../src/state-machine/index.js';
 import type { IdempotencyLimits } from '../../../src/state-machine/index.js';
+import type { Telemetry } from '../../../src/telemetry/telemetry.js';
 import { NodeTls } from '../../../src/tls/node-tls.js';
 import { SingleNodeRaft } from '../consensus/single-node-raft.js';
 
@@ -42,16 +43,18 @@ export interface HttpHarness {
   close(): Promise<void>;
 }
 
-/**
- * Starts it; it listens only where `listen` of the application is called.
- *
- * @param prepare - Called before there are routes.
- */
+interface HarnessOptions {
+  readonly limits?: IdempotencyLimits;
+  readonly tls?: NodeTls;
+  readonly telemetry?: Telemetry;
+  /** Called before there are routes. */
+  readonly prepare?: (app: NestFastifyApplication) => void;
+}
+
+/** Starts it; it listens only where `listen` of the application is called. */
 export async function startHttp(
   overrides: Partial<Settings> = {},
-  limits?: IdempotencyLimits,
-  prepare: (app: NestFastifyApplication) => void = () => undefined,
-  tls = NodeTls.none,
+  { limits, tls, telemetry, prepare }: HarnessOptions = {},
 ): Promise<HttpHarness> {
   const settings: Settings = { ...defaultSettings(), ...overrides };
   const store = new KeyValueStore(limits);
@@ -68,9 +71,9 @@ export async function startHttp(
   const adapter = createHttpAdapter(settings, tls);
   const app = tested.createNestApplication<NestFastifyApplication>(adapter);
   app.useLogger(false);
-  configureHttp(app);
-  setUpExplorer(app);
-  prepare(app);
+  await app.get(HttpHooks).install(() => Promise.resolve(telemetry ?? null));
+  setUpExplorer(app, settings);
+  prepare?.(app);
   await app.init();
   await app.get(TaskRunner).start('listening');
   return { app, raft, store, close: () => app.close() };

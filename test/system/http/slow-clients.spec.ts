@@ -34,7 +34,7 @@ const sockets: Socket[] = [];
 
 async function start(settings: Partial<Settings> = {}, tls = NodeTls.none): Promise<void> {
   const limits = { httpRequestBytesMax: 2 * MIB, httpResponseBytesMax: 2 * MIB, requestTimeoutMs: 30_000 };
-  http = await startHttp({ ...limits, ...settings }, undefined, undefined, tls);
+  http = await startHttp({ ...limits, ...settings }, { tls });
   raiseLevel(http.store);
   port = await listenOnLoopback(http.app);
   ({ budgets } = http.app.getHttpAdapter() as unknown as HttpAdapter);

@@ -1,4 +1,4 @@
-import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import { Injectable } from '@nestjs/common';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { Settings } from '../../../config/table/settings.js';
 import { Authenticator } from '../../../services/auth/authenticator.js';
@@ -24,35 +24,35 @@ export function resolveAddresses({ trustedProxies }: Settings): RequestCheck | n
   };
 }
 
-/** Applies the per-client limits; null if there are none. A Nest guard would run after the body is read. */
-export function limitClients(app: NestFastifyApplication, sender: HttpAdapter['sender']): RequestCheck | null {
-  const limits = app.get(ClientLimits);
-  if (!limits.isOn) {
-    return null;
-  }
-  const gate = new RequestGate(limits, app.get(Authenticator), app.get(KeyValueStore));
-  return (request, reply, done) => {
-    const problem = gate.admit(request, reply);
-    if (problem === null) {
-      done();
-      return;
-    }
-    // By the next turn a small body has arrived, so the connection stays usable. Immediate retries cannot prolong this turn.
-    setImmediate(() => {
-      sender.send(reply, problemAnswer(problem, request.id));
-    });
-  };
-}
-
-class RequestGate {
+/** Applies the per-client limits. A Nest guard would run after the body is read. */
+@Injectable()
+export class ClientGate {
   constructor(
     private readonly limits: ClientLimits,
     private readonly authenticator: Authenticator,
     private readonly store: KeyValueStore,
   ) {}
 
+  /** Null if there are no limits. */
+  check(sender: HttpAdapter['sender']): RequestCheck | null {
+    if (!this.limits.isOn) {
+      return null;
+    }
+    return (request, reply, done) => {
+      const problem = this.admit(request, reply);
+      if (problem === null) {
+        done();
+        return;
+      }
+      // By the next turn a small body has arrived, so the connection stays usable. Immediate retries cannot prolong this turn.
+      setImmediate(() => {
+        sender.send(reply, problemAnswer(problem, request.id));
+      });
+    };
+  }
+
   /** Counts the request and charges its client. @returns The refusal; null if it may proceed. */
-  admit(request: FastifyRequest, reply: FastifyReply): Problem | null {
+  private admit(request: FastifyRequest, reply: FastifyReply): Problem | null {
     const credentials = credentialsOf(request);
     if (credentials !== null) {
       request.identify = this.authenticator.identifier(credentials);

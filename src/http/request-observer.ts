@@ -1,23 +1,21 @@
-import { ServerResponse } from 'node:http';
-import type { IncomingMessage } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import { Inject, Injectable } from '@nestjs/common';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { SETTINGS } from '../config/config.module.js';
 import type { Settings } from '../config/table/settings.js';
 import { unmapped } from '../config/values/networks.js';
-import { assert } from '../lib/assert.js';
 import { Authenticator } from '../services/auth/authenticator.js';
 import type { Client } from '../services/call/call.js';
 import type { Problem } from '../services/call/problem.js';
-import { RequestRecord } from '../telemetry/request-record.js';
-import type { RequestOutcome } from '../telemetry/request-record.js';
+import type { RequestOutcome, RequestRecord } from '../telemetry/request-record.js';
 import type { Telemetry } from '../telemetry/telemetry.js';
 import type { Answer } from './answers/answer.js';
 import { PROBLEM_CONTENT_TYPE } from './answers/problem-answer.js';
 import { problemKinds } from './answers/problem.js';
-import { HttpAdapter } from './http-adapter.js';
+import type { HttpAdapter } from './http-adapter.js';
 import { REFUSED } from './limits/client-errors.js';
+import { pendingResponseOf } from './node-internals.js';
 import { TrustedProxies } from './requests/trusted-proxies.js';
 import { credentialsOf } from './routes/shared/request-credentials.js';
 
@@ -35,38 +33,45 @@ type Refusal = Pick<RequestOutcome, 'id' | 'status' | 'code'>;
 /** The connection closed before a response began. No client sees this status, which is that of nginx. */
 const ABORTED_STATUS = 499;
 
-/** Reports every request to `telemetry`, and closes that with the server. Call it before `configureHttp`, so that its checks are timed. */
-export function observeRequests(app: NestFastifyApplication, telemetry: Telemetry): void {
-  const adapter = app.getHttpAdapter();
-  assert(adapter instanceof HttpAdapter, 'the application is created with createHttpAdapter');
-  const instance = adapter.getInstance();
-  const { trustedProxies } = app.get<Settings>(SETTINGS, { strict: false });
-  const proxies = trustedProxies.length === 0 ? null : new TrustedProxies(trustedProxies);
-  const observer = new RequestObserver(telemetry, app.get(Authenticator, { strict: false }), proxies);
-  instance.addHook('onRoute', ({ url, config }) => {
-    if (config?.isForProbes === true) {
-      observer.probePaths.push(url);
-    }
-  });
-  instance.addHook('onRequest', (_request, reply, done) => {
-    observer.begin(reply);
-    done();
-  });
-  instance.addHook('preValidation', (request, _reply, done) => {
-    request.record?.enter('handle');
-    done();
-  });
-  adapter.sender.onAnswer = observer.noteAnswer.bind(observer);
-  instance.server.on(REFUSED, observer.noteRefusedBytes.bind(observer));
-  instance.addHook('onClose', async () => {
-    // A server closes before its last sockets do, which is at the end of this turn.
-    await nextTurn();
-    await nextTurn();
-    await telemetry.close();
-  });
+/** Connects the server to the request log and the traces. */
+@Injectable()
+export class RequestObserver {
+  constructor(
+    @Inject(SETTINGS) private readonly settings: Settings,
+    private readonly authenticator: Authenticator,
+  ) {}
+
+  /** Reports every request to `telemetry`, and closes that with the server. */
+  install(adapter: HttpAdapter, telemetry: Telemetry): void {
+    const instance = adapter.getInstance();
+    const { trustedProxies } = this.settings;
+    const proxies = trustedProxies.length === 0 ? null : new TrustedProxies(trustedProxies);
+    const recorder = new RequestRecorder(telemetry, this.authenticator, proxies);
+    instance.addHook('onRoute', ({ url, config }) => {
+      if (config?.isForProbes === true) {
+        recorder.probePaths.push(url);
+      }
+    });
+    instance.addHook('onRequest', (_request, reply, done) => {
+      recorder.begin(reply);
+      done();
+    });
+    instance.addHook('preValidation', (request, _reply, done) => {
+      request.record?.enter('handle');
+      done();
+    });
+    adapter.sender.onAnswer = recorder.noteAnswer.bind(recorder);
+    instance.server.on(REFUSED, recorder.noteRefusedBytes.bind(recorder));
+    instance.addHook('onClose', async () => {
+      // A server closes before its last sockets do, which is at the end of this turn.
+      await nextTurn();
+      await nextTurn();
+      await telemetry.close();
+    });
+  }
 }
 
-class RequestObserver {
+class RequestRecorder {
   readonly probePaths: string[] = [];
   /** What was sent on the bare socket in place of a response, because the body of its request was malformed. */
   private readonly refusals = new WeakMap<ServerResponse, Refusal>();
@@ -123,10 +128,10 @@ class RequestObserver {
 
   noteRefusedBytes(socket: Socket, { code }: Problem, id: string): void {
     const { status } = problemKinds[code];
-    const pending = '_httpMessage' in socket ? socket._httpMessage : null;
-    if (!isResponse(pending)) {
+    const pending = pendingResponseOf(socket);
+    if (pending === null) {
       const from = { scheme: schemeOf(socket), tokenName: null, address: peerOf(socket) };
-      this.telemetry.end(new RequestRecord(null, null), { id, method: null, route: null, status, code, ...from });
+      this.telemetry.noteUnparsed({ id, method: null, route: null, status, code, ...from });
     } else if (!socket.readableEnded) {
       // The bytes belong to a request that gets a line anyway. If its client has closed the connection, that says so.
       this.refusals.set(pending, { id, status, code });
@@ -162,10 +167,6 @@ function isAborted({ headersSent, writableFinished }: ServerResponse, { isIdle }
 
 function peerOf({ remoteAddress }: Socket): string | null {
   return remoteAddress === undefined ? null : unmapped(remoteAddress);
-}
-
-function isResponse(message: unknown): message is ServerResponse {
-  return message instanceof ServerResponse;
 }
 
 function schemeOf(socket: Socket): RequestOutcome['scheme'] {

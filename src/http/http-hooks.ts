@@ -1,34 +1,50 @@
-import { Logger } from '@nestjs/common';
-import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import { Injectable, Logger } from '@nestjs/common';
+import { HttpAdapterHost } from '@nestjs/core';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { assert } from '../lib/assert.js';
 import { QuietLog } from '../lib/quiet-log.js';
 import { Metrics } from '../metrics/metrics.js';
 import { LagMonitor } from '../services/health/lag-monitor.js';
+import type { Telemetry } from '../telemetry/telemetry.js';
 import { isBodyText } from './answers/answer.js';
 import { whenRoom } from './answers/flow/room.js';
-import { ProblemFilter } from './answers/problem.filter.js';
 import type { AnswerSender } from './answers/send-answer.js';
 import { HttpAdapter } from './http-adapter.js';
-import { addRequestChecks } from './request-checks.js';
+import { RequestChecks } from './request-checks.js';
+import { RequestObserver } from './request-observer.js';
 
 /** Label for paths without a route. The path itself would create a series for each typing error. */
 const NO_ROUTE = 'none';
 
-/** Adds checks, metrics and error handling. Call it once, after the application was created with `createHttpAdapter` and before it has routes. */
-export function configureHttp(app: NestFastifyApplication): void {
-  const adapter = app.getHttpAdapter();
-  assert(adapter instanceof HttpAdapter, 'the application is created with createHttpAdapter');
-  const { sender } = adapter;
-  const metrics = app.get(Metrics, { strict: false });
-  const instance = adapter.getInstance();
-  addRequestChecks(app, adapter);
-  const lag = app.get(LagMonitor, { strict: false });
-  // A load balancer picks a node for each connection, so a client that kept its own would be refused for good.
-  sender.closeWhile((status) => (status === 503 || status === 504) && !lag.isCurrent);
-  observeBudgets(adapter, metrics);
-  observeAnswers(instance, sender, metrics);
-  app.useGlobalFilters(new ProblemFilter(sender));
+/** The entry point supplies it, so that the test server's bundle has no telemetry. Null: requests are neither logged nor traced. */
+export type TelemetryFactory = (metrics: Metrics) => Promise<Telemetry | null>;
+
+/** The Fastify hooks around every request: telemetry, checks and metrics. */
+@Injectable()
+export class HttpHooks {
+  constructor(
+    private readonly host: HttpAdapterHost,
+    private readonly observer: RequestObserver,
+    private readonly checks: RequestChecks,
+    private readonly metrics: Metrics,
+    private readonly lag: LagMonitor,
+  ) {}
+
+  /** Call it once, before the application has routes. Nest registers those before `onModuleInit`, which is therefore too late. */
+  async install(startTelemetry?: TelemetryFactory): Promise<void> {
+    const adapter = this.host.httpAdapter;
+    assert(adapter instanceof HttpAdapter, 'the application is created with createHttpAdapter');
+    const telemetry = (await startTelemetry?.(this.metrics)) ?? null;
+    if (telemetry !== null) {
+      // First, so that the checks are timed.
+      this.observer.install(adapter, telemetry);
+    }
+    this.checks.install(adapter);
+    // A load balancer picks a node for each connection, so a client that kept its own would be refused for good.
+    adapter.sender.closeWhile((status) => (status === 503 || status === 504) && !this.lag.isCurrent);
+    observeBudgets(adapter, this.metrics);
+    observeAnswers(adapter.getInstance(), adapter.sender, this.metrics);
+  }
 }
 
 function observeBudgets({ budgets }: HttpAdapter, metrics: Metrics): void {
