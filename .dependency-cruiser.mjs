@@ -213,7 +213,7 @@ export default {
       from: {
         path: '^src/',
         pathNot: [
-          '^src/(transport/|tls/|http/limits/secure-port\\.ts$|commands/run-node\\.ts$)',
+          '^src/(transport/|tls/|http/limits/secure-port\\.ts$|commands/node-supervisor\\.ts$)',
           // These only parse addresses.
           '^src/(config/values/networks|http/requests/trusted-proxies)\\.ts$',
         ],

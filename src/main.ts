@@ -66,7 +66,7 @@ async function run(accepted: Extract<CommandLineOutcome, { kind: 'run' }>): Prom
   await setImmediate();
   handOverSignals();
   setHeapFlags();
-  await runNode(settings);
+  runNode(settings);
 }
 
 async function logNotes({ settings, notes }: Extract<CommandLineOutcome, { settings: unknown }>): Promise<void> {

@@ -2,14 +2,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ConsoleLogger } from '@nestjs/common';
-import type { NestFastifyApplication } from '@nestjs/platform-fastify';
+import { NodeSupervisor } from '../commands/node-supervisor.js';
 import type { Settings } from '../config/table/settings.js';
 import { exitCodeOf } from '../commands/exit-codes.js';
-import { asError } from '../lib/as-error.js';
-import { Deferred } from '../lib/deferred.js';
 import { createLogger } from '../process/node-logger.js';
-import { startOn } from '../commands/run-node.js';
-import type { NodeHost } from '../commands/run-node.js';
 import { freePort } from './free-port.js';
 import { withLogger } from './node-loggers.js';
 import { settingsOf } from './start-options.js';
@@ -17,34 +13,33 @@ import type { StartOptions } from './start-options.js';
 
 /** A node inside another program, which continues when the node ends. */
 export class EmbeddedNode {
-  private readonly failed = new Deferred<Error>();
-  private readonly logger: ConsoleLogger;
-  private app: NestFastifyApplication | null = null;
+  private readonly supervisor: NodeSupervisor;
   private stopping: Promise<void> | null = null;
 
   private constructor(
     private readonly settings: Settings,
     /** Removed when the node stops. Null if its data stay. */
     private readonly temporaryFolder: string | null,
+    logger: ConsoleLogger,
   ) {
-    this.logger = createLogger(settings, { isGuest: true });
+    this.supervisor = withLogger(logger, (shared) => NodeSupervisor.start({ settings, logger: shared, isGuest: true }));
   }
 
   /** See `startNode`. */
   static async start(options: StartOptions): Promise<EmbeddedNode> {
     const { settings, temporaryFolder } = await complete(options);
-    const node = new EmbeddedNode(settings, temporaryFolder);
-    const failure = node.whenFailed.then((error) => {
-      throw error;
-    });
+    const logger = createLogger(settings, { isGuest: true });
+    const node = new EmbeddedNode(settings, temporaryFolder, logger);
     try {
-      await Promise.race([node.run(), failure]);
+      await node.supervisor.untilReady();
     } catch (error) {
       await node.stop();
       throw error;
     }
-    // From here on, only `whenFailed` reports a failure.
-    failure.catch(() => undefined);
+    void node.whenFailed.then((error) => {
+      logger.fatal(exitCodeOf(error).line, 'Node');
+      return node.stop();
+    });
     return node;
   }
 
@@ -58,50 +53,19 @@ export class EmbeddedNode {
   }
 
   get whenFailed(): Promise<Error> {
-    return this.failed.promise;
+    return this.supervisor.whenFailed;
   }
 
   stop(): Promise<void> {
-    this.stopping ??= withLogger(this.logger, () => this.shutDown());
+    this.stopping ??= this.shutDown();
     return this.stopping;
   }
 
-  private async run(): Promise<void> {
-    await withLogger(this.logger, (logger) => startOn(this.asHost(logger)));
-  }
-
-  private asHost(logger: ConsoleLogger): NodeHost {
-    return {
-      settings: this.settings,
-      logger,
-      isGuest: true,
-      adopt: (app) => {
-        this.app = app;
-      },
-      mayRejoin: () => this.stopping === null,
-      isStopping: () => this.stopping !== null,
-      fail: (error) => {
-        logger.fatal(exitCodeOf(error).line, 'Node');
-        this.failed.resolve(asError(error));
-        void this.stop();
-      },
-    };
-  }
-
   private async shutDown(): Promise<void> {
-    const { app, settings, temporaryFolder } = this;
-    // A client that keeps an idle connection would keep the server open.
-    const cut = setTimeout(() => {
-      app?.getHttpServer().closeAllConnections();
-    }, settings.shutdownTimeoutMs);
-    try {
-      await app?.close();
-    } finally {
-      clearTimeout(cut);
-      if (temporaryFolder !== null) {
-        // Windows releases files a moment after they are closed.
-        await rm(temporaryFolder, { recursive: true, force: true, maxRetries: 10 });
-      }
+    await this.supervisor.stop();
+    if (this.temporaryFolder !== null) {
+      // Windows releases files a moment after they are closed.
+      await rm(this.temporaryFolder, { recursive: true, force: true, maxRetries: 10 });
     }
   }
 }

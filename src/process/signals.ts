@@ -58,43 +58,27 @@ export function exitOnStopSignals(): () => void {
 }
 
 /**
- * Ends the process in time after a signal to stop. Nest transfers leadership, answers open requests and closes the storage,
- * but a client that keeps its connection open could delay that forever.
+ * Calls `stop` on the first signal to stop, and then ends the process with code 0. Nest's `enableShutdownHooks` would not do, because
+ * a node has no application while it rejoins or recovers.
+ *
+ * @param timeoutMs - The process ends after this long, even if a client or the storage still holds `stop` up.
  */
-export class Shutdown {
-  private isAsked = false;
-
-  /** @param timeoutMs - Milliseconds from the signal to the end of the process. */
-  constructor(
-    private readonly logger: ConsoleLogger,
-    private readonly timeoutMs: number,
-  ) {
-    for (const signal of stopSignals) {
-      process.once(signal, () => {
-        this.begin(signal);
-      });
-    }
-  }
-
-  /** Whether the node was told to stop. Errors that follow are a consequence of that. */
-  get isUnderWay(): boolean {
-    return this.isAsked;
-  }
-
-  private begin(signal: NodeJS.Signals): void {
-    if (this.isAsked) {
-      return;
-    }
-    this.isAsked = true;
-    this.logger.log(`shutting down on ${signal}`, 'Node');
+export function shutDownOnSignals(stop: () => Promise<void>, logger: ConsoleLogger, timeoutMs: number): void {
+  const firstSignal = new Promise<NodeJS.Signals>((resolve) => {
+    stopSignals.forEach((signal) => process.on(signal, resolve));
+  });
+  void firstSignal.then(async (signal) => {
+    logger.log(`shutting down on ${signal}`, 'Node');
     process.once('exit', () => {
-      this.logger.log('stopped', 'Node');
+      logger.log('stopped', 'Node');
     });
     setTimeout(() => {
-      this.logger.warn(`connections are still open after ${this.timeoutMs} ms: they are closed`, 'Node');
+      logger.warn(`connections are still open after ${timeoutMs} ms: they are closed`, 'Node');
       process.exit(0);
-    }, this.timeoutMs).unref();
-  }
+    }, timeoutMs).unref();
+    await stop();
+    process.exit(0);
+  });
 }
 
 /** A script of npm that starts this program and nothing else. */

@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { MembershipConflictError, RemovalRefusedError } from '../../../src/consensus/callers/consensus.errors.js';
-import { Readiness } from '../../../src/http/routes/health/readiness.js';
 import { Configuration } from '../../../src/raft/index.js';
 import type { Member } from '../../../src/raft/index.js';
 import { levelMax } from '../../../src/state-machine/index.js';
@@ -353,13 +352,7 @@ describe('health', () => {
     ['has a storage that stalls', () => (http.raft.isStorageStalled = true), ['storage']],
     ['has a storage that does not answer', () => (http.raft.sizes = { usedBytes: null, freeBytes: null }), ['storage']],
     ['lags', () => (http.raft.lagEntries = 10_001), ['lag']],
-    [
-      'is shutting down',
-      () => {
-        http.app.get(Readiness).turnOff();
-      },
-      ['process'],
-    ],
+    ['is shutting down', () => (http.raft.phase = 'stopping'), ['process', 'phase']],
     ['was not confirmed by a leader', () => (http.raft.isMembershipConfirmed = false), ['membership']],
     ['was removed', () => (http.raft.exclusion = 'removed'), ['membership']],
     ['was replaced', () => (http.raft.exclusion = 'replaced'), ['membership']],

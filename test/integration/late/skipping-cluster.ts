@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { RaftdbClient } from '../../../packages/client/src/index.js';
 import type { ClientOptions } from '../../../packages/client/src/index.js';
-import { startOn } from '../../../src/commands/run-node.js';
+import { NodeSupervisor } from '../../../src/commands/node-supervisor.js';
 import { Replica } from '../../../src/consensus/replica.js';
 import { RaftService } from '../../../src/consensus/raft.service.js';
 import { settingsOf } from '../../../src/embedded/start-options.js';
@@ -19,6 +19,7 @@ const rootSecret = 'r'.repeat(40);
 /** Two real nodes in this process, whose log time can jump. Clients reach the follower, so their requests cross the peer protocol. */
 export class SkippingCluster {
   private readonly folder = mkdtempSync(join(tmpdir(), 'raftdb-late-'));
+  private readonly nodes: NodeSupervisor[] = [];
   private readonly apps: NestFastifyApplication[] = [];
   private readonly addresses: string[] = [];
   private readonly clients: RaftdbClient[] = [];
@@ -56,8 +57,8 @@ export class SkippingCluster {
 
   async stop(): Promise<void> {
     await Promise.all(this.clients.map((client) => client.close()));
-    for (const app of this.apps) {
-      await app.close();
+    for (const node of this.nodes) {
+      await node.stop();
     }
     rmSync(this.folder, { recursive: true });
   }
@@ -70,19 +71,19 @@ export class SkippingCluster {
       ...{ electionTimeoutMs: 10_000, requestTimeoutMs: 60_000, dialBackoffMaxMs: 10 },
     });
     this.addresses.push(haddr);
-    await startOn({
+    const node = NodeSupervisor.start({
       settings,
       logger: createLogger(settings, { isGuest: true }),
       isGuest: true,
       overrides: () => ({ validationEngine: inlineEngine() }),
-      adopt: (app) => {
+      onCreated: (app) => {
         this.apps.push(app);
       },
-      mayRejoin: () => false,
-      isStopping: () => false,
-      fail: (error) => {
-        throw error;
-      },
+    });
+    this.nodes.push(node);
+    await node.untilReady();
+    void node.whenFailed.then((error) => {
+      throw error;
     });
   }
 }

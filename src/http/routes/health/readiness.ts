@@ -1,5 +1,4 @@
 import { Inject, Injectable } from '@nestjs/common';
-import type { OnModuleDestroy } from '@nestjs/common';
 import { z } from 'zod';
 import { SETTINGS } from '../../../config/config.module.js';
 import type { Settings } from '../../../config/table/settings.js';
@@ -19,8 +18,7 @@ type HealthCheck = z.infer<typeof healthCheckSchema>;
 
 /** Whether this node should be sent requests. */
 @Injectable()
-export class Readiness implements OnModuleDestroy {
-  private isOff = false;
+export class Readiness {
   private wasReady = false;
   private readonly peers: PeerReach;
 
@@ -36,16 +34,6 @@ export class Readiness implements OnModuleDestroy {
     this.peers = new PeerReach(raft);
   }
 
-  /** From here on the node is not ready, for good. */
-  turnOff(): void {
-    this.isOff = true;
-  }
-
-  /** The first step of a shutdown, so that load balancers stop sending requests before leadership is transferred. */
-  onModuleDestroy(): void {
-    this.turnOff();
-  }
-
   /** All checks, whether they hold or not. Their texts name no node and no address. */
   async checks(): Promise<HealthCheck[]> {
     const [{ usedBytes }, hasCaughtUp, unreached] = await Promise.all([
@@ -55,7 +43,7 @@ export class Readiness implements OnModuleDestroy {
     ]);
     const status = this.raft.status();
     const checks = [
-      check('process', !this.isOff && status.phase !== 'stopping', { ok: 'serving', failed: 'shutting down' }),
+      check('process', status.phase !== 'stopping', { ok: 'serving', failed: 'shutting down' }),
       storageCheck(status, usedBytes !== null),
       check('phase', status.phase === 'running', { ok: 'running', failed: shownPhase(status.phase) }),
       check('leader', status.leaderId !== null, { ok: 'known', failed: 'unknown' }),

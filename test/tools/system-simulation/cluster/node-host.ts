@@ -2,7 +2,7 @@ import type { ConsoleLogger } from '@nestjs/common';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import type { NodeOverrides } from '../../../../src/app.module.js';
 import type { Restart } from '../../../../src/lifecycle/node-lifecycle.js';
-import type { NodeHost } from '../../../../src/commands/run-node.js';
+import type { NodeHost, NodeSupervisor } from '../../../../src/commands/node-supervisor.js';
 import type { Settings } from '../../../../src/config/table/settings.js';
 import { isFull } from '../../../../src/ports/outage.js';
 import { SimulatedProcess } from '../kernel/simulated-process.js';
@@ -20,7 +20,7 @@ export class SimulatedHost implements NodeHost {
   readonly logger: ConsoleLogger;
   readonly process: SimulatedProcess;
   app: NestFastifyApplication | undefined;
-  private hasSignal = false;
+  private supervisor: NodeSupervisor | undefined;
 
   constructor(
     private readonly world: World,
@@ -30,11 +30,8 @@ export class SimulatedHost implements NodeHost {
     this.process = new SimulatedProcess(world.kernel, machine.id, machine.host);
     this.logger = tracingLogger(world);
     this.process.post(() => {
-      world.server.startOn(this).catch((error: unknown) => {
-        if (!this.hasSignal) {
-          this.fail(error);
-        }
-      });
+      this.supervisor = world.server.NodeSupervisor.start(this);
+      void this.supervisor.whenFailed.then(this.fail.bind(this));
     });
   }
 
@@ -62,21 +59,13 @@ export class SimulatedHost implements NodeHost {
     return 'the data are set aside';
   }
 
-  adopt(app: NestFastifyApplication): void {
+  onCreated(app: NestFastifyApplication): void {
     this.app = app;
     this.world.traffic.observe(app.getHttpServer(), this.machine);
   }
 
-  mayRejoin(): boolean {
-    return !this.hasSignal;
-  }
-
-  isStopping(): boolean {
-    return this.hasSignal;
-  }
-
   /** A node may exit only if the cluster refuses it, or if its disk is full before it runs. Its service restarts it after the latter. */
-  fail(error: unknown): void {
+  private fail(error: unknown): void {
     const { server, report } = this.world;
     const { exitCode, line } = server.exitCodeOf(error);
     report.headline(`${this.machine.id} exits with code ${exitCode}: ${line}`);
@@ -93,8 +82,7 @@ export class SimulatedHost implements NodeHost {
   /** As SIGTERM, followed by SIGKILL if the node takes too long. */
   async shutDown(): Promise<void> {
     const closed = this.process.run(async () => {
-      this.hasSignal = true;
-      await this.app?.close();
+      await this.supervisor?.stop();
     });
     await Promise.race([closed, this.world.clock.sleep(this.settings.shutdownTimeoutMs)]);
     this.process.end('kill');

@@ -2,7 +2,7 @@
 export { ConsoleLogger } from '@nestjs/common';
 export { exitCodeOf, exitCodes } from '../../../../src/commands/exit-codes.js';
 export { writeNextEpoch } from '../../../../src/commands/recover-data.js';
-export { startOn } from '../../../../src/commands/run-node.js';
+export { NodeSupervisor } from '../../../../src/commands/node-supervisor.js';
 export { Applier } from '../../../../src/consensus/contract/applier.js';
 export { RaftService } from '../../../../src/consensus/raft.service.js';
 export { settingsOf } from '../../../../src/embedded/start-options.js';
