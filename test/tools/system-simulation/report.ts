@@ -20,6 +20,7 @@ export type Check =
   | 'removal'
   | 'delivery'
   | 'cleanup'
+  | 'shutdown'
   | 'at-most-once'
   | 'one-cluster'
   | 'outcome'
@@ -61,6 +62,8 @@ export interface RunResult {
   readonly longestMs?: Readonly<Partial<Record<Bound, number>>>;
   /** Only of a run with `slowness`. */
   readonly figures?: Figures | undefined;
+  /** Only of a run with `stop`: the steps that the node took before it was stopped or had finished. */
+  readonly stepCount?: number | undefined;
   /** The first one of each check. */
   readonly violations: readonly Violation[];
   /** All lines if they were asked for. Otherwise the headlines and the last lines before the first violation, if there is one. */
@@ -73,6 +76,7 @@ const lastLineCount = 30;
 export class Report {
   requests = 0;
   figures: Figures | undefined;
+  stepCount: number | undefined;
   readonly longestMs: Partial<Record<Bound, number>> = {};
   private readonly coverage: Partial<Record<Situation, number>> = {};
   private readonly violations: Violation[] = [];
@@ -125,6 +129,7 @@ export class Report {
       coverage,
       longestMs,
       figures,
+      stepCount: this.stepCount,
       violations,
       trace: keepsTrace ? lines : excerpt,
     };

@@ -5,9 +5,10 @@ import { defectNamed, defects } from './defects/defects.js';
 import { faultKinds } from './faults/kinds.js';
 import { describeFailure } from './report.js';
 import type { RunResult } from './report.js';
-import { lengths, replayCommand, workloads } from './run.js';
+import { lengths, procedures, replayCommand, workloads } from './run.js';
 import type { Run } from './run.js';
 import { detect, detectionSeedsMax } from './search/detect.js';
+import { runsOfAllSteps } from './search/steps.js';
 import { Worker } from './search/worker.js';
 import { missingSituations, totalCoverage } from './situations.js';
 
@@ -23,6 +24,8 @@ const help = `npm run simulate:system -- [options]
   --workload NAME  ${workloads.join(', ')} (default: the seed selects one)
   --faults A,B     besides the faults of single requests and calls, inject only: ${faultKinds.join(', ')}
   --length NAME    short: every fault ends within two minutes; long: many last an hour
+  --stop NAME      instead of faults, stop a node in each step of: ${procedures.join(', ')}
+  --step N         only in this step
   --defect NAME    put a bug of defects/ into the product
   --detect         search for a seed that detects each bug, or that of --defect; it chooses seeds, workload and faults`;
 
@@ -37,6 +40,8 @@ const options = {
   workload: { type: 'string' },
   faults: { type: 'string' },
   length: { type: 'string' },
+  stop: { type: 'string' },
+  step: { type: 'string' },
   defect: { type: 'string' },
   detect: { type: 'boolean', default: false },
   help: { type: 'boolean', default: false },
@@ -50,6 +55,8 @@ const progressIntervalMs = 60_000;
 
 if (values.help) {
   say(help);
+} else if (values.stop !== undefined && values.step === undefined) {
+  process.exitCode = (await stopInAllSteps()) ? 0 : 1;
 } else {
   process.exitCode = (await (values.detect ? detectAll() : search())) ? 0 : 1;
 }
@@ -89,6 +96,24 @@ async function search(): Promise<boolean> {
   return failed.length === 0;
 }
 
+/** @returns Whether every check held. */
+async function stopInAllSteps(): Promise<boolean> {
+  let failures = 0;
+  await inWorkers(runs(), async (worker, run) => {
+    const steps = await runsOfAllSteps(worker, run);
+    say(`seed ${run.seed}: ${steps.length} steps`);
+    for (const step of steps) {
+      const failure = failures === 0 || values['keep-going'] ? describeFailure(await worker.run(step)) : '';
+      if (failure !== '') {
+        failures += 1;
+        say(failure);
+      }
+    }
+  });
+  say(failures === 0 ? 'every check held' : `${failures} steps failed`);
+  return failures === 0;
+}
+
 /** @returns Whether every defect was detected. */
 async function detectAll(): Promise<boolean> {
   const missed: string[] = [];
@@ -122,6 +147,8 @@ function* runs(): Generator<Run, void> {
     workload: values.workload === undefined ? undefined : oneOf(workloads, values.workload),
     faults: values.faults?.split(',').map((kind) => oneOf(faultKinds, kind)),
     length: values.length === undefined ? undefined : oneOf(lengths, values.length),
+    stop: values.stop === undefined ? undefined : oneOf(procedures, values.stop),
+    step: values.step === undefined ? undefined : count('step', values.step, 1),
   };
   if (values.seed !== undefined) {
     yield* values.seed.map((seed) => ({ ...shared, seed: count('seed', seed, 0) }));

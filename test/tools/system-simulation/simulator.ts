@@ -14,6 +14,7 @@ import type { RunResult } from './report.js';
 import type { Run } from './run.js';
 import { playScenario } from './scenario.js';
 import { playSlowCluster } from './slow-cluster.js';
+import { playStop } from './stops/play-stop.js';
 import { World } from './world.js';
 
 const signalReadIntervalMs = 100;
@@ -52,11 +53,14 @@ export class Simulator {
     const schedule = new Schedule(world, dice.fork(), run.faults);
     this.world = world;
     await world.clock
-      .run(() =>
-        run.slowness === undefined
+      .run(() => {
+        if (run.stop !== undefined) {
+          return playStop(world, run.stop, run.step);
+        }
+        return run.slowness === undefined
           ? Promise.race([playScenario(world, schedule), monitor(world, defect)])
-          : playSlowCluster(world, run.slowness),
-      )
+          : playSlowCluster(world, run.slowness);
+      })
       .catch(report.crash.bind(report));
     this.disableAsyncStorages();
     this.world = undefined;

@@ -29,7 +29,7 @@ const failoverOptions: StartOptions = { removeDeadAfterMs: 0, appendBytesMax: 40
 export class Deployment {
   readonly machines: readonly Machine[];
   /** `machines`: an operator runs commands. `chart`: the nodes follow a members file and a recovery ticket. */
-  readonly style: 'machines' | 'chart';
+  style: 'machines' | 'chart';
   /** What the seed has selected for all nodes. */
   options: StartOptions;
   /** Those that are meant to be members. */

@@ -38,6 +38,11 @@ export class Machine {
     return this.node?.process.state === 'dead' ? undefined : this.node?.process;
   }
 
+  /** Whether the node has finished its startup, and knows a leader. */
+  get isServing(): boolean {
+    return this.node?.hasStarted === true && (this.status()?.leaderId ?? null) !== null;
+  }
+
   /** What the node believes. Undefined while it is down or frozen. */
   status(): RaftStatus | undefined {
     const { kernel, server } = this.world;
@@ -65,11 +70,11 @@ export class Machine {
   }
 
   /** Ends the node, and starts it again after `ms`. */
-  async interrupt(how: 'shutDown' | 'kill' | 'powerLoss', ms: number): Promise<void> {
+  async interrupt(how: 'shutDown' | 'stopEmbedded' | 'kill' | 'powerLoss', ms: number): Promise<void> {
     const { clock, network } = this.world.kernel;
     this.outageCount += 1;
-    if (how === 'shutDown') {
-      await this.node?.shutDown();
+    if (how === 'shutDown' || how === 'stopEmbedded') {
+      await this.node?.[how]();
     } else {
       this.process?.end(how);
     }

@@ -14,12 +14,17 @@ const nestContexts = /Nest|InstanceLoader|Route/;
 
 const restartMs = 30_000;
 
+/** Longer than a call of a healthy disk, whose completion could revive a stopped node. */
+const lingerMs = 50;
+
 /** One process of a node. It takes the place of `raftd` around the real application. */
 export class SimulatedHost implements NodeHost {
   readonly isGuest = true;
   readonly logger: ConsoleLogger;
   readonly process: SimulatedProcess;
   app: NestFastifyApplication | undefined;
+  /** Whether {@link app} has finished its startup. */
+  hasStarted = false;
   private supervisor: NodeSupervisor | undefined;
 
   constructor(
@@ -60,6 +65,13 @@ export class SimulatedHost implements NodeHost {
   }
 
   onCreated(app: NestFastifyApplication): void {
+    const startup = app.get(this.world.server.NodeStartup);
+    const run = startup.run.bind(startup);
+    startup.run = async (): Promise<void> => {
+      await run();
+      this.hasStarted = true;
+    };
+    this.hasStarted = false;
     this.app = app;
     this.world.traffic.observe(app.getHttpServer(), this.machine);
   }
@@ -81,11 +93,41 @@ export class SimulatedHost implements NodeHost {
 
   /** As SIGTERM, followed by SIGKILL if the node takes too long. */
   async shutDown(): Promise<void> {
-    const closed = this.process.run(async () => {
-      await this.supervisor?.stop();
-    });
-    await Promise.race([closed, this.world.clock.sleep(this.settings.shutdownTimeoutMs)]);
+    const stopped = this.process.run(async () => this.supervisor?.stop());
+    if (await this.isInTime(stopped)) {
+      this.requireNothingLeft();
+    }
     this.process.end('kill');
+  }
+
+  /** Stops the node in the running event of its process. That process lives on for a while, as a program that embeds a node does. */
+  async stopEmbedded(): Promise<void> {
+    const { clock, report } = this.world;
+    if (!(await this.isInTime(this.supervisor?.stop()))) {
+      report.violate('shutdown', `${this.machine.id} does not stop`);
+    }
+    for (const untilMs = clock.nowMs + lingerMs; clock.nowMs < untilMs; await clock.sleep(1)) {
+      this.requireNothingLeft();
+    }
+    this.process.end('kill');
+  }
+
+  /** Gives immediates and closing sockets a millisecond more. */
+  private async isInTime(stopped: Promise<void> | undefined): Promise<boolean> {
+    const { clock } = this.world;
+    const timeout = clock.sleep(this.settings.shutdownTimeoutMs).then(() => 'timeout');
+    const outcome = await Promise.race([stopped, timeout]);
+    await clock.sleep(1);
+    return outcome !== 'timeout';
+  }
+
+  private requireNothingLeft(): void {
+    const { report } = this.world;
+    const phase = this.machine.status()?.phase ?? 'stopping';
+    const left = [...(phase === 'stopping' ? [] : [`the phase ${phase}`]), ...this.process.describeResources()];
+    if (left.length > 0 && this.process.state === 'running' && !report.hasViolated('shutdown')) {
+      report.violate('shutdown', `${this.machine.id} has stopped, but has ${left.join(', ')}`);
+    }
   }
 }
 

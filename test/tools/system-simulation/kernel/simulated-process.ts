@@ -34,6 +34,8 @@ export class SimulatedProcess implements Runtime {
   latencyMsMax = 3;
   /** How many it has tried to open. */
   connectionCount = 0;
+  /** Called after each of its events: a timer, or news from a socket or the disk. */
+  onEvent: (() => void) | undefined;
   private readonly clock: VirtualClock;
   private readonly dice: Dice;
   private readonly timers = new Set<Timer>();
@@ -59,6 +61,16 @@ export class SimulatedProcess implements Runtime {
   /** The timers and alarms that the client has set. */
   get clientTimerCount(): number {
     return [...this.timers].filter(({ owner }) => owner !== 'program').length;
+  }
+
+  /** Its timers, ports and connections. */
+  describeResources(): string[] {
+    const { network } = this.kernel;
+    return [
+      ...[...this.timers].map(({ dueMs }) => `a timer of ${Math.round(dueMs - this.clock.nowMs)} ms`),
+      ...[...network.listeners].filter(([, { process }]) => process === this).map(([address]) => `the port ${address}`),
+      ...network.endpointsOf(this).map(({ direction: [, host], port }) => `a connection with ${host} (port ${port})`),
+    ];
   }
 
   nowMs(): number {
@@ -106,6 +118,7 @@ export class SimulatedProcess implements Runtime {
     if (this.state === 'running') {
       this.kernel.current = this;
       callback();
+      this.onEvent?.();
     } else if (this.state === 'frozen') {
       this.inbox.push(callback);
     }

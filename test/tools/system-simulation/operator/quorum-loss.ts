@@ -68,7 +68,8 @@ function divide({ deployment: { wanted } }: World, dice: Dice): { survivors: Mac
   return { survivors: machines.slice(0, count), lost: machines.slice(count) };
 }
 
-async function tryRecovery(world: World, survivors: readonly Machine[], dice: Dice): Promise<void> {
+/** One attempt of the operator, which does nothing until a survivor advises a recovery. */
+export async function tryRecovery(world: World, survivors: readonly Machine[], dice: Dice): Promise<void> {
   const { deployment, ledger, epoch } = world;
   for (const machine of survivors) {
     machine.start();

@@ -6,6 +6,7 @@ export { NodeSupervisor } from '../../../../src/commands/node-supervisor.js';
 export { Applier } from '../../../../src/consensus/contract/applier.js';
 export { RaftService } from '../../../../src/consensus/raft.service.js';
 export { settingsOf } from '../../../../src/embedded/start-options.js';
+export { NodeStartup } from '../../../../src/node-startup.js';
 export { FreeSpace } from '../../../../src/ports/free-space.port.js';
 export { LogStore } from '../../../../src/ports/log-store.port.js';
 export { SnapshotStore } from '../../../../src/ports/snapshot-store.port.js';
