@@ -8,7 +8,7 @@ import { assert } from '../lib/assert.js';
 import { QuietLog } from '../lib/quiet-log.js';
 import { NodeLifecycle } from '../lifecycle/node-lifecycle.js';
 import { securingCommands } from '../services/auth/securing-commands.js';
-import { MemberClient } from './asking/member-client.js';
+import { MemberClient } from './client/member-client.js';
 import { Bootstrap } from './founding/bootstrap.js';
 import { joinCluster } from './joining/joiner.js';
 import { MembersFile } from './removal/members-file.js';

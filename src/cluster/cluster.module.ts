@@ -3,7 +3,7 @@ import { ServicesModule } from '../services/services.module.js';
 import { ClusterEntry } from './cluster-entry.js';
 import { AlarmMonitor } from './alarms/alarm-monitor.js';
 import { CapacityMonitor } from './alarms/capacity-monitor.js';
-import { MemberClient } from './asking/member-client.js';
+import { MemberClient } from './client/member-client.js';
 import { ClusterService } from './cluster.service.js';
 import { Bootstrap } from './founding/bootstrap.js';
 import { LevelMonitor } from './level/level-monitor.js';

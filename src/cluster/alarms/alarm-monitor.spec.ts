@@ -9,6 +9,7 @@ import type { RescueService } from '../rescue/rescue.service.js';
 import { AlarmMonitor } from './alarm-monitor.js';
 
 const electionTimeoutMs = 1000;
+const { signal } = new AbortController();
 
 let monitor: AlarmMonitor;
 /** Everything that was said, `warn` before what somebody should look at. */
@@ -71,32 +72,32 @@ afterEach(() => {
 
 describe('the leader', () => {
   test('warns once for each change of who is missing, and says when nobody is', async () => {
-    await monitor.run();
+    await monitor.run(signal);
     expect([said, alarms()]).toEqual([[], []]);
     down = ['c'];
-    await monitor.run();
-    await monitor.run();
+    await monitor.run(signal);
+    await monitor.run(signal);
     expect(said).toEqual([
       expect.stringMatching(/^warn missing: c\. .*with one more voter lost nothing can be written/),
     ]);
     expect(alarms()).toMatchObject([{ code: 'MEMBER_MISSING', members: ['c'], index: 7, sinceMs: 4000 }]);
     down = [];
-    await monitor.run();
+    await monitor.run(signal);
     expect([said.slice(1), alarms()]).toEqual([['no member is missing any more'], []]);
   });
 
   test('names the version that a member needs whose program is too old', async () => {
     down = ['c'];
     older = ['c'];
-    await monitor.run();
+    await monitor.run(signal);
     expect(said).toEqual([expect.stringContaining('c (runs a program that is too old: start raftdb 0.2.0 or later)')]);
   });
 
   test('that leads no longer does not take that for the end of it', async () => {
     down = ['c'];
-    await monitor.run();
+    await monitor.run(signal);
     status = { ...status, leaderId: 'b', term: 2 };
-    await monitor.run();
+    await monitor.run(signal);
     expect(said).toHaveLength(1);
     expect(alarms()).toMatchObject([{ code: 'MEMBER_MISSING', members: ['c'] }]);
   });
@@ -105,17 +106,17 @@ describe('the leader', () => {
 describe('a node without a leader', () => {
   beforeEach(async () => {
     status = { ...status, leaderId: null };
-    await monitor.run();
+    await monitor.run(signal);
     jest.advanceTimersByTime(3 * electionTimeoutMs - 1);
-    await monitor.run();
+    await monitor.run(signal);
     expect([said, alarms()]).toEqual([[], []]);
     jest.advanceTimersByTime(1);
   });
 
   test('warns that no majority is left, once, and says when there is a leader again', async () => {
     down = ['b', 'c'];
-    await monitor.run();
-    await monitor.run();
+    await monitor.run(signal);
+    await monitor.run(signal);
     expect(said).toEqual([
       expect.stringMatching(/^warn missing: b, c\. Until 1 of them is back nothing can be written/),
     ]);
@@ -123,19 +124,19 @@ describe('a node without a leader', () => {
     status = { ...status, leaderId: 'b' };
     down = [];
     expect(alarms()).toEqual([]);
-    await monitor.run();
+    await monitor.run(signal);
     expect(said.slice(1)).toEqual(['b is the leader: reads and writes continue']);
   });
 
   test('says something else where a majority answers', async () => {
-    await monitor.run();
+    await monitor.run(signal);
     expect(alarms()).toMatchObject([{ code: 'NO_LEADER', members: [], detail: expect.stringContaining('peer addr') }]);
   });
 
   test('that was removed has nothing to say about the others', async () => {
     status = { ...status, exclusion: 'removed' };
     down = ['b', 'c'];
-    await monitor.run();
+    await monitor.run(signal);
     expect([said, alarms()]).toEqual([[], []]);
   });
 });

@@ -58,13 +58,13 @@ export class AlarmMonitor implements PeriodicTask {
     return alarm === null ? [] : [{ ...alarm, index, sinceMs }];
   }
 
-  async run(): Promise<void> {
+  async run(signal: AbortSignal): Promise<void> {
     const status = this.raft.status();
     const nowMs = this.note(status);
     if (status.leaderId !== null) {
       await this.checkMembers(status);
     } else if (takesPart(status) && this.hasNoLeaderFor(nowMs)) {
-      await this.checkMajority();
+      await this.checkMajority(signal);
     }
   }
 
@@ -100,8 +100,8 @@ export class AlarmMonitor implements PeriodicTask {
     });
   }
 
-  private async checkMajority(): Promise<void> {
-    const alarm = leaderlessAlarm(await this.rescue.view());
+  private async checkMajority(signal: AbortSignal): Promise<void> {
+    const alarm = leaderlessAlarm(await this.rescue.view(signal));
     const status = this.raft.status();
     if (status.leaderId === null && takesPart(status)) {
       this.leaderless = alarm;

@@ -10,20 +10,15 @@ import { foundingClusterId, foundingPosition } from '../../consensus/start/found
 import type { Founder } from '../../consensus/start/founding.js';
 import { assert } from '../../lib/assert.js';
 import { QuietLog } from '../../lib/quiet-log.js';
-import { certificateFault } from '../../tls/certificate-fault.js';
-import { askMember, memberUrl, parseAnswer } from '../asking/ask-member.js';
-import { MemberClient } from '../asking/member-client.js';
-import { emptyNodes, nameOf, nextStep, peerReportSchema } from './founding-step.js';
-import type { FoundingStep, PeerReport } from './founding-step.js';
+import { MemberClient } from '../client/member-client.js';
+import type { PeerReport } from '../dto/bootstrap.dto.js';
+import { emptyNodes, nameOf, nextStep } from './founding-step.js';
+import type { FoundingStep } from './founding-step.js';
 import { resolvePeers } from './resolve-peers.js';
-import type { PeerPlace } from './resolve-peers.js';
 
-/** Longest wait for one answer, and the pause between two rounds, in milliseconds. */
-const ANSWER_TIMEOUT_MS = 2000;
+/** Longest wait for one response, and the pause between two rounds, in milliseconds. */
+const RESPONSE_TIMEOUT_MS = 2000;
 const PAUSE_MS = 250;
-
-/** Characters of a refusal that are logged. */
-const SHOWN_TEXT_MAX = 300;
 
 /**
  * Bootstraps a cluster from several empty nodes: each asks all addresses again and again, reports which nodes it sees, and follows
@@ -53,7 +48,7 @@ export class Bootstrap {
   async run(signal: AbortSignal): Promise<boolean> {
     const log = new QuietLog(new Logger('Node'), performance);
     for (;;) {
-      const step = await this.look(signal);
+      const step = await this.poll(signal);
       switch (step.kind) {
         case 'join':
           return false;
@@ -89,17 +84,21 @@ export class Bootstrap {
     };
   }
 
-  private async look(signal: AbortSignal): Promise<FoundingStep> {
+  private async poll(signal: AbortSignal): Promise<FoundingStep> {
     const { identity } = this.replica;
     assert(identity !== null, 'the node knows who it is');
     const places = await resolvePeers(this.settings.join);
     if (places === null) {
       return { kind: 'wait', reason: 'a name of --join does not resolve' };
     }
-    const answers = await Promise.all(places.map((place) => ask(place, { signal, client: this.client })));
+    const responses = await Promise.all(
+      places.map(({ address, name }) =>
+        this.client.bootstrapReport(address, { name, timeoutMs: RESPONSE_TIMEOUT_MS, signal }),
+      ),
+    );
     signal.throwIfAborted();
-    const reports = answers.flatMap(({ report }) => report ?? []);
-    const refusals = answers.flatMap(({ refusal }) => refusal ?? []);
+    const reports = responses.flatMap(({ report }) => report ?? []);
+    const refusals = responses.flatMap(({ refusal }) => refusal ?? []);
     this.sees = emptyNodes(reports).map(nameOf);
     const { nodeId: id, instanceId } = identity;
     const { bootstrapExpect: expect } = this.settings;
@@ -110,28 +109,6 @@ export class Bootstrap {
   private async found(founders: readonly Founder[]): Promise<void> {
     this.founding = { clusterId: foundingClusterId(founders), founders };
     await this.enrollment.bootstrap(founders);
-  }
-}
-
-/** What a node reports, or why it does not talk to this one. Null and null: it does not answer, as while it starts. */
-interface PeerAnswer {
-  readonly report: PeerReport | null;
-  readonly refusal: string | null;
-}
-
-async function ask(
-  { address, name }: PeerPlace,
-  options: { readonly signal: AbortSignal; readonly client: MemberClient },
-): Promise<PeerAnswer> {
-  try {
-    const question = { method: 'GET', body: null, timeoutMs: ANSWER_TIMEOUT_MS, name, ...options } as const;
-    const { status, text } = await askMember(memberUrl(address, '/cluster/founding', options.client), question);
-    const refusal =
-      status === 401 || status === 403 ? `${address} answers ${status}: ${text.slice(0, SHOWN_TEXT_MAX)}` : null;
-    return { report: status === 200 ? parseAnswer(peerReportSchema, text) : null, refusal };
-  } catch (error) {
-    const fault = certificateFault(String((error as NodeJS.ErrnoException).code));
-    return { report: null, refusal: fault && `${address}: ${fault}` };
   }
 }
 

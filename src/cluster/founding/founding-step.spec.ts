@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
+import type { PeerReport } from '../dto/bootstrap.dto.js';
 import { emptyNodes, nameOf, nextStep } from './founding-step.js';
-import type { FoundingStep, FoundingView, PeerReport } from './founding-step.js';
+import type { FoundingStep, FoundingView } from './founding-step.js';
 import { foundingClusterId } from '../../consensus/start/founding.js';
 import type { Founder } from '../../consensus/start/founding.js';
 

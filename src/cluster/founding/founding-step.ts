@@ -1,32 +1,6 @@
-import { z } from 'zod';
 import { foundingClusterId } from '../../consensus/start/founding.js';
 import type { Founder } from '../../consensus/start/founding.js';
-
-/** Answer of `GET /cluster/founding`: what a node reports to those that may bootstrap a cluster with it. */
-export const peerReportSchema = z
-  .object({
-    nodeId: z.string(),
-    instanceId: z.string(),
-    httpAddr: z.string(),
-    raftAddr: z.string(),
-    expect: z.int().meta({
-      description: 'The value of `--bootstrap-expect`, or 0 if it is not set.',
-    }),
-    clusterId: z
-      .string()
-      .nullable()
-      .meta({ description: 'The cluster that the node belongs to or is bootstrapping. Null for an empty node.' }),
-    members: z
-      .array(z.object({ id: z.string(), instanceId: z.string(), httpAddr: z.string(), raftAddr: z.string() }))
-      .meta({ description: 'Members of that cluster, as far as the node knows.' }),
-    isFounding: z.boolean().meta({ description: 'Whether these are still the initial members.' }),
-    sees: z.array(z.string()).meta({
-      description: 'ID and instance of each empty node that responded to the last poll, including this one, sorted.',
-    }),
-  })
-  .meta({ id: 'BootstrapReport' });
-
-export type PeerReport = z.infer<typeof peerReportSchema>;
+import type { PeerReport } from '../dto/bootstrap.dto.js';
 
 /** What an empty node sees when it asks all the addresses that it was given. */
 export interface FoundingView {

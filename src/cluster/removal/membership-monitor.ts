@@ -6,8 +6,8 @@ import type { Exclusion, RaftStatus } from '../../consensus/reports/raft-status.
 import { NodeLifecycle } from '../../lifecycle/node-lifecycle.js';
 import { Periodic } from '../../lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
-import { textOf } from '../asking/ask-member.js';
-import { MemberClient } from '../asking/member-client.js';
+import { MemberClient } from '../client/member-client.js';
+import type { MembershipView } from '../dto/member-views.dto.js';
 import { exclusionIn, leaderAddressIn } from './exclusion.js';
 import { MembersFile } from './members-file.js';
 
@@ -77,7 +77,7 @@ export class MembershipMonitor implements PeriodicTask {
   }
 
   /**
-   * Asks the leader or, without one, all others at once. The first answer that says something decides, since it is about committed
+   * Asks the leader or, without one, all others at once. The first response that says something decides, since it is about committed
    * entries.
    */
   private async ask(status: RaftStatus, signal: AbortSignal): Promise<Exclusion | 'member' | null> {
@@ -90,26 +90,25 @@ export class MembershipMonitor implements PeriodicTask {
     const known = leader === undefined ? [...others, ...this.settings.join] : [leader];
     const targets = [...new Set(known)].filter((addr) => addr !== this.settings.haddr);
     const asker = { clusterId, nodeId, instanceId, configurationIndex };
-    const answers = await Promise.all(
+    const findings = await Promise.all(
       targets.map(async (target) => {
         // Until the entry that admits this node arrives, no index tells whether a follower lags behind that entry.
-        const text = await (configuration.knows(nodeId, instanceId)
+        const view = await (configuration.knows(nodeId, instanceId)
           ? this.viewAt(target, signal)
           : this.leaderViewBy(target, signal));
-        return text === null ? null : exclusionIn(text, asker);
+        return exclusionIn(view, asker);
       }),
     );
-    return answers.find((answer) => answer !== null) ?? null;
+    return findings.find((finding) => finding !== null) ?? null;
   }
 
-  private async leaderViewBy(target: string, signal: AbortSignal): Promise<string | null> {
+  private async leaderViewBy(target: string, signal: AbortSignal): Promise<MembershipView | null> {
     const leader = leaderAddressIn(await this.viewAt(target, signal));
     return leader === null ? null : this.viewAt(leader, signal);
   }
 
-  private viewAt(target: string, signal: AbortSignal): Promise<string | null> {
-    const { electionTimeoutMs: timeoutMs } = this.settings;
-    return textOf(target, '/cluster', { timeoutMs, signal, client: this.client });
+  private viewAt(target: string, signal: AbortSignal): Promise<MembershipView | null> {
+    return this.client.membershipView(target, { timeoutMs: this.settings.electionTimeoutMs, signal });
   }
 
   private note(exclusion: Exclusion | null, before: RaftStatus): void {

@@ -29,7 +29,7 @@ export class RecoveryMonitor implements PeriodicTask {
     return this.settings.membersFile === null ? null : intervalMs;
   }
 
-  async run(): Promise<void> {
+  async run(signal: AbortSignal): Promise<void> {
     const text = await readFile(`${this.settings.membersFile ?? ''}.recovery`, 'utf8').catch(() => '');
     const ticket = parseTicket(text);
     const { clusterId, instanceId, phase } = this.raft.status();
@@ -40,7 +40,7 @@ export class RecoveryMonitor implements PeriodicTask {
       this.log.onChange('log', 'the recovery ticket is used up, or not for this cluster', { subject: 'ticket' });
       return;
     }
-    const step = nextRecoveryStep(ticket, await this.rescue.view());
+    const step = nextRecoveryStep(ticket, await this.rescue.view(signal));
     if (step.kind === 'refuse') {
       const line = `the recovery ticket is not applied: ${step.reason}; see raftctl recovery`;
       this.log.onChange('warn', line, { subject: 'ticket' });

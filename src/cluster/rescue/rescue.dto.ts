@@ -43,12 +43,4 @@ export const rescueSchema = z
   })
   .meta({ id: 'Recovery' });
 
-/** The part of a member's `GET /status` that is read. */
-export const memberStatusSchema = z.object({
-  node: z.object({ id: z.string(), instanceId: z.string(), clusterId: z.string().nullable(), phase: z.string() }),
-  raft: z.object({ commitIndex: z.int() }),
-  log: z.object({ durableIndex: z.int(), durableTerm: z.int() }),
-});
-
 export type RescueView = z.infer<typeof rescueSchema>;
-export type MemberStatus = z.infer<typeof memberStatusSchema>;

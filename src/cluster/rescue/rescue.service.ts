@@ -5,10 +5,9 @@ import { StartingError } from '../../consensus/callers/consensus.errors.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { shownPhase } from '../../consensus/reports/raft-status.js';
 import type { RaftStatus } from '../../consensus/reports/raft-status.js';
-import { parseAnswer, textOf } from '../asking/ask-member.js';
-import { MemberClient } from '../asking/member-client.js';
-import { memberStatusSchema } from './rescue.dto.js';
-import type { MemberStatus, RescueView } from './rescue.dto.js';
+import { MemberClient } from '../client/member-client.js';
+import type { MemberStatus } from '../dto/member-views.dto.js';
+import type { RescueView } from './rescue.dto.js';
 import { adviceOn, chooseSurvivor, reasonAgainst, stateOf } from './survivors.js';
 
 type Member = RaftStatus['configuration']['members'][number];
@@ -26,13 +25,19 @@ export class RescueService {
     private readonly client: MemberClient,
   ) {}
 
-  /** Asks all members over HTTP. @throws StartingError before the data are loaded. */
-  async view(): Promise<RescueView> {
+  /**
+   * Requests the status of all members.
+   *
+   * @throws StartingError before the data are loaded; the reason of `signal` if it aborts.
+   */
+  async view(signal?: AbortSignal): Promise<RescueView> {
     const { phase, configuration } = this.raft.status();
     if (phase === 'starting') {
       throw new StartingError('this node is loading its data');
     }
-    const members = await Promise.all(configuration.members.map((member) => this.ask(member)));
+    const members = await Promise.all(configuration.members.map((member) => this.survey(member, signal)));
+    // Aborted requests would count as absent members, and so as a lost quorum.
+    signal?.throwIfAborted();
     const status = this.raft.status();
     const { quorumSize: quorum } = configuration;
     const voters = members.filter(({ state, voter }) => voter && (state === 'present' || state === 'unclear')).length;
@@ -50,10 +55,11 @@ export class RescueService {
     };
   }
 
-  private async ask(member: Member): Promise<MemberView> {
+  private async survey(member: Member, signal: AbortSignal | undefined): Promise<MemberView> {
     const status = this.raft.status();
     const { id, httpAddr, role } = member;
-    const found = id === status.nodeId ? ownStatus(status) : await this.statusAt(httpAddr);
+    const timeoutMs = patienceTimeouts * this.settings.electionTimeoutMs;
+    const found = id === status.nodeId ? ownStatus(status) : await this.client.status(httpAddr, { timeoutMs, signal });
     const state = stateOf(found, member, status.clusterId);
     const known = state === 'present' ? found : null;
     return {
@@ -62,11 +68,6 @@ export class RescueService {
       lastTerm: known?.log.durableTerm ?? null,
       commitIndex: known?.raft.commitIndex ?? null,
     };
-  }
-
-  private async statusAt(httpAddr: string): Promise<MemberStatus | null> {
-    const timeoutMs = patienceTimeouts * this.settings.electionTimeoutMs;
-    return parseAnswer(memberStatusSchema, await textOf(httpAddr, '/status', { timeoutMs, client: this.client }));
   }
 }
 

@@ -1,8 +1,9 @@
 import { exclusionWords } from '../../consensus/reports/raft-status.js';
 import type { RaftStatus } from '../../consensus/reports/raft-status.js';
 import { isLaterEpoch } from '../../lib/cluster-epoch.js';
+import type { MemberStatus } from '../dto/member-views.dto.js';
 import { formatTicket } from './recovery-ticket.js';
-import type { MemberStatus, RescueView } from './rescue.dto.js';
+import type { RescueView } from './rescue.dto.js';
 
 type MemberView = RescueView['members'][number];
 

@@ -1,4 +1,4 @@
-import { MemberClient } from '../../../src/cluster/asking/member-client.js';
+import { MemberClient } from '../../../src/cluster/client/member-client.js';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { IncomingMessage, Server } from 'node:http';

@@ -13,7 +13,7 @@ import { NodeLifecycle } from '../../../src/lifecycle/node-lifecycle.js';
 import { TaskRunner } from '../../../src/lifecycle/task-runner.js';
 import { Configuration } from '../../../src/raft/index.js';
 import type { Member } from '../../../src/raft/index.js';
-import { MemberClient } from '../../../src/cluster/asking/member-client.js';
+import { MemberClient } from '../../../src/cluster/client/member-client.js';
 import type { MembersFile } from '../../../src/cluster/removal/members-file.js';
 import { MembershipMonitor } from '../../../src/cluster/removal/membership-monitor.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { emptyNodes, nameOf, nextStep } from '../../../src/cluster/founding/founding-step.js';
-import type { PeerReport } from '../../../src/cluster/founding/founding-step.js';
+import type { PeerReport } from '../../../src/cluster/dto/bootstrap.dto.js';
 import type { Founder } from '../../../src/consensus/start/founding.js';
 import { Random } from '../../../src/lib/random.js';
 import { FoundingModel } from './founding-model.js';

@@ -1,5 +1,6 @@
+import type { PeerReport } from '../../../src/cluster/dto/bootstrap.dto.js';
 import { emptyNodes, nameOf } from '../../../src/cluster/founding/founding-step.js';
-import type { FoundingStep, nextStep, PeerReport } from '../../../src/cluster/founding/founding-step.js';
+import type { FoundingStep, nextStep } from '../../../src/cluster/founding/founding-step.js';
 import { foundingClusterId } from '../../../src/consensus/start/founding.js';
 import type { Founder } from '../../../src/consensus/start/founding.js';
 import { at } from '../../../src/lib/assert.js';

@@ -1,7 +1,7 @@
 import { Random } from '../../../src/lib/random.js';
 import { pick } from '../../support/draw.js';
-import { abortAfter } from '../../../src/cluster/asking/abort-after.js';
-import type { TimedAbort } from '../../../src/cluster/asking/abort-after.js';
+import { abortAfter } from '../../../src/cluster/client/abort-after.js';
+import type { TimedAbort } from '../../../src/cluster/client/abort-after.js';
 import { ChaosStage } from './chaos-stage.js';
 import { checkProgress } from './checks/check-run.js';
 import type { Patch } from './cluster/build.js';

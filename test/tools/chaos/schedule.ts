@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '../../../src/lib/random.js';
 import { exponential } from '../../support/draw.js';
-import { abortAfter } from '../../../src/cluster/asking/abort-after.js';
+import { abortAfter } from '../../../src/cluster/client/abort-after.js';
 import type { ChaosCluster } from './cluster/chaos-cluster.js';
 import { networkFaults, processFaults } from './fault-kinds.js';
 import type { FaultKind } from './fault-kinds.js';

@@ -2,6 +2,7 @@ import { Controller, Delete, Get, Param, Post } from '@nestjs/common';
 import { ApiBody, ApiOperation, ApiParam, ApiTags } from '@nestjs/swagger';
 import type { BootstrapReport, Cluster, NodeStatus, Recovery } from '../../../api/cluster.js';
 import { ClusterService } from '../../../cluster/cluster.service.js';
+import { peerReportSchema } from '../../../cluster/dto/bootstrap.dto.js';
 import { clusterSchema, statusSchema } from '../../../cluster/dto/cluster.dto.js';
 import {
   joinedSchema,
@@ -11,7 +12,6 @@ import {
   transferSchema,
 } from '../../../cluster/dto/members.dto.js';
 import { Bootstrap } from '../../../cluster/founding/bootstrap.js';
-import { peerReportSchema } from '../../../cluster/founding/founding-step.js';
 import { rescueSchema } from '../../../cluster/rescue/rescue.dto.js';
 import { RescueService } from '../../../cluster/rescue/rescue.service.js';
 import {

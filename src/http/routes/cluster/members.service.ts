@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import type { Leader, Membership } from '../../../api/cluster.js';
 import { expiryHeader } from '../../../api/expiry.js';
-import { askMember, levelHeader, memberUrl } from '../../../cluster/asking/ask-member.js';
-import { MemberClient } from '../../../cluster/asking/member-client.js';
+import { levelHeader } from '../../../cluster/client/member-request.js';
+import { MemberClient } from '../../../cluster/client/member-client.js';
 import { joined, joinSchema, nodeIdSchema, transferSchema } from '../../../cluster/dto/members.dto.js';
 import { versionOfLevel } from '../../../cluster/level/held-back.js';
 import { LevelMonitor } from '../../../cluster/level/level-monitor.js';
@@ -164,7 +164,11 @@ export class MembersService {
       const change = { ...asked.change, condition };
       const leader = asked.endsMember ? await this.otherLeader({ ...asked, change }, deadline) : null;
       if (leader !== null) {
-        return forwardChange(request, { to: leader.httpAddr, timeoutMs: deadline.timeoutMs, client: this.client });
+        return forwardChange(request, asked.id, {
+          to: leader.httpAddr,
+          timeoutMs: deadline.timeoutMs,
+          client: this.client,
+        });
       }
       const outcome = await this.audit.during(request, asked.did, () => this.raft.changeMembership(change, deadline));
       return jsonAnswer(joined(outcome) satisfies Membership);
@@ -280,22 +284,19 @@ const notTransferred = new Problem(
 /** Forwards a change of the members to the leader, once, and answers as it does. @throws Problem OUTCOME_UNKNOWN without an answer. */
 async function forwardChange(
   request: ApiRequest,
+  id: string,
   { to, timeoutMs, client }: { readonly to: string; readonly timeoutMs: number; readonly client: MemberClient },
 ): Promise<Answer> {
-  const url = memberUrl(to, new URL(request.target, 'http://path.invalid').pathname, client);
-  // The other node answers by itself, and no later than this one would.
-  url.searchParams.set('redirect', 'false');
-  url.searchParams.set('timeout', `${Math.ceil(timeoutMs)}ms`);
   try {
     // The leader decides whether the client may do this.
     const { authorization } = request.headers;
     // Some clients send a body with a removal, which needs none.
     const asked =
       request.method === 'DELETE'
-        ? ({ method: 'DELETE', body: null } as const)
-        : ({ method: 'POST', body: decodeText(request.body) } as const);
-    const question = { ...asked, timeoutMs, client, authorization, expiry: request.headers[expiryHeader]?.toString() };
-    const { status, contentType, text } = await askMember(url, question);
+        ? ({ kind: 'remove', id } as const)
+        : ({ kind: 'join', body: decodeText(request.body) } as const);
+    const options = { timeoutMs, authorization, expiry: request.headers[expiryHeader]?.toString() };
+    const { status, contentType, text } = await client.forwardChange(to, asked, options);
     return new Answer(status, ['content-type', contentType ?? JSON_CONTENT_TYPE], text);
   } catch {
     throw new Problem(

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { visitorsSchema } from '../../../cluster/dto/visitors.dto.js';
 import { rootTokenId, rulesPerTokenMax, validateKey, validatePrefix } from '../../../state-machine/index.js';
 
 const access = z.enum(['read', 'write']).meta({ description: '`write` includes `read`.' });
@@ -135,19 +136,6 @@ export const createdTokenSchema = tokenSchema
 export const revokedTokenSchema = z.object({ id: z.string() }).meta({ id: 'RevokedToken' });
 
 export const tokensSchema = z.object({ tokens: z.array(tokenSchema) }).meta({ id: 'TokenList' });
-
-/** A client that would be refused if tokens were required. */
-const visitorSchema = z
-  .object({
-    from: z.string().meta({ description: 'Source address of its last request.' }),
-    request: z.string().meta({ description: 'Method and first path segment of its last request.' }),
-    token: z.string().nullable().meta({ description: 'Name of its token. Null if it had no valid token.' }),
-    count: z.number().int(),
-    last: z.iso.datetime(),
-  })
-  .meta({ id: 'UnauthorizedClient' });
-
-export const visitorsSchema = z.array(visitorSchema).meta({ id: 'UnauthorizedClients' });
 
 export const rightsSchema = z
   .object({

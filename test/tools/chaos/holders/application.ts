@@ -6,7 +6,7 @@ import { NestFactory } from '@nestjs/core';
 import { hasCode, RaftdbClient, RaftdbError } from 'raftdb-client';
 import type { HeldLock } from 'raftdb-client';
 import { heldLock, RaftdbModule, WithLock } from 'raftdb-client/nestjs';
-import { abortAfter } from '../../../../src/cluster/asking/abort-after.js';
+import { abortAfter } from '../../../../src/cluster/client/abort-after.js';
 import { Random } from '../../../../src/lib/random.js';
 import { exponential, pick, spread } from '../../../support/draw.js';
 import type { ApplicationPlan } from './applications.js';

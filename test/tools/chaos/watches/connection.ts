@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { request } from 'node:http';
 import type { IncomingMessage } from 'node:http';
-import { abortAfter } from '../../../../src/cluster/asking/abort-after.js';
+import { abortAfter } from '../../../../src/cluster/client/abort-after.js';
 import { EventReader } from '../../../support/watch/events.js';
 import type { WatchedEvent } from '../../../support/watch/events.js';
 import { judge } from '../workload/answers.js';

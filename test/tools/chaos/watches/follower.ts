@@ -1,5 +1,5 @@
 import { EventEmitter, once } from 'node:events';
-import { abortAfter } from '../../../../src/cluster/asking/abort-after.js';
+import { abortAfter } from '../../../../src/cluster/client/abort-after.js';
 import { pick, spread } from '../../../support/draw.js';
 import type { WatchedChange, WatchedEvent } from '../../../support/watch/events.js';
 import type { ChaosNode } from '../cluster/chaos-node.js';

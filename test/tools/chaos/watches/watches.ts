@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import { abortAfter } from '../../../../src/cluster/asking/abort-after.js';
+import { abortAfter } from '../../../../src/cluster/client/abort-after.js';
 import { at } from '../../../../src/lib/assert.js';
 import { pick, shuffled } from '../../../support/draw.js';
 import { WriteIndex } from '../checks/write-index.js';

@@ -1,0 +1,25 @@
+import { z } from 'zod';
+
+/*
+ * What a node reads from the responses of other members. They may run an older release, so these schemas require only the fields
+ * that are used, and are not derived from those of the API.
+ */
+
+/** The part of a member's `GET /cluster` that is read. */
+export const membershipViewSchema = z.object({
+  clusterId: z.string().nullable(),
+  leaderId: z.string().nullable(),
+  commitIndex: z.int(),
+  configurationIndex: z.int(),
+  members: z.array(z.object({ id: z.string(), instanceId: z.string(), httpAddr: z.string().optional() })),
+});
+
+/** The part of a member's `GET /status` that is read. */
+export const memberStatusSchema = z.object({
+  node: z.object({ id: z.string(), instanceId: z.string(), clusterId: z.string().nullable(), phase: z.string() }),
+  raft: z.object({ commitIndex: z.int() }),
+  log: z.object({ durableIndex: z.int(), durableTerm: z.int() }),
+});
+
+export type MembershipView = z.infer<typeof membershipViewSchema>;
+export type MemberStatus = z.infer<typeof memberStatusSchema>;
