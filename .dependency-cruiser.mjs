@@ -252,7 +252,7 @@ export default {
       from: { path: '^packages/console/src/' },
       to: { path: '^src/|^packages/(cli|client)/src/', pathNot: '^src/api/(concealed|json-pointer|rollback|tokens)' },
     },
-    { name: 'no-circular', severity: 'error', from: { path: source }, to: { circular: true } },
+    { name: 'no-circular', severity: 'error', from: { path: [source, '^scripts/'] }, to: { circular: true } },
     {
       name: 'no-orphans',
       severity: 'error',

@@ -91,7 +91,7 @@ async function etcdContenders(node: string): Promise<Contender[]> {
     console.log('etcd is left out: it is not on the PATH.');
     return [];
   }
-  const name = system.name.replace(' (JSON)', '');
+  const { name } = system;
   const byEtcd3 = { name: `${name}, npm etcd3`, system, program: new ClientProgram('etcd3', node) };
   if (!hasH2load()) {
     console.log("etcd's native gRPC is left out: h2load (nghttp2-client) is not on the PATH.");
@@ -106,7 +106,7 @@ async function measure(
   { rounds, seconds, 'warm-up': warmUpSeconds }: typeof defaults,
 ): Promise<Comparison> {
   for (const system of systemsOf(contenders)) {
-    await fill(system, { from: 0, until: KEYS, valueBytes: 256 });
+    await fill(system, KEYS);
   }
   const comparison: Record<string, Record<string, Block[]>> = {};
   const warmPaths = new Set<string>();

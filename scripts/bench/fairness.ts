@@ -10,9 +10,10 @@ import { command } from './command.js';
 import type { Findings } from './command.js';
 import { atLeast, atMost, medians } from './figures.js';
 import type { Goal, Table } from './figures.js';
+import type { Load } from './load/requests.js';
 import { offer } from './load/send.js';
-import type { Load, Outcome } from './load/send.js';
-import { requestsOf, workloadNamed } from './load/workloads.js';
+import type { Outcome } from './load/send.js';
+import { put, requestsOf } from './load/workloads.js';
 import { scratchFolder } from './scratch-folder.js';
 import { urlOf, withRaftdb } from './systems/raftdb.js';
 import type { RaftdbCluster } from './systems/raftdb.js';
@@ -57,7 +58,7 @@ async function loadOf(cluster: RaftdbCluster, root: RaftdbClient, name: string, 
   const body = { name, ttl: '1d', rules: [{ access: 'write', prefix: '' }] };
   const { token } = await root.request<{ token: string }>('POST', '/token', { body });
   const { leaderId } = await root.request<{ leaderId: string }>('GET', '/cluster');
-  const requests = requestsOf(workloadNamed('PUT, 64 clients'), cluster.dialect)
+  const requests = requestsOf(put({ clients: 64 }), cluster.dialect)
     .slice(0, 1000)
     .map((request) => ({ ...request, token }));
   return { url: urlOf(cluster.node(leaderId)), requests, clients: CONNECTIONS, seconds };

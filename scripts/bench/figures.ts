@@ -1,6 +1,18 @@
 /** Rows by name. Each row is an object of figures whose names end with their units. */
 export type Table = Readonly<Record<string, object>>;
 
+/** Of responses of the same kind. */
+export interface Latencies {
+  readonly count: number;
+  readonly p50Ms: number;
+  readonly p99Ms: number;
+}
+
+export function latenciesOf(milliseconds: readonly number[]): Latencies {
+  const sorted = Float64Array.from(milliseconds).sort();
+  return { count: sorted.length, p50Ms: percentile(sorted, 50), p99Ms: percentile(sorted, 99) };
+}
+
 /** The value below which `percent` of the sorted values lie; NaN where there are none. */
 export function percentile(sorted: ArrayLike<number>, percent: number): number {
   return sorted[Math.min(sorted.length - 1, Math.floor((sorted.length * percent) / 100))] ?? NaN;
@@ -26,6 +38,13 @@ export function medians<Figure extends string>(
     Figure,
     number
   >;
+}
+
+type Rates = readonly { readonly perSecond: number }[];
+
+/** The median of the ratios within each round, since the speed of the machine drifts. */
+export function rateRatio(rounds: Rates, baseline: Rates): number {
+  return median(rounds.map(({ perSecond }, round) => perSecond / (baseline[round]?.perSecond ?? NaN)));
 }
 
 /** Lines of a table. The cells of unknown figures are empty. */

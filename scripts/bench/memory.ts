@@ -42,7 +42,7 @@ async function samplesOf(
     console.log(`${system.name} after ${when}: ${JSON.stringify(samples[when])}`);
   };
   sample('its start', 0);
-  await fill(system, { from: 0, until: keys, valueBytes: 256 });
+  await fill(system, keys);
   sample('being filled', keys);
   const requests = requestsOf(put({ clients: CLIENTS, keys }), system.dialect);
   const seconds = Math.ceil((minutes * 60) / SAMPLES);

@@ -3,9 +3,9 @@ import type { Findings } from './command.js';
 import { atLeast, atMost, medians } from './figures.js';
 import { inTurns, runBlock } from './load/block.js';
 import type { Block } from './load/block.js';
+import type { Load } from './load/requests.js';
 import { offer } from './load/send.js';
-import type { Load } from './load/send.js';
-import { requestsOf, workloadNamed } from './load/workloads.js';
+import { put, requestsOf } from './load/workloads.js';
 import { cpuTimeUs, memoryOf } from './processes.js';
 import { withRaftdb } from './systems/raftdb.js';
 import type { RaftdbCluster } from './systems/raftdb.js';
@@ -31,7 +31,7 @@ async function floodLeader(
   { seconds, connections, blocks }: typeof defaults,
 ): Promise<Required<Findings>> {
   const [url = ''] = await cluster.urls();
-  const requests = requestsOf(workloadNamed('PUT, 256 clients'), cluster.dialect);
+  const requests = requestsOf(put({ clients: 256 }), cluster.dialect);
   const inTurn = (): Promise<Wave> =>
     sendWave(cluster, { url, requests, clients: MAXIMUM_CLIENTS, seconds: BLOCK_SECONDS }, null);
   // Nodes that just started still compile their code.
@@ -97,7 +97,7 @@ async function sendWave(cluster: RaftdbCluster, load: Load, rate: number | null)
 
 /** Writes at the leader while all followers run, or one is stopped or killed. */
 async function loseFollowers(cluster: RaftdbCluster, blocks: number): Promise<Required<Findings>> {
-  const block = (): Promise<Block> => runBlock(cluster, workloadNamed('PUT, 64 clients'), BLOCK_SECONDS);
+  const block = (): Promise<Block> => runBlock(cluster, put({ clients: 64 }), BLOCK_SECONDS);
   const states = ['well', 'stopped', 'killed'] as const;
   const [well, stopped, killed] = await inTurns(states, blocks, async (state) => {
     console.log(`PUT with 64 clients at the leader, a follower is ${state} ...`);

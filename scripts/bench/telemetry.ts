@@ -3,10 +3,9 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { command } from './command.js';
 import type { Findings } from './command.js';
-import { atLeast, medians } from './figures.js';
+import { atLeast, medians, rateRatio } from './figures.js';
 import { roundsInTurns, runBlock } from './load/block.js';
-import type { Block } from './load/block.js';
-import { workloadNamed } from './load/workloads.js';
+import { put } from './load/workloads.js';
 import { metricOf, withRaftdb } from './systems/raftdb.js';
 import type { System } from './systems/system.js';
 
@@ -37,13 +36,11 @@ async function measure(
   systems: readonly [logged: System, plain: System, traced: System],
   flags: typeof defaults,
 ): Promise<Findings> {
-  const workload = workloadNamed('PUT, 64 clients');
+  const workload = put({ clients: 64 });
   await roundsInTurns(systems, 1, (system) => runBlock(system, workload, flags['warm-up']));
   const [logged = [], plain = [], traced = []] = await roundsInTurns(systems, flags.blocks, (system) =>
     runBlock(system, workload, flags.seconds),
   );
-  const ratioOf = (blocks: readonly Block[]): number =>
-    medians(blocks.map(({ perSecond }, round) => ({ ratio: perSecond / (plain[round]?.perSecond ?? NaN) }))).ratio;
   const counts = {
     linesDropped: await sumOf(systems[0], 'raftdb_log_lines_dropped_total'),
     spansExported: await sumOf(systems[2], 'raftdb_trace_spans_total{outcome="exported"}'),
@@ -55,8 +52,8 @@ async function measure(
       delivery: { 'all nodes': counts },
     },
     goals: [
-      atLeast(0.9, 'PUT with the full request log: without', ratioOf(logged)),
-      atLeast(0.9, 'PUT with traces sampled at 1 %: without', ratioOf(traced)),
+      atLeast(0.9, 'PUT with the full request log: without', rateRatio(logged, plain)),
+      atLeast(0.9, 'PUT with traces sampled at 1 %: without', rateRatio(traced, plain)),
     ],
   };
 }

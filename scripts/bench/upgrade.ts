@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { bytesLevel, levelMax, schemaLevel } from '../../src/state-machine/index.js';
 import { mainFile, projectFolder } from '../../test/support/cluster/build.js';
@@ -8,6 +7,7 @@ import { askEverything } from './ask-everything.js';
 import { builtClient } from './built-client.js';
 import { checkBytesReadable, checkBytesRefused } from './bytes-upgrade.js';
 import { command, readNames, UsageError } from './command.js';
+import { programIn } from './compare/builds.js';
 import { EditedDocument } from './edited-document.js';
 import { LockLoad } from './lock-load.js';
 import { raiseLevel } from './raise-level.js';
@@ -31,7 +31,7 @@ const defaults = { from: '', order: PLACES.join(), kill: false, writes: 2000 };
  * one, which ends the way back. If the other build has no locks, they begin then.
  */
 export const upgrade = command(defaults, async ({ from, order, kill, writes }) => {
-  const other = resolve(from, 'dist', 'main.js');
+  const other = programIn(from);
   if (from === '' || !existsSync(other)) {
     throw new UsageError(`--from takes a folder with a build; there is no ${other}`);
   }

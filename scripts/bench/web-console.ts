@@ -1,10 +1,10 @@
 import type { Page, Response } from 'playwright-core';
 import { chromium } from 'playwright-core';
 import { command } from './command.js';
-import { atLeast, median, medians } from './figures.js';
+import { atLeast, medians, rateRatio } from './figures.js';
 import { roundsInTurns, runBlock } from './load/block.js';
 import type { Block } from './load/block.js';
-import { workloadNamed } from './load/workloads.js';
+import { put } from './load/workloads.js';
 import { cpuTimeUs } from './processes.js';
 import { withRaftdb } from './systems/raftdb.js';
 
@@ -22,7 +22,7 @@ interface Observed extends Block {
 
 /** The PUT rate under full load while Chromium shows the leader's console, beside that with an empty tab, in alternating blocks. */
 export const webConsole = command({ blocks: 7, seconds: 3 }, async ({ blocks, seconds }) => {
-  const workload = workloadNamed('PUT, 64 clients');
+  const workload = put({ clients: 64 });
   // Playwright turns off the browser's own network use.
   const browser = await chromium.launch({
     executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
@@ -50,11 +50,11 @@ export const webConsole = command({ blocks: 7, seconds: 3 }, async ({ blocks, se
       });
     });
     const of = (view: View): Observed[] => rounds[views.indexOf(view)] ?? [];
-    const ratioOf = (view: View): number =>
-      median(of(view).map(({ perSecond }, round) => perSecond / (of('closed')[round]?.perSecond ?? NaN)));
     return {
       tables: { [`${workload.name}, by view`]: Object.fromEntries(views.map((view) => [view, medians(of(view))])) },
-      goals: views.slice(1).map((view) => atLeast(0.95, `PUT with the ${view} view open: closed`, ratioOf(view))),
+      goals: views
+        .slice(1)
+        .map((view) => atLeast(0.95, `PUT with the ${view} view open: closed`, rateRatio(of(view), of('closed')))),
     };
   } finally {
     await browser.close();

@@ -1,8 +1,8 @@
 import { fork } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
+import { latenciesOf } from '../figures.js';
 import type { Block } from '../load/block.js';
-import { latenciesOf } from '../load/send.js';
 import { keyOf, KEYS } from '../load/workloads.js';
 import { cpuTimeUs } from '../processes.js';
 import type { System } from '../systems/system.js';

@@ -9,7 +9,7 @@ import type { Block } from '../load/block.js';
 import { openClients } from '../load/clients.js';
 import type { Client } from '../load/clients.js';
 import { rawRequest } from '../load/requests.js';
-import { workloadNamed } from '../load/workloads.js';
+import { put } from '../load/workloads.js';
 import { metricOf, urlOf, withRaftdb } from '../systems/raftdb.js';
 import type { RaftdbCluster } from '../systems/raftdb.js';
 
@@ -20,7 +20,7 @@ const ARRIVING_AT_ONCE = 50;
 const RETRY_MS = 1000;
 const SETTLE_TIMEOUT_MS = 60_000;
 
-const workload = workloadNamed('PUT, 64 clients');
+const workload = put({ clients: 64 });
 
 type Size = Record<'waiters' | 'blocks' | 'seconds', number> & { readonly scales: string };
 

@@ -4,12 +4,11 @@ import { cpuTimeUs } from '../processes.js';
 import type { System } from '../systems/system.js';
 import type { BenchRequest } from './requests.js';
 import { sendInTurn } from './send.js';
-import { entries, requestsOf } from './workloads.js';
-import type { Range, Workload } from './workloads.js';
+import { entryOf, requestsOf } from './workloads.js';
+import type { Workload } from './workloads.js';
 
 /** In one request that stores several keys; the size of a body is limited. */
 const KEYS_PER_FILL = 100;
-const BYTES_PER_FILL = 512 * 1024;
 const FILLS_AT_ONCE = 16;
 
 /** A block is repeated when the leader changed, up to so many attempts. */
@@ -38,30 +37,12 @@ export interface Block {
 export async function runBlock(system: System, workload: Workload, seconds: number): Promise<Block> {
   const requests = requestsOf(workload, system.dialect);
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
-    const urls = await system.urls();
+    const [url = ''] = await system.urls();
     const cpuBefore = cpuTimeUs(system.pids);
-    const aims = { leader: urls.slice(0, 1), follower: urls.slice(-1), all: urls }[workload.aim];
-    const parts = await Promise.all(
-      aims.map((url, place) => {
-        const clients = Math.floor((workload.clients + place) / aims.length);
-        return sendInTurn({
-          url,
-          clients,
-          seconds,
-          requests,
-          hasIdempotencyKeys: workload.hasIdempotencyKeys === true,
-        });
-      }),
-    );
-    const cpuUs = (cpuTimeUs(system.pids) - cpuBefore) / parts.reduce((sum, { count }) => sum + count, 0);
-    if ((await system.urls())[0] === urls[0]) {
-      return {
-        perSecond: parts.reduce((sum, part) => sum + part.count / part.seconds, 0),
-        // The worst node counts.
-        p50Ms: Math.max(...parts.map(({ p50Ms }) => p50Ms)),
-        p99Ms: Math.max(...parts.map(({ p99Ms }) => p99Ms)),
-        cpuUs,
-      };
+    const result = await sendInTurn({ url, clients: workload.clients, seconds, requests });
+    const cpuUs = (cpuTimeUs(system.pids) - cpuBefore) / result.count;
+    if ((await system.urls())[0] === url) {
+      return { perSecond: result.count / result.seconds, p50Ms: result.p50Ms, p99Ms: result.p99Ms, cpuUs };
     }
   }
   throw new Error(`the leader of ${system.name} changed in each block of ${workload.name}`);
@@ -115,15 +96,14 @@ export async function askUntilSteady(rateOf: () => Promise<number>): Promise<num
 }
 
 /** Stores keys, with several in each request where the system can do that. @throws Error when a request fails. */
-export async function fill(system: System, { from, until, valueBytes }: Range): Promise<void> {
-  const keysPerFill = Math.max(1, Math.min(KEYS_PER_FILL, Math.floor(BYTES_PER_FILL / valueBytes)));
+export async function fill(system: System, keys: number): Promise<void> {
   const [url = ''] = await system.urls();
-  let next = from;
+  let next = 0;
   const filler = async (): Promise<void> => {
-    while (next < until) {
+    while (next < keys) {
       const first = next;
-      next = Math.min(until, first + keysPerFill);
-      const pairs = entries({ from: first, until: next, valueBytes });
+      next = Math.min(keys, first + KEYS_PER_FILL);
+      const pairs = Array.from({ length: next - first }, (_, index) => entryOf(first + index));
       const together = system.dialect.putMany(pairs);
       for (const request of together === null ? pairs.map((pair) => system.dialect.put(...pair)) : [together]) {
         await sendUntilTaken(url, request);

@@ -1,32 +1,13 @@
-import { percentile } from '../figures.js';
+import { latenciesOf } from '../figures.js';
+import type { Latencies } from '../figures.js';
 import { openClients } from './clients.js';
 import type { Answer, Client } from './clients.js';
 import { rawRequest } from './requests.js';
-import type { BenchRequest } from './requests.js';
+import type { Load } from './requests.js';
 import { hasWrk, sendByWrk } from './wrk.js';
 
 /** Time for answers after the last request was due, in milliseconds. */
 const LAST_ANSWERS_MS = 15_000;
-
-/** Requests for one server. */
-export interface Load {
-  /** Without a slash at its end. */
-  readonly url: string;
-  /** Sent in order, again and again. */
-  readonly requests: readonly BenchRequest[];
-  /** Connections with one request at a time. */
-  readonly clients: number;
-  readonly seconds: number;
-  /** Whether each request gets an Idempotency-Key of its own, as from the client package. Only wrk sends them. */
-  readonly hasIdempotencyKeys?: boolean;
-}
-
-/** Of answers of the same kind. */
-export interface Latencies {
-  readonly count: number;
-  readonly p50Ms: number;
-  readonly p99Ms: number;
-}
 
 /** The answers to requests that a server may refuse. */
 export interface Outcome {
@@ -151,9 +132,4 @@ class Tally {
       others: this.others,
     };
   }
-}
-
-export function latenciesOf(milliseconds: readonly number[]): Latencies {
-  const sorted = Float64Array.from(milliseconds).sort();
-  return { count: sorted.length, p50Ms: percentile(sorted, 50), p99Ms: percentile(sorted, 99) };
 }

@@ -1,11 +1,12 @@
 import { execFile, spawnSync } from 'node:child_process';
-import { createHash, randomBytes } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import type { Latencies } from '../figures.js';
 import { scratchFolder } from '../scratch-folder.js';
 import { rawRequest } from './requests.js';
-import type { Latencies, Load } from './send.js';
+import type { Load } from './requests.js';
 
 /** Later answers count as errors, in seconds. */
 const TIMEOUT_S = 30;
@@ -22,8 +23,7 @@ export function hasWrk(): boolean {
 /** Runs wrk in one thread. @throws Error when it cannot be run or one answer is not 2xx. */
 export async function sendByWrk(load: Load): Promise<Latencies & { readonly seconds: number }> {
   const words = ['-t1', `-c${load.clients}`, `-d${load.seconds}s`, '--timeout', `${TIMEOUT_S}s`, '-s', scriptOf(load)];
-  const keyPrefix = load.hasIdempotencyKeys === true ? [randomBytes(12).toString('hex')] : [];
-  const { stdout } = await promisify(execFile)('wrk', [...words, load.url, ...keyPrefix]);
+  const { stdout } = await promisify(execFile)('wrk', [...words, load.url]);
   return resultIn(stdout, load.url);
 }
 
@@ -59,16 +59,10 @@ for raw in io.open(${JSON.stringify(file)}, 'rb'):read('*a'):gmatch('([^\\1]+)')
   requests[#requests + 1] = raw
 end
 local sent = 0
-local keyPrefix
-function init(args)
-  keyPrefix = args[1]
-end
 function request()
   local raw = requests[sent % #requests + 1]
   sent = sent + 1
-  if keyPrefix == nil then return raw end
-  local at = raw:find('\\n', 1, true)
-  return raw:sub(1, at) .. 'Idempotency-Key: ' .. keyPrefix .. sent .. '\\r\\nIdempotency-Retention: 30s\\r\\n' .. raw:sub(at + 1)
+  return raw
 end
 function done(summary, latency, _)
   local e = summary.errors

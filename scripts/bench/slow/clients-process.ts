@@ -5,7 +5,7 @@ import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { AttemptReport, HeldLease, RaftdbClient } from '../../../packages/client/src/index.js';
 import { builtClient } from '../built-client.js';
-import { latenciesOf } from '../load/send.js';
+import { latenciesOf } from '../figures.js';
 import { workloads } from './workloads.js';
 import type { Counted, Order } from './workloads.js';
 

@@ -17,10 +17,7 @@ interface Server {
 }
 
 /** A server without consensus or a disk, in a process of its own. @param execPath - The Node.js that runs it. */
-export async function startBare(
-  name: keyof typeof programs = 'node:http',
-  execPath = process.execPath,
-): Promise<System> {
+export async function startBare(name: keyof typeof programs, execPath: string): Promise<System> {
   return systemOf(name, [await startServer(programs[name], [], { execPath })]);
 }
 
@@ -45,7 +42,6 @@ function systemOf(name: string, servers: readonly [Server, ...Server[]]): System
   return {
     name,
     dialect: bareDialect,
-    nodeCount: 1,
     urls: () => Promise.resolve([`http://127.0.0.1:${servers[0].port}`]),
     pids: servers.flatMap(({ child }) => child.pid ?? []),
     async stop() {

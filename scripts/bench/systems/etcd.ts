@@ -46,9 +46,8 @@ export async function startEtcd(placement: Placement = {}): Promise<System | nul
   });
   await leaderAmong(members);
   return {
-    name: `etcd ${version} (JSON)`,
+    name: `etcd ${version}`,
     dialect: etcdDialect,
-    nodeCount: members.length,
     async urls() {
       const leader = await leaderAmong(members);
       return [leader, ...members.filter((member) => member !== leader)].map(({ clientUrl }) => clientUrl);

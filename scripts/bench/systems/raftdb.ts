@@ -17,8 +17,6 @@ interface Shape {
   readonly nodeCount?: number;
   /** The program of another build. */
   readonly program?: string;
-  /** Null: the nodes store their data with SQLite. */
-  readonly postgresUrl?: string | null;
   readonly env?: Readonly<Record<string, string>>;
   /** For each node, the command that runs Node.js. */
   readonly launchers?: readonly (readonly string[])[];
@@ -35,7 +33,6 @@ export class RaftdbCluster implements System {
 
   private constructor(
     private readonly cluster: NodeCluster,
-    private readonly isAlone: boolean,
     private readonly readyTimeoutMs: number,
   ) {}
 
@@ -43,7 +40,6 @@ export class RaftdbCluster implements System {
   static async start({
     flags = [],
     nodeCount = 3,
-    postgresUrl = null,
     launchers = [],
     hosts = [],
     readyTimeoutMs = READY_TIMEOUT_MS,
@@ -53,7 +49,6 @@ export class RaftdbCluster implements System {
     const ports = (await freePorts(2 * nodeCount)).map(
       (port, place) => `${hosts[place % nodeCount] ?? '127.0.0.1'}:${port}`,
     );
-    const storage = postgresUrl === null ? [] : ['--storage', 'postgres', '--postgres-url', postgresUrl];
     const plans = Array.from({ length: nodeCount }, (_, place) => ({
       ...plan,
       launcher: launchers[place] ?? [],
@@ -63,12 +58,12 @@ export class RaftdbCluster implements System {
       joinAddr: place === 0 ? null : (ports[0] ?? null),
       dataDir: join(folder, `node0${place + 1}`),
       logFile: join(folder, `node0${place + 1}.log`),
-      flags: ['--log-level', 'warn', ...storage, ...flags],
+      flags: ['--log-level', 'warn', ...flags],
     }));
     const cluster = new NodeCluster(plans);
     try {
       await cluster.ready(readyTimeoutMs);
-      return new RaftdbCluster(cluster, postgresUrl === null, readyTimeoutMs);
+      return new RaftdbCluster(cluster, readyTimeoutMs);
     } catch (error) {
       const logs = cluster.nodes.map((node) => [`${node.plan.id}:`, ...node.lastLogLines(10)].join('\n  '));
       await cluster.stop(STOP_GRACE_MS);
@@ -80,12 +75,8 @@ export class RaftdbCluster implements System {
     return this.cluster.nodes;
   }
 
-  get nodeCount(): number {
-    return this.nodes.length;
-  }
-
   get pids(): number[] {
-    return this.isAlone ? this.nodes.flatMap(({ pid }) => pid ?? []) : [];
+    return this.nodes.flatMap(({ pid }) => pid ?? []);
   }
 
   async urls(): Promise<string[]> {
@@ -157,15 +148,6 @@ export function urlOf({ plan }: LaunchedNode): string {
  */
 export async function longestLagMs(url: string): Promise<number> {
   return (await metricOf(url, 'nodejs_eventloop_lag_max_seconds')) * 1000;
-}
-
-/** Memory of a node's objects and buffers, in MiB. Garbage counts until it is collected. */
-export async function heldMib(url: string): Promise<number> {
-  const [heap, buffers] = await Promise.all([
-    metricOf(url, 'nodejs_heap_size_used_bytes'),
-    metricOf(url, 'nodejs_external_memory_bytes'),
-  ]);
-  return (heap + buffers) / 2 ** 20;
 }
 
 export async function metricOf(url: string, name: string): Promise<number> {

@@ -1,9 +1,14 @@
-import { describe, expect, it } from '@jest/globals';
+import { expect, it } from '@jest/globals';
 import { readFlags, readNames } from '../../../scripts/bench/command.js';
-import { atLeast, atMost, goalLines, median, percentile, tableLines } from '../../../scripts/bench/figures.js';
-import { goalsOf } from '../../../scripts/bench/goals.js';
-import { keyCounts } from '../../../scripts/bench/growth.js';
-import type { Block } from '../../../scripts/bench/load/block.js';
+import {
+  atLeast,
+  atMost,
+  goalLines,
+  median,
+  percentile,
+  rateRatio,
+  tableLines,
+} from '../../../scripts/bench/figures.js';
 import { raftdbDialect } from '../../../scripts/bench/load/requests.js';
 import { get, put, requestsOf } from '../../../scripts/bench/load/workloads.js';
 
@@ -46,48 +51,20 @@ it('a goal is reached at its bound, and left out where nothing was measured', ()
   ]);
 });
 
-describe('the goals of the project', () => {
-  const block = (figures: Partial<Block>): Block => ({ perSecond: 1, p50Ms: 1, p99Ms: 1, cpuUs: NaN, ...figures });
-  const ratioOf = (words: string, ...found: Parameters<typeof goalsOf>): number | undefined =>
-    goalsOf(...found).find(({ name }) => name.includes(words))?.ratio;
-
-  it('compare with etcd, of whatever version, and with our own rates', () => {
-    const results = {
-      'PUT, 64 clients': {
-        raftdb: block({ perSecond: 9000, cpuUs: 200 }),
-        'etcd 3.5.1 (JSON)': block({ perSecond: 3000, cpuUs: 800 }),
-      },
-      'PUT, 64 clients, all nodes': { raftdb: block({ perSecond: 10_800 }) },
-      'POST of 100 keys, 64 clients': { raftdb: block({ perSecond: 450 }) },
-    };
-    const latencies = { count: 1, p50Ms: 1, p99Ms: 6 };
-    const byClock = { raftdb: latencies, 'etcd 3.5.1 (JSON)': { ...latencies, p99Ms: 12 } };
-    expect(ratioOf("PUT, 64 clients: etcd's rate", results, byClock)).toBe(3);
-    expect(ratioOf("etcd's CPU time", results, byClock)).toBe(0.25);
-    expect(ratioOf('over all nodes', results, byClock)).toBe(1.2);
-    expect(ratioOf('our keys a second', results, byClock)).toBe(5);
-    expect(ratioOf('open loop', results, byClock)).toBe(0.5);
-    expect(ratioOf('GET stale', results, byClock)).toBeNaN();
-  });
-});
-
-it.each([
-  [1000, [1000]],
-  [20_000, [1000, 10_000, 20_000]],
-  [3_000_000, [1000, 10_000, 100_000, 1_000_000, 3_000_000]],
-])('a cluster grows up to %i keys in steps of ten', (max, counts) => {
-  expect(keyCounts(max)).toEqual(counts);
+it('rates are compared within each round', () => {
+  const rounds = (...rates: number[]): { perSecond: number }[] => rates.map((perSecond) => ({ perSecond }));
+  expect(rateRatio(rounds(5, 100, 20), rounds(10, 20, 40))).toBe(0.5);
 });
 
 it('workloads ask for keys that are there, all over them, with values of the size', () => {
-  const writes = requestsOf(put({ clients: 64, keys: 1000, valueBytes: 4096 }), raftdbDialect);
+  const writes = requestsOf(put({ clients: 64, keys: 1000 }), raftdbDialect);
   const reads = requestsOf(get({ clients: 64, keys: 1000 }), raftdbDialect);
   for (const requests of [writes, reads]) {
     const keys = requests.map(({ path }) => Number(/bench-(\d+)/.exec(path)?.[1]));
     expect(Math.max(...keys)).toBeLessThan(1000);
     expect(new Set(keys).size).toBeGreaterThan(500);
   }
-  expect(writes.every(({ body }) => body?.length === 4096)).toBe(true);
+  expect(writes.every(({ body }) => body?.length === 256)).toBe(true);
   expect(reads.every(({ path }) => path.endsWith('level=consistent'))).toBe(true);
 });
 
