@@ -7,18 +7,37 @@ import { MemberClient } from './client/member-client.js';
 import { ClusterService } from './cluster.service.js';
 import { Bootstrap } from './founding/bootstrap.js';
 import { LevelMonitor } from './level/level-monitor.js';
+import { ClusterAdminService } from './membership/cluster-admin.service.js';
+import { MembershipService } from './membership/membership.service.js';
 import { MemberRemoval } from './removal/member-removal.js';
 import { MembersFile } from './removal/members-file.js';
 import { MembershipMonitor } from './removal/membership-monitor.js';
 import { RecoveryMonitor } from './rescue/recovery-monitor.js';
 import { RescueService } from './rescue/rescue.service.js';
 
-const exported = [ClusterEntry, Bootstrap, ClusterService, LevelMonitor, MemberClient, MembersFile, RescueService];
+const exported = [
+  ClusterEntry,
+  Bootstrap,
+  ClusterAdminService,
+  ClusterService,
+  MemberClient,
+  MembersFile,
+  MembershipService,
+  RescueService,
+];
 
 /** Membership, bootstrap, feature level, alarms and recovery. The application provides SETTINGS and RaftService globally. */
 @Module({
   imports: [ServicesModule],
-  providers: [...exported, AlarmMonitor, CapacityMonitor, MemberRemoval, MembershipMonitor, RecoveryMonitor],
+  providers: [
+    ...exported,
+    AlarmMonitor,
+    CapacityMonitor,
+    LevelMonitor,
+    MemberRemoval,
+    MembershipMonitor,
+    RecoveryMonitor,
+  ],
   exports: exported,
 })
 export class ClusterModule {}

@@ -13,7 +13,6 @@ import { BackupService } from './routes/backup/backup.service.js';
 import { RestoreService } from './routes/backup/restore.service.js';
 import { ClusterController } from './routes/cluster/cluster.controller.js';
 import { SizeController } from './routes/cluster/size.controller.js';
-import { MembersService } from './routes/cluster/members.service.js';
 import { ConsoleFiles } from './routes/console/console-files.js';
 import { ConsoleController } from './routes/console/console.controller.js';
 import { DiscoveryController } from './routes/discovery/discovery.controller.js';
@@ -65,7 +64,6 @@ import { WatchController } from './routes/watch/watch.controller.js';
     ConsoleFiles,
     HostNames,
     LeaderRouting,
-    MembersService,
     ReadHeaders,
     ClusterIdentity,
     Readiness,

@@ -1,20 +1,31 @@
 import { Controller, Delete, Get, Param, Post } from '@nestjs/common';
 import { ApiBody, ApiOperation, ApiParam, ApiTags } from '@nestjs/swagger';
-import type { BootstrapReport, Cluster, NodeStatus, Recovery } from '../../../api/cluster.js';
+import type { BootstrapReport, Cluster, Membership, NodeStatus, Recovery } from '../../../api/cluster.js';
+import { expiryHeader } from '../../../api/expiry.js';
+import { MemberClient } from '../../../cluster/client/member-client.js';
+import type { ForwardedChange } from '../../../cluster/client/member-client.js';
+import { levelHeader } from '../../../cluster/client/member-request.js';
 import { ClusterService } from '../../../cluster/cluster.service.js';
 import { peerReportSchema } from '../../../cluster/dto/bootstrap.dto.js';
 import { clusterSchema, statusSchema } from '../../../cluster/dto/cluster.dto.js';
 import {
+  joined,
   joinedSchema,
   joinSchema,
   leaderSchema,
   levelSchema,
+  nodeIdSchema,
   transferSchema,
 } from '../../../cluster/dto/members.dto.js';
 import { Bootstrap } from '../../../cluster/founding/bootstrap.js';
+import { ClusterAdminService } from '../../../cluster/membership/cluster-admin.service.js';
+import { MembershipService } from '../../../cluster/membership/membership.service.js';
+import type { ChangeResult } from '../../../cluster/membership/membership.service.js';
 import { rescueSchema } from '../../../cluster/rescue/rescue.dto.js';
 import { RescueService } from '../../../cluster/rescue/rescue.service.js';
+import { decodeText } from '../../../lib/bytes.js';
 import {
+  Answer,
   ApiExpiry,
   ApiJsonResponse,
   ApiProblems,
@@ -22,14 +33,17 @@ import {
   ApiRequestId,
   ApiTimeout,
   bodyProblems,
+  JSON_CONTENT_TYPE,
   jsonAnswer,
+  LeaderRouting,
   ParsedRequest,
+  Problem,
+  readJsonBody,
   schemaRef,
   Traits,
   waitingProblems,
 } from '../../index.js';
-import type { Answer, ApiRequest, ProblemCode } from '../../index.js';
-import { MembersService } from './members.service.js';
+import type { ApiRequest, ProblemCode } from '../../index.js';
 
 /** What every change of the members and the leader can answer. */
 const changeProblems: readonly ProblemCode[] = ['CROSS_SITE', 'CONFLICT', ...waitingProblems];
@@ -41,9 +55,12 @@ const changeProblems: readonly ProblemCode[] = ['CROSS_SITE', 'CONFLICT', ...wai
 export class ClusterController {
   constructor(
     private readonly cluster: ClusterService,
-    private readonly members: MembersService,
+    private readonly membership: MembershipService,
+    private readonly admin: ClusterAdminService,
     private readonly bootstrap: Bootstrap,
     private readonly rescue: RescueService,
+    private readonly routing: LeaderRouting,
+    private readonly client: MemberClient,
   ) {}
 
   @ApiOperation({
@@ -80,7 +97,13 @@ export class ClusterController {
   @Post('join')
   @Traits({ access: 'member' })
   join(@ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return this.members.join(request);
+    const hint = 'with id, httpAddr, raftAddr and optionally instanceId, learner and replace';
+    const node = readJsonBody(request.body, { schema: joinSchema, hint });
+    this.membership.requireCompatible(node, Number(request.headers[levelHeader] ?? 0));
+    return this.routing.serve(request, async () => {
+      const result = await this.membership.join(request, node);
+      return this.renderOrForward(request, result, { kind: 'join', body: decodeText(request.body) });
+    });
   }
 
   @ApiOperation({ summary: 'Show this node', description: 'Diagnostics for operators. Works without a leader.' })
@@ -105,7 +128,13 @@ export class ClusterController {
   @ApiProblems([...changeProblems, 'NOT_FOUND', 'CHANGE_IN_PROGRESS', 'EXPIRY_REJECTED', 'OUTCOME_UNKNOWN', 'TIMEOUT'])
   @Delete('cluster/members/:id')
   remove(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return this.members.remove(id, request);
+    if (!nodeIdSchema.safeParse(id).success) {
+      throw new Problem('INVALID_PARAMETER', 'An id is 1 to 64 letters, digits, dots, underscores and hyphens.');
+    }
+    return this.routing.serve(request, async () => {
+      const result = await this.membership.remove(request, id);
+      return this.renderOrForward(request, result, { kind: 'remove', id });
+    });
   }
 
   @ApiOperation({
@@ -122,7 +151,11 @@ export class ClusterController {
   @Post('cluster/leader')
   // Programs that were made from the API document call it by this name.
   handOver(@ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return this.members.transferLeadership(request);
+    const { id: target = null } =
+      request.body.length === 0
+        ? {}
+        : readJsonBody(request.body, { schema: transferSchema, hint: 'with the id of a voter or none' });
+    return this.routing.serve(request, async () => jsonAnswer(await this.admin.transferLeadership(request, target)));
   }
 
   @ApiOperation({
@@ -136,7 +169,7 @@ export class ClusterController {
   @ApiProblems([...changeProblems, 'UPGRADE_PENDING', 'OUTCOME_UNKNOWN'])
   @Post('cluster/level')
   raiseLevel(@ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return this.members.raiseLevel(request);
+    return this.routing.serve(request, async () => jsonAnswer({ level: await this.admin.raiseLevel(request) }));
   }
 
   @ApiOperation({
@@ -162,5 +195,25 @@ export class ClusterController {
   @Get('cluster/recovery')
   async showRecovery(@ParsedRequest() _request: ApiRequest): Promise<Answer> {
     return jsonAnswer((await this.rescue.view()) satisfies Recovery);
+  }
+
+  /** @throws Problem OUTCOME_UNKNOWN if the leader does not respond to a forwarded change. */
+  private async renderOrForward(request: ApiRequest, result: ChangeResult, change: ForwardedChange): Promise<Answer> {
+    if (result.kind === 'committed') {
+      return jsonAnswer(joined(result.outcome) satisfies Membership);
+    }
+    try {
+      const { status, contentType, text } = await this.client.forwardChange(result.leaderAddress, change, {
+        timeoutMs: request.deadline.timeoutMs,
+        authorization: request.headers.authorization,
+        expiry: request.headers[expiryHeader]?.toString(),
+      });
+      return new Answer(status, ['content-type', contentType ?? JSON_CONTENT_TYPE], text);
+    } catch {
+      throw new Problem(
+        'OUTCOME_UNKNOWN',
+        'The leader did not respond: the members may or may not have changed. GET /cluster shows the members.',
+      );
+    }
   }
 }

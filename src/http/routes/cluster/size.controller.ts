@@ -3,6 +3,7 @@ import type { OnModuleInit } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import { ApiBody, ApiOperation, ApiTags } from '@nestjs/swagger';
 import { z } from 'zod';
+import { ClusterAdminService } from '../../../cluster/membership/cluster-admin.service.js';
 import { MembersFile } from '../../../cluster/removal/members-file.js';
 import { MEMBER_COUNT_MAX } from '../../../cluster/removal/surplus-members.js';
 import {
@@ -19,7 +20,6 @@ import {
   waitingProblems,
 } from '../../index.js';
 import type { Answer, ApiRequest, HttpAdapter } from '../../index.js';
-import { MembersService } from './members.service.js';
 
 const sizeSchema = z
   .strictObject({
@@ -36,7 +36,7 @@ const sizeSchema = z
 @Controller()
 export class SizeController implements OnModuleInit {
   constructor(
-    private readonly members: MembersService,
+    private readonly admin: ClusterAdminService,
     private readonly membersFile: MembersFile,
     private readonly host: HttpAdapterHost<HttpAdapter>,
   ) {}
@@ -60,7 +60,7 @@ export class SizeController implements OnModuleInit {
   @Put('cluster/size')
   async announceSize(@ParsedRequest() request: ApiRequest): Promise<Answer> {
     const size = readJsonBody(request.body, { schema: sizeSchema, hint: 'with members and drainOnly' });
-    await this.members.announceSize(size, request);
+    await this.admin.announceSize(request, size);
     return jsonAnswer(size);
   }
 }
