@@ -54,9 +54,9 @@ describe.each(['TCP', 'TLS'])("Node's internals on a %s connection", (protocol) 
 
   it('a socket names its server and its TCP socket', async () => {
     const { socket } = await send();
-    expect(serverOf(tcp)).toBe(server);
-    expect(serverOf(socket)).toBe(server);
-    expect(tcpSocketOf(socket)).toBe(tcp);
+    expectSame(serverOf(tcp), server);
+    expectSame(serverOf(socket), server);
+    expectSame(tcpSocketOf(socket), tcp);
   });
 
   it('a socket has a file descriptor until it closes', async () => {
@@ -72,12 +72,12 @@ describe.each(['TCP', 'TLS'])("Node's internals on a %s connection", (protocol) 
     const { response: second } = await send();
     const assigned = jest.fn();
     second.on('socket', assigned);
-    expect(pendingResponseOf(socket)).toBe(first);
+    expectSame(pendingResponseOf(socket), first);
     expect(second.socket).toBeNull();
 
     await once(first.end(), 'close');
-    expect(pendingResponseOf(socket)).toBe(second);
-    expect(assigned.mock.calls[0]?.[0]).toBe(socket);
+    expectSame(pendingResponseOf(socket), second);
+    expectSame(assigned.mock.calls[0]?.[0], socket);
 
     await once(second.end(), 'close');
     expect(pendingResponseOf(socket)).toBeNull();
@@ -128,3 +128,8 @@ describe.each(['TCP', 'TLS'])("Node's internals on a %s connection", (protocol) 
     expect(socket.writable).toBe(true);
   });
 });
+
+/** If `toBe` failed on a socket, it would print everything that the socket refers to. */
+function expectSame(actual: unknown, expected: object): void {
+  expect(Object.is(actual, expected)).toBe(true);
+}
