@@ -31,6 +31,9 @@ beforeEach(() => {
   status = { ...self, configuration, revision: 3, appliedIndex: 7, lastLogIndex: 7 } as RaftStatus;
   const raft = {
     status: () => status,
+    get level() {
+      return status.level;
+    },
     readableLevel: (id: string) => readable[id] ?? null,
     proposeOwn: (data: Uint8Array) => {
       const { command } = decodeCommand(data);
@@ -92,6 +95,17 @@ test('a leader that has restarted since the bootstrap does not wait, once it kno
   expect(await levelAfter(0)).toBe(0);
   status = { ...status, appliedIndex: 7 };
   expect(await levelAfter(0)).toBe(levelMax);
+});
+
+test('the interval is short only from a bootstrap until the level rises, and for ten seconds at most', () => {
+  expect(monitor.intervalMs).toBe(1000);
+  hasFounded = true;
+  expect(monitor.intervalMs).toBe(25);
+  status = { ...status, level: levelMax };
+  expect(monitor.intervalMs).toBe(1000);
+  status = { ...status, level: 0 };
+  jest.advanceTimersByTime(10_000);
+  expect(monitor.intervalMs).toBe(1000);
 });
 
 test('the hour begins again when a member came back with an older program', async () => {

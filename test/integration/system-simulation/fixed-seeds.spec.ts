@@ -1,6 +1,6 @@
 import { afterAll, expect, test } from '@jest/globals';
 import { describeFailure } from '../../tools/system-simulation/report.js';
-import { workloads } from '../../tools/system-simulation/run.js';
+import { procedures, workloads } from '../../tools/system-simulation/run.js';
 import { Worker } from '../../tools/system-simulation/search/worker.js';
 
 const worker = new Worker();
@@ -13,6 +13,12 @@ test.each(workloads)('every check holds in the workload %s', async (workload) =>
   const result = await worker.run({ seed: workloads.indexOf(workload), workload, length: 'short' });
   expect(describeFailure(result)).toBe('');
   expect(result.coverage.leaderFound).toBe(1);
+});
+
+test.each(procedures)('a node that is stopped during %s leaves no timer or socket, and starts again', async (stop) => {
+  const result = await worker.run({ seed: 1, stop, step: 10 });
+  expect(describeFailure(result)).toBe('');
+  expect(result.stepCount).toBe(10);
 });
 
 test('a failure shows what led to it and the command that replays it, and a replay has the same trace', async () => {
