@@ -164,7 +164,7 @@ export class RaftNode implements LoopEffects {
     this.gathering.add();
   }
 
-  /** Resolves with true once `condition` holds, checked after each change of role, leader or members; with false after `timeoutMs`. */
+  /** Resolves with true once `condition` holds, checked after each change of role, leader or members; with false after `timeoutMs` or a stop. */
   async waitUntil(condition: () => boolean, timeoutMs: number): Promise<boolean> {
     if (condition()) {
       return true;
@@ -176,8 +176,9 @@ export class RaftNode implements LoopEffects {
         resolve(isMet);
       };
       const look = (): void => {
-        if (condition()) {
-          settle(true);
+        const isMet = condition();
+        if (isMet || this.isStopped) {
+          settle(isMet);
         }
       };
       const timer = setTimeout(settle, timeoutMs, false);
@@ -193,6 +194,7 @@ export class RaftNode implements LoopEffects {
     this.loop.proposals.close();
     this.loop.reads.close();
     this.loop.progress.close();
+    this.wakeWatchers();
   }
 
   writeLog(write: LogWrite): void {
@@ -276,10 +278,14 @@ export class RaftNode implements LoopEffects {
         events.note(line);
       }
     }
-    for (const look of [...this.watchers]) {
-      look();
-    }
+    this.wakeWatchers();
     this.scheduleFlush();
+  }
+
+  private wakeWatchers(): void {
+    for (const watcher of [...this.watchers]) {
+      watcher();
+    }
   }
 
   /**
