@@ -1,4 +1,5 @@
 import { registerAs } from '@nestjs/config';
+import type { ConfigFactoryKeyHost } from '@nestjs/config';
 import type { SettingName, Settings } from '../config/table/settings.js';
 
 /** The rows of `config/table/` that consensus reads. */
@@ -34,7 +35,7 @@ export type ConsensusSettings = Pick<Settings, (typeof names)[number]>;
 export const CONSENSUS_SETTINGS = Symbol('CONSENSUS_SETTINGS');
 
 /** The configuration namespace of the `ConsensusModule`. */
-export function consensusConfig(settings: Settings): ReturnType<typeof registerAs<ConsensusSettings>> {
+export function consensusConfig(settings: Settings): ConfigFactoryKeyHost<ConsensusSettings> {
   return registerAs(
     'consensus',
     () => Object.fromEntries(names.map((name) => [name, settings[name]])) as ConsensusSettings,

@@ -1,4 +1,5 @@
 import { registerAs } from '@nestjs/config';
+import type { ConfigFactoryKeyHost } from '@nestjs/config';
 import type { Settings } from '../config/table/settings.js';
 import { assert } from '../lib/assert.js';
 import type { PostgresOptions } from './postgres/postgres-options.js';
@@ -13,7 +14,7 @@ export interface SqliteOptions {
 export type StorageOptions = SqliteOptions | PostgresOptions;
 
 /** The configuration namespace of the `StorageModule`. */
-export function storageConfig(settings: Settings): ReturnType<typeof registerAs<StorageOptions>> {
+export function storageConfig(settings: Settings): ConfigFactoryKeyHost<StorageOptions> {
   return registerAs('storage', () => storageOptions(settings));
 }
 

@@ -1,11 +1,12 @@
 import { registerAs } from '@nestjs/config';
+import type { ConfigFactoryKeyHost } from '@nestjs/config';
 import type { Settings } from '../config/table/settings.js';
 import { bindAddress } from '../lib/address.js';
 import type { NodeTls } from '../tls/node-tls.js';
 import type { TransportOptions } from './links/transport-options.js';
 
 /** The configuration namespace of the `TransportModule`. */
-export function transportConfig(settings: Settings, tls: NodeTls): ReturnType<typeof registerAs<TransportOptions>> {
+export function transportConfig(settings: Settings, tls: NodeTls): ConfigFactoryKeyHost<TransportOptions> {
   return registerAs('transport', () => transportOptions(settings, tls));
 }
 

@@ -4,7 +4,8 @@ import { retentionMarginMs } from '../../../src/api/retries.js';
 import { Deferred } from '../../../src/lib/deferred.js';
 import { queueMsMax } from '../../../src/services/call/call.js';
 import { Admission } from '../../../src/services/gateway/admission.js';
-import { Validator } from '../../../src/services/validation/validator.js';
+import { ENGINE } from '../../../src/services/validation/engine.js';
+import type { Engine } from '../../../src/services/validation/engine.js';
 import { asking, raiseLevel, startHttp } from '../../support/http/http-harness.js';
 import type { HttpHarness } from '../../support/http/http-harness.js';
 
@@ -28,11 +29,11 @@ afterEach(async () => {
 async function throughQueues(opensMs: { bulk: number; batched: number; validator: number }) {
   jest.useFakeTimers({ now: 0, doNotFake: ['nextTick', 'setImmediate', 'queueMicrotask'] });
   const opening = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
-  const [admission, validator] = [http.app.get(Admission), http.app.get(Validator)];
+  const [admission, engine] = [http.app.get(Admission), http.app.get<Engine>(ENGINE)];
   const other = { body: new Uint8Array(5000) } as never;
   void admission.admitBody(other, 'value', () => opening(opensMs.bulk));
   void admission.admitBatch(other, 2, () => opening(opensMs.batched));
-  const [{ engine }, validatorOpens] = [validator, opening(opensMs.validator)];
+  const validatorOpens = opening(opensMs.validator);
   const check = engine.check.bind(engine);
   jest.spyOn(engine, 'check').mockImplementation((...work) => validatorOpens.then(() => check(...work)));
   const [admitBody, arrival] = [admission.admitBody.bind(admission), new Deferred<void>()];
