@@ -2,6 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { beforeEach, describe, expect, it } from '@jest/globals';
 import { Logger } from '@nestjs/common';
 import type { TaskRunner } from '../lifecycle/task-runner.js';
+import { FreeSpace } from '../ports/free-space.port.js';
 import type { ConsensusSettings } from './consensus.config.js';
 import { FreeSpaceMonitor } from './free-space-monitor.js';
 import type { Replica } from './replica.js';
@@ -12,18 +13,21 @@ let changes: boolean[];
 let replica: Replica;
 let monitor: FreeSpaceMonitor;
 
+class SettableSpace extends FreeSpace {
+  bytes() {
+    return Promise.resolve(freeBytes);
+  }
+}
+
 beforeEach(() => {
   Logger.overrideLogger(false);
   changes = [];
   state.isStorageFull = false;
   const submit = ({ isFull }: { isFull: boolean }) => changes.push((state.isStorageFull = isFull));
   replica = { node: { core: { state }, submit } } as unknown as Replica;
-  monitor = new FreeSpaceMonitor(
-    { storageReserveBytes: 800 } as ConsensusSettings,
-    replica,
-    { bytes: () => Promise.resolve(freeBytes) },
-    { runNow: () => monitor.run() } as unknown as TaskRunner,
-  );
+  monitor = new FreeSpaceMonitor({ storageReserveBytes: 800 } as ConsensusSettings, replica, new SettableSpace(), {
+    runNow: () => monitor.run(),
+  } as unknown as TaskRunner);
 });
 
 async function runWith(free: number | null): Promise<boolean[]> {

@@ -49,6 +49,7 @@ export class MembershipMonitor implements PeriodicTask {
     const hasJustJoined = this.isFirstRun && !isListed;
     this.isFirstRun = false;
     if (hasJustJoined) {
+      // The immediate run is for data from an earlier start, since which the members may have changed.
       return;
     }
     const hasLeader = status.leaderId !== null && isListed;

@@ -106,8 +106,9 @@ export class SimulatedHost implements NodeHost {
     if (!(await this.isInTime(this.supervisor?.stop()))) {
       report.violate('shutdown', `${this.machine.id} does not stop`);
     }
-    for (const untilMs = clock.nowMs + lingerMs; clock.nowMs < untilMs; await clock.sleep(1)) {
+    for (const untilMs = clock.nowMs + lingerMs; clock.nowMs < untilMs;) {
       this.requireNothingLeft();
+      await clock.sleep(1);
     }
     this.process.end('kill');
   }
