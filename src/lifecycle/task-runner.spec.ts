@@ -87,7 +87,7 @@ test('a task can change its interval, and never runs without one', async () => {
 
 test('timers do not keep the process alive', async () => {
   const { runner } = await application(task());
-  const timers = jest.spyOn(globalThis, 'setTimeout');
+  const timers = jest.spyOn(globalThis, 'setInterval');
   await runner.start('member');
   expect(timers.mock.results.map(({ value }) => (value as NodeJS.Timeout).hasRef())).toEqual([false]);
 });

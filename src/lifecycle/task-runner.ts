@@ -24,7 +24,7 @@ export class TaskRunner {
   ) {
     lifecycle.createSignal().addEventListener('abort', () => {
       for (const { timer } of this.started.values()) {
-        clearTimeout(timer);
+        clearInterval(timer);
       }
       this.started.clear();
     });
@@ -83,8 +83,11 @@ export class TaskRunner {
   private schedule(task: PeriodicTask, state: TaskState): void {
     const { intervalMs } = task;
     if (intervalMs !== null) {
-      state.timer = setTimeout(() => {
-        this.schedule(task, state);
+      state.timer = setInterval(() => {
+        if (task.intervalMs !== intervalMs) {
+          clearInterval(state.timer);
+          this.schedule(task, state);
+        }
         void this.runNow(task);
       }, intervalMs).unref();
     }

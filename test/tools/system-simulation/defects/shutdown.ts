@@ -17,7 +17,7 @@ export const shutdownDefects: readonly Defect[] = [
   {
     name: 'endless-tasks',
     bug: 'periodic tasks keep their timers after a stop',
-    edits: [{ file: 'src/lifecycle/task-runner.ts', before: 'clearTimeout(timer);', after: '' }],
+    edits: [{ file: 'src/lifecycle/task-runner.ts', before: 'clearInterval(timer);', after: '' }],
     check: 'shutdown',
     stop: 'resume',
   },
