@@ -55,7 +55,12 @@ export class NodeSupervisor {
   private readonly finished: Promise<void>;
 
   private constructor(private readonly host: NodeHost) {
-    this.finished = this.loop().catch(this.fail.bind(this));
+    this.finished = this.loop().catch((error: unknown) => {
+      // A node that was told to stop need not be able to start.
+      if (!this.isEnding) {
+        this.fail(error);
+      }
+    });
   }
 
   static start(host: NodeHost): NodeSupervisor {
@@ -144,11 +149,8 @@ export class NodeSupervisor {
     const timer = setTimeout(() => {
       app.getHttpServer().closeAllConnections();
     }, this.host.settings.shutdownTimeoutMs);
-    try {
-      await app.close();
-    } finally {
-      clearTimeout(timer);
-    }
+    await app.close().catch(this.fail.bind(this));
+    clearTimeout(timer);
   }
 
   private fail(error: unknown): void {
