@@ -16,7 +16,7 @@ export interface PeriodicTask {
 
 /**
  * - `listening`: the ports are open, and the data are not loaded yet.
- * - `member`: the node has resumed, bootstrapped or joined a cluster.
+ * - `member`: the node has resumed, bootstrapped or joined a cluster. It may still lack a leader, and can lose its storage or be removed.
  */
 export type StartupStage = 'listening' | 'member';
 
