@@ -11,6 +11,7 @@ import { LeaderRouting } from './requests/leader-routing.js';
 import { BackupController } from './routes/backup/backup.controller.js';
 import { BackupService } from './routes/backup/backup.service.js';
 import { RestoreService } from './routes/backup/restore.service.js';
+import { ChangeResponder } from './routes/cluster/change-responder.js';
 import { ClusterController } from './routes/cluster/cluster.controller.js';
 import { SizeController } from './routes/cluster/size.controller.js';
 import { ConsoleFiles } from './routes/console/console-files.js';
@@ -61,6 +62,7 @@ import { WatchController } from './routes/watch/watch.controller.js';
     RequestChecks,
     ClientGate,
     BackupService,
+    ChangeResponder,
     ConsoleFiles,
     HostNames,
     LeaderRouting,

@@ -1,15 +1,11 @@
 import { Controller, Delete, Get, Param, Post } from '@nestjs/common';
 import { ApiBody, ApiOperation, ApiParam, ApiTags } from '@nestjs/swagger';
-import type { BootstrapReport, Cluster, Membership, NodeStatus, Recovery } from '../../../api/cluster.js';
-import { expiryHeader } from '../../../api/expiry.js';
-import { MemberClient } from '../../../cluster/client/member-client.js';
-import type { ForwardedChange } from '../../../cluster/client/member-client.js';
+import type { BootstrapReport, Cluster, NodeStatus, Recovery } from '../../../api/cluster.js';
 import { levelHeader } from '../../../cluster/client/member-request.js';
 import { ClusterService } from '../../../cluster/cluster.service.js';
 import { peerReportSchema } from '../../../cluster/dto/bootstrap.dto.js';
 import { clusterSchema, statusSchema } from '../../../cluster/dto/cluster.dto.js';
 import {
-  joined,
   joinedSchema,
   joinSchema,
   leaderSchema,
@@ -20,12 +16,10 @@ import {
 import { Bootstrap } from '../../../cluster/founding/bootstrap.js';
 import { ClusterAdminService } from '../../../cluster/membership/cluster-admin.service.js';
 import { MembershipService } from '../../../cluster/membership/membership.service.js';
-import type { ChangeResult } from '../../../cluster/membership/membership.service.js';
 import { rescueSchema } from '../../../cluster/rescue/rescue.dto.js';
 import { RescueService } from '../../../cluster/rescue/rescue.service.js';
 import { decodeText } from '../../../lib/bytes.js';
 import {
-  Answer,
   ApiExpiry,
   ApiJsonResponse,
   ApiProblems,
@@ -33,7 +27,6 @@ import {
   ApiRequestId,
   ApiTimeout,
   bodyProblems,
-  JSON_CONTENT_TYPE,
   jsonAnswer,
   LeaderRouting,
   ParsedRequest,
@@ -43,7 +36,8 @@ import {
   Traits,
   waitingProblems,
 } from '../../index.js';
-import type { ApiRequest, ProblemCode } from '../../index.js';
+import type { Answer, ApiRequest, ProblemCode } from '../../index.js';
+import { ChangeResponder } from './change-responder.js';
 
 /** What every change of the members and the leader can answer. */
 const changeProblems: readonly ProblemCode[] = ['CROSS_SITE', 'CONFLICT', ...waitingProblems];
@@ -60,7 +54,7 @@ export class ClusterController {
     private readonly bootstrap: Bootstrap,
     private readonly rescue: RescueService,
     private readonly routing: LeaderRouting,
-    private readonly client: MemberClient,
+    private readonly changes: ChangeResponder,
   ) {}
 
   @ApiOperation({
@@ -102,7 +96,7 @@ export class ClusterController {
     this.membership.requireCompatible(node, Number(request.headers[levelHeader] ?? 0));
     return this.routing.serve(request, async () => {
       const result = await this.membership.join(request, node);
-      return this.renderOrForward(request, result, { kind: 'join', body: decodeText(request.body) });
+      return this.changes.respond(request, result, { kind: 'join', body: decodeText(request.body) });
     });
   }
 
@@ -133,7 +127,7 @@ export class ClusterController {
     }
     return this.routing.serve(request, async () => {
       const result = await this.membership.remove(request, id);
-      return this.renderOrForward(request, result, { kind: 'remove', id });
+      return this.changes.respond(request, result, { kind: 'remove', id });
     });
   }
 
@@ -195,25 +189,5 @@ export class ClusterController {
   @Get('cluster/recovery')
   async showRecovery(@ParsedRequest() _request: ApiRequest): Promise<Answer> {
     return jsonAnswer((await this.rescue.view()) satisfies Recovery);
-  }
-
-  /** @throws Problem OUTCOME_UNKNOWN if the leader does not respond to a forwarded change. */
-  private async renderOrForward(request: ApiRequest, result: ChangeResult, change: ForwardedChange): Promise<Answer> {
-    if (result.kind === 'committed') {
-      return jsonAnswer(joined(result.outcome) satisfies Membership);
-    }
-    try {
-      const { status, contentType, text } = await this.client.forwardChange(result.leaderAddress, change, {
-        timeoutMs: request.deadline.timeoutMs,
-        authorization: request.headers.authorization,
-        expiry: request.headers[expiryHeader]?.toString(),
-      });
-      return new Answer(status, ['content-type', contentType ?? JSON_CONTENT_TYPE], text);
-    } catch {
-      throw new Problem(
-        'OUTCOME_UNKNOWN',
-        'The leader did not respond: the members may or may not have changed. GET /cluster shows the members.',
-      );
-    }
   }
 }
