@@ -14,7 +14,6 @@ import { NodeLifecycle } from '../lifecycle/node-lifecycle.js';
 import type { Restart } from '../lifecycle/node-lifecycle.js';
 import { NodeStartup } from '../node-startup.js';
 import { StateMachine } from '../ports/state-machine.port.js';
-import { StorageFailure } from '../storage/errors/storage-failure.js';
 import { setAside } from '../storage/set-aside.js';
 import { storageOptions } from '../storage/storage.config.js';
 import { startTelemetry } from '../telemetry/start-telemetry.js';
@@ -128,7 +127,6 @@ export class NodeSupervisor {
 
   private async serve(app: NestFastifyApplication, ports: PortPlans): Promise<Restart | null> {
     const lifecycle = app.get(NodeLifecycle);
-    void app.get(StorageFailure).happened.then(lifecycle.fail.bind(lifecycle));
     void lifecycle.whenFailed.then(this.fail.bind(this));
     await openPorts(app, this.host.settings, ports);
     if (!this.isEnding) {

@@ -1,11 +1,12 @@
 import { ConfigurableModuleBuilder, Global, Logger, Module } from '@nestjs/common';
 import type { OnApplicationShutdown } from '@nestjs/common';
+import { LifecycleModule } from '../lifecycle/lifecycle.module.js';
+import { NodeLifecycle } from '../lifecycle/node-lifecycle.js';
 import { FreeSpace } from '../ports/free-space.port.js';
 import { LogStore } from '../ports/log-store.port.js';
 import { SnapshotStore } from '../ports/snapshot-store.port.js';
 import { StoredSize } from '../ports/stored-size.port.js';
 import type { StorageEvents } from './errors/storage-events.js';
-import { StorageFailure } from './errors/storage-failure.js';
 import { SqlLogStore } from './sql/sql-log-store.js';
 import { SqlSnapshotStore } from './sql/sql-snapshot-store.js';
 import type { StorageClient } from './sql/storage-client.js';
@@ -29,18 +30,18 @@ const BACKEND = Symbol('BACKEND');
 
 /**
  * Provides {@link FreeSpace}, {@link StoredSize}, {@link LogStore} and {@link SnapshotStore}, on SQLite in a worker
- * thread or on Postgres, and {@link StorageFailure}.
+ * thread or on Postgres. A permanent failure of the storage fails the node, because the write must never be repeated.
  *
  * No data are touched before `LogStore.open`, which also reports faults of the directory or the server.
  */
 @Global()
 @Module({
+  imports: [LifecycleModule],
   providers: [
-    StorageFailure,
     {
       provide: BACKEND,
-      inject: [MODULE_OPTIONS_TOKEN, StorageFailure],
-      useFactory: (options: StorageOptions, failure: StorageFailure) => backendOf(options, storageEvents(failure)),
+      inject: [MODULE_OPTIONS_TOKEN, NodeLifecycle],
+      useFactory: (options: StorageOptions, lifecycle: NodeLifecycle) => backendOf(options, storageEvents(lifecycle)),
     },
     { provide: FreeSpace, inject: [BACKEND], useFactory: ({ freeSpace }: Backend) => freeSpace },
     { provide: StoredSize, inject: [BACKEND], useFactory: ({ storedSize }: Backend) => storedSize },
@@ -51,7 +52,7 @@ const BACKEND = Symbol('BACKEND');
       useFactory: ({ client }: Backend) => new SqlSnapshotStore(client),
     },
   ],
-  exports: [FreeSpace, StoredSize, LogStore, SnapshotStore, StorageFailure],
+  exports: [FreeSpace, StoredSize, LogStore, SnapshotStore],
 })
 export class StorageModule extends ConfigurableModuleClass implements OnApplicationShutdown {
   constructor(private readonly log: LogStore) {
@@ -87,14 +88,14 @@ async function backendOf(options: StorageOptions, events: StorageEvents): Promis
   };
 }
 
-function storageEvents(failure: StorageFailure): StorageEvents {
+function storageEvents(lifecycle: NodeLifecycle): StorageEvents {
   const logger = new Logger('Storage');
   return {
     onWarning: (message) => {
       logger.warn(message);
     },
     onFailure: (error) => {
-      failure.report(error);
+      lifecycle.fail(error);
     },
   };
 }

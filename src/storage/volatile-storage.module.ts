@@ -6,7 +6,6 @@ import type { StoredLog } from '../ports/log-store.port.js';
 import { SnapshotStore } from '../ports/snapshot-store.port.js';
 import { StoredSize } from '../ports/stored-size.port.js';
 import type { NodeId } from '../raft/index.js';
-import { StorageFailure } from './errors/storage-failure.js';
 
 /** Accepts everything and keeps nothing: for a cluster of one node that never starts again, which reads nothing back. */
 class VolatileLogStore extends LogStore {
@@ -43,12 +42,11 @@ function none(): Promise<null> {
 @Global()
 @Module({
   providers: [
-    StorageFailure,
     { provide: FreeSpace, useValue: { bytes: none } },
     { provide: StoredSize, useValue: { bytes: () => Promise.resolve(0) } },
     { provide: LogStore, useClass: VolatileLogStore },
     { provide: SnapshotStore, useClass: VolatileSnapshotStore },
   ],
-  exports: [FreeSpace, StoredSize, LogStore, SnapshotStore, StorageFailure],
+  exports: [FreeSpace, StoredSize, LogStore, SnapshotStore],
 })
 export class VolatileStorageModule {}

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { Test } from '@nestjs/testing';
+import { NodeLifecycle } from '../../../src/lifecycle/node-lifecycle.js';
 import { LogStore } from '../../../src/ports/log-store.port.js';
 import { SnapshotStore } from '../../../src/ports/snapshot-store.port.js';
 import type { VerificationStep } from '../../../src/ports/snapshot-store.port.js';
-import { StorageFailure } from '../../../src/storage/errors/storage-failure.js';
 import { StorageModule } from '../../../src/storage/storage.module.js';
 import type { WorkerClient } from '../../../src/storage/sqlite/worker-client.js';
 import {
@@ -18,7 +18,6 @@ import {
 } from '../../support/storage/samples.js';
 import { WorkerFixture } from '../../support/storage/store-fixture.js';
 
-/** A thread starts slowly on a busy machine. */
 /** Ends the worker as a fault in native code would. */
 async function killWorker(client: WorkerClient): Promise<void> {
   const { worker } = client as unknown as { readonly worker: { terminate(): Promise<number> } };
@@ -27,6 +26,11 @@ async function killWorker(client: WorkerClient): Promise<void> {
 
 describe('the storage worker', () => {
   let fixture: WorkerFixture;
+
+  const build = () =>
+    Test.createTestingModule({
+      imports: [StorageModule.register({ kind: 'sqlite', dataDir: fixture.dataDir })],
+    }).compile();
 
   beforeEach(() => {
     fixture = new WorkerFixture();
@@ -147,15 +151,10 @@ describe('the storage worker', () => {
   });
 
   it('is a module of Nest that opens on demand and closes with the application', async () => {
-    const build = () =>
-      Test.createTestingModule({
-        imports: [StorageModule.register({ kind: 'sqlite', dataDir: fixture.dataDir })],
-      }).compile();
     const first = await build();
     await first.get(LogStore).open('n1');
     await first.get(LogStore).write(append([entry(1)], hardState(1)));
     await takeSnapshot(first.get(SnapshotStore), 1);
-    expect(first.get(StorageFailure).happened).toBeInstanceOf(Promise);
     await first.close();
 
     const second = await build();
@@ -166,5 +165,15 @@ describe('the storage worker', () => {
     expect(places(found.entries)).toBe('1@1');
     expect(latest?.lastIncludedIndex).toBe(1);
     await (await build()).close();
+  });
+
+  it('fails its node when it dies, even without a call', async () => {
+    const app = await build();
+    const log = app.get(LogStore);
+    await log.open('n1');
+    await killWorker((log as unknown as { readonly client: WorkerClient }).client);
+
+    expect(app.get(NodeLifecycle).failure).toMatchObject({ code: 'IO' });
+    await app.close();
   });
 });

@@ -45,7 +45,6 @@ export class SimulatedHost implements NodeHost {
     const { disk } = this.machine;
     const { log, snapshots } = disk.mount();
     const providers = [
-      { provide: server.StorageFailure, useValue: new server.StorageFailure() },
       { provide: server.FreeSpace, useValue: { bytes: () => Promise.resolve(Math.min(2 ** 34, disk.freeBytes)) } },
       { provide: server.StoredSize, useValue: { bytes: () => Promise.resolve(0) } },
       { provide: server.LogStore, useValue: log },

@@ -13,4 +13,3 @@ export { SnapshotStore } from '../../../../src/ports/snapshot-store.port.js';
 export { StoredSize } from '../../../../src/ports/stored-size.port.js';
 export { decodeConfiguration } from '../../../../src/raft/index.js';
 export { KeyValueStore } from '../../../../src/state-machine/index.js';
-export { StorageFailure } from '../../../../src/storage/errors/storage-failure.js';
