@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { beforeEach, describe, expect, it } from '@jest/globals';
+import { beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
 import type { TaskRunner } from '../lifecycle/task-runner.js';
 import { FreeSpace } from '../ports/free-space.port.js';
@@ -52,6 +52,14 @@ describe('FreeSpaceMonitor', () => {
   it('changes nothing where nobody can say', async () => {
     await runWith(0);
     expect(await runWith(null)).toEqual([true]);
+  });
+
+  it('does not probe the storage while there is no core', async () => {
+    const probe = jest.spyOn(SettableSpace.prototype, 'bytes');
+    await runWith(0);
+    Object.assign(replica, { node: null });
+    await runWith(0);
+    expect(probe).toHaveBeenCalledTimes(1);
   });
 
   it('tells a new core at once', async () => {

@@ -28,7 +28,8 @@ export class FreeSpaceMonitor implements PeriodicTask {
   }
 
   async run(): Promise<void> {
-    const freeBytes = await this.freeSpace.bytes();
+    // Without a core, `StateLoader` probes the storage.
+    const freeBytes = this.replica.node === null ? null : await this.freeSpace.bytes();
     const { node } = this.replica;
     if (freeBytes === null || node === null) {
       return;
