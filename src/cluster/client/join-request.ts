@@ -1,15 +1,11 @@
 import { z } from 'zod';
 import { expiryText, logTimeIn, unknownExpiry } from '../../api/expiry.js';
-import { oneLine } from '../../lib/one-line.js';
 import { joinedSchema } from '../dto/members.dto.js';
-import { parseBody, sendRequest } from './member-request.js';
+import { forLog, parseBody, sendRequest } from './member-request.js';
 import type { MemberRequest, MemberResponse } from './member-request.js';
 
 /** Redirects that one attempt follows: the leader can change while it does. */
 const REDIRECTS_MAX = 4;
-
-/** Characters of a problem's detail that are shown. */
-const SHOWN_TEXT_MAX = 300;
 
 /** Members of an earlier version name the field of the API, but the operator of a node types a flag. */
 const replaceField = '"replace": true';
@@ -90,7 +86,7 @@ function outcomeOf(response: MemberResponse): JoinOutcome {
   const { code, detail } = problem;
   const isFinal = code === 'CONFLICT' || code === 'INVALID_PARAMETER';
   const advice = detail.includes(replaceField) ? replaceFlagAdvice : '';
-  return { kind: isFinal ? 'refused' : 'retry', reason: `${code}: ${oneLine(detail, SHOWN_TEXT_MAX)}${advice}` };
+  return { kind: isFinal ? 'refused' : 'retry', reason: `${code}: ${forLog(detail)}${advice}` };
 }
 
 const problemShape = z.object({ code: z.string().regex(/^[A-Z_]{1,64}$/), detail: z.string() });
@@ -105,5 +101,5 @@ const failureShape = z.object({
 function failureText(error: unknown): string {
   const failure = failureShape.safeParse(error).data;
   const { code, message } = failureShape.safeParse(failure?.cause).data ?? failure ?? {};
-  return oneLine(code ?? message ?? 'it cannot be reached', SHOWN_TEXT_MAX);
+  return forLog(code ?? message ?? 'it cannot be reached');
 }

@@ -11,11 +11,8 @@ import type { MembershipView, MemberStatus } from '../dto/member-views.dto.js';
 import { visitorsSchema } from '../dto/visitors.dto.js';
 import { requestJoin } from './join-request.js';
 import type { JoiningNode, JoinOutcome } from './join-request.js';
-import { parseBody, sendRequest } from './member-request.js';
+import { forLog, parseBody, sendRequest } from './member-request.js';
 import type { MemberRequest, MemberResponse } from './member-request.js';
-
-/** Characters of a refusal that are logged. */
-const SHOWN_TEXT_MAX = 300;
 
 /** For a call that this node makes on its own behalf. */
 interface OwnCall extends Pick<MemberRequest, 'timeoutMs' | 'name'> {
@@ -60,8 +57,7 @@ export class MemberClient {
     try {
       const response = await this.get(address, '/cluster/founding', options);
       const { status, text } = response;
-      const refusal =
-        status === 401 || status === 403 ? `${address} answers ${status}: ${text.slice(0, SHOWN_TEXT_MAX)}` : null;
+      const refusal = status === 401 || status === 403 ? `${address} answers ${status}: ${forLog(text)}` : null;
       return { report: status === 200 ? parseBody(peerReportSchema, response) : null, refusal };
     } catch (error) {
       const fault = certificateFault(String((error as NodeJS.ErrnoException).code));

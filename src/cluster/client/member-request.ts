@@ -3,12 +3,16 @@ import type { IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { z } from 'zod';
 import { expiryHeader } from '../../api/expiry.js';
+import { oneLine } from '../../lib/one-line.js';
 import { levelMax } from '../../state-machine/index.js';
 import type { NodeTls } from '../../tls/node-tls.js';
 import { abortAfter } from './abort-after.js';
 
 /** Limits the size of a response. A list of members is far shorter. */
 const RESPONSE_BYTES_MAX = 1024 * 1024;
+
+/** Characters of a member's text that are logged. */
+const LOGGED_TEXT_MAX = 300;
 
 const MISDIRECTED = 421;
 
@@ -132,4 +136,9 @@ async function readText(response: IncomingMessage): Promise<string> {
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString('utf8');
+}
+
+/** Makes a text from another member safe for one line of the log. */
+export function forLog(text: string): string {
+  return oneLine(text, LOGGED_TEXT_MAX);
 }

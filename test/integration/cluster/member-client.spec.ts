@@ -157,6 +157,12 @@ describe('MemberClient', () => {
     expect(await client.bootstrapReport(address, options)).toEqual({ report: null, refusal });
   });
 
+  test('keeps control characters of a refusal out of the log', async () => {
+    const address = await responding(403, 'Forbidden\r\n\u001b[2Jby a proxy');
+    const { refusal } = await client.bootstrapReport(address, options);
+    expect(refusal).toBe(`${address} answers 403: Forbidden [2Jby a proxy`);
+  });
+
   test.each([
     [{ kind: 'join', body: '{"id": "n2"}' }, 'POST', '/join', '{"id": "n2"}'],
     [{ kind: 'remove', id: 'n2' }, 'DELETE', '/cluster/members/n2', ''],
