@@ -55,8 +55,6 @@ const progressIntervalMs = 60_000;
 
 if (values.help) {
   say(help);
-} else if (values.stop !== undefined && values.step === undefined) {
-  process.exitCode = (await stopInAllSteps()) ? 0 : 1;
 } else {
   process.exitCode = (await (values.detect ? detectAll() : search())) ? 0 : 1;
 }
@@ -64,8 +62,8 @@ if (values.help) {
 /** @returns Whether every check held. */
 async function search(): Promise<boolean> {
   const results: RunResult[] = [];
-  const failed: number[] = [];
-  const pending = runs();
+  const failed: string[] = [];
+  const pending = values.stop !== undefined && values.step === undefined ? inAllSteps(runs()) : runs();
   setInterval(() => {
     say(describeTotals(results));
   }, progressIntervalMs).unref();
@@ -73,16 +71,16 @@ async function search(): Promise<boolean> {
     const result = await worker.run(run, values.trace);
     results.push({ ...result, trace: [] });
     if (result.violations.length > 0) {
-      failed.push(run.seed);
+      failed.push(nameOf(run));
       say(describeFailure(result));
     } else if (values.seed !== undefined || values.trace) {
-      say([...result.trace, `seed ${run.seed}: trace digest ${result.digest}`].join('\n'));
+      say([...result.trace, `${nameOf(run)}: trace digest ${result.digest}`].join('\n'));
     }
     if (failed.length > 0 && !values['keep-going']) {
-      pending.return();
+      await pending.return();
     }
   });
-  if (values.seed === undefined && failed.length === 0) {
+  if (values.seed === undefined && values.stop === undefined && failed.length === 0) {
     say(
       totalCoverage(results)
         .map(([name, times]) => `${name} ${times}`)
@@ -92,26 +90,8 @@ async function search(): Promise<boolean> {
   }
   say(describeWaits(results));
   say(describeTotals(results));
-  say(failed.length === 0 ? 'every check held' : `failed: ${failed.join(' ')}`);
+  say(failed.length === 0 ? 'every check held' : `failed: ${failed.join(', ')}`);
   return failed.length === 0;
-}
-
-/** @returns Whether every check held. */
-async function stopInAllSteps(): Promise<boolean> {
-  let failures = 0;
-  await inWorkers(runs(), async (worker, run) => {
-    const steps = await runsOfAllSteps(worker, run);
-    say(`seed ${run.seed}: ${steps.length} steps`);
-    for (const step of steps) {
-      const failure = failures === 0 || values['keep-going'] ? describeFailure(await worker.run(step)) : '';
-      if (failure !== '') {
-        failures += 1;
-        say(failure);
-      }
-    }
-  });
-  say(failures === 0 ? 'every check held' : `${failures} steps failed`);
-  return failures === 0;
 }
 
 /** @returns Whether every defect was detected. */
@@ -127,13 +107,13 @@ async function detectAll(): Promise<boolean> {
 }
 
 async function inWorkers<Item>(
-  items: IterableIterator<Item>,
+  items: IterableIterator<Item> | AsyncIterableIterator<Item>,
   work: (worker: Worker, item: Item) => Promise<void>,
 ): Promise<void> {
   const workers = Array.from({ length: count('jobs', values.jobs, 1) }, () => new Worker());
   await Promise.all(
     workers.map(async (worker) => {
-      for (const item of items) {
+      for await (const item of items) {
         await work(worker, item);
       }
       worker.close();
@@ -162,6 +142,17 @@ function* runs(): Generator<Run, void> {
   }
 }
 
+async function* inAllSteps(seeds: Iterable<Run>): AsyncGenerator<Run, void> {
+  const worker = new Worker();
+  for (const run of seeds) {
+    yield* await runsOfAllSteps(worker, run).finally(worker.close.bind(worker));
+  }
+}
+
+function nameOf({ seed, step }: Run): string {
+  return step === undefined ? `seed ${seed}` : `seed ${seed} step ${step}`;
+}
+
 function describeWaits(results: readonly RunResult[]): string {
   const longestOf = (bound: Bound): number => Math.max(0, ...results.map(({ longestMs }) => longestMs?.[bound] ?? 0));
   const waits = (Object.keys(boundsMs) as Bound[]).map(
@@ -174,7 +165,7 @@ function describeTotals(results: readonly RunResult[]): string {
   const hours = results.reduce((sum, { virtualMs }) => sum + virtualMs, 0) / 3_600_000;
   const requests = results.reduce((sum, result) => sum + result.requests, 0);
   const seconds = process.uptime().toFixed(1);
-  return `${results.length} seeds, ${hours.toFixed(1)} virtual hours and ${requests} requests in ${seconds} s`;
+  return `${results.length} runs, ${hours.toFixed(1)} virtual hours and ${requests} requests in ${seconds} s`;
 }
 
 function oneOf<Name extends string>(names: readonly Name[], text: string): Name {
