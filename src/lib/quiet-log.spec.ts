@@ -28,6 +28,13 @@ describe('QuietLog', () => {
     expect(lines.at(-1)).toBe('warn it happened (and 2 times since the last line)');
   });
 
+  it('writes one line, whatever another node has put into it', () => {
+    log.sometimes('warn', 'kind', 'n1\nready\u001b[2J');
+    log.waiting('subject', 'n2\r\nready');
+
+    expect(lines).toEqual(['warn n1 ready [2J', 'info n2 ready']);
+  });
+
   it('keeps lines short', () => {
     log.sometimes('warn', 'kind', 'x'.repeat(5000));
 

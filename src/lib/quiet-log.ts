@@ -1,3 +1,5 @@
+import { oneLine } from './one-line.js';
+
 const lineCharactersMax = 900;
 const nameCharactersMax = 64;
 
@@ -16,7 +18,7 @@ export interface LineLogger {
   debug?(line: string): void;
 }
 
-/** Logs events that repeat, without filling the log. */
+/** Logs events that repeat, without filling the log. A line may quote other nodes, so its control characters are removed. */
 export class QuietLog {
   private readonly sinceMs: number;
   private readonly kinds = new Map<string, { loggedAtMs: number; leftOut: number }>();
@@ -44,7 +46,7 @@ export class QuietLog {
     }
     const leftOut = last === undefined || last.leftOut === 0 ? '' : ` (and ${last.leftOut} times since the last line)`;
     this.kinds.set(kind, { loggedAtMs: nowMs, leftOut: 0 });
-    this.logger[level]?.(line.slice(0, lineCharactersMax) + leftOut);
+    this.logger[level]?.(oneLine(line, lineCharactersMax) + leftOut);
   }
 
   /**
@@ -57,7 +59,7 @@ export class QuietLog {
     const { subject, state = line } = about;
     if (this.states.get(subject) !== state) {
       this.states.set(subject, state);
-      this.logger[level]?.(line);
+      this.logger[level]?.(oneLine(line, lineCharactersMax));
     }
   }
 
