@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { expiryText, logTimeIn, unknownExpiry } from '../../api/expiry.js';
 import { joinedSchema } from '../dto/members.dto.js';
-import { forLog, parseBody, sendRequest } from './member-request.js';
+import { forLog, parseBody, problemSchema, sendRequest } from './member-request.js';
 import type { MemberRequest, MemberResponse } from './member-request.js';
 
 /** Redirects that one attempt follows: the leader can change while it does. */
@@ -79,7 +79,7 @@ function outcomeOf(response: MemberResponse): JoinOutcome {
       ? { kind: 'retry', reason: 'it returned 200 without a list of members' }
       : { kind: 'joined', clusterId: joined.clusterId };
   }
-  const problem = parseBody(problemShape, response);
+  const problem = parseBody(problemSchema, response);
   if (problem === null) {
     return { kind: 'retry', reason: `it returned ${status} and does not understand the request` };
   }
@@ -88,8 +88,6 @@ function outcomeOf(response: MemberResponse): JoinOutcome {
   const advice = detail.includes(replaceField) ? replaceFlagAdvice : '';
   return { kind: isFinal ? 'refused' : 'retry', reason: `${code}: ${forLog(detail)}${advice}` };
 }
-
-const problemShape = z.object({ code: z.string().regex(/^[A-Z_]{1,64}$/), detail: z.string() });
 
 /** If a request is aborted, also by its timeout, the reason is the cause of its error. */
 const failureShape = z.object({

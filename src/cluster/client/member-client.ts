@@ -11,7 +11,7 @@ import type { MembershipView, MemberStatus } from '../dto/member-views.dto.js';
 import { visitorsSchema } from '../dto/visitors.dto.js';
 import { requestJoin } from './join-request.js';
 import type { JoiningNode, JoinOutcome } from './join-request.js';
-import { forLog, parseBody, sendRequest } from './member-request.js';
+import { forLog, parseBody, problemSchema, sendRequest } from './member-request.js';
 import type { MemberRequest, MemberResponse } from './member-request.js';
 
 /** For a call that this node makes on its own behalf. */
@@ -56,8 +56,9 @@ export class MemberClient {
   async bootstrapReport(address: string, options: OwnCall): Promise<BootstrapResponse> {
     try {
       const response = await this.get(address, '/cluster/founding', options);
-      const { status, text } = response;
-      const refusal = status === 401 || status === 403 ? `${address} answers ${status}: ${forLog(text)}` : null;
+      const { status } = response;
+      const refusal =
+        status === 401 || status === 403 ? `${address} answers ${status}: ${refusalText(response)}` : null;
       return { report: status === 200 ? parseBody(peerReportSchema, response) : null, refusal };
     } catch (error) {
       const fault = certificateFault(String((error as NodeJS.ErrnoException).code));
@@ -119,6 +120,12 @@ export class MemberClient {
     const delegated = 'authorization' in options ? options.authorization : undefined;
     return { ...options, tls: this.tls, authorization: delegated ?? this.secrets.authorization };
   }
+}
+
+/** Omits the id of the request, because a refusal is logged again whenever its text changes. */
+function refusalText(response: MemberResponse): string {
+  const problem = parseBody(problemSchema, response);
+  return forLog(problem === null ? response.text : `${problem.code}: ${problem.detail}`);
 }
 
 async function bodyOrNull<T>(schema: z.ZodType<T>, pending: Promise<MemberResponse>): Promise<T | null> {

@@ -1,7 +1,7 @@
 import { request as httpRequest } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
-import type { z } from 'zod';
+import { z } from 'zod';
 import { expiryHeader } from '../../api/expiry.js';
 import { oneLine } from '../../lib/one-line.js';
 import { levelMax } from '../../state-machine/index.js';
@@ -18,6 +18,9 @@ const MISDIRECTED = 421;
 
 /** The highest feature level that the sender supports. Older releases do not send it. */
 export const levelHeader = 'raftdb-level';
+
+/** The fields of an error response that do not change from one request to the next. */
+export const problemSchema = z.object({ code: z.string().regex(/^[A-Z_]{1,64}$/), detail: z.string() });
 
 export interface MemberRequest {
   /**

@@ -157,6 +157,12 @@ describe('MemberClient', () => {
     expect(await client.bootstrapReport(address, options)).toEqual({ report: null, refusal });
   });
 
+  test('reports a refusal without the id of its request', async () => {
+    const address = await responding(401, JSON.stringify({ code: 'UNAUTHENTICATED', detail: 'why', requestId: 'r1' }));
+    const { refusal } = await client.bootstrapReport(address, options);
+    expect(refusal).toBe(`${address} answers 401: UNAUTHENTICATED: why`);
+  });
+
   test('keeps control characters of a refusal out of the log', async () => {
     const address = await responding(403, 'Forbidden\r\n\u001b[2Jby a proxy');
     const { refusal } = await client.bootstrapReport(address, options);
