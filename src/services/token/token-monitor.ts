@@ -20,7 +20,7 @@ const proposalTimeoutMs = 2000;
 export class TokenMonitor implements PeriodicTask {
   readonly intervalMs = intervalMs;
   private readonly logger = new Logger('Node');
-  /** A reset happens once in the life of the process, so that a later one at another node holds. */
+  /** A reset happens once per start, so that a later one at another node holds. A rejoin or a recovery counts as a start. */
   private mustReset: boolean;
   private isCompared = false;
 
