@@ -226,7 +226,7 @@ export default {
       comment: 'The client knows the answers of the server and needs no package.',
       from: { path: '^packages/client/src/', pathNot: '^packages/client/src/nestjs/' },
       to: {
-        pathNot: '^packages/client/src/|^src/api/|^src/lib/duration|^src/tls/pem',
+        pathNot: '^packages/client/src/|^src/api/|^src/lib/(duration|url)|^src/tls/pem',
         dependencyTypesNot: ['core'],
       },
     },

@@ -21,6 +21,8 @@ const impureGlobals = [
   'Buffer',
 ];
 
+const urlCanParse = { object: 'URL', property: 'canParse', message: 'Unreliable on Node.js 20: use parseUrl.' };
+
 export default defineConfig(
   { ignores: ['build', '**/dist', 'coverage'] },
   eslint.configs.recommended,
@@ -33,6 +35,7 @@ export default defineConfig(
       'tsdoc/syntax': 'error',
       eqeqeq: 'error',
       curly: 'error',
+      'no-restricted-properties': ['error', urlCanParse],
       'max-lines': ['error', { max: 400, skipBlankLines: true, skipComments: true }],
       'max-lines-per-function': ['error', { max: 70, skipBlankLines: true, skipComments: true }],
       complexity: ['error', 12],
@@ -102,6 +105,7 @@ export default defineConfig(
       ],
       'no-restricted-properties': [
         'error',
+        urlCanParse,
         { object: 'Math', property: 'random', message: 'Draw from the Random that the caller passes in.' },
       ],
       'no-restricted-syntax': [

@@ -1,4 +1,5 @@
 import { assert } from './assert.js';
+import { parseUrl } from './url.js';
 
 /** An address on which a server listens, or which is dialled. */
 export interface Address {
@@ -76,6 +77,6 @@ function hostName(text: string): string | null {
 
 /** An IPv6 address, with its zone if it has one. The URL parser removes line ends, so others are refused first. */
 function ipv6(text: string): string | null {
-  const [, address = ''] = /^([\dA-Fa-f:.]+)(?:%[A-Za-z0-9._-]{1,64})?$/.exec(text) ?? [];
-  return URL.canParse(`http://[${address}]`) ? text : null;
+  const [, address] = /^([\dA-Fa-f:.]+)(?:%[A-Za-z0-9._-]{1,64})?$/.exec(text) ?? [];
+  return address === undefined || parseUrl(`http://[${address}]`) === null ? null : text;
 }

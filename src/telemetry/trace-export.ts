@@ -1,5 +1,6 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { quote, SettingsError } from '../config/values/messages.js';
+import { parseUrl } from '../lib/url.js';
 
 /** Where and how spans are exported. The SDK reads all other `OTEL_*` variables itself. */
 export interface TraceExport {
@@ -88,11 +89,11 @@ function protocolOf(variable: Variable | undefined): TraceExport['protocol'] {
 }
 
 function urlOf({ name, text }: Variable): URL {
-  if (!/^https?:\/\//i.test(text) || !URL.canParse(text)) {
+  const url = /^https?:\/\//i.test(text) ? parseUrl(text) : null;
+  if (url === null) {
     // The text may contain a password.
     throw new SettingsError(`${name} is not an HTTP URL; write it like http://collector:4318`);
   }
-  const url = new URL(text);
   if (name === 'OTEL_EXPORTER_OTLP_ENDPOINT') {
     url.pathname = url.pathname.replace(/\/?$/, '/v1/traces');
   }

@@ -1,3 +1,5 @@
+import { parseUrl } from '../../lib/url.js';
+
 /** Allows the pages of all sites. */
 export const EVERY_SITE = '*';
 
@@ -59,8 +61,8 @@ function schemeFor(host: string): string {
 
 /** The origin of a web address. Null if the text is none. */
 function originOf(text: string): string | null {
-  if (!/^https?:\/\/[^*]+$/i.test(text) || !URL.canParse(text)) {
+  if (!/^https?:\/\/[^*]+$/i.test(text)) {
     return null;
   }
-  return new URL(text).origin;
+  return parseUrl(text)?.origin ?? null;
 }

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { parseUrl } from '../../lib/url.js';
 import { quote, quoteUnlessPlain } from './messages.js';
 import type { SettingsNote } from './messages.js';
 import { nearest } from './nearest.js';
@@ -74,10 +75,10 @@ export function faultOfPostgresUrl(text: string): string | null {
   if (hostsOf(trimmed).includes(',')) {
     return 'it names several hosts: name one';
   }
-  if (!URL.canParse(trimmed)) {
+  const url = parseUrl(trimmed);
+  if (url === null) {
     return `it is not a URL: ${encoded}`;
   }
-  const url = new URL(trimmed);
   return faultOfAddress(url) ?? faultOfParameters(url) ?? faultOfFiles(url);
 }
 

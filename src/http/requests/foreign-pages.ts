@@ -1,4 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http';
+import { parseUrl } from '../../lib/url.js';
 
 /** An allow-list, because browsers send more types without a preflight than those of forms, such as `text/ping`. */
 const PREFLIGHTED_TYPE = /^application\/(?:json|octet-stream)\s*(?:;[^,]*)?$/i;
@@ -24,19 +25,19 @@ export function isFromForeignPage(request: RequestHead): boolean {
   if (origin === undefined) {
     return false;
   }
+  const url = parseUrl(origin);
   // Sandboxed frames and files send `null`.
-  if (!URL.canParse(origin)) {
+  if (url === null) {
     return true;
   }
-  return !(isSentTo(new URL(origin), request.headers) || needsPreflight(request) || isLeaseRenewal(request));
+  return !(isSentTo(url, request.headers) || needsPreflight(request) || isLeaseRenewal(request));
 }
 
 /** The scheme is not compared, because a proxy may terminate TLS. */
 function isSentTo(origin: URL, headers: IncomingHttpHeaders): boolean {
-  return [headers.host, forwardedHost(headers)].some((host = '') => {
-    const target = `${origin.protocol}//${host}`;
-    return URL.canParse(target) && new URL(target).host === origin.host;
-  });
+  return [headers.host, forwardedHost(headers)].some(
+    (host = '') => parseUrl(`${origin.protocol}//${host}`)?.host === origin.host,
+  );
 }
 
 /** The `Host` that the first proxy saw. A foreign page cannot set these headers without a preflight. */

@@ -1,5 +1,6 @@
 import { unescape } from 'node:querystring';
 import { decodePointerSegment } from '../../api/json-pointer.js';
+import { parseUrl } from '../../lib/url.js';
 
 export type Keywords = Record<string, unknown>;
 
@@ -102,5 +103,5 @@ function resolved(reference: string, base: string): string {
   if (address === '') {
     return base;
   }
-  return base.length <= uriLengthMax && URL.canParse(address, base) ? new URL(address, base).href : address;
+  return base.length <= uriLengthMax ? (parseUrl(address, base)?.href ?? address) : address;
 }

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { S3Client } from '@aws-sdk/client-s3';
 import { loadConfig } from '@smithy/core/config';
+import { parseUrl } from '../../../../src/lib/url.js';
 import { explainCredentialsError, explainS3Error } from './s3-errors.js';
 
 export interface S3Flags {
@@ -20,7 +21,7 @@ export function openS3Client({ s3Endpoint, s3Addressing }: S3Flags, idleMsMax = 
   // The SDK is bundled, so its notice about future versions concerns no user.
   process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED ??= 'true';
   const endpoint = s3Endpoint ?? variable('AWS_ENDPOINT_URL_S3', 'AWS_ENDPOINT_URL');
-  if (endpoint !== undefined && !(/^https?:\/\//i.test(endpoint) && URL.canParse(endpoint))) {
+  if (endpoint !== undefined && !(/^https?:\/\//i.test(endpoint) && parseUrl(endpoint) !== null)) {
     throw new TypeError(`The S3 endpoint "${endpoint}" must be a URL that starts with https:// or http://.`);
   }
   const caFile = variable('AWS_CA_BUNDLE');

@@ -1,3 +1,4 @@
+import { parseUrl } from '../../../../src/lib/url.js';
 import { RaftdbError } from '../errors.js';
 import type { Runtime } from '../runtime.js';
 import type { TlsOptions } from '../transport/transport.js';
@@ -80,13 +81,12 @@ export class Endpoints {
 /** An address without a scheme gets `scheme`, and by default the port of a node. */
 function parse(text: string, scheme: 'http' | 'https'): URL {
   const hasScheme = /^[a-z]+:\/\//i.test(text);
-  const full = hasScheme ? text : `${scheme}://${text}`;
+  const url = parseUrl(hasScheme ? text : `${scheme}://${text}`);
   // The URL standard takes a number for an address: 8091 would be 0.0.31.155.
   const isNumber = /^(?:[a-z]+:\/\/)?\d+(?:[:/]|$)/i.test(text);
-  if (isNumber || !URL.canParse(full) || !/^https?:$/.test(new URL(full).protocol)) {
+  if (isNumber || url === null || !/^https?:$/.test(url.protocol)) {
     throw noEndpoint(`${text} is not a valid endpoint`);
   }
-  const url = new URL(full);
   if (!hasScheme && !/:\d+(?:\/|$)/.test(text)) {
     url.port = String(defaultPort);
   }

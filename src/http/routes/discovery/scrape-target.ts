@@ -1,5 +1,6 @@
 import { formatAddress, isWildcardHost, parseAddress, parseBind } from '../../../lib/address.js';
 import { decodeText } from '../../../lib/bytes.js';
+import { parseUrl } from '../../../lib/url.js';
 import type { StoredValue } from '../../../state-machine/index.js';
 
 export interface ScrapeTarget {
@@ -41,10 +42,11 @@ function joinAddress({ host, port }: Record<'host' | 'port', unknown>): string |
 
 /** Only the scheme, host and port of a URL are used, so its credentials stay out of Prometheus's labels. */
 function parseTarget(text: string): ScrapeTarget | null {
-  if (!/^https?:\/\//i.test(text) || !URL.canParse(text)) {
+  const url = /^https?:\/\//i.test(text) ? parseUrl(text) : null;
+  if (url === null) {
     return targetAt(text, null);
   }
-  const { protocol, hostname, port } = new URL(text);
+  const { protocol, hostname, port } = url;
   const scheme = protocol === 'https:' ? 'https' : 'http';
   return targetAt(`${hostname}:${port === '' ? defaultPorts[scheme] : port}`, scheme);
 }
