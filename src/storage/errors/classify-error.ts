@@ -41,7 +41,7 @@ const advice: Partial<Record<StorageErrorCode, string>> = {
   FULL: 'no space is left for the data; free some',
   LOCKED: 'another process uses this data directory; stop it, or give this node a directory of its own',
   UNUSABLE: 'the data directory cannot be used; make it a directory that this user may read and write',
-  IO: 'the storage failed; check the disk, then start the node again',
+  IO: 'the storage failed; check the disk, then run this command again',
 };
 
 /**
@@ -96,7 +96,7 @@ function fileError({ code: nativeCode, message }: NativeError, cause: unknown): 
     return corrupt(`${suffix}${message}`, { cause });
   }
   if (code === 'IO' && !diskCodes.some((each) => nativeCode.startsWith(each))) {
-    const text = `the storage failed unexpectedly; check the cause, then start the node again (${suffix}${message})`;
+    const text = `the storage failed unexpectedly; check the cause, then run this command again (${suffix}${message})`;
     return new StorageError('IO', text, { cause });
   }
   return new StorageError(code, `${advice[code] ?? 'the storage failed'} (${suffix}${message})`, { cause });

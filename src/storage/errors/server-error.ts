@@ -72,7 +72,7 @@ const serverAdvice: Partial<Record<StorageErrorCode, string>> = {
   DISCONNECTED: 'the Postgres server cannot be reached',
   LOCKED: 'another process holds a lock in the schema of this node; stop it',
   UNUSABLE: 'Postgres refuses this node; check --postgres-url, the role and its privileges',
-  IO: 'the Postgres server failed; check its log, then start the node again',
+  IO: 'the Postgres server failed; check its log, then run this command again',
 };
 
 /**

@@ -102,7 +102,12 @@ describe('a node whose data were changed while it stood still', () => {
 describe('a node whose storage fails while it runs', () => {
   // The disk is asked once: a second sync could report what the first one lost as stored.
   it.each([
-    ['7 where a sync fails', 'SQLITE_IOERR_FSYNC', 7, /the storage failed; check the disk, then start the node again/],
+    [
+      '7 where a sync fails',
+      'SQLITE_IOERR_FSYNC',
+      7,
+      /the storage failed; check the disk, then run this command again/,
+    ],
     [
       '3 where it may not write any more',
       'SQLITE_READONLY',
