@@ -1,4 +1,8 @@
+import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
+
+/** The cluster usually runs on this machine. With more scenarios than cores, its pods wait seconds for a CPU. */
+const defaultJobs = Math.min(3, availableParallelism());
 
 export const usage = `Usage: npm run test:kubernetes -- --context NAME --image NAME:TAG [options] [scenario...]
 
@@ -8,7 +12,7 @@ export const usage = `Usage: npm run test:kubernetes -- --context NAME --image N
   --previous-chart FOLDER    chart of the previous release
   --host-address IP          address at which pods reach this machine, for Postgres and SeaweedFS
   --pause-ms-max MS          longest pause that a planned operation may cause (default: 2000)
-  --jobs COUNT               scenarios that run at the same time (default: 3)
+  --jobs COUNT               scenarios that run at the same time (default: one per core, at most 3)
   --keep                     keep the namespace of a failed scenario
 
 Needs kubectl, helm, bash and openssl on the PATH, Postgres, and SeaweedFS (weed on the PATH, or WEED).`;
@@ -39,7 +43,7 @@ export function readOptions(args: string[]): Options {
       'previous-chart': text,
       'host-address': text,
       'pause-ms-max': { type: 'string', default: '2000' },
-      jobs: { type: 'string', default: '3' },
+      jobs: { type: 'string', default: String(defaultJobs) },
       keep: { type: 'boolean', default: false },
     },
   });

@@ -80,7 +80,8 @@ function podOf(image: string): object {
     image,
     imagePullPolicy: 'IfNotPresent',
     command: ['sleep', '3600'],
-    resources: { requests: { cpu: '50m' } },
+    // Twice the share of a node. On a saturated machine, the time that the writer waits for a CPU counts as a pause of the store.
+    resources: { requests: { cpu: '200m' } },
     securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
     volumeMounts: [{ name: 'writer', mountPath: '/writer' }],
   };
