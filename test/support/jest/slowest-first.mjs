@@ -2,7 +2,8 @@ import TestSequencer from '@jest/test-sequencer';
 
 /** From the slowest specs to the fastest. `.ci/run` prints the times. */
 const ranks = [
-  /\/(chaos|many-seeds|system-simulation\/(simulation|detection|stops|fixed-seeds)|mutants|full-states|explorer)\.spec\.ts$/,
+  /\/soak\/system-simulation\/(simulation|detection|stops)\.spec\.ts$/,
+  /\/(chaos|many-seeds|system-simulation\/(fixed-seeds|slow-cluster)|mutants|full-states|explorer)\.spec\.ts$/,
   /\/(lock-holders|raftctl|backups|commands|service|addresses|lifecycle|installed|damage.*|comparison|digests)\.spec\.ts$/,
   /\/test\/(e2e|system|soak)\/(cluster|browser|package|durability|fuzz)\/|\/examples\/|\/embedded\./,
   /\/packages\/\w+\/test\/|\/test\/\w+\/(helm|image|operations|storage|http)\/|\/keyspace\//,
