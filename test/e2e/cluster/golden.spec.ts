@@ -2,9 +2,11 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { readLabel } from '../../../packages/cli/src/backups/age/label.js';
 import { at } from '../../../src/lib/assert.js';
 import { namedNodes, nameOf, rootTokenEnv } from '../../support/golden/named-nodes.js';
 import type { NamedNode } from '../../support/golden/named-nodes.js';
+import { backupFiles } from '../../support/golden/backups.js';
 import { goldenData } from '../../support/golden/golden-files.js';
 import { files, parts } from '../../support/golden/level-6.js';
 import { keptKeys, routes } from '../../support/golden/level-7.js';
@@ -91,6 +93,13 @@ describe.each(goldenData())(
   'nodes on copies of the data that version $expected.version left',
   ({ folder, expected }) => {
     const hasLeasesAndTokens = expected.level !== undefined;
+    const { level = 0 } = expected;
+    const hasTokenBackups = level >= 8;
+    // Level 8 did not change keys or schemas, so its plain backups have level 7 (ADR 39).
+    const backups = [
+      { file: backupFiles.plain, level: level === 8 ? 7 : level },
+      ...(hasTokenBackups ? [{ file: backupFiles.withTokens, level }] : []),
+    ];
     let root: string;
     let nodes: NamedNode[];
 
@@ -161,19 +170,19 @@ describe.each(goldenData())(
     );
 
     if (hasLeasesAndTokens) {
-      it('restore its backup at the same level, and take writes over a restart', async () => {
+      it.each(backups)('restore $file at level $level, and take writes over a restart', async (backup) => {
         const env = rootTokenEnv(root);
         nodes = await namedNodes(['restored'], { folder: root, env });
         const node = at(nodes, 0);
         const { httpAddr, raftAddr } = nameOf(node.id);
         const flags = ['-id', node.id, '-haddr', httpAddr, '-raddr', raftAddr, node.dataDir];
-        expect(await raftd(['restore', join(folder, 'alone.backup'), ...flags], env)).toMatchObject({ code: 0 });
+        expect(await raftd(['restore', join(folder, backup.file), ...flags], env)).toMatchObject({ code: 0 });
         node.start();
         await node.ready();
 
         const items = restoredItems(expected.alone.state);
         expect((await node.json('/key?limit=1000')).body).toMatchObject({ items });
-        expect((await node.json('/cluster')).body).toMatchObject({ level: expected.level });
+        expect((await node.json('/cluster')).body).toMatchObject({ level: backup.level });
 
         await node.json('/key/new', { method: 'PUT', body: '"new"' });
         await node.stop('SIGTERM');
@@ -184,17 +193,41 @@ describe.each(goldenData())(
         await expectFirstVersions(node, expected);
       });
 
-      it('restore its backup into a running cluster', async () => {
+      it.each(backups)('restore $file into a running cluster', async (backup) => {
         nodes = await namedNodes(['running'], { folder: root, env: rootTokenEnv(root) });
         const node = at(nodes, 0);
         node.start();
         await node.ready();
 
-        const body = readFileSync(join(folder, 'alone.backup'));
+        const body = readFileSync(join(folder, backup.file));
         expect(await node.json('/restore', { method: 'POST', body })).toMatchObject({ status: 200 });
         expect((await node.json('/key?limit=1000')).body).toMatchObject({ items: restoredItems(expected.alone.state) });
         await expectFilesAndSchemas(node, expected.alone.state);
         await expectFirstVersions(node, expected);
+      });
+    }
+
+    if (hasTokenBackups) {
+      it('restore its encrypted backup with raftctl, and accept the earlier secrets and JWTs', async () => {
+        const { state, requests } = expected.alone;
+        const file = join(folder, backupFiles.encrypted);
+        const { clusterId, revision } = state;
+        expect(readLabel(readFileSync(file))).toMatchObject({ clusterId, revision, hasData: true, hasTokens: true });
+        const args = ['--jwt-issuers', issuer.setting()];
+        nodes = await namedNodes(['running'], { folder: root, args, env: rootTokenEnv(root) });
+        const node = at(nodes, 0);
+        node.start();
+        await node.ready();
+
+        const flags = ['--identity-file', join(folder, backupFiles.identity), '--tokens', '--yes'];
+        expect(await node.raftctl('restore', file, ...flags)).toMatchObject({ code: 0 });
+        expect((await node.json('/key?limit=1000')).body).toMatchObject({ items: restoredItems(state) });
+        await expectFilesAndSchemas(node, state);
+        const logins = requests.filter(({ path }) => path === '/token/self');
+        expect(logins).not.toHaveLength(0);
+        for (const request of logins) {
+          expect(await ask(node, request, issuer)).toMatchObject({ ...request });
+        }
       });
     }
   },

@@ -271,6 +271,56 @@ describe('the data of version 0.5.0 hold kept lifetimes and lasting versions in 
   inEachStorage('0.5.0', expectBothParts);
 });
 
+describe('the data of version 0.6.0 hold expiries and the rules of leases in the snapshot and in the log', () => {
+  const writes = ['timely', 'expired', 'beyond-retention', 'extended'];
+
+  /** Whether the token of this name may renew the lease of the key that is named after it. */
+  function mayRenew(store: KeyValueStore, name: string): boolean | null {
+    const { auth, keyspace } = store.read();
+    const token = [...auth.tokens.all()].find((each) => each.name === name);
+    const lifetime = keyspace.lifetimeOf(`leased/${name}`);
+    if (token === undefined || lifetime === null || !('lease' in lifetime)) {
+      return null;
+    }
+    const actor = { tokenId: token.id, tokenName: name };
+    return auth.refusal(actor, auth.renewalPermissions(actor, lifetime.lease)) === null;
+  }
+
+  function heldOf(store: KeyValueStore, part: string): unknown {
+    const { keys } = contentsOf(store);
+    return {
+      written: writes.filter((name) => keys.some(({ key }) => key === `${part}/expiry/${name}`)),
+      remembered: writes.filter(
+        (name) => store.peek().rememberedResult(`${name}-${part}`, rootTokenId)?.kind === 'written',
+      ),
+      mayRenew: [mayRenew(store, `${part}-unchanged`), mayRenew(store, `${part}-narrowed`)],
+    };
+  }
+
+  async function expectBothParts(stores: Stores, id: string): Promise<void> {
+    const whole = { written: ['timely', 'extended'], remembered: ['timely', 'extended'], mayRenew: [true, false] };
+    const none = { written: [], remembered: [], mayRenew: [null, null] };
+    const store = new KeyValueStore();
+    // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- the port is met by structure
+    const { snapshot, entries } = (await loadState(stores, store, id).finally(() => stores.log.close())).durable;
+    expect([store.level, heldOf(store, 'snapshot'), heldOf(store, 'tail')]).toEqual([8, whole, none]);
+
+    const results = entries
+      .filter(({ kind, index }) => kind === 'command' && index > (snapshot?.lastIncludedIndex ?? 0))
+      .map((entry) => ({ ...decodeCommand(entry.data), result: store.apply(entry) }))
+      .filter(({ expiresMs }) => expiresMs !== undefined)
+      .map(({ result }) => result.kind);
+    expect(results).toEqual(['written', 'expiryRejected', 'expiryRejected', 'written']);
+
+    // Without their extension, two of the records would expire after one minute.
+    const data = encodeCommand({ idempotency: null, command: { kind: 'quota', step: 'expire' } });
+    store.apply({ index: Number.MAX_SAFE_INTEGER, timeMs: store.peek().timeMs + 300_000, data });
+    expect([heldOf(store, 'snapshot'), heldOf(store, 'tail')]).toEqual([whole, whole]);
+  }
+
+  inEachStorage('0.6.0', expectBothParts);
+});
+
 /** Declares a test for a single node, a crashed member and a member on Postgres. The check must close the stores. */
 function inEachStorage(version: string, expectBothParts: (stores: Stores, id: string) => Promise<void>): void {
   it.each([

@@ -1,7 +1,7 @@
 /*
  * Makes the golden data of the present version with real nodes, from the program in dist/:
  *
- *   npm run build && npx tsx test/support/golden/make-golden.ts [--replace]
+ *   npm run build && npm run build:packages && npx tsx test/support/golden/make-golden.ts [--replace]
  *
  * Run it by hand before a release, and again while the version is not released and its data take another form. Ids, times
  * and who leads are other ones each time; what the keys hold is not.
@@ -18,7 +18,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Logger } from '@nestjs/common';
 import { PostgresServer } from '../postgres/postgres-server.js';
@@ -28,10 +28,12 @@ import { levelMax } from '../../../src/state-machine/index.js';
 import { TestIssuer } from '../http/test-issuer.js';
 import { LocalSqliteStores } from '../storage/local-sqlite-stores.js';
 import { PostgresFixture } from '../storage/postgres-fixture.js';
+import { writeBackups } from './backups.js';
 import { Coordination } from './coordination.js';
 import { goldenFolder } from './golden-files.js';
 import { Level6 } from './level-6.js';
 import { Level7 } from './level-7.js';
+import { Level8 } from './level-8.js';
 import { namedNodes, nameOf, rootTokenEnv } from './named-nodes.js';
 import type { NamedNode } from './named-nodes.js';
 import { readBack } from './read-back.js';
@@ -43,7 +45,7 @@ import type { AnsweredRequest, Texts } from './story.js';
 const ids = ['node01', 'node02', 'node03'] as const;
 const learner = 'node04';
 const issuer = await TestIssuer.start();
-const args = ['--snapshot-entries', '160', '--log-keep-entries', '5', '--jwt-issuers', issuer.setting()];
+const args = ['--snapshot-entries', '200', '--log-keep-entries', '5', '--jwt-issuers', issuer.setting()];
 /** More than enough entries for a snapshot. */
 const fillsMax = 300;
 
@@ -52,7 +54,6 @@ interface Told {
   readonly texts: Texts;
   readonly requests: readonly AnsweredRequest[];
   readonly checksum: string;
-  readonly backup: Buffer;
   /** Later entries must not be in a snapshot. */
   readonly tailAfterIndex: number;
 }
@@ -98,8 +99,9 @@ async function makeCluster(
   { scratch, to }: { readonly scratch: string; readonly to: string },
 ): Promise<GoldenCluster> {
   mkdirSync(scratch, { recursive: true });
+  mkdirSync(to, { recursive: true });
   const nodes = await namedNodes(names, { folder: scratch, args, env: rootTokenEnv(scratch), strangers: [learner] });
-  const told = await tellAndStop(nodes);
+  const told = await tellAndStop(nodes, nodes.length === 1 ? dirname(to) : undefined);
   const found: { node: GoldenNode; state: GoldenState }[] = [];
   for (const node of nodes) {
     // One node of the cluster keeps the files that its crash left.
@@ -113,9 +115,6 @@ async function makeCluster(
     }
     const stores = new LocalSqliteStores(node.dataDir, () => undefined);
     found.push(await readAndClose(stores, node.id));
-  }
-  if (nodes.length === 1) {
-    writeFileSync(`${to}.backup`, told.backup);
   }
   return clusterOf(found, told);
 }
@@ -151,7 +150,7 @@ async function makePostgres({
  * Lets the nodes form a cluster, tells them the story and kills them all at once: a graceful shutdown would remove the waiters, and
  * a leader with leases writes every second.
  */
-async function tellAndStop(nodes: readonly NamedNode[]): Promise<Told> {
+async function tellAndStop(nodes: readonly NamedNode[], backupFolder?: string): Promise<Told> {
   const first = at(nodes, 0);
   const last = at(nodes, nodes.length - 1);
   const texts: Texts = new Map();
@@ -165,9 +164,11 @@ async function tellAndStop(nodes: readonly NamedNode[]): Promise<Told> {
     const coordination = new Coordination(first, texts);
     const level6 = new Level6(first, texts, issuer);
     const level7 = new Level7(first, texts);
+    const level8 = new Level8(first, texts);
     await coordination.writeAll('snapshot');
     await level6.writeAll('snapshot');
     await level7.writeAll('snapshot');
+    await level8.writeAll('snapshot');
     const { appliedIndex } = (await statusOf(first)).raft;
     for (let number = 0; !(await haveSnapshots(nodes, appliedIndex)); number += 1) {
       assert(number < fillsMax, 'a snapshot comes in time');
@@ -178,6 +179,7 @@ async function tellAndStop(nodes: readonly NamedNode[]): Promise<Told> {
     await coordination.writeAll('tail');
     await level6.writeAll('tail');
     await level7.writeAll('tail');
+    await level8.writeAll('tail');
     if (last !== first) {
       // The restart keeps its write-ahead log short.
       await last.stop('SIGTERM');
@@ -186,9 +188,11 @@ async function tellAndStop(nodes: readonly NamedNode[]): Promise<Told> {
     }
     const end = await tellEnd(first, texts);
     await level7.readHistories();
-    const requests = [...beginning, ...coordination.requests, ...level6.requests, ...level7.requests, ...end];
-    const backup = await first.download('/backup');
-    return { texts, requests, backup, tailAfterIndex, checksum: await settled(nodes) };
+    const requests = [...beginning, ...[coordination, level6, level7, level8].flatMap((each) => each.requests), ...end];
+    if (backupFolder !== undefined) {
+      await writeBackups(first, backupFolder);
+    }
+    return { texts, requests, tailAfterIndex, checksum: await settled(nodes) };
   } finally {
     await Promise.all(nodes.map((node) => node.stop('SIGKILL')));
   }

@@ -1,9 +1,11 @@
 import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { assert } from '../../../src/lib/assert.js';
 import { patienceMs } from '../eventually.js';
 import { freePorts } from '../ports.js';
 import { NodeProcess } from '../cluster/node-process.js';
+import { endOf, startIn } from '../raftctl.js';
+import type { Run } from '../raftctl.js';
 
 const preload = new URL('./dial-names.mjs', import.meta.url);
 
@@ -53,6 +55,12 @@ export class NamedNode extends NodeProcess {
     const response = await this.json(path, { method, headers, body: body === undefined ? null : JSON.stringify(body) });
     assert(response.status < 300, `${method} ${path} succeeds: ${JSON.stringify(response.body)}`);
     return response.body;
+  }
+
+  /** Runs the built raftctl against this node, with the root token. */
+  raftctl(...args: readonly string[]): Promise<Run> {
+    const env = { RAFTDB_ENDPOINTS: this.url, RAFTDB_TOKEN: `root.${rootSecret}` };
+    return endOf(startIn(dirname(this.dataDir), args, env));
   }
 
   async download(path: string): Promise<Buffer> {

@@ -9,6 +9,8 @@ export interface KeyedRequest {
   readonly headers: Readonly<Record<string, string>>;
   /** The request is sent with a new JWT that has these claims. */
   readonly claims?: Readonly<Record<string, unknown>>;
+  /** The expected status. Needed only if it is neither 200 nor 412. */
+  readonly status?: number;
 }
 
 /** A keyed request with the answer that it got; of a refusal, its code: the words may change. */
@@ -130,12 +132,12 @@ export async function tellEnd(node: NodeProcess, texts: Texts): Promise<Answered
   return answers;
 }
 
-/** Sends a request. @throws where the answer is none that a keyed request is remembered with. */
+/** Sends a request. @throws if the status is unexpected. */
 export async function ask(node: NodeProcess, request: KeyedRequest, issuer?: TestIssuer): Promise<AnsweredRequest> {
   const { method, path, body, claims } = request;
   const headers = { ...request.headers, ...(claims && issuer && { authorization: `Bearer ${issuer.jwt(claims)}` }) };
   const { status, body: answer } = await node.json(path, { method, headers, ...(body === undefined ? {} : { body }) });
-  if (status !== 200 && status !== 412) {
+  if (status !== 200 && status !== 412 && status !== request.status) {
     throw new Error(`${method} ${path}: ${status} ${JSON.stringify(answer)}`);
   }
   if (path === '/batch') {
