@@ -35,17 +35,23 @@ export interface SendOptions {
   readonly actor?: Actor;
   readonly fence?: Fence;
   readonly check?: SchemaCheck;
+  readonly expiresMs?: number;
 }
 
 /** Encodes commands, and gives each its index and time. */
 export class Log {
   private index = 0;
-  private timeMs = 1000;
+  private nowMs = 1000;
 
   constructor(
     private readonly target: Target,
     private readonly encoder: typeof encodeCommand,
   ) {}
+
+  /** The time of the next entry. */
+  get timeMs(): number {
+    return this.nowMs;
+  }
 
   get revision(): number {
     return this.target.revision();
@@ -66,18 +72,18 @@ export class Log {
 
   sendBytes(data: Uint8Array): CommandResult {
     this.index += 1;
-    return this.target.apply({ index: this.index, timeMs: this.timeMs, data });
+    return this.target.apply({ index: this.index, timeMs: this.nowMs, data });
   }
 
   encode(command: Command, options: SendOptions = {}): Uint8Array {
-    const { key, fingerprint = 'f', retentionMs = 30_000, actor, fence, check } = options;
+    const { key, fingerprint = 'f', retentionMs = 30_000, actor, fence, check, expiresMs } = options;
     const idempotency = key === undefined ? null : { key, fingerprint, retentionMs };
-    return this.encoder({ command, idempotency, actor, fence, check });
+    return this.encoder({ command, idempotency, actor, fence, check, expiresMs });
   }
 
   /** Moves the time of later entries, backwards if `ms` is negative. */
   wait(ms: number): void {
-    this.timeMs = Math.max(0, this.timeMs + ms);
+    this.nowMs = Math.max(0, this.nowMs + ms);
   }
 
   whileFrozen(work: () => void): void {

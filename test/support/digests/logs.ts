@@ -9,12 +9,16 @@ import { widePutLogs } from './level-6/wide-put-logs.js';
 import { idempotencyLogs } from './level-7/idempotency-logs.js';
 import { lifetimeLogs } from './level-7/lifetime-logs.js';
 import { versionLogs } from './level-7/version-logs.js';
+import { expiryLogs } from './level-8/expiry-logs.js';
+import { renewalLogs } from './level-8/renewal-logs.js';
+import { level8UpgradeLogs } from './level-8/upgrade-logs.js';
 import { longSeededLogs, seededLogs } from './seeded-logs.js';
 
 const level6Logs = [...bytesLogs, ...batchLogs, ...schemaLogs, ...bindingLogs, ...upgradeLogs, ...widePutLogs];
 const level7Logs = [...lifetimeLogs, ...versionLogs, ...idempotencyLogs];
+const level8Logs = [...expiryLogs, ...renewalLogs, ...level8UpgradeLogs];
 
-export const fastLogs = [...seededLogs, ...directedLogs, ...bulkLogs, ...level6Logs, ...level7Logs];
+export const fastLogs = [...seededLogs, ...directedLogs, ...bulkLogs, ...level6Logs, ...level7Logs, ...level8Logs];
 export const slowLogs = [...longSeededLogs, ...largeLogs];
 
 /** Maps the name of each log to its `Recorded` digests. */

@@ -16,6 +16,7 @@ import type {
 import * as make from './builders.js';
 import type { Dice } from './dice.js';
 import { attach, bind, bytesChunk, commitWith, detach, identity, schema } from './level-6/builders.js';
+import { changeRules, keepAlive } from './level-8/builders.js';
 import type { Log } from './log.js';
 
 /** U+E000 to U+FFFF sort after surrogate pairs in UTF-16, and before them in UTF-8. */
@@ -72,6 +73,8 @@ export class RandomCommands {
       [6, 3, () => this.bindingCommand()],
       [7, 10, () => ({ ...make.put(this.key(), this.value()), lifetime: { ifCreated: this.lifetime() } })],
       [7, 20, () => attach(schema({ key: this.key() }))],
+      [8, 20, () => keepAlive(...this.grantedLeases.slice(-6))],
+      [8, 10, () => changeRules(this.dice.pick([...clients, ...identities]), this.rules())],
     ];
     const allowed = kinds.filter(([level]) => level <= this.level);
     let rest = this.dice.below(allowed.reduce((sum, [, weight]) => sum + weight, 0));

@@ -4,7 +4,7 @@
  *   npx tsx test/support/digests/record.ts CHECKOUT/build
  *
  * It never replaces recorded digests, and fails if the build gives others. Those up to level 5 are from 0.3.0 (dab5d9e),
- * those that reach level 6 from 0.4.0 (f2e9c35), and those that reach level 7 from 0.5.0 (0d03131).
+ * those that reach level 6 from 0.4.0 (f2e9c35), level 7 from 0.5.0 (0d03131), and level 8 from 0.6.0 (98f06d7).
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';

@@ -60,6 +60,29 @@ export const seededLogs: readonly LogDefinition[] = [
     isUnlimited: true,
     pinned: make.history(12_000),
   }),
+  seeded('level 8', { seed: 51, levels: [8], count: 400, isUnlimited: true, pinned: make.requireTokens(false) }),
+  seeded('level 8 with tokens required', {
+    seed: 52,
+    levels: [8],
+    count: 700,
+    isUnlimited: true,
+    pinned: make.requireTokens(true),
+  }),
+  seeded('level 8 at the quota', { seed: 53, levels: [8], count: 400, pinned: make.announce(9000, 2000, 'n3') }),
+  seeded('level 8 with a small idempotency table', {
+    seed: 54,
+    levels: [8],
+    count: 250,
+    isUnlimited: true,
+    idempotencyLimits: smallTable,
+  }),
+  seeded('levels 7 and 8', {
+    seed: 55,
+    levels: [7, 8],
+    count: 250,
+    isUnlimited: true,
+    pinned: make.requireTokens(true),
+  }),
 ];
 
 /** Longer logs, for the system tier. */
@@ -148,10 +171,12 @@ class SeededWriter {
     }
   }
 
-  /** The retry of a lock request is another attempt, and may propose another lease. */
+  /** The retry of a lock request is another attempt, and may propose another lease. Some retries have a new expiry. */
   private retry(): [Command, SendOptions] {
     const { dice } = this;
-    const [command, options] = dice.pick(this.retriable.slice(-8));
+    const [command, earlier] = dice.pick(this.retriable.slice(-8));
+    const options =
+      this.commands.level >= 8 && dice.chance(40) ? { ...earlier, expiresMs: this.expiry(earlier) } : earlier;
     const attempt =
       command.kind === 'lock' && command.step === 'acquire'
         ? { ...command, asker: dice.below(3), lease: dice.pick([command.lease, 99]) }
@@ -171,7 +196,16 @@ class SeededWriter {
       fence: commands.level >= 3 && dice.chance(7) ? commands.fence() : undefined,
       check: commands.level >= 6 && ['put', 'batch', 'transaction'].includes(command.kind) ? this.check() : undefined,
     };
-    return [command, options];
+    return [
+      command,
+      commands.level >= 8 && dice.chance(60) ? { ...options, expiresMs: this.expiry(options) } : options,
+    ];
+  }
+
+  /** Most are valid. The others have just passed, or are just beyond the retention. */
+  private expiry({ retentionMs = 0 }: SendOptions): number {
+    const { dice, log } = this;
+    return log.timeMs + dice.pick(dice.chance(85) ? [1, 300, retentionMs] : [0, retentionMs + 1]);
   }
 
   /** Some nodes know no schemas, or outdated ones. */
