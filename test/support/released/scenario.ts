@@ -94,4 +94,13 @@ export const requests: readonly Request[] = [
   ['POST', '/cluster/leader', '{}'],
   ['DELETE', '/cluster/members/none'],
   ['POST', '/join', '{"id":"x"}'],
+  ['GET', '/probe'],
+  ...['0', '1@other-cluster', 'soon'].map((expiry): Request => ['PUT', '/key/late', '1', { 'raftdb-expiry': expiry }]),
+  ['DELETE', '/cluster/members/none', undefined, { 'raftdb-expiry': '0' }],
+  ['PUT', '/key/expiring?ttl=1h', '1'],
+  ['GET', '/key?prefix=expiring&markExpiring=true'],
+  ['DELETE', '/key/foo'],
+  ['GET', '/key?prefix=foo&deleted=true'],
+  ['GET', '/key?deleted=true&countOnly=true'],
+  ['GET', '/backup?tokens=true'],
 ];
