@@ -22,7 +22,7 @@ const makeReleases = `set -e
 mkdir release
 tar -xzf raftdb-*.tar.gz -C release --strip-components=1
 rm raftdb-*.tar.gz
-for version in 0.6.0 0.7.0; do
+for version in 0.7.0 0.8.0; do
   sed -i 's/"version": "[^"]*"/"version": "'$version'"/' release/lib/package.json
   tar -c --use-compress-program='gzip -1' -f "raftdb-$version-linux-x64.tar.gz" release
   sha256sum "raftdb-$version-linux-x64.tar.gz" >"raftdb-$version-linux-x64.tar.gz.sha256"
@@ -67,7 +67,7 @@ describeWhereAllowed('what root types on a machine, one section after the other'
   it('Install: each name has an address that others reach, and the programs are on the path', async () => {
     const outputs = await follow('Install');
     expect(outputs.join('')).toMatch(/^127\.78\.\d+\.1 +host-01\n127\.78\.\d+\.2 +host-02\n127\.78\.\d+\.3 +host-03\n/);
-    expect(outputs.at(-1)).toContain('0.6.0');
+    expect(outputs.at(-1)).toContain('0.7.0');
     expect(await copy.run('raftctl --help')).toContain('The command-line client for raftdb.');
   });
 
@@ -91,10 +91,10 @@ describeWhereAllowed('what root types on a machine, one section after the other'
 
   it('Upgrade: what is installed beside the program starts only once `current` leads there', async () => {
     await follow('Upgrade');
-    expect(await copy.run('raftd --version')).toContain('0.6.0');
+    expect(await copy.run('raftd --version')).toContain('0.7.0');
     const lines = linesOfRoot('Upgrade', 'host-01').filter((line) => programOf(line) !== 'systemctl');
     expect(lines).toHaveLength(1);
     await copy.run(lines.join('\n'));
-    expect(await copy.run('raftd --version')).toContain('0.7.0');
+    expect(await copy.run('raftd --version')).toContain('0.8.0');
   });
 });
