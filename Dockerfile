@@ -21,15 +21,11 @@ RUN npm run build \
  && ln -s /opt/raftdb/dist/main.js /links/raftd \
  && ln -s /opt/raftdb/raftctl/dist/raftctl.js /links/raftctl
 
-# SQLite is compiled from the sources in its package, for the Node.js that runs it; no binary is downloaded.
+# On the target platform, whose prebuilt addon of SQLite goes into the image.
 FROM node:24.21.0-trixie-slim@sha256:8ec5d7557396cfe32d21c3f9c13072355ceab22b584578ca4bb28af31120cffe AS dependencies
 WORKDIR /build
-RUN apt-get update \
- && apt-get install -y --no-install-recommends g++ make python3 \
- && rm -rf /var/lib/apt/lists/*
 COPY package.json package-lock.json ./
-RUN npm ci --omit=dev --ignore-scripts --no-audit --no-fund \
- && npm --prefix node_modules/better-sqlite3 run build-release -- --nodedir=/usr/local
+RUN npm ci --omit=dev --ignore-scripts --no-audit --no-fund
 COPY scripts/bundling.mjs scripts/copy-unbundled.mjs ./scripts/
 # All other packages are bundled in dist/.
 RUN node scripts/copy-unbundled.mjs /runtime \

@@ -5,18 +5,18 @@
  *   node scripts/copy-unbundled.mjs FOLDER
  */
 import { cp, readFile } from 'node:fs/promises';
+import { createRequire } from 'node:module';
 import { basename, join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { unbundled } from './bundling.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** The compiled module runs without its sources, object files and installer. */
-const sqlite = {
-  module: 'node_modules/better-sqlite3/build/Release/better_sqlite3.node',
-  unneeded: ['binding.gyp', 'build', 'deps', 'src'].map((each) => join(root, 'node_modules/better-sqlite3', each)),
-  installer: 'prebuild-install',
-};
+/** SQLite's driver runs without its sources, the headers that those need, and the addons of other systems. */
+const driver = join(root, 'node_modules', 'better-sqlite3');
+const driverHeaders = 'node-addon-api';
+const unneeded = ['binding.gyp', 'common.gypi', 'build', 'deps', 'src', 'prebuilds'].map((each) => join(driver, each));
+const prebuilt = createRequire(import.meta.url)(join(driver, 'lib', 'binding.js')).getPrebuildPath();
 
 const [, , target] = process.argv;
 if (target === undefined) {
@@ -24,18 +24,20 @@ if (target === undefined) {
 }
 const { packages } = JSON.parse(await readFile(join(root, 'package-lock.json'), 'utf8'));
 // A nested package is copied on its own, if it is needed.
-const filter = (path) => basename(path) !== 'node_modules' && !sqlite.unneeded.includes(path);
+const filter = (path) => basename(path) !== 'node_modules' && !unneeded.includes(path);
 for (const path of neededPackages()) {
   await cp(join(root, path), join(target, path), { recursive: true, filter });
 }
-await cp(join(root, sqlite.module), join(target, sqlite.module));
+if (prebuilt !== null) {
+  await cp(prebuilt, join(target, 'node_modules', 'better-sqlite3', 'prebuilds', basename(prebuilt)));
+}
 
 /** @returns {Set<string>} Paths such as node_modules/pg: the unbundled packages and their transitive dependencies. */
 function neededPackages() {
   const found = new Set(unbundled.map((name) => locate(name, '')));
   for (const path of found) {
     for (const dependency of Object.keys(packages[path].dependencies ?? {})) {
-      if (dependency !== sqlite.installer) {
+      if (dependency !== driverHeaders) {
         found.add(locate(dependency, path));
       }
     }

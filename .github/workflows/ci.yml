@@ -70,7 +70,6 @@ jobs:
           mv raftdb-*.tgz ../installed
           cd ../installed
           npm init --yes
-          npm pkg set allowScripts.better-sqlite3=true --json
           npm install ./raftdb-*.tgz
           npx raftd --version
           cd "$GITHUB_WORKSPACE"

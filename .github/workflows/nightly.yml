@@ -44,5 +44,4 @@ jobs:
         with:
           node-version: '24'
       - run: npm ci --ignore-scripts
-      - run: npm rebuild better-sqlite3
       - run: npm test

@@ -144,15 +144,11 @@ jobs:
           - { arch: x64, machine: ubuntu-24.04 }
           - { arch: arm64, machine: ubuntu-24.04-arm }
     runs-on: ${{ matrix.machine }}
-    # Debian 12, the oldest that is supported: what is compiled on a later system may not run there.
+    # Debian 12, the oldest that is supported, so that the archive is tried there.
     container: node:24.21.0-bookworm
     timeout-minutes: 30
     permissions:
       contents: read
-    env:
-      # As in the image, SQLite is compiled from the sources in its package.
-      npm_config_build_from_source: 'true'
-      npm_config_nodedir: /usr/local
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
         with:

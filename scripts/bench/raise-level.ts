@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { DataSource } from 'typeorm';
 import { versionOfLevel } from '../../src/cluster/level/held-back.js';
 import { levelMax } from '../../src/state-machine/index.js';
+import { sqliteFile } from '../../src/storage/sqlite/connect-sqlite.js';
 import { logFile, snapshotFile } from '../../src/storage/sqlite/data-files.js';
 import { eventually } from '../../test/support/eventually.js';
 import { viewOf } from '../../test/support/cluster/node-cluster.js';
@@ -84,7 +85,7 @@ async function untilShown(node: LaunchedNode, isShown: (view: ClusterView) => bo
 async function contentsOf(folder: string): Promise<string> {
   const hash = createHash('sha256');
   for (const [file, tables] of Object.entries(TABLES)) {
-    const database = await new DataSource({ type: 'better-sqlite3', database: join(folder, file) }).initialize();
+    const database = await new DataSource(sqliteFile(join(folder, file))).initialize();
     for (const table of tables) {
       for (const row of await database.query<Record<string, unknown>[]>(`SELECT * FROM ${table}`)) {
         Object.values(row).forEach((value) => hash.update(value instanceof Uint8Array ? value : `${String(value)} `));

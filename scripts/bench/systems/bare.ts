@@ -3,6 +3,7 @@ import type { ChildProcess, ForkOptions } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { sqliteAddon } from '../../../src/storage/sqlite/sqlite-addon.js';
 import { bareDialect } from '../load/requests.js';
 import { scratchFolder } from '../scratch-folder.js';
 import type { System } from './system.js';
@@ -25,7 +26,9 @@ export async function startBare(name: keyof typeof programs, execPath: string): 
 export async function startFloor(env: NodeJS.ProcessEnv = {}): Promise<System> {
   const folder = scratchFolder('floor-');
   const start = (file: string, ports: readonly string[] = []): Promise<Server> =>
-    startServer('./floor-node.mjs', [join(folder, file), ...ports], { env: { ...process.env, ...env } });
+    startServer('./floor-node.mjs', [join(folder, file), ...ports], {
+      env: { ...process.env, ...env, SQLITE_ADDON: sqliteAddon() },
+    });
   const followers = await Promise.all([start('follower1'), start('follower2')]);
   const ports = followers.map(({ port }) => String(port));
   return systemOf('floor', [await start('leader', ports), ...followers]);

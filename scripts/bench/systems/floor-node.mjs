@@ -61,7 +61,7 @@ function leader(storage, ports) {
 
 /** As durable as raftdb's log: one fsync for each commit. */
 function store(file) {
-  const database = new Database(file);
+  const database = new Database(file, { nativeBinding: process.env.SQLITE_ADDON });
   for (const pragma of ['locking_mode = EXCLUSIVE', 'journal_mode = WAL', 'synchronous = FULL', 'fullfsync = ON']) {
     database.pragma(pragma);
   }

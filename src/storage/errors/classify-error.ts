@@ -56,7 +56,7 @@ export function toStorageError(cause: unknown): StorageError | InvariantViolatio
   if (native.error instanceof MalformedBytesError) {
     return corrupt(native.message, { cause });
   }
-  return addonError(native, cause) ?? serverError(native, cause) ?? fileError(native, cause);
+  return serverError(native, cause) ?? fileError(native, cause);
 }
 
 /** The error of the database or the system, without TypeORM's wrapper. Unknown properties are empty. */
@@ -69,24 +69,6 @@ export function nativeError(thrown: unknown): NativeError {
     severity: textOf(error, 'severity') ?? '',
     message: textOf(error, 'message') ?? String(error),
   };
-}
-
-/**
- * The addon is missing if its install script did not run, which npm 12 skips until it is approved, even in `npm rebuild`. It does not
- * load under another major version of Node.
- */
-function addonError({ code, message }: NativeError, cause: unknown): StorageError | null {
-  const isMissing = message.startsWith('Could not locate the bindings file');
-  if (!isMissing && code !== 'ERR_DLOPEN_FAILED') {
-    return null;
-  }
-  return new StorageError(
-    'UNUSABLE',
-    'the native module of SQLite cannot be loaded; run "npm rebuild better-sqlite3" with install scripts enabled; ' +
-      'npm 12 first needs "npm approve-scripts better-sqlite3", or --allow-scripts=better-sqlite3 for a global package ' +
-      `(${isMissing ? 'missing' : message})`,
-    { cause },
-  );
 }
 
 function fileError({ code: nativeCode, message }: NativeError, cause: unknown): StorageError {

@@ -13,6 +13,7 @@ import { SnapshotTables, snapshotEntities } from '../sql/snapshot-tables.js';
 import { prepareDataDirectory, sizeOf } from './data-directory.js';
 import { logFile, snapshotFile } from './data-files.js';
 import { finishSettingAside } from './set-files-aside.js';
+import { sqliteAddon } from './sqlite-addon.js';
 import { SqliteSession, prepareSqlite } from './sqlite-session.js';
 import type { SqliteConnection } from './sqlite-connection.js';
 import { markWithoutWal, requireLaterStart, setDamagedWalAside } from './use-mark.js';
@@ -52,7 +53,7 @@ export async function connectSqlite(dataDir: string, warn: (message: string) => 
 
 /** A connection that may write deletes an unreadable write-ahead log when it closes. */
 async function checkMarkReadOnly(database: string, mark: number): Promise<void> {
-  const dataSource = new DataSource({ type: 'better-sqlite3', database, timeout: lockTimeoutMs, readonly: true });
+  const dataSource = new DataSource({ ...sqliteFile(database), readonly: true });
   try {
     await dataSource.initialize();
     requireLaterStart((await dataSource.createQueryRunner().connect()) as SqliteConnection, mark, database);
@@ -76,14 +77,12 @@ export function sqliteSnapshotOptions(dataDir: string): DataSourceOptions {
 }
 
 function sqliteOptions(database: string) {
-  return {
-    type: 'better-sqlite3',
-    database,
-    timeout: lockTimeoutMs,
-    prepareDatabase: prepareSqlite,
-    synchronize: false,
-    logging: false,
-  } as const;
+  return { ...sqliteFile(database), prepareDatabase: prepareSqlite, synchronize: false, logging: false };
+}
+
+/** Options that open a database file as it is. */
+export function sqliteFile(database: string): Extract<DataSourceOptions, { type: 'better-sqlite3' }> {
+  return { type: 'better-sqlite3', database, nativeBinding: sqliteAddon(), timeout: lockTimeoutMs };
 }
 
 /**

@@ -40,6 +40,8 @@ beforeAll(async () => {
   const flags = ['--ignore-scripts', '--no-audit', '--no-fund', '--no-update-notifier'];
   const places = ['--registry', registry.url, '--cache', join(folder, 'cache')];
   await run('npm', ['install', ...flags, ...places, join(folder, tarball)], { cwd: project, env, timeout: patience });
+  // The install script compiles SQLite if this Node.js needs that.
+  await run('npm', ['run', 'postinstall'], { cwd: join(project, 'node_modules', 'raftdb'), env, timeout: patience });
 }, patience * 2);
 
 afterAll(async () => {
@@ -62,9 +64,20 @@ it('runs on the bundle and a few small packages, as the image and the archive do
   const names = readdirSync(join(folder, 'unbundled', 'node_modules'));
   expect(names.filter((name) => /^(@nestjs|fastify|typeorm|typescript|swagger-ui-dist|@scarf)/.test(name))).toEqual([]);
   expect(names.length).toBeLessThan(30);
-  const files = readdirSync(join(project, 'node_modules'), { recursive: true, withFileTypes: true });
-  const sizes = files.filter((each) => each.isFile()).map((each) => statSync(join(each.parentPath, each.name)).size);
-  expect(sizes.reduce((sum, size) => sum + size, 0)).toBeLessThan(40_000_000);
+  // The image and the archive have only a part of SQLite's driver.
+  const trimmedBytes =
+    bytesIn(join(project, 'node_modules/raftdb/node_modules/better-sqlite3')) -
+    bytesIn(join(folder, 'unbundled/node_modules/better-sqlite3'));
+  expect(bytesIn(join(project, 'node_modules')) - trimmedBytes).toBeLessThan(40_000_000);
+});
+
+// From a lock file, npm runs node-gyp for the driver unless it is bundled, and that fails without Python and make.
+it("bundles SQLite's driver, with every prebuilt addon and none that was compiled here", async () => {
+  const [tarball = ''] = readdirSync(folder).filter((name) => name.endsWith('.tgz'));
+  const { stdout } = await run('tar', ['--list', '--file', join(folder, tarball)]);
+  const prebuilds = 'node_modules/better-sqlite3/prebuilds';
+  const expected = readdirSync(join(root, prebuilds)).map((name) => `package/${prebuilds}/${name}`);
+  expect(stdout.match(/^.*\.node$/gm)?.sort()).toEqual(expected.sort());
 });
 
 it('has the licence of each package that it holds', () => {
@@ -140,6 +153,11 @@ it.each([
   },
   patience,
 );
+
+function bytesIn(path: string): number {
+  const files = readdirSync(path, { recursive: true, withFileTypes: true }).filter((each) => each.isFile());
+  return files.reduce((sum, each) => sum + statSync(join(each.parentPath, each.name)).size, 0);
+}
 
 /** What a process and its children have written, when the last of them has ended. */
 async function outputOf(child: ChildProcess): Promise<string> {

@@ -4,7 +4,12 @@ import { setImmediate } from 'node:timers/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { DataSource } from 'typeorm';
-import { openSession, sqliteLogOptions, sqliteSnapshotOptions } from '../../../src/storage/sqlite/connect-sqlite.js';
+import {
+  openSession,
+  sqliteFile,
+  sqliteLogOptions,
+  sqliteSnapshotOptions,
+} from '../../../src/storage/sqlite/connect-sqlite.js';
 import { LocalSqliteStores } from '../../support/storage/local-sqlite-stores.js';
 import { append, chunksAt, entry, hardState, takeSnapshot } from '../../support/storage/samples.js';
 
@@ -204,7 +209,7 @@ describe('the data directory', () => {
 
   it('cannot be read by another program meanwhile', async () => {
     await storesIn(root).log.open('n1');
-    const other = new DataSource({ type: 'better-sqlite3', database: join(root, 'log.db'), timeout: 10 });
+    const other = new DataSource({ ...sqliteFile(join(root, 'log.db')), timeout: 10 });
     await other.initialize();
 
     await expect(other.query('SELECT * FROM log_batch')).rejects.toThrow('locked');

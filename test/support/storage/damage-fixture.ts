@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DataSource } from 'typeorm';
+import { sqliteFile } from '../../../src/storage/sqlite/connect-sqlite.js';
 import { PostgresFixture } from './postgres-fixture.js';
 import { SqliteFixture } from './store-fixture.js';
 import type { StoreFixture } from './store-fixture.js';
@@ -30,7 +31,7 @@ export class SqliteDamageFixture extends SqliteFixture implements DamageFixture 
   }
 
   async change(database: DatabaseName, ...statements: readonly string[]): Promise<void> {
-    const dataSource = new DataSource({ type: 'better-sqlite3', database: this.path(`${database}.db`) });
+    const dataSource = new DataSource(sqliteFile(this.path(`${database}.db`)));
     await dataSource.initialize();
     for (const statement of statements) {
       await dataSource.query(statement.replaceAll('MIGRATIONS', 'migrations'));

@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { createRequire } from 'node:module';
 import pg from 'pg';
+import { sqliteAddon } from '../../../src/storage/sqlite/sqlite-addon.js';
 
 /** Called in place of a statement, which `run` sends; SQLite's follows when this has returned, whatever it returns. */
 export type AroundStatement = (run: () => Promise<unknown>, sql: string) => Promise<unknown>;
@@ -37,10 +38,14 @@ interface SqliteStatement {
 
 /** All statements of the driver share what they are made of. */
 function watchSqlite(): () => void {
-  const Database = createRequire(import.meta.url)('better-sqlite3') as new (file: string) => {
+  const Database = createRequire(import.meta.url)('better-sqlite3') as new (
+    file: string,
+    options: object,
+  ) => {
     prepare(sql: string): SqliteStatement;
   };
-  const prototype = Object.getPrototypeOf(new Database(':memory:').prepare('SELECT 1')) as SqliteStatement;
+  const database = new Database(':memory:', { nativeBinding: sqliteAddon() });
+  const prototype = Object.getPrototypeOf(database.prepare('SELECT 1')) as SqliteStatement;
   const { run, all } = prototype;
   const watched = (original: SqliteStatement['run']) =>
     function (this: SqliteStatement, ...values: unknown[]): unknown {

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { DataSource } from 'typeorm';
+import { sqliteFile } from '../../../src/storage/sqlite/connect-sqlite.js';
 import { freePorts } from '../../support/ports.js';
 import { Failpoints } from '../../support/cluster/failpoints.js';
 import { NodeProcess } from '../../support/cluster/node-process.js';
@@ -56,7 +57,7 @@ describe('a node whose data were changed while it stood still', () => {
   });
 
   async function change(file: string, statement: string): Promise<void> {
-    const dataSource = new DataSource({ type: 'better-sqlite3', database: join(node.dataDir, file) });
+    const dataSource = new DataSource(sqliteFile(join(node.dataDir, file)));
     await dataSource.initialize();
     await dataSource.query(statement);
     await dataSource.destroy();

@@ -1,0 +1,75 @@
+/**
+ * Compiles the addon of better-sqlite3 where the prebuilt one does not work. src/storage/sqlite/sqlite-addon.ts chooses between the two.
+ * It runs in an installed package too, so it imports nothing from the project.
+ *
+ *   npm run build:sqlite
+ */
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { dirname, join, resolve } from 'node:path';
+
+const require = createRequire(import.meta.url);
+const driver = dirname(require.resolve('better-sqlite3/package.json'));
+const compiled = join(driver, 'compiled', `${process.platform}-${process.arch}-abi${process.versions.modules}.node`);
+const prebuilt = require(join(driver, 'lib', 'binding.js')).getPrebuildPath();
+const hasNodeApi10 = Number(process.versions.napi) >= 10;
+
+if (!loads(compiled)) {
+  // A node would prefer it to the prebuilt addon.
+  rmSync(compiled, { force: true });
+  if (!hasNodeApi10 || !loads(prebuilt)) {
+    compile();
+  }
+}
+
+/**
+ * Uses another process, because loading a damaged addon can crash.
+ *
+ * @param {string | null} addon
+ * @returns {boolean}
+ */
+function loads(addon) {
+  return addon !== null && spawnSync(process.execPath, ['--eval', 'require(process.argv[1])', addon]).status === 0;
+}
+
+function compile() {
+  console.error(`Compiling SQLite, which has no prebuilt addon for Node.js ${process.versions.node} on this system.`);
+  // node-gyp includes a file of this name. Unlike CFLAGS, it also reaches Visual Studio.
+  writeFileSync(join(driver, 'common.gypi'), JSON.stringify({ target_defaults: compilerSettings() }));
+  // node-gyp would download the headers of Node.js even if they are installed.
+  const prefix = resolve(process.execPath, '../..');
+  const headers = existsSync(join(prefix, 'include', 'node', 'node_api.h')) ? { npm_config_nodedir: prefix } : {};
+  const { status, stdout, stderr } = spawnSync('node-gyp rebuild --release --force_build=1 --jobs=max', {
+    cwd: driver,
+    env: { ...headers, ...process.env },
+    shell: true,
+    encoding: 'utf8',
+    maxBuffer: Infinity,
+  });
+  if (status === 0) {
+    mkdirSync(dirname(compiled), { recursive: true });
+    renameSync(join(driver, 'build', 'Release', 'better_sqlite3.node'), compiled);
+    rmSync(join(driver, 'build'), { recursive: true });
+  } else {
+    console.error(`${stdout}${stderr}
+SQLite could not be compiled, so a node can store its data only in Postgres. Install a C++ compiler, make and Python 3, and
+run "npm run build:sqlite" in ${process.cwd()}${hasNodeApi10 ? '' : ', or use Node.js 22.14 or later'}.`);
+    process.exitCode = 1;
+  }
+}
+
+/** @returns {object} Changes to the driver's build. In GYP, a name that ends in `!` removes items from a list. */
+function compilerSettings() {
+  const unused = ['FTS3', 'FTS4', 'FTS5', 'GEOPOLY', 'RTREE'].map((extension) => `SQLITE_ENABLE_${extension}`);
+  return {
+    // Before Node-API 10, the features that the driver needs of it are experimental.
+    'defines!': hasNodeApi10 ? unused : [...unused, 'NAPI_VERSION=10'],
+    defines: hasNodeApi10 ? [] : ['NAPI_EXPERIMENTAL'],
+    // -Og is the lowest level that does not slow down writes and snapshots. The analysis for -Wall would take longer than the rest.
+    'cflags!': ['-O3', '-Wall', '-Wextra'],
+    cflags_c: ['-Og'],
+    'cflags_cc!': ['-flto'],
+    'ldflags!': ['-flto'],
+  };
+}
