@@ -7,8 +7,8 @@ COPY package.json package-lock.json ./
 COPY packages/cli/package.json ./packages/cli/
 COPY packages/console/package.json ./packages/console/
 RUN npm ci --ignore-scripts --no-audit --no-fund
-COPY LICENSE nest-cli.json tsconfig.json tsconfig.build.json ./
-COPY scripts/build-console.mjs scripts/bundle.mjs scripts/bundled-packages.mjs scripts/bundling.mjs scripts/declare-types.mjs ./scripts/
+COPY .swcrc LICENSE nest-cli.json tsconfig.json tsconfig.build.json ./
+COPY scripts/build-console.mjs scripts/bundle.mjs scripts/bundled-packages.mjs scripts/bundling.mjs scripts/compile.mjs scripts/declare-types.mjs ./scripts/
 COPY packages/cli/build.mjs ./packages/cli/
 COPY packages/cli/src ./packages/cli/src
 COPY packages/client/src ./packages/client/src

@@ -1,24 +1,35 @@
-// Builds after `npm ci`, so that the program of `bin` runs, and before `npm pack`, so that a package has what its sources say. Where the
-// packages for development were left out there is no compiler, and dist/ is brought along.
-import { execFileSync } from 'node:child_process';
+// Builds after `npm ci`, so that the program of `bin` runs, and before `npm pack`, so that a package matches its sources. An
+// installation without the development packages has no compiler, and brings dist/ along.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { createRequire } from 'node:module';
 
-const require = createRequire(import.meta.url);
-let nest;
-try {
-  nest = require.resolve('@nestjs/cli/bin/nest.js');
-} catch {
-  nest = undefined;
-}
-if (nest !== undefined) {
+if (hasCompiler()) {
   // Not by `npm run build`: under `npm link` that would look for the script in another folder.
-  execFileSync(process.execPath, [nest, 'build'], { stdio: 'inherit' });
-  execFileSync(process.execPath, ['scripts/bundle.mjs'], { stdio: 'inherit' });
-  execFileSync(process.execPath, ['scripts/build-console.mjs'], { stdio: 'inherit' });
-  execFileSync(process.execPath, ['scripts/declare-types.mjs'], { stdio: 'inherit' });
-  // An image has the server alone.
-  for (const file of ['packages/client/build.mjs', 'packages/cli/build.mjs'].filter(existsSync)) {
-    execFileSync(process.execPath, [file], { stdio: 'inherit' });
+  await runInOrder(['scripts/compile.mjs']);
+  await Promise.all([
+    runInOrder(['scripts/bundle.mjs', 'scripts/build-console.mjs', 'scripts/declare-types.mjs']),
+    // An image has the server alone.
+    runInOrder(['packages/client/build.mjs', 'packages/cli/build.mjs'].filter(existsSync)),
+  ]);
+}
+
+/** @returns {boolean} */
+function hasCompiler() {
+  try {
+    import.meta.resolve('@nestjs/cli/bin/nest.js');
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** @param {string[]} scripts */
+async function runInOrder(scripts) {
+  for (const script of scripts) {
+    const [code] = await once(spawn(process.execPath, [script], { stdio: 'inherit' }), 'exit');
+    if (code !== 0) {
+      throw new Error(`${script} failed`);
+    }
   }
 }

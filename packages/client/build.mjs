@@ -169,7 +169,8 @@ for (const [name, source] of Object.entries(entries)) {
 }
 
 const tsc = createRequire(import.meta.url).resolve('typescript/lib/tsc.js');
-const { status } = spawnSync(process.execPath, [tsc, '-p', join(here, 'tsconfig.json')], { stdio: 'inherit' });
+// `npm run types` checks the sources.
+const { status } = spawnSync(process.execPath, [tsc, '-p', here, '--noCheck'], { stdio: 'inherit' });
 if (status !== 0) {
   process.exit(status ?? 1);
 }

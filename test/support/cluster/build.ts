@@ -12,6 +12,7 @@ export const mainFile = join(projectFolder, 'dist', 'main.js');
 /** What dist/ is made from. */
 const sourceFolders = ['src', 'packages/client/src', 'packages/console/src'];
 const buildFiles = [
+  '.swcrc',
   'package.json',
   'tsconfig.json',
   'tsconfig.build.json',
@@ -20,6 +21,7 @@ const buildFiles = [
   'scripts/build-console.mjs',
   'scripts/bundle.mjs',
   'scripts/bundled-packages.mjs',
+  'scripts/compile.mjs',
   'scripts/declare-types.mjs',
 ];
 

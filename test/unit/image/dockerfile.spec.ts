@@ -56,6 +56,7 @@ describe('.dockerignore', () => {
     const letIn = readdirSync(root).filter((name) => !ignored.excludes(name));
     expect(letIn.sort()).toEqual(
       [
+        '.swcrc',
         'LICENSE',
         'nest-cli.json',
         'package-lock.json',
