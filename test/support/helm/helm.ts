@@ -9,10 +9,10 @@ import { checkProgram, describeIf } from '../optional.js';
 /** Folder of the chart. */
 export const chart = fileURLToPath(new URL('../../../helm', import.meta.url));
 
-/** The program that renders the chart: what `HELM` names, else `helm` on the path; null where it does not run. */
+/** The program that renders the chart: what `HELM` names, else `helm` on the path; null unless it is Helm 4 or later. */
 const helm = usable(process.env.HELM ?? 'helm');
 
-export const hasHelm = checkProgram('helm', helm !== null, 'install it, or set HELM to its path');
+export const hasHelm = checkProgram('Helm 4', helm !== null, 'install it, or set HELM to its path');
 
 /** `describe` where the chart can be rendered. */
 export const describeWithHelm = describeIf(hasHelm);
@@ -96,6 +96,6 @@ function run(
 }
 
 function usable(program: string): string | null {
-  const { error } = spawnSync(program, ['template', 'raftdb', chart], { stdio: 'ignore' });
-  return error === undefined ? program : null;
+  const { error, stdout } = spawnSync(program, ['version', '--short'], { encoding: 'utf8' });
+  return error === undefined && Number(/\d+/.exec(stdout)?.[0]) >= 4 ? program : null;
 }
