@@ -34,6 +34,8 @@ jobs:
       - name: Build the images of this commit and of the previous release
         run: |
           git worktree add --detach "$RUNNER_TEMP/previous" "$PREVIOUS_COMMIT"
+          # From Node.js 24.19 on, the SQLite driver of that release aborts.
+          sed -i -E 's/node:24[^ ]+/node:24.16.0-trixie-slim/' "$RUNNER_TEMP/previous/Dockerfile"
           docker build --tag raftdb:current .
           docker build --tag raftdb:previous "$RUNNER_TEMP/previous"
       - name: Start the cluster
