@@ -73,6 +73,7 @@ async function plansOf(folder: string, program: string): Promise<NodePlan[]> {
     dataDir: join(folder, `node0${place + 1}`),
     logFile: join(folder, `node0${place + 1}.log`),
     flags: [],
+    launcher: [process.execPath],
     program,
   }));
 }

@@ -33,6 +33,7 @@ jobs:
         run: test "v$(node --print 'require("./package.json").version')" = "$GITHUB_REF_NAME"
       - run: npm ci
       - run: .ci/install-programs "$RUNNER_TEMP/programs" >> "$GITHUB_ENV"
+      - run: .ci/install-node "$RUNNER_TEMP/node" >> "$GITHUB_ENV"
       - run: npm run verify
       - name: Name this repository in the packages, for their provenance and for the links of their pages
         run: |

@@ -5,6 +5,7 @@ import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { ProcessCluster } from '../../support/cluster/process-cluster.js';
+import { shippedNode } from '../../support/cluster/shipped-node.js';
 import { patienceMs } from '../../support/eventually.js';
 import { describeIf, mayRun } from '../../support/optional.js';
 
@@ -18,7 +19,7 @@ async function traced(args: readonly string[], variables: NodeJS.ProcessEnv): Pr
   const log = join(folder, 'trace');
   const env = { PATH: process.env.PATH, UV_USE_IO_URING: '0', ...variables };
   const flags = ['-f', '-y', '-o', log, '-e', 'trace=/^(fsync|rename|unlink)'];
-  await promisify(execFile)('strace', [...flags, process.execPath, ...args], { env, timeout: patienceMs });
+  await promisify(execFile)('strace', [...flags, shippedNode, ...args], { env, timeout: patienceMs });
   const calls = readFileSync(log, 'utf8').matchAll(/(fsync|rename|unlink)\w*\((?:\d+<|[^"]*")([^">]+)/g);
   return [...calls].map(([, call = '', path = '']) => `${call} ${path === folder ? '.' : basename(path)}`);
 }

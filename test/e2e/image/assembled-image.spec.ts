@@ -5,6 +5,7 @@ import { chownSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { shippedNode } from '../../support/cluster/shipped-node.js';
 import { untilReady } from '../../support/cluster/until-ready.js';
 import { freePorts } from '../../support/ports.js';
 import { checkCapability } from '../../support/optional.js';
@@ -36,7 +37,7 @@ function dataDir(): string {
 /** As the container would: the entrypoint of the image, its variables and no other, its user where that may be taken. */
 function start(...args: readonly string[]): ChildProcess {
   const [, ...words] = plan.entrypoint;
-  const child = spawn(process.execPath, [...words, ...args], {
+  const child = spawn(shippedNode, [...words, ...args], {
     cwd: join(root, plan.workingFolder),
     env: { ...plan.env, RAFTDB_DATA_DIR: dataDir(), HOME: '' },
     stdio: ['ignore', 'pipe', 'pipe'],

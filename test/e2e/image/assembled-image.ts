@@ -10,6 +10,7 @@ const root = fileURLToPath(new URL('../../..', import.meta.url));
 
 /** What a Dockerfile says about how its image runs. */
 export interface ImagePlan {
+  readonly nodeVersion: string;
   readonly workingFolder: string;
   readonly entrypoint: readonly string[];
   readonly env: Readonly<Record<string, string>>;
@@ -22,6 +23,7 @@ export function imagePlan(): ImagePlan {
   const [uid = 0, gid = 0] = only('USER').split(':').map(Number);
   const pairs = instructionsOf(stage, 'ENV').flatMap(wordsOf);
   return {
+    nodeVersion: stage.from.getImageTag()?.split('-')[0] ?? '',
     workingFolder: only('WORKDIR'),
     entrypoint: JSON.parse(only('ENTRYPOINT')) as string[],
     env: Object.fromEntries(pairs.map((pair) => pair.split('=', 2) as [string, string])),

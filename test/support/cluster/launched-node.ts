@@ -4,6 +4,7 @@ import { closeSync, existsSync, fstatSync, openSync, readSync, statSync, writeSy
 import { settingTable } from '../../../src/config/table/settings.js';
 import { mainFile } from './build.js';
 import { nodeOptionsOf } from './node-options.js';
+import { shippedNode } from './shipped-node.js';
 
 /** Bytes of a log that are read to show its last lines. */
 const TAIL_BYTES_MAX = 65_536;
@@ -25,7 +26,7 @@ export interface NodePlan {
   readonly caFile?: string;
   /** The program of another build; that of this checkout where none is named. */
   readonly program?: string;
-  /** The command that runs Node.js, with its first arguments. Default: the Node.js of this process. */
+  /** The command that runs Node.js, with its first arguments. Default: {@link shippedNode}. */
   readonly launcher?: readonly string[];
   /** Variables of its own. */
   readonly env?: Readonly<Record<string, string>>;
@@ -130,7 +131,7 @@ export function environmentWithoutSettings(): NodeJS.ProcessEnv {
 
 function spawnNode(plan: NodePlan, options: LaunchOptions): ChildProcess {
   const { args = argumentsOf(plan), isUnderTest = false, isPiped = false } = options;
-  const [command = process.execPath, ...first] = plan.launcher ?? [];
+  const [command = shippedNode, ...first] = plan.launcher ?? [];
   const { program = mainFile } = plan;
   const log = openSync(plan.logFile, 'a');
   const output = isPiped ? 'pipe' : log;

@@ -6,6 +6,7 @@ import { eventually, patienceMs } from '../eventually.js';
 import { mainFile } from './build.js';
 import { environmentWithoutSettings, LaunchedNode } from './launched-node.js';
 import type { LaunchOptions } from './launched-node.js';
+import { shippedNode } from './shipped-node.js';
 
 export interface NodeAddresses {
   readonly id: string;
@@ -144,7 +145,7 @@ export class NodeProcess {
   private launch(flags: readonly string[], options: LaunchOptions = {}): void {
     const { id, http: httpAddr, raft: raftAddr } = this.addresses;
     const { dataDir, logFile, env, isPiped } = this;
-    const launcher = [...this.launcher, process.execPath];
+    const launcher = [...this.launcher, shippedNode];
     this.isStopped = false;
     this.latest = new LaunchedNode(
       { id, httpAddr, raftAddr, joinAddr: null, dataDir, logFile, env, launcher, flags: [...this.extraArgs, ...flags] },
@@ -166,7 +167,7 @@ export function raftd(
 ): Promise<{ readonly code: number; readonly output: string }> {
   return new Promise((resolve) => {
     const options = { env: { ...environmentWithoutSettings(), ...env } };
-    execFile(process.execPath, [mainFile, ...args], options, (error, stdout, stderr) => {
+    execFile(shippedNode, [mainFile, ...args], options, (error, stdout, stderr) => {
       resolve({ code: error === null ? 0 : Number(error.code ?? NaN), output: stdout + stderr });
     });
   });

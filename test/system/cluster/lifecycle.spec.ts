@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { mainFile } from '../../support/cluster/build.js';
+import { shippedNode } from '../../support/cluster/shipped-node.js';
 import { untilReady } from '../../support/cluster/until-ready.js';
 import { until } from '../../support/eventually.js';
 import { freePorts } from '../../support/ports.js';
@@ -198,7 +199,7 @@ describe('signals that do not stop a node', () => {
   itWith('script')('SIGHUP is one that does where the terminal was closed', async () => {
     const node = await newNode('on-a-terminal');
     const { id, http, raft } = node.addresses;
-    const words = [process.execPath, mainFile, '-id', id, '-haddr', http, '-raddr', raft, node.dataDir];
+    const words = [shippedNode, mainFile, '-id', id, '-haddr', http, '-raddr', raft, node.dataDir];
     const terminal = spawn('script', ['-qec', `exec '${words.join("' '")}'`, node.logFile], { stdio: 'ignore' });
     await untilReady(node.url, terminal);
     expect(existsSync(join(node.dataDir, 'log.db-wal'))).toBe(true);

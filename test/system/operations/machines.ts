@@ -6,6 +6,7 @@ import { mainFile } from '../../support/cluster/build.js';
 import { environmentWithoutSettings } from '../../support/cluster/launched-node.js';
 import { Hosts, hostsEnvironment } from '../../support/cluster/named-cluster.js';
 import { NodeProcess } from '../../support/cluster/node-process.js';
+import { shippedNode } from '../../support/cluster/shipped-node.js';
 import { programOf, runOnCopy, turnsOf } from '../../support/operations/page.js';
 import type { Block, Turn } from '../../support/operations/page.js';
 
@@ -63,8 +64,8 @@ export class Machines {
     const hosts = new Hosts(folder);
     const names = Array.from({ length: hostsMax }, (_, place) => `host-${String(place + 1).padStart(2, '0')}`);
     hosts.set(Object.fromEntries(names.map((name, place) => [name, address(place + 1)])));
-    this.writeProgram('raftd', `exec '${process.execPath}' '${mainFile}' "$@"`);
-    this.writeProgram('raftctl', `exec '${process.execPath}' '${raftctl}' "$@"`);
+    this.writeProgram('raftd', `exec '${shippedNode}' '${mainFile}' "$@"`);
+    this.writeProgram('raftctl', `exec '${shippedNode}' '${raftctl}' "$@"`);
     this.writeProgram('scp', `cp "$1" "${folder}/\${2%:}/"`);
     this.env = { ...hostsEnvironment(hosts), PATH: `${folder}/bin:${process.env.PATH ?? ''}` };
     ['desk', ...names].forEach((name, place) => {

@@ -40,7 +40,7 @@ describe('the Dockerfile', () => {
     ['a source that is not there', 'COPY src ./src', 'COPY sources ./src', /not there/],
     ['a source that is kept away', 'COPY src ./src', 'COPY docs ./docs', /keeps away/],
     ['a stage that is not there', '--from=program', '--from=programme', /is no stage/],
-    ['recommended packages', '--no-install-recommends ', '', /nobody asked/],
+    ['recommended packages', 'RUN npm run build', 'RUN apt-get install -y make', /nobody asked/],
     ['an install without the lock file', 'npm ci --omit=dev', 'npm install --omit=dev', /lock file/],
     ['a download', 'RUN npm run build', 'RUN wget example.org', /downloads/],
     ['a secret', 'ARG REVISION=unknown', 'ARG NPM_TOKEN', /secret/],
