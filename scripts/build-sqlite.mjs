@@ -5,8 +5,10 @@
  *   npm run build:sqlite
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { cp } from 'node:fs/promises';
 import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 
 const require = createRequire(import.meta.url);
@@ -19,7 +21,13 @@ if (!loads(compiled)) {
   // A node would prefer it to the prebuilt addon.
   rmSync(compiled, { force: true });
   if (!hasNodeApi10 || !loads(prebuilt)) {
-    compile();
+    // The driver's build fails in a path with a space or a bracket.
+    const folder = mkdtempSync(join(tmpdir(), 'raftdb-sqlite-'));
+    try {
+      await compileIn(folder);
+    } finally {
+      rmSync(folder, { recursive: true, force: true, maxRetries: 10 });
+    }
   }
 }
 
@@ -33,24 +41,27 @@ function loads(addon) {
   return addon !== null && spawnSync(process.execPath, ['--eval', 'require(process.argv[1])', addon]).status === 0;
 }
 
-function compile() {
+/** @param {string} folder */
+async function compileIn(folder) {
   console.error(`Compiling SQLite, which has no prebuilt addon for Node.js ${process.versions.node} on this system.`);
+  const addonApi = dirname(require.resolve('node-addon-api', { paths: [driver] }));
+  await cp(driver, folder, { recursive: true });
+  await cp(addonApi, join(folder, 'node_modules', 'node-addon-api'), { recursive: true });
   // node-gyp includes a file of this name. Unlike CFLAGS, it also reaches Visual Studio.
-  writeFileSync(join(driver, 'common.gypi'), JSON.stringify({ target_defaults: compilerSettings() }));
+  writeFileSync(join(folder, 'common.gypi'), JSON.stringify({ target_defaults: compilerSettings() }));
   // node-gyp would download the headers of Node.js even if they are installed.
   const prefix = resolve(process.execPath, '../..');
   const headers = existsSync(join(prefix, 'include', 'node', 'node_api.h')) ? { npm_config_nodedir: prefix } : {};
   const { status, stdout, stderr } = spawnSync('node-gyp rebuild --release --force_build=1 --jobs=max', {
-    cwd: driver,
+    cwd: folder,
     env: { ...headers, ...process.env },
     shell: true,
     encoding: 'utf8',
     maxBuffer: Infinity,
   });
   if (status === 0) {
-    mkdirSync(dirname(compiled), { recursive: true });
-    renameSync(join(driver, 'build', 'Release', 'better_sqlite3.node'), compiled);
-    rmSync(join(driver, 'build'), { recursive: true });
+    await cp(join(folder, 'build', 'Release', 'better_sqlite3.node'), `${compiled}.partial`);
+    renameSync(`${compiled}.partial`, compiled);
   } else {
     console.error(`${stdout}${stderr}
 SQLite could not be compiled, so a node can store its data only in Postgres. Install a C++ compiler, make and Python 3, and

@@ -15,7 +15,7 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 /** SQLite's driver runs without its sources, the headers that those need, and the addons of other systems. */
 const driver = join(root, 'node_modules', 'better-sqlite3');
 const driverHeaders = 'node-addon-api';
-const unneeded = ['binding.gyp', 'common.gypi', 'build', 'deps', 'src', 'prebuilds'].map((each) => join(driver, each));
+const unneeded = ['binding.gyp', 'build', 'deps', 'src', 'prebuilds'].map((each) => join(driver, each));
 const prebuilt = createRequire(import.meta.url)(join(driver, 'lib', 'binding.js')).getPrebuildPath();
 
 const [, , target] = process.argv;

@@ -30,7 +30,7 @@ const started: ChildProcess[] = [];
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'raftdb-package-'));
-  project = join(folder, 'project');
+  project = join(folder, 'my project (1)');
   mkdirSync(project);
   await run(process.execPath, [join(root, 'scripts', 'copy-unbundled.mjs'), join(folder, 'unbundled')]);
   registry = new PackageRegistry(root, join(folder, 'unbundled'));

@@ -1,4 +1,4 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,8 +13,8 @@ let driver: string;
 beforeEach(() => {
   folder = realpathSync(mkdtempSync(join(tmpdir(), 'raftdb addon-')));
   driver = join(folder, 'node_modules', 'better-sqlite3');
-  execFileSync(process.execPath, ['scripts/copy-unbundled.mjs', folder]);
-  for (const path of ['dist', 'package.json', 'scripts/build-sqlite.mjs']) {
+  const packages = ['node_modules/better-sqlite3', 'node_modules/reflect-metadata'];
+  for (const path of ['dist', 'package.json', 'scripts/build-sqlite.mjs', ...packages]) {
     cpSync(path, join(folder, path), { recursive: true });
   }
 });
