@@ -17,6 +17,13 @@ const compiled = join(driver, 'compiled', `${process.platform}-${process.arch}-a
 const prebuilt = require(join(driver, 'lib', 'binding.js')).getPrebuildPath();
 const hasNodeApi10 = Number(process.versions.napi) >= 10;
 
+// Wherever npm finds a binding.gyp, it may run node-gyp, which fails without Python and make even if the addon is prebuilt. Our package
+// bundles the driver as it is after this move.
+const gypFile = join(driver, 'deps', 'binding.gyp');
+if (existsSync(join(driver, 'binding.gyp'))) {
+  renameSync(join(driver, 'binding.gyp'), gypFile);
+}
+
 if (!loads(compiled)) {
   // A node would prefer it to the prebuilt addon.
   rmSync(compiled, { force: true });
@@ -46,6 +53,7 @@ async function compileIn(folder) {
   console.error(`Compiling SQLite, which has no prebuilt addon for Node.js ${process.versions.node} on this system.`);
   const addonApi = dirname(require.resolve('node-addon-api', { paths: [driver] }));
   await cp(driver, folder, { recursive: true });
+  await cp(gypFile, join(folder, 'binding.gyp'));
   await cp(addonApi, join(folder, 'node_modules', 'node-addon-api'), { recursive: true });
   // node-gyp includes a file of this name. Unlike CFLAGS, it also reaches Visual Studio.
   writeFileSync(join(folder, 'common.gypi'), JSON.stringify({ target_defaults: compilerSettings() }));

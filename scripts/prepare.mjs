@@ -2,8 +2,9 @@
 // installation without the development packages has no compiler, and brings dist/ along.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 
+markDriverAsPrebuilt();
 if (hasCompiler()) {
   // Not by `npm run build`: under `npm link` that would look for the script in another folder.
   await runInOrder(['scripts/compile.mjs']);
@@ -12,6 +13,20 @@ if (hasCompiler()) {
     // An image has the server alone.
     runInOrder(['packages/client/build.mjs', 'packages/cli/build.mjs'].filter(existsSync)),
   ]);
+}
+
+/**
+ * Without `"gypfile": false` in the lock file, `npm ci` runs node-gyp for SQLite's driver, which fails without Python and make. npm
+ * drops that field whenever it writes the file.
+ */
+function markDriverAsPrebuilt() {
+  const file = 'package-lock.json';
+  const lock = existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : {};
+  const driver = lock.packages?.['node_modules/better-sqlite3'];
+  if (driver !== undefined && driver.gypfile !== false) {
+    driver.gypfile = false;
+    writeFileSync(file, `${JSON.stringify(lock, null, 2)}\n`);
+  }
 }
 
 /** @returns {boolean} */

@@ -71,13 +71,14 @@ it('runs on the bundle and a few small packages, as the image and the archive do
   expect(bytesIn(join(project, 'node_modules')) - trimmedBytes).toBeLessThan(40_000_000);
 });
 
-// From a lock file, npm runs node-gyp for the driver unless it is bundled, and that fails without Python and make.
 it("bundles SQLite's driver, with every prebuilt addon and none that was compiled here", async () => {
   const [tarball = ''] = readdirSync(folder).filter((name) => name.endsWith('.tgz'));
   const { stdout } = await run('tar', ['--list', '--file', join(folder, tarball)]);
   const prebuilds = 'node_modules/better-sqlite3/prebuilds';
   const expected = readdirSync(join(root, prebuilds)).map((name) => `package/${prebuilds}/${name}`);
   expect(stdout.match(/^.*\.node$/gm)?.sort()).toEqual(expected.sort());
+  // npm would run node-gyp for it, which fails without Python and make.
+  expect(stdout).not.toContain('better-sqlite3/binding.gyp');
 });
 
 it('has the licence of each package that it holds', () => {
