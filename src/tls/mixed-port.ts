@@ -44,19 +44,25 @@ export class MixedPort {
     });
   }
 
-  /** Takes a new connection, of which nothing was read. */
+  /**
+   * Takes a new connection, of which nothing was read, and owns it until `onSecure` or `onPlain`. Its error listener stays until it is
+   * closed, so the next owner needs none.
+   */
   take(socket: Socket): void {
-    const ignore = (): void => undefined;
-    this.addresses.set(socket, socket.remoteAddress ?? 'unknown');
-    const timer = setTimeout(() => {
+    const destroy = (): void => {
       socket.destroy();
-    }, this.options.handshakeTimeoutMs);
-    socket.on('error', ignore);
+    };
+    this.addresses.set(socket, socket.remoteAddress ?? 'unknown');
+    const timer = setTimeout(destroy, this.options.handshakeTimeoutMs);
+    socket.on('error', destroy);
+    // An HTTP server allows half-open connections, so Node would keep one that ends before its first byte.
+    socket.once('end', destroy);
     socket.once('close', () => {
       clearTimeout(timer);
     });
     socket.once('data', (chunk: Buffer) => {
       clearTimeout(timer);
+      socket.off('end', destroy);
       socket.pause();
       socket.unshift(chunk);
       if (chunk[0] === handshakeRecord) {
@@ -64,7 +70,6 @@ export class MixedPort {
         Object.assign(socket, { allowHalfOpen: false });
         this.server.emit('connection', socket);
       } else {
-        socket.off('error', ignore);
         this.options.onPlain(socket);
         socket.resume();
       }
