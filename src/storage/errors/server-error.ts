@@ -62,7 +62,10 @@ const networkCodes = [
 
 /** Messages of the drivers about a lost connection, for which they have no code. */
 const lostConnection =
-  /^(?:Connection terminated|Query read timeout|timeout expired|timeout exceeded when trying to connect|Client has encountered a connection error|Client was closed|Query runner already released|Cannot use a pool after)/;
+  /^(?:Connection terminated|Query read timeout|timeout expired|timeout exceeded when trying to connect|Client has encountered a connection error|Client was closed|Query runner already released|Cannot use a pool after|There was an error establishing an SSL connection)/;
+
+/** Codes for a failure of the TLS protocol, such as a damaged record. Unlike a refused certificate, it concerns one connection. */
+const brokenTls = /^(?:EPROTO$|ERR_SSL_(?!.*(?:CERTIFICATE|UNKNOWN_CA|KEY_TOO_SMALL|TOO_WEAK)))/;
 
 /** Codes and messages about a connection that cannot be made with the given settings. */
 const refusedConnection = /^(?:ERR_TLS|ERR_SSL|CERT_|DEPTH_ZERO|SELF_SIGNED|UNABLE_TO)|does not support SSL|^SASL:/;
@@ -93,7 +96,12 @@ export function serverError(native: NativeError, cause: unknown): StorageError |
 }
 
 function codeFor({ code, syscall, severity, message }: NativeError): StorageErrorCode | null {
-  if (networkCalls.includes(syscall) || networkCodes.includes(code) || lostConnection.test(message)) {
+  if (
+    networkCalls.includes(syscall) ||
+    networkCodes.includes(code) ||
+    brokenTls.test(code) ||
+    lostConnection.test(message)
+  ) {
     return 'DISCONNECTED';
   }
   if (refusedConnection.test(code) || refusedConnection.test(message)) {

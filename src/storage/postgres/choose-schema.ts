@@ -2,6 +2,7 @@ import { DataSource } from 'typeorm';
 import type { QueryRunner } from 'typeorm';
 import { nativeError, toStorageError } from '../errors/classify-error.js';
 import { StorageError } from '../errors/storage.errors.js';
+import { openDataSource } from './open-data-source.js';
 import { postgresPlainOptions } from './postgres-options.js';
 import type { PostgresOptions, PreferredSchema } from './postgres-options.js';
 import { schemaExists } from './postgres-schema.js';
@@ -26,7 +27,7 @@ export async function chooseSchema(options: PostgresOptions): Promise<string> {
   }
   const dataSource = new DataSource(postgresPlainOptions(options));
   try {
-    const runner = (await dataSource.initialize()).createQueryRunner();
+    const runner = (await openDataSource(dataSource)).createQueryRunner();
     // The owner of the default schema may be compacting its log.
     await runner.query('BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY');
     const isKept = await keepsDefault(runner, schema, preferred);

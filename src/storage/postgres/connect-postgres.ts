@@ -5,6 +5,7 @@ import { bytes } from '../entities/bytes.js';
 import { toStorageError } from '../errors/classify-error.js';
 import { StorageError } from '../errors/storage.errors.js';
 import { migrate } from '../sql/migrate.js';
+import { openDataSource } from './open-data-source.js';
 import type { OwnerEpoch } from './owner-epoch.js';
 import { postgresLogOptions, postgresSnapshotOptions } from './postgres-options.js';
 import type { PostgresOptions } from './postgres-options.js';
@@ -74,7 +75,7 @@ async function openSession(
   warn: (message: string) => void,
 ): Promise<PostgresSession> {
   dataSource.driver.supportedDataTypes.push(bytes);
-  await dataSource.initialize();
+  await openDataSource(dataSource);
   const runner = dataSource.createQueryRunner();
   const session = new PostgresSession(dataSource, runner, (await runner.connect()) as ClientBase);
   await session.requireDurable(acceptsWeak, warn);

@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import type { ClientBase } from 'pg';
 import type { DataSourceOptions } from 'typeorm';
 import { faultOfFiles } from '../../config/values/postgres-url.js';
 import { postgresNameBytesMax } from '../../config/values/text-value.js';
@@ -82,8 +83,21 @@ function connectionOptions({ url, password, timeoutMs }: PostgresOptions, name: 
     installExtensions: false,
     synchronize: false,
     logging: false,
-    extra: { keepAlive: true, keepAliveInitialDelayMillis: keepAliveAfterMs, query_timeout: timeoutMs },
+    extra: {
+      keepAlive: true,
+      keepAliveInitialDelayMillis: keepAliveAfterMs,
+      query_timeout: timeoutMs,
+      onConnect: keepErrorListener,
+    },
   } as const;
+}
+
+/**
+ * The pool removes its error listener when it hands out a connection, and TypeORM adds one only later. An error in between would end
+ * the process. The next statement reports the lost connection.
+ */
+function keepErrorListener(connection: ClientBase): void {
+  connection.on('error', () => undefined);
 }
 
 /** The driver treats these modes like `verify-full`, with a long warning at every start. Later ones check less. */

@@ -5,6 +5,7 @@ import { isOutage } from '../../ports/outage.js';
 import type { InstanceId } from '../../raft/index.js';
 import { toStorageError } from '../errors/classify-error.js';
 import { chooseSchema } from './choose-schema.js';
+import { openDataSource } from './open-data-source.js';
 import { postgresPlainOptions } from './postgres-options.js';
 import type { PostgresOptions } from './postgres-options.js';
 import { quoted, schemaExists } from './postgres-schema.js';
@@ -53,7 +54,7 @@ function cutTo(name: string, bytesMax: number): string {
 
 /** Renames the schema. If it is missing, an earlier attempt has renamed it and its answer was lost. */
 async function rename(options: PostgresOptions, name: string): Promise<void> {
-  const dataSource = await new DataSource(postgresPlainOptions(options)).initialize();
+  const dataSource = await openDataSource(new DataSource(postgresPlainOptions(options)));
   try {
     if (await schemaExists(dataSource, options.schema)) {
       await dataSource.query(`ALTER SCHEMA ${quoted(options.schema)} RENAME TO ${quoted(name)}`);
