@@ -24,8 +24,7 @@ export function resetConnection(connection: Duplex | null): boolean {
 export class TcpAgent extends HttpAgent {
   override createConnection(options: RequestOptions): Duplex {
     const tcp = connect(options as NetConnectOpts);
-    tcpSockets.set(tcp, tcp);
-    return tcp;
+    return adopt({ connection: tcp, tcp });
   }
 }
 
@@ -52,11 +51,19 @@ export class TlsAgent extends HttpsAgent {
       try {
         // The base class resumes sessions, sends the server name and verifies the certificate.
         const secure = super.createConnection({ ...options, socket: tcp } as RequestOptions) as Socket;
-        tcpSockets.set(secure, tcp.off('error', fail));
-        done(null, secure);
+        done(null, adopt({ connection: secure, tcp: tcp.off('error', fail) }));
       } catch (error) {
         tcp.destroy(new NotSentError(error, true));
       }
     });
   }
+}
+
+/**
+ * Makes a connection resettable, and gives it an error listener for life. Node 20 has none while it returns a connection to the pool,
+ * which is when it reports a write that failed after an early response.
+ */
+function adopt({ connection, tcp }: Record<'connection' | 'tcp', Socket>): Socket {
+  tcpSockets.set(connection, tcp);
+  return connection.on('error', () => undefined);
 }
