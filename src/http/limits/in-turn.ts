@@ -14,6 +14,9 @@ const WAITING_REQUEST_BYTES = 2048;
 /** So many requests may always wait on a connection. */
 const WAITING_REQUESTS_MIN = 16;
 
+/** After a request has waited this long, its connection is read once more, in milliseconds. */
+const CLOSE_CHECK_MS = 1000;
+
 /** By connection: how many requests wait for their turn. */
 const waitingCounts = new WeakMap<Socket, number>();
 
@@ -26,7 +29,7 @@ export function isHeldBack(socket: Socket): boolean {
  * Handles a request only after the one before it on its connection was answered.
  *
  * Node starts each request as soon as its headers have arrived. With pipelining, a write without a body would then overtake one whose body
- * is still arriving (RFC 9112 §9.3.2). While a request waits nothing more is read from its connection, which limits the memory for it.
+ * is still arriving (RFC 9112 §9.3.2). While a request waits its connection is paused, which limits the memory for it.
  *
  * @param budget - Waiting requests may take half of it. Beyond that a connection with many of them is closed.
  * @returns A handler for a server.
@@ -67,7 +70,7 @@ function proceedIfRead(proceed: RequestHandler, request: IncomingMessage, respon
 
 class PipelinedRequests {
   private bytes = 0;
-  private readonly watched = new WeakSet<Socket>();
+  private readonly closeChecks = new WeakMap<Socket, NodeJS.Timeout>();
 
   constructor(private readonly budget: ByteBudget) {}
 
@@ -80,13 +83,15 @@ class PipelinedRequests {
       this.budget.onCutOff();
       return false;
     }
-    if (!this.watched.has(socket)) {
-      this.watched.add(socket);
+    if (!this.closeChecks.has(socket)) {
+      this.closeChecks.set(socket, setTimeout(readForClose, CLOSE_CHECK_MS, socket).unref());
       socket.once('close', () => {
+        clearTimeout(this.closeChecks.get(socket));
+        this.closeChecks.delete(socket);
         this.remove(socket, Infinity);
       });
     }
-    if (count === 0) {
+    if (socket.listenerCount('resume', stopReading) === 0) {
       // Node resumes reading whenever a body is consumed, even if it has arrived already.
       socket.on('resume', stopReading);
       stopReading.call(socket);
@@ -108,8 +113,22 @@ class PipelinedRequests {
   private setCount(socket: Socket, count: number): void {
     const added = chargeOf(count) - chargeOf(waitingCounts.get(socket) ?? 0);
     waitingCounts.set(socket, count);
+    if (count < WAITING_REQUESTS_MIN) {
+      this.closeChecks.get(socket)?.refresh();
+    }
     this.bytes += added;
     this.budget.add(added);
+  }
+}
+
+/**
+ * Only a read reveals that the client has closed a connection whose response is a watch or a long wait. A further request stops the
+ * reading again, and so does a body that fills its buffer.
+ */
+function readForClose(socket: Socket): void {
+  const count = waitingCounts.get(socket) ?? 0;
+  if (count > 0 && count < WAITING_REQUESTS_MIN) {
+    socket.off('resume', stopReading).resume();
   }
 }
 

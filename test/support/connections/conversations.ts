@@ -40,7 +40,7 @@ export const httpConversations = {
     const { revision } = await clusterOf(node);
     return [head(`GET /watch?prefix=g&wait=5m&since=${revision}`), async () => (await node.metric('watches')) > 0];
   },
-  'a lock wait': async (node) => [await lockWait(node, '5m'), async () => (await node.metric('lock_waits')) > 0],
+  'a lock wait': async (node) => [await lockWait(node), async () => (await node.metric('lock_waits')) > 0],
   'a backup': async (node) => {
     await node.request('PUT', '/key/f', largeValue);
     return [head('GET /backup', closing), /\r\n0\r\n\r\n/];
@@ -51,10 +51,10 @@ export const httpConversations = {
   },
 } satisfies Record<string, Conversation>;
 
-/** A node does not read behind a pipelined request. It notices these cuts when it next writes, which takes seconds. */
+/** A node pauses these connections, so it takes a second to notice a cut. */
 export const blockedPipelines = {
   'a request behind a watch': () => [head('GET /watch?prefix=g') + probe, / 200 /],
-  'a request behind a lock wait': async (node) => [probe + (await lockWait(node, '2s')) + probe, / 200 /],
+  'a request behind a lock wait': async (node) => [probe + (await lockWait(node)) + probe, / 200 /],
 } satisfies Record<string, Conversation>;
 
 export const peerConversations = {
@@ -125,9 +125,9 @@ async function clusterOf(node: ProbedNode): Promise<{ clusterId: string; revisio
   return JSON.parse(body.toString()) as { clusterId: string; revision: number };
 }
 
-async function lockWait(node: ProbedNode, wait: string): Promise<string> {
+async function lockWait(node: ProbedNode): Promise<string> {
   await node.request('POST', '/lock/held', '{"ttl":"1h"}');
-  return withBody(`POST /lock/held?wait=${wait}`, '{"ttl":"1h"}');
+  return withBody('POST /lock/held?wait=5m', '{"ttl":"1h"}');
 }
 
 function hello(node: ProbedNode, clusterId: string): Uint8Array {

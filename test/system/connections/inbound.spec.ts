@@ -11,8 +11,7 @@ for (const mode of ['off', 'accept', 'require'] as const) {
   describeWithProc(`a node with a request log, at its second address, in the TLS mode ${mode}`, () => {
     testInboundCuts({
       mode,
-      // The slow conversations run in the mode that serves both kinds of connections.
-      conversations: { ...httpConversations, ...(mode === 'accept' && blockedPipelines) },
+      conversations: { ...httpConversations, ...blockedPipelines },
       host: '127.0.0.2',
       nodeOptions: ({ folder }) => {
         const hosts = new Hosts(folder);
