@@ -42,6 +42,11 @@ export function acceptedBytesOf({ _handle: handle }: InternalSocket): number {
   return (handle?.bytesWritten ?? 0) - (handle?.writeQueueSize ?? 0);
 }
 
+/** Whether a write waits for room in the kernel. */
+export function isWriteBlocked({ _handle: handle }: InternalSocket): boolean {
+  return (handle?.writeQueueSize ?? 0) > 0;
+}
+
 /**
  * Destroys the socket and stops its parser. Node would otherwise still create and abort every request in the bytes that it has read, which
  * takes a second for a hundred connections.

@@ -8,6 +8,7 @@ import { Problem } from '../../services/call/problem.js';
 import { certificateFault } from '../../tls/certificate-fault.js';
 import { MixedPort } from '../../tls/mixed-port.js';
 import type { RenewedCertificates } from '../../tls/renewed-certificates.js';
+import { acceptedBytesOf, isWriteBlocked, tcpSocketOf } from '../node-internals.js';
 import { refuseOnSocket } from './client-errors.js';
 import type { UnusedConnections } from './unused-connections.js';
 
@@ -21,6 +22,9 @@ export interface SecurePortOptions {
 
 /** Probes of Kubernetes show no certificate. */
 const openPaths = ['/livez', '/readyz'];
+
+/** How often a connection is checked once its client has stopped sending, in milliseconds. */
+const STUCK_CHECK_MS = 500;
 
 /** Lets a server of Node that was made for plain HTTP take TLS, with all of its limits. */
 export function takeTls(
@@ -42,7 +46,7 @@ export function takeTls(
     tls: { minVersion: 'TLSv1.2', requestCert: certificates.current.ca !== null, rejectUnauthorized: false },
     handshakeTimeoutMs,
     onSecure: (socket) => {
-      accept(deferEnd(socket));
+      accept(deferEnd(socket).once('end', closeIfStuck));
     },
     onPlain: takesPlain
       ? accept
@@ -80,6 +84,24 @@ function deferEnd(socket: TLSSocket): TLSSocket {
     return false;
   };
   return socket;
+}
+
+/**
+ * If a write of TLS itself fails, such as that of the session tickets after a reset, Node 24 reports no error and never completes another
+ * write. The connection only ends, and would wait for its response forever. One whose client still reads stays open.
+ */
+function closeIfStuck(this: TLSSocket): void {
+  const tcp = tcpSocketOf(this);
+  let acceptedBytes = -1;
+  const checks = setInterval(() => {
+    if (acceptedBytesOf(tcp) === acceptedBytes && !isWriteBlocked(tcp)) {
+      this.destroy();
+    }
+    acceptedBytes = acceptedBytesOf(tcp);
+  }, STUCK_CHECK_MS).unref();
+  this.once('close', () => {
+    clearInterval(checks);
+  });
 }
 
 /** The refusal of a request without a certificate that the node asks for; null: it is let in. */

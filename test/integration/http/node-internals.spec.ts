@@ -11,6 +11,7 @@ import {
   acceptedBytesOf,
   closeUnparsed,
   descriptorOf,
+  isWriteBlocked,
   pendingResponseOf,
   serverOf,
   tcpSocketOf,
@@ -91,9 +92,11 @@ describe.each(['TCP', 'TLS'])("Node's internals on a %s connection", (protocol) 
     await once(client, 'readable');
     expect(acceptedBytesOf(tcp) - before).toBeGreaterThan(0);
     expect(acceptedBytesOf(tcp) - before).toBeLessThan(beyondKernelBuffers.length);
+    expect(isWriteBlocked(tcp)).toBe(true);
 
     client.resume();
     await once(socket, 'drain');
+    expect(isWriteBlocked(tcp)).toBe(false);
     // TLS adds about 0.1 %.
     expect((acceptedBytesOf(tcp) - before) / beyondKernelBuffers.length).toBeCloseTo(1, 2);
   });

@@ -1,6 +1,8 @@
 /* eslint-disable jest/no-export -- The specs of two tiers share these tests. */
+import { once } from 'node:events';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
 import type { ConnectionOptions } from 'node:tls';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { converse, peerConversations, refusedRequest } from './conversations.js';
@@ -52,6 +54,22 @@ export function testInboundCuts({ mode, conversations, nodeOptions, host = '127.
 
   function idleConnection(port: 'http' | 'peer'): Socket {
     return connect(node.ports[port], host).on('error', () => undefined);
+  }
+
+  if (mode !== 'off') {
+    // A sweep hits this order only by chance. The write of the session tickets fails, before that of the response.
+    it('closes a connection whose reset arrives with the end of the handshake and a watch', async () => {
+      const tcp = idleConnection('http');
+      await once(tcp, 'connect');
+      const socket = connectTls({ socket: tcp.setNoDelay(), host: '127.0.0.1', secureContext: testbed.secureContext });
+      socket.once('secureConnect', () => {
+        node.process.signal('SIGSTOP');
+        socket.write('GET /watch HTTP/1.1\r\nhost: 127.0.0.1\r\n\r\n', () => tcp.resetAndDestroy());
+      });
+      await once(tcp, 'close');
+      node.process.signal('SIGCONT');
+      await node.expectHealthy();
+    });
   }
 
   describe.each(['plain', 'TLS'])('outlives cuts of %s connections', (client) => {
