@@ -13,5 +13,5 @@ for (const mode of ['off', 'accept', 'require'] as const) {
 }
 
 describeWithProc('an application of the client', () => {
-  testClientCuts({ calls: ['done'], watch: ['done'] }, 6);
+  testClientCuts({ watch: ['done'] }, 4);
 });

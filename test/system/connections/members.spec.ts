@@ -80,14 +80,17 @@ describeWithProc('members', () => {
     });
   });
 
-  it.each(['off', 'require'] as const)('in the TLS mode %s outlive cuts of a request to join', async (mode) => {
+  it.each([
+    ['off', 4],
+    ['require', 8],
+  ] as const)('in the TLS mode %s outlive cuts of a request to join', async (mode, stride) => {
     const leader = await startMember(mode);
     await leader.proxies.http.sweep(async () => {
       const { node } = await startMember(mode, leader);
       await node.expectHealthy(peerConnections);
       await node.process.stop('SIGKILL');
       await leader.node.untilOk('DELETE', `/cluster/members/${node.process.id}`);
-    }, 10);
+    }, stride);
     await leader.node.expectHealthy();
   });
 });
