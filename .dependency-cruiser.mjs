@@ -98,7 +98,7 @@ const withinRooms = Object.entries(rooms).flatMap(([folder, names]) =>
 );
 
 const source = '^src/|^packages/[^/]+/src/';
-const tier = '(unit|integration|e2e|system|soak)';
+const tier = '(unit|integration|e2e|system|soak|audit)';
 
 const tests = [
   {

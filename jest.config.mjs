@@ -47,6 +47,7 @@ export default {
     tier('e2e'),
     tier('system'),
     tier('soak'),
+    tier('audit'),
   ],
   coverageProvider: 'v8',
   collectCoverageFrom: ['src/**/*.ts'],

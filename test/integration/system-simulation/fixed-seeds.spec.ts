@@ -1,13 +1,9 @@
-import { afterAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { describeFailure } from '../../tools/system-simulation/report.js';
 import { procedures, workloads } from '../../tools/system-simulation/run.js';
-import { Worker } from '../../tools/system-simulation/search/worker.js';
+import { workerOfSpec } from '../../tools/system-simulation/search/in-jest.js';
 
-const worker = new Worker();
-
-afterAll(() => {
-  worker.close();
-});
+const worker = workerOfSpec();
 
 test.each(workloads)('every check holds in the workload %s', async (workload) => {
   const result = await worker.run({ seed: workloads.indexOf(workload), workload, length: 'short' });

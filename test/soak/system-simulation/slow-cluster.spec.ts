@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict';
-import { afterAll, expect, test } from '@jest/globals';
-import { Worker } from '../../tools/system-simulation/search/worker.js';
+import { expect, test } from '@jest/globals';
+import { searchTimeoutMs, workerOfSpec } from '../../tools/system-simulation/search/in-jest.js';
 import type { Figures, Slowness } from '../../tools/system-simulation/slow-cluster.js';
-
-/** Ends what hangs. A run takes a few seconds. */
-const timeoutMs = 900_000;
 
 /** A client's calls take twice as many round trips at a follower as at the leader, so runs differ by chance. */
 const callsPartMin = 0.9;
@@ -16,11 +13,7 @@ const cases = [{ diskMs: 300 }, { diskMs: 800 }, { roundTripMs: 300 }].flatMap((
   [false, true].flatMap((isSudden) => [false, true].map((isBalanced) => ({ ...delay, isSudden, isBalanced }))),
 );
 
-const worker = new Worker();
-
-afterAll(() => {
-  worker.close();
-});
+const worker = workerOfSpec();
 
 test.each(cases)(
   'a slow cluster is not taken for a failed one: %j',
@@ -40,7 +33,7 @@ test.each(cases)(
     expect(figures.calls).toBeGreaterThan(callsPartMin * baseline.calls);
     expect(figures.connections).toBeLessThanOrEqual(baseline.connections + extraConnectionsMax);
   },
-  timeoutMs,
+  searchTimeoutMs,
 );
 
 // Every probe then reports a failed member, so a client at one address may repeat a request that is only slow.
@@ -53,7 +46,7 @@ test.each(['kill', 'powerLoss'] as const)(
     expect(figures).toMatchObject({ failedCalls: 0, elections: 0, watchReconnects: 0, expiredKeys: 0 });
     expect(figures.calls).toBeGreaterThan(callsPartMin * baseline.calls);
   },
-  timeoutMs,
+  searchTimeoutMs,
 );
 
 async function measure(slowness: Slowness): Promise<Figures> {

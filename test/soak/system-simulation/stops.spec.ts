@@ -1,28 +1,21 @@
-import { afterAll, expect, test } from '@jest/globals';
-import { describeFailure } from '../../tools/system-simulation/report.js';
+import { randomInt } from 'node:crypto';
+import { test } from '@jest/globals';
 import { procedures } from '../../tools/system-simulation/run.js';
+import { expectCleanStops, searchTimeoutMs, workerOfSpec } from '../../tools/system-simulation/search/in-jest.js';
 import { runsOfAllSteps } from '../../tools/system-simulation/search/steps.js';
-import { Worker } from '../../tools/system-simulation/search/worker.js';
 
-/** Ends what hangs. A procedure takes up to a few minutes. */
-const timeoutMs = 1_800_000;
+/** The audit tier tries every step. */
+const stride = 10;
 
-const worker = new Worker();
-
-afterAll(() => {
-  worker.close();
-});
+const worker = workerOfSpec();
 
 test.each(procedures)(
-  'a node that is stopped in any step of %s leaves no timer or socket, and starts again',
+  'a node that is stopped in every tenth step of %s leaves no timer or socket, and starts again',
   async (stop) => {
+    const offset = randomInt(stride);
     const runs = await runsOfAllSteps(worker, { seed: 1, stop });
-    expect(runs.length).toBeGreaterThan(10);
-    for (const run of runs) {
-      const result = await worker.run(run);
-      expect(describeFailure(result)).toBe('');
-      expect(result.stepCount).toBe(run.step);
-    }
+    const sample = runs.filter((_, index) => index % stride === offset);
+    await expectCleanStops(worker, sample);
   },
-  timeoutMs,
+  searchTimeoutMs,
 );

@@ -2,7 +2,8 @@ import TestSequencer from '@jest/test-sequencer';
 
 /** From the slowest specs to the fastest. `.ci/run` prints the times. */
 const ranks = [
-  /\/soak\/system-simulation\/(simulation|detection|stops)\.spec\.ts$/,
+  /\/system-simulation\/(situations|\w+-defects)\.spec\.ts$/,
+  /\/system-simulation\/(stops|targeted-faults|workloads)\.spec\.ts$/,
   /\/(chaos|many-seeds|system-simulation\/(fixed-seeds|slow-cluster)|mutants|full-states|explorer)\.spec\.ts$/,
   /\/(lock-holders|raftctl|backups|commands|service|addresses|lifecycle|installed|damage.*|comparison|digests)\.spec\.ts$/,
   /\/test\/(e2e|system|soak)\/(cluster|browser|package|durability|fuzz)\/|\/examples\/|\/embedded\./,

@@ -18,7 +18,7 @@ describe('the simulator', () => {
   let copy: CompiledCopy;
 
   beforeAll(() => {
-    printReplay('npm run test:only -- test/soak/mutants/mutants.spec.ts');
+    printReplay('npm run test:only -- test/audit/mutants/mutants.spec.ts');
     copy = new CompiledCopy();
   });
 
