@@ -61,7 +61,15 @@ export interface NodeStatus {
   /** As in {@link Cluster}. */
   readonly tokensRequired?: boolean;
   readonly memory: { readonly rssBytes: number; readonly limitBytes?: number };
-  readonly node: { readonly id: string; readonly clusterId?: string | null; readonly phase: string };
+  readonly node: {
+    readonly id: string;
+    readonly clusterId?: string | null;
+    readonly phase: string;
+    /** Why the storage failed or is unavailable. */
+    readonly failure?: string | null;
+    /** How the cluster excluded this node. */
+    readonly exclusion?: string | null;
+  };
   readonly raft: { readonly role: string };
   readonly log: { readonly bytes: number };
   readonly storage: { readonly usedBytes: number | null; readonly freeBytes: number | null; readonly isFull: boolean };

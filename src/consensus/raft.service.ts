@@ -1,5 +1,4 @@
 import { Inject, Injectable } from '@nestjs/common';
-import type { NodePhase } from '../lifecycle/node-lifecycle.js';
 import { NodeLifecycle } from '../lifecycle/node-lifecycle.js';
 import { Metrics } from '../metrics/metrics.js';
 import { Clock } from '../ports/clock.port.js';
@@ -11,6 +10,7 @@ import { Configuration } from '../raft/index.js';
 import type { MemberProgress } from '../ports/member-messages.js';
 import type { InstanceId, MembershipChange, NodeId, ReadConfirmation, SilentMember } from '../raft/index.js';
 import {
+  AwaitingStorageError,
   NoLeaderError,
   NoMemberError,
   LeadershipNotTransferredError,
@@ -57,12 +57,6 @@ export interface MembershipOutcome {
   /** The members after the change. */
   readonly configuration: Configuration;
 }
-
-/** Why this node serves only stale reads, for phases other than the start. */
-const idleWords: Partial<Record<NodePhase, string>> = {
-  joining: 'this node has no cluster yet',
-  storageUnavailable: 'the storage of this node is unavailable',
-};
 
 /** The interface of consensus for other modules. */
 @Injectable()
@@ -383,7 +377,7 @@ export class RaftService {
       this.runningNode();
     }
     if (this.stateMachine.revision() < this.replica.shownRevision) {
-      throw new StartingError('this node is replaying its log');
+      throw this.startingError('this node is replaying its log');
     }
   }
 
@@ -397,9 +391,15 @@ export class RaftService {
       throw new NoMemberError(`this node was ${exclusionWords[exclusion]}`);
     }
     if (node === null) {
-      throw new StartingError(idleWords[phase] ?? 'this node is loading its data');
+      throw this.startingError(phase === 'joining' ? 'this node has no cluster yet' : 'this node is loading its data');
     }
     return node;
+  }
+
+  private startingError(reason: string): StartingError {
+    return this.replica.outage === null
+      ? new StartingError(reason)
+      : new AwaitingStorageError('the storage of this node is unavailable');
   }
 
   private idleStatus(): NodeStatus {

@@ -4,6 +4,7 @@ const ours: readonly (readonly [theirs: string, ours: string])[] = [
   ['GET /cluster/recovery', '`raftctl recovery`'],
   ['POST /cluster/level', '`raftctl level raise`'],
   ['GET /cluster', '`raftctl member`'],
+  ['GET /status', '`raftctl status`'],
   ['GET /token', '`raftctl token`'],
   ['POST /lease', '`raftctl lease grant`'],
   ['with level=stale', 'with --level stale'],

@@ -18,6 +18,9 @@ export class StartingError extends ConsensusError {
   readonly retryable = true;
 }
 
+/** The node waits for its storage. It shares the code STARTING, which released clients retry at another node. */
+export class AwaitingStorageError extends StartingError {}
+
 /** The cluster has removed or replaced this node. The request had no effect. */
 export class NoMemberError extends ConsensusError {
   readonly code = 'NO_MEMBER';

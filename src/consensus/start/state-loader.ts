@@ -44,7 +44,7 @@ export class StateLoader {
     this.signal = lifecycle.createSignal();
   }
 
-  /** Why {@link loadAfterOutage} is waiting; null if it is not. */
+  /** Why a load is waiting; null if none is. */
   get outage(): Outage | null {
     return this.latestOutage;
   }
@@ -59,6 +59,7 @@ export class StateLoader {
     const deadlineMs = this.clock.nowMs() + this.settings.postgresTimeoutMs;
     for (;;) {
       const result = await this.tryLoad();
+      this.latestOutage = isOutage(result) ? result : null;
       if (!isOutage(result)) {
         return result;
       }

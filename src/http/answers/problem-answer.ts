@@ -24,6 +24,10 @@ export const consensusDetails = {
   STORAGE_FULL: 'Not enough free disk space; nothing was changed. Delete keys or expand the volume. Reads still work.',
 } as const satisfies Readonly<Partial<Record<ProblemCode, string>>>;
 
+/** It omits the cause, which can name hosts and paths and is for admins only. */
+export const awaitingStorageDetail =
+  "The node's storage (Postgres or its disk) is unavailable; nothing was changed. Retry, or use another node. GET /status shows the cause.";
+
 export const PROBLEM_CONTENT_TYPE = 'application/problem+json; charset=utf-8';
 
 /** The body of an answer that reports `problem`. */

@@ -3,12 +3,12 @@ import type { ArgumentsHost, ExceptionFilter } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { ProblemCode } from '../../api/problems.js';
-import { ConsensusError } from '../../consensus/callers/consensus.errors.js';
+import { AwaitingStorageError, ConsensusError } from '../../consensus/callers/consensus.errors.js';
 import { InvariantViolation } from '../../lib/assert.js';
 import { oneLine } from '../../lib/one-line.js';
 import { Problem } from '../../services/call/problem.js';
 import type { Answer } from './answer.js';
-import { consensusDetails, problemAnswer, statusAnswer } from './problem-answer.js';
+import { awaitingStorageDetail, consensusDetails, problemAnswer, statusAnswer } from './problem-answer.js';
 
 /** Characters of a message that may go to the log, since it can hold what a client sent. */
 const LOGGED_TEXT_MAX = 128;
@@ -73,6 +73,6 @@ export function expectedProblem(exception: unknown): Problem | null {
   }
   const code = exception.code as ProblemCode;
   const details: Readonly<Partial<Record<ProblemCode, string>>> = consensusDetails;
-  const detail = details[code];
+  const detail = exception instanceof AwaitingStorageError ? awaitingStorageDetail : details[code];
   return detail === undefined ? null : new Problem(code, detail);
 }

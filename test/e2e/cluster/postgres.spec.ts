@@ -1,3 +1,4 @@
+import { tmpdir } from 'node:os';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { freePorts } from '../../support/ports.js';
 import { PostgresServer } from '../../support/postgres/postgres-server.js';
@@ -6,6 +7,7 @@ import { NodeProcess, raftd } from '../../support/cluster/node-process.js';
 import { patientRequests, ProcessCluster } from '../../support/cluster/process-cluster.js';
 import { writeUntil } from '../../support/cluster/writers.js';
 import { describeWithPostgres } from '../../support/postgres/postgres.js';
+import { endOf, startIn } from '../../support/raftctl.js';
 
 let server: PostgresServer;
 let cluster: ProcessCluster;
@@ -80,8 +82,10 @@ describeWithPostgres('three nodes on Postgres', () => {
         expect(await read(node, 'kept', 'stale')).toBe('kept');
         expect((await node.json('/livez')).status).toBe(200);
         const refused = await node.json('/key/a', { method: 'PUT', body: '1' });
-        expect(refused.body).toMatchObject({ code: 'STARTING' });
+        expect(refused.body).toMatchObject({ code: 'STARTING', detail: expect.stringContaining('storage') });
       }
+      const status = await endOf(startIn(tmpdir(), ['status', '--endpoints', cluster.node('node01').url], {}));
+      expect(status).toMatchObject({ code: 1, out: expect.stringMatching(/storage of node01 is unavailable: \S/) });
       await server.resume();
     });
     expect(cluster.nodes.map((node) => node.pid)).toEqual(pids);

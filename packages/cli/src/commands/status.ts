@@ -4,6 +4,7 @@ import { durationMs } from '../../../client/src/duration.js';
 import { withClient } from '../command.js';
 import type { Context } from '../command.js';
 import { exitCodes } from '../exit-codes.js';
+import { nodeCondition, storageFailure } from '../node-condition.js';
 import { openClusterWarning, tokensRequired } from '../open-cluster.js';
 import { counted } from '../output/output.js';
 import type { Style } from '../output/output.js';
@@ -59,27 +60,27 @@ async function showCluster({ client, output, options }: Context<StatusFlags>, no
   const isWorking = cluster.leaderId !== null && cluster.alarms.length === 0 && !storage.isFull;
   // Who waits for one node wants to know about that.
   process.exitCode = isWorking || options.wait !== undefined ? exitCodes.done : exitCodes.failed;
-  if (cluster.clusterId === null) {
+  if (cluster.clusterId === null && storageFailure(node.node) === null) {
     const founding = await client.request<BootstrapReport>('GET', '/cluster/founding');
     await output.headline('yellow', bootstrapText(founding));
     await output.result({ ...cluster, storage, founding }, () => '');
     return;
   }
   await output.headline(...(isWorking ? verdictOf(cluster) : (['red', 'The cluster needs attention.'] as const)));
-  await output.result({ ...cluster, storage }, async () => {
+  await output.result({ ...cluster, storage, node: node.node }, async () => {
     const full = "A node's disk is full, so writes are refused. Delete keys with `raftctl del`, or enlarge the volume.";
     const notes = [
+      nodeCondition(node.node, cluster),
       ...cluster.alarms.map(({ code, detail }) => `${code}: ${inCommands(detail)}`),
       ...(storage.isFull ? [full] : []),
       ...cluster.changes.map(({ detail }) => detail),
-    ];
-    return [
-      ...notes,
-      `revision ${cluster.revision}`,
-      ...quotaLines(cluster),
-      '',
-      await membersTable(cluster.members),
-    ].join('\n');
+    ].filter((note) => note !== null);
+    // A node knows no members, and no current figures, until it has loaded its data.
+    const details =
+      cluster.members.length === 0
+        ? []
+        : [`revision ${cluster.revision}`, ...quotaLines(cluster), '', await membersTable(cluster.members)];
+    return [...notes, ...details].join('\n');
   });
 }
 
@@ -123,9 +124,12 @@ async function nodeText({ node, raft, ...status }: NodeStatus): Promise<string> 
       ['NODE', 'VERSION', 'ROLE', 'UP', 'MEMORY', 'LOG', 'DISK USED', 'DISK FREE'],
       [[node.id, version, role, `${Math.round(uptimeSeconds / 60)} min`, ...sizes]],
     ),
+    storageFailure(node),
     '',
     ...events.map(({ time, text }) => `${time}   ${text}`),
-  ].join('\n');
+  ]
+    .filter((line) => line !== null)
+    .join('\n');
 }
 
 function mebibytes(bytes: number | null): string {

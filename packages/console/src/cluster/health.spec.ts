@@ -30,6 +30,8 @@ const data: Cluster = {
   alarms: [],
 };
 const down = { healthy: false };
+const node = { id: 'n0', phase: 'running' };
+const storage = { usedBytes: 1, freeBytes: 0, isFull: false };
 
 it.each<[string, Partial<Cluster>]>([
   ['Healthy', {}],
@@ -49,5 +51,11 @@ it('never calls an old response or a full disk healthy', () => {
   const error = new RaftdbError('', { code: 'UNREACHABLE', status: null });
   expect(healthOf({ data, isCurrent: false }).title).toBe('Checking');
   expect(healthOf({ data, isCurrent: false, error }).title).toBe('No connection');
-  expect(healthOf({ data, isCurrent: true }, { usedBytes: 1, freeBytes: 0, isFull: true }).title).toBe('Disk full');
+  expect(healthOf({ data, isCurrent: true }, { node, storage: { ...storage, isFull: true } }).title).toBe('Disk full');
+});
+
+it('names a storage outage for as long as the node knows no members', () => {
+  const status = { node: { ...node, failure: 'ECONNREFUSED' }, storage };
+  expect(healthOf({ data: { ...data, members: [] }, isCurrent: true }, status).detail).toMatch(/storage: ECONNREFUSED/);
+  expect(healthOf({ data, isCurrent: true }, status).title).toBe('Healthy');
 });

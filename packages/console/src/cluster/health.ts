@@ -13,6 +13,8 @@ export interface Health {
   readonly isOutdated?: boolean;
 }
 
+type NodeState = Pick<NodeStatus, 'node' | 'storage'>;
+
 /** The threshold of the chart's alert `RaftdbMemberLags`. */
 const lagEntriesMax = 10_000;
 
@@ -23,7 +25,7 @@ const lagEntriesMax = 10_000;
  */
 export function healthOf(
   { data, error, isCurrent }: PollState<Cluster | null>,
-  storage?: NodeStatus['storage'],
+  status: NodeState | null = null,
 ): Health {
   if (error !== undefined) {
     const { title, detail } = describeError(error);
@@ -43,7 +45,9 @@ export function healthOf(
     return { tone: 'neutral', title: 'Connected', detail: 'The node is ready.' };
   }
   return (
-    outage(data) ?? damage(data, storage) ?? weakness(data) ?? { tone: 'good', title: 'Healthy', detail: outlook(data) }
+    outage(data, status) ??
+    damage(data, status) ??
+    weakness(data) ?? { tone: 'good', title: 'Healthy', detail: outlook(data) }
   );
 }
 
@@ -52,10 +56,14 @@ export function quorumOf({ members }: Cluster): { readonly voters: number; reado
   return { voters, quorum: Math.floor(voters / 2) + 1 };
 }
 
-function outage(cluster: Cluster): Health | null {
+function outage(cluster: Cluster, status: NodeState | null): Health | null {
   const { members, nodeId, leaderId, failuresTolerated } = cluster;
   const { voters, quorum } = quorumOf(cluster);
   const critical = (title: string, detail: string): Health => ({ tone: 'critical', title, detail, isOutdated: true });
+  // The status is polled less often, so its failure may be over.
+  if (members.length === 0 && typeof status?.node.failure === 'string') {
+    return critical('Storage unavailable', `${nodeId} is waiting for its storage: ${status.node.failure}`);
+  }
   if (!members.some(({ id }) => id === nodeId)) {
     return critical('Not a member', `${nodeId} has not joined a cluster yet, or was removed.`);
   }
@@ -71,12 +79,12 @@ function outage(cluster: Cluster): Health | null {
   return failuresTolerated === null ? critical('Leader silent', `${leaderId} does not respond to ${nodeId}.`) : null;
 }
 
-function damage(cluster: Cluster, storage: NodeStatus['storage'] | undefined): Health | null {
+function damage(cluster: Cluster, status: NodeState | null): Health | null {
   if (hasAlarm(cluster, 'STATE_DIVERGED')) {
     return { tone: 'critical', title: 'Data diverged', detail: 'Members hold different data.' };
   }
   const detail = `The disk of ${cluster.nodeId} is full. Delete keys or enlarge the volume.`;
-  return storage?.isFull ? { tone: 'critical', title: 'Disk full', detail } : null;
+  return status?.storage.isFull ? { tone: 'critical', title: 'Disk full', detail } : null;
 }
 
 function weakness(cluster: Cluster): Health | null {

@@ -43,5 +43,5 @@ export function useMonitor(isInView: boolean): Monitor {
   const cluster = usePoll(loadCluster, [isAdmin], 1000);
   const timeline = usePoll<Timeline | null>(isAdmin ? loadTimeline : nothing, [isAdmin], isInView ? 2000 : 10_000);
   const status = usePoll<NodeStatus | null>(isAdmin ? loadStatus : nothing, [isAdmin], isInView ? 4000 : 10_000);
-  return { health: healthOf(cluster, status.data?.storage), cluster, status, timeline };
+  return { health: healthOf(cluster, status.data), cluster, status, timeline };
 }
