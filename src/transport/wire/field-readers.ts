@@ -8,7 +8,7 @@ import { originBytesMax, readName } from './bounded-text.js';
  *
  * @throws MalformedBytesError when it does not.
  */
-export function check(condition: boolean, rule: string): void {
+export function check(condition: boolean, rule: string): asserts condition {
   if (!condition) {
     throw new MalformedBytesError(`broken rule of a message: ${rule}`);
   }

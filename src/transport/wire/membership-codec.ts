@@ -9,8 +9,7 @@ export const membersMax = 1024;
 
 /** Position is the byte on the wire: append only. */
 const roles: readonly Member['role'][] = ['voter', 'learner'];
-const changes: readonly MembershipChange['kind'][] = ['join', 'promote', 'remove'];
-const changeHeads = [...changes, 'conditional'] as const;
+const changeHeads = ['join', 'promote', 'remove', 'conditional'] as const;
 
 /** index u53, term u53, time u53, chunks u53, bytes u53, then the members as a list. */
 export function writeSnapshot(writer: ByteWriter, snapshot: SnapshotMetadata): void {
@@ -45,7 +44,7 @@ export function writeChange(writer: ByteWriter, change: MembershipChange): void 
   if (condition !== undefined) {
     writer.u8(changeHeads.indexOf('conditional')).u53(condition.unchangedSince).u53(condition.expiresMs);
   }
-  writer.u8(changes.indexOf(change.kind));
+  writer.u8(changeHeads.indexOf(change.kind));
   switch (change.kind) {
     case 'join': {
       const { id, instanceId, httpAddr, raftAddr, promote } = change.member;
@@ -74,7 +73,9 @@ export function readChange(reader: ByteReader): MembershipChange {
     return readChangeFields(reader, head);
   }
   const condition = { unchangedSince: reader.u53(), expiresMs: reader.u53() };
-  return { ...readChangeFields(reader, readChoice(reader, changes)), condition };
+  const kind = readChoice(reader, changeHeads);
+  check(kind !== 'conditional', 'a change has at most one condition');
+  return { ...readChangeFields(reader, kind), condition };
 }
 
 function readChangeFields(reader: ByteReader, kind: MembershipChange['kind']): MembershipChange {
