@@ -317,6 +317,11 @@ export class RaftService {
     return this.replica.clusterId;
   }
 
+  /** Null unless the cluster is known to have excluded this node. */
+  get exclusion(): Exclusion | null {
+    return this.replica.exclusion;
+  }
+
   /** Level of the state that this node has applied. */
   get level(): number {
     return this.stateMachine.level;

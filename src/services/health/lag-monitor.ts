@@ -47,7 +47,7 @@ export class LagMonitor implements PeriodicTask {
    * that was removed from its cluster is never current.
    */
   get isCurrent(): boolean {
-    return !this.isBehind && this.raft.status().exclusion === null;
+    return !this.isBehind && this.raft.exclusion === null;
   }
 
   /** Does not await its read, so that the next runs can notice the lack of a leader meanwhile. */
