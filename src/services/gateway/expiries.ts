@@ -29,6 +29,9 @@ type VersionSource = 'appliedIndex' | 'term';
  */
 @Injectable()
 export class Expiries {
+  /** Batches and restores are admitted early, and again when they are proposed. One read from the leader serves both checks. */
+  private readonly caughtUpFor = new WeakSet<Expiry>();
+
   constructor(
     private readonly raft: RaftService,
     private readonly store: KeyValueStore,
@@ -45,9 +48,10 @@ export class Expiries {
     if (expiry === undefined) {
       return undefined;
     }
-    if (!this.isEnforced()) {
+    if (!this.isEnforced() && !this.caughtUpFor.has(expiry)) {
       // A node that lags or replays its log must not drop the expiry.
       await this.barrier.catchUp(call.deadline);
+      this.caughtUpFor.add(expiry);
     }
     if (expiry.clusterId === null ? this.isEnforced() : expiry.clusterId !== this.raft.clusterId) {
       throw this.rejection(await this.nowMs(call), source);

@@ -62,6 +62,16 @@ test.each(['0', '1@cluster-1'])('below level 8, the expiry %s stays out of the l
   expect([(await put(expiry)).status, http.raft.lastCommand?.expiresMs]).toEqual([200, undefined]);
 });
 
+test('below level 8, a restore asks the leader for the level only once', async () => {
+  http = await startHttp();
+  const payload = (await http.app.inject('/backup')).rawPayload;
+  const read = jest.spyOn(http.raft, 'read');
+  const restore = () =>
+    http.app.inject({ method: 'POST', url: '/restore', headers: { 'raftdb-expiry': '0' }, payload });
+  expect([(await restore()).statusCode, read.mock.calls.length]).toEqual([200, 1]);
+  expect([(await restore()).statusCode, read.mock.calls.length]).toEqual([200, 2]);
+});
+
 test('a new cluster rejects the writes of its predecessor before it has a level', async () => {
   http = await startHttp();
   expect([await put('2000@cluster-0'), http.raft.lastCommand]).toMatchObject([rejection(), null]);
