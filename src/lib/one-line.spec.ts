@@ -6,7 +6,8 @@ test.each([
   ['a\r\n\tb', 'a b'],
   ['a\u001b[31mb', 'a [31mb'],
   ['a\u2028b\u0085c\u0000', 'a b c '],
-  ['é🦀', 'é🦀'],
+  ['a\u202eb\u2066c\u200f', 'a b c '],
+  ['é🦀👩‍💻', 'é🦀👩‍💻'],
 ])('%j is one line', (text, line) => {
   expect(oneLine(text, 100)).toBe(line);
 });

@@ -5,9 +5,9 @@ export function inLine(text: string): string {
   return text.replace(/\p{Cc}/gu, escaped);
 }
 
-/** As {@link inLine}, but keeps tabs and line breaks. */
+/** As {@link inLine}, but keeps tabs and line breaks, and also escapes what would change the direction of the text after it. */
 export function printable(text: string): string {
-  return text.replace(/(?!\t|\r?\n)\p{Cc}/gu, escaped);
+  return text.replace(/(?!\t|\r?\n)[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu, escaped);
 }
 
 /** A key or a name: exact in a pipe, and on one line on a terminal. */
