@@ -2,6 +2,7 @@
 import { UsageError } from './bench/command.js';
 import type { Command } from './bench/command.js';
 import { compare } from './bench/compare.js';
+import { cost } from './bench/cost.js';
 import { failover } from './bench/failover.js';
 import { fairness } from './bench/fairness.js';
 import { jwt } from './bench/jwt.js';
@@ -25,9 +26,11 @@ Flags are shown with their defaults.
   compare    this build beside the builds in --from FOLDER,FOLDER and etcd (by h2load and npm etcd3), as ratios; needs wrk
              --only write64,write256,read64,gets256,puts1,puts64,puts256 --rounds 6 --seconds 10 --warm-up 6
              --node PROGRAM runs nodes and clients with another Node.js; --no-etcd; --bare adds servers without Raft; --chart FILE.svg draws the rates
+  cost       CPU time and allocations per call, beside the builds in --from FOLDER,FOLDER; shows about 3 %; needs Linux and taskset
+             --only puts1,gets1,puts64,gets256 (also puts256,locks1) --seconds 20 --warm-up 20 (both per workload); --node PROGRAM
   lone       one call at a time, with the CPU time of each main thread: cold and warm writes beside a minimal replicated store (the floor),
-             their callbacks, promises and allocations, locks and watches beside npm etcd3, and idle nodes; --from FOLDER,FOLDER adds builds
-             --only writes,counts,lock,watch,idle --warm-after 10000 --calls 1000 --seconds 10
+             locks and watches beside npm etcd3, and idle nodes; --from FOLDER,FOLDER adds builds
+             --only writes,lock,watch,idle --warm-after 10000 --calls 1000 --seconds 10
   memory     memory of empty, filled and busy nodes, beside etcd
              --keys 1000000 --minutes 2
   limits     three nodes under a memory cap (cgroups), filled until they refuse and then operated; exits 1 after a kill or a loss
@@ -62,6 +65,7 @@ Flags are shown with their defaults.
 
 const commands: Readonly<Record<string, Command>> = {
   compare,
+  cost,
   lone,
   memory,
   limits,

@@ -4,12 +4,9 @@ import type { Findings } from './command.js';
 import type { Series } from './compare/client-program.js';
 import { atLeast, atMost, mean, median } from './figures.js';
 import { roundsInTurns } from './load/block.js';
-import { countDuring, countingEnvironment } from './lone/counters.js';
-import type { Counts } from './lone/counters.js';
-import { withSubjects } from './lone/subjects.js';
-import type { Subject } from './lone/subjects.js';
-import { threadsOf, threadUsage } from './processes.js';
-import { scratchFolder } from './scratch-folder.js';
+import { threadCpuUs, threadsOf, threadUsage } from './processes.js';
+import { withSubjects } from './subjects.js';
+import type { Subject } from './subjects.js';
 
 const COLD_WRITES = 1000;
 const BLOCKS = 10;
@@ -24,7 +21,7 @@ type Flags = typeof defaults;
 type Rows = Record<string, Record<'perSecond' | 'p50Ms', number>>;
 
 /** What one call at a time costs, and what a node costs without any. */
-export const lone = commandOfParts({ writes, counts, lock, watch, idle }, defaults);
+export const lone = commandOfParts({ writes, lock, watch, idle }, defaults);
 
 function writes({ from, calls, 'warm-after': warmAfter }: Flags): Promise<Required<Findings>> {
   return withSubjects({ from, beside: ['raftdb by node:http', 'floor'] }, async (subjects) => {
@@ -39,25 +36,6 @@ function writes({ from, calls, 'warm-after': warmAfter }: Flags): Promise<Requir
       atLeast(0.8, `${name}: the floor's rate`, ratioOf(rows, 'floor', 'perSecond')),
     );
     return { tables, goals };
-  });
-}
-
-function counts({ from, calls }: Flags): Promise<Required<Findings>> {
-  const folder = scratchFolder();
-  const env = countingEnvironment(folder);
-  return withSubjects({ from, beside: ['floor'], env }, async (subjects) => {
-    await warmUp(subjects, { group: 'put', calls: COLD_WRITES });
-    const rows: Record<string, Counts> = {};
-    for (const { name, program, url, pids } of subjects) {
-      const totals = await countDuring(folder, Object.values(pids), () =>
-        program.runSeries(url, { group: 'put', calls }),
-      );
-      Object.keys(pids).forEach((role, index) => {
-        const perWrite = Object.entries(totals[index] ?? {}).map(([what, total]) => [what, total / calls] as const);
-        rows[`${name}, ${role}`] = Object.fromEntries(perWrite);
-      });
-    }
-    return { tables: { 'main thread, per write': rows }, goals: [] };
   });
 }
 
@@ -127,7 +105,7 @@ async function warmUp(subjects: readonly Subject[], series: Series): Promise<voi
 async function measure(subjects: readonly Subject[], series: Series): Promise<Rows> {
   const calls = Math.ceil(series.calls / BLOCKS);
   const results = await roundsInTurns(subjects, BLOCKS, async ({ program, url, pids }) => {
-    const read = (): number[] => Object.values(pids).map((pid) => threadUsage([pid]).cpuUs);
+    const read = (): number[] => Object.values(pids).map(threadCpuUs);
     const before = read();
     const latenciesMs = await program.runSeries(url, { ...series, calls });
     return { latenciesMs, cpuUs: read().map((us, role) => (us - (before[role] ?? NaN)) / calls) };

@@ -18,11 +18,17 @@ export function threadsOf(pid: number): number[] {
   return existsSync(`/proc/${pid}/task`) ? readdirSync(`/proc/${pid}/task`).map(Number) : [pid];
 }
 
-/** The exact processor time of threads, and how often they have slept and woken; NaN without /proc. */
+/** The exact processor time of a thread; NaN without /proc. */
+export function threadCpuUs(id: number): number {
+  return parseInt(textOf(`/proc/${id}/task/${id}/schedstat`)) / 1000;
+}
+
+/** The processor time of threads, and how often they have slept and woken; NaN without /proc. */
 export function threadUsage(threads: readonly number[]): Record<'cpuUs' | 'wakeUps', number> {
-  const total = (file: string, figure: RegExp): number =>
-    threads.reduce((sum, id) => sum + Number(figure.exec(textOf(`/proc/${id}/task/${id}/${file}`))?.[1]), 0);
-  return { cpuUs: total('schedstat', /^(\d+)/) / 1000, wakeUps: total('status', /^voluntary_ctxt_switches:\s+(\d+)/m) };
+  const total = (figureOf: (id: number) => number): number => threads.reduce((sum, id) => sum + figureOf(id), 0);
+  const wakeUps = (id: number): number =>
+    Number(/^voluntary_ctxt_switches:\s+(\d+)/m.exec(textOf(`/proc/${id}/task/${id}/status`))?.[1]);
+  return { cpuUs: total(threadCpuUs), wakeUps: total(wakeUps) };
 }
 
 /** Of a process in MiB; NaN without /proc. */

@@ -9,8 +9,8 @@ const client = await import(process.argv[2]);
 
 /** Keeping the latency of every call would take time from the calls. */
 const sampledEvery = 7;
-const seriesKeys = 100;
 const stores = new Map();
+let seriesCalls = 0;
 
 process.on('disconnect', () => process.exit());
 process.on('message', async (block) => process.send(await ('seconds' in block ? runLoops(block) : runSeries(block))));
@@ -39,19 +39,20 @@ async function runLoops({ url, group, clients, isApart, seconds, keys }) {
   return { count, seconds: (performance.now() - sinceMs) / 1000, latenciesMs };
 }
 
-async function runSeries({ url, group, calls, pauseMs }) {
-  const call = storeOf(url, 0)[group];
+async function runSeries({ url, group, calls, width = 1, keyCount = 100, pauseMs }) {
+  const store = storeOf(url, 0);
+  const call = () => store[group](`series/${seriesCalls++ % keyCount}`);
   const latenciesMs = [];
-  while (latenciesMs.length < calls) {
+  while (latenciesMs.length * width < calls) {
     if (pauseMs !== undefined) {
       await pause(pauseMs);
     }
     const sentMs = performance.now();
-    const result = await call(`lone/${latenciesMs.length % seriesKeys}`);
-    if (!result) {
+    const results = await Promise.all(Array.from({ length: width }, call));
+    if (!results.every(Boolean)) {
       throw new Error(`a ${group} has no result`);
     }
-    latenciesMs.push((result.endMs ?? performance.now()) - sentMs);
+    latenciesMs.push((results[0].endMs ?? performance.now()) - sentMs);
   }
   return latenciesMs;
 }

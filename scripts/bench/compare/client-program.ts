@@ -14,11 +14,15 @@ interface Counted {
   readonly latenciesMs: readonly number[];
 }
 
-/** Calls that are made one after another. */
+/** Calls that are made in steps, one step after another. */
 export interface Series {
-  readonly group: 'put' | 'lock' | 'watch';
+  readonly group: 'put' | 'get' | 'lock' | 'watch';
   readonly calls: number;
-  /** Before each call. */
+  /** The concurrent calls of a step. Default: 1. */
+  readonly width?: number;
+  /** Default: 100. */
+  readonly keyCount?: number;
+  /** Before each step. */
   readonly pauseMs?: number;
 }
 
@@ -63,7 +67,7 @@ export class ClientProgram {
     };
   }
 
-  /** @returns The latency of each call, in milliseconds. @throws Error if a call fails. */
+  /** @returns The latency of each step, in milliseconds. @throws Error if a call fails. */
   async runSeries(url: string, series: Series): Promise<number[]> {
     await this.started();
     return this.ask({ url, ...series });

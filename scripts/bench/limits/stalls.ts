@@ -3,7 +3,7 @@ import { readNames } from '../command.js';
 import type { Findings } from '../command.js';
 import { atMost } from '../figures.js';
 import type { Goal, Table } from '../figures.js';
-import { threadUsage } from '../processes.js';
+import { threadCpuUs } from '../processes.js';
 import { longestLagMs, urlOf, withRaftdb } from '../systems/raftdb.js';
 import type { RaftdbCluster } from '../systems/raftdb.js';
 import { stallCases } from './stalls-requests.js';
@@ -45,7 +45,7 @@ export async function stalls({ keys, scales }: { keys: number; scales: string })
 async function measureCases(cluster: RaftdbCluster, keys: number): Promise<Record<string, Stall>> {
   const node = await cluster.leader();
   const url = urlOf(node);
-  const mainThreadMs = (): number => threadUsage([node.pid ?? 0]).cpuUs / 1000;
+  const mainThreadMs = (): number => threadCpuUs(node.pid ?? 0) / 1000;
   const found: Record<string, Stall> = {};
   for (const [name, prepare] of Object.entries(stallCases)) {
     const send = senderTo(url);

@@ -23,11 +23,11 @@ export async function startBare(name: keyof typeof programs, execPath: string): 
 }
 
 /** Three processes that only replicate and store each write. The leader's process id comes first. */
-export async function startFloor(env: NodeJS.ProcessEnv = {}): Promise<System> {
+export async function startFloor(): Promise<System> {
   const folder = scratchFolder('floor-');
   const start = (file: string, ports: readonly string[] = []): Promise<Server> =>
     startServer('./floor-node.mjs', [join(folder, file), ...ports], {
-      env: { ...process.env, ...env, SQLITE_ADDON: sqliteAddon() },
+      env: { ...process.env, SQLITE_ADDON: sqliteAddon() },
     });
   const followers = await Promise.all([start('follower1'), start('follower2')]);
   const ports = followers.map(({ port }) => String(port));

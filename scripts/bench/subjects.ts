@@ -1,15 +1,16 @@
-import { builtClientUrl } from '../built-client.js';
-import { buildsIn, programIn } from '../compare/builds.js';
-import { ClientProgram } from '../compare/client-program.js';
-import { startFloor } from '../systems/bare.js';
-import { startEtcd } from '../systems/etcd.js';
-import { RaftdbCluster } from '../systems/raftdb.js';
-import type { System } from '../systems/system.js';
+import { builtClientUrl } from './built-client.js';
+import { buildsIn, programIn } from './compare/builds.js';
+import { ClientProgram } from './compare/client-program.js';
+import { startFloor } from './systems/bare.js';
+import { startEtcd } from './systems/etcd.js';
+import { RaftdbCluster } from './systems/raftdb.js';
+import type { System } from './systems/system.js';
 
 /** A client process with a cluster of its own, so that both start cold. */
 export interface Subject {
   readonly name: string;
   readonly program: ClientProgram;
+  readonly system: System;
   /** Of the leader. */
   readonly url: string;
   readonly pids: Readonly<Record<'client' | 'leader' | 'follower', number>>;
@@ -20,30 +21,36 @@ interface Selection {
   readonly from: string;
   /** What runs beside the builds and their clients. */
   readonly beside: readonly (keyof typeof references)[];
+  /** For the clients, and the nodes of the builds. */
   readonly env?: Readonly<Record<string, string>>;
+  /** The Node.js that runs them. */
+  readonly node?: string;
+  /** For the nodes of the builds. */
+  readonly flags?: readonly string[];
 }
 
 interface Plan {
   readonly client: string;
-  readonly start: (env: Selection['env']) => Promise<System | null>;
+  readonly start: () => Promise<System | null>;
 }
 
 const references = {
-  'raftdb by node:http': { client: 'node:http', start: (env) => RaftdbCluster.start({ env }) },
+  'raftdb by node:http': { client: 'node:http', start: () => RaftdbCluster.start() },
   floor: { client: 'node:http', start: startFloor },
   'npm etcd3': { client: 'etcd3', start: startEtcd },
 } satisfies Record<string, Plan>;
 
 /** Starts the subjects, this build first, and stops them when the work is done. */
 export async function withSubjects<Result>(
-  { from, beside, env }: Selection,
+  { from, beside, env, node, flags }: Selection,
   work: (subjects: readonly Subject[]) => Promise<Result>,
 ): Promise<Result> {
+  const launchers = node === undefined ? [] : [[node], [node], [node]];
   const plans = new Map<string, Plan>();
   for (const [name, folder] of buildsIn(from)) {
     plans.set(name, {
       client: builtClientUrl(folder),
-      start: () => RaftdbCluster.start({ program: programIn(folder), env }),
+      start: () => RaftdbCluster.start({ program: programIn(folder), env, flags, launchers }),
     });
   }
   beside.forEach((name) => plans.set(name, references[name]));
@@ -51,13 +58,13 @@ export async function withSubjects<Result>(
   const subjects: Subject[] = [];
   try {
     for (const [name, { client, start }] of plans) {
-      const system = await start(env);
+      const system = await start();
       if (system === null) {
         console.log(`${name} is left out: its server is not on the PATH.`);
         continue;
       }
       systems.push(system);
-      subjects.push(await subjectOf(name, system, new ClientProgram(client, process.execPath, env)));
+      subjects.push(await subjectOf(name, system, new ClientProgram(client, node ?? process.execPath, env)));
     }
     return await work(subjects);
   } finally {
@@ -74,5 +81,5 @@ async function subjectOf(name: string, system: System, program: ClientProgram): 
   const nodes = name === 'npm etcd3' ? [] : system.pids;
   const leader = (system instanceof RaftdbCluster ? (await system.leader()).pid : nodes[0]) ?? NaN;
   const follower = nodes.find((pid) => pid !== leader) ?? NaN;
-  return { name, program, url, pids: { client: await program.started(), leader, follower } };
+  return { name, program, system, url, pids: { client: await program.started(), leader, follower } };
 }
