@@ -29,6 +29,8 @@ export const variables: Readonly<Record<keyof ConnectionOptions, string>> = {
   timeout: 'RAFTDB_TIMEOUT',
 };
 
+export const defaultEndpoints = 'localhost:8091';
+
 /** @param interrupted - Once it has aborted, no retry is announced: raftctl is about to exit. */
 export function openClient(flags: ConnectionOptions, interrupted?: AbortSignal): RaftdbClient {
   const options = clientOptions(flags, interrupted);
@@ -43,7 +45,7 @@ export function openClient(flags: ConnectionOptions, interrupted?: AbortSignal):
 /** With `tls`, the client uses HTTPS for every endpoint without a scheme, the default included. */
 export function clientOptions(flags: ConnectionOptions, interrupted?: AbortSignal): ClientOptions {
   const options = completed(flags);
-  const { endpoints = 'localhost:8091', cacert, cert, key, timeout } = options;
+  const { endpoints = defaultEndpoints, cacert, cert, key, timeout } = options;
   const token = tokenFrom(options);
   const hasTls = [cacert, cert, key].some((file) => file !== undefined);
   const tls = {

@@ -1,6 +1,7 @@
 import { rollbackCommand, treeKeysMax } from '../../../../src/api/rollback.js';
 import type { Rollback } from '../../../../src/api/rollback.js';
 import type { Context } from '../command.js';
+import { completed, defaultEndpoints } from '../connection.js';
 import type { ConnectionOptions } from '../connection.js';
 import { CommandFailure } from '../exit-codes.js';
 import { pastPage } from './past-pages.js';
@@ -39,9 +40,27 @@ export function undoCommand(context: Context<unknown>, { flags = [], ...rollback
   return rollbackCommand({ ...rollback, flags: [...flags, ...connectionFlags(context)] });
 }
 
-/** For a suggested command, which could reach another cluster without them. Secrets are left out. */
-export function connectionFlags({ options }: Context<unknown>): string[] {
-  const { profile, endpoints, tokenFile, cacert, cert, key } = options as ConnectionOptions;
-  const given = { profile, endpoints: endpoints?.replace(/[^/,]*@/g, ''), 'token-file': tokenFile, cacert, cert, key };
+/**
+ * The settings in effect, for a suggested command. The shell that it is pasted into may have the variables of another cluster, and
+ * those override a profile and the default. Secrets are left out.
+ */
+export function connectionFlags({ options }: Pick<Context<unknown>, 'options'>): string[] {
+  const {
+    profile,
+    endpoints = defaultEndpoints,
+    token,
+    tokenFile,
+    cacert,
+    cert,
+    key,
+  } = completed(options as ConnectionOptions);
+  const given = {
+    profile,
+    endpoints: endpoints.replace(/[^/,]*@/g, ''),
+    'token-file': token === undefined ? tokenFile : undefined,
+    cacert,
+    cert,
+    key,
+  };
   return Object.entries(given).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value]));
 }

@@ -63,7 +63,7 @@ describe.each<[string, Reply, number]>([
 it('names the prefixes that del has deleted', async () => {
   const run = await raftctl(['del', '--prefix', 'a/', 'b/'], [deleted(7), forbidden]);
   expect(run?.errors).toMatch(
-    /^To undo.* --prefix a\/ --to 0\nraftctl: Deleted the keys under "a\/", then stopped at "b\/"/,
+    /^To undo.* --prefix a\/ --to 0 --endpoints \S+\nraftctl: Deleted the keys under "a\/", then stopped at "b\/"/,
   );
 });
 

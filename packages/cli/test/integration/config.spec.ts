@@ -247,7 +247,10 @@ describe('a deleted document', () => {
     await cli.client.delete('app');
     const run = await edit();
     expect(run).toMatchObject(
-      ending(0, `version:\n${lost}\nTo restore that version: raftctl rollback app --to ${revision}\n`),
+      ending(
+        0,
+        `version:\n${lost}\nTo restore that version: raftctl rollback app --to ${revision} --endpoints localhost:8091\n`,
+      ),
     );
     expect(run.out + run.errors).not.toContain('hidden');
   });

@@ -72,7 +72,9 @@ describe.each(['rollback', 'restore'])('%s --prefix', (command) => {
     await recover();
     expect(await cli.stored()).toEqual({ ...before, 'a/x': '1' });
     const { revision } = await cli.client.page();
-    expect((await recover({ literal: true, prune: true })).errors).toContain(`a --to ${revision} --literal\n`);
+    expect((await recover({ literal: true, prune: true })).errors).toContain(
+      `a --to ${revision} --literal --endpoints localhost:8091\n`,
+    );
     expect(await cli.stored()).toEqual({ 'a/x': '1', 'ab/x': '1' });
   });
 

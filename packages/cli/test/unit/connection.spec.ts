@@ -5,6 +5,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/glob
 import { RaftdbClient } from '../../../client/src/index.js';
 import type { ConnectionOptions } from '../../src/connection.js';
 import { clientOptions, completed, variables as variableNames } from '../../src/connection.js';
+import { connectionFlags } from '../../src/recovery/undo.js';
 
 const before = { ...process.env };
 const tlsOptions = ['cacert', 'cert', 'key'] as const;
@@ -115,4 +116,19 @@ describe('files as people save them', () => {
     saved(content);
     expect(() => completed({ profile: 'p' })).toThrow(message);
   });
+});
+
+it.each<[Record<string, string>, ConnectionOptions, string]>([
+  [{}, {}, '--endpoints localhost:8091'],
+  [{ RAFTDB_PROFILE: 'one' }, {}, '--profile one --endpoints host-01 --token-file of-profile'],
+  [{ RAFTDB_ENDPOINTS: 'a', RAFTDB_CACERT: 'ca' }, { endpoints: '' }, '--endpoints a --cacert ca'],
+  [{ RAFTDB_ENDPOINTS: 'a', RAFTDB_TOKEN_FILE: 'file' }, { endpoints: 'b' }, '--endpoints b --token-file file'],
+  [
+    { RAFTDB_ENDPOINTS: 'http://me:secret@a', RAFTDB_TOKEN: 'secret', RAFTDB_TOKEN_FILE: 'unused' },
+    {},
+    '--endpoints http://a',
+  ],
+])('a suggested command names the cluster of %j and %j, and no secret', (variables, options, flags) => {
+  set(variables);
+  expect(connectionFlags({ options }).join(' ')).toBe(flags);
 });
