@@ -10,11 +10,11 @@ export class BoundTokens {
   private readonly byIdentity = new WeakMap<Identity, readonly Token[]>();
 
   private constructor(table: TokenTable) {
-    for (const token of [...table.all()].sort(byName)) {
+    for (const token of [...table.all()].sort(byPrecedence)) {
       if (token.binding !== undefined) {
         const tokens = this.boundTo(token.binding);
         tokens.push(token);
-        this.byBinding.set(keyOf(token.binding), tokens);
+        this.byBinding.set(bindingKey(token.binding), tokens);
       }
     }
   }
@@ -34,7 +34,7 @@ export class BoundTokens {
     if (tokens === undefined) {
       const { issuer, subject, groups } = identity;
       const ofGroups = groups.flatMap((group) => this.boundTo({ issuer, group }));
-      tokens = [...this.boundTo({ issuer, subject }), ...ofGroups.sort(byName)];
+      tokens = [...this.boundTo({ issuer, subject }), ...ofGroups].sort(byPrecedence);
       this.byIdentity.set(identity, tokens);
     }
     return tokens.find(isUnexpired);
@@ -47,12 +47,12 @@ export class BoundTokens {
   }
 
   private boundTo(binding: Binding): Token[] {
-    return this.byBinding.get(keyOf(binding)) ?? [];
+    return this.byBinding.get(bindingKey(binding)) ?? [];
   }
 }
 
-/** The names of issuers and identities have no space. */
-function keyOf(binding: Binding): string {
+/** Equal for equal bindings only: the names of issuers and identities have no space. */
+export function bindingKey(binding: Binding): string {
   return 'subject' in binding ? identityName(binding.issuer, binding.subject) : `${binding.issuer} ${binding.group}`;
 }
 
@@ -60,6 +60,11 @@ export function isUnexpired({ endsMs }: Pick<Token, 'endsMs'>): boolean {
   return endsMs === null || endsMs > Date.now();
 }
 
-function byName(left: Token, right: Token): number {
-  return `${left.name} ${left.id}` < `${right.name} ${right.id}` ? -1 : 1;
+/** The order in which a JWT chooses its token: those of subjects before those of groups, and then by name. */
+export function byPrecedence(left: Token, right: Token): number {
+  return rankOf(left) < rankOf(right) ? -1 : 1;
+}
+
+function rankOf({ binding, name, id }: Token): string {
+  return `${binding && 'group' in binding ? 1 : 0} ${name} ${id}`;
 }

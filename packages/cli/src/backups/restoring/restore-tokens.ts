@@ -1,4 +1,5 @@
-import type { TokenBinding, TokenList } from '../../../../../src/api/tokens.js';
+import type { TokenList } from '../../../../../src/api/tokens.js';
+import { bindingKey, byPrecedence, isUnexpired } from '../../../../../src/services/auth/bound-tokens.js';
 import { tokenInfo } from '../../../../../src/services/token/token-info.js';
 import { rootTokenId } from '../../../../../src/state-machine/index.js';
 import type { Token } from '../../../../../src/state-machine/index.js';
@@ -36,11 +37,12 @@ export async function planTokens({ client, output }: Context<unknown>, saved: re
     if (ids.has(id)) {
       return alreadyExists;
     }
-    if (endsMs !== null && endsMs <= Date.now()) {
+    if (!isUnexpired({ endsMs })) {
       return 'it has expired';
     }
     return binding !== undefined && bindings.has(bindingKey(binding)) ? 'another token has its binding' : null;
   };
+  // In any other order, a subject that is locked out would get its group's permissions meanwhile.
   const decided = saved.toSorted(byPrecedence).map((token) => ({ token, why: reasonToSkip(token) }));
   const missing = decided.filter(({ why }) => why === null).map(({ token }) => token);
   const skipped = decided.flatMap(({ token: { id, name }, why }) => (why === null ? [] : [{ id, name, why }]));
@@ -52,16 +54,6 @@ export async function planTokens({ client, output }: Context<unknown>, saved: re
     output.note('These tokens come back, even if they were revoked after the backup.');
   }
   return { missing, skipped };
-}
-
-function bindingKey(binding: TokenBinding): string {
-  return JSON.stringify([binding.issuer, 'group' in binding, 'group' in binding ? binding.group : binding.subject]);
-}
-
-/** The order in which a JWT chooses its token. In any other, a subject that is locked out would get its group's permissions meanwhile. */
-function byPrecedence(left: Token, right: Token): number {
-  const rankOf = ({ binding, name, id }: Token): string => `${binding && 'group' in binding ? 1 : 0} ${name} ${id}`;
-  return rankOf(left) < rankOf(right) ? -1 : 1;
 }
 
 /** Call it only once the whole backup is verified. */
