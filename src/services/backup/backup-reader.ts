@@ -87,6 +87,16 @@ export class BackupReader {
     return this.found;
   }
 
+  /** Reads and verifies a whole backup. @param onKeys - Gets each block of keys, before the checksum is known. */
+  async readAll(pieces: AsyncIterable<Uint8Array>, onKeys?: (block: Uint8Array) => void): Promise<void> {
+    for await (const piece of pieces) {
+      for (const block of this.add(piece)) {
+        onKeys?.(block);
+      }
+    }
+    this.end();
+  }
+
   private takeOrRefuse(piece: Uint8Array): Uint8Array | null {
     try {
       return this.take(piece);

@@ -40,12 +40,9 @@ async function readBackup(bytes: AsyncIterable<Uint8Array>, folder: PastFolder):
       }
     },
   });
-  for await (const chunk of bytes) {
-    for (const block of reader.add(chunk)) {
-      readBlock(block, folder);
-    }
-  }
-  reader.end();
+  await reader.readAll(bytes, (block) => {
+    readBlock(block, folder);
+  });
   return new KeySchemas(
     (reader.schemas ?? []).map(({ scope, isNested, text }) => ({
       ...scope,

@@ -74,10 +74,7 @@ export class StoredBackup {
   async verify(): Promise<{ readonly keys: number; readonly leftOut: number }> {
     const reader = new BackupReader();
     try {
-      for await (const chunk of this.read()) {
-        Array.from(reader.add(chunk));
-      }
-      reader.end();
+      await reader.readAll(this.read());
     } catch (error) {
       throw this.failure(error);
     }
