@@ -2,6 +2,7 @@ import { createReadStream, fstatSync, statSync } from 'node:fs';
 import { InvalidArgumentError, Option } from 'commander';
 import { rawJson } from '../../client/src/exact-json.js';
 import { CommandFailure, exitCodes } from './exit-codes.js';
+import { inLine } from './output/escape.js';
 import { placeOfJsonError } from './redaction.js';
 
 /** How the input of a command is called in its errors. */
@@ -116,9 +117,14 @@ export function levelOption(): Option {
 }
 
 /** In other commands `--prefix` takes no value. `--prefix --dry-run` must not write to a folder of that name. */
-export function folderName(text: string): string {
+export function folderName(text: string, previous?: string): string {
   if (text.startsWith('-') && !text.endsWith('/')) {
     throw new InvalidArgumentError('Expected a folder, such as app/.');
+  }
+  if (previous !== undefined && previous !== text) {
+    process.stderr.write(
+      `Warning: only the last --prefix applies, so ${inLine(JSON.stringify(previous))} is ignored. Run the command once for each.\n`,
+    );
   }
   return text;
 }

@@ -41,7 +41,9 @@ export function addBackupCommands(program: Command): void {
 
 function addRestoreCommand(program: Command): void {
   const command = addS3Options(program.command('restore <location>'))
-    .description('replace ALL keys, or one folder, with those of a backup; LOCATION/latest is the newest of a series')
+    .description(
+      'replace ALL keys, or one folder or key, with those of a backup; LOCATION/latest is the newest of a series',
+    )
     .option(
       '--identity-file <file>',
       'decrypt with a private key in this file, as age-keygen writes it; can be repeated',
@@ -55,7 +57,7 @@ function addRestoreCommand(program: Command): void {
     .option('-y, --yes', 'do not ask for confirmation')
     .option('--idempotency-key <key>', 'a rerun with the same key, backup and bump does not restore again')
     .addOption(
-      new Option('--prefix <folder>', 'restore only this folder, by ordinary writes')
+      new Option('--prefix <folder>', 'restore only this folder, or else this key, by ordinary writes')
         .argParser(folderName)
         .conflicts(['tokens', 'tokensOnly', 'bumpRevision', 'idempotencyKey']),
     );

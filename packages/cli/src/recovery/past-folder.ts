@@ -9,7 +9,7 @@ import type { Tree } from '../trees/read-tree.js';
 import { writeTree } from '../trees/write-tree.js';
 import type { WriteFlags } from '../trees/write-tree.js';
 
-/** Collects the keys that a folder once had, and writes them back. */
+/** Collects the keys that a folder once had, or a single key, and writes them back. */
 export class PastFolder {
   private readonly entries = new Map<string, Entry>();
   private readonly expiring = new Set<string>();
@@ -18,7 +18,20 @@ export class PastFolder {
   constructor(
     readonly prefix: string,
     private readonly source: 'history' | 'backup',
+    private readonly scope: Pick<Tree, 'isSingleKey'> = {},
   ) {}
+
+  get hasPermanentKeys(): boolean {
+    return this.entries.size > 0;
+  }
+
+  get hasExpiringKeys(): boolean {
+    return this.expiring.size > 0;
+  }
+
+  covers(key: string): boolean {
+    return this.scope.isSingleKey === true ? key === this.prefix : key.startsWith(this.prefix);
+  }
 
   /** @throws CommandFailure beyond the limits of an import. */
   add(entry: Entry): void {
@@ -40,7 +53,7 @@ export class PastFolder {
 
   /** An empty folder means a wrong prefix, revision or backup, and `--prune` would delete everything. @param place - Such as `at revision 7`. */
   requireKeys({ place, remedy }: { readonly place: string; readonly remedy: string }): void {
-    if (this.entries.size === 0) {
+    if (!this.hasPermanentKeys) {
       const found =
         this.expiring.size === 0 ? 'no keys' : `only ${counted(this.expiring.size, 'key')} with a lease or TTL`;
       throw new CommandFailure(
@@ -53,6 +66,7 @@ export class PastFolder {
   async writeBack(context: Context<WriteFlags>, schemas?: Tree['schemas']): Promise<void> {
     const { prefix, source, entries, expiring } = this;
     const tree: Tree = {
+      ...this.scope,
       prefix,
       source,
       entries,

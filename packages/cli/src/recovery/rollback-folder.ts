@@ -24,7 +24,7 @@ export async function rollBackFolder(context: Context<FolderRollbackFlags>, give
     throw new CommandFailure(`The cluster is only at revision ${revision}. ${remedy}`, exitCodes.notFound);
   }
   const folder = await folderAt(client, prefix, options.to);
-  folder.requireKeys({ place: `at revision ${options.to}`, remedy });
+  folder.requireKeys({ place: `at revision ${options.to}`, remedy: `${remedy} For a single key, omit --prefix.` });
   await folder.writeBack(context);
 }
 

@@ -1,4 +1,4 @@
-import { rollbackCommand, treeKeysMax } from '../../../../src/api/rollback.js';
+import { keyRollbackCommand, rollbackCommand, treeKeysMax } from '../../../../src/api/rollback.js';
 import type { Rollback } from '../../../../src/api/rollback.js';
 import type { Context } from '../command.js';
 import { completed, defaultEndpoints } from '../connection.js';
@@ -34,6 +34,11 @@ export async function noteUndo(context: Context<unknown>, { prefix, revision, ke
   const command = undoCommand(context, { prefix, revision, flags: prune === true ? ['--prune'] : [] });
   const parts = keyCount > treeKeysMax ? `, run this for subfolders of up to ${treeKeysMax} keys` : '';
   output.note(`To undo (except keys with a lease or TTL)${parts}: ${command}`);
+}
+
+/** @param revision - Of the value that was overwritten. */
+export function noteKeyUndo(context: Context<unknown>, key: string, revision: number): void {
+  context.output.note(`To undo: ${keyRollbackCommand(key, revision, connectionFlags(context))}`);
 }
 
 export function undoCommand(context: Context<unknown>, { flags = [], ...rollback }: Rollback): string {

@@ -10,7 +10,7 @@ export type Revisions = Pick<Item, 'createRevision' | 'modRevision'>;
 
 /** What an import has to do. */
 export interface Difference {
-  /** Of the store when it was compared. */
+  /** Of the store when it was compared. For a single key, that of its last write. */
   readonly revision: number;
   readonly added: readonly Entry[];
   /** Includes equal values that would expire: imported keys are permanent. */
@@ -28,7 +28,7 @@ export interface Difference {
 
 export async function differenceTo(
   client: RaftdbClient,
-  { prefix, source, entries, skipped, excludes }: Tree,
+  { prefix, isSingleKey, source, entries, skipped, excludes }: Tree,
   { prune, diff }: { readonly prune?: boolean; readonly diff?: boolean },
 ): Promise<Difference> {
   const missing = new Map(entries);
@@ -65,7 +65,7 @@ export async function differenceTo(
     }
   };
   let revision = 0;
-  for await (const page of currentPages(client, prefix)) {
+  for await (const page of isSingleKey === true ? currentKey(client, prefix) : currentPages(client, prefix)) {
     page.items.forEach(compare);
     revision = page.revision;
   }
@@ -73,6 +73,14 @@ export async function differenceTo(
     [...key.matchAll(/\//g)].some(({ index }) => entries.has(key.slice(0, index))),
   );
   return { revision, added: [...missing.values()], changed, replaced, deleted, kept, overriding, previous };
+}
+
+/** A listing would need permission for the whole prefix. */
+async function* currentKey(client: RaftdbClient, key: string): AsyncGenerator<Pick<Page, 'items' | 'revision'>, void> {
+  const item = await client.getItem(key, { level: 'consistent' });
+  if (item !== undefined) {
+    yield { items: [item], revision: item.modRevision };
+  }
 }
 
 /** `list` would read later pages at a revision, which shows neither leases nor TTLs. */

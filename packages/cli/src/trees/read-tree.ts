@@ -30,6 +30,8 @@ export interface TreeOptions extends Omit<ReadOptions, 'source'>, Omit<DocumentF
 /** What a prefix should contain. All keys include the prefix. */
 export interface Tree {
   readonly prefix: string;
+  /** The prefix is the name of one key, and matches no other. */
+  readonly isSingleKey?: boolean;
   readonly source: Origin;
   readonly entries: ReadonlyMap<string, Entry>;
   /** Only an export has these. In any other source, a key that cannot be stored is an error. */

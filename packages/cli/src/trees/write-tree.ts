@@ -7,7 +7,7 @@ import { valueOf } from '../moving/batch-writer.js';
 import { isRecovery } from '../moving/entry.js';
 import { inLine } from '../output/escape.js';
 import { counted } from '../output/output.js';
-import { noteUndo } from '../recovery/undo.js';
+import { noteKeyUndo, noteUndo } from '../recovery/undo.js';
 import { applyDifference, checkDifference } from './apply-difference.js';
 import type { Difference } from './difference.js';
 import type { Tree } from './read-tree.js';
@@ -96,11 +96,16 @@ async function report(
 
 async function offerUndo(
   context: Context<WriteFlags>,
-  { prefix, source, entries }: Tree,
+  { prefix, isSingleKey, source, entries }: Tree,
   { revision, added, changed, deleted }: Difference,
 ): Promise<void> {
   const hasLostValues = deleted.length > 0 || (isRecovery(source) && changed.length > 0);
-  if (hasLostValues && context.options.dryRun !== true) {
+  if (!hasLostValues || context.options.dryRun === true) {
+    return;
+  }
+  if (isSingleKey === true) {
+    noteKeyUndo(context, prefix, revision);
+  } else {
     const keyCount = entries.size - added.length + deleted.length;
     await noteUndo(context, { prefix, revision, keyCount, prune: added.length > 0 });
   }

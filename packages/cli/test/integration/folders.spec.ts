@@ -7,6 +7,8 @@ import { rawJson } from '../../../client/src/index.js';
 import { restoreFolder } from '../../src/backups/restoring/restore-folder.js';
 import type { FolderFlags } from '../../src/backups/restoring/restore-folder.js';
 import { deleteKeys } from '../../src/commands/delete.js';
+import { rollBack as rollBackKey } from '../../src/config/versions.js';
+import { folderName } from '../../src/input.js';
 import { PastFolder } from '../../src/recovery/past-folder.js';
 import { rollBackFolder } from '../../src/recovery/rollback-folder.js';
 import { backupOf } from '../support/backup-of.js';
@@ -159,6 +161,47 @@ describe.each(['rollback', 'restore'])('%s --prefix', (command) => {
     expect(await recover({ prefix: '' })).toMatchObject(failure(2, 'needs a folder'));
     expect(await cli.stored()).toEqual({ 'a/x': '1' });
   });
+});
+
+describe('restore --prefix with the name of a key', () => {
+  it.each([1, Uint8Array.of(255)])('restores only that key to %j, and says how to undo that', async (value) => {
+    await Promise.all([cli.client.putMany({ a: value, 'a-eu': 1 }), lock('a/lock')]);
+    const [saved, backup] = [await cli.stored(), await takeBackup()];
+    const { revision } = await cli.client.putMany({ a: 2, 'a-eu': 2, 'a-us': 2, 'a/new': 2 });
+    const before = await cli.stored();
+    expect((await restore(backup, { prune: true })).errors).toContain(
+      `raftctl rollback a --to ${revision} --endpoints`,
+    );
+    expect(await cli.stored()).toEqual({ ...before, a: saved.a });
+    expect((await restore(backup)).out).toContain('1 unchanged');
+    await cli.run({ to: revision }, (context) => rollBackKey(context, 'a'));
+    expect(await cli.stored()).toEqual(before);
+  });
+
+  it('brings a deleted key back, unless the name ends with a slash', async () => {
+    const backup = await backupOf('c', ['a', 'a-eu']);
+    expect(await restore(backup, { prefix: 'a/' })).toMatchObject(failure(3, 'has no keys'));
+    expect(await restore(backup)).toMatchObject({ code: 0, errors: '' });
+    expect(await cli.stored()).toEqual({ a: '1' });
+  });
+
+  it('prefers the folder of that name, and warns', async () => {
+    expect((await restore(await backupOf('c', ['a', 'a/x']))).errors).toContain('also has the key "a"');
+    expect(await cli.stored()).toEqual({ 'a/x': '1' });
+  });
+
+  it('neither restores nor overwrites a key with a TTL', async () => {
+    await cli.client.put('a', 2, { ttl: '1h' });
+    expect(await restore(await takeBackup())).toMatchObject(failure(3, 'only 1 key with a lease or TTL'));
+    expect((await restore(await backupOf('c', ['a']))).errors).toContain('Kept 1 key');
+    expect(await cli.stored()).toEqual({ a: '2' });
+  });
+});
+
+it('warns if a second --prefix replaces the first', () => {
+  const write = jest.spyOn(process.stderr, 'write').mockReturnValue(true);
+  expect(folderName('b', folderName('a'))).toBe('b');
+  expect(write.mock.calls).toEqual([[expect.stringContaining('"a" is ignored')]]);
 });
 
 it('refuses a revision in the future, and points to backups for one before a restore', async () => {

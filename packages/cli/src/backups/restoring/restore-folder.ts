@@ -13,35 +13,39 @@ export interface FolderFlags extends RecoveryFlags {
   readonly prefix?: string;
 }
 
-/** `raftctl restore --prefix`. It verifies the whole backup before the first write, and holds only the folder in memory. */
+/**
+ * `raftctl restore --prefix`: restores the folder, or else the key of that name. It verifies the whole backup before the first write,
+ * and holds only those keys in memory.
+ */
 export async function restoreFolder(
   context: Context<FolderFlags>,
   { file, bytes }: { readonly file: string; readonly bytes: AsyncIterable<Uint8Array> },
 ): Promise<void> {
-  const { options } = context;
-  const folder = new PastFolder(prefixToRecover(options.prefix ?? '', options), 'backup');
-  const schemas = await readBackup(bytes, folder).catch((error: unknown) => {
+  const { options, output } = context;
+  const { prefix: name = '' } = options;
+  const folder = new PastFolder(prefixToRecover(name, options), 'backup');
+  const key = new PastFolder(name, 'backup', { isSingleKey: true });
+  const schemas = await readBackup(bytes, [folder, key]).catch((error: unknown) => {
     throw error instanceof MalformedBytesError
       ? new CommandFailure(`${file}: ${error.message}. Nothing was changed.`, exitCodes.refused)
       : error;
   });
-  folder.requireKeys({
-    place: `in ${file}`,
-    remedy: 'Check the prefix, add --literal if it is not a folder, or use an earlier backup.',
-  });
-  await folder.writeBack(context, schemas);
+  if (folder.hasPermanentKeys && key.hasPermanentKeys) {
+    output.note(
+      `Warning: the backup also has the key ${JSON.stringify(name)}, which is outside the folder and is not restored. --literal restores all keys that begin with that name.`,
+    );
+  }
+  const found = !folder.hasPermanentKeys && (key.hasPermanentKeys || key.hasExpiringKeys) ? key : folder;
+  found.requireKeys({ place: `in ${file}`, remedy: 'Check the name of the folder or key, or use an earlier backup.' });
+  await found.writeBack(context, schemas);
 }
 
-async function readBackup(bytes: AsyncIterable<Uint8Array>, folder: PastFolder): Promise<KeySchemas> {
-  const reader = new BackupReader({
-    onLeftOut: (key) => {
-      if (key.startsWith(folder.prefix)) {
-        folder.skip(key);
-      }
-    },
-  });
+/** Gives each key to the first of `targets` that covers it. */
+async function readBackup(bytes: AsyncIterable<Uint8Array>, targets: readonly PastFolder[]): Promise<KeySchemas> {
+  const targetOf = (key: string): PastFolder | undefined => targets.find((target) => target.covers(key));
+  const reader = new BackupReader({ onLeftOut: (key) => targetOf(key)?.skip(key) });
   await reader.readAll(bytes, (block) => {
-    readBlock(block, folder);
+    readBlock(block, targetOf);
   });
   return new KeySchemas(
     (reader.schemas ?? []).map(({ scope, isNested, text }) => ({
@@ -53,14 +57,15 @@ async function readBackup(bytes: AsyncIterable<Uint8Array>, folder: PastFolder):
 }
 
 /** @param block - Permanent keys, which `BackupReader` has checked against the revision and level of the backup. */
-function readBlock(block: Uint8Array, folder: PastFolder): void {
+function readBlock(block: Uint8Array, targetOf: (key: string) => PastFolder | undefined): void {
   const record = new RecordReader(block, { revision: Infinity, level: Infinity });
   while (!record.isAtEnd) {
     record.next();
     const { key, extra } = record;
-    if (key.startsWith(folder.prefix)) {
+    const target = targetOf(key);
+    if (target !== undefined) {
       const bytes = Buffer.from(record.value);
-      folder.add(extra?.isBytes === true ? { key, bytes } : { key, json: bytes.toString() });
+      target.add(extra?.isBytes === true ? { key, bytes } : { key, json: bytes.toString() });
     }
   }
 }
