@@ -16,7 +16,7 @@ export interface ReadableSummary extends Label {
 }
 
 /** `format`: a backup that is damaged or newer than this program. `failed`: any other error of the storage. */
-export type UnreadableCause = 'missing' | 'denied' | 'failed' | 'notBackup' | 'format' | 'encrypted' | 'privateKey';
+export type UnreadableCause = 'missing' | 'denied' | 'failed' | 'notBackup' | 'format' | 'encrypted';
 
 /** Parses a backup up to its first permanent key. It never throws: a newer node may write a format that is unknown here. */
 export class Summarizer {
@@ -87,10 +87,6 @@ export async function summarize(store: BackupStore, name: string, options = { is
 }
 
 function summaryOfAgeFile(start: Buffer, { isWhole }: { readonly isWhole: boolean }): Summary | null {
-  // A backup may replace other files, but a mistyped location must not cost the key to all backups.
-  if (/^(?:#.*[\r\n]+)*AGE-SECRET-KEY-/.test(start.toString('latin1'))) {
-    return { kind: 'unreadable', cause: 'privateKey', reason: 'it is a private key' };
-  }
   if (ageEncodingOf(start) === null) {
     return null;
   }

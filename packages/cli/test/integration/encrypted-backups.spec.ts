@@ -129,9 +129,31 @@ describe('backing up', () => {
     expect(readdirSync(series)).toEqual([]);
   });
 
-  it('does not replace a private key', async () => {
-    expect(await backUp(otherKey.identityFile)).toMatchObject(failed(1, /it is a private key/));
-    expect(readFileSync(otherKey.identityFile, 'utf8')).toContain(otherKey.identity);
+  const pem = '-----BEGIN EC PRIVATE KEY-----\nAAAA\n-----END EC PRIVATE KEY-----\n';
+  it.each<[string, () => string]>([
+    ['private key', () => key.identity],
+    ['private key', () => `# ${'é'.repeat(3000)}\r\n\r\n ${key.identity.toLowerCase()}\r\n`],
+    ['private key', () => pem],
+    ['private key', () => `Bag Attributes\n${pem}`],
+    ['token', () => `${'0f'.repeat(16)}\r\n`],
+    ['token', () => `${'i'.repeat(12)}.${'s'.repeat(43)}`],
+  ])('does not replace a %s in any encoding (%#)', async (secret, text) => {
+    await cli.client.delete('large');
+    const marked = `\ufeff${text()}`;
+    for (const bytes of [Buffer.from(text(), 'latin1'), Buffer.from(marked), Buffer.from(marked, 'utf16le')]) {
+      writeFileSync(file, bytes);
+      expect(await backUp(file, plain)).toMatchObject(failed(1, new RegExp(`appears to hold a ${secret}`)));
+      expect(readFileSync(file).equals(bytes)).toBe(true);
+    }
+  });
+
+  it('replaces other files, and a backup that has a private key as a value', async () => {
+    await cli.client.put('large', Buffer.from(`\n${pem}`));
+    for (const text of ['old', 'a note that is longer than a root secret', JSON.stringify({ a: 'x'.repeat(40) })]) {
+      writeFileSync(file, text);
+      expect(await backUp(file, plain)).toMatchObject({ code: 0 });
+    }
+    expect(await backUp(file, plain)).toMatchObject({ code: 0 });
   });
 
   it('stops encrypting a location only with --force', async () => {

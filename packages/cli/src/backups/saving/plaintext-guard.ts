@@ -3,6 +3,7 @@ import { CommandFailure } from '../../exit-codes.js';
 import type { Location } from '../location.js';
 import { peek } from '../look-ahead.js';
 import { listBackups } from '../series.js';
+import { secretIn } from './secret-file.js';
 
 /**
  * A forgotten `--recipient` must not end the encryption of a location. Call it before the first byte is written, because drafts and
@@ -27,5 +28,8 @@ async function encryptedPredecessor({ store, name }: Location): Promise<string |
   }
   const { start, close } = await peek(store.read(last.name), preambleBytes);
   await close();
-  return ageEncodingOf(start) === null ? null : last.name;
+  const encoding = ageEncodingOf(start);
+  // A PEM key begins like an armored backup. `refuseToReplaceData` refuses it with the right reason.
+  const isKey = encoding === 'armored' && (await secretIn(store, last.name)) !== null;
+  return encoding === null || isKey ? null : last.name;
 }

@@ -3,12 +3,12 @@ import { revisionBump } from '../../../../../src/lib/revision-bump.js';
 import type { BackupStore } from '../backup-store.js';
 import { isBehind, mayHaveData, summarize, unreadable } from '../summary.js';
 import type { Summary, UnreadableCause } from '../summary.js';
+import { secretIn } from './secret-file.js';
 
 const otherwise = 'use another location, or replace it with --force.';
 const remedies: Partial<Record<UnreadableCause, string>> = {
   format: 'Use a raftctl that reads it',
   encrypted: 'Move it away',
-  privateKey: 'Move it away',
 };
 
 /**
@@ -23,10 +23,20 @@ export async function refuseToReplaceData(store: BackupStore, name: string, next
   if (old === null) {
     return;
   }
-  const refusal = (mayHaveData(old) ? refusalOf(name, old, next) : null) ?? tokenRefusalOf(name, old, next);
+  const refusal =
+    (await secretRefusalOf(store, name, old)) ??
+    (mayHaveData(old) ? refusalOf(name, old, next) : null) ??
+    tokenRefusalOf(name, old, next);
   if (refusal !== null) {
     throw new Error(refusal);
   }
+}
+
+/** A backup may replace other files, but a mistyped location must not cost the root token or the key to all backups. */
+async function secretRefusalOf(store: BackupStore, name: string, old: Summary): Promise<string | null> {
+  const isForeign = old.kind === 'unreadable' && (old.cause === 'notBackup' || old.cause === 'encrypted');
+  const secret = isForeign ? await secretIn(store, name) : null;
+  return secret === null ? null : `${name} appears to hold a ${secret}. Move it away, ${otherwise}`;
 }
 
 function refusalOf(name: string, old: Summary, next: Summary): string | null {
