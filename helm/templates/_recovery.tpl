@@ -19,6 +19,17 @@ raftdb/closed-for: restoring
 {{- join "," $urls }}
 {{- end }}
 
+{{/* The keys in an entry of backup.recipients, one per line. The entry may be a recipients file, with comments and blank lines. */}}
+{{- define "raftdb.recipientKeys" -}}
+{{- $keys := list }}
+{{- range regexSplit "[\r\n]" (trimPrefix "\ufeff" .) -1 }}
+{{- if not (hasPrefix "#" (trim .)) }}
+{{- $keys = append $keys (lower (trim .)) }}
+{{- end }}
+{{- end }}
+{{- join "\n" (compact $keys) }}
+{{- end }}
+
 {{/* These are not patterns in values.schema.json, because Helm prints a value that fails one, and it may be a private key. */}}
 {{- define "raftdb.checkEncryption" -}}
 {{- $backup := default dict .Values.backup }}
@@ -26,8 +37,10 @@ raftdb/closed-for: restoring
 {{- if contains "AGE-SECRET-KEY-" (upper $recipient) }}
 {{- fail (printf "backup.recipients[%d] is a private key: use the public key, which `age-keygen -y FILE` prints" $index) }}
 {{- end }}
-{{- if not (regexMatch "^age1[a-z0-9]{58,}$" $recipient) }}
-{{- fail (printf "backup.recipients[%d] is not an age public key: use the line that `age-keygen -y FILE` prints" $index) }}
+{{- range splitList "\n" (include "raftdb.recipientKeys" $recipient) }}
+{{- if not (regexMatch "^age1[a-z0-9]{58,}$" .) }}
+{{- fail (printf "backup.recipients[%d] is not an age public key: use the line that `age-keygen -y FILE` prints, or a UTF-8 file with one key per line" $index) }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- if not (regexMatch "^[a-z0-9.-]*$" (default "" $backup.identitySecret)) }}

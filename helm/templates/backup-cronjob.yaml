@@ -43,7 +43,9 @@ spec:
                 - backup-job
                 {{- /* An image that cannot encrypt refuses a flag. It would ignore a variable, and write a plain backup. */}}
                 {{- range .recipients }}
+                {{- range splitList "\n" (include "raftdb.recipientKeys" .) }}
                 - {{ printf "--recipient=%s" . | quote }}
+                {{- end }}
                 {{- end }}
               {{- include "raftdb.jobContainer" $ | nindent 14 }}
               {{- with $s3.existingSecret }}

@@ -46,6 +46,17 @@ describeWithHelm('the backup job', () => {
     expect(volumes).toContainEqual({ name: 'identity', secret: { secretName: 'key', optional: true } });
   });
 
+  it('encrypts for every key of a recipients file, and refuses one without keys', () => {
+    const file = join(bin, 'backup.pub');
+    writeFileSync(file, `\ufeff# ours, "new"\r\n${first}\r\n\r\n # in the safe\n ${second.toUpperCase()}\n`);
+    const fromFile = render({
+      set: { ...plain, 'backup.identitySecret': 'key' },
+      flags: ['--set-file', `backup.recipients[0]=${file}`],
+    });
+    expect(one(fromFile, 'CronJob')).toEqual(one(render({ set: encrypted }), 'CronJob'));
+    expect(refusal({ ...plain, 'backup.recipients[0]': '# nobody' })).toContain('is not an age public key');
+  });
+
   it('restores with the private key and further flags', () => {
     const flags = ['--tokens', '--bump-revision', '5'];
     const variables = { RESTORE: 'latest', RESTORE_FLAGS: flags.join(' ') };

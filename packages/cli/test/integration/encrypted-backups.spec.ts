@@ -121,8 +121,17 @@ describe('restoring', () => {
 });
 
 describe('backing up', () => {
+  it.each(['', '\ufeff', '\ufffd\ufffd'])('encrypts to every key of a recipients file (%#)', async (mark) => {
+    const text = `${mark}# ours\r\n${key.recipient[0]}\r\n\r\n# in the safe\n${otherKey.recipient[0]}\n`;
+    expect(await backUp(file, { recipient: [text] })).toMatchObject({ code: 0 });
+    for (const { identityFile } of [key, otherKey]) {
+      expect(await restoreFrom(file, { identityFile: [identityFile], dryRun: true })).toMatchObject({ code: 0 });
+    }
+    expect(await backUp(file, { recipient: [`${text}age1typo`] })).toMatchObject(failed(2, /^Line 6 of --recipient/));
+  });
+
   it('refuses an invalid recipient without printing it', async () => {
-    for (const given of ['', key.recipient[0].slice(0, -1), key.identity]) {
+    for (const given of ['', '# nobody', key.recipient[0].slice(0, -1), key.identity]) {
       const run = await backUp(series, { recipient: [given] });
       expect(run).toMatchObject(failed(2, /^--recipient is [a-z ]+\. Pass the key/));
     }

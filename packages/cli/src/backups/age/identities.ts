@@ -3,6 +3,7 @@ import { ageEncodingOf } from '../../../../../src/services/backup/backup-file.js
 import { CommandFailure, exitCodes } from '../../exit-codes.js';
 import { decodeText, readInput } from '../../input.js';
 import { withoutPath } from '../../redaction.js';
+import { keyLines } from './key-lines.js';
 
 const remedy = 'Pass the file that age-keygen wrote.';
 
@@ -20,10 +21,7 @@ export async function addIdentities(decrypter: Decrypter, path: string): Promise
       '--identity-file is encrypted or an SSH key, which raftctl cannot use. Decrypt the backup with `age --decrypt`, and restore the result.',
     );
   }
-  const lines = decodeText(bytes, '--identity-file')
-    .split(/\r\n?|\n/)
-    .map((line, index) => ({ key: line.trim().toUpperCase(), number: index + 1 }))
-    .filter(({ key }) => key !== '' && !key.startsWith('#'));
+  const lines = keyLines(decodeText(bytes, '--identity-file').toUpperCase());
   if (lines.length === 0) {
     throw wrongUse(`--identity-file contains no key. ${remedy}`);
   }
