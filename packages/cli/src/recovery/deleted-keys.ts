@@ -5,6 +5,7 @@ import { queryOf } from '../../../client/src/keys.js';
 import type { Context } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { printList } from '../output/listing.js';
+import { DeletionSteps } from './deletion-steps.js';
 import { undoCommand } from './undo.js';
 
 type Flags = Pick<ReadOptions, 'level'>;
@@ -12,13 +13,15 @@ type Flags = Pick<ReadOptions, 'level'>;
 /** `raftctl ls --deleted`. */
 export async function listDeleted(context: Context<Flags>, prefix: string): Promise<void> {
   const { output } = context;
-  let latest = 0;
+  const steps = new DeletionSteps();
   async function* deletions(): AsyncGenerator<Deletion, void> {
     let after: string | undefined;
     do {
       const page = await readPage(context, { prefix, after });
-      latest = Math.max(latest, ...page.deletions.map(({ revision }) => revision));
-      yield* page.deletions;
+      for (const deletion of page.deletions) {
+        steps.add(deletion);
+        yield deletion;
+      }
       after = page.next ?? undefined;
     } while (after !== undefined);
   }
@@ -26,12 +29,18 @@ export async function listDeleted(context: Context<Flags>, prefix: string): Prom
     head: ['KEY', 'REVISION', 'TIME', 'TOKEN'],
     rowOf: ({ key, revision, time, token }) => [key, revision, time, token],
   });
-  if (latest === 0) {
+  const latest = steps.latest();
+  if (latest === undefined) {
     output.note(
       'The history has no deleted permanent key with this prefix. Keys that were deleted earlier may be in a backup.',
     );
   } else if (prefix !== '') {
-    const command = undoCommand(context, { prefix, revision: latest - 1, flags: ['--dry-run'] });
+    if (latest.keyCount < steps.keyCount) {
+      output.note(
+        `The latest deletion covers ${latest.keyCount} of these ${steps.keyCount} keys. For the others, roll back to their revision minus one.`,
+      );
+    }
+    const command = undoCommand(context, { prefix, revision: latest.revision - 1, flags: ['--dry-run'] });
     output.note(`To preview a rollback to before the latest deletion: ${command}`);
   }
 }
