@@ -4,15 +4,22 @@ import { NestFactory } from '@nestjs/core';
 import type { Settings } from '../config/table/settings.js';
 import type { Stores } from '../consensus/start/load-state.js';
 import { exitCodeOf } from './exit-codes.js';
+import { replaceAdvice } from '../lib/replace-advice.js';
 import { createLogger } from '../process/node-logger.js';
 import { LogStore } from '../ports/log-store.port.js';
 import { SnapshotStore } from '../ports/snapshot-store.port.js';
 import { StorageModule } from '../storage/storage.module.js';
 import type { StorageOptions } from '../storage/storage.config.js';
 
+/** For data that cannot be used. Whoever runs these commands has no cluster that the node could join. */
+const remedies = {
+  Restore: 'set this data directory or schema aside, and restore into an empty one',
+  Recover: 'recover another member, or run raftd restore with a backup and an empty directory or schema',
+} as const;
+
 /** Runs `work` on the data of a stopped node. If it fails, the process logs one line and ends with the exit code for it. */
 export async function runOffline(
-  name: string,
+  name: keyof typeof remedies,
   settings: Settings,
   work: (logger: Logger) => Promise<void>,
 ): Promise<void> {
@@ -22,7 +29,7 @@ export async function runOffline(
     await work(new Logger(name));
   } catch (error) {
     const { exitCode, line } = exitCodeOf(error);
-    output.fatal(line, name);
+    output.fatal(line.replace(replaceAdvice, remedies[name]), name);
     process.exitCode = exitCode;
   }
 }
