@@ -6,6 +6,9 @@ export type Credential = string | TokenProvider | null;
 /** The API lies beside `/ui/`, also under the path prefix of a proxy. */
 export const apiBase = new URL('..', location.href);
 
+/** {@link apiBase} as an entry of a comma-separated list. */
+export const endpoint = apiBase.href.replaceAll(',', '%2C');
+
 /** The way to the node that served the page. It never leaves that address, so one port-forward is enough. */
 export class Connection {
   readonly client: RaftdbClient;
@@ -51,7 +54,7 @@ export class Connection {
       return response;
     };
     return new RaftdbClient({
-      endpoints: apiBase.href.replaceAll(',', '%2C'),
+      endpoints: endpoint,
       token: this.token ?? undefined,
       json: exactJson,
       timeoutMs: 10_000,

@@ -57,7 +57,9 @@ describeWithBrowser('the lists of the web console', () => {
     const tab = await cluster.open('keys?prefix=my%20shops/');
     await tab.button('Delete folder').click();
     await tab.button('Delete 1 key').click();
-    await tab.sees(`raftctl rollback --prefix 'my shops/' --to ${revision}`);
+    await tab.sees(
+      `raftctl rollback --prefix 'my shops/' --to ${revision} --endpoints ${new URL('..', tab.page.url()).href}`,
+    );
     await tab.auditEverywhere('undo-deletion');
   });
 

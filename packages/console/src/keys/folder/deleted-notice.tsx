@@ -3,6 +3,7 @@ import { hasCode } from 'raftdb-client';
 import type { Deleted } from 'raftdb-client';
 import { rollbackCommand, treeKeysMax } from '../../../../../src/api/rollback.js';
 import { plural } from '../../lib/format.js';
+import { endpoint } from '../../session/connection.js';
 import { useSession } from '../../session/session.js';
 import { usePoll } from '../../session/use-poll.js';
 import { Notice } from '../../ui/notice.js';
@@ -25,7 +26,7 @@ export function DeletedNotice({ prefix, result }: { readonly prefix: string; rea
     <>
       To undo (except keys with a lease or TTL)
       {result.deleted > treeKeysMax && `, run this for subfolders of up to ${plural(treeKeysMax, 'key')}`}:{' '}
-      <code class="command">{rollbackCommand({ prefix, revision })}</code>
+      <code class="command">{rollbackCommand({ prefix, revision, flags: ['--endpoints', endpoint] })}</code>
     </>
   );
   return (
