@@ -1,3 +1,4 @@
+import { hostname } from 'node:os';
 import { Logger } from '@nestjs/common';
 import type { RaftdbClient } from '../client.js';
 import { durationMs } from '../duration.js';
@@ -39,6 +40,8 @@ export class LockedCalls {
   private readonly logger = new Logger('Raftdb');
   /** The time of the last manual run that was logged, by method. */
   private readonly loggedRuns = new Map<string, string>();
+  /** The value of each lock, by which an operator finds the replica that holds it. */
+  private readonly holder = `${hostname()} (pid ${process.pid})`;
   private readonly running = new Running();
   /** Jobs whose time came while the store was away, and when it last did, by the wall clock. */
   private readonly owed = new Map<string, number>();
@@ -135,7 +138,7 @@ export class LockedCalls {
       // Whoever holds the lock already would wait for itself at the store.
       const released =
         caller === undefined
-          ? client.lock(name, options, (held) => hold(completeLock(client, name, held)))
+          ? client.lock(name, { value: this.holder, ...options }, (held) => hold(completeLock(client, name, held)))
           : caller.nested.run(() => hold(caller.held), options.waitMs, this.endOfNestedWait(caller));
       this.running.add(released).then(resolve, reject);
     });

@@ -32,9 +32,15 @@ const serverExternals = [
  * @throws EditError if the edits of the defect no longer fit the sources.
  */
 export function loadClient(defect: Defect | undefined, onGlobalTimer: () => void): Promise<ClientModule> {
-  const nest: Record<string, unknown> = { '@nestjs/common': nestCommon, '@nestjs/core': nestCore };
+  const modules: Record<string, unknown> = {
+    '@nestjs/common': nestCommon,
+    '@nestjs/core': nestCore,
+    // Locks carry the host name and the pid, which must not change a trace.
+    'node:os': { hostname: () => 'simulated' },
+  };
   return load('client', defect, ['@nestjs/*'], {
-    require: (name: string): unknown => nest[name] ?? require(name),
+    require: (name: string): unknown => modules[name] ?? require(name),
+    process: Object.create(process, { pid: { value: 1 } }) as unknown,
     setTimeout: onGlobalTimer,
     setInterval: onGlobalTimer,
   });
