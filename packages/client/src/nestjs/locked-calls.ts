@@ -16,6 +16,7 @@ import type { LockScope } from './held-lock.js';
 import { completeLock, lacks, lifecycleOf, runMocked } from './mock-client.js';
 import type { Outage } from './outage.js';
 import { PeriodMark } from './period-mark.js';
+import { SharedPeriods } from './shared-periods.js';
 
 export interface WithLockOptions extends Pick<LockOptions, 'ttl' | 'waitMs'> {
   /** What happens while somebody else holds the lock. Default: the call waits. `skip`: it returns undefined. */
@@ -42,6 +43,7 @@ export class LockedCalls {
   private readonly loggedRuns = new Map<string, string>();
   /** The value of each lock, by which an operator finds the replica that holds it. */
   private readonly holder = `${hostname()} (pid ${process.pid})`;
+  private readonly sharedPeriods = new SharedPeriods(this.logger);
   private readonly running = new Running();
   /** Jobs whose time came while the store was away, and when it last did, by the wall clock. */
   private readonly owed = new Map<string, number>();
@@ -66,6 +68,9 @@ export class LockedCalls {
   run(name: string, options: WithLockOptions, call: Call): Promise<unknown> {
     if (lacks(this.client, 'lock')) {
       return runMocked(this.client, name, call.work);
+    }
+    if (options.oncePer !== undefined) {
+      this.sharedPeriods.observe(name, durationMs('oncePer', options.oncePer), call);
     }
     return this.running.add(this.runOrSkip(name, options, call));
   }

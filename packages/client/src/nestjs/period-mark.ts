@@ -10,7 +10,7 @@ import type { Operation, TransactionAnswer } from '../transactions.js';
 import { formatOf, fullName, lacks } from './mock-client.js';
 
 /** A run covers the calls of this part of its period: a schedule is not exact, and its next call must not be covered. */
-const coveredPart = 0.9;
+export const coveredPart = 0.9;
 
 /** A mark outlives its period by another one, and at least so long, for calls that were delayed. In milliseconds. */
 const retentionMsMin = 600_000;
