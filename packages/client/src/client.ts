@@ -40,6 +40,7 @@ import { UpdateTime } from './updating/update-time.js';
 import { UpdateQueues } from './updating/updates.js';
 import type { Updated, UpdateOptions, Updater } from './updating/updates.js';
 import { jsonOf } from './values/checked-json.js';
+import { warnOfSecondArgument } from './warnings.js';
 import { CachedKeys } from './watching/cached-keys.js';
 import type { CacheOptions } from './watching/cached-keys.js';
 import { openHolderWatch, openWatch } from './watching/open-watch.js';
@@ -119,6 +120,7 @@ export class RaftdbClient extends Reader {
 
   /** @param options - Or the endpoints alone. */
   constructor(options: ClientOptions | ClientOptions['endpoints']) {
+    warnOfSecondArgument('new RaftdbClient', arguments.length);
     const isList = typeof options !== 'object' || Array.isArray(options);
     const given = isList ? { endpoints: options as ClientOptions['endpoints'] } : (options as ClientOptions);
     checkOptions('RaftdbClient', given, clientNames);

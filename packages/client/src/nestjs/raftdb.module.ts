@@ -1,8 +1,9 @@
 import { ConfigurableModuleBuilder, Global, Inject, Module } from '@nestjs/common';
-import type { ConfigurableModuleCls, OnApplicationShutdown } from '@nestjs/common';
+import type { ConfigurableModuleCls, DynamicModule, OnApplicationShutdown } from '@nestjs/common';
 import { DiscoveryModule } from '@nestjs/core';
 import { RaftdbClient } from '../client.js';
 import type { ClientOptions } from '../client.js';
+import { warnOfSecondArgument } from '../warnings.js';
 import { Coordination } from './coordination.js';
 import { DecoratedProviders } from './decorated-providers.js';
 import { ErrorFilter } from './error-filter.js';
@@ -53,6 +54,11 @@ export class RaftdbModule extends Configurable implements OnApplicationShutdown 
     @Inject(FarthestModule) private readonly farthest: FarthestModule,
   ) {
     super();
+  }
+
+  static override forRoot(options: RaftdbModuleOptions): DynamicModule {
+    warnOfSecondArgument('RaftdbModule.forRoot', arguments.length);
+    return super.forRoot(options);
   }
 
   /** Closes the client after the shutdown hooks of all other modules, which may still use it. */

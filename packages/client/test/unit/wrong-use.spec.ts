@@ -2,6 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals
 import { Readable } from 'node:stream';
 import { RaftdbClient } from '../../src/index.js';
 import type { ClientOptions, HttpRequest, Transport } from '../../src/index.js';
+import { RaftdbModule } from '../../src/nestjs/index.js';
 import { useVirtualTime } from '../support/scripted-client.js';
 
 const asked: HttpRequest[] = [];
@@ -94,6 +95,18 @@ describe('a wrong argument is refused before anything is sent', () => {
   ])('new RaftdbClient(%j)', (options, message) => {
     expect(() => new RaftdbClient(options as unknown as ClientOptions)).toThrow(message);
   });
+});
+
+it.each([
+  ['new RaftdbClient', (...args: unknown[]): unknown => new RaftdbClient(...(args as [string]))],
+  ['RaftdbModule.forRoot', (...args: unknown[]): unknown => RaftdbModule.forRoot(...(args as [string]))],
+])('%s warns of options in a second argument', (name, create) => {
+  const warn = jest.spyOn(process, 'emitWarning').mockReturnValue();
+  create('localhost');
+  create('localhost', { token: 'id.secret' });
+  const calls = [...warn.mock.calls];
+  warn.mockRestore();
+  expect(calls).toEqual([[expect.stringContaining(`${name}({ endpoints, token })`), 'RaftdbWarning']]);
 });
 
 it.each([

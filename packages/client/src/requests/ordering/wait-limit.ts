@@ -1,5 +1,6 @@
 import { RaftdbError } from '../../errors.js';
 import { Scope } from '../../lifetime/scope.js';
+import { warn } from '../../warnings.js';
 import type { Call } from '../call.js';
 import { queueMarginMs } from '../deadline.js';
 
@@ -58,13 +59,12 @@ export class WaitLimit {
   }
 }
 
-/** No call fails, so the program would not notice that the stored value falls behind. Browsers have no process warnings. */
+/** No call fails, so the program would not notice that the stored value falls behind. */
 function warnOfBacklog(client: Scope): void {
   if (!warnedClients.has(client)) {
     warnedClients.add(client);
-    (globalThis as { process?: { emitWarning?(message: string, type: string): void } }).process?.emitWarning?.(
+    warn(
       'Writes to one key are made faster than they can be sent in order. Await them, or set the option ordering to false.',
-      'RaftdbWarning',
     );
   }
 }
