@@ -17,6 +17,7 @@ import { addWatchCommands } from './commands/watch.js';
 import { addCompletion } from './completion.js';
 import { CommandFailure, exitCodes } from './exit-codes.js';
 import { redactUsageError } from './redaction.js';
+import { putSeparatorBefore } from './separator.js';
 
 const notes = `
 Flags can also be set with environment variables, such as RAFTDB_ENDPOINTS and RAFTDB_TOKEN, or with a profile in
@@ -72,7 +73,10 @@ export function makeProgram(version: string): Command {
 /** Commander reads a value such as `-Vx7` as `-V -x7`, and would exit with 0 without storing it. */
 function refuseGroupedVersion(): void {
   if (process.argv.some((argument) => /^-V./s.test(argument))) {
-    throw new CommandFailure('Unknown option. Put -- before a value that begins with a dash.', exitCodes.wrongUse);
+    throw new CommandFailure(
+      `Unknown option. ${putSeparatorBefore('a value that begins with a dash.')}`,
+      exitCodes.wrongUse,
+    );
   }
 }
 

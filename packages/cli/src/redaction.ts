@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { putSeparatorBefore } from './separator.js';
 
 // Standard error ends up in logs, so an error must not repeat an argument that may be a value or a secret.
 
@@ -13,13 +14,18 @@ export function redactUsageError(message: string, command: Command): string {
   if (kind === undefined) {
     return message.replace(/ (argument|value) '.*' is invalid/s, ' $1 is invalid');
   }
-  if (kind === 'option' && command.registeredArguments.some((argument) => argument.name() === 'value')) {
-    const operands = command.registeredArguments.map((argument) => argument.name().toUpperCase());
+  const operands =
+    kind === 'option' ? command.registeredArguments.map((argument) => argument.name().toUpperCase()) : [];
+  if (operands.includes('VALUE')) {
     const example = [fullName(command), ...operands].join(' ').replace(/VALUE.*/, '-- VALUE');
-    return `error: unknown option. Put -- before a value that begins with a dash: ${example}${suggestion}\n`;
+    const advice = putSeparatorBefore(`a value that begins with a dash: ${example}`);
+    return `error: unknown option. ${advice}${suggestion}\n`;
   }
   const [name = ''] = given.split('=');
-  return `error: unknown ${kind} ${plainWord.test(name) ? `'${name}'` : hidden}${suggestion}\n`;
+  const remedy = operands.includes('COMMAND')
+    ? `${putSeparatorBefore('the command, if the option belongs to it.')}\n`
+    : '';
+  return `error: unknown ${kind} ${plainWord.test(name) ? `'${name}'` : hidden}${suggestion}\n${remedy}`;
 }
 
 function fullName(command: Command): string {

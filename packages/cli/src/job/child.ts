@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { messageOf } from '../../../client/src/message-of.js';
 import { exitCodeAfter } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
+import { putSeparatorBefore } from '../separator.js';
 
 /**
  * Without `--`, raftctl would take the flags of the command for its own.
@@ -12,7 +13,7 @@ import { CommandFailure, exitCodes } from '../exit-codes.js';
  */
 export function requireSeparator(usage: string, [program]: readonly (string | undefined)[]): void {
   if (program !== undefined && !process.argv.includes('--')) {
-    throw new CommandFailure(`Put -- before the command: raftctl ${usage} -- ${program}`, exitCodes.wrongUse);
+    throw new CommandFailure(putSeparatorBefore(`the command: raftctl ${usage} -- ${program}`), exitCodes.wrongUse);
   }
 }
 
@@ -37,10 +38,20 @@ export async function untilSpawned(child: ChildProcess): Promise<void> {
 }
 
 function spawnFailure(program: string, error: unknown): CommandFailure {
-  const { code } = error as NodeJS.ErrnoException;
-  const isOneQuotedLine = code === 'ENOENT' && program.includes(' ');
-  const remedy = isOneQuotedLine ? '. No shell is used, so pass each word of the command as a separate argument.' : '';
+  const remedy = remedyFor(program, error as NodeJS.ErrnoException);
   return Object.assign(new CommandFailure(`${program} cannot be run: ${messageOf(error)}${remedy}`), { cause: error });
+}
+
+function remedyFor(program: string, { code }: NodeJS.ErrnoException): string {
+  if (code === 'ENOENT' && program.includes(' ')) {
+    return '. No shell is used, so pass each word of the command as a separate argument.';
+  }
+  // Node neither finds nor starts batch files. Adding cmd implicitly would let it interpret the arguments.
+  if (process.platform === 'win32' && (code === 'ENOENT' || code === 'EINVAL')) {
+    const word = program.includes(' ') ? `"${program}"` : program;
+    return `. If it is a .cmd or .bat file, as npm and npx are, start it with: cmd /c ${word.replaceAll('/', '\\')}`;
+  }
+  return '';
 }
 
 /** Resolves with the exit code as a shell reports it. Never settles if the program cannot be run. */

@@ -38,6 +38,12 @@ export async function inheritAccess(draft: string, existing: Stats | undefined, 
   return warnings;
 }
 
+/** Windows stores only whether a file is read-only, and reports every mode as 444 or 666. */
+export function hasMode(file: Stats, mode: number): boolean {
+  const stored = process.platform === 'win32' ? 0o200 : 0o777;
+  return (file.mode & stored) === (mode & stored);
+}
+
 /** Leaves the group and other users the permissions that both have, so that nobody gains any by a change of the group. */
 function regardlessOfGroup(mode: number): number {
   const common = (mode >> 3) & mode & 0o7;

@@ -6,7 +6,7 @@ import { messageOf } from '../../../client/src/message-of.js';
 import { isBytes } from '../../../client/src/values/bytes.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { draftId, replaceFile } from '../output/replace-file.js';
-import { inheritAccess } from './file-access.js';
+import { hasMode, inheritAccess } from './file-access.js';
 
 interface UpdateOptions {
   /** By default that of the existing file. */
@@ -43,8 +43,7 @@ export async function checkWritable(file: string): Promise<void> {
 export async function updateFile(file: string, content: Buffer, { mode, check }: UpdateOptions): Promise<Update> {
   try {
     const existing = await regularFileAt(file);
-    const currentMode = existing === undefined ? undefined : existing.mode & 0o777;
-    const mayBeCurrent = existing?.size === content.length && (mode ?? currentMode) === currentMode;
+    const mayBeCurrent = existing?.size === content.length && (mode === undefined || hasMode(existing, mode));
     if (mayBeCurrent && content.equals(await readFile(file))) {
       // A check that cannot work is then noticed at the start, and not at the first change.
       await check?.(await realpath(file));
