@@ -1,4 +1,5 @@
 import { CommandFailure, exitCodes } from '../exit-codes.js';
+import { expectsPathAsArgument, ignoresPath, inlineScriptOf } from './inline-script.js';
 import { runProgram } from './run-program.js';
 import type { RunOptions } from './run-program.js';
 
@@ -10,6 +11,8 @@ export class Rejection extends CommandFailure {}
 
 /** The program of `config sync --check`. */
 export class Check {
+  /** Why the check may accept every value. */
+  readonly warning: string | undefined;
   private readonly program: string;
   private readonly args: readonly string[];
 
@@ -33,7 +36,13 @@ export class Check {
       );
     }
     this.program = program;
-    this.args = args.some((each) => each.includes('%s')) ? args : [...args, '%s'];
+    const withPath = args.some((each) => each.includes('%s')) ? args : [...args, '%s'];
+    const script = inlineScriptOf([program, ...withPath]);
+    this.args = script !== undefined && expectsPathAsArgument(script) ? [...withPath, '%s'] : withPath;
+    this.warning =
+      script !== undefined && ignoresPath(script)
+        ? 'The script in --check does not use the path of the new file, so it may accept any value. Add "$1", quoted so that your own shell does not expand it.'
+        : undefined;
   }
 
   commandFor(candidate: string): string[] {

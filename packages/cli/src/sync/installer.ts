@@ -26,8 +26,7 @@ export class Installer {
   private hasAccepted = false;
   /** True at the start even if the file is current: an earlier raftctl may have been stopped before it ran the command. */
   private isReloadDue = true;
-  /** The newest item, if it has failed the check. */
-  private rejected: Item | undefined;
+  private hasLastCheckFailed = false;
 
   constructor(
     private readonly context: Context<SyncFlags>,
@@ -36,22 +35,32 @@ export class Installer {
     const { killAfter, check } = context.options;
     this.killAfterMs = durationMs('--kill-after', killAfter);
     this.check = check === undefined ? undefined : new Check(check);
+    if (this.check?.warning !== undefined) {
+      context.output.note(`Warning: ${this.check.warning}`);
+    }
   }
 
   /** After a failure, it can be called again with the same item. */
   async install(item: Item, signal: AbortSignal): Promise<void> {
     try {
-      if (item !== this.rejected) {
-        this.accept(item, await this.update(item, signal));
-      }
+      this.accept(item, await this.update(item, signal));
     } catch (error) {
-      if (!(error instanceof Rejection)) {
-        throw error;
-      }
-      this.reject(item, error);
+      throw error instanceof Rejection ? await this.reject(item, error, signal) : error;
     }
-    // A bad value must not end the retries of the command for the good one before it.
     await this.reloadIfDue(signal);
+  }
+
+  /** Runs the command, unless it has succeeded for the current file. */
+  async reloadIfDue(signal: AbortSignal): Promise<void> {
+    const { command, killAfterMs } = this;
+    if (!this.hasAccepted || !this.isReloadDue || command.length === 0 || signal.aborted) {
+      return;
+    }
+    const exitCode = await runProgram(command, { killAfterMs, signal });
+    if (exitCode !== 0) {
+      throw new ProgramFailure(`${String(command[0])} exited with ${String(exitCode)}.`);
+    }
+    this.isReloadDue = false;
   }
 
   private async update({ key, value }: Item, signal: AbortSignal): Promise<Update> {
@@ -83,7 +92,7 @@ export class Installer {
     // These are notes, because raftctl exits when the reader of its results leaves.
     if (isReplaced) {
       output.note(`Wrote ${inLine(options.out)} from revision ${modRevision}.`);
-    } else if (this.rejected !== undefined) {
+    } else if (this.hasLastCheckFailed) {
       output.note(`Revision ${modRevision} passed the check, and ${inLine(options.out)} already has its content.`);
     }
     for (const warning of warnings) {
@@ -91,29 +100,23 @@ export class Installer {
     }
     this.isReloadDue ||= isReplaced;
     this.hasAccepted = true;
-    this.rejected = undefined;
+    this.hasLastCheckFailed = false;
   }
 
-  private reject(item: Item, { message }: Rejection): void {
+  /** The failure is retried, because a check can depend on more than the value, such as a file that arrives later. */
+  private async reject(item: Item, { message }: Rejection, signal: AbortSignal): Promise<CommandFailure> {
     const { output, options } = this.context;
     const state = existsSync(options.out) ? 'stays as it is' : 'was not created';
     const report = inLine(`Revision ${item.modRevision} failed the check: ${message} ${options.out} ${state}.`);
     if (options.once === true) {
-      throw new CommandFailure(report, exitCodes.refused);
+      return new CommandFailure(report, exitCodes.refused);
     }
-    this.rejected = item;
-    output.note(`${report} Waiting for the next change.`);
-  }
-
-  private async reloadIfDue(signal: AbortSignal): Promise<void> {
-    const { command, killAfterMs } = this;
-    if (!this.hasAccepted || !this.isReloadDue || command.length === 0 || signal.aborted) {
-      return;
-    }
-    const exitCode = await runProgram(command, { killAfterMs, signal });
-    if (exitCode !== 0) {
-      throw new ProgramFailure(`${String(command[0])} exited with ${String(exitCode)}.`);
-    }
-    this.isReloadDue = false;
+    this.hasLastCheckFailed = true;
+    // A bad value must not end the retries of the command for the good one before it.
+    await this.reloadIfDue(signal).catch((error: unknown) => {
+      output.note(report);
+      throw error;
+    });
+    return new ProgramFailure(report);
   }
 }

@@ -28,7 +28,10 @@ async function follow(
   const failure = new AbortController();
   const interrupted = interruption();
   const signal = AbortSignal.any([interrupted, failure.signal]);
-  const installItem = (item: Item): Promise<void> => installer.install(item, interrupted);
+  let isDeleted = false;
+  // A retry must not install a value that was deleted meanwhile.
+  const installItem = (item: Item): Promise<void> =>
+    isDeleted ? installer.reloadIfDue(interrupted) : installer.install(item, interrupted);
   const work = new LatestWork(installItem, signal, (error, { isFirst, pauseMs }) => {
     // A command that cannot be started is a typo, whereas one may fail because the program to reload is not running yet.
     if (isFirst && !(error instanceof ProgramFailure)) {
@@ -41,6 +44,7 @@ async function follow(
   try {
     for await (const event of client.watch({ keys: key, initial: true, signal })) {
       const item = itemAfter(event);
+      isDeleted = item === undefined;
       if (item === undefined) {
         output.note(`There is no key ${JSON.stringify(key)}. ${options.out} stays as it is until the key is written.`);
       } else {

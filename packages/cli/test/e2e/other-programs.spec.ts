@@ -230,7 +230,8 @@ describe('config sync --check', () => {
   function follow(script: string, flags = '') {
     let notes = '';
     start(sync + flags, script).stderr.on('data', (chunk: Buffer) => (notes += String(chunk)));
-    return (text: string) => until(() => notes.includes(text), text);
+    return (text: string | RegExp) =>
+      until(() => (typeof text === 'string' ? notes.includes(text) : text.test(notes)), String(text));
   }
 
   beforeEach(async () => {
@@ -239,15 +240,18 @@ describe('config sync --check', () => {
     await put('checked', '"bad"');
   });
 
-  it('neither writes nor reloads a rejected value, and waits for the next', async () => {
+  it('neither writes nor reloads a rejected value, and accepts the next', async () => {
     const says = follow('cat etc/a.conf >> reloads');
-    await says('./check exited with 1. etc/a.conf was not created. Waiting');
-    expect([files(), fs.existsSync(path('reloads'))]).toEqual([[], false]);
+    await says('./check exited with 1. etc/a.conf was not created. Retrying');
+    // Each retry has a candidate for a moment.
+    await until(() => files().length === 0);
+    expect(fs.existsSync(path('reloads'))).toBe(false);
     await put('checked', '1');
     await until(() => read('reloads') === '1');
     await put('checked', '"bad"');
     await says('etc/a.conf stays as it is');
-    expect([files(), read('etc/a.conf')]).toEqual([['a.conf'], '1']);
+    await until(() => files().length === 1);
+    expect(read('etc/a.conf')).toBe('1');
     await put('checked', '1');
     await says('already has its content');
     await put('checked', '2');
@@ -287,10 +291,31 @@ describe('config sync --check', () => {
     await until(() => read('checks') === '1');
     await put('checked', '"bad"');
     fs.rmSync(path('hold'));
-    await says('next change.\nsh exited with 1. Retrying');
+    await says('stays as it is.\nsh exited with 1. Retrying');
     fs.writeFileSync(path('ready'), '');
     await until(() => read('reloads') === '1');
-    expect(read('checks')).toMatch(/^1+bad$/);
+    expect(read('checks')).toMatch(/^1+(bad)+$/);
+  });
+
+  it('installs a rejected value once its check passes', async () => {
+    checkWith('test -e failed || { touch failed; exit 1; }');
+    follow('cat etc/a.conf >> reloads');
+    await until(() => read('reloads') === 'bad');
+  });
+
+  it('drops a rejected value when its key is deleted, and still retries the command', async () => {
+    checkWith('test -e ready || ! grep bad "$1"');
+    await put('checked', '1');
+    const says = follow('test -e ready && cat etc/a.conf >> reloads');
+    await says('Wrote');
+    await put('checked', '"bad"');
+    await says('failed the check');
+    await cluster.node('node01').json('/key/checked', { method: 'DELETE' });
+    // A check that was running at the deletion has ended by then.
+    await says(/There is no key.*sh exited/s);
+    fs.writeFileSync(path('ready'), '');
+    await until(() => read('reloads') !== '');
+    expect(read('reloads')).toBe('1');
   });
 
   it('retries a check that hangs', async () => {

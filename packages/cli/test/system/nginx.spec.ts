@@ -106,7 +106,7 @@ describeWithNginx('config sync with nginx', () => {
     }
 
     await run(typo);
-    await until(() => notes.includes('Waiting for the next change'));
+    await until(() => notes.includes('failed the check'));
     expect(notes).toContain('unknown directive "retrun"');
     await stopNginx();
     await run(setUp.slice(setUp.lastIndexOf('\n')));

@@ -14,3 +14,24 @@ it.each([
 it.each(['', ' ', 'lint "a', 'true && lint', 'cat %s | lint', 'lint <%s'])('refuses %j', (line) => {
   expect(() => new Check(line)).toThrow(/^--check /);
 });
+
+it.each([
+  [`sh -c 'jq . $1'`, ['jq . $1', path, path]],
+  [`sh -c 'jq . $1' %s`, ['jq . $1', path, path]],
+  [`timeout 5 /bin/bash -euo pipefail -c 'lint "$@"'`, ['lint "$@"', path, path]],
+  ["bash.exe -ec -o pipefail -- 'lint ${1} || echo $0'", ['lint ${1} || echo $0', path, path]],
+  [`sh -c 'lint $0'`, ['lint $0', path]],
+  [`sh -c 'lint $0 $@'`, ['lint $0 $@', path]],
+  [`sh -c 'lint $1' _`, ['lint $1', '_', path]],
+  [`sh -c 'lint %s'`, [`lint ${path}`]],
+  [`sh check.sh -c '$1'`, ['$1', path]],
+  [`grep -c '$1'`, ['$1', path]],
+])('passes the path to %s where it is expected', (line, end) => {
+  const check = new Check(line);
+  expect(check.commandFor(path).slice(-end.length)).toEqual(end);
+  expect(check.warning).toBeUndefined();
+});
+
+it.each([`sh -c 'jq . '`, 'bash -c ./check _'])('warns that %s ignores the path', (line) => {
+  expect(new Check(line).warning).toContain('"$1"');
+});
