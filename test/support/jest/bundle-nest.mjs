@@ -44,6 +44,8 @@ export default async function bundleNest() {
     external: unbundled,
     plugins: [leaveOptional],
     keepNames: true,
+    // Fastify searches it for the file of each plugin, which is slow in Jest and finds nothing in a bundle.
+    define: { 'require.cache': 'undefined' },
     banner: requireBanner,
     write: false,
   });
