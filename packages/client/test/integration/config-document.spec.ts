@@ -1,8 +1,9 @@
+import { randomUUID } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
-import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it, jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
 import { z } from 'zod';
 import { until } from '../../../../test/support/eventually.js';
@@ -21,13 +22,21 @@ class Settings extends LiveConfig<Values> {}
 
 const clients: RaftdbClient[] = [];
 let server: TestServer;
+/** Separates the keys of each test. */
+let namespace: string;
 let store: RaftdbClient;
 let folder: string;
 let copyFile: string;
 let logged: unknown[];
 
-beforeEach(async () => {
+beforeAll(async () => {
   server = await startTestServer();
+});
+
+afterAll(() => server.stop());
+
+beforeEach(() => {
+  namespace = `${randomUUID()}/`;
   store = connect(server.options());
   folder = mkdtempSync(join(tmpdir(), 'raftdb-document-'));
   copyFile = join(folder, 'copy.json');
@@ -38,13 +47,12 @@ beforeEach(async () => {
 
 afterEach(async () => {
   await Promise.all(clients.splice(0).map((client) => client.close()));
-  await server.stop();
   jest.restoreAllMocks();
   rmSync(folder, { recursive: true });
 });
 
 function connect(options: ClientOptions): RaftdbClient {
-  const client = new RaftdbClient(options);
+  const client = new RaftdbClient({ ...options, namespace });
   clients.push(client);
   return client;
 }
@@ -54,7 +62,7 @@ async function start(options: Partial<LiveDocumentOptions<Values>> = {}, client 
 }
 
 function load(options: object = {}): Promise<object> {
-  return storedConfig({ ...server.options(), key, ...options })();
+  return storedConfig({ ...server.options(), namespace, key, ...options })();
 }
 
 async function after(settings: Settings, write: () => unknown): Promise<unknown> {
@@ -75,7 +83,7 @@ it('starts with the defaults, follows only its key in a namespace, and withholds
   expect(logged).toEqual([expect.stringContaining('config/shop at percent: '), expect.stringContaining('was deleted')]);
   expect([settings.values, readFileSync(copyFile, 'utf8')]).toEqual([{ percent: 5 }, '{"percent":5}']);
   expect(settings.status).toMatchObject({ name: key, state: 'retrying', withheldKeys: [key] });
-  expect(await load({ schema, namespace: 'prod/' })).toEqual({ percent: 5 });
+  expect(await load({ schema, namespace: `${namespace}prod/` })).toEqual({ percent: 5 });
   expect(await after(settings, () => app.put(key, { percent: 6 }))).toEqual({ percent: 6 });
   expect(settings.status).toEqual({ kind: 'configuration', name: key, state: 'active', error: null, inactiveMs: 0 });
 });

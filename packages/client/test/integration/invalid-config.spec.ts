@@ -1,7 +1,8 @@
+import { randomUUID } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it, jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
 import { z } from 'zod';
 import { RaftdbClient } from '../../src/index.js';
@@ -22,14 +23,22 @@ type Values = z.infer<typeof schema>;
 class Flags extends LiveConfig<Values> {}
 
 let server: TestServer;
+/** Separates the keys of each test. */
+let namespace: string;
 let store: RaftdbClient;
 let folder: string;
 let copyFile: string;
 let logged: unknown[];
 
-beforeEach(async () => {
+beforeAll(async () => {
   server = await startTestServer();
-  store = new RaftdbClient(server.options());
+});
+
+afterAll(() => server.stop());
+
+beforeEach(async () => {
+  namespace = `${randomUUID()}/`;
+  store = new RaftdbClient({ ...server.options(), namespace });
   folder = mkdtempSync(join(tmpdir(), 'raftdb-config-'));
   copyFile = join(folder, 'flags.json');
   logged = [];
@@ -39,7 +48,6 @@ beforeEach(async () => {
 
 afterEach(async () => {
   await store.close();
-  await server.stop();
   jest.restoreAllMocks();
   rmSync(folder, { recursive: true });
 });
@@ -196,7 +204,9 @@ it('starts from its last valid copy, with the valid writes since', async () => {
   expect(flags.values).toMatchObject(expected);
   expect(logged[0]).toMatch(/Starting with the last valid values of "f\/percent"\.$/);
   expect(JSON.parse(readFileSync(copyFile, 'utf8'))).toEqual(expected);
-  expect(await storedConfig({ ...server.options(), prefix: 'f/', schema, copyFile })()).toMatchObject(expected);
+  expect(await storedConfig({ ...server.options(), namespace, prefix: 'f/', schema, copyFile })()).toMatchObject(
+    expected,
+  );
   expect(await latest(flags)).toEqual(expected);
   expect(flags.status.withheldKeys).toEqual(['f/percent']);
 });
