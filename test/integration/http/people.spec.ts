@@ -129,8 +129,11 @@ describe('caches between', () => {
   test('keep no answer without asking first', async () => {
     await http.app.inject({ method: 'PUT', url: '/key/cached', payload: '1' });
     const reads = Object.entries(makeDocument(http.app).paths).filter(([, methods]) => 'get' in methods);
-    for (const [path] of reads) {
-      const { headers } = await http.app.inject(path.replace('{path}', 'cached'));
+    // Several of these routes wait two seconds for a feature level.
+    const responses = await Promise.all(
+      reads.map(async ([path]) => [path, await http.app.inject(path.replace('{path}', 'cached'))] as const),
+    );
+    for (const [path, { headers }] of responses) {
       expect([path, headers['cache-control']]).toEqual([path, path === '/key/{path}' ? 'no-cache' : 'no-store']);
     }
     const others = ['/key/none', '/nowhere', '/', '/docs/openapi.json', '/key/%zz'];
