@@ -111,7 +111,8 @@ export class NodeProcess {
       latest = body;
       return status === 200;
     };
-    await this.until(isReady, 'ready').catch((cause: unknown) => {
+    // Frequent polls would take processor time from the nodes that are starting.
+    await this.until(isReady, 'ready', 50).catch((cause: unknown) => {
       throw new Error(`${this.id} is not ready: ${JSON.stringify(latest)}`, { cause });
     });
   }
@@ -122,7 +123,7 @@ export class NodeProcess {
   }
 
   /** Asks again every few milliseconds until `condition` holds; a refused connection counts as not yet. */
-  async until(condition: () => Promise<boolean>, what: string): Promise<void> {
+  async until(condition: () => Promise<boolean>, what: string, intervalMs = 20): Promise<void> {
     const failure = (): string => `${this.id} is not ${what}; its log ends with:\n${this.output.slice(-4000)}`;
     const read = async (): Promise<boolean> => {
       const wasRunning = this.pid !== null;
@@ -132,7 +133,7 @@ export class NodeProcess {
       }
       return holds;
     };
-    await eventually(read, { failure });
+    await eventually(read, { failure, intervalMs });
   }
 
   /** One request. @throws when there is no answer within a generous time: a node always answers. */
