@@ -40,8 +40,12 @@ beforeAll(async () => {
   const flags = ['--ignore-scripts', '--no-audit', '--no-fund', '--no-update-notifier'];
   const places = ['--registry', registry.url, '--cache', join(folder, 'cache')];
   await run('npm', ['install', ...flags, ...places, join(folder, tarball)], { cwd: project, env, timeout: patience });
-  // The install script compiles SQLite if this Node.js needs that.
-  await run('npm', ['run', 'postinstall'], { cwd: join(project, 'node_modules', 'raftdb'), env, timeout: patience });
+  // The install script compiles SQLite if this Node.js needs that. Optimizing it would take most of the time.
+  await run('npm', ['run', 'postinstall'], {
+    cwd: join(project, 'node_modules', 'raftdb'),
+    env: { ...env, CFLAGS: '-O0', CXXFLAGS: '-O0' },
+    timeout: patience,
+  });
 }, patience * 2);
 
 afterAll(async () => {
@@ -117,7 +121,7 @@ it('has types that need no other package', async () => {
     export { url };`;
   writeFileSync(join(project, 'program.mts'), program);
   const compiler = join(root, 'node_modules', 'typescript', 'bin', 'tsc');
-  const flags = ['--strict', '--noEmit', '--module', 'nodenext', '--target', 'es2022'];
+  const flags = ['--strict', '--noEmit', '--skipDefaultLibCheck', '--module', 'nodenext', '--target', 'es2022'];
   const compiled = run(process.execPath, [compiler, ...flags, 'program.mts'], { cwd: project, env });
   // The compiler says on its output what is wrong, and fails.
   const said = await compiled.catch((error: unknown) => error);
@@ -137,7 +141,7 @@ it.each([
     const [program = '', ...words] = command.split(' ');
     const npm = spawn(program, words, {
       cwd: join(project, cwd),
-      env: { ...env, ...addresses, ...variables },
+      env: { ...env, ...addresses, ...variables, RAFTDB_DIAL_BACKOFF_MAX_MS: '10' },
       detached: true,
     });
     started.push(npm);
