@@ -73,7 +73,7 @@ it('three nodes in one program are a cluster that outlives one of them', async (
 });
 
 it('data in a folder of the caller are there at the next start', async () => {
-  const options = { id: 'kept', dataDir: join(folder, 'data') };
+  const options = { id: 'kept', dataDir: join(folder, 'data'), dialBackoffMaxMs: 10 };
   const first = await start(options);
   expect(await put(first, 'a', 1)).toBe(200);
   await first.stop();
@@ -94,7 +94,7 @@ it('each line of the log says which node it is of, and the lines of the program 
   });
   const own = { log: jest.fn(), error: jest.fn(), warn: jest.fn() };
   Logger.overrideLogger(own);
-  const first = await start({ id: 'a', logLevel: 'info', logFormat: 'json' });
+  const first = await start({ id: 'a', logLevel: 'info', logFormat: 'json', dialBackoffMaxMs: 10 });
   const second = await start({ id: 'b', logLevel: 'info', logFormat: 'json', join: first.url });
   await connected;
   new Logger('Program').log('mine');

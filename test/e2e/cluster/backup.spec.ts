@@ -5,7 +5,12 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { freePorts } from '../../support/ports.js';
 import { NodeProcess, raftd } from '../../support/cluster/node-process.js';
 import { read } from '../../support/http/http-client.js';
-import { patientRequests, ProcessCluster, stableLeader } from '../../support/cluster/process-cluster.js';
+import {
+  patientRequests,
+  ProcessCluster,
+  quickBootstrap,
+  stableLeader,
+} from '../../support/cluster/process-cluster.js';
 
 const bump = 1_000_000_000;
 const keyCount = 3000;
@@ -17,7 +22,7 @@ let savedRevision: number;
 
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'raftdb-backup-'));
-  cluster = await ProcessCluster.start(3, patientRequests);
+  cluster = await ProcessCluster.start(3, [...patientRequests, ...quickBootstrap]);
   const { leader } = await cluster.roles(cluster.node('node01'));
   for (let first = 0; first < keyCount; first += 1000) {
     const entries = Array.from({ length: 1000 }, (_, n) => [`k${first + n}`, `${'x'.repeat(200)}${first + n}`]);

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { read } from '../../support/http/http-client.js';
-import { ProcessCluster, stableLeader } from '../../support/cluster/process-cluster.js';
+import { ProcessCluster, quickBootstrap, stableLeader } from '../../support/cluster/process-cluster.js';
 import { describeIf, hasProgram } from '../../support/optional.js';
 
 const run = promisify(execFile);
@@ -16,7 +16,7 @@ async function curl(...args: string[]): Promise<string> {
 let cluster: ProcessCluster;
 
 beforeAll(async () => {
-  cluster = await ProcessCluster.start(3, stableLeader);
+  cluster = await ProcessCluster.start(3, [...stableLeader, ...quickBootstrap]);
 });
 
 afterAll(async () => {

@@ -13,6 +13,7 @@ import { keptKeys, routes } from '../../support/golden/level-7.js';
 import type { GoldenCluster, GoldenState, GoldenVersion } from '../../support/golden/read-back.js';
 import { ask } from '../../support/golden/story.js';
 import { raftd } from '../../support/cluster/node-process.js';
+import { quickBootstrap } from '../../support/cluster/process-cluster.js';
 import { TestIssuer } from '../../support/http/test-issuer.js';
 
 /** Processes start slowly on a busy machine. */
@@ -194,7 +195,7 @@ describe.each(goldenData())(
       });
 
       it.each(backups)('restore $file into a running cluster', async (backup) => {
-        nodes = await namedNodes(['running'], { folder: root, env: rootTokenEnv(root) });
+        nodes = await namedNodes(['running'], { folder: root, args: quickBootstrap, env: rootTokenEnv(root) });
         const node = at(nodes, 0);
         node.start();
         await node.ready();
@@ -213,7 +214,7 @@ describe.each(goldenData())(
         const file = join(folder, backupFiles.encrypted);
         const { clusterId, revision } = state;
         expect(readLabel(readFileSync(file))).toMatchObject({ clusterId, revision, hasData: true, hasTokens: true });
-        const args = ['--jwt-issuers', issuer.setting()];
+        const args = ['--jwt-issuers', issuer.setting(), ...quickBootstrap];
         nodes = await namedNodes(['running'], { folder: root, args, env: rootTokenEnv(root) });
         const node = at(nodes, 0);
         node.start();

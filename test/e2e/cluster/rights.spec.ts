@@ -5,7 +5,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { joinSecretFrom } from '../../../src/services/auth/credentials.js';
 import type { NodeProcess } from '../../support/cluster/node-process.js';
-import { ProcessCluster, stableLeader } from '../../support/cluster/process-cluster.js';
+import { ProcessCluster, quickBootstrap, stableLeader } from '../../support/cluster/process-cluster.js';
 
 const rootSecret = '0123456789abcdef'.repeat(4);
 const root = { authorization: `Bearer root.${rootSecret}` };
@@ -52,7 +52,7 @@ async function statusesDuring(node: NodeProcess, work: Promise<unknown>): Promis
 }
 
 it('a running cluster gets tokens while clients write, and nobody comes in without one afterwards', async () => {
-  cluster = await ProcessCluster.start(3, stableLeader);
+  cluster = await ProcessCluster.start(3, [...stableLeader, ...quickBootstrap]);
   const [first, second, third] = cluster.nodes as [NodeProcess, NodeProcess, NodeProcess];
   let isOver = false;
   let headers: Record<string, string> = {};
@@ -135,7 +135,7 @@ it('a revoked token ends its watches at every node', async () => {
 });
 
 it('a new cluster with a root token lets nobody in without one, and its nodes join by themselves', async () => {
-  const guarded = ProcessCluster.start(3, [...flags, ...stableLeader]);
+  const guarded = ProcessCluster.start(3, [...flags, ...stableLeader, ...quickBootstrap]);
   const other = await guarded;
   try {
     for (const node of other.nodes) {
@@ -158,7 +158,10 @@ it('no secret is in files, logs, metrics, settings or backups', async () => {
       Buffer.from(await (await fetch(`${node.url}${path}`, { headers })).arrayBuffer()),
     ),
   );
-  await Promise.all(cluster.nodes.map((each) => each.stop('SIGTERM')));
+  // A leader that stops together with its successor would wait for the handover until its time limit.
+  for (const each of cluster.nodes) {
+    await each.stop('SIGTERM');
+  }
   const stored = join(node.dataDir, '..');
   for (const name of await readdir(stored, { recursive: true, withFileTypes: true })) {
     if (name.isFile()) {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { ProcessCluster } from '../../support/cluster/process-cluster.js';
+import { ProcessCluster, quickBootstrap } from '../../support/cluster/process-cluster.js';
 import { shippedNode } from '../../support/cluster/shipped-node.js';
 import { patienceMs } from '../../support/eventually.js';
 import { describeIf, mayRun } from '../../support/optional.js';
@@ -26,7 +26,7 @@ async function traced(args: readonly string[], variables: NodeJS.ProcessEnv): Pr
 
 withStrace('a backup is on the disk before an older one is gone', () => {
   beforeAll(async () => {
-    cluster = await ProcessCluster.start(1);
+    cluster = await ProcessCluster.start(1, quickBootstrap);
     folder = realpathSync(mkdtempSync(join(tmpdir(), 'raftdb-backup-files-')));
   });
 

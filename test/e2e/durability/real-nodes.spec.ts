@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { ProcessCluster, stableLeader } from '../../support/cluster/process-cluster.js';
+import { ProcessCluster, quickBootstrap, stableLeader } from '../../support/cluster/process-cluster.js';
 import { checkOrder } from '../../support/durability/durability-order.js';
 import { readSystemCalls, straceArguments } from '../../support/durability/system-calls.js';
 import { describeIf, mayRun } from '../../support/optional.js';
@@ -30,7 +30,7 @@ async function writeAll(cluster: ProcessCluster): Promise<void> {
 describeIf(mayRun('strace', ['-f', 'true']))('real nodes', () => {
   test('sync their logs before they acknowledge, and a quorum before a client is answered', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'raftdb-strace-'));
-    const cluster = await ProcessCluster.start(3, stableLeader, {
+    const cluster = await ProcessCluster.start(3, [...stableLeader, ...quickBootstrap], {
       launcher: (id) => ['strace', ...straceArguments, '-o', join(folder, id)],
     });
     try {

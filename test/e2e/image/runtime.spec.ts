@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { expect, it } from '@jest/globals';
 import { mainFile } from '../../support/cluster/build.js';
 import { environmentWithoutSettings } from '../../support/cluster/launched-node.js';
-import { ProcessCluster } from '../../support/cluster/process-cluster.js';
+import { ProcessCluster, quickBootstrap } from '../../support/cluster/process-cluster.js';
 import { checkProgram, describeIf } from '../../support/optional.js';
 import { imagePlan } from './assembled-image.js';
 
@@ -14,7 +14,7 @@ const remedy = 'export the variable that .ci/install-node prints';
 
 describeIf(checkProgram(`Node.js ${nodeVersion}`, 'SHIPPED_NODE' in process.env, remedy))('a node under test', () => {
   it('has the Node.js, the flags and the prebuilt addon of the image', async () => {
-    const cluster = await ProcessCluster.start(1);
+    const cluster = await ProcessCluster.start(1, quickBootstrap);
     try {
       const folder = `/proc/${String(cluster.node('node01').pid)}`;
       expect((await run(readlinkSync(`${folder}/exe`), ['--version'])).stdout).toBe(`v${nodeVersion}\n`);

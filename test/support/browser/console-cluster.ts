@@ -6,7 +6,7 @@ import { exactJson, RaftdbClient } from '../../../packages/client/src/index.js';
 import type { CreatedToken, TokenRule } from '../../../src/api/tokens.js';
 import { patienceMs } from '../eventually.js';
 import { FreshBrowser } from './browser.js';
-import { ProcessCluster, stableLeader } from '../cluster/process-cluster.js';
+import { ProcessCluster, quickBootstrap, stableLeader } from '../cluster/process-cluster.js';
 import { ConsolePage } from './console-page.js';
 
 const secret = '0123456789abcdef'.repeat(4);
@@ -46,7 +46,7 @@ export class ConsoleCluster {
         `--store-bytes-max=${12 * mebibyte}`,
         `--history-bytes-max=${4 * mebibyte}`,
         // A busy machine must not start elections of its own.
-        ...(hasFailover ? ['--election-timeout-ms=3000'] : stableLeader),
+        ...(hasFailover ? ['--election-timeout-ms=3000'] : [...stableLeader, ...quickBootstrap]),
         ...flags(),
       ]);
       // The console reads the serving node's own state, which has a write once that node has acknowledged it.

@@ -17,6 +17,9 @@ export const stableLeader: readonly string[] = [
   ...patientRequests,
 ];
 
+/** Flags for tests that are not about bootstrap or reconnection. By default, a new node first waits 1.5 s for peers to dial it. */
+export const quickBootstrap: readonly string[] = ['--dial-backoff-max-ms=100'];
+
 /** The part of `GET /cluster` that tests look at. */
 export interface ClusterView {
   readonly clusterId: string;

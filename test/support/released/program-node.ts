@@ -25,7 +25,7 @@ export class ProgramNode {
       this.folder = await mkdtemp(join(tmpdir(), 'raftdb-released-'));
       const rootTokenFile = join(this.folder, 'root');
       await writeFile(rootTokenFile, rootSecret, { mode: 0o600 });
-      this.node = await (requiresTokens ? startNode({ rootTokenFile }) : startNode());
+      this.node = await startNode({ dialBackoffMaxMs: 10, ...(requiresTokens && { rootTokenFile }) });
     });
     afterAll(async () => {
       await this.node.stop();

@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { Deferred } from '../../../../src/lib/deferred.js';
-import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
+import { ProcessCluster, quickBootstrap } from '../../../../test/support/cluster/process-cluster.js';
 import { hasCode, RaftdbClient } from '../../src/index.js';
 import type { ClientOptions, HeldLock, Holder, WatchEvent } from '../../src/index.js';
 import { systemRuntime } from '../../src/runtime.js';
@@ -19,7 +19,7 @@ const patient: Partial<ClientOptions> = {
 };
 
 async function threeNodes(): Promise<Server> {
-  const cluster = await ProcessCluster.start(3);
+  const cluster = await ProcessCluster.start(3, quickBootstrap);
   return { options: { endpoints: cluster.nodes.map(({ url }) => url) }, stop: () => cluster.destroy() };
 }
 

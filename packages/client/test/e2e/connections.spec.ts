@@ -3,7 +3,7 @@ import { connect, createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
 import { afterAll, afterEach, beforeAll, expect, it, jest } from '@jest/globals';
 import { Deferred } from '../../../../src/lib/deferred.js';
-import { ProcessCluster, stableLeader } from '../../../../test/support/cluster/process-cluster.js';
+import { ProcessCluster, quickBootstrap, stableLeader } from '../../../../test/support/cluster/process-cluster.js';
 import { until } from '../../../../test/support/eventually.js';
 import { RaftdbClient } from '../../src/index.js';
 import type { HeldLock, HttpRequest, Transport } from '../../src/index.js';
@@ -22,7 +22,7 @@ const open = new Map<Socket, Socket>();
 let openMax = 0;
 
 beforeAll(async () => {
-  cluster = await ProcessCluster.start(3, stableLeader);
+  cluster = await ProcessCluster.start(3, [...stableLeader, ...quickBootstrap]);
 });
 
 afterEach(() => {

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { Deferred } from '../../../../src/lib/deferred.js';
-import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
+import { ProcessCluster, quickBootstrap } from '../../../../test/support/cluster/process-cluster.js';
 import { exactJson, FetchTransport, rawJson } from '../../src/index.js';
 import type { RaftdbClient } from '../../src/index.js';
 import type { TestServer } from '../../src/testing/test-server.js';
@@ -25,7 +25,7 @@ afterEach(async () => {
 const increment = (count = 0): number => count + 1;
 
 it('applies each of 200 concurrent updates from four processes once', async () => {
-  const cluster = await ProcessCluster.start(3);
+  const cluster = await ProcessCluster.start(3, quickBootstrap);
   try {
     const program = `import { RaftdbClient } from 'raftdb-client';
 const store = new RaftdbClient({ endpoints: process.argv[1], timeoutMs: 120_000 });

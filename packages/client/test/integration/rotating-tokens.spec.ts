@@ -38,7 +38,7 @@ function rotate(): void {
 beforeAll(async () => {
   issuer = await TestIssuer.start();
   writeFileSync(join(folder, 'root'), secret);
-  node = await startNode({ rootTokenFile: join(folder, 'root'), jwtIssuers: issuer.setting() });
+  node = await startNode({ rootTokenFile: join(folder, 'root'), jwtIssuers: issuer.setting(), dialBackoffMaxMs: 10 });
   admin = connect({ token: `root.${secret}` });
   await admin.request('POST', '/token', { body: tokenOf('app') });
 });
