@@ -85,9 +85,9 @@ function compilerSettings() {
     // Before Node-API 10, the features that the driver needs of it are experimental.
     'defines!': hasNodeApi10 ? unused : [...unused, 'NAPI_VERSION=10'],
     defines: hasNodeApi10 ? [] : ['NAPI_EXPERIMENTAL'],
-    // -Og is the lowest level that does not slow down writes and snapshots. The analysis for -Wall would take longer than the rest.
+    // -O1 is the lowest level that does not slow down writes (`bench -- cost`). The analysis for -Wall would take longer than the rest.
     'cflags!': ['-O3', '-Wall', '-Wextra'],
-    cflags_c: ['-Og'],
+    cflags: ['-O1'],
     'cflags_cc!': ['-flto'],
     'ldflags!': ['-flto'],
   };
