@@ -53,7 +53,7 @@ const graceMs = 5000;
 /** Does what the decorators of an application say. */
 export class Coordination implements BeforeApplicationShutdown, OnApplicationShutdown {
   private readonly logger = new Logger('Raftdb');
-  /** Ends when shutdown begins. */
+  /** Ends when shutdown begins, or with the client: an attached one is closed without a shutdown of Nest. */
   private readonly serving: Scope;
   /** Ends when the requests in progress have had their time. */
   private readonly draining: Scope;
@@ -67,7 +67,7 @@ export class Coordination implements BeforeApplicationShutdown, OnApplicationShu
 
   constructor(private readonly client: RaftdbClient) {
     this.runtime = lifecycleOf(client).runtime;
-    this.serving = new Scope(this.runtime);
+    this.serving = new Scope(this.runtime, [lifecycleOf(client).work.signal]);
     this.draining = new Scope(this.runtime);
     this.outage = new Outage(client, this.logger, this.serving);
     this.locks = new LockedCalls(client, this.outage, this.serving, this.draining);
@@ -160,7 +160,7 @@ export class Coordination implements BeforeApplicationShutdown, OnApplicationShu
       return;
     }
     let isTold = options.initial === true;
-    const scope = this.serving.child(lifecycleOf(this.client).work.signal);
+    const scope = this.serving.child();
     const copy = new KeyCopy(this.runtime);
     const tellEach = async (keys: readonly string[]): Promise<void> => {
       for (const key of keys) {

@@ -110,14 +110,9 @@ export class LockedCalls {
   private untilRetry(error: unknown): Promise<unknown> {
     if (isStoreFull(error)) {
       this.outage.warnFull(error);
-      return this.pause(storeFullPauseMs);
+      return this.serving.pause(storeFullPauseMs);
     }
-    return isInterruption(error) ? this.outage.over(error) : this.pause(retryPauseMs);
-  }
-
-  /** An attached client is closed without a shutdown of Nest. */
-  private pause(ms: number): Promise<unknown> {
-    return this.serving.child(lifecycleOf(this.client).work.signal).run((scope) => scope.pause(ms));
+    return isInterruption(error) ? this.outage.over(error) : this.serving.pause(retryPauseMs);
   }
 
   /** Runs `work` under the lock. Nested calls that it does not await keep the lock, but do not delay the result. */
