@@ -41,6 +41,7 @@ function schedule(program: Program, jobs: Jobs, scheduler: Scheduler): void {
     const calledMs = world.clock.nowMs;
     const result = await (world.dice.chance(0.7) ? scheduler.lookupSchedulers(jobs, 'report') : jobs.report());
     if (result !== undefined) {
+      program.unconfirmedRunCount -= 1;
       // A call that waits for the end of an outage takes the place of the later ones.
       world.periods.noteSuccess(name, Math.max(calledMs, result));
     } else {
@@ -71,6 +72,7 @@ function decoratedClass(program: Program): new () => Jobs {
       if (dice.chance(0.5)) {
         await write(program, held);
       }
+      program.unconfirmedRunCount += 1;
       program.onJobDone?.();
       return skippedMs;
     }

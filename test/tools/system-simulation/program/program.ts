@@ -29,6 +29,8 @@ export class Program {
   application: Promise<{ close(): Promise<void> }> | undefined;
   /** Called when the work of a job is done, before the client records the run. */
   onJobDone: (() => void) | undefined;
+  /** Runs with `oncePer` whose work is done, but whose call has not succeeded. The client tries to record them until it is closed. */
+  unconfirmedRunCount = 0;
   /** Whether the client's `close()` was called. */
   isClosing = false;
   /** Whether it has resolved. */
@@ -166,7 +168,9 @@ export class Program {
       });
       await Promise.all(this.tasks);
       await new Promise<void>((resolve) => this.process.after(cleanUpMsMax, resolve));
-      this.requireIdle('idleAfterAbort');
+      if (this.unconfirmedRunCount === 0) {
+        this.requireIdle('idleAfterAbort');
+      }
     }
     await ((await this.application) ?? this.client).close();
     await new Promise<void>((resolve) => this.process.after(1, resolve));
