@@ -1,17 +1,9 @@
-import { AsyncLocalStorage } from 'node:async_hooks';
 import vm from 'node:vm';
 import { TestEnvironment } from 'jest-environment-node';
+import { trackAsyncStorages } from '../async-storages.mjs';
 
-/**
- * The storages that the current spec file has enabled, among them one of Jest's. Before Node.js 24, each slows down every promise of the
- * worker until it is disabled.
- */
-const storages = new Set();
-const { run } = AsyncLocalStorage.prototype;
-AsyncLocalStorage.prototype.run = function (...args) {
-  storages.add(this);
-  return run.apply(this, args);
-};
+/** Jest itself leaves one enabled for each spec file. */
+const disableAsyncStorages = trackAsyncStorages();
 
 /**
  * Jest's Node environment with an ordinary global object. In Jest's own, each use of a global such as `Math` goes through an
@@ -30,8 +22,7 @@ export default class PlainGlobalsEnvironment extends TestEnvironment {
   }
 
   async teardown() {
-    storages.forEach((storage) => storage.disable());
-    storages.clear();
+    disableAsyncStorages();
     await super.teardown();
   }
 }

@@ -1,9 +1,9 @@
 import { Logger } from '@nestjs/common';
+import { trackAsyncStorages } from '../../support/async-storages.mjs';
 import { observeAppliers } from './cluster/ledger.js';
 import { defectNamed } from './defects/defects.js';
 import type { Defect } from './defects/defects.js';
 import { Schedule } from './faults/schedule.js';
-import { trackAsyncStorages } from './kernel/async-storages.js';
 import { Dice } from './kernel/dice.js';
 import { Kernel } from './kernel/kernel.js';
 import { replaceGlobals } from './kernel/replace-globals.js';
