@@ -37,7 +37,11 @@ const run = (flags: RestoreFlags, { from = file, client = admin } = {}) =>
 const said = (code: number, message: RegExp) => ({ code, errors: expect.stringMatching(message) });
 
 async function start(secret: string): Promise<void> {
-  node = await startNode({ rootTokenFile: cli.file('root', secret), jwtIssuers: issuer.setting() });
+  node = await startNode({
+    rootTokenFile: cli.file('root', secret),
+    jwtIssuers: issuer.setting(),
+    dialBackoffMaxMs: 10,
+  });
   admin = new RaftdbClient({ endpoints: node.url, token: `root.${secret}`, timeoutMs: 60_000 });
 }
 
