@@ -20,7 +20,9 @@ export function inlineScriptOf(command: readonly string[]): InlineScript | undef
 
 /** Whether the path arrives only as `$0`, although the script is not written for that. */
 export function expectsPathAsArgument({ text, parameters }: InlineScript): boolean {
-  return parameters.join() === '%s' && (/\$\{?1/.test(text) || !/\$\{?0/.test(text));
+  // The idiom `"$0" "$@"` passes on all words, and must not get the path twice.
+  const usesArguments = /\$\{?[1@*]/.test(text.replace(/\$\{?0\}?"? +"?\$\{?[@*]/g, ''));
+  return parameters.join() === '%s' && (usesArguments || !/\$\{?0/.test(text));
 }
 
 /** Whether the script names no parameter, as happens when the user's own shell has expanded `$1`. */

@@ -21,6 +21,7 @@ it.each([
   [`timeout 5 /bin/bash -euo pipefail -c 'lint "$@"'`, ['lint "$@"', path, path]],
   ["bash.exe -ec -o pipefail -- 'lint ${1} || echo $0'", ['lint ${1} || echo $0', path, path]],
   [`sh -c 'lint $0'`, ['lint $0', path]],
+  [`sh -c 'lint $@ || echo $0'`, ['lint $@ || echo $0', path, path]],
   [`sh -c 'lint $0 $@'`, ['lint $0 $@', path]],
   [`sh -c 'lint $1' _`, ['lint $1', '_', path]],
   [`sh -c 'lint %s'`, [`lint ${path}`]],
