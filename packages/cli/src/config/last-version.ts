@@ -1,10 +1,8 @@
-import type { PastChange } from '../../../../src/api/answers.js';
 import { keyRollbackCommand } from '../../../../src/api/rollback.js';
-import { hasCode } from '../../../client/src/index.js';
-import type { RaftdbClient } from '../../../client/src/index.js';
 import type { Context } from '../command.js';
 import { inLine } from '../output/escape.js';
 import { counted } from '../output/output.js';
+import { newestChange } from '../recovery/newest-change.js';
 import { connectionFlags } from '../recovery/undo.js';
 import { diff } from './diff.js';
 import type { Change } from './diff.js';
@@ -54,21 +52,4 @@ export async function warnOfLostMembers(context: Context<unknown>, { key, value,
     ].join('\n'),
   );
   return true;
-}
-
-/** Undefined if the history has none. */
-export async function newestChange(
-  client: RaftdbClient,
-  key: string,
-  before?: number,
-): Promise<PastChange | undefined> {
-  try {
-    const result = await client.history(key, { before, pageSize: 1, level: 'consistent' }).next();
-    return result.done === true ? undefined : result.value;
-  } catch (error) {
-    if (hasCode(error, 'KEY_NOT_FOUND')) {
-      return undefined;
-    }
-    throw error;
-  }
 }

@@ -4,12 +4,12 @@ import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { inLine } from '../output/escape.js';
 import { jsonArray, writeAll } from '../output/listing.js';
 import { write } from '../output/output.js';
+import { newestChange } from '../recovery/newest-change.js';
 import { changeJson, changeLine, diff, isIdentical } from './diff.js';
 import type { Change } from './diff.js';
 import { editKey } from './edit-key.js';
 import type { EditFlags } from './edit-key.js';
 import { KeySchemas } from './key-schemas.js';
-import { newestChange } from './last-version.js';
 
 export interface RollbackFlags extends EditFlags {
   readonly to: number;

@@ -4,6 +4,7 @@ import type { Context } from '../command.js';
 import { completed, defaultEndpoints } from '../connection.js';
 import type { ConnectionOptions } from '../connection.js';
 import { CommandFailure } from '../exit-codes.js';
+import { newestChange } from './newest-change.js';
 import { pastPage } from './past-pages.js';
 
 interface Undo extends Omit<Rollback, 'flags'> {
@@ -36,9 +37,14 @@ export async function noteUndo(context: Context<unknown>, { prefix, revision, ke
   output.note(`To undo (except keys with a lease or TTL)${parts}: ${command}`);
 }
 
-/** @param revision - Of the value that was overwritten. */
-export function noteKeyUndo(context: Context<unknown>, key: string, revision: number): void {
-  context.output.note(`To undo: ${keyRollbackCommand(key, revision, connectionFlags(context))}`);
+/** As {@link noteUndo}, for one key. @param revision - Of the value that was overwritten. */
+export async function noteKeyUndo(context: Context<unknown>, key: string, revision: number): Promise<void> {
+  const canUndo = await newestChange(context.client, key, revision + 1).then(Boolean, () => true);
+  context.output.note(
+    canUndo
+      ? `To undo: ${keyRollbackCommand(key, revision, connectionFlags(context))}`
+      : 'If this was a mistake: the replaced value is no longer in the history, so only a backup can bring it back.',
+  );
 }
 
 export function undoCommand(context: Context<unknown>, { flags = [], ...rollback }: Rollback): string {

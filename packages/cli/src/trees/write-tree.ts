@@ -104,7 +104,7 @@ async function offerUndo(
     return;
   }
   if (isSingleKey === true) {
-    noteKeyUndo(context, prefix, revision);
+    await noteKeyUndo(context, prefix, revision);
   } else {
     const keyCount = entries.size - added.length + deleted.length;
     await noteUndo(context, { prefix, revision, keyCount, prune: added.length > 0 });

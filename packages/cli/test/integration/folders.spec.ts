@@ -178,6 +178,13 @@ describe('restore --prefix with the name of a key', () => {
     expect(await cli.stored()).toEqual(before);
   });
 
+  it('offers no undo if the history has lost the replaced value', async () => {
+    await cli.client.put('a', 2);
+    const history = cli.client.history.bind(cli.client);
+    jest.spyOn(cli.client, 'history').mockImplementation((_key, options) => history('unknown', options));
+    expect((await restore(await backupOf('c', ['a']))).errors).toMatch(/^If this was a mistake: .* only a backup/);
+  });
+
   it('brings a deleted key back, unless the name ends with a slash', async () => {
     const backup = await backupOf('c', ['a', 'a-eu']);
     expect(await restore(backup, { prefix: 'a/' })).toMatchObject(failure(3, 'has no keys'));

@@ -1,0 +1,20 @@
+import type { PastChange } from '../../../../src/api/answers.js';
+import { hasCode } from '../../../client/src/index.js';
+import type { RaftdbClient } from '../../../client/src/index.js';
+
+/** Undefined if the history has none. */
+export async function newestChange(
+  client: RaftdbClient,
+  key: string,
+  before?: number,
+): Promise<PastChange | undefined> {
+  try {
+    const result = await client.history(key, { before, pageSize: 1, level: 'consistent' }).next();
+    return result.done === true ? undefined : result.value;
+  } catch (error) {
+    if (hasCode(error, 'KEY_NOT_FOUND')) {
+      return undefined;
+    }
+    throw error;
+  }
+}
