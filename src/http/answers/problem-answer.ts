@@ -8,7 +8,7 @@ import { HttpProblem, problemKinds } from './problem.js';
 /** Details for errors of consensus. Their own messages are for the log of the node. */
 export const consensusDetails = {
   STARTING:
-    'The node is loading its data or waiting to join a cluster; nothing was changed. Retry, or use another node.',
+    'The node is opening its storage, loading its data or waiting to join a cluster; nothing was changed. Retry, or use another node.',
   NO_LEADER:
     'No leader was found in time; nothing was changed. Retry after the election or network partition ends. Reads with level=stale still work.',
   NO_MEMBER:

@@ -82,10 +82,18 @@ describeWithPostgres('three nodes on Postgres', () => {
         expect(await read(node, 'kept', 'stale')).toBe('kept');
         expect((await node.json('/livez')).status).toBe(200);
         const refused = await node.json('/key/a', { method: 'PUT', body: '1' });
-        expect(refused.body).toMatchObject({ code: 'STARTING', detail: expect.stringContaining('storage') });
+        expect(refused.body).toMatchObject({
+          code: 'STARTING',
+          detail: expect.stringMatching(/storage .* is unavailable/),
+        });
       }
-      const status = await endOf(startIn(tmpdir(), ['status', '--endpoints', cluster.node('node01').url], {}));
-      expect(status).toMatchObject({ code: 1, out: expect.stringMatching(/storage of node01 is unavailable: \S/) });
+      const raftctl = (command: string) =>
+        endOf(startIn(tmpdir(), [command, '--endpoints', cluster.node('node01').url], {}));
+      expect((await raftctl('members')).errors).toContain('`raftctl status` says why');
+      expect(await raftctl('status')).toMatchObject({
+        code: 1,
+        out: expect.stringMatching(/storage of node01 is unavailable: \S/),
+      });
       await server.resume();
     });
     expect(cluster.nodes.map((node) => node.pid)).toEqual(pids);

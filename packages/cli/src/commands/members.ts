@@ -15,8 +15,11 @@ export function addMemberCommands(program: Command): void {
     .description('list the members')
     .action(
       withClient(async ({ client, output }) => {
-        const { members } = await client.request<Cluster>('GET', '/cluster');
+        const { members, nodeId } = await client.request<Cluster>('GET', '/cluster');
         await output.result(members, () => membersTable(members));
+        if (members.length === 0) {
+          output.note(`${nodeId} knows no members. \`raftctl status\` says why.`);
+        }
       }),
     );
   member

@@ -66,7 +66,7 @@ async function showCluster({ client, output, options }: Context<StatusFlags>, no
     await output.result({ ...cluster, storage, founding }, () => '');
     return;
   }
-  await output.headline(...(isWorking ? verdictOf(cluster) : (['red', 'The cluster needs attention.'] as const)));
+  await output.headline(...(isWorking ? verdictOf(cluster, node) : (['red', 'The cluster needs attention.'] as const)));
   await output.result({ ...cluster, storage, node: node.node }, async () => {
     const full = "A node's disk is full, so writes are refused. Delete keys with `raftctl del`, or enlarge the volume.";
     const notes = [
@@ -85,7 +85,14 @@ async function showCluster({ client, output, options }: Context<StatusFlags>, no
 }
 
 /** About a cluster that works. */
-function verdictOf({ failuresTolerated, members }: Cluster): readonly [Style, string] {
+function verdictOf({ failuresTolerated, members }: Cluster, { node, storage }: NodeStatus): readonly [Style, string] {
+  // An idle node notices in no other way that its storage hangs.
+  if (storage.usedBytes === null) {
+    return [
+      'yellow',
+      `The cluster has a leader, but the storage of ${node.id} does not respond. Check its Postgres server or its disk.`,
+    ];
+  }
   if (failuresTolerated === null || failuresTolerated > 0) {
     const margin = failuresTolerated === null ? '' : ` It tolerates ${counted(failuresTolerated, 'node failure')}.`;
     return ['green', `The cluster is healthy.${margin}`];
