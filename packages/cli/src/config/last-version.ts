@@ -30,7 +30,7 @@ export async function warnOfLostMembers(context: Context<unknown>, { key, value,
     return false;
   }
   const event = `${JSON.stringify(key)} ${deletion.reason === 'expired' ? 'expired' : 'was deleted'} at revision ${deletion.revision}`;
-  const last = await newestChange(client, key, deletion.revision);
+  const last = await newestChange(client, key, { before: deletion.revision });
   if (last === undefined) {
     output.note(
       `Warning: ${event}. Its former members are not kept, and the history no longer has them for a rollback.`,

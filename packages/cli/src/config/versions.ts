@@ -56,7 +56,7 @@ async function pastValue({ client, options: { to }, output }: Context<RollbackFl
   if (latest !== undefined && to > latest.revision) {
     throw new CommandFailure(`${name} was last changed at revision ${latest.revision}. ${remedy}`, exitCodes.notFound);
   }
-  const past = await newestChange(client, key, to + 1);
+  const past = await newestChange(client, key, { before: to + 1 });
   if (past === undefined) {
     throw new CommandFailure(`The history of ${name} has no value for revision ${to}. ${remedy}`, exitCodes.notFound);
   }

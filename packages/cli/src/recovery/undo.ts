@@ -39,7 +39,8 @@ export async function noteUndo(context: Context<unknown>, { prefix, revision, ke
 
 /** As {@link noteUndo}, for one key. @param revision - Of the value that was overwritten. */
 export async function noteKeyUndo(context: Context<unknown>, key: string, revision: number): Promise<void> {
-  const canUndo = await newestChange(context.client, key, revision + 1).then(Boolean, () => true);
+  const options = { before: revision + 1, timeoutMs: checkTimeoutMs };
+  const canUndo = await newestChange(context.client, key, options).then(Boolean, () => true);
   context.output.note(
     canUndo
       ? `To undo: ${keyRollbackCommand(key, revision, connectionFlags(context))}`
