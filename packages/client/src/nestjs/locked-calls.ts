@@ -13,7 +13,7 @@ import { CallQueue } from './call-queue.js';
 import type { Call } from './call.js';
 import { runHolding, scopeOfCaller, scopesOfCallers } from './held-lock.js';
 import type { LockScope } from './held-lock.js';
-import { completeLock, lacks, lifecycleOf, runMocked } from './mock-client.js';
+import { completeLock, lacks, runMocked } from './mock-client.js';
 import type { Outage } from './outage.js';
 import { PeriodMark } from './period-mark.js';
 import { SharedPeriods } from './shared-periods.js';
@@ -224,7 +224,7 @@ export class LockedCalls {
     }
   }
 
-  /** @returns Whether the write succeeded before the signal aborted, the client closed or an error occurred that `mayPass` rejects. */
+  /** @returns Whether the write succeeded before the signal aborted, shutdown began or an error occurred that `mayPass` rejects. */
   private retryWhile(
     mayPass: (error: unknown) => boolean,
     write: () => Promise<void>,
@@ -242,8 +242,8 @@ export class LockedCalls {
         }
       }
     };
-    return lifecycleOf(this.client)
-      .work.child(signal)
+    return this.serving
+      .child(signal)
       .run(retry)
       .catch(() => false);
   }
