@@ -15,13 +15,14 @@ export type CpuSample = Readonly<Record<(typeof cpuFigures)[number], number>>;
 export async function sampleCpu(subjects: readonly Subject[], block: Series, seconds: number): Promise<CpuSample[][]> {
   const samples = subjects.map((): CpuSample[] => []);
   const endMs = performance.now() + seconds * 1000;
-  for (let count = 0; count < PARTS || performance.now() < endMs; count += 1) {
-    // Whoever runs twice in a row has warm caches, so that place rotates.
-    const order = [...subjects];
-    order.push(...order.splice(0, count % order.length));
-    const rounds = await roundsInTurns(order, 2, (subject) => cpuByThread(subject, block));
+  while (samples.some(({ length }) => length < PARTS) || performance.now() < endMs) {
+    // Two rounds per subject complete the rotation of their order.
+    const rounds = await roundsInTurns(subjects, 2 * subjects.length, (subject) => cpuByThread(subject, block));
     subjects.forEach((subject, index) => {
-      samples[index]?.push(sampleOf(subject, rounds[order.indexOf(subject)]?.flat() ?? [], 2 * block.calls));
+      const blocks = rounds[index] ?? [];
+      while (blocks.length > 0) {
+        samples[index]?.push(sampleOf(subject, blocks.splice(0, 2).flat(), 2 * block.calls));
+      }
     });
   }
   return samples;
