@@ -1,5 +1,5 @@
 import type { Change, Deleted, Written } from '../../../../src/api/answers.js';
-import type { Revision } from '../cluster/epoch.js';
+import type { Epoch, Revision } from '../cluster/epoch.js';
 import type { Program } from '../program/program.js';
 import type { ServerRequest } from '../traffic/exchange.js';
 import { isBatch, operationsIn, statusOf } from '../traffic/operations.js';
@@ -19,11 +19,17 @@ export interface Caller {
   readonly isRevoked?: () => boolean;
 }
 
+interface Effect extends Pick<Revision, 'revision' | 'entry'> {
+  readonly generation: number;
+  /** Whether a quorum recovery has committed an attempt that its survivor had only stored: see docs/reference/guarantees.md. */
+  readonly isByRecovery: boolean;
+}
+
 interface Write {
   readonly id: string;
   readonly caller: Caller;
   readonly isDelete: boolean;
-  readonly effects: { readonly generation: number; readonly revision: number }[];
+  readonly effects: Effect[];
   /** With the status of this write, if they are of a batch. */
   readonly responses: Served[];
   readonly startedMs: number;
@@ -68,18 +74,20 @@ export class WriteCheck {
   }
 
   onChange(change: Change, { revision, entry }: Revision): void {
-    const { epoch, permissions, tokens, report } = this.world;
+    const { epoch, permissions, tokens, report, isRecovering } = this.world;
     const write = change.type === 'put' ? this.writeOfValue(change.value) : this.writes.get(change.key);
     if (write === undefined) {
       return;
     }
     const { program, timeoutMs = program.timeoutMs } = write.caller;
-    if (write.effects.some(({ generation }) => generation === epoch.generation)) {
+    // A recovery can lose the effect of one attempt and commit another, so that the write still takes effect once.
+    const earlier = write.effects.filter((effect) => !(isRecovering && isLost(effect, epoch)));
+    if (earlier.some(({ generation }) => generation === epoch.generation)) {
       report.violate('at-most-once', `${nameOf(write)} took effect twice`);
-    } else if (write.effects.some(({ generation }) => !isByDuplicate(write, generation))) {
+    } else if (earlier.some(({ generation }) => !isByDuplicate(write, generation))) {
       report.violate('one-cluster', `${nameOf(write)} took effect again in a rebuilt or recovered cluster`);
     }
-    write.effects.push({ generation: epoch.generation, revision });
+    write.effects.push({ generation: epoch.generation, revision, entry, isByRecovery: isRecovering });
     permissions.onWrite(tokens.idsOf(program.tokenName), change.key);
     requireUnexpired({ ...write, name: nameOf(write), program, timeoutMs }, entry);
   }
@@ -98,7 +106,9 @@ export class WriteCheck {
     const { report } = this.world;
     for (const write of this.writes.values()) {
       const { outcome, effects, code } = write;
-      if (outcome === 'notHappened' && effects.some(({ generation }) => !isByDuplicate(write, generation))) {
+      const isExempt = ({ generation, isByRecovery }: Effect): boolean =>
+        isByRecovery || isByDuplicate(write, generation);
+      if (outcome === 'notHappened' && !effects.every(isExempt)) {
         const claim = code === '' ? 'deleted 0' : `${code} and mayHaveHappened false`;
         report.violate('outcome', `${nameOf(write)} took effect, but ended with ${claim}`);
       }
@@ -178,6 +188,11 @@ export class WriteCheck {
 
 function nameOf({ id, caller, isDelete }: Write): string {
   return `${isDelete ? 'the delete of ' : ''}${id} of ${caller.program.name}`;
+}
+
+/** Whether a recovery that led to this epoch has discarded the effect. */
+function isLost({ generation, entry }: Effect, { origin, commits }: Epoch): boolean {
+  return generation >= origin && commits[entry.index - 1]?.entry !== entry;
 }
 
 /** Whether the effect in this cluster is that of a duplicate whose original was refused: see docs/reference/guarantees.md. */
