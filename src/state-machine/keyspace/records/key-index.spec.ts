@@ -74,7 +74,11 @@ class Modelled {
   }
 
   nextExpiryMs(): number {
-    return Math.min(...Array.from(this.slots.values(), (slot) => this.records[slot]?.extra?.expiresMs ?? Infinity));
+    let nextMs = Infinity;
+    for (const slot of this.slots.values()) {
+      nextMs = Math.min(nextMs, this.records[slot]?.extra?.expiresMs ?? Infinity);
+    }
+    return nextMs;
   }
 
   expiries(): { form: string; ms: number }[] {
