@@ -40,7 +40,7 @@ const references = {
   'npm etcd3': { client: 'etcd3', start: startEtcd },
 } satisfies Record<string, Plan>;
 
-/** Starts the subjects, this build first, and stops them when the work is done. */
+/** Starts the subjects, and stops them when the work is done. This build is the first in the list. */
 export async function withSubjects<Result>(
   { from, beside, env, node, flags }: Selection,
   work: (subjects: readonly Subject[]) => Promise<Result>,
@@ -54,24 +54,35 @@ export async function withSubjects<Result>(
     });
   }
   beside.forEach((name) => plans.set(name, references[name]));
-  const systems: System[] = [];
-  const subjects: Subject[] = [];
-  try {
-    for (const [name, { client, start }] of plans) {
-      const system = await start();
-      if (system === null) {
-        console.log(`${name} is left out: its server is not on the PATH.`);
-        continue;
-      }
-      systems.push(system);
-      subjects.push(await subjectOf(name, system, new ClientProgram(client, node ?? process.execPath, env)));
+  const systems = new Map<string, System>();
+  const programs: ClientProgram[] = [];
+  // All servers start together, and then all clients. Of two equal builds, the one that started first used up to 3 % more CPU time.
+  const starts = Array.from(plans, async ([name, { start }]) => {
+    const system = await start();
+    if (system === null) {
+      console.log(`${name} is left out: its server is not on the PATH.`);
+    } else {
+      systems.set(name, system);
     }
-    return await work(subjects);
+  });
+  try {
+    await Promise.all(starts);
+    const subjects = [...plans].flatMap(([name, { client }]) => {
+      const system = systems.get(name);
+      if (system === undefined) {
+        return [];
+      }
+      const program = new ClientProgram(client, node ?? process.execPath, env);
+      programs.push(program);
+      return [subjectOf(name, system, program)];
+    });
+    return await work(await Promise.all(subjects));
   } finally {
-    subjects.forEach(({ program }) => {
+    programs.forEach((program) => {
       program.stop();
     });
-    await Promise.all(systems.map((system) => system.stop()));
+    await Promise.allSettled(starts);
+    await Promise.all(Array.from(systems.values(), (system) => system.stop()));
   }
 }
 
