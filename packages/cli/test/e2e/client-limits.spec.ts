@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
+import { ProcessCluster, quickBootstrap } from '../../../../test/support/cluster/process-cluster.js';
 import { endOf, startIn, withServer } from '../../../../test/support/raftctl.js';
 import type { Run } from '../../../../test/support/raftctl.js';
 
@@ -13,7 +13,7 @@ function raftctl(...args: readonly string[]): Promise<Run> {
 }
 
 beforeAll(async () => {
-  cluster = await ProcessCluster.start(1, ['--client-requests-per-second', '1']);
+  cluster = await ProcessCluster.start(1, ['--client-requests-per-second', '1', ...quickBootstrap]);
   ({ folder } = cluster.node('node01').addresses);
 });
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
-import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
+import { ProcessCluster, quickBootstrap } from '../../../../test/support/cluster/process-cluster.js';
 import { endOf, startIn } from '../../../../test/support/raftctl.js';
 import type { Run } from '../../../../test/support/raftctl.js';
 
@@ -12,7 +12,7 @@ let cluster: ProcessCluster;
 
 beforeAll(async () => {
   writeFileSync(join(folder, 'root'), secret);
-  cluster = await ProcessCluster.start(1, ['--root-token-file', join(folder, 'root')]);
+  cluster = await ProcessCluster.start(1, ['--root-token-file', join(folder, 'root'), ...quickBootstrap]);
 });
 
 afterAll(async () => {

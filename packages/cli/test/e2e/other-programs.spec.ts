@@ -5,7 +5,7 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
-import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
+import { ProcessCluster, quickBootstrap } from '../../../../test/support/cluster/process-cluster.js';
 import { until } from '../../../../test/support/eventually.js';
 import { checkCapability, describeIf, mayRun } from '../../../../test/support/optional.js';
 import { endOf, program, startIn } from '../../../../test/support/raftctl.js';
@@ -16,7 +16,7 @@ let cluster: ProcessCluster;
 let folder: string;
 
 beforeAll(async () => {
-  cluster = await ProcessCluster.start(1);
+  cluster = await ProcessCluster.start(1, quickBootstrap);
 });
 
 beforeEach(() => {

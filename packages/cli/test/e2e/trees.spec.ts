@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
+import { ProcessCluster, quickBootstrap } from '../../../../test/support/cluster/process-cluster.js';
 import { copyKeys, exactJson, RaftdbClient, rawJson } from '../../../client/src/index.js';
 import { isBytes } from '../../../client/src/values/bytes.js';
 import { importTree } from '../../src/trees/import-tree.js';
@@ -15,7 +15,7 @@ let cluster: ProcessCluster;
 let client: RaftdbClient;
 
 beforeAll(async () => {
-  cluster = await ProcessCluster.start(1);
+  cluster = await ProcessCluster.start(1, quickBootstrap);
   client = new RaftdbClient({ endpoints: cluster.node('node01').url, json: exactJson });
 });
 
