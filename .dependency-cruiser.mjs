@@ -5,17 +5,18 @@ const imports = {
   raft: ['lib'],
   'state-machine': ['lib'],
   ports: ['raft'],
+  dns: [],
   config: ['lib'],
   lifecycle: ['lib'],
   tls: ['metrics', 'lifecycle', 'config', 'lib'],
   metrics: ['config'],
-  process: ['config', 'lib'],
-  storage: ['ports', 'raft', 'process', 'config', 'metrics', 'lib'],
-  transport: ['ports', 'raft', 'tls', 'config', 'metrics', 'lib'],
+  process: ['config', 'dns', 'lib'],
+  storage: ['ports', 'raft', 'process', 'config', 'metrics', 'dns', 'lib'],
+  transport: ['ports', 'raft', 'tls', 'config', 'metrics', 'dns', 'lib'],
   consensus: ['ports', 'raft', 'process', 'lifecycle', 'config', 'metrics', 'lib'],
   services: ['api', 'consensus', 'ports', 'state-machine', 'process', 'metrics', 'lifecycle', 'config', 'lib'],
-  cluster: ['services', 'api', 'consensus', 'state-machine', 'tls', 'lifecycle', 'config', 'lib'],
-  telemetry: ['services', 'process', 'metrics', 'config', 'lib'],
+  cluster: ['services', 'api', 'consensus', 'state-machine', 'tls', 'lifecycle', 'config', 'dns', 'lib'],
+  telemetry: ['services', 'process', 'metrics', 'config', 'dns', 'lib'],
   http: [
     'telemetry',
     'cluster',
@@ -213,7 +214,7 @@ export default {
       from: {
         path: '^src/',
         pathNot: [
-          '^src/(transport/|tls/|http/limits/secure-port\\.ts$|commands/node-supervisor\\.ts$)',
+          '^src/(transport/|tls/|dns/|http/limits/secure-port\\.ts$|commands/node-supervisor\\.ts$)',
           // These only parse addresses.
           '^src/(config/values/networks|http/requests/trusted-proxies)\\.ts$',
         ],
@@ -226,7 +227,7 @@ export default {
       comment: 'The client knows the answers of the server and needs no package.',
       from: { path: '^packages/client/src/', pathNot: '^packages/client/src/nestjs/' },
       to: {
-        pathNot: '^packages/client/src/|^src/api/|^src/lib/(duration|url)|^src/tls/pem',
+        pathNot: '^packages/client/src/|^src/(api|dns)/|^src/lib/(duration|url)|^src/tls/pem',
         dependencyTypesNot: ['core'],
       },
     },

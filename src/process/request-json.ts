@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { request as plainRequest } from 'node:http';
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { request as secureRequest } from 'node:https';
+import { socketLookup } from '../dns/name-resolver.js';
 
 const responseBytesMax = 1024 * 1024;
 
@@ -62,7 +63,7 @@ function send(url: string, { method, body, ca, bearer, isDirect = false, signal 
   const isSecure = new URL(url).protocol === 'https:';
   // Only the global agent has Node's proxy settings.
   const agent = isSecure && !isDirect ? undefined : false;
-  const options = { method, headers, ca, allowPartialTrustChain: true, signal, agent };
+  const options = { method, headers, ca, allowPartialTrustChain: true, signal, agent, lookup: socketLookup() };
   const request = (isSecure ? secureRequest : plainRequest)(url, options);
   // After the headers, the response reports a failure.
   return request.on('error', () => undefined).end(body === undefined ? undefined : JSON.stringify(body));

@@ -3,6 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { z } from 'zod';
 import { expiryHeader } from '../../api/expiry.js';
+import { socketLookup } from '../../dns/name-resolver.js';
 import { oneLine } from '../../lib/one-line.js';
 import { levelMax } from '../../state-machine/index.js';
 import type { NodeTls } from '../../tls/node-tls.js';
@@ -112,7 +113,7 @@ function send(url: URL, attempt: Attempt): Promise<IncomingMessage> {
     ...(body === null ? {} : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(payload) }),
   };
   return new Promise((resolve, reject) => {
-    const options = { method, headers, signal, agent: false };
+    const options = { method, headers, signal, agent: false, lookup: socketLookup() };
     const servername = name === undefined ? {} : { servername: name };
     const request =
       url.protocol === 'https:'

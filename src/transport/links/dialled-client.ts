@@ -1,5 +1,6 @@
 import type { ConnectionOptions } from 'node:tls';
 import { ClientTCP } from '@nestjs/microservices';
+import { socketLookup } from '../../dns/name-resolver.js';
 import type { Address } from '../../lib/address.js';
 import type { Certificates } from '../../tls/certificates.js';
 import { FrameSocket, frameSocketClass } from './frame-socket.js';
@@ -48,5 +49,5 @@ export class DialledClient extends ClientTCP {
 
 /** Without the authority, any public certificate would pass. Node checks the name that was dialled. */
 function tlsOptionsOf({ cert, key, ca }: Certificates): ConnectionOptions {
-  return { cert, key, ca: ca ?? [], minVersion: 'TLSv1.3', rejectUnauthorized: true };
+  return { cert, key, ca: ca ?? [], minVersion: 'TLSv1.3', rejectUnauthorized: true, lookup: socketLookup() };
 }

@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { Type } from '@nestjs/common';
 import { TcpSocket } from '@nestjs/microservices';
+import { socketLookup } from '../../dns/name-resolver.js';
 import { MalformedBytesError } from '../../lib/bytes.js';
 import type { NodeId } from '../../raft/index.js';
 import { FrameAssembler, frameHeader, frameHeaderBytes, wholeFrame } from '../wire/frame-assembler.js';
@@ -131,6 +132,12 @@ export class FrameSocket extends TcpSocket {
   /** Whether further messages should wait. If so, the socket emits `drain` once the kernel has taken everything. */
   get isCongested(): boolean {
     return this.socket.writableLength >= socketBytesMax && this.socket.writableNeedDrain;
+  }
+
+  /** Nest calls this for a connection without TLS. */
+  override connect(port: number, host: string): this {
+    this.socket.connect({ port, host, lookup: socketLookup() });
+    return this;
   }
 
   /** Closes the connection because of a fault of the other side, and counts it. */

@@ -1,3 +1,4 @@
+import { nameResolver } from '../../dns/name-resolver.js';
 import { formatAddress } from '../../lib/address.js';
 import { QuietLog } from '../../lib/quiet-log.js';
 import type { LineLogger } from '../../lib/quiet-log.js';
@@ -119,15 +120,22 @@ export class PeerClient {
       });
       return;
     }
+    this.warnDown(end, reason);
+    if (end.kind === 'error' && end.code === 'ECONNREFUSED' && !this.isUp('bulk')) {
+      this.context.refused(this.target.nodeId);
+    }
+  }
+
+  private warnDown(end: LinkEnd, reason: string): void {
+    const dnsProblem = nameResolver.problemOf(this.target.address.host);
     if (end.kind === 'error') {
       this.lastCertificateFault = certificateFault(end.code) ?? this.lastCertificateFault;
     }
     // Network errors may alternate, so all of them are one state. They neither hide a bad certificate nor repeat its line.
-    const state = end.kind === 'refused' ? `refused ${end.reason}` : (this.lastCertificateFault ?? 'down');
-    this.log.onChange('warn', `peer ${this.name} is down: ${reason}`, { subject: 'peer', state });
-    if (end.kind === 'error' && end.code === 'ECONNREFUSED' && !this.isUp('bulk')) {
-      this.context.refused(this.target.nodeId);
-    }
+    const state =
+      end.kind === 'refused' ? `refused ${end.reason}` : (this.lastCertificateFault ?? dnsProblem ?? 'down');
+    const causes = dnsProblem === null ? reason : `${reason}; ${dnsProblem}`;
+    this.log.onChange('warn', `peer ${this.name} is down: ${causes}`, { subject: 'peer', state });
   }
 
   private isAwaited(end: LinkEnd): boolean {

@@ -10,7 +10,7 @@ export interface TransportOptions {
   readonly frameBytesMax: number;
   /** Bytes that wait to be sent to one peer. */
   readonly outboxBytesMax: number;
-  /** How long a connection may take to come up, resolving the name included. */
+  /** How long a connection may take to come up. A lookup that takes longer serves a later dial. */
   readonly dialTimeoutMs: number;
   /** Longest pause between two dials of a peer. */
   readonly dialBackoffMaxMs: number;

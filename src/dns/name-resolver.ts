@@ -1,0 +1,192 @@
+import dns from 'node:dns';
+import type { LookupAddress } from 'node:dns';
+import type { LookupFunction } from 'node:net';
+// The global timers of jsdom lack `unref`.
+import * as timers from 'node:timers';
+
+/** A lookup has this long before the last addresses are used, so a host that has moved is found at once while DNS works. */
+const graceMs = 200;
+
+/** A lookup that takes this long counts as slow. The system waits at least a second for a name server that is down. */
+const slowMs = 1000;
+
+/** The last addresses are dropped once lookups have failed for this long. */
+const failingMsMax = 10 * 60_000;
+
+/** A longer pause between two failed lookups counts as this long, because DNS may have worked in the meantime. */
+const pauseMsMax = 60_000;
+
+/** How long a failed or slow lookup is reported if no other follows. */
+const reportedMs = 10_000;
+
+/** A running lookup delays the exit of the process, so a short program starts none that it does not need. */
+const prefetchAfterMs = 1000;
+
+const namesMax = 1000;
+
+type Addresses = readonly LookupAddress[];
+
+interface Host {
+  /** From the last successful lookup, while they may be used. */
+  addresses: Addresses | null;
+  /** For how long lookups have failed since then. */
+  failingMs: number;
+  pending: { readonly sinceMs: number; readonly addresses: Promise<Addresses> } | null;
+  last: { readonly endedMs: number; readonly isSlow: boolean; readonly errorCode: string | null } | null;
+}
+
+/**
+ * Looks up host names for new connections, and bridges the time in which DNS is slow or down.
+ *
+ * A lookup cannot be canceled, and Node.js runs only two at a time. If every attempt to connect started one, their queue would grow
+ * until none returned in time. So a name has at most one pending lookup, whose result outlasts the attempt that started it.
+ */
+export class NameResolver {
+  private readonly hosts = new Map<string, Host>();
+  private slowLookups: Promise<unknown> = Promise.resolve();
+
+  constructor(private readonly query: (name: string) => Promise<Addresses> = systemLookup) {}
+
+  /** The current addresses, or the last ones if the lookup is late or fails. A name that does not exist has none. */
+  resolve(name: string): Promise<Addresses> {
+    const host = this.hostOf(name);
+    host.pending ??= { sinceMs: performance.now(), addresses: orAfterGrace(this.schedule(name, host), host.addresses) };
+    return host.pending.addresses;
+  }
+
+  /** Looks up the names that are still unknown, one at a time and in the background. @returns A function that stops this. */
+  prefetch(names: readonly string[]): () => void {
+    const unknown = names.filter((name) => !this.hosts.has(name));
+    const next = (): void => {
+      const name = unknown.shift();
+      if (name !== undefined) {
+        this.resolve(name).then(next, next);
+      }
+    };
+    const timer = unknown.length === 0 ? undefined : timers.setTimeout(next, prefetchAfterMs).unref();
+    return () => {
+      unknown.length = 0;
+      timers.clearTimeout(timer);
+    };
+  }
+
+  /** What is wrong with the lookups of a name, as a clause for a message; null if nothing is. */
+  problemOf(name: string): string | null {
+    const { pending = null, last = null } = this.hosts.get(name) ?? {};
+    const nowMs = performance.now();
+    if (pending !== null && nowMs - pending.sinceMs >= slowMs) {
+      return describe(name, last?.errorCode ?? null);
+    }
+    const isRecent = last !== null && nowMs - last.endedMs < reportedMs;
+    return isRecent && (last.isSlow || last.errorCode !== null) ? describe(name, last.errorCode) : null;
+  }
+
+  /** {@link problemOf} for all names. */
+  problems(): string[] {
+    return [...this.hosts.keys()].sort().flatMap((name) => this.problemOf(name) ?? []);
+  }
+
+  private hostOf(name: string): Host {
+    const host = this.hosts.get(name) ?? { addresses: null, failingMs: 0, pending: null, last: null };
+    this.hosts.delete(name);
+    this.hosts.set(name, host);
+    if (this.hosts.size > namesMax) {
+      const [leastRecent = name] = this.hosts.keys();
+      this.hosts.delete(leastRecent);
+    }
+    return host;
+  }
+
+  /** Names that were slow take turns, which leaves a thread for other names and for the rest of the program. */
+  private schedule(name: string, host: Host): Promise<Addresses> {
+    if (host.last?.isSlow !== true) {
+      return this.refresh(name, host);
+    }
+    const addresses = this.slowLookups.then(unlessExiting).then(() => this.refresh(name, host));
+    this.slowLookups = addresses.catch(() => undefined);
+    return addresses;
+  }
+
+  private async refresh(name: string, host: Host): Promise<Addresses> {
+    const startedMs = performance.now();
+    let errorCode: string | null = null;
+    try {
+      host.addresses = await this.query(name);
+      host.failingMs = 0;
+    } catch (error) {
+      errorCode = String((error as NodeJS.ErrnoException).code);
+      const pauseMs = typeof host.last?.errorCode === 'string' ? startedMs - host.last.endedMs : 0;
+      host.failingMs += Math.min(pauseMs, pauseMsMax) + performance.now() - startedMs;
+      if (host.addresses === null || errorCode === 'ENOTFOUND' || host.failingMs >= failingMsMax) {
+        host.addresses = null;
+        throw error;
+      }
+    } finally {
+      const endedMs = performance.now();
+      host.last = { endedMs, isSlow: endedMs - startedMs >= slowMs, errorCode };
+      host.pending = null;
+    }
+    return host.addresses;
+  }
+}
+
+/** One for the process, like the threads that it protects. */
+export const nameResolver = new NameResolver();
+
+/**
+ * Makes the option `lookup` of a socket. The socket keeps its host name, so TLS verifies the certificate against that.
+ *
+ * @param order - Chooses the order in which the socket tries the addresses.
+ */
+export function socketLookup(order = (addresses: Addresses): Addresses => addresses): LookupFunction {
+  return (name, { all }, callback) => {
+    nameResolver.resolve(name).then(
+      (found) => {
+        const addresses = [...order(found)];
+        callback(null, all === true ? addresses : (addresses[0]?.address ?? ''), addresses[0]?.family);
+      },
+      (error: unknown) => {
+        callback(error as NodeJS.ErrnoException, []);
+      },
+    );
+  };
+}
+
+/** Asks as `net.connect` does, so the hosts file and search domains apply. */
+function systemLookup(name: string): Promise<Addresses> {
+  return new Promise((resolve, reject) => {
+    dns.lookup(name, { all: true, hints: process.platform === 'win32' ? 0 : dns.ADDRCONFIG }, (error, addresses) => {
+      if (error) {
+        reject(error);
+      } else {
+        resolve(addresses);
+      }
+    });
+  });
+}
+
+function orAfterGrace(lookup: Promise<Addresses>, last: Addresses | null): Promise<Addresses> {
+  if (last === null) {
+    return lookup;
+  }
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(resolve, graceMs, last);
+    void lookup.then(resolve, reject).finally(() => {
+      clearTimeout(timer);
+    });
+  });
+}
+
+/** Never resolves in a process that has nothing else to do. A running lookup would delay its exit. */
+function unlessExiting(): Promise<void> {
+  return new Promise((resolve) => {
+    timers.setTimeout(resolve, 0).unref();
+  });
+}
+
+function describe(name: string, errorCode: string | null): string {
+  if (errorCode === 'ENOTFOUND') {
+    return `DNS has no address for ${name}`;
+  }
+  return `DNS lookups of ${name} ${errorCode === null ? 'are slow' : `fail with ${errorCode}`}`;
+}
