@@ -24,6 +24,7 @@ import { Endpoints } from './requests/endpoints.js';
 import { rawCall } from './requests/raw-call.js';
 import type { RetryOptions } from './requests/raw-call.js';
 import { Requester } from './requests/requester.js';
+import type { RequesterOptions } from './requests/requester.js';
 import type { SenderOptions } from './requests/sender.js';
 import type { TokenProvider } from './requests/token-source.js';
 import { systemRuntime } from './runtime.js';
@@ -135,14 +136,13 @@ export class RaftdbClient extends Reader {
       json = JSON,
       runtime = systemRuntime,
     } = given;
-    const transport = given.transport === undefined ? defaultTransport(tls) : withAbortSignals(given.transport);
     const endpoints = new Endpoints(given.endpoints, tls, runtime);
     const credentials = credentialsOf(given);
     const lifecycle = new Lifecycle(runtime, credentials.tokenProvider !== undefined);
     super(
       new Requester(lifecycle, {
         endpoints,
-        transport,
+        ...transportOf(given, endpoints),
         ...credentials,
         timeoutMs,
         attemptMs,
@@ -453,4 +453,13 @@ function readArguments<Options extends object, Result>(
     throw new TypeError('The last argument must be the function to run under the lock.');
   }
   return { options, work };
+}
+
+function transportOf(
+  { transport, tls }: ClientOptions,
+  { hostNames }: Endpoints,
+): Pick<RequesterOptions, 'transport' | 'repeatsLookups'> {
+  return transport === undefined
+    ? { transport: defaultTransport(tls, hostNames), repeatsLookups: false }
+    : { transport: withAbortSignals(transport), repeatsLookups: hostNames.length > 0 };
 }

@@ -43,6 +43,12 @@ export class Endpoints {
     return this.urls.length;
   }
 
+  /** The hosts that need a DNS lookup, each once. */
+  get hostNames(): readonly string[] {
+    const hosts = new Set(this.urls.map(({ hostname }) => hostname));
+    return [...hosts].filter((host) => !/^(?:\[.*|[\d.]+|localhost)$/.test(host));
+  }
+
   get current(): URL {
     return this.at(this.place);
   }

@@ -13,6 +13,7 @@ import type { Endpoints } from './endpoints.js';
 import { LogClock } from './expiry.js';
 import { Failover } from './failover/failover.js';
 import { hedge } from './failover/hedge.js';
+import type { ProbeOptions } from './failover/prober.js';
 import { WriteOrder } from './ordering/write-order.js';
 import { abortOutcomeOf, outcomeOf, unlessUncertain } from './outcome.js';
 import { laneSizes, Pool } from './pool.js';
@@ -24,7 +25,7 @@ import type { Attempt, Parser, SenderOptions, Success } from './sender.js';
 import { isFromNode, limitOf } from './verdict.js';
 import type { Verdict } from './verdict.js';
 
-export interface RequesterOptions extends SenderOptions {
+export interface RequesterOptions extends SenderOptions, ProbeOptions {
   readonly endpoints: Endpoints;
   readonly timeoutMs: number;
   readonly hasOwnTimeout: boolean;

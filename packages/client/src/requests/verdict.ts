@@ -133,7 +133,15 @@ function describeNetwork({ thrown, isAborted }: Extract<Failure, { kind: 'networ
   }
   const isRefused = !isAborted && connectCodes.test(codeOf(cause));
   const facts = { code: 'UNREACHABLE', status: null, cause } as const;
-  return [`${origin} is unreachable: ${reason}`, facts, isUnsent || isRefused ? 'no' : 'unknown'];
+  return [`${origin} is unreachable: ${reason}${dnsNote(thrown)}`, facts, isUnsent || isRefused ? 'no' : 'unknown'];
+}
+
+/** The message of `fetch` names no cause. */
+function dnsNote(thrown: unknown): string {
+  const code = codeOf(thrown);
+  const { dnsProblem } = (thrown ?? {}) as Partial<NotSentError>;
+  const note = dnsProblem ?? (/^(?:ENOTFOUND|EAI_)/.test(code) ? `the DNS lookup failed with ${code}` : null);
+  return note === null ? '' : `; ${note}`;
 }
 
 function unexpected(status: number | null, cause?: unknown): ErrorFacts {

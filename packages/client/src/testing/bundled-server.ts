@@ -12,7 +12,7 @@ export { InMemoryNode } from './in-memory-node.js';
  * Its watches have no heartbeats, which a client would miss when a test advances its fake timers.
  */
 export function transportTo(node: InMemoryNode): Transport {
-  const transport = new NodeTransport({}, () => node.connect());
+  const transport = new NodeTransport({}, { connect: () => node.connect() });
   return {
     send: (request) => {
       const { [expiryHeader]: expiry, accept = '*/*', ...others } = request.headers;

@@ -4,8 +4,8 @@ import { NodeTransport } from './node-transport.js';
 import type { ScopedTransport, TlsOptions } from './transport.js';
 
 /** The transport of a client that is given none. The build for browsers has default-transport.browser.ts in its place. */
-export function defaultTransport(tls: TlsOptions | undefined): ScopedTransport {
-  return new NodeTransport(tls);
+export function defaultTransport(tls: TlsOptions | undefined, hostNames: readonly string[] = []): ScopedTransport {
+  return new NodeTransport(tls, { hostNames });
 }
 
 /** Reads the option `tokenFile`. @throws TypeError, without the path, which may be a token by mistake. */

@@ -1,12 +1,14 @@
 import { request as httpRequest } from 'node:http';
 import type { Agent as HttpAgent, ClientRequest, IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
-import type { Socket } from 'node:net';
+import type { LookupFunction, Socket } from 'node:net';
 import { Readable } from 'node:stream';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { nameResolver, socketLookup } from '../../../../src/dns/name-resolver.js';
 import { keyPairIn, trustAnchorsIn } from '../../../../src/tls/pem.js';
 import { onAbort } from '../lifetime/signals.js';
+import { AddressOrder } from './address-order.js';
 import { resetConnection, TcpAgent, TlsAgent } from './resettable-agents.js';
 import { linesOf, NotSentError, Patience } from './transport.js';
 import type { HttpAnswer, HttpRequest, ScopedRequest, ScopedTransport, TlsOptions } from './transport.js';
@@ -14,16 +16,23 @@ import type { HttpAnswer, HttpRequest, ScopedRequest, ScopedTransport, TlsOption
 /** So many idle connections to each node are not replaced by ones to other nodes: one for a renewal, and one for a probe. */
 const keptIdleCount = 2;
 
+interface ConnectionOptions {
+  /** Opens a connection in another way than by a port. */
+  readonly connect?: () => Duplex;
+  /** Of all endpoints. They are looked up ahead of need, because a node and DNS can fail together. */
+  readonly hostNames?: readonly string[];
+}
+
 /** HTTP by Node's own client: `fetch` takes no authority, and refuses some ports. */
 export class NodeTransport implements ScopedTransport {
   private readonly places = new Map<URL, Place>();
   /** For each request whose response has not begun, the function that abandons it. */
   private readonly pending = new Set<(error: Error) => void>();
+  private stopPrefetch: (() => void) | undefined;
 
-  /** @param connect - Opens a connection in another way than by a port. */
   constructor(
     private readonly tls: TlsOptions = {},
-    private readonly connect?: () => Duplex,
+    private readonly options: ConnectionOptions = {},
   ) {}
 
   send(sent: ScopedRequest): Promise<HttpAnswer> {
@@ -32,6 +41,10 @@ export class NodeTransport implements ScopedTransport {
       const { request, dialing } = this.open(sent, (response) => {
         this.pending.delete(abandon);
         patience.renew();
+        if (!request.reusedSocket) {
+          this.placeOf(base).order.noteResponse(response.socket.remoteAddress, response.statusCode ?? 0);
+          this.stopPrefetch ??= nameResolver.prefetch(this.options.hostNames ?? []);
+        }
         resolve(new NodeAnswer(response, patience));
       });
       const fail = (error: Error): void => {
@@ -40,7 +53,7 @@ export class NodeTransport implements ScopedTransport {
           // After a proxy has failed over, its other connections are dead too, and each would cost an attempt.
           this.closeIdle(base);
         }
-        reject(isConnected || error instanceof NotSentError ? error : new NotSentError(error));
+        reject(isConnected || error instanceof NotSentError ? error : connectionError(error, base));
       };
       const abandon = (error: Error): void => {
         if (this.pending.delete(abandon) && isConnected && resetConnection(request.socket)) {
@@ -91,6 +104,7 @@ export class NodeTransport implements ScopedTransport {
   }
 
   close(): void {
+    this.stopPrefetch?.();
     for (const abandon of this.pending) {
       // What Node reports for a connection that closes before the response.
       abandon(Object.assign(new Error('socket hang up'), { code: 'ECONNRESET' }));
@@ -123,13 +137,15 @@ export class NodeTransport implements ScopedTransport {
       const { protocol, hostname, host: authority, port, pathname } = base;
       const host = hostname.startsWith('[') ? hostname.slice(1, -1) : hostname;
       const prefix = pathname === '/' ? '' : pathname;
+      const order = new AddressOrder();
+      const lookup = socketLookup((addresses) => order.next(addresses));
       const way =
         protocol === 'https:'
-          ? { request: httpsRequest, agent: httpsAgent(this.tls) }
-          : { request: httpRequest, agent: httpAgent(this.connect) };
+          ? { request: httpsRequest, agent: httpsAgent(this.tls, lookup) }
+          : { request: httpRequest, agent: httpAgent(this.options.connect, lookup) };
       // An agent serves one endpoint. Node would build its name three times for each request, with all certificates in it.
       way.agent.getName = (): string => authority;
-      place = { authority, host, port, prefix, ...way };
+      place = { authority, host, port, prefix, order, ...way };
       this.places.set(base, place);
     }
     return place;
@@ -140,6 +156,11 @@ export class NodeTransport implements ScopedTransport {
     const others = [...this.places].filter(([other]) => other !== base);
     others.flatMap(([, place]) => idleSocketsOf(place).slice(0, -keptIdleCount))[0]?.destroy();
   }
+}
+
+/** A timeout may have been spent on the lookup, and a refusal may come from an outdated address. */
+function connectionError(cause: Error, { hostname }: URL): NotSentError {
+  return new NotSentError(cause, false, nameResolver.problemOf(hostname));
 }
 
 /** Oldest first. */
@@ -155,6 +176,7 @@ interface Place {
   readonly host: string;
   readonly port: string;
   readonly prefix: string;
+  readonly order: AddressOrder;
   readonly request: typeof httpRequest;
   readonly agent: HttpAgent;
 }
@@ -233,8 +255,8 @@ class NodeAnswer implements HttpAnswer {
 const withoutServerName = { servername: '' };
 
 /** Nodes say after which time they close idle connections, and the agents close them before. Only sockets can be kept. */
-function httpAgent(connect: (() => Duplex) | undefined): HttpAgent {
-  const agent = new TcpAgent({ keepAlive: connect === undefined, ...withoutServerName });
+function httpAgent(connect: (() => Duplex) | undefined, lookup: LookupFunction): HttpAgent {
+  const agent = new TcpAgent({ keepAlive: connect === undefined, lookup, ...withoutServerName });
   if (connect !== undefined) {
     agent.createConnection = connect;
   }
@@ -242,9 +264,9 @@ function httpAgent(connect: (() => Duplex) | undefined): HttpAgent {
 }
 
 /** An empty option counts as missing, as in Node. @throws CertificateError. */
-function httpsAgent({ ca = '', cert = '', key = '' }: TlsOptions): TlsAgent {
+function httpsAgent({ ca = '', cert = '', key = '' }: TlsOptions, lookup: LookupFunction): TlsAgent {
   const names = { cert: 'the TLS option "cert"', key: 'the TLS option "key"' };
   const pair = cert.length === 0 && key.length === 0 ? undefined : keyPairIn(names, { cert, key });
   const anchors = ca.length === 0 ? undefined : trustAnchorsIn('the TLS option "ca"', ca);
-  return new TlsAgent({ keepAlive: true, ca: anchors, cert: pair?.cert, key: pair?.key });
+  return new TlsAgent({ keepAlive: true, lookup, ca: anchors, cert: pair?.cert, key: pair?.key });
 }

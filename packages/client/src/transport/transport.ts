@@ -84,6 +84,8 @@ export class NotSentError extends Error {
   constructor(
     cause: unknown,
     readonly isInvalid = false,
+    /** What is wrong with the lookups of the host name, if anything. */
+    readonly dnsProblem: string | null = null,
   ) {
     super(messageOf(cause), { cause });
   }

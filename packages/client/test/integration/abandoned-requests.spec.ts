@@ -121,7 +121,7 @@ describe.each(['http', 'https'])('over %s', (scheme) => {
   });
 
   it.each(ways)('$way ends a request that is still connecting as not sent', async ({ abandon, error }) => {
-    await listen(scheme, 'node.test');
+    await listen(scheme, 'hung.test');
     jest.spyOn(dns, 'lookup').mockImplementation(() => undefined);
     const response = send();
     await new Promise(setImmediate);

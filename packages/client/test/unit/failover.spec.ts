@@ -66,7 +66,7 @@ describe('at a silent node', () => {
   ])('keeps trying a load balancer that gives %d requests to the failed node', async (lost, ms) => {
     let count = 0;
     const respond: Respond = (request) => ((count += 1) <= lost ? silence(request) : degraded(request));
-    const { client, to } = clientOf(respond, { endpoints: 'a' });
+    const { client, to } = clientOf(respond, { endpoints: '127.0.0.1' });
     expect(await outcomeAfter(ms, client.put('k', 1))).toEqual(written);
     expect(to('/key')).toHaveLength(2);
   });
@@ -117,11 +117,26 @@ describe('at a silent node', () => {
   });
 
   it('sends few probes while no node responds, and none after its calls', async () => {
-    const { client, to } = clientOf(silence);
+    const { client, to } = clientOf(silence, { endpoints: '127.0.0.1,127.0.0.2,127.0.0.3' });
     await outcomeAfter(60_000, Promise.allSettled(Array.from({ length: 50 }, (_, n) => client.put(`k${n}`, 1))));
     expect(to('/probe').length).toBeLessThan(25);
     expect(to('/probe').at(-1)?.atMs).toBeLessThan(15_000);
     expect(jest.getTimerCount()).toBe(0);
+  });
+
+  it('leaves only two probes silent if its transport may start a DNS lookup for each', async () => {
+    const { client, to } = clientOf(silence);
+    await outcomeAfter(15_000, client.put('k', 1));
+    expect(to('/probe')).toHaveLength(2);
+    await outcomeAfter(15_000, client.put('k', 1));
+    expect(to('/probe')).toHaveLength(4);
+  });
+
+  it('pauses the probes of such a transport after one has taken as long as a slow lookup', async () => {
+    const { client, to } = clientOf((request) => after(5000, isProbe(request) ? { degraded: false } : written));
+    await outcomeAfter(6000, client.put('k', 1));
+    expect(await outcomeAfter(5000, client.put('k', 1))).toEqual(written);
+    expect(to('/probe')).toHaveLength(2);
   });
 
   it('fails over as quickly after many calls have waited for an election', async () => {

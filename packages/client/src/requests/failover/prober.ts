@@ -1,6 +1,7 @@
 import type { Scope } from '../../lifetime/scope.js';
 import type { ScopedTransport } from '../../transport/transport.js';
 import { objectIn } from '../verdict.js';
+import { LookupGuard } from './lookup-guard.js';
 
 /** A client may send this many probes in a row, and regains one in each interval. */
 const budget = { count: 10, intervalMs: 500 };
@@ -10,6 +11,8 @@ export interface ProbeOptions {
   readonly headers: Readonly<Record<string, string>>;
   /** The time limit of a probe. */
   readonly attemptMs: number;
+  /** Whether the transport may start a DNS lookup for each connection. */
+  readonly repeatsLookups: boolean;
 }
 
 /** `degraded`: another member has failed. `unsupported`: the cluster is below level 8, or a proxy refuses the route. */
@@ -21,22 +24,25 @@ export class Prober {
   private readonly open = new Map<Scope, URL>();
   /** When the whole budget is available again. */
   private refilledMs = -Infinity;
+  private readonly guard: LookupGuard | null;
 
   constructor(
     private readonly scope: Scope,
     private readonly options: ProbeOptions,
-  ) {}
+  ) {
+    this.guard = options.repeatsLookups ? new LookupGuard() : null;
+  }
 
   /** Waits until a probe may be sent. @returns False if `waiting` has ended. */
   async takeFromBudget(waiting: Scope): Promise<boolean> {
     while (!waiting.isEnded) {
       const nowMs = waiting.runtime.nowMs();
       const missingMs = this.refilledMs - (budget.count - 1) * budget.intervalMs - nowMs;
-      if (missingMs <= 0) {
+      if (missingMs <= 0 && this.guard?.allows(nowMs) !== false) {
         this.refilledMs = Math.max(this.refilledMs, nowMs) + budget.intervalMs;
         return true;
       }
-      await waiting.pause(missingMs);
+      await waiting.pause(missingMs > 0 ? missingMs : budget.intervalMs);
     }
     return false;
   }
@@ -48,6 +54,8 @@ export class Prober {
     // It precedes the timeout of the transport, which would also close the connections that work.
     signal.setTimer(signal.end.bind(signal), attemptMs);
     const limits = { signal, patienceMs: 2 * attemptMs, wholeMs: 2 * attemptMs };
+    const sentMs = signal.runtime.nowMs();
+    this.guard?.noteSent(sentMs);
     this.open.set(signal, base);
     try {
       const response = await transport.send({ method: 'GET', base, path: '/probe', headers, body: null, ...limits });
@@ -55,6 +63,9 @@ export class Prober {
     } catch {
       return 'failed';
     } finally {
+      if (!signal.isEnded) {
+        this.guard?.noteSettled({ sentMs, nowMs: signal.runtime.nowMs() });
+      }
       this.open.delete(signal);
       signal.end();
     }

@@ -1,0 +1,29 @@
+import type { LookupAddress } from 'node:dns';
+
+/**
+ * Chooses among the addresses of one host name. The kernel of a frozen node still accepts connections, so only a response shows that an
+ * address works. Until one arrives, further connections go to the other addresses in turn.
+ */
+export class AddressOrder {
+  /** The addresses whose latest connection has had no response, oldest first. */
+  private unproven: readonly string[] = [];
+
+  /** The order for a new connection. The family that the system prefers stays first. */
+  next(addresses: readonly LookupAddress[]): LookupAddress[] {
+    const rank = ({ address }: LookupAddress): number => this.unproven.indexOf(address);
+    const families = [...new Set(addresses.map(({ family }) => family))].map((family) =>
+      addresses.filter((each) => each.family === family).sort((a, b) => rank(a) - rank(b)),
+    );
+    const chosen = families.flatMap((family) => family.slice(0, 1));
+    const others = families.flatMap((family) => family.slice(1)).filter((each) => rank(each) >= 0);
+    this.unproven = [...others, ...chosen].map(({ address }) => address);
+    return families.flat();
+  }
+
+  /** Takes the first response on a connection. A node that is cut off responds with 503, and one with a wrong clock with 401. */
+  noteResponse(address: string | undefined, status: number): void {
+    if (status < 500 && status !== 401) {
+      this.unproven = this.unproven.filter((each) => each !== address);
+    }
+  }
+}
