@@ -11,6 +11,7 @@ export const usage = `Usage: npm run test:kubernetes -- --context NAME --image N
   --previous-image NAME:TAG  image of the previous release
   --previous-chart FOLDER    chart of the previous release
   --host-address IP          address at which pods reach this machine, for Postgres and SeaweedFS
+  --dns-pid PID              process of the cluster's only DNS server; adds the scenario that freezes it
   --pause-ms-max MS          longest pause that a planned operation may cause (default: 2000)
   --jobs COUNT               scenarios that run at the same time (default: one per core, at most 3)
   --keep                     keep the namespace of a failed scenario
@@ -20,10 +21,11 @@ Needs kubectl, helm, bash and openssl on the PATH, Postgres, and SeaweedFS (weed
 export interface Options {
   readonly context: string;
   readonly image: string;
-  /** Empty if not given, like the next two. */
+  /** Empty if not given, like the next three. */
   readonly 'previous-image': string;
   readonly 'previous-chart': string;
   readonly 'host-address': string;
+  readonly 'dns-pid': string;
   readonly pauseMsMax: number;
   readonly jobs: number;
   readonly keep: boolean;
@@ -42,6 +44,7 @@ export function readOptions(args: string[]): Options {
       'previous-image': text,
       'previous-chart': text,
       'host-address': text,
+      'dns-pid': text,
       'pause-ms-max': { type: 'string', default: '2000' },
       jobs: { type: 'string', default: String(defaultJobs) },
       keep: { type: 'boolean', default: false },
@@ -51,12 +54,16 @@ export function readOptions(args: string[]): Options {
     throw new Error('--context and --image are required');
   }
   splitImage(values.image);
-  const positive = (name: 'pause-ms-max' | 'jobs'): number => {
+  const positive = (name: 'pause-ms-max' | 'jobs' | 'dns-pid'): number => {
     if (!/^[1-9]\d*$/.test(values[name])) {
       throw new Error(`--${name} takes a positive whole number`);
     }
     return Number(values[name]);
   };
+  if (values['dns-pid'] !== '') {
+    // Zero or less would signal many processes.
+    positive('dns-pid');
+  }
   return { ...values, pauseMsMax: positive('pause-ms-max'), jobs: positive('jobs'), scenarios: positionals };
 }
 

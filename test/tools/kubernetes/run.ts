@@ -4,6 +4,7 @@ import { readOptions, usage } from './options.js';
 import type { Options } from './options.js';
 import type { Scenario } from './scenario.js';
 import { fullStore, s3Backups } from './scenarios/backups.js';
+import { frozenDns } from './scenarios/dns.js';
 import { frozenPod } from './scenarios/freeze.js';
 import { identity } from './scenarios/identity.js';
 import { crashingPods, installation, kills, postgres } from './scenarios/lifecycle.js';
@@ -32,6 +33,7 @@ const scenarios = [
   kills,
   crashingPods,
   frozenPod,
+  frozenDns,
   fullStore,
 ];
 
@@ -53,7 +55,8 @@ async function main(args: string[]): Promise<number> {
 }
 
 function choose(options: Options): Scenario[] {
-  const names = options.scenarios.length > 0 ? options.scenarios : scenarios.map(({ name }) => name);
+  const defaults = scenarios.filter((scenario) => scenario !== frozenDns || options['dns-pid'] !== '');
+  const names = options.scenarios.length > 0 ? options.scenarios : defaults.map(({ name }) => name);
   return names.map((name) => {
     const scenario = scenarios.find((each) => each.name === name);
     const missing = scenario?.needs?.find((option) => options[option] === '');

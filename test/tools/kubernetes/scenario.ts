@@ -16,7 +16,7 @@ export interface Context {
 
 export interface Scenario {
   readonly name: string;
-  readonly needs?: readonly ('previous-image' | 'previous-chart' | 'host-address')[];
+  readonly needs?: readonly ('previous-image' | 'previous-chart' | 'host-address' | 'dns-pid')[];
   /** It loads the machine so much that it would cause pauses in other scenarios, or their load would distort its times. */
   readonly runsAlone?: boolean;
   run(context: Context): Promise<void>;

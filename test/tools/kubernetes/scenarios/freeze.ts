@@ -11,7 +11,7 @@ import {
   shareProcesses,
   untilReady,
 } from '../scenario.js';
-import type { Scenario } from '../scenario.js';
+import type { Context, Scenario } from '../scenario.js';
 import { writeCertificate } from './security.js';
 
 const freezeMs = 120_000;
@@ -25,7 +25,8 @@ const patientLiveness = '--set probes.liveness.failureThreshold=60';
 export const frozenPod: Scenario = {
   name: 'frozen-pod',
   runsAlone: true,
-  async run({ shell, steps, writer, print }) {
+  async run(context) {
+    const { shell, steps, writer } = context;
     const connection = { endpoints: 'https://raftdb:8091', tls: { ca: await writeCertificate(shell) } };
     await shell.run(
       'kubectl create secret generic raftdb-tls --from-file=tls.crt --from-file=tls.key --from-file=ca.crt',
@@ -40,18 +41,15 @@ export const frozenPod: Scenario = {
 
     await writer.startTraffic();
     const pod = await leaderOf(shell);
-    await steps.fault('freeze the leader for two minutes', () => freeze(shell, pod));
+    await steps.fault('freeze the leader for two minutes', () =>
+      freeze(shell, pod, () => Promise.all([sleep(freezeMs), untilServing(shell, 2)])),
+    );
     await steps.fault('the pod rejoins the service', async () => {
       await untilReady(shell, 3);
       await untilServing(shell, 3);
       await sleep(aftermathMs);
     });
-    const { calls, slowestWriteMs, latestEventMs, ...harm } = await writer.finishTraffic();
-    print(
-      `${calls} calls, slowest write ${Math.round(slowestWriteMs)} ms, latest event ${Math.round(latestEventMs)} ms`,
-    );
-    assert.deepEqual(harm, { failedCalls: 0, errors: [], missingEvents: 0, lostLocks: 0, lostRegistrations: 0 });
-    assert.ok(latestEventMs <= eventMsMax, `an event was ${Math.round(latestEventMs)} ms late`);
+    await expectUnharmed(context);
 
     assert.equal(await incarnationOf(shell), before, 'a container has restarted');
     await expectVoters(shell, 3);
@@ -61,15 +59,23 @@ export const frozenPod: Scenario = {
   },
 };
 
+/** Ends the traffic of the writer, whose applications must have noticed nothing but delays. */
+export async function expectUnharmed({ writer, print }: Context): Promise<void> {
+  const { calls, slowestWriteMs, latestEventMs, ...harm } = await writer.finishTraffic();
+  print(`${calls} calls, slowest write ${Math.round(slowestWriteMs)} ms, latest event ${Math.round(latestEventMs)} ms`);
+  assert.deepEqual(harm, { failedCalls: 0, errors: [], missingEvents: 0, lostLocks: 0, lostRegistrations: 0 });
+  assert.ok(latestEventMs <= eventMsMax, `an event was ${Math.round(latestEventMs)} ms late`);
+}
+
 /** Waits until the service has exactly `count` ready endpoints. */
-function untilServing(shell: Namespace, count: number): Promise<void> {
+export function untilServing(shell: Namespace, count: number): Promise<void> {
   const slices = 'kubectl get endpointslices --selector kubernetes.io/service-name=raftdb';
   const readiness = `${slices} --output jsonpath='{.items[*].endpoints[*].conditions.ready}'`;
   return shell.until(`${readiness} | grep -o true`, new RegExp(`^(true\\n){${count}}$`));
 }
 
 /** Stops the node's process, whose connections stay open, and resumes it. @throws if it ran in between. */
-async function freeze(shell: Namespace, pod: string): Promise<void> {
+export async function freeze(shell: Namespace, pod: string, wait: () => Promise<unknown>): Promise<void> {
   const inPod = (script: string): string => `kubectl exec ${pod} -- sh -c '${script}'`;
   const pid = await shell.run(inPod(`echo ${nodePid}`));
   assert.match(pid, /^(?!1$)\d+$/);
@@ -78,7 +84,7 @@ async function freeze(shell: Namespace, pod: string): Promise<void> {
   await shell.run(inPod(`kill -STOP ${pid}`));
   await shell.until(status, /^T /);
   const stopped = await shell.run(status);
-  await Promise.all([sleep(freezeMs), untilServing(shell, 2)]);
+  await wait();
   assert.equal(await shell.run(status), stopped, 'the node did not stay frozen');
   await shell.run(inPod(`kill -CONT ${pid}`));
 }

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { manual } from '../manual.js';
 import type { Namespace } from '../namespace.js';
 import { helmUpgrade, incarnationOf, raftctl, untilReady } from '../scenario.js';
-import type { Scenario } from '../scenario.js';
+import type { Context, Scenario } from '../scenario.js';
 
 const inShop = 'kubectl exec shop --';
 const generated = `kubectl get secret/raftdb-ca secret/raftdb-root-token configmap/raftdb-ca --output jsonpath='{..data}' | sha256sum`;
@@ -15,24 +15,14 @@ export const identity: Scenario = {
   name: 'identity',
   async run({ shell, steps, writer }) {
     await steps.planned('secure install; a pod writes only its prefix', async () => {
-      cpSync(new URL('../../../../examples/kubernetes', import.meta.url), join(shell.folder, 'examples/kubernetes'), {
-        recursive: true,
-      });
-      shell.env.NAMESPACE = shell.name;
-      await shell.run(...manual('Install', 1));
-      await shell.until(`${raftctl} get shop/greeting`, /hello/);
-      await untilReady(shell, 3);
+      await installWithShop(shell);
       assert.match(await shell.refused(`${inShop} raftctl put flags/a 1`), /does not allow/);
       assert.match(await shell.refused(`${inShop} env -u RAFTDB_TOKEN_FILE raftctl ls`), /token/);
       const usualToken = '--token-file /var/run/secrets/kubernetes.io/serviceaccount/token';
       assert.match(await shell.refused(`${inShop} raftctl ${usualToken} get shop/greeting`), /another audience/);
       await shell.refused('kubectl get role raftdb-secrets-hook');
-      const ca = await shell.run('helm test raftdb', `${inShop} cat /var/run/raftdb/ca.crt`);
-      await writer.connect({
-        endpoints: 'https://raftdb:8091',
-        tls: { ca },
-        token: await shell.run(`${raftctl} token create writer --write ''`),
-      });
+      await shell.run('helm test raftdb');
+      await connectWriter({ shell, writer });
     });
     const holder = await startWork(shell);
     await steps.planned('change access, renew the certificate, roll back', async () => {
@@ -67,8 +57,28 @@ export const identity: Scenario = {
   },
 };
 
+/** Installs a secured cluster, and the pod `shop`, which authenticates as its service account. */
+export async function installWithShop(shell: Namespace): Promise<void> {
+  cpSync(new URL('../../../../examples/kubernetes', import.meta.url), join(shell.folder, 'examples/kubernetes'), {
+    recursive: true,
+  });
+  shell.env.NAMESPACE = shell.name;
+  await shell.run(...manual('Install', 1));
+  await shell.until(`${raftctl} get shop/greeting`, /hello/);
+  await untilReady(shell, 3);
+}
+
+export async function connectWriter({ shell, writer }: Pick<Context, 'shell' | 'writer'>): Promise<void> {
+  const ca = await shell.run(`${inShop} cat /var/run/raftdb/ca.crt`);
+  await writer.connect({
+    endpoints: 'https://raftdb:8091',
+    tls: { ca },
+    token: await shell.run(`${raftctl} token create writer --write ''`),
+  });
+}
+
 /** Leaves a lock and a watch running in the pod. */
-async function startWork(shell: Namespace): Promise<string> {
+export async function startWork(shell: Namespace): Promise<string> {
   await shell.run(
     `${inShop} cp /var/run/raftdb/token /tmp/first-token`,
     `${inShop} sh -c 'raftctl watch shop/greeting >/tmp/watch 2>&1 &'`,
@@ -81,6 +91,6 @@ async function startWork(shell: Namespace): Promise<string> {
   return holderOf(shell);
 }
 
-function holderOf(shell: Namespace): Promise<string> {
+export function holderOf(shell: Namespace): Promise<string> {
   return shell.run(`${raftctl} locks --output json | grep -o '"fence": *[0-9]*'`);
 }
