@@ -13,7 +13,7 @@
   labels: { severity: critical }
   annotations:
     summary: No raftdb node knows a leader
-    description: Writes fail. Bring nodes back until a majority runs. If that is impossible, see "Recover from quorum loss" in docs/operations/kubernetes.md.
+    description: Writes fail. Check DNS and the network between the nodes first. Bring nodes back until a majority runs. If that is impossible, see "Recover from quorum loss" in docs/operations/kubernetes.md.
 - alert: RaftdbNodeMissing
   expr: count by (namespace, job) (raftdb_info{SELECTOR}) < on (namespace, job) max by (namespace, job) (sum by (namespace, job, pod) (raftdb_cluster_members{SELECTOR}))
   for: HOLD

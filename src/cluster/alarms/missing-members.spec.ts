@@ -83,13 +83,13 @@ describe('missingAlarm', () => {
       3,
       [voter('n2'), voter('n3')],
       'QUORUM_LOST',
-      'missing: n2, n3. Until 1 of them is back nothing can be written here, and only reads with level=stale are answered: 1 of 3 voters is reachable, and a quorum needs 2. GET /cluster/recovery says what to do if that is impossible',
+      'missing: n2, n3. Until 1 of them is back nothing can be written here, and only reads with level=stale are answered: 1 of 3 voters is reachable, and a quorum needs 2. Check their processes, their DNS names and the network first. If their data is lost, see GET /cluster/recovery',
     ],
     [
       2,
       [voter('n2')],
       'QUORUM_LOST',
-      'missing: n2. Until it is back nothing can be written here, and only reads with level=stale are answered: 1 of 2 voters is reachable, and a quorum needs 2. GET /cluster/recovery says what to do if that is impossible',
+      'missing: n2. Until it is back nothing can be written here, and only reads with level=stale are answered: 1 of 2 voters is reachable, and a quorum needs 2. Check their processes, their DNS names and the network first. If their data is lost, see GET /cluster/recovery',
     ],
   ])('of %i voters and who is missing of them', (voters, missing, code, detail) => {
     expect(missingAlarm(voters, missing)).toEqual({ code, members: missing.map(({ id }) => id), detail });

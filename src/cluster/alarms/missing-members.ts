@@ -83,7 +83,8 @@ export function missingAlarm(voters: number, missing: readonly MissingMember[]):
   if (reached >= quorum) {
     return { code: 'MEMBER_MISSING', members, detail: `${who}. ${outlook(reached - quorum)}: ${count}` };
   }
-  const advice = 'GET /cluster/recovery says what to do if that is impossible';
+  const advice =
+    'Check their processes, their DNS names and the network first. If their data is lost, see GET /cluster/recovery';
   const detail = `${who}. ${lossOf(quorum - reached, missing.length)}: ${count}. ${advice}`;
   return { code: 'QUORUM_LOST', members, detail };
 }

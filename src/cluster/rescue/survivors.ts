@@ -86,7 +86,7 @@ export function reasonAgainst({ status, members, voters, quorum }: Findings): st
     return 'There is a leader: nothing is lost.';
   }
   if (voters >= quorum) {
-    return `${voters} voters respond, and ${quorum} are a majority: nothing is lost. Either they elect a leader in a moment, or they cannot connect to each other at their peer addresses.`;
+    return `${voters} voters respond, and ${quorum} are a majority: nothing is lost. Either they elect a leader in a moment, or they cannot connect to each other at their peer addresses: check their DNS names and the network.`;
   }
   return null;
 }
@@ -110,7 +110,8 @@ export function adviceOn(
     clusterId: status.clusterId ?? '',
   });
   return (
-    `${voters} voters respond, and ${quorum} are a majority. Bring the others back if there is any way. Only if they are permanently lost: ` +
+    `${voters} voters respond, and ${quorum} are a majority. The others may still be running: check their DNS names, their certificates and the network first. ` +
+    'Bring them back if there is any way. Only if they are permanently lost: ' +
     (takesTicket ? `with the Helm chart, upgrade with --set recovery=${ticket} and wait. Without it, ` : '') +
     `stop all members, and run on the data of ${chosen.id}: raftd recover --keep ${chosen.id}=${chosen.httpAddr} DATA_DIR. ` +
     `Start it, and let the others join it with empty disks. Entries that only the lost members had are gone.`

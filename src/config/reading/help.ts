@@ -23,7 +23,8 @@ const commands = `restore creates the data of the first node of a new cluster fr
 Then start the node with the same flags. The revision grows by N (default ${revisionBump}).
 With --root-token-file, here or at the first start, the new cluster requires tokens.
 
-recover is for a cluster that has permanently lost its quorum. It makes a
+recover is for a cluster that has permanently lost its quorum. Check DNS and the network
+first, because members that cannot be reached may still be running. recover makes a
 stopped member the only voter of a new epoch of the cluster, and exits. Other nodes then
 join it with empty disks. GET /cluster/recovery on each survivor says which one to choose.
 The revision grows by N (default ${revisionBump}), so that none is reused.

@@ -91,7 +91,7 @@ export class Guard {
     const { members, replicas } = this.plan.target;
     if (members < this.deployed.members || replicas < this.deployed.replicas) {
       throw refusal(
-        'The cluster has no leader, so it cannot remove members. Bring its pods back, or see "Recover from quorum loss" in docs/operations/kubernetes.md.',
+        'The cluster has no leader, so it cannot remove members. Check DNS and the network, and bring its pods back. If their data is lost, see "Recover from quorum loss" in docs/operations/kubernetes.md.',
       );
     }
     this.world.log('The cluster has no leader, so this change cannot cost its quorum.');

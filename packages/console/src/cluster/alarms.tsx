@@ -24,7 +24,7 @@ const guidance: Readonly<Record<string, Guidance>> = {
   QUORUM_LOST: {
     tone: 'critical',
     title: 'A majority of the voters is missing',
-    remedy: 'Start the missing members or repair the network. The cluster then resumes without losing data.',
+    remedy: 'Start the missing members or repair DNS or the network. The cluster then resumes without losing data.',
   },
   NO_LEADER: {
     tone: 'critical',
