@@ -20,6 +20,9 @@ const longUploadMs = 500;
 const tokenChangesMax = 2;
 const refusalMsMax = 1000;
 
+/** A load balancer may pick the node with the wrong clock several times, but the wrong clock may also be the client's. */
+const clockRetriesMax = 8;
+
 /** How a node tells the log time. Below level 8 it ignores the expiry, and finds the body of an upload missing. */
 const timeCodes: Readonly<Record<'none' | 'request' | 'upload', readonly ErrorCode[]>> = {
   none: [],
@@ -42,6 +45,7 @@ export class Retries {
   private isForwarded = false;
   private longUploads = 0;
   private tokenChanges = 0;
+  private clockRetries = 0;
   private silentAttempts = 0;
   /** Null for a read. */
   private readonly expiry: Expiry | null;
@@ -88,6 +92,12 @@ export class Retries {
     }
     this.verdicts.push(failed);
     this.silentAttempts += Number(failed.isAbandoned === true || isTimeout(failed.error));
+    if (failed.isClockRefusal === true && this.clockRetries < clockRetriesMax) {
+      this.clockRetries += 1;
+      this.move(attempt, failed.error);
+      deadline.noteAttempt(runtime.nowMs() - attempt.sentMs);
+      return 0;
+    }
     if (failed.isTokenReplaced === true && this.tokenChanges < tokenChangesMax) {
       const spentMs = runtime.nowMs() - attempt.sentMs;
       // A token that has expired during a wait was valid.

@@ -7,6 +7,7 @@ import { NotSentError } from '../transport/transport.js';
 import type { HttpAnswer, HttpRequest, ScopedRequest, ScopedTransport } from '../transport/transport.js';
 import { isWrite, routeOf } from './call.js';
 import type { AttemptReport, Call } from './call.js';
+import { isClockRefusal } from './clock-refusal.js';
 import type { Deadline } from './deadline.js';
 import type { LogClock } from './expiry.js';
 import type { Failover } from './failover/failover.js';
@@ -60,6 +61,8 @@ export interface Failed extends Verdict {
   readonly aliveMs: number;
   /** The node has refused a token that is no longer the current one. */
   readonly isTokenReplaced?: boolean;
+  /** The node's clock disagrees with the client's on whether the JWT is valid. */
+  readonly isClockRefusal?: boolean;
   /** It was ended early, in favor of a node that responds. */
   readonly isAbandoned?: boolean;
 }
@@ -160,7 +163,24 @@ export class Sender {
     if (!attempt.preparatoryCodes.includes(verdict.error.code)) {
       this.report(attempt, response?.status ?? null, verdict.error.code);
     }
-    return { ...verdict, effectiveFromMs, aliveMs: upload?.aliveMs ?? 0, isAbandoned: tracked?.isAbandoned === true };
+    return {
+      ...verdict,
+      effectiveFromMs,
+      aliveMs: upload?.aliveMs ?? 0,
+      isAbandoned: tracked?.isAbandoned === true,
+      isClockRefusal: this.noteClockRefusal(attempt, verdict),
+    };
+  }
+
+  /** @returns Whether the verdict is one. */
+  private noteClockRefusal({ call, endpoint, number }: Attempt, { error }: Verdict): boolean {
+    const headers = { ...this.options.headers, ...call.headers };
+    const isRefusal = isClockRefusal(error, { ...call, headers }, this.scope.runtime.dateMs());
+    // A load balancer picks a node for each connection. The first retry spares the idle ones, which may lead to other nodes.
+    if (isRefusal && number > 1) {
+      this.options.transport.closeIdle?.(endpoint);
+    }
+    return isRefusal;
   }
 
   private startUpload({ call, deadline, endpoint }: Attempt, open: () => AsyncIterable<Uint8Array>): Upload {
