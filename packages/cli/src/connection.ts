@@ -39,6 +39,7 @@ export function openClient(flags: ConnectionOptions, interrupted?: AbortSignal):
   return new RaftdbClient({
     ...options,
     token: (isFromFile ? tokenFileReader(tokenFile) : undefined) ?? options.token,
+    limitsTokenWait: true,
   });
 }
 

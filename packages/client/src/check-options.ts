@@ -72,8 +72,8 @@ const checks = {
   batching: yesOrNo,
 } as const satisfies Readonly<Record<string, Check>>;
 
-/** Options by which the Nest module, the test server and the simulator take part. No message offers them. */
-const internalNames = ['failsOverEarly', 'fenceHeaders', 'loop', 'onOtherCluster', 'runtime'];
+/** Options by which raftctl, the Nest module, the test server and the simulator take part. No message offers them. */
+const internalNames = ['failsOverEarly', 'fenceHeaders', 'limitsTokenWait', 'loop', 'onOtherCluster', 'runtime'];
 
 export type OptionName = keyof typeof checks;
 

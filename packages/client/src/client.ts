@@ -80,6 +80,8 @@ export interface ClientOptions {
   readonly runtime?: Runtime | undefined;
   /** False turns the probes off, for the test server. @internal */
   readonly failsOverEarly?: boolean | undefined;
+  /** Watches and elections wait for a new token only as long as `lock()`, so that raftctl exits. @internal */
+  readonly limitsTokenWait?: boolean | undefined;
 }
 
 const clientNames = [
@@ -138,7 +140,7 @@ export class RaftdbClient extends Reader {
     } = given;
     const endpoints = new Endpoints(given.endpoints, tls, runtime);
     const credentials = credentialsOf(given);
-    const lifecycle = new Lifecycle(runtime, credentials.tokenProvider !== undefined);
+    const lifecycle = new Lifecycle(runtime, credentials.tokenProvider !== undefined, given.limitsTokenWait);
     super(
       new Requester(lifecycle, {
         endpoints,

@@ -42,6 +42,8 @@ export interface BackgroundOptions extends ErrorOptions {
   readonly isPersistent?: boolean;
   /** The client's token comes from a file or a function, so a refused one may be about to be replaced. */
   readonly hasChangingToken?: boolean;
+  /** It keeps retrying however late that replacement is. */
+  readonly outlastsLateToken?: boolean;
 }
 
 /** For the Nest module, which owns the loops of its watches and elections. */
@@ -72,7 +74,7 @@ export const storeFullPauseMs = 1000;
 /** Pause of persistent work after an error that needs an operator, in milliseconds. */
 const refusalPauseMs = 10_000;
 
-/** Work that has been active waits this long for a token that is renewed late, and tries again after each pause. */
+/** Work that has been active retries quickly for this long after its token was refused. Then the refusal needs an operator. */
 const lateTokenMsMax = 30_000;
 const lateTokenPauseMs = 1000;
 
@@ -177,7 +179,8 @@ export class BackgroundLoop {
       this.inactiveSinceMs = scope.runtime.nowMs();
     }
     const needsOperator = isFinal && !this.awaitsToken(error);
-    this.state = needsOperator && !this.isPersistent ? 'failed' : 'retrying';
+    const persists = this.isPersistent || (this.options.outlastsLateToken === true && this.isTokenLate(error));
+    this.state = needsOperator && !persists ? 'failed' : 'retrying';
     this.error = error;
     this.failureCount += 1;
     this.notify(error);
@@ -192,14 +195,18 @@ export class BackgroundLoop {
     return scope.sleep(this.pauseAfter(null));
   }
 
-  /** Whether the error refuses a token whose successor may still come. */
+  /** Whether the error refuses a token whose successor is expected soon. */
   awaitsToken(error: unknown): boolean {
-    if (this.options.hasChangingToken !== true || !this.wasActive || !hasCode(error, 'UNAUTHENTICATED')) {
+    if (!this.isTokenLate(error)) {
       return false;
     }
     const nowMs = this.scope.runtime.nowMs();
     this.refusedSinceMs ??= nowMs;
     return nowMs - this.refusedSinceMs < lateTokenMsMax;
+  }
+
+  private isTokenLate(error: unknown): boolean {
+    return this.options.hasChangingToken === true && this.wasActive && hasCode(error, 'UNAUTHENTICATED');
   }
 
   private pauseAfter(error: unknown): number {

@@ -23,6 +23,7 @@ export class Lifecycle {
   constructor(
     readonly runtime: Runtime,
     readonly hasChangingToken = false,
+    private readonly limitsTokenWait = false,
   ) {
     this.work = new Scope(runtime);
     this.requests = new Scope(runtime);
@@ -35,7 +36,8 @@ export class Lifecycle {
 
   /** A loop that is listed in {@link loops} until its scope ends. */
   startLoop(scope: Scope, options: BackgroundOptions): BackgroundLoop {
-    const loop = new BackgroundLoop(scope, { ...options, hasChangingToken: this.hasChangingToken });
+    const { hasChangingToken, limitsTokenWait } = this;
+    const loop = new BackgroundLoop(scope, { ...options, hasChangingToken, outlastsLateToken: !limitsTokenWait });
     this.loops.add(loop);
     scope.own(() => this.loops.delete(loop));
     return loop;

@@ -172,7 +172,7 @@ describe('writes to one key over a slow link', () => {
 
 describe('a token that is renewed late', () => {
   /** The first token expires after a second, which breaks the watches. */
-  function lateBy(lateMs: number) {
+  function lateBy(lateMs: number, options = {}) {
     const expiryMs = performance.now() + 1000;
     const expiry = new AbortController();
     setTimeout(() => {
@@ -186,7 +186,10 @@ describe('a token that is renewed late', () => {
       const signal = isFirst ? expiry.signal : request.signal;
       return request.path.startsWith('/watch') ? openResponse({ ...request, signal }, synced) : Response.json(grant);
     };
-    return scriptedClient(respond, { token: () => (performance.now() < expiryMs + lateMs ? 'first' : 'second') });
+    return scriptedClient(respond, {
+      token: () => (performance.now() < expiryMs + lateMs ? 'first' : 'second'),
+      ...options,
+    });
   }
 
   async function watch(client: RaftdbClient): Promise<void> {
@@ -206,8 +209,28 @@ describe('a token that is renewed late', () => {
     expect(client.backgroundStatus()).toMatchObject([{ state: 'active' }]);
   });
 
-  it.each(awaited)('ends %s if it never comes, after few requests', async (_name, start) => {
-    const { client, sent } = lateBy(Infinity);
+  it.each(awaited)('is awaited by %s for minutes, with few requests', async (_name, start) => {
+    const { client, sent } = lateBy(300_000);
+    expect(await outcomeAfter(290_000, start(client))).toBe('pending');
+    expect(client.backgroundStatus()).toMatchObject([{ state: 'retrying', error: { code: 'UNAUTHENTICATED' } }]);
+    expect(sent.length).toBeLessThan(100);
+    await jest.advanceTimersByTimeAsync(25_000);
+    expect(client.backgroundStatus()).toMatchObject([{ state: 'active' }]);
+  });
+
+  it.each(awaited)('is not awaited by %s with a fixed token', async (_name, start) => {
+    const { client } = lateBy(0, { token: 'first' });
+    expect(await outcomeAfter(10_000, start(client))).toMatchObject({ code: 'UNAUTHENTICATED' });
+  });
+
+  it('ends the wait for a lock if it never comes', async () => {
+    const responses = [problem(409, 'LOCKED')];
+    const { client } = scriptedClient(() => responses.shift() ?? problem(401, 'UNAUTHENTICATED'), { token: () => 't' });
+    expect(await outcomeAfter(32_000, holdForAMinute(client))).toMatchObject({ code: 'UNAUTHENTICATED' });
+  });
+
+  it.each(awaited)('ends %s of raftctl if it never comes, after few requests', async (_name, start) => {
+    const { client, sent } = lateBy(Infinity, { limitsTokenWait: true });
     expect(await outcomeAfter(45_000, start(client))).toMatchObject({ code: 'UNAUTHENTICATED' });
     expect(sent.length).toBeLessThan(50);
   });

@@ -271,7 +271,13 @@ export const clientDefects: readonly Defect[] = [
   {
     name: 'final-late-token',
     bug: 'a token that is renewed late ends an election',
-    edits: [{ file: `${client}/lifetime/background-loop.ts`, before: '< lateTokenMsMax', after: '< 0' }],
+    edits: [
+      {
+        file: `${client}/lifetime/background-loop.ts`,
+        before: 'this.options.hasChangingToken === true',
+        after: 'false',
+      },
+    ],
     check: 'recovery',
     workload: 'services',
     faults: ['lateToken'],
@@ -282,9 +288,8 @@ export const clientDefects: readonly Defect[] = [
     edits: [
       {
         file: `${client}/lifetime/background-loop.ts`,
-        before: 'needsOperator && !this.isPersistent',
-        after:
-          "(needsOperator && !this.isPersistent) || (this.options.kind === 'copy' && hasCode(error, 'UNAUTHENTICATED'))",
+        before: 'needsOperator && !persists',
+        after: "(needsOperator && !persists) || (this.options.kind === 'copy' && hasCode(error, 'UNAUTHENTICATED'))",
       },
     ],
     check: 'recovery',

@@ -1,7 +1,7 @@
 import type { CachedKeys } from '../../../../packages/client/src/index.js';
 import { dataPrefix, sameItems, WatchCheck } from '../checks/watch-check.js';
 import type { Program } from './program.js';
-import { electionLock, isTokenOverdue, requireRefusal } from './writing.js';
+import { electionLock, requireRefusal } from './writing.js';
 
 /** Starts the tasks that read: a watch, a copy, the leader, and listings. */
 export function startReading(program: Program): void {
@@ -62,15 +62,15 @@ interface Subscription<Event> {
 
 /** Handles events slowly, so that further ones are buffered when the signal aborts. */
 async function follow<Event>(program: Program, what: string, subscription: Subscription<Event>): Promise<void> {
-  const { dice, report, clock } = program.world;
+  const { dice, report } = program.world;
   const { events, signal, take, finalCheck } = subscription;
   const handlingMsMax = dice.pick([2, 300, 2000]);
-  let workedMs: number | null = null;
+  let hasWorked = false;
   program.finalChecks.add(finalCheck);
   try {
     for await (const event of events) {
       program.noteDelivery(`an event of ${what}`, signal);
-      workedMs = clock.nowMs;
+      hasWorked = true;
       take(event);
       await program.sleep(program.world.phase === 'faults' ? dice.range(1, handlingMsMax) : 1);
       if (signal.aborted || program.isClosing) {
@@ -78,7 +78,8 @@ async function follow<Event>(program: Program, what: string, subscription: Subsc
       }
     }
   } catch (error) {
-    if (!signal.aborted && !isTokenOverdue(program, error, workedMs) && !isWrongAddress(program, error)) {
+    const isNeverAdmitted = !hasWorked && program.world.client.hasCode(error, 'UNAUTHENTICATED');
+    if (!signal.aborted && !isNeverAdmitted && !isWrongAddress(program, error)) {
       requireRefusal(program, what, error);
     }
     throw error;

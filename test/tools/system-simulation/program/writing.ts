@@ -1,15 +1,11 @@
 import type { CallOptions, HeldLock, Writer } from '../../../../packages/client/src/index.js';
 import { dataPrefix } from '../checks/watch-check.js';
-import type { Exchange } from '../traffic/exchange.js';
 import { burst } from './bursts.js';
 import type { Program } from './program.js';
 
 export const keyCount = 16;
 
 export const electionLock = 'locks/leader';
-
-/** The 30 seconds for which a watch or an election waits for a token, less the drift of its clock. */
-const tokenWaitMs = 29_000;
 
 /** Starts the tasks that write: with and without a lock, and as the leader. */
 export function startWriting(program: Program): void {
@@ -77,19 +73,19 @@ async function campaign(program: Program): Promise<void> {
   const { world, client, name } = program;
   const { dice } = world;
   const signal = program.signal(dice.chance(0.3) ? dice.range(5000, 60_000) : undefined);
-  const progress: { workedMs: number | null } = { workedMs: null };
+  const progress = { hasWorked: false };
   const options = {
     ttl: dice.pick(['6s', '12s']),
     value: name,
     signal,
-    onWait: () => (progress.workedMs = world.clock.nowMs),
+    onWait: () => (progress.hasWorked = true),
     onError: () => {
       program.noteDelivery('an error of an election', signal);
     },
   };
   try {
     await client.elect(electionLock, options, async (held) => {
-      progress.workedMs = world.clock.nowMs;
+      progress.hasWorked = true;
       program.noteDelivery('the leadership', signal);
       world.locks.enter(program, held);
       while (!held.signal.aborted) {
@@ -100,7 +96,7 @@ async function campaign(program: Program): Promise<void> {
       }
     });
   } catch (error) {
-    if (progress.workedMs !== null && !isTokenOverdue(program, error, progress.workedMs)) {
+    if (progress.hasWorked) {
       requireRefusal(program, 'election', error);
     }
     throw error;
@@ -125,14 +121,4 @@ export function requireRefusal(program: Program, what: string, error: unknown): 
   if (program.isRunning && !program.world.client.hasCode(error, 'FORBIDDEN')) {
     program.world.report.violate('recovery', `the ${what} of ${program.name} ended with ${String(error)}`);
   }
-}
-
-/** Whether work that the program awaits may end with this error. @param workedMs - When it last worked; null: never. */
-export function isTokenOverdue({ world, transport }: Program, error: unknown, workedMs: number | null): boolean {
-  const isOldRefusal = ({ status, endedMs }: Exchange): boolean =>
-    status === 401 && endedMs <= world.clock.nowMs - tokenWaitMs;
-  return (
-    world.client.hasCode(error, 'UNAUTHENTICATED') &&
-    (workedMs === null || transport.exchangesSince(workedMs).some(isOldRefusal))
-  );
 }
