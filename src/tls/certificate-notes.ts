@@ -16,10 +16,7 @@ const reminderMsMax = 14 * 24 * 3_600_000;
 export function notesOf(files: CertificateFiles, certificates: Certificates, host: string): readonly string[] {
   const { own } = certificates;
   return [
-    endNote(files, certificates),
-    Date.parse(own.validFrom) > Date.now()
-      ? `${files.cert} is not valid before ${own.validFrom}, or the clock of this machine is wrong: clients and members will reject it`
-      : null,
+    timeNote(files, certificates),
     isFor(own, host)
       ? null
       : `${files.cert} is for ${own.subjectAltName ?? 'no name'}, but this node advertises ${host}: issue a certificate with that name`,
@@ -27,14 +24,24 @@ export function notesOf(files: CertificateFiles, certificates: Certificates, hos
   ].filter((note) => note !== null);
 }
 
-/** That the time of a certificate is over, or soon will be; null: it lasts. */
-export function endNote({ cert }: CertificateFiles, certificates: Certificates): string | null {
+/** That a certificate is not valid now, or expires soon; null: it lasts. */
+export function timeNote(files: CertificateFiles, certificates: Certificates): string | null {
   const { validFrom, validTo } = certificates.own;
   const reminderMs = Math.min(reminderMsMax, (Date.parse(validTo) - Date.parse(validFrom)) / 10);
-  if (isOver(certificates)) {
-    return `${cert} has expired (${validTo}): clients and members will reject it. Renew it`;
+  const expiresSoon = isOver(certificates, Date.now() + reminderMs);
+  return (
+    validityNote(files, certificates) ?? (expiresSoon ? `${files.cert} expires soon (${validTo}): renew it` : null)
+  );
+}
+
+/** That a certificate is not valid by the clock of this machine; null: it is. */
+export function validityNote({ cert }: CertificateFiles, { own }: Certificates): string | null {
+  if (isOver({ own })) {
+    return `${cert} has expired (${own.validTo}): clients and members will reject it. Renew it, unless the clock of the node is wrong`;
   }
-  return isOver(certificates, Date.now() + reminderMs) ? `${cert} expires soon (${validTo}): renew it` : null;
+  return Date.parse(own.validFrom) > Date.now()
+    ? `${cert} is not valid before ${own.validFrom}, or the clock of the node is wrong: clients and members will reject it`
+    : null;
 }
 
 /** Names the extended key usages that a certificate lacks. Members both accept and open connections with theirs. */

@@ -1,5 +1,5 @@
 import { Logger } from '@nestjs/common';
-import { endNote, notesOf, usageNote } from './certificate-notes.js';
+import { notesOf, timeNote, usageNote, validityNote } from './certificate-notes.js';
 import { areSame, describeAuthorities, describeCertificate, isOver, readCertificates } from './certificates.js';
 import type { CertificateFiles, Certificates } from './certificates.js';
 import { CertificateError } from './pem.js';
@@ -30,6 +30,7 @@ export class RenewedCertificates {
   private fault: string | null = null;
   private isFaultLogged = false;
   private remindedMs = performance.now();
+  private loggedTimeNote: string | null = null;
 
   private constructor(
     private readonly files: CertificateFiles,
@@ -46,6 +47,11 @@ export class RenewedCertificates {
 
   get current(): Certificates {
     return this.present;
+  }
+
+  /** Why the certificate in use is not valid now; null if it is, or if the other port reports it. */
+  get warning(): string | null {
+    return this.use.isShared === true ? null : validityNote(this.files, this.present);
   }
 
   /** Calls `listener` after each change. */
@@ -93,6 +99,7 @@ export class RenewedCertificates {
   }
 
   private logNotes(): void {
+    this.loggedTimeNote = timeNote(this.files, this.present);
     if (this.use.isShared !== true) {
       const { by, host } = this.use;
       // The CA file of the HTTP port is for client certificates. It need not have signed that of the node.
@@ -107,11 +114,12 @@ export class RenewedCertificates {
   }
 
   private remind(): void {
-    const note = this.use.isShared === true ? null : endNote(this.files, this.present);
-    if (note !== null && performance.now() - this.remindedMs >= reminderIntervalMs) {
+    const note = this.use.isShared === true ? null : timeNote(this.files, this.present);
+    if (note !== null && (note !== this.loggedTimeNote || performance.now() - this.remindedMs >= reminderIntervalMs)) {
       this.remindedMs = performance.now();
       this.logger.warn(note);
     }
+    this.loggedTimeNote = note;
   }
 
   private noteFault(text: string): void {

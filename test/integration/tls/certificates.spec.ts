@@ -2,12 +2,14 @@ import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
+import { Logger } from '@nestjs/common';
 import { makeCertificates } from '../../../src/commands/make-certificates.js';
 import { notesOf } from '../../../src/tls/certificate-notes.js';
 import { readCertificates } from '../../../src/tls/certificates.js';
 import { issueCertificate, makeAuthority } from '../../../src/tls/issue-certificates.js';
 import type { IssuedCertificate } from '../../../src/tls/issue-certificates.js';
+import { RenewedCertificates } from '../../../src/tls/renewed-certificates.js';
 
 const dayMs = 24 * 3_600_000;
 const days = (from: number, until: number) => ({
@@ -25,6 +27,10 @@ beforeAll(async () => {
   authority = await makeAuthority('test', days(-1, 100));
   pair = await issueCertificate(authority, ['host-01', '127.0.0.1'], days(-1, 100));
   Object.assign(files, { cert: join(folder, 'tls.crt'), key: join(folder, 'tls.key'), ca: join(folder, 'ca.crt') });
+});
+
+afterEach(() => {
+  jest.restoreAllMocks();
 });
 
 afterAll(() => rm(folder, { recursive: true, force: true }));
@@ -97,6 +103,20 @@ describe('a certificate that can be used, and that others refuse', () => {
   ])('is reported with %s', async (_what, [from, until], host, note) => {
     const issued = await issueCertificate(authority, ['host-01'], days(from, until));
     expect(notesOf(files, await read(issued), host)).toEqual([expect.stringMatching(note)]);
+  });
+
+  it.each([
+    [101, 'has expired'],
+    [-2, 'is not valid before'],
+  ])('is logged once when the clock has moved by %i days', async (moved, note) => {
+    await read({});
+    const warn = jest.spyOn(Logger.prototype, 'warn').mockReturnValue();
+    const certificates = await RenewedCertificates.open(files, { by: 'members', host: 'host-01' });
+    jest.spyOn(Date, 'now').mockReturnValue(Date.now() + moved * dayMs);
+    await certificates.reload();
+    await certificates.reload();
+    expect(warn.mock.calls).toEqual([[expect.stringContaining(note)]]);
+    expect(certificates.warning).toContain(note);
   });
 
   it('is reported where its authority is not among those that members trust', async () => {
