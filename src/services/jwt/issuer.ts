@@ -1,7 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { Logger } from '@nestjs/common';
-import type { JSONWebKeySet, JWTVerifyGetKey } from 'jose';
+import type { JWTVerifyGetKey } from 'jose';
 import type { IssuerSettings } from '../../config/values/jwt-issuers.js';
 import { withinTime } from '../../consensus/callers/within-time.js';
 import { oneLine } from '../../lib/one-line.js';
@@ -15,7 +15,7 @@ const loadTimeoutMs = 20_000;
 /** A failed refresh is repeated after this long, since no client prompts one at a node that is not ready. */
 const retryDelayMs = 3000;
 
-/** A request waits this long for a refresh: less than a client's patience for one attempt. */
+/** Requests wait only during this first part of a refresh, so they cannot pile up. It is less than a client allows for one attempt. */
 const patienceMs = 4000;
 
 export interface IssuerKeys extends LoadedKeys {
@@ -27,7 +27,7 @@ export class Issuer {
   /** Null until they were loaded. A new object after each change. */
   keys: IssuerKeys | null = null;
   private readonly logger = new Logger('Jwt');
-  private refreshing: Promise<boolean> | null = null;
+  private refreshing: Promise<boolean | null> | null = null;
   private refreshedMs = -Infinity;
   private failure = '';
   private retry: NodeJS.Timeout | undefined;
@@ -51,6 +51,15 @@ export class Issuer {
     return this.keys !== null && this.failure === '';
   }
 
+  /** Why none of its JWTs can be verified; null if there are keys. */
+  get warning(): string | null {
+    if (this.keys !== null && this.keys.keySet.keys.length > 0) {
+      return null;
+    }
+    const reason = this.failure || (this.keys === null ? 'no response yet' : 'its key set is empty');
+    return `no keys of the issuer ${this.settings.name} are loaded, so its JWTs are refused (${reason}). Check the issuer and the access to it`;
+  }
+
   /** Whether this is its claim `iss`, as far as the node knows. */
   isNamed(claim: string): boolean {
     return this.keys === null ? baseOf(this.settings.url) === baseOf(claim) : this.keys.metadata.issuer === claim;
@@ -58,15 +67,18 @@ export class Issuer {
 
   /** Waits for the next refresh that the rate allows, so that a new key is never refused. @returns Whether it succeeded in time. */
   async refresh(): Promise<boolean> {
-    this.refreshing ??= this.load().finally(() => {
-      this.refreshing = null;
-      this.refreshedMs = performance.now();
-      clearTimeout(this.retry);
-      if (!this.isUp && !this.stopping.aborted) {
-        this.retry = setTimeout(() => void this.refresh(), retryDelayMs).unref();
-      }
-    });
-    return (await withinTime(this.refreshing, patienceMs)) ?? false;
+    this.refreshing ??= withinTime(
+      this.load().finally(() => {
+        this.refreshing = null;
+        this.refreshedMs = performance.now();
+        clearTimeout(this.retry);
+        if (!this.isUp && !this.stopping.aborted) {
+          this.retry = setTimeout(() => void this.refresh(), retryDelayMs).unref();
+        }
+      }),
+      patienceMs,
+    );
+    return (await this.refreshing) ?? false;
   }
 
   private async load(): Promise<boolean> {
@@ -76,8 +88,11 @@ export class Issuer {
       await pause(Math.max(0, this.refreshedMs + refreshGapMs - performance.now()), null, { signal: stopping });
       const { createLocalJWKSet } = await import('jose');
       const loaded = await loadKeys(settings, AbortSignal.any([timeout, stopping]));
-      if (this.failure !== '' || !isDeepStrictEqual({ ...loaded, find: this.keys?.find }, this.keys)) {
-        this.keys = { ...loaded, find: createLocalJWKSet(loaded.keySet as JSONWebKeySet) };
+      const isChanged = !isDeepStrictEqual({ ...loaded, find: this.keys?.find }, this.keys);
+      if (isChanged) {
+        this.keys = { ...loaded, find: createLocalJWKSet(loaded.keySet) };
+      }
+      if (isChanged || this.failure !== '') {
         this.logger.log(`loaded the keys of the issuer ${settings.name}`);
       }
       this.failure = '';

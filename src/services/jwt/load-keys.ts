@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import type { JSONWebKeySet } from 'jose';
 import { z } from 'zod';
 import type { ProviderMetadata } from '../../api/tokens.js';
 import { isTrustworthy } from '../../config/values/jwt-issuers.js';
@@ -6,6 +7,7 @@ import type { IssuerSettings } from '../../config/values/jwt-issuers.js';
 import { decodeFileText } from '../../lib/file-text.js';
 import { requestJson } from '../../process/request-json.js';
 import { readServiceAccount } from '../../process/service-account.js';
+import { checkedKeySet } from './key-set.js';
 
 const endpoint = z.string().refine(isTrustworthy).optional().catch(undefined);
 const discoverySchema = z.object({
@@ -18,12 +20,19 @@ const discoverySchema = z.object({
 
 export interface LoadedKeys {
   readonly metadata: ProviderMetadata;
-  /** Should be a JWK set. */
-  readonly keySet: unknown;
+  readonly keySet: JSONWebKeySet;
 }
 
 /** Reads the public keys of an issuer from where its settings say. @throws Error with the reason. */
 export async function loadKeys(settings: IssuerSettings, signal: AbortSignal): Promise<LoadedKeys> {
+  const { metadata, keySet } = await readKeys(settings, signal);
+  return { metadata, keySet: checkedKeySet(keySet, { mayBeEmpty: settings.keysFile !== undefined }) };
+}
+
+async function readKeys(
+  settings: IssuerSettings,
+  signal: AbortSignal,
+): Promise<{ readonly metadata: ProviderMetadata; readonly keySet: unknown }> {
   const { url, keysFile, caFile, serviceAccountDir } = settings;
   if (keysFile !== undefined) {
     return { metadata: { issuer: url }, keySet: JSON.parse(await readText(keysFile)) };

@@ -95,6 +95,13 @@ test('another issuer has only one name, also for service accounts', async () => 
   expect([await tokenOf(), await tokenOf({ iss: `${server.url}/other` })]).toEqual(['provider', 401]);
 });
 
+test('an empty key set in a file withdraws all keys', async () => {
+  await start({ file: fromFile('file', server.key) });
+  writeFileSync(join(folder, 'file'), '{"keys":[]}');
+  await reload();
+  expect(await tokenOf()).toBe(401);
+});
+
 describe('clusters with the same issuer name', () => {
   const [north, south] = [newKey(), newKey()];
 
