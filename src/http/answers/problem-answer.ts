@@ -44,6 +44,10 @@ export function problemAnswer(problem: Problem, requestId: string): Answer {
   if (problem.code === 'UNAUTHENTICATED') {
     headers.push('www-authenticate', 'Bearer');
   }
+  if ('nodeTime' in problem.members) {
+    // A load balancer picks a node for each connection, and another node may have the right time.
+    headers.push('connection', 'close');
+  }
   const seconds = problem.retryAfterSeconds ?? retryAfter?.[Math.floor(Math.random() * retryAfter.length)];
   if (seconds !== undefined) {
     headers.push('retry-after', String(seconds));

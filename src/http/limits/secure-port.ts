@@ -5,7 +5,8 @@ import { Logger } from '@nestjs/common';
 import type { FastifyRequest } from 'fastify';
 import { QuietLog } from '../../lib/quiet-log.js';
 import { Problem } from '../../services/call/problem.js';
-import { certificateFault } from '../../tls/certificate-fault.js';
+import { timeRefusal } from '../../services/call/time-refusal.js';
+import { certificateFault, isValidityFault } from '../../tls/certificate-fault.js';
 import { MixedPort } from '../../tls/mixed-port.js';
 import type { RenewedCertificates } from '../../tls/renewed-certificates.js';
 import { acceptedBytesOf, isWriteBlocked, tcpSocketOf } from '../node-internals.js';
@@ -111,7 +112,9 @@ export function certificateProblem({ raw, routeOptions }: FastifyRequest): Probl
     return null;
   }
   const reason = socket instanceof TLSSocket ? faultOf(socket) : 'the connection is not secure';
-  return new Problem('UNAUTHENTICATED', `A client certificate signed by the client CA is required (${reason}).`);
+  const detail = `A client certificate signed by the client CA is required (${reason}).`;
+  const isForTime = socket instanceof TLSSocket && isValidityFault(String(socket.authorizationError));
+  return isForTime ? timeRefusal(detail) : new Problem('UNAUTHENTICATED', detail);
 }
 
 function faultOf(socket: TLSSocket): string {

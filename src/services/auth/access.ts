@@ -1,8 +1,10 @@
 import { Injectable } from '@nestjs/common';
+import { jwtTimeRefusals } from '../../api/jwt-times.js';
 import { KeyValueStore, leaseText } from '../../state-machine/index.js';
 import type { AccessRefusal, Need } from '../../state-machine/index.js';
 import type { Caller, Client } from '../call/call.js';
 import { Problem } from '../call/problem.js';
+import { timeRefusal } from '../call/time-refusal.js';
 import { BoundTokens, isUnexpired } from './bound-tokens.js';
 import { Visitors } from './visitors.js';
 
@@ -86,6 +88,9 @@ export class Access {
 /** The error for a refusal. It tells the subject of a JWT which of its tokens applies. */
 export function accessProblem(refusal: AccessRefusal, client: Client | null = null): Problem {
   if (refusal.kind === 'unauthenticated') {
+    if (client?.jwt !== undefined && !isUnexpired(client.jwt)) {
+      return timeRefusal(jwtTimeRefusals.exp);
+    }
     return new Problem(
       'UNAUTHENTICATED',
       'Send a token that is valid, as "Authorization: Bearer ID.SECRET". Nothing was changed.',

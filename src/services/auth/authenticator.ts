@@ -7,8 +7,10 @@ import { KeyValueStore, rootTokenId } from '../../state-machine/index.js';
 import type { TokenTable } from '../../state-machine/index.js';
 import type { Caller, Client } from '../call/call.js';
 import { Problem } from '../call/problem.js';
+import { timeRefusal } from '../call/time-refusal.js';
 import { Access, accessProblem } from './access.js';
 import { AuditLog } from './audit-log.js';
+import { isUnexpired } from './bound-tokens.js';
 import { isSecretOf, joinId } from './credentials.js';
 import type { Credentials } from './credentials.js';
 import { FailedAttempts } from './failed-attempts.js';
@@ -156,7 +158,13 @@ export class Authenticator {
     if (isWrite) {
       this.audit.note(caller, { action: caller.operation, on: {}, outcome: refusal.kind.toUpperCase() });
     }
-    throw (caller.client === null ? jwtProblem(credentials) : null) ?? accessProblem(refusal, caller.client);
+    const { client } = caller;
+    throw (client === null ? jwtProblem(credentials) : this.expiryProblem(client)) ?? accessProblem(refusal, client);
+  }
+
+  private expiryProblem({ tokenId }: Client): Problem | null {
+    const token = this.store.peek().auth.tokens.find(tokenId);
+    return token === undefined || isUnexpired(token) ? null : timeRefusal('The token has expired.');
   }
 
   /** @throws Problem TOO_MANY_REQUESTS; ConsensusError. */

@@ -1,7 +1,9 @@
 import { decodeJwt, errors, jwtVerify } from 'jose';
-import type { JWTPayload } from 'jose';
+import type { JWTPayload, JWTVerifyGetKey } from 'jose';
+import { clockToleranceSeconds, jwtTimeRefusals } from '../../api/jwt-times.js';
 import type { IssuerSettings } from '../../config/values/jwt-issuers.js';
 import { Problem } from '../call/problem.js';
+import { timeRefusal } from '../call/time-refusal.js';
 import { identityName } from './identity.js';
 import type { Identity } from './identity.js';
 import type { Issuer, IssuerKeys } from './issuer.js';
@@ -13,8 +15,8 @@ const algorithms = [
   ...['RS', 'PS', 'ES'].flatMap((kind) => [`${kind}256`, `${kind}384`, `${kind}512`]),
 ];
 
-/** How far the clock of an issuer may be ahead. It does not prolong a JWT. */
-const clockToleranceSeconds = 60;
+/** Each key that is tried on a JWT is a job for Node's thread pool. */
+const triedKeysMax = 32;
 
 /** An identity, valid while its issuer has these keys. */
 export interface Verified {
@@ -38,7 +40,7 @@ export async function verifyJwt(jwt: string, issuers: readonly Issuer[]): Promis
     }
     return await verifyAfterRefresh(jwt, candidates);
   } catch (error) {
-    return error instanceof Problem ? error : refusal(reasonOf(error));
+    return error instanceof Problem ? error : refusalOf(error);
   }
 }
 
@@ -61,7 +63,7 @@ async function verifyAfterRefresh(jwt: string, candidates: readonly Issuer[]): P
   let problem = refusal('no key of its issuer has signed it');
   for (const { issuer, isRefreshed } of refreshes) {
     if (!(await isRefreshed)) {
-      const detail = `No known key has signed the JWT, and the issuer ${issuer.settings.name} cannot be reached; the node's log says why. Nothing was changed.`;
+      const detail = `No known key has signed the JWT, and the keys of the issuer ${issuer.settings.name} cannot be loaded; the node's log says why. Nothing was changed.`;
       problem = new Problem('NOT_READY', detail);
     }
     const verified = await verifyWith(jwt, issuer);
@@ -84,6 +86,7 @@ async function verifyWith(jwt: string, issuer: Issuer): Promise<Verified | null>
     audience: [settings.audience ?? [], settings.clientId ?? []].flat(),
     requiredClaims: ['exp'],
     clockTolerance: clockToleranceSeconds,
+    currentDate: new Date(Date.now()),
   };
   // Without `kid`, several keys may fit.
   const finders = [keys.find];
@@ -92,9 +95,7 @@ async function verifyWith(jwt: string, issuer: Issuer): Promise<Verified | null>
       return { identity: identityOf((await jwtVerify(jwt, find, options)).payload, settings), issuer, keys };
     } catch (error) {
       if (error instanceof errors.JWKSMultipleMatchingKeys) {
-        for await (const key of error) {
-          finders.push(() => key);
-        }
+        finders.push(...(await findersOf(error)));
       } else if (!(
         error instanceof errors.JWKSNoMatchingKey || error instanceof errors.JWSSignatureVerificationFailed
       )) {
@@ -105,6 +106,16 @@ async function verifyWith(jwt: string, issuer: Issuer): Promise<Verified | null>
   return null;
 }
 
+async function findersOf(matches: errors.JWKSMultipleMatchingKeys): Promise<JWTVerifyGetKey[]> {
+  const finders: JWTVerifyGetKey[] = [];
+  for await (const key of matches) {
+    if (finders.push(() => key) === triedKeysMax) {
+      break;
+    }
+  }
+  return finders;
+}
+
 function identityOf(
   claims: JWTPayload,
   { name, subjectClaim = 'sub', groupsClaim = 'groups' }: IssuerSettings,
@@ -112,7 +123,7 @@ function identityOf(
   const subject = claims[subjectClaim];
   const endsMs = Math.min(Math.floor(Number(claims.exp) * 1000), Number.MAX_SAFE_INTEGER);
   if (endsMs <= Date.now()) {
-    throw refusal('it has expired');
+    throw timeRefusal(jwtTimeRefusals.exp);
   }
   if (typeof subject !== 'string' || subject === '') {
     throw refusal(`it has no claim "${subjectClaim}"`);
@@ -125,17 +136,23 @@ function identityOf(
   return { issuer: name, subject, groups, name: identityName(name, subject), endsMs };
 }
 
-function reasonOf(error: unknown): string {
+function refusalOf(error: unknown): Problem {
   if (error instanceof errors.JWTExpired) {
-    return 'it has expired';
+    return timeRefusal(jwtTimeRefusals.exp);
   }
   if (error instanceof errors.JWTClaimValidationFailed) {
-    const reasons: Readonly<Record<string, string>> = { aud: 'it is for another audience', nbf: 'it is not valid yet' };
-    return reasons[error.claim] ?? `its claim "${error.claim}" is missing or wrong`;
+    if (error.claim === 'nbf' && error.reason === 'check_failed') {
+      return timeRefusal(jwtTimeRefusals.nbf);
+    }
+    return refusal(
+      error.claim === 'aud' ? 'it is for another audience' : `its claim "${error.claim}" is missing or wrong`,
+    );
   }
-  return error instanceof errors.JOSEAlgNotAllowed
-    ? 'its algorithm is not asymmetric'
-    : 'it is malformed, or its key is too weak';
+  return refusal(
+    error instanceof errors.JOSEAlgNotAllowed
+      ? 'its algorithm is not asymmetric'
+      : 'it is malformed, or its key is too weak',
+  );
 }
 
 function refusal(reason: string): Problem {

@@ -9,7 +9,7 @@ import { refreshGapMs } from '../../../src/services/jwt/issuer.js';
 import { LockService } from '../../../src/services/lock/lock.service.js';
 import { bindingLevel, KeyValueStore } from '../../../src/state-machine/index.js';
 import { until } from '../../support/eventually.js';
-import { newKey, TestIssuer } from '../../support/http/test-issuer.js';
+import { inSeconds, newKey, TestIssuer } from '../../support/http/test-issuer.js';
 import { bearer, TokenNode } from '../../support/http/token-node.js';
 import { skipTime } from './skip-time.js';
 
@@ -38,6 +38,28 @@ afterEach(async () => {
   await node.http.close();
   await issuer.stop();
   rmSync(folder, { recursive: true });
+});
+
+test.each([
+  ['it has expired', 3 * 3_600_000],
+  ['it is not valid yet', -3_600_000],
+])('a node with a wrong clock says that %s, names its time, and locks nobody out', async (reason, skewMs) => {
+  await start();
+  const jwt = issuer.jwt({ nbf: inSeconds(0) });
+  const time = new Date(Date.now() + skewMs);
+  jest.spyOn(Date, 'now').mockReturnValue(time.getTime());
+  for (let attempt = 0; attempt < 25; attempt += 1) {
+    const { statusCode, headers, body } = await self(jwt);
+    expect([statusCode, headers.connection]).toEqual([401, 'close']);
+    expect(body).toContain(`The JWT was refused: ${reason}. The node's clock reads ${time.toISOString()}.`);
+  }
+});
+
+test('the refusal of an expired secret names the time of the node', async () => {
+  await start();
+  const created = await node.send('POST', '/token', bearer(node.root), { name: 'brief', rules, ttl: '1h' });
+  jest.spyOn(Date, 'now').mockReturnValue(Date.now() + 3_700_000);
+  expect((await self(created.json<{ token: string }>().token)).body).toContain("expired. The node's clock reads");
 });
 
 test('history and audit name the subject, and a read writes nothing', async () => {
