@@ -57,7 +57,7 @@ const rooms = {
   ],
   storage: ['errors', 'entities', 'migrations', 'sql', 'sqlite', 'postgres'],
   transport: ['wire', 'links'],
-  cluster: ['dto', 'client', 'level', 'founding', 'rescue', 'alarms', 'removal', 'membership', 'joining'],
+  cluster: ['dto', 'client', 'level', 'founding', 'rescue', 'alarms', 'warnings', 'removal', 'membership', 'joining'],
   config: ['values', 'table', 'typed', 'reading'],
   http: ['node-internals.ts', 'answers', 'requests', 'limits', 'openapi'],
   services: [

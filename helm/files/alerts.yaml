@@ -133,6 +133,13 @@
   annotations:
     summary: 'The raftdb token {{ $labels.token }} is valid only until {{ $value | humanizeTimestamp }}'
     description: Create a token with the same name, deploy it, and revoke the old one. List short-lived tokens in metrics.rules.ignoredTokens.
+- alert: RaftdbClockSkew
+  expr: abs(raftdb_clock_timestamp_seconds{SELECTOR} - timestamp(raftdb_clock_timestamp_seconds{SELECTOR})) > 30
+  for: HOLD
+  labels: { severity: warning }
+  annotations:
+    summary: 'The clocks of {{ $labels.pod }} and Prometheus differ by {{ $value | humanizeDuration }}'
+    description: A node with a wrong clock refuses valid tokens and certificates, or accepts expired ones. Synchronize the clocks.
 - alert: RaftdbIssuerKeysMissing
   expr: raftdb_jwt_issuer_has_keys{SELECTOR} == 0
   for: HOLD

@@ -42,6 +42,20 @@ export interface Cluster {
   readonly alarms: readonly { readonly code: string; readonly members: readonly string[]; readonly detail: string }[];
 }
 
+/** A fault in something that one member depends on. Unlike an alarm, it is no reason to stop a rollout. */
+export interface Warning {
+  readonly code: string;
+  readonly member: string;
+  readonly detail: string;
+}
+
+/** `GET /cluster/warnings`. */
+export interface ClusterWarnings {
+  readonly warnings: readonly Warning[];
+  /** The members that did not report. */
+  readonly unchecked: readonly string[];
+}
+
 /** The members after a change. */
 export interface Membership {
   readonly clusterId: string;
@@ -58,6 +72,9 @@ export interface Leader {
 export interface NodeStatus {
   readonly version: string;
   readonly uptimeSeconds: number;
+  /** Its wall clock, in ISO 8601. Missing on nodes up to 0.6.0, as is `warnings`. */
+  readonly time?: string;
+  readonly warnings?: readonly Warning[];
   /** As in {@link Cluster}. */
   readonly tokensRequired?: boolean;
   readonly memory: { readonly rssBytes: number; readonly limitBytes?: number };

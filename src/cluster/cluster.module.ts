@@ -14,6 +14,7 @@ import { MembersFile } from './removal/members-file.js';
 import { MembershipMonitor } from './removal/membership-monitor.js';
 import { RecoveryMonitor } from './rescue/recovery-monitor.js';
 import { RescueService } from './rescue/rescue.service.js';
+import { WarningService } from './warnings/warning.service.js';
 
 const exported = [
   ClusterEntry,
@@ -24,6 +25,7 @@ const exported = [
   MembersFile,
   MembershipService,
   RescueService,
+  WarningService,
 ];
 
 /** Membership, bootstrap, feature level, alarms and recovery. The application provides SETTINGS and RaftService globally. */

@@ -12,6 +12,7 @@ import { AlarmMonitor } from './alarms/alarm-monitor.js';
 import { CapacityMonitor } from './alarms/capacity-monitor.js';
 import type { ClusterView, StatusView } from './dto/cluster.dto.js';
 import { LevelMonitor } from './level/level-monitor.js';
+import { WarningService } from './warnings/warning.service.js';
 
 const SECRET_NAME = /password|secret|token|credential|privatekey/i;
 const USER_INFO = /\/\/[^/@\s]*@/g;
@@ -30,6 +31,7 @@ export class ClusterService {
     private readonly level: LevelMonitor,
     private readonly quota: QuotaService,
     private readonly authenticator: Authenticator,
+    private readonly warnings: WarningService,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
@@ -74,6 +76,8 @@ export class ClusterService {
     return {
       version: programVersion,
       uptimeSeconds: Math.round(process.uptime()),
+      time: new Date(Date.now()).toISOString(),
+      warnings: this.warnings.ofNode(),
       tokensRequired: this.authenticator.refusesAnonymous,
       memory: { rssBytes: rss, heapUsedBytes: heapUsed, limitBytes: this.settings.memoryBytes },
       node: { id, instanceId, clusterId, phase: shownPhase(phase), failure, exclusion },

@@ -189,6 +189,7 @@ export class Metrics {
     `When the next token of a name expires, or its last one did; the ${tokenSeriesMax} most urgent names.`,
     ['token'],
   );
+  readonly clock = this.gauge('clock_timestamp_seconds', 'The wall clock of this node at the scrape.');
   readonly issuerHasKeys = this.gauge(
     'jwt_issuer_has_keys',
     '1 once this node has loaded the keys of the issuer; until then its JWTs get status 503.',
@@ -211,6 +212,9 @@ export class Metrics {
   constructor() {
     // EventLoopMonitor replaces the monitor of prom-client, which cannot be turned off.
     collectDefaultMetrics({ register: this.registry, eventLoopMonitoringPrecision: 2 ** 31 - 1 });
+    this.onScrape(() => {
+      this.clock.set(Date.now() / 1000);
+    });
   }
 
   /** Replaces prom-client's statistics of the event loop. @param delays - In nanoseconds; each scrape resets them. */

@@ -64,7 +64,15 @@ export type {
   Written,
 } from '../../../src/api/answers.js';
 export type { ProblemCode } from '../../../src/api/problems.js';
-export type { Cluster, Leader, MemberState, NodeStatus, QuotaUsage, Recovery } from '../../../src/api/cluster.js';
+export type {
+  Cluster,
+  ClusterWarnings,
+  Leader,
+  MemberState,
+  NodeStatus,
+  QuotaUsage,
+  Recovery,
+} from '../../../src/api/cluster.js';
 export type {
   AttachedSchema,
   JsonSchema,

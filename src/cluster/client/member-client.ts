@@ -2,12 +2,12 @@ import { Inject, Injectable } from '@nestjs/common';
 import type { z } from 'zod';
 import type { Visitor } from '../../api/tokens.js';
 import { NodeSecrets } from '../../services/auth/node-secrets.js';
-import { certificateFault } from '../../tls/certificate-fault.js';
+import { certificateFault, isValidityFault } from '../../tls/certificate-fault.js';
 import { NodeTls } from '../../tls/node-tls.js';
 import { peerReportSchema } from '../dto/bootstrap.dto.js';
 import type { PeerReport } from '../dto/bootstrap.dto.js';
-import { membershipViewSchema, memberStatusSchema } from '../dto/member-views.dto.js';
-import type { MembershipView, MemberStatus } from '../dto/member-views.dto.js';
+import { membershipViewSchema, memberStatusSchema, warningReportSchema } from '../dto/member-views.dto.js';
+import type { MembershipView, MemberStatus, WarningReport } from '../dto/member-views.dto.js';
 import { visitorsSchema } from '../dto/visitors.dto.js';
 import { requestJoin } from './join-request.js';
 import type { JoiningNode, JoinOutcome } from './join-request.js';
@@ -33,6 +33,13 @@ interface BootstrapResponse {
   readonly report: PeerReport | null;
   /** The token or certificate problem that prevents a report. */
   readonly refusal: string | null;
+}
+
+/** Both fields are null if the member is unreachable or too old. */
+interface WarningResponse {
+  readonly report: WarningReport | null;
+  /** Why its certificate is not valid by the clock of this node. */
+  readonly invalidCertificate: string | null;
 }
 
 /** A join has the client's JSON unchanged, because an older leader rejects defaults for fields that it does not know. */
@@ -85,6 +92,16 @@ export class MemberClient {
 
   status(address: string, options: OwnCall): Promise<MemberStatus | null> {
     return bodyOrNull(memberStatusSchema, this.get(address, '/status', options));
+  }
+
+  async warningReport(address: string, options: OwnCall): Promise<WarningResponse> {
+    try {
+      const response = await this.get(address, '/status', options);
+      return { report: parseBody(warningReportSchema, response), invalidCertificate: null };
+    } catch (error) {
+      const code = String((error as NodeJS.ErrnoException).code);
+      return { report: null, invalidCertificate: isValidityFault(code) ? certificateFault(code) : null };
+    }
   }
 
   /** The clients that the member would reject if tokens were required. */

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { warningSchema } from './warnings.dto.js';
 
 const leaderOnly = 'Known only to the leader; null if it does not respond.';
 
@@ -125,6 +126,8 @@ export const statusSchema = z
   .object({
     version: z.string(),
     uptimeSeconds: z.number(),
+    time: z.string().meta({ description: 'The wall clock of this node, in ISO 8601.' }),
+    warnings: z.array(warningSchema).meta({ description: 'The warnings that this node can detect by itself.' }),
     tokensRequired: clusterSchema.shape.tokensRequired,
     memory: z.object({ rssBytes: z.int(), heapUsedBytes: z.int(), limitBytes: z.int() }),
     node: z.object({

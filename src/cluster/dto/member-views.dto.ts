@@ -21,5 +21,16 @@ export const memberStatusSchema = z.object({
   log: z.object({ durableIndex: z.int(), durableTerm: z.int() }),
 });
 
+/** The warnings in a member's `GET /status`. A member that refuses this node's certificate for its validity still tells its time. */
+export const warningReportSchema = z.union([
+  z.object({
+    node: z.object({ id: z.string() }),
+    time: z.iso.datetime(),
+    warnings: z.array(z.object({ code: z.string(), member: z.string(), detail: z.string() })),
+  }),
+  z.object({ nodeTime: z.iso.datetime() }).transform(({ nodeTime }) => ({ node: null, time: nodeTime, warnings: [] })),
+]);
+
+export type WarningReport = z.infer<typeof warningReportSchema>;
 export type MembershipView = z.infer<typeof membershipViewSchema>;
 export type MemberStatus = z.infer<typeof memberStatusSchema>;

@@ -214,6 +214,7 @@ test('the cluster and the node', async () => {
     '/cluster',
     '/cluster/founding',
     '/cluster/recovery',
+    '/cluster/warnings',
     '/status',
     '/livez',
     '/readyz?verbose=true',

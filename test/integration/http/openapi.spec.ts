@@ -74,6 +74,7 @@ test('every route is in the document, and nothing else', () => {
     'GET /cluster',
     'GET /cluster/founding',
     'GET /cluster/recovery',
+    'GET /cluster/warnings',
     'GET /discovery/prometheus',
     'GET /key',
     'GET /key/{path}',

@@ -123,7 +123,7 @@ test('nodes show each other a token that reaches what they ask for, and nothing 
   for (const path of ['/cluster', '/cluster/founding', '/status']) {
     expect((await ask('GET', path, { token })).status).not.toBe(401);
   }
-  for (const path of ['/key', '/backup', '/token', '/rights', '/cluster/recovery']) {
+  for (const path of ['/key', '/backup', '/token', '/rights', '/cluster/recovery', '/cluster/warnings']) {
     expect((await ask('GET', path, { token })).status).toBe(401);
   }
 });

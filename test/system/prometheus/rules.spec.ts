@@ -61,6 +61,8 @@ const cases: [alert: string, firing: Series, quiet: Series][] = [
   ['CertificateExpired', certificate(0, 90), certificate(1, 90)],
   ['CertificateExpired', { ...lastScraped, up: 0 }, { ...lastScraped, up: '1+0x9 stale' }],
   ['TokenExpiring', ...oneValue('raftdb_token_expiry_timestamp_seconds token="shop"', 6 * day, 8 * day)],
+  ['ClockSkew', ...oneValue('raftdb_clock_timestamp_seconds', '40+60x90', '20+60x90')],
+  ['ClockSkew', ...oneValue('raftdb_clock_timestamp_seconds', '-40+60x90', '-20+60x90')],
   ['IssuerKeysMissing', ...oneValue('raftdb_jwt_issuer_has_keys', 0, 1)],
   [
     'IssuerUnreachable',

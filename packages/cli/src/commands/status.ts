@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
-import type { BootstrapReport, Cluster, NodeStatus, Recovery } from '../../../../src/api/cluster.js';
+import type { BootstrapReport, Cluster, NodeStatus, Recovery, Warning } from '../../../../src/api/cluster.js';
 import { durationMs } from '../../../client/src/duration.js';
+import { clusterWarnings, warningLine } from '../cluster-warnings.js';
 import { withClient } from '../command.js';
 import type { Context } from '../command.js';
 import { exitCodes } from '../exit-codes.js';
@@ -20,7 +21,7 @@ interface StatusFlags {
 export function addStatusCommands(program: Command): void {
   program
     .command('status')
-    .description('show cluster health, alarms and quota usage')
+    .description('show cluster health, alarms, warnings and quota usage')
     .option('--node', 'show the responding node; select it with a single endpoint')
     .option('--wait <time>', 'wait up to this long for one of the endpoints to be ready')
     .action(withClient<StatusFlags>(status));
@@ -55,7 +56,8 @@ async function status(context: Context<StatusFlags>): Promise<void> {
 }
 
 async function showCluster({ client, output, options }: Context<StatusFlags>, node: NodeStatus): Promise<void> {
-  const cluster = { ...(await client.request<Cluster>('GET', '/cluster')), tokensRequired: node.tokensRequired };
+  const [view, found] = await Promise.all([client.request<Cluster>('GET', '/cluster'), clusterWarnings(client, node)]);
+  const cluster = { ...view, ...found, tokensRequired: node.tokensRequired };
   const { storage } = node;
   const isWorking = cluster.leaderId !== null && cluster.alarms.length === 0 && !storage.isFull;
   // Who waits for one node wants to know about that.
@@ -63,15 +65,19 @@ async function showCluster({ client, output, options }: Context<StatusFlags>, no
   if (cluster.clusterId === null && storageFailure(node.node) === null) {
     const founding = await client.request<BootstrapReport>('GET', '/cluster/founding');
     await output.headline('yellow', bootstrapText(founding));
-    await output.result({ ...cluster, storage, founding }, () => '');
+    await output.result({ ...cluster, storage, founding }, () => found.warnings.map(warningLine).join('\n'));
     return;
   }
-  await output.headline(...(isWorking ? verdictOf(cluster, node) : (['red', 'The cluster needs attention.'] as const)));
+  await output.headline(
+    ...(isWorking ? verdictOf(cluster, node, found.warnings) : (['red', 'The cluster needs attention.'] as const)),
+  );
   await output.result({ ...cluster, storage, node: node.node }, async () => {
     const full = "A node's disk is full, so writes are refused. Delete keys with `raftctl del`, or enlarge the volume.";
     const notes = [
       nodeCondition(node.node, cluster),
       ...cluster.alarms.map(({ code, detail }) => `${code}: ${inCommands(detail)}`),
+      ...found.warnings.map(warningLine),
+      found.unchecked.length === 0 ? null : `not checked for warnings: ${found.unchecked.join(', ')}`,
       ...(storage.isFull ? [full] : []),
       ...cluster.changes.map(({ detail }) => detail),
     ].filter((note) => note !== null);
@@ -85,13 +91,20 @@ async function showCluster({ client, output, options }: Context<StatusFlags>, no
 }
 
 /** About a cluster that works. */
-function verdictOf({ failuresTolerated, members }: Cluster, { node, storage }: NodeStatus): readonly [Style, string] {
+function verdictOf(
+  { failuresTolerated, members }: Cluster,
+  { node, storage }: NodeStatus,
+  warnings: readonly Warning[],
+): readonly [Style, string] {
   // An idle node notices in no other way that its storage hangs.
   if (storage.usedBytes === null) {
     return [
       'yellow',
       `The cluster has a leader, but the storage of ${node.id} does not respond. Check its Postgres server or its disk.`,
     ];
+  }
+  if (warnings.length > 0) {
+    return ['yellow', `The cluster works, but has ${counted(warnings.length, 'warning')}.`];
   }
   if (failuresTolerated === null || failuresTolerated > 0) {
     const margin = failuresTolerated === null ? '' : ` It tolerates ${counted(failuresTolerated, 'node failure')}.`;
@@ -132,6 +145,7 @@ async function nodeText({ node, raft, ...status }: NodeStatus): Promise<string> 
       [[node.id, version, role, `${Math.round(uptimeSeconds / 60)} min`, ...sizes]],
     ),
     storageFailure(node),
+    ...(status.warnings ?? []).map(warningLine),
     '',
     ...events.map(({ time, text }) => `${time}   ${text}`),
   ]

@@ -17,3 +17,15 @@ it.each([
     },
   );
 });
+
+it('the status names a wrong clock that all members share', async () => {
+  const time = new Date(0).toISOString();
+  const status = { node: { id: 'n1', phase: 'running' }, tokensRequired: true, storage: { usedBytes: 1 }, time };
+  await withServer(
+    (_request, response) => response.end(JSON.stringify({ ...status, ...cluster, warnings: [], unchecked: [] })),
+    async (endpoint) => {
+      const run = await endOf(startIn(tmpdir(), ['status', '--endpoints', endpoint], {}));
+      expect(run).toMatchObject({ code: 0, out: expect.stringMatching(/CLOCK_SKEW on n1: .*behind.*this machine/) });
+    },
+  );
+});

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import type { Cluster, Recovery } from 'raftdb-client';
+import type { Cluster, ClusterWarnings, Recovery } from 'raftdb-client';
 import { formatTime, sentence } from '../lib/format.js';
 import { useSession } from '../session/session.js';
 import { usePoll } from '../session/use-poll.js';
@@ -41,7 +41,10 @@ const guidance: Readonly<Record<string, Guidance>> = {
   LOG_FULL: { tone: 'critical', title: 'The log is full' },
 };
 
-export function Alarms({ cluster }: { readonly cluster: Cluster }): VNode {
+export function Alarms({
+  cluster,
+  warnings,
+}: { readonly cluster: Cluster } & Pick<ClusterWarnings, 'warnings'>): VNode {
   return (
     <>
       {cluster.alarms.map(({ code, detail }) => {
@@ -58,6 +61,11 @@ export function Alarms({ cluster }: { readonly cluster: Cluster }): VNode {
           </Notice>
         );
       })}
+      {warnings.map(({ member, detail }) => (
+        <Notice tone="warning" title={`${member} needs attention`}>
+          {sentence(detail)}
+        </Notice>
+      ))}
       {cluster.changes.map(({ id, detail }) => (
         <Notice tone="neutral" title="A membership change is in progress">
           {sentence(id === null ? detail : `${id}: ${detail}`)}

@@ -28,7 +28,7 @@ export function ClusterView({ monitor }: { readonly monitor: Monitor }): VNode {
       </section>
       {cluster && (
         <>
-          {error ? <LostNode cluster={cluster} /> : <Alarms cluster={cluster} />}
+          {error ? <LostNode cluster={cluster} /> : <Alarms cluster={cluster} warnings={monitor.warnings} />}
           <div class={isCurrent ? 'stack' : 'stack outdated'}>
             <Tiles cluster={cluster} isCurrent={isCurrent} keys={timeline.data?.last.keys} />
             <Members cluster={cluster} isCurrent={isCurrent} />

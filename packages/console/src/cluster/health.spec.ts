@@ -54,6 +54,10 @@ it('never calls an old response or a full disk healthy', () => {
   expect(healthOf({ data, isCurrent: true }, { node, storage: { ...storage, isFull: true } }).title).toBe('Disk full');
 });
 
+it('does not call a cluster with a warning healthy', () => {
+  expect(healthOf({ data, isCurrent: true }, null, 1).title).toBe('Needs attention');
+});
+
 it('names a storage outage for as long as the node knows no members', () => {
   const status = { node: { ...node, failure: 'ECONNREFUSED' }, storage };
   expect(healthOf({ data: { ...data, members: [] }, isCurrent: true }, status).detail).toMatch(/storage: ECONNREFUSED/);

@@ -26,6 +26,7 @@ const lagEntriesMax = 10_000;
 export function healthOf(
   { data, error, isCurrent }: PollState<Cluster | null>,
   status: NodeState | null = null,
+  warningCount = 0,
 ): Health {
   if (error !== undefined) {
     const { title, detail } = describeError(error);
@@ -44,10 +45,14 @@ export function healthOf(
   if (data === null) {
     return { tone: 'neutral', title: 'Connected', detail: 'The node is ready.' };
   }
+  return verdictOf(data, status, warningCount);
+}
+
+function verdictOf(cluster: Cluster, status: NodeState | null, warningCount: number): Health {
   return (
-    outage(data, status) ??
-    damage(data, status) ??
-    weakness(data) ?? { tone: 'good', title: 'Healthy', detail: outlook(data) }
+    outage(cluster, status) ??
+    damage(cluster, status) ??
+    weakness(cluster, warningCount) ?? { tone: 'good', title: 'Healthy', detail: outlook(cluster) }
   );
 }
 
@@ -87,7 +92,7 @@ function damage(cluster: Cluster, status: NodeState | null): Health | null {
   return status?.storage.isFull ? { tone: 'critical', title: 'Disk full', detail } : null;
 }
 
-function weakness(cluster: Cluster): Health | null {
+function weakness(cluster: Cluster, warningCount: number): Health | null {
   const weak = cluster.members.filter(
     ({ healthy, lagEntries }) => healthy !== true || (lagEntries ?? 0) > lagEntriesMax,
   );
@@ -97,9 +102,10 @@ function weakness(cluster: Cluster): Health | null {
     return { tone: 'warning', title: 'Degraded', detail: `${causes}. ${outlook(cluster)}`, isOutdated };
   }
   const { length } = cluster.alarms;
-  return length === 0
+  const cause = length > 0 ? plural(length, 'active alarm') : plural(warningCount, 'warning');
+  return length + warningCount === 0
     ? null
-    : { tone: 'warning', title: 'Needs attention', detail: `${plural(length, 'active alarm')}. ${outlook(cluster)}` };
+    : { tone: 'warning', title: 'Needs attention', detail: `${cause}. ${outlook(cluster)}` };
 }
 
 function outlook({ failuresTolerated }: Cluster): string {

@@ -1,5 +1,5 @@
 import { useMemo } from 'preact/hooks';
-import type { Cluster, NodeStatus } from 'raftdb-client';
+import type { Cluster, ClusterWarnings, NodeStatus } from 'raftdb-client';
 import { useSession } from '../session/session.js';
 import { usePoll } from '../session/use-poll.js';
 import type { Poll } from '../session/use-poll.js';
@@ -15,6 +15,7 @@ export interface Monitor {
   readonly cluster: Poll<Cluster | null>;
   readonly status: Poll<NodeStatus | null>;
   readonly timeline: Poll<Timeline | null>;
+  readonly warnings: ClusterWarnings['warnings'];
 }
 
 /** A node that is silent for so long is no longer shown as healthy. */
@@ -38,10 +39,14 @@ export function useMonitor(isInView: boolean): Monitor {
     return extended;
   };
   const loadStatus = (signal: AbortSignal): Promise<NodeStatus> => client.request('GET', '/status', { signal });
+  const loadWarnings = (signal: AbortSignal): Promise<ClusterWarnings> =>
+    client.request('GET', '/cluster/warnings', { signal });
   const nothing = (): Promise<null> => Promise.resolve(null);
 
   const cluster = usePoll(loadCluster, [isAdmin], 1000);
   const timeline = usePoll<Timeline | null>(isAdmin ? loadTimeline : nothing, [isAdmin], isInView ? 2000 : 10_000);
   const status = usePoll<NodeStatus | null>(isAdmin ? loadStatus : nothing, [isAdmin], isInView ? 4000 : 10_000);
-  return { health: healthOf(cluster, status.data), cluster, status, timeline };
+  const warnings =
+    usePoll<ClusterWarnings | null>(isAdmin ? loadWarnings : nothing, [isAdmin], 10_000).data?.warnings ?? [];
+  return { health: healthOf(cluster, status.data, warnings.length), cluster, status, timeline, warnings };
 }

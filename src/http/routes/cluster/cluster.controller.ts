@@ -13,11 +13,13 @@ import {
   nodeIdSchema,
   transferSchema,
 } from '../../../cluster/dto/members.dto.js';
+import { clusterWarningsSchema } from '../../../cluster/dto/warnings.dto.js';
 import { Bootstrap } from '../../../cluster/founding/bootstrap.js';
 import { ClusterAdminService } from '../../../cluster/membership/cluster-admin.service.js';
 import { MembershipService } from '../../../cluster/membership/membership.service.js';
 import { rescueSchema } from '../../../cluster/rescue/rescue.dto.js';
 import { RescueService } from '../../../cluster/rescue/rescue.service.js';
+import { WarningService } from '../../../cluster/warnings/warning.service.js';
 import { decodeText } from '../../../lib/bytes.js';
 import {
   ApiExpiry,
@@ -53,6 +55,7 @@ export class ClusterController {
     private readonly admin: ClusterAdminService,
     private readonly bootstrap: Bootstrap,
     private readonly rescue: RescueService,
+    private readonly warnings: WarningService,
     private readonly routing: LeaderRouting,
     private readonly changes: ChangeResponder,
   ) {}
@@ -68,6 +71,18 @@ export class ClusterController {
   @Traits({ access: 'member' })
   async showCluster(@ParsedRequest() _request: ApiRequest): Promise<Answer> {
     return jsonAnswer((await this.cluster.cluster()) satisfies Cluster);
+  }
+
+  @ApiOperation({
+    summary: 'Show the warnings of all members',
+    description:
+      'Asks every member for faults that fail some clients while the cluster works, such as a wrong clock. Waits less than a second for them. Works without a leader.',
+  })
+  @ApiJsonResponse('The warnings.', clusterWarningsSchema)
+  @ApiProblems([])
+  @Get('cluster/warnings')
+  async showWarnings(@ParsedRequest() _request: ApiRequest): Promise<Answer> {
+    return jsonAnswer(await this.warnings.ofCluster());
   }
 
   @ApiOperation({

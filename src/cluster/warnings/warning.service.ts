@@ -1,0 +1,72 @@
+import { Injectable } from '@nestjs/common';
+import type { ClusterWarnings, Warning } from '../../api/cluster.js';
+import { RaftService } from '../../consensus/raft.service.js';
+import { JwtVerifier } from '../../services/jwt/jwt-verifier.js';
+import { NodeTls } from '../../tls/node-tls.js';
+import { MemberClient } from '../client/member-client.js';
+import { clockWarnings } from './clock-warnings.js';
+
+/** All that a frozen member costs. It allows for a TLS handshake between regions. */
+const reportTimeoutMs = 750;
+
+interface Finding {
+  readonly member: string;
+  readonly warnings: readonly Warning[];
+  /** See `MemberClock`. Null if it did not report. */
+  readonly aheadMs: number | null;
+}
+
+/**
+ * Finds faults in what a member depends on, which fail some clients while consensus works. They are not alarms: programs stop a rollout
+ * for an alarm, and a rollout may be the repair.
+ */
+@Injectable()
+export class WarningService {
+  constructor(
+    private readonly raft: RaftService,
+    private readonly members: MemberClient,
+    private readonly verifier: JwtVerifier,
+    private readonly tls: NodeTls,
+  ) {}
+
+  ofNode(): Warning[] {
+    const detailsByCode: Record<string, readonly (string | null | undefined)[]> = {
+      ISSUER_KEYS_MISSING: this.verifier.issuers.map((issuer) => issuer.warning),
+      CERTIFICATE_INVALID: [this.tls.http?.warning, this.tls.peers?.warning],
+    };
+    const member = this.raft.status().nodeId;
+    return Object.entries(detailsByCode).flatMap(([code, details]) =>
+      details.filter((detail) => typeof detail === 'string').map((detail) => ({ code, member, detail })),
+    );
+  }
+
+  /** Also asks members without contact to the leader, since a warning may be the reason. */
+  async ofCluster(): Promise<ClusterWarnings> {
+    const { nodeId, configuration } = this.raft.status();
+    const others = configuration.members.filter(({ id }) => id !== nodeId);
+    const findings: Finding[] = [
+      { member: nodeId, warnings: this.ofNode(), aheadMs: 0 },
+      ...(await Promise.all(others.map((member) => this.ask(member)))),
+    ];
+    const clocks = findings.flatMap(({ member, aheadMs }) => (aheadMs === null ? [] : [{ member, aheadMs }]));
+    return {
+      warnings: [...clockWarnings(clocks), ...findings.flatMap(({ warnings }) => warnings)],
+      unchecked: findings.filter(({ aheadMs }) => aheadMs === null).map(({ member }) => member),
+    };
+  }
+
+  private async ask({ id: member, httpAddr }: Readonly<Record<'id' | 'httpAddr', string>>): Promise<Finding> {
+    const { report, invalidCertificate } = await this.members.warningReport(httpAddr, {
+      timeoutMs: reportTimeoutMs,
+      signal: undefined,
+    });
+    if (invalidCertificate !== null) {
+      const detail = `${this.raft.status().nodeId} cannot connect to it: ${invalidCertificate}. Check the certificate, its CA and the clocks`;
+      return { member, aheadMs: null, warnings: [{ code: 'CERTIFICATE_INVALID', member, detail }] };
+    }
+    // The address may have passed to another node.
+    return report === null || (report.node?.id ?? member) !== member
+      ? { member, aheadMs: null, warnings: [] }
+      : { member, aheadMs: Date.parse(report.time) - Date.now(), warnings: report.warnings };
+  }
+}
