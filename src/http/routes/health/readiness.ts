@@ -85,15 +85,20 @@ export class Readiness {
   }
 }
 
-/** Asks the storage only if it has not failed and no write is late. At a start it is not open yet. */
-function storageCheck({ failure, phase, isStorageStalled }: RaftStatus, doesAnswer: boolean): HealthCheck {
+/**
+ * Slow storage fails this check only if the other voters commit without it, or if there are none. When all disks are slow, the cluster
+ * still serves requests, and a load balancer must keep its nodes. At a start the storage is not open yet.
+ */
+export function storageCheck(status: RaftStatus, doesAnswer: boolean): HealthCheck {
+  const { failure, phase, isStorageStalled, configuration, commitIndex, durableIndex } = status;
   if (failure !== null || phase === 'failed') {
     return check('storage', false, { ok: '', failed: 'failed' });
   }
-  if (isStorageStalled) {
-    return check('storage', false, { ok: '', failed: 'stalled' });
+  if (!isStorageStalled && (doesAnswer || phase === 'starting')) {
+    return check('storage', true, { ok: 'works', failed: '' });
   }
-  return check('storage', doesAnswer || phase === 'starting', { ok: 'works', failed: 'not responding' });
+  const keepsUp = phase === 'running' && configuration.voterIds.length > 1 && commitIndex <= durableIndex;
+  return check('storage', keepsUp, { ok: 'slow', failed: isStorageStalled ? 'stalled' : 'not responding' });
 }
 
 /** A node that does not know of any committed entry does not know how far it lags. */
