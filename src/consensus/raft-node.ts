@@ -13,7 +13,7 @@ import type { PeerTransport } from '../ports/peer-transport.port.js';
 import type { Scheduler } from '../ports/scheduler.port.js';
 import type { StateMachine } from '../ports/state-machine.port.js';
 import type { LogIndex, NodeId, SnapshotTask, StatusChange } from '../raft/index.js';
-import { logLimits, proposalOrigin, RaftCore } from '../raft/index.js';
+import { proposalOrigin, RaftCore } from '../raft/index.js';
 import { coreConfig, loopLimits } from './consensus-options.js';
 import type { ConsensusSettings } from './consensus.config.js';
 import { countChange, describeChange, isRoutine } from './reports/describe-change.js';
@@ -22,6 +22,7 @@ import type { EventLog } from './reports/event-log.js';
 import { Gathering } from './loop/gathering.js';
 import type { LoopEffects, SnapshotPlan } from './contract/loop-effects.js';
 import type { RaftInput } from './contract/raft-input.js';
+import { OverfullLog } from './loop/overfull-log.js';
 import { RaftLoop } from './loop/raft-loop.js';
 import type { LoadedState, Stores } from './start/load-state.js';
 import { SnapshotWorker } from './snapshots/snapshot-worker.js';
@@ -71,6 +72,7 @@ export class RaftNode implements LoopEffects {
   /** When `wakeTimer` fires, by `performance.now()`: unlike the node's clock, timers stand still while the machine is suspended. */
   private wakeMs = Infinity;
   private readonly gathering: Gathering;
+  private readonly overfullLog: OverfullLog;
   private isStopped = false;
   private nextExpiryMs = 0;
   private readonly watchers = new Set<() => void>();
@@ -84,6 +86,7 @@ export class RaftNode implements LoopEffects {
     const { identity, durable } = loaded;
     const config = coreConfig(settings, identity, stateMachine);
     this.raftCore = new RaftCore(config, new Random(randomInt(2 ** 32)), durable);
+    this.overfullLog = new OverfullLog(this.raftCore, followerLogBytes(settings));
     const { submit, fail } = this;
     const room = {
       scheduler,
@@ -109,7 +112,7 @@ export class RaftNode implements LoopEffects {
       nextTurn: setImmediate,
     });
     parts.transport.onMessage((message) => {
-      if (message.type !== 'appendEntries' || message.entries.length === 0 || !this.isLogOverfull()) {
+      if (!this.overfullLog.ignores(message)) {
         this.submit({ type: 'message', message });
       }
     });
@@ -212,7 +215,9 @@ export class RaftNode implements LoopEffects {
   }
 
   send(message: PeerMessage): void {
-    this.parts.transport.send(message);
+    if (!this.overfullLog.withholds(message)) {
+      this.parts.transport.send(message);
+    }
   }
 
   compactLog(index: LogIndex): void {
@@ -286,15 +291,6 @@ export class RaftNode implements LoopEffects {
     for (const watcher of [...this.watchers]) {
       watcher();
     }
-  }
-
-  /**
-   * Whether a follower must ignore further entries until a snapshot has shortened its log. Only the leader's own log limits writes,
-   * and it may be larger or be compacted sooner. Its probes tell it to send the entries again, or its snapshot.
-   */
-  private isLogOverfull(): boolean {
-    const { log, commitIndex } = this.raftCore.state;
-    return log.bytes > followerLogBytes(this.parts.settings) * logLimits.revocation && commitIndex > log.snapshotIndex;
   }
 
   private readonly tick = (): void => {
