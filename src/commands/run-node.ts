@@ -3,6 +3,7 @@ import type { ConsoleLogger } from '@nestjs/common';
 import { Logger } from '@nestjs/common';
 import type { Settings } from '../config/table/settings.js';
 import { exitCodeOf } from './exit-codes.js';
+import { exitProcess } from '../process/exit-process.js';
 import { onLostReader, unblockTerminals } from '../process/log-readers.js';
 import { createLogger } from '../process/node-logger.js';
 import { NodeSupervisor } from './node-supervisor.js';
@@ -36,5 +37,5 @@ export function runNode(settings: Settings): void {
 function stopWith(logger: ConsoleLogger, error: unknown, stack?: string): void {
   const { exitCode, line } = exitCodeOf(error);
   logger.fatal(line, stack, 'Node');
-  process.exit(exitCode);
+  exitProcess(exitCode, logger);
 }

@@ -1,12 +1,12 @@
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { readMountedFile } from '../files/mounted-files.js';
 import type { JsonRequest } from './request-json.js';
 
 /** What a pod needs for a request to the API server of Kubernetes. Read it for each one, since both files rotate. */
 export async function readServiceAccount(folder: string): Promise<Pick<JsonRequest, 'ca' | 'bearer' | 'isDirect'>> {
   return {
-    ca: await readFile(join(folder, 'ca.crt')),
-    bearer: (await readFile(join(folder, 'token'), 'utf8')).trim(),
+    ca: await readMountedFile(join(folder, 'ca.crt')),
+    bearer: (await readMountedFile(join(folder, 'token'))).toString().trim(),
     isDirect: true,
   };
 }

@@ -1,5 +1,7 @@
 import { isatty } from 'node:tty';
 import type { ConsoleLogger } from '@nestjs/common';
+import { FileQueue } from '../files/file-queue.js';
+import { exitProcess } from './exit-process.js';
 
 const stopSignals = ['SIGTERM', 'SIGINT'] as const;
 
@@ -74,10 +76,11 @@ export function shutDownOnSignals(stop: () => Promise<void>, logger: ConsoleLogg
     });
     setTimeout(() => {
       logger.warn(`connections are still open after ${timeoutMs} ms: they are closed`, 'Node');
-      process.exit(0);
+      exitProcess(0, logger);
     }, timeoutMs).unref();
     await stop();
-    process.exit(0);
+    await FileQueue.drainAll();
+    exitProcess(0, logger);
   });
 }
 

@@ -1,5 +1,7 @@
 import { ConfigurableModuleBuilder, Global, Logger, Module } from '@nestjs/common';
 import type { OnApplicationShutdown } from '@nestjs/common';
+import { FileQueue } from '../files/file-queue.js';
+import { QuietLog } from '../lib/quiet-log.js';
 import { LifecycleModule } from '../lifecycle/lifecycle.module.js';
 import { NodeLifecycle } from '../lifecycle/node-lifecycle.js';
 import { FreeSpace } from '../ports/free-space.port.js';
@@ -81,10 +83,16 @@ async function backendOf(options: StorageOptions, events: StorageEvents): Promis
   const onShortage = (): void => {
     freeSpace.noteShortage();
   };
+  const storedSize = new DirectoryStoredSize(dataDir, [logFile, snapshotFile]);
+  const queue = new FileQueue();
+  const log = new QuietLog(new Logger('Storage'), performance);
+  const onHang = ({ message }: Error): void => {
+    log.sometimes('warn', 'hung', message);
+  };
   return {
     client: new WorkerClient({ dataDir }, { ...events, onShortage }),
-    freeSpace,
-    storedSize: new DirectoryStoredSize(dataDir, [logFile, snapshotFile]),
+    freeSpace: { bytes: () => queue.run(dataDir, () => freeSpace.bytes(), onHang) },
+    storedSize: { bytes: () => queue.run(dataDir, () => storedSize.bytes(), onHang) },
   };
 }
 

@@ -1,5 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
+import type { HangListener } from '../files/file-queue.js';
 import { CertificateError, certificatesIn, keyPairIn, trustAnchorsIn } from './pem.js';
 import { readPemFile } from './read-pem.js';
 
@@ -21,11 +22,14 @@ export interface Certificates {
 }
 
 /** @throws CertificateError if a file cannot be used, or the files do not belong together. */
-export async function readCertificates({ cert, key, ca }: CertificateFiles): Promise<Certificates> {
+export async function readCertificates(
+  { cert, key, ca }: CertificateFiles,
+  onHang?: HangListener,
+): Promise<Certificates> {
   const [certText, keyText, caText] = await Promise.all([
-    readPemFile(cert),
-    readPemFile(key),
-    ca === null ? null : readPemFile(ca),
+    readPemFile(cert, onHang),
+    readPemFile(key, onHang),
+    ca === null ? null : readPemFile(ca, onHang),
   ]);
   const pair = keyPairIn({ cert, key }, { cert: certText, key: keyText });
   const anchors = ca === null || caText === null ? null : Buffer.from(trustAnchorsIn(ca, caText));

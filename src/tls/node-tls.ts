@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { createSecureContext, rootCertificates } from 'node:tls';
 import type { ConnectionOptions, SecureContext } from 'node:tls';
+import { readMountedFile } from '../files/mounted-files.js';
 import { parseAddress } from '../lib/address.js';
 import type { Settings } from '../config/table/settings.js';
 import type { Certificates } from './certificates.js';
@@ -19,7 +19,10 @@ export class NodeTls {
   /** Kept, since reading all public authorities takes longer than a handshake. */
   private forMembers: { readonly certificates: Certificates; readonly secureContext: SecureContext } | null = null;
 
-  private constructor({ http, peers, takesPlainHttp }: Pick<NodeTls, 'http' | 'peers' | 'takesPlainHttp'>) {
+  private constructor(
+    { http, peers, takesPlainHttp }: Pick<NodeTls, 'http' | 'peers' | 'takesPlainHttp'>,
+    private readonly extraCas: readonly string[] = [],
+  ) {
     this.http = http;
     this.peers = peers;
     this.takesPlainHttp = takesPlainHttp;
@@ -33,11 +36,14 @@ export class NodeTls {
     }
     const hostOf = (address: string): string => parseAddress(address)?.host ?? address;
     const forClients = { by: 'clients', host: hostOf(settings.haddr), isShared: http?.cert === peers?.cert } as const;
-    return new NodeTls({
-      http: http && (await RenewedCertificates.open(http, forClients)),
-      peers: peers && (await RenewedCertificates.open(peers, { by: 'members', host: hostOf(settings.raddr) })),
-      takesPlainHttp: settings.tlsMode === 'accept',
-    });
+    return new NodeTls(
+      {
+        http: http && (await RenewedCertificates.open(http, forClients)),
+        peers: peers && (await RenewedCertificates.open(peers, { by: 'members', host: hostOf(settings.raddr) })),
+        takesPlainHttp: settings.tlsMode === 'accept',
+      },
+      peers === null ? [] : await readExtraCas(),
+    );
   }
 
   /** How clients reach the HTTP port. */
@@ -59,7 +65,7 @@ export class NodeTls {
       const secureContext = createSecureContext({
         cert,
         key,
-        ca: [...rootCertificates, ...extraCas(), ...(ca === null ? [] : [ca])],
+        ca: [...rootCertificates, ...this.extraCas, ...(ca === null ? [] : [ca])],
       });
       this.forMembers = { certificates, secureContext };
     }
@@ -68,10 +74,10 @@ export class NodeTls {
 }
 
 /** Node leaves these out of `rootCertificates`, and out of every context that names its own CAs. */
-function extraCas(): string[] {
+async function readExtraCas(): Promise<string[]> {
   const path = process.env.NODE_EXTRA_CA_CERTS;
   try {
-    return path === undefined ? [] : [trustAnchorsIn(path, readFileSync(path))];
+    return path === undefined ? [] : [trustAnchorsIn(path, await readMountedFile(path))];
   } catch {
     // Node warns about an unusable file at startup, and runs without it too.
     return [];

@@ -1,13 +1,17 @@
-import { readFile } from 'node:fs/promises';
+import { HungFileError } from '../files/file-queue.js';
+import type { HangListener } from '../files/file-queue.js';
+import { readMountedFile } from '../files/mounted-files.js';
 import { CertificateError } from './pem.js';
 
 export { CertificateError };
 
 /** The content of a file. @throws CertificateError. */
-export async function readPemFile(path: string): Promise<Buffer> {
-  const text = await readFile(path).catch((error: unknown) => {
+export async function readPemFile(path: string, onHang?: HangListener): Promise<Buffer> {
+  const text = await readMountedFile(path, onHang).catch((error: unknown) => {
     throw new CertificateError(
-      `${path} cannot be read (${messageOf(error)}): check the path, and that the node's user may read it`,
+      error instanceof HungFileError
+        ? error.message
+        : `${path} cannot be read (${messageOf(error)}): check the path, and that the node's user may read it`,
     );
   });
   if (text.length === 0) {

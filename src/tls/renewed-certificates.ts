@@ -1,4 +1,5 @@
 import { Logger } from '@nestjs/common';
+import { QuietLog } from '../lib/quiet-log.js';
 import { notesOf, timeNote, usageNote, validityNote } from './certificate-notes.js';
 import { areSame, describeAuthorities, describeCertificate, isOver, readCertificates } from './certificates.js';
 import type { CertificateFiles, Certificates } from './certificates.js';
@@ -42,7 +43,11 @@ export class RenewedCertificates {
 
   /** @throws CertificateError. */
   static async open(files: CertificateFiles, use: CertificateUse): Promise<RenewedCertificates> {
-    return new RenewedCertificates(files, await readCertificates(files), use);
+    const log = new QuietLog(new Logger('Tls'), performance);
+    const found = await readCertificates(files, ({ message }) => {
+      log.onChange('warn', `the node waits for its certificates: ${message}`, { subject: 'files' });
+    });
+    return new RenewedCertificates(files, found, use);
   }
 
   get current(): Certificates {

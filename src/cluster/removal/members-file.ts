@@ -1,7 +1,7 @@
-import { readFile } from 'node:fs/promises';
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
+import { readMountedFile } from '../../files/mounted-files.js';
 import { oneLine } from '../../lib/one-line.js';
 import { parseOrdinalName } from '../../lib/ordinal-name.js';
 import { QuietLog } from '../../lib/quiet-log.js';
@@ -85,7 +85,7 @@ export class MembersFile implements PeriodicTask {
     }
     const path = this.settings.membersFile ?? '';
     try {
-      const text = await readFile(path, 'utf8');
+      const text = (await readMountedFile(path)).toString();
       this.current = parseMemberCount(text);
       if (this.current === null) {
         this.warn(`${path} holds ${JSON.stringify(oneLine(text, shownTextMax))} instead of a number of members`);

@@ -1,8 +1,8 @@
-import { readFile } from 'node:fs/promises';
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
+import { readMountedFile } from '../../files/mounted-files.js';
 import { QuietLog } from '../../lib/quiet-log.js';
 import { NodeLifecycle } from '../../lifecycle/node-lifecycle.js';
 import { Periodic } from '../../lifecycle/periodic-task.js';
@@ -30,7 +30,8 @@ export class RecoveryMonitor implements PeriodicTask {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const text = await readFile(`${this.settings.membersFile ?? ''}.recovery`, 'utf8').catch(() => '');
+    // If this file hangs, the next read of the members file reports it.
+    const text = await readMountedFile(`${this.settings.membersFile ?? ''}.recovery`).then(String, () => '');
     const ticket = parseTicket(text);
     const { clusterId, instanceId, phase } = this.raft.status();
     if (text.trim() === '' || phase !== 'running') {

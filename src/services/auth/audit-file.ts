@@ -1,6 +1,7 @@
 import type { BigIntStats } from 'node:fs';
 import { open, stat } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
+import { FileQueue } from '../../files/file-queue.js';
 
 /** Lines that wait for the disk, in bytes. More are dropped, so that no write waits for the log. */
 const waitingBytesMax = 4 * 1024 * 1024;
@@ -14,6 +15,8 @@ const lineFeed = 0x0a;
  */
 export class AuditFile {
   private current: { readonly handle: FileHandle; readonly identity: BigIntStats } | null = null;
+  /** Not shared with other files, because a pipe without a reader blocks it. */
+  private readonly queue = new FileQueue();
   private waiting: string[] = [];
   /** Includes the lines that are being written. */
   private waitingBytes = 0;
@@ -53,11 +56,15 @@ export class AuditFile {
     return this.flushing;
   }
 
-  /** Resolves once the waiting lines are written. */
+  /** Resolves once the waiting lines are written, or the file hangs. */
   async close(): Promise<void> {
     this.isClosed = true;
-    await this.flushing;
-    await this.current?.handle.close().catch(this.onError);
+    while (this.flushing !== null) {
+      if (!(await this.queue.drain())) {
+        return;
+      }
+    }
+    await this.queue.run(this.path, async () => this.current?.handle.close()).catch(this.onError);
   }
 
   private async writeWaiting(): Promise<void> {
@@ -67,7 +74,7 @@ export class AuditFile {
       this.waiting = [];
       this.waitingRecords = 0;
       try {
-        await this.write(batch);
+        await this.queue.run(this.path, () => this.write(batch), this.onError);
       } catch (error) {
         this.dropped += records;
         this.doubt = 'failed';

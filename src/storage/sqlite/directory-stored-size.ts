@@ -15,8 +15,12 @@ export class DirectoryStoredSize extends StoredSize {
   override async bytes(): Promise<number | null> {
     const paths = this.files.map((file) => join(this.directory, file));
     try {
-      const sizes = await Promise.all(paths.map(async (path) => (await stat(path)).size + (await walBytes(path))));
-      return sizes.reduce((sum, size) => sum + size, 0);
+      let bytes = 0;
+      // In turn, so that a hung volume blocks only one thread.
+      for (const path of paths) {
+        bytes += (await stat(path)).size + (await walBytes(path));
+      }
+      return bytes;
     } catch {
       // A database is missing or cannot be accessed.
       return null;

@@ -1,0 +1,33 @@
+import type { ConsoleLogger } from '@nestjs/common';
+import { FileQueue } from '../files/file-queue.js';
+
+/** Node.js has it from 22.15 on. */
+interface Replaceable {
+  readonly execve?: (file: string, args: string[], env: NodeJS.ProcessEnv) => never;
+}
+
+/** Ends the process even if a file hangs. `process.exit` alone waits for every thread that is in a system call. */
+export function exitProcess(code: number, logger: ConsoleLogger): void {
+  const paths = FileQueue.blockedPaths;
+  if (paths.length > 0) {
+    logger.warn(`the process ends without waiting for ${paths.join(', ')}`, 'Node');
+    // This is the last listener, so the log is written first.
+    process.once('exit', () => {
+      abandonThreads(code);
+    });
+  }
+  process.exit(code);
+}
+
+/** Replacing the program keeps the exit code, and works for the first process of a container, which cannot kill itself. */
+function abandonThreads(code: number): void {
+  const { execPath, env, pid } = process;
+  try {
+    (process as Replaceable).execve?.(execPath, [execPath, '-e', `process.exit(${code})`], {
+      ...env,
+      NODE_OPTIONS: '',
+    });
+  } finally {
+    process.kill(pid, 'SIGKILL');
+  }
+}
