@@ -31,6 +31,7 @@ export function storageOptions(settings: Settings): StorageOptions {
     kind: 'postgres',
     url,
     password: settings.postgresPassword ?? settings.postgresPasswordFile,
+    passwordPath: settings.postgresPasswordPath,
     schema,
     ...(preferred === null ? {} : { preferred: { schema: preferred, nodeId, raftAddr } }),
     timeoutMs: settings.postgresTimeoutMs,

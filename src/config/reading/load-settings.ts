@@ -18,7 +18,7 @@ import { readArguments } from './read-arguments.js';
 import type { AllGiven, Given, Question } from './read-arguments.js';
 import { notesOfNearVariables, readVariables } from './read-variables.js';
 import type { Environment } from './read-variables.js';
-import { checkStorageSettings, notesOfStorage } from './storage-settings.js';
+import { checkStorageSettings, notesOfStorage, passwordPathOf } from './storage-settings.js';
 
 /** What a command line asks for. */
 export type CommandLine =
@@ -56,7 +56,7 @@ export function loadSettings(args: readonly string[], env: Environment, files = 
   const read = Object.fromEntries(values) as unknown as Settings;
   const schemas =
     read.postgresSchema === null ? { postgresSchema: `raftdb_${read.id}` } : { postgresSchemaPreferred: null };
-  const settings = withDerived({ ...read, ...schemas }, (name) => given.has(name));
+  const settings = withDerived({ ...read, ...schemas, ...passwordPathOf(given) }, (name) => given.has(name));
   checkTogether(settings, { given, files, env });
   const { storage, dataDir: path } = settings;
   if (storage === 'sqlite' && path !== null) {

@@ -1,3 +1,4 @@
+import { statSync } from 'node:fs';
 import type { SettingName, Settings } from '../table/settings.js';
 import { holdsData } from '../values/data-directory.js';
 import { SettingsError, quote } from '../values/messages.js';
@@ -61,6 +62,15 @@ function checkPostgres(
       `the name of the schema, ${postgresSchema}, is too long: set another with --postgres-schema`,
     );
   }
+}
+
+/** Leaves out a pipe, which can be read only once. */
+export function passwordPathOf(given: AllGiven): Pick<Settings, 'postgresPasswordPath'> {
+  const text = given.get('postgresPasswordFile')?.text;
+  const path = text === undefined ? undefined : parsePath(text);
+  return path !== undefined && statSync(path, { throwIfNoEntry: false })?.isFile() === true
+    ? { postgresPasswordPath: path }
+    : {};
 }
 
 /** What users should know about the storage settings, although a node can run with them. */

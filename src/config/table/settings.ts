@@ -34,6 +34,8 @@ type ValueOf<Row> = Row extends { kind: 'integer' }
 export type Settings = { readonly [Name in SettingName]: ValueOf<RowOf<Name>> } & {
   /** Only the default size of the history yields to a member with less memory. */
   readonly isHistorySizeGiven?: true;
+  /** Where `postgresPasswordFile` was read from, if that can be read again. */
+  readonly postgresPasswordPath?: string;
 };
 
 /** The names of the settings that are numbers. */

@@ -98,8 +98,8 @@ export function notesOfPostgresUrl(url: string): readonly SettingsNote[] {
   ];
 }
 
-/** Checks the files that the driver reads each time it connects. @returns Null if each can be read. */
-export function faultOfFiles({ searchParams }: URL): string | null {
+/** Checks the files that each connection needs. @returns Null if each can be read. */
+function faultOfFiles({ searchParams }: URL): string | null {
   for (const name of ['sslrootcert', 'sslcert', 'sslkey']) {
     const path = searchParams.get(name);
     const fault = path === null || path === '' ? null : faultOfFile(name, path);

@@ -66,12 +66,15 @@ export function readSecretFile(text: string): SecretFile {
   if (path === undefined) {
     return { fault: '' };
   }
-  let bytes: Buffer;
   try {
-    bytes = readFileSync(path);
+    return secretIn(readFileSync(path));
   } catch (error) {
     return { fault: `it cannot be read (${error instanceof Error ? error.message : String(error)})` };
   }
+}
+
+/** Parses the content of a secret's file. */
+export function secretIn(bytes: Buffer): SecretFile {
   const read = textOf(bytes);
   if (read === null) {
     return { fault: 'it is not UTF-8 text, which some editors and PowerShell write only on request' };

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import { Backoff } from '../../lib/backoff.js';
+import { QuietLog } from '../../lib/quiet-log.js';
 import { NodeLifecycle } from '../../lifecycle/node-lifecycle.js';
 import { Clock } from '../../ports/clock.port.js';
 import { FreeSpace } from '../../ports/free-space.port.js';
@@ -73,11 +74,14 @@ export class StateLoader {
   /** Waits for the storage without a time limit. */
   async loadAfterOutage(cause: Outage): Promise<LoadedState> {
     const sinceMs = this.clock.nowMs();
-    this.logger.warn(`the storage is unavailable; the node waits for it: ${cause.message}`);
+    const log = new QuietLog(this.logger, performance);
     const backoff = new Backoff(outagePauses, Math);
     let result: LoadedState | Outage = cause;
     while (isOutage(result)) {
       this.latestOutage = result;
+      log.onChange('warn', `the storage is unavailable; the node waits for it: ${result.message}`, {
+        subject: 'outage',
+      });
       await sleep(backoff.nextMs(), undefined, { ref: false, signal: this.signal });
       if (!result.isFull || (await this.hasRoom())) {
         result = await this.tryLoad();

@@ -25,7 +25,7 @@ export async function chooseSchema(options: PostgresOptions): Promise<string> {
   if (preferred === undefined) {
     return schema;
   }
-  const dataSource = new DataSource(postgresPlainOptions(options));
+  const dataSource = new DataSource(await postgresPlainOptions(options));
   try {
     const runner = (await openDataSource(dataSource)).createQueryRunner();
     // The owner of the default schema may be compacting its log.

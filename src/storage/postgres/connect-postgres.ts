@@ -46,8 +46,8 @@ export async function connectPostgres(
     return openSession(dataSource, options.acceptsWeak, warn);
   };
   try {
-    const log = await connect(postgresLogOptions(options, name));
-    const snapshots = await connect(postgresSnapshotOptions(options, name));
+    const log = await connect(await postgresLogOptions(options, name));
+    const snapshots = await connect(await postgresSnapshotOptions(options, name));
     await requireSessions(log, snapshots);
     await configureSession(log);
     await configureSession(snapshots);

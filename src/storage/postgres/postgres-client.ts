@@ -16,6 +16,7 @@ import { chooseSchema } from './choose-schema.js';
 import { connectPostgres } from './connect-postgres.js';
 import { LossMark } from './loss-mark.js';
 import { OwnerEpoch } from './owner-epoch.js';
+import { PasswordFile } from './password-file.js';
 import { sessionName } from './postgres-options.js';
 import type { PostgresOptions } from './postgres-options.js';
 
@@ -40,6 +41,8 @@ export class PostgresClient extends StorageClient {
   /** The schema and the name of the sessions; null until the server has been asked which schema to use. */
   private chosen: { readonly schema: string; readonly name: string } | null = null;
   private readonly ownerEpoch = new OwnerEpoch();
+  private readonly passwordFile: PasswordFile;
+  private hasConnected = false;
   private tables: NodeTables | null = null;
   /** Uses the same session as the log of {@link tables}. */
   private lossMark: LossMark | null = null;
@@ -53,6 +56,7 @@ export class PostgresClient extends StorageClient {
     events: StorageEvents,
   ) {
     super(events);
+    this.passwordFile = new PasswordFile(options);
   }
 
   override place(): string {
@@ -76,16 +80,20 @@ export class PostgresClient extends StorageClient {
 
   protected async connect(nodeId: NodeId, take: (batch: EntryBatch) => void): Promise<OpenedLog> {
     await this.disconnect();
-    const schema = this.chosen?.schema ?? (await chooseSchema(this.options));
+    const options = await this.passwordFile.currentOptions();
+    const schema = this.chosen?.schema ?? (await chooseSchema(options));
     const { name } = (this.chosen ??= { schema, name: sessionName(schema) });
     const { known, ownerEpoch } = this;
     const warn = (message: string): void => {
       this.events.onWarning(message);
     };
     const sessions = await connectPostgres(
-      { ...this.options, schema },
+      { ...options, schema },
       { name, areReplaced: known.length > 0, ownerEpoch, warn },
-    );
+    ).catch((error: unknown) => {
+      throw this.hasConnected ? this.passwordFile.asOutageIfRefused(error) : error;
+    });
+    this.hasConnected = true;
     const tables = new NodeTables(new LogTables(sessions.log, known), new SnapshotTables(sessions.snapshots, warn));
     this.tables = tables;
     for (const { connection } of [sessions.log, sessions.snapshots]) {

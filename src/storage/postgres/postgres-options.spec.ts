@@ -1,21 +1,23 @@
-import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { expect, it } from '@jest/globals';
+import pg from 'pg';
+import { loadTlsFiles } from './load-tls-files.js';
 import { postgresPlainOptions } from './postgres-options.js';
 
 /** The URL as the driver gets it. */
-function urlFor(url: string, password: string | null = null): string {
+async function urlFor(url: string, password: string | null = null): Promise<string> {
   const options = { kind: 'postgres', url, password, schema: 's', timeoutMs: 1000, acceptsWeak: false } as const;
-  return String(Reflect.get(postgresPlainOptions(options), 'url'));
+  return String(Reflect.get(await postgresPlainOptions(options), 'url'));
 }
 
-it('a password goes into the URL, encoded', () => {
-  expect(new URL(urlFor('postgres://app@db/app', 'a&b%')).searchParams.get('password')).toBe('a&b%');
+it('a password goes into the URL, encoded', async () => {
+  expect(new URL(await urlFor('postgres://app@db/app', 'a&b%')).searchParams.get('password')).toBe('a&b%');
 });
 
-it('sessions keep the name by which the next process finds them', () => {
-  expect(urlFor('postgres://db/app?application_name=mine&sslmode=disable')).toBe('postgres://db/app?sslmode=disable');
+it('sessions keep the name by which the next process finds them', async () => {
+  expect(await urlFor('postgres://db/app?application_name=mine&sslmode=disable')).toBe(
+    'postgres://db/app?sslmode=disable',
+  );
 });
 
 it.each([
@@ -24,17 +26,44 @@ it.each([
   ['disable', 'disable'],
   ['no-verify', 'no-verify'],
   ['require&uselibpqcompat=true', 'require&uselibpqcompat=true'],
-])('sslmode=%s is %s to the driver', (mode, expected) => {
-  expect(urlFor(`postgres://db/app?sslmode=${mode}`)).toBe(`postgres://db/app?sslmode=${expected}`);
+])('sslmode=%s is %s to the driver', async (mode, expected) => {
+  expect(await urlFor(`postgres://db/app?sslmode=${mode}`)).toBe(`postgres://db/app?sslmode=${expected}`);
 });
 
-it('a certificate that is being replaced is waited for', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'raftdb-certificate-'));
-  const [path, away] = [join(folder, 'ca.pem'), join(folder, 'away')];
-  writeFileSync(path, 'certificate');
-  const url = `postgres://db/app?sslrootcert=${encodeURIComponent(path)}`;
-  expect(urlFor(url)).toBe(url);
-  renameSync(path, away);
-  expect(() => urlFor(url)).toThrow(expect.objectContaining({ code: 'DISCONNECTED', isOutage: true }));
-  rmSync(folder, { recursive: true });
+it('a certificate that is being replaced is waited for', async () => {
+  await expect(urlFor('postgres://db/app?sslrootcert=missing.pem')).rejects.toMatchObject({
+    code: 'DISCONNECTED',
+    isOutage: true,
+    message: expect.stringContaining('missing.pem'),
+  });
 });
+
+/** The TLS settings that the driver derives, without connecting. */
+async function tlsOf(config: Promise<{ readonly url: string }>): Promise<unknown> {
+  try {
+    const { url, ...options } = await config;
+    const client = new pg.Client({ connectionString: url, ...options });
+    const { ssl, sslnegotiation } = Reflect.get(client, 'connectionParameters') as {
+      ssl: Record<string, unknown> | false;
+      sslnegotiation: unknown;
+    };
+    return [sslnegotiation, ssl && { ...ssl, key: ssl.key, checkServerIdentity: typeof ssl.checkServerIdentity }];
+  } catch {
+    return 'refused';
+  }
+}
+
+it.each(['sslrootcert', 'sslcert', 'sslkey'])(
+  'the driver does not read %s itself, and verifies as if it had',
+  async (name) => {
+    const file = `postgres://db/app?${name}=${encodeURIComponent(fileURLToPath(import.meta.url))}`;
+    expect(await urlFor(file)).toBe('postgres://db/app');
+    const modes = ['disable', 'prefer', 'require', 'verify-ca', 'verify-full', 'no-verify', 'other'];
+    for (const mode of ['', '&ssl=0', '&ssl=no-verify', ...modes.map((each) => `&sslmode=${each}`)]) {
+      for (const more of ['', '&uselibpqcompat=true', '&sslnegotiation=direct']) {
+        const url = file + mode + more;
+        expect([url, await tlsOf(loadTlsFiles(url))]).toEqual([url, await tlsOf(Promise.resolve({ url }))]);
+      }
+    }
+  },
+);

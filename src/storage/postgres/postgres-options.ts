@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { ClientBase } from 'pg';
 import type { DataSourceOptions } from 'typeorm';
-import { faultOfFiles } from '../../config/values/postgres-url.js';
 import { postgresNameBytesMax } from '../../config/values/text-value.js';
 import { logEntities } from '../sql/log-tables.js';
 import { snapshotEntities } from '../sql/snapshot-tables.js';
@@ -9,7 +8,7 @@ import { InitialLog } from '../migrations/1-initial-log.js';
 import { RowChecksums } from '../migrations/2-row-checksums.js';
 import { InitialOwner } from '../migrations/1-initial-owner.js';
 import { InitialSnapshot } from '../migrations/1-initial-snapshot.js';
-import { StorageError } from '../errors/storage.errors.js';
+import { loadTlsFiles } from './load-tls-files.js';
 
 /** Where a node keeps its data in Postgres. */
 export interface PostgresOptions {
@@ -18,6 +17,8 @@ export interface PostgresOptions {
   readonly url: string;
   /** Null: in the URL, in PGPASSWORD or not needed. */
   readonly password: string | null;
+  /** The file that `password` came from. It is read again for each connection. */
+  readonly passwordPath?: string | undefined;
   /** The schema of this node. No other node uses it. */
   readonly schema: string;
   /** If it is given, `schema` is the default one, and `chooseSchema` decides between them. */
@@ -48,9 +49,9 @@ export function sessionName(schema: string): string {
 }
 
 /** Options for the one connection for the log and the owner. */
-export function postgresLogOptions(options: PostgresOptions, name: string): DataSourceOptions {
+export async function postgresLogOptions(options: PostgresOptions, name: string): Promise<DataSourceOptions> {
   return {
-    ...connectionOptions(options, name),
+    ...(await connectionOptions(options, name)),
     entities: logEntities,
     migrations: [InitialLog, InitialOwner, RowChecksums],
     migrationsTableName: 'log_migrations',
@@ -58,9 +59,9 @@ export function postgresLogOptions(options: PostgresOptions, name: string): Data
 }
 
 /** Options for the one connection for the snapshots. */
-export function postgresSnapshotOptions(options: PostgresOptions, name: string): DataSourceOptions {
+export async function postgresSnapshotOptions(options: PostgresOptions, name: string): Promise<DataSourceOptions> {
   return {
-    ...connectionOptions(options, name),
+    ...(await connectionOptions(options, name)),
     entities: snapshotEntities,
     migrations: [InitialSnapshot],
     migrationsTableName: 'snapshot_migrations',
@@ -68,14 +69,15 @@ export function postgresSnapshotOptions(options: PostgresOptions, name: string):
 }
 
 /** Options for a connection that does not use the tables. */
-export function postgresPlainOptions(options: PostgresOptions): DataSourceOptions {
+export function postgresPlainOptions(options: PostgresOptions): Promise<DataSourceOptions> {
   return connectionOptions(options, sessionName(options.schema));
 }
 
-function connectionOptions({ url, password, timeoutMs }: PostgresOptions, name: string) {
+async function connectionOptions({ url, password, timeoutMs }: PostgresOptions, name: string) {
+  const { url: driverUrl, ...tls } = await loadTlsFiles(urlForDriver(url, password));
   return {
     type: 'postgres',
-    url: urlForDriver(url, password),
+    url: driverUrl,
     applicationName: name,
     connectTimeoutMS: timeoutMs,
     poolSize: 1,
@@ -84,6 +86,7 @@ function connectionOptions({ url, password, timeoutMs }: PostgresOptions, name: 
     synchronize: false,
     logging: false,
     extra: {
+      ...tls,
       keepAlive: true,
       keepAliveInitialDelayMillis: keepAliveAfterMs,
       query_timeout: timeoutMs,
@@ -106,15 +109,9 @@ const strictModes = ['prefer', 'require', 'verify-ca'];
 /**
  * The URL for `pg`. For `pg` it has precedence over the other options, even if it has no password, so the password is
  * added and another name of the session is removed.
- *
- * @throws StorageError DISCONNECTED if a file that it names is missing: certificates are replaced while nodes run.
  */
 function urlForDriver(given: string, password: string | null): string {
   const url = new URL(given);
-  const fault = faultOfFiles(url);
-  if (fault !== null) {
-    throw new StorageError('DISCONNECTED', `the Postgres server cannot be reached with this URL: ${fault}`);
-  }
   const { searchParams } = url;
   if (password !== null) {
     searchParams.set('password', password);

@@ -6,6 +6,7 @@ import type { InstanceId } from '../../raft/index.js';
 import { toStorageError } from '../errors/classify-error.js';
 import { chooseSchema } from './choose-schema.js';
 import { openDataSource } from './open-data-source.js';
+import { PasswordFile } from './password-file.js';
 import { postgresPlainOptions } from './postgres-options.js';
 import type { PostgresOptions } from './postgres-options.js';
 import { quoted, schemaExists } from './postgres-schema.js';
@@ -25,16 +26,18 @@ const retryMs = 200;
 export async function setSchemaAside(options: PostgresOptions, instanceId: InstanceId): Promise<string> {
   const suffix = `_removed_${instanceId.slice(0, shownIdLength)}`;
   const deadlineMs = performance.now() + options.timeoutMs;
+  const passwordFile = new PasswordFile(options);
   let schema: string | null = null;
   for (;;) {
     try {
+      const current = await passwordFile.currentOptions();
       // Chosen once: after a rename whose response was lost, the choice could be another.
-      schema ??= await chooseSchema(options);
+      schema ??= await chooseSchema(current);
       const name = cutTo(schema, postgresNameBytesMax - suffix.length) + suffix;
-      await rename({ ...options, schema }, name);
+      await rename({ ...current, schema }, name);
       return `schema ${name}`;
     } catch (error) {
-      const known = toStorageError(error);
+      const known = toStorageError(passwordFile.asOutageIfRefused(error));
       if (!isOutage(known) || performance.now() > deadlineMs) {
         throw known;
       }
@@ -54,7 +57,7 @@ function cutTo(name: string, bytesMax: number): string {
 
 /** Renames the schema. If it is missing, an earlier attempt has renamed it and its answer was lost. */
 async function rename(options: PostgresOptions, name: string): Promise<void> {
-  const dataSource = await openDataSource(new DataSource(postgresPlainOptions(options)));
+  const dataSource = await openDataSource(new DataSource(await postgresPlainOptions(options)));
   try {
     if (await schemaExists(dataSource, options.schema)) {
       await dataSource.query(`ALTER SCHEMA ${quoted(options.schema)} RENAME TO ${quoted(name)}`);
