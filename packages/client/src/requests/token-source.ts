@@ -56,7 +56,7 @@ export class TokenSource {
   private read(nowMs: number): void {
     const { refusals } = this;
     this.startedMs = nowMs;
-    this.failure = 'its function has not returned';
+    this.failure = 'its tokenFile has not responded, or its function has not returned';
     const reading = Promise.resolve()
       .then(this.provider)
       .then((token: unknown) => {

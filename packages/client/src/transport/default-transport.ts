@@ -1,5 +1,6 @@
-import { accessSync, constants, promises } from 'node:fs';
+import { accessSync, constants } from 'node:fs';
 import { isBareRootSecret } from '../../../../src/api/tokens.js';
+import { readMountedFile } from '../../../../src/files/mounted-files.js';
 import { NodeTransport } from './node-transport.js';
 import type { ScopedTransport, TlsOptions } from './transport.js';
 
@@ -16,8 +17,17 @@ export function tokenFileReader(path: string): () => Promise<string> {
     // eslint-disable-next-line preserve-caught-error -- the cause has the path
     throw new TypeError(`RaftdbClient: tokenFile cannot be read (${String((error as { code?: string }).code)}).`);
   }
+  let hang: Error | null = null;
   return async () => {
-    const bytes = await promises.readFile(path);
+    // The earlier call keeps waiting, so a slow file still yields its token.
+    if (hang !== null) {
+      throw hang;
+    }
+    const bytes = await readMountedFile(path, (error) => {
+      hang = error;
+    }).finally(() => {
+      hang = null;
+    });
     const token = bytes.toString(bytes[0] === 0xff ? 'utf16le' : 'utf8').trim();
     return isBareRootSecret(token) ? `root.${token}` : token;
   };

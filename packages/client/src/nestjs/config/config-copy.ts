@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
+import { FileQueue } from '../../../../../src/files/file-queue.js';
 import type { JsonFormat } from '../../json-format.js';
 import { isBytes } from '../../values/bytes.js';
 import { parseWithBytes, withBase64 } from '../../values/wire-form.js';
@@ -9,6 +10,12 @@ import { isDocument } from './config-options.js';
 import type { ConfigOptions } from './config-options.js';
 
 export type Entries = readonly (readonly [key: string, value: unknown])[];
+
+/** One for all copies, which usually share a volume. */
+const queue = new FileQueue();
+
+/** The latest content of each file that waits in the queue. */
+const unsaved = new Map<string, string>();
 
 /**
  * The file with the last known values of a document or a folder.
@@ -24,7 +31,7 @@ export class ConfigCopy {
   ) {}
 
   async read(): Promise<unknown> {
-    const text = await readFile(this.file, 'utf8');
+    const text = await queue.run(this.file, () => readFile(this.file, 'utf8'));
     if (!isListing(text)) {
       return this.format.parse(text);
     }
@@ -32,12 +39,25 @@ export class ConfigCopy {
     return this.contentOf(items.map(({ key, value }) => [key, value]));
   }
 
-  /** Replaces the file as a whole. */
+  /** Replaces the file as a whole. @throws HungFileError if its volume hangs. The latest entries are still saved when that ends. */
   async write(entries: Entries): Promise<void> {
+    const isQueued = unsaved.has(this.file);
+    unsaved.set(this.file, this.textOf(entries));
+    await new Promise<void>((resolve, reject) => {
+      queue.run(this.file, () => this.saveLatest(), isQueued ? undefined : reject).then(resolve, reject);
+    });
+  }
+
+  private async saveLatest(): Promise<void> {
+    const text = unsaved.get(this.file);
+    if (text === undefined) {
+      return;
+    }
+    unsaved.delete(this.file);
     // Several replicas can share a folder, and in containers also a process id.
     const draft = `${this.file}.${randomUUID()}`;
     try {
-      await writeFile(draft, this.textOf(entries), { mode: 0o600, flush: true });
+      await writeFile(draft, text, { mode: 0o600, flush: true });
       await rename(draft, this.file);
     } catch (error) {
       await rm(draft, { force: true });

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { Logger } from '@nestjs/common';
 import type { Item } from '../../../../../src/api/answers.js';
+import { HungFileError } from '../../../../../src/files/file-queue.js';
 import { RaftdbClient } from '../../client.js';
 import type { ClientOptions } from '../../client.js';
 import { hasCode } from '../../errors.js';
@@ -208,7 +209,8 @@ async function substitute(client: RaftdbClient, options: ConfigOptions<unknown>)
   try {
     return await copyOf(client, options).read();
   } catch (cause) {
-    throw new Error(`The store cannot be reached, and there is no copy of its configuration in ${file}.`, { cause });
+    const reason = cause instanceof HungFileError ? cause.message : `there is no copy of its configuration in ${file}`;
+    throw new Error(`The store cannot be reached, and ${reason}.`, { cause });
   }
 }
 
