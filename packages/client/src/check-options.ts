@@ -69,6 +69,7 @@ const checks = {
   value: anything,
   waitMs: [(value) => isNumber(value) && value >= 0, 'a number, in milliseconds'],
   waitWhenLimited: yesOrNo,
+  whenUnreachable: [(value) => value === 'fail' || value === 'empty', "'fail' or 'empty'"],
   batching: yesOrNo,
 } as const satisfies Readonly<Record<string, Check>>;
 

@@ -17,6 +17,7 @@ import { Namespace } from './namespace.js';
 import { Reader } from './reader.js';
 import type { ReadOptions } from './reader.js';
 import { Discovery, folderOf } from './registry/discovery.js';
+import type { DiscoverOptions } from './registry/discovery.js';
 import { Registration } from './registry/registration.js';
 import type { RegisterOptions } from './registry/registration.js';
 import type { AttemptReport, CallOptions, Method } from './requests/call.js';
@@ -242,13 +243,19 @@ export class RaftdbClient extends Reader {
     return Registration.open(lifecycle, { ...options, store: this, prefix: folderOf(service), id, ttl, value });
   }
 
-  /** A live list of the instances that have called {@link register}. Resolves when it is complete. */
-  async discover<Value = unknown>(service: string, options: CacheOptions = {}): Promise<Discovery<Value>> {
+  /** A live list of the instances that have called {@link register}. Resolves when it is complete, or as `whenUnreachable` says. */
+  async discover<Value = unknown>(service: string, options: DiscoverOptions = {}): Promise<Discovery<Value>> {
     requireText('A service', service);
-    checkOptions('discover', options, [...callNames, 'onError']);
+    checkOptions('discover', options, [...callNames, 'onError', 'whenUnreachable']);
+    const { whenUnreachable, ...cacheOptions } = options;
+    const timeoutMs = options.timeoutMs ?? this.requester.timeoutMs;
     const prefix = folderOf(service);
     const turn = Math.floor(this.requester.lifecycle.runtime.random() * 2 ** 20);
-    return new Discovery(await this.cached<Value>(prefix, options), prefix, turn);
+    const copy =
+      whenUnreachable === 'empty'
+        ? CachedKeys.open<Value>(this.watchClient, prefix, { ...cacheOptions, timeoutMs, mayStartEmpty: true })
+        : this.cached<Value>(prefix, cacheOptions);
+    return new Discovery(await copy, prefix, turn);
   }
 
   /**

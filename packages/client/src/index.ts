@@ -20,7 +20,7 @@ export { HeldLock } from './locking/lock.js';
 export type { LockWork } from './locking/lock.js';
 export type { JsonFormat } from './json-format.js';
 export { Discovery } from './registry/discovery.js';
-export type { Instance } from './registry/discovery.js';
+export type { DiscoverOptions, Instance } from './registry/discovery.js';
 export { Registration } from './registry/registration.js';
 export type { RegisterOptions } from './registry/registration.js';
 export type { AttemptReport, CallOptions, Method } from './requests/call.js';

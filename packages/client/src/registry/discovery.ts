@@ -1,6 +1,11 @@
 import type { BackgroundStatus } from '../lifetime/background-loop.js';
-import type { CachedKeys } from '../watching/cached-keys.js';
+import type { CachedKeys, CacheOptions } from '../watching/cached-keys.js';
 import { OutageGrace } from './outage-grace.js';
+
+export interface DiscoverOptions extends CacheOptions {
+  /** What happens if the list cannot be loaded within `timeoutMs`. `fail` (default) rejects. `empty` starts without instances, and keeps trying. */
+  readonly whenUnreachable?: 'fail' | 'empty' | undefined;
+}
 
 export interface Instance<Value = unknown> {
   readonly id: string;

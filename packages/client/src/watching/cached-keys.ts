@@ -4,6 +4,7 @@ import { callBack } from '../lifetime/call-back.js';
 import type { Scope } from '../lifetime/scope.js';
 import { messageOf } from '../message-of.js';
 import type { CallOptions } from '../requests/call.js';
+import type { Cancel } from '../runtime.js';
 import type { WatchClient } from './connection.js';
 import { KeyCopy } from './key-copy.js';
 import { watchEvents } from './watch.js';
@@ -36,20 +37,30 @@ export class CachedKeys<Value = unknown> extends KeyCopy<Value> {
     super(scope.runtime);
   }
 
-  /** Resolves when the copy is complete for the first time. @internal */
+  /** Resolves when the copy is complete for the first time, or with `mayStartEmpty` at the timeout. @internal */
   static async open<Value>(
     client: WatchClient,
     prefix: string,
-    { signal, onError, timeoutMs }: CacheOptions & { readonly timeoutMs: number },
+    {
+      signal,
+      onError,
+      timeoutMs,
+      mayStartEmpty,
+    }: CacheOptions & { readonly timeoutMs: number; readonly mayStartEmpty?: boolean },
   ): Promise<CachedKeys<Value>> {
     const { lifecycle } = client.requester;
     const scope = lifecycle.work.child(signal);
     const copy = new CachedKeys<Value>(scope, lifecycle.startLoop(scope, { kind: 'copy', name: prefix, onError }));
-    const cancelTimeout = scope.setTimer(() => {
-      scope.end(timeoutError(copy.status.error));
-    }, timeoutMs);
+    let cancelTimeout: Cancel | undefined;
     try {
       await new Promise<void>((resolve, reject) => {
+        cancelTimeout = scope.setTimer(() => {
+          if (mayStartEmpty === true) {
+            resolve();
+          } else {
+            scope.end(timeoutError(copy.status.error));
+          }
+        }, timeoutMs);
         // Whoever waits hears of the error; later ones are shown by `error` and `status`.
         copy.follow(client, prefix, resolve).catch(reject);
       });
@@ -61,7 +72,7 @@ export class CachedKeys<Value = unknown> extends KeyCopy<Value> {
       scope.end(error);
       throw error;
     } finally {
-      cancelTimeout();
+      cancelTimeout?.();
     }
   }
 

@@ -98,3 +98,40 @@ describe.each([
     expect(ids()).toBe('');
   });
 });
+
+describe("whenUnreachable: 'empty'", () => {
+  const discover = () => scriptedClient(respond).client.discover('web', { whenUnreachable: 'empty', timeoutMs: 3000 });
+
+  async function sendList(): Promise<void> {
+    await send('change', { changes: [put('c')], more: true });
+    await send('synced');
+  }
+
+  it('starts without instances in an outage, and gets them afterwards', async () => {
+    refusal = () => problem(503, 'NO_LEADER');
+    const opening = discover();
+    await jest.advanceTimersByTimeAsync(3000);
+    web = await opening;
+    expect(web.pick()).toBeUndefined();
+    await jest.advanceTimersByTimeAsync(60_000);
+    expect(web.status).toMatchObject({ state: 'retrying', error: { code: 'NO_LEADER' } });
+    refusal = null;
+    await jest.advanceTimersByTimeAsync(2000);
+    await sendList();
+    expect([ids(), web.status.state]).toEqual(['c', 'active']);
+  });
+
+  it('waits for the list of a reachable store', async () => {
+    const opening = discover().then(({ instances }) => instances);
+    await jest.advanceTimersByTimeAsync(1);
+    await sendList();
+    expect(await opening).toEqual([{ id: 'c', value: 'c' }]);
+  });
+
+  it('still rejects if the store refuses', async () => {
+    refusal = () => problem(403, 'FORBIDDEN');
+    const opening = discover().catch((error: unknown) => error);
+    await jest.advanceTimersByTimeAsync(1);
+    expect(await opening).toMatchObject({ code: 'FORBIDDEN' });
+  });
+});
