@@ -38,6 +38,10 @@ function explainNetworkError(error: NodeJS.ErrnoException): string {
   if (error.code === 'ECONNRESET' || error.code === 'EPIPE') {
     return `The connection to the S3 server broke off (${error.code}). ${linkRemedy}`;
   }
+  const status = (error as Partial<S3ServiceException>).$metadata?.httpStatusCode;
+  if (status !== undefined && reason.includes('Deserialization error')) {
+    return `A response with status ${status} is not from S3. Check --s3-endpoint or AWS_ENDPOINT_URL, and any proxy on the way.`;
+  }
   const remedy = /certificate/i.test(reason)
     ? 'Set AWS_CA_BUNDLE to its CA'
     : 'Check --s3-endpoint or AWS_ENDPOINT_URL';

@@ -156,18 +156,16 @@ describe('a link so slow that the node disconnects', () => {
   });
 });
 
-it('names cause and remedy of an upload that stalls', async () => {
+it.each<[string, RequestListener, RegExp]>([
+  ['stalls', () => undefined, /stalled for 0.1s. Check the server/],
+  ['a proxy refuses', (_, response) => response.writeHead(503).end('no upstream'), /status 503 is not from S3. Check/],
+])('names cause and remedy of an upload that %s', async (what, respond, message) => {
   const env = jest.replaceProperty(process, 'env', { ...keys, HOME: folder, AWS_EC2_METADATA_DISABLED: 'true' });
-  await withServer(
-    () => undefined,
-    async (endpoint) => {
-      const client = openS3Client({ s3Endpoint: `http://${endpoint}` }, 100);
-      await expect(client.send(new PutObjectCommand({ Bucket: 'bucket', Key: 'a', Body: 'x' }))).rejects.toThrow(
-        /stalled for 0.1s. Check the server/,
-      );
-      client.destroy();
-    },
-  );
+  await withServer(respond, async (endpoint) => {
+    const client = openS3Client({ s3Endpoint: `http://${endpoint}` }, what === 'stalls' ? 100 : undefined);
+    await expect(client.send(new PutObjectCommand({ Bucket: 'bucket', Key: 'a', Body: 'x' }))).rejects.toThrow(message);
+    client.destroy();
+  });
   env.restore();
 });
 
