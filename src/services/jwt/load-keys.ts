@@ -1,9 +1,9 @@
-import { readFile } from 'node:fs/promises';
 import type { JSONWebKeySet } from 'jose';
 import { z } from 'zod';
 import type { ProviderMetadata } from '../../api/tokens.js';
 import { isTrustworthy } from '../../config/values/jwt-issuers.js';
 import type { IssuerSettings } from '../../config/values/jwt-issuers.js';
+import { readMountedFile } from '../../files/mounted-files.js';
 import { decodeFileText } from '../../lib/file-text.js';
 import { requestJson } from '../../process/request-json.js';
 import { readServiceAccount } from '../../process/service-account.js';
@@ -68,5 +68,5 @@ export function baseOf(issuerUrl: string): string {
 }
 
 async function readText(file: string): Promise<string> {
-  return decodeFileText(await readFile(file));
+  return decodeFileText(await readMountedFile(file));
 }
