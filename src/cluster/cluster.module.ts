@@ -14,6 +14,7 @@ import { MembersFile } from './removal/members-file.js';
 import { MembershipMonitor } from './removal/membership-monitor.js';
 import { RecoveryMonitor } from './rescue/recovery-monitor.js';
 import { RescueService } from './rescue/rescue.service.js';
+import { ExpiredTokenSweeper } from './warnings/expired-token-sweeper.js';
 import { WarningService } from './warnings/warning.service.js';
 
 const exported = [
@@ -35,6 +36,7 @@ const exported = [
     ...exported,
     AlarmMonitor,
     CapacityMonitor,
+    ExpiredTokenSweeper,
     LevelMonitor,
     MemberRemoval,
     MembershipMonitor,

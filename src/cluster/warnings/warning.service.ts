@@ -1,6 +1,8 @@
 import { Injectable } from '@nestjs/common';
+import { clockSkewMsMax } from '../../api/clock-skew.js';
 import type { ClusterWarnings, Warning } from '../../api/cluster.js';
 import { RaftService } from '../../consensus/raft.service.js';
+import { nameResolver } from '../../dns/name-resolver.js';
 import { JwtVerifier } from '../../services/jwt/jwt-verifier.js';
 import { NodeTls } from '../../tls/node-tls.js';
 import { MemberClient } from '../client/member-client.js';
@@ -33,6 +35,7 @@ export class WarningService {
     const detailsByCode: Record<string, readonly (string | null | undefined)[]> = {
       ISSUER_KEYS_MISSING: this.verifier.issuers.map((issuer) => issuer.warning),
       CERTIFICATE_INVALID: [this.tls.http?.warning, this.tls.peers?.warning],
+      DNS_DEGRADED: nameResolver.problems().map((problem) => `${problem}. Check the name and the name servers`),
     };
     const member = this.raft.status().nodeId;
     return Object.entries(detailsByCode).flatMap(([code, details]) =>
@@ -40,14 +43,8 @@ export class WarningService {
     );
   }
 
-  /** Also asks members without contact to the leader, since a warning may be the reason. */
   async ofCluster(): Promise<ClusterWarnings> {
-    const { nodeId, configuration } = this.raft.status();
-    const others = configuration.members.filter(({ id }) => id !== nodeId);
-    const findings: Finding[] = [
-      { member: nodeId, warnings: this.ofNode(), aheadMs: 0 },
-      ...(await Promise.all(others.map((member) => this.ask(member)))),
-    ];
+    const findings = await this.survey(undefined);
     const clocks = findings.flatMap(({ member, aheadMs }) => (aheadMs === null ? [] : [{ member, aheadMs }]));
     return {
       warnings: [...clockWarnings(clocks), ...findings.flatMap(({ warnings }) => warnings)],
@@ -55,10 +52,29 @@ export class WarningService {
     };
   }
 
-  private async ask({ id: member, httpAddr }: Readonly<Record<'id' | 'httpAddr', string>>): Promise<Finding> {
+  /** Whether a majority of the members, including this one, agrees with its wall clock. */
+  async isClockConfirmed(signal: AbortSignal): Promise<boolean> {
+    const findings = await this.survey(signal);
+    const agreeing = findings.filter(({ aheadMs }) => aheadMs !== null && Math.abs(aheadMs) <= clockSkewMsMax);
+    return 2 * agreeing.length > findings.length;
+  }
+
+  /** Also asks members without contact to the leader, since a warning may be the reason. */
+  private async survey(signal: AbortSignal | undefined): Promise<Finding[]> {
+    const { nodeId, configuration } = this.raft.status();
+    const others = configuration.members.filter(({ id }) => id !== nodeId);
+    const findings = await Promise.all(others.map((member) => this.ask(member, signal)));
+    // This node comes after the requests, whose lookups may reveal a problem of DNS.
+    return [{ member: nodeId, warnings: this.ofNode(), aheadMs: 0 }, ...findings];
+  }
+
+  private async ask(
+    { id: member, httpAddr }: Readonly<Record<'id' | 'httpAddr', string>>,
+    signal: AbortSignal | undefined,
+  ): Promise<Finding> {
     const { report, invalidCertificate } = await this.members.warningReport(httpAddr, {
       timeoutMs: reportTimeoutMs,
-      signal: undefined,
+      signal,
     });
     if (invalidCertificate !== null) {
       const detail = `${this.raft.status().nodeId} cannot connect to it: ${invalidCertificate}. Check the certificate, its CA and the clocks`;

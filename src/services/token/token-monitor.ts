@@ -1,7 +1,6 @@
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
-import { RaftService } from '../../consensus/raft.service.js';
 import { Periodic } from '../../lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import { KeyValueStore, rightsLevel, rootTokenId } from '../../state-machine/index.js';
@@ -14,7 +13,7 @@ const intervalMs = 250;
 
 const proposalTimeoutMs = 2000;
 
-/** Gives the cluster the root token that this node was started with, and lets the leader delete tokens that ended long ago. */
+/** Gives the cluster the root token that this node was started with. */
 @Injectable()
 @Periodic({ stage: 'member', firstRun: 'awaited', order: 2 })
 export class TokenMonitor implements PeriodicTask {
@@ -25,7 +24,6 @@ export class TokenMonitor implements PeriodicTask {
   private isCompared = false;
 
   constructor(
-    private readonly raft: RaftService,
     private readonly gateway: Gateway,
     private readonly store: KeyValueStore,
     private readonly secrets: NodeSecrets,
@@ -47,10 +45,6 @@ export class TokenMonitor implements PeriodicTask {
     }
     if (!this.mustReset) {
       this.compareRoot();
-    }
-    const nowMs = Date.now();
-    if (tokens.longEnded(nowMs).length > 0 && this.raft.leaderTime !== null) {
-      await this.propose({ kind: 'rights', step: 'expire', nowMs });
     }
   }
 
@@ -78,7 +72,7 @@ export class TokenMonitor implements PeriodicTask {
   }
 
   /** @returns Whether it was applied. Otherwise the next run tries again. */
-  private propose(command: Extract<RightsCommand, { step: 'root' | 'expire' }>): Promise<boolean> {
+  private propose(command: Extract<RightsCommand, { step: 'root' }>): Promise<boolean> {
     const options = { timeoutMs: proposalTimeoutMs };
     return this.gateway
       .proposeOwn<typeof command, boolean>({ command }, options, { noted: () => true })

@@ -1,7 +1,7 @@
 /**
  * Loaded by `node --import` into nodes whose addresses are names that only a test knows: each look-up reads
  * RAFTDB_TEST_HOSTS, a JSON file from name to IP address, or to several of them, so that a test can move a name while the
- * nodes run. Names under `.test` are looked up nowhere else. The program itself knows nothing of it.
+ * nodes run. Names under `.test` are looked up nowhere else. An error code in place of an address fails the lookup.
  */
 import dns from 'node:dns';
 import { readFileSync } from 'node:fs';
@@ -17,8 +17,9 @@ function addressesOf(name) {
     return null;
   }
   const addresses = [hosts[name] ?? []].flat().map((address) => ({ address, family: 4 }));
-  if (addresses.length === 0) {
-    throw Object.assign(new Error(`getaddrinfo ENOTFOUND ${name}`), { code: 'ENOTFOUND', hostname: name });
+  const code = addresses[0]?.address ?? 'ENOTFOUND';
+  if (code.startsWith('E')) {
+    throw Object.assign(new Error(`getaddrinfo ${code} ${name}`), { code, hostname: name });
   }
   return addresses;
 }

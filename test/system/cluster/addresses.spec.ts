@@ -5,11 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { until } from '../../support/eventually.js';
 import { freePorts } from '../../support/ports.js';
 import { at } from '../../../src/lib/assert.js';
 import { read, tryPut } from '../../support/http/http-client.js';
 import { HostedNode, Hosts, hostedNodes, hostsEnvironment, startHosted } from '../../support/cluster/named-cluster.js';
 import { NodeProcess } from '../../support/cluster/node-process.js';
+import { endOf, startIn } from '../../support/raftctl.js';
 
 /** How long two clusters whose names lead to each other are watched: a node that disturbs them campaigns ten times. */
 const watchedMs = 20_000;
@@ -56,6 +58,43 @@ async function standing(nodes: readonly HostedNode[]): Promise<unknown> {
   const terms = await Promise.all(nodes.map(async (node) => (await view(node)).term));
   return { clusterId, term, leaderId, terms };
 }
+
+describe('members whose lookups fail', () => {
+  /** Freezes two of three nodes until the third has closed its connections to them. */
+  async function disconnected(code: string): Promise<HostedNode> {
+    const nodes = await cluster('a', '127.0.1');
+    const [first, others] = [at(nodes, 0), nodes.slice(1)];
+    hosts.set(Object.fromEntries(nodes.map(({ place }) => [place.name, code])));
+    others.forEach((node) => {
+      node.signal('SIGSTOP');
+    });
+    await until(() => others.every(({ id }) => new RegExp(`peer ${id} .* is down: .*DNS`).test(first.output)));
+    return first;
+  }
+
+  const statusOf = async ({ url }: HostedNode) =>
+    (await endOf(startIn(folder, ['status', '--endpoints', url], {}))).out;
+
+  it('reconnect at the last addresses, and the status names DNS', async () => {
+    const node = await disconnected('EAI_AGAIN');
+    const logged = node.output.length;
+    at(started, 1).signal('SIGCONT');
+    await until(() => /peer node02 .* is up/.test(node.output.slice(logged)));
+    await until(async () => (await tryPut(node, 'key', 'value')) === 'acknowledged');
+    expect(await statusOf(node)).toContain('DNS_DEGRADED on node01: DNS lookups of node02.a.test fail with EAI_AGAIN');
+  });
+
+  it('name the missing names, and advise checking them before a recovery', async () => {
+    const node = await disconnected('ENOTFOUND');
+    await until(async () =>
+      /QUORUM_LOST.*DNS names and the network first.*raftctl recovery/.test(await statusOf(node)),
+    );
+    expect(await statusOf(node)).toContain('DNS has no address for node03.a.test');
+    expect((await node.json('/cluster/recovery')).body).toMatchObject({
+      advice: expect.stringMatching(/DNS names.*network first.*raftd recover/),
+    });
+  });
+});
 
 describe('members whose IP addresses all change at once', () => {
   it('find each other by their names alone', async () => {

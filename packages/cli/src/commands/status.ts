@@ -132,7 +132,7 @@ function bootstrapText({ nodeId, expect, sees }: BootstrapReport): string {
   const seen = sees.map((each) => each.split(' ')[0]).join(', ');
   return expect === 0
     ? `${nodeId} is not a member yet. It is trying to join through its -join addresses.`
-    : `${nodeId} is waiting to bootstrap a cluster of ${expect} nodes. It sees ${seen || 'none'}: start the others.`;
+    : `${nodeId} is waiting to bootstrap a cluster of ${expect} nodes. It sees ${seen || 'none'}: start the others. If they run, check DNS and the network.`;
 }
 
 async function nodeText({ node, raft, ...status }: NodeStatus): Promise<string> {
