@@ -216,6 +216,8 @@ export default {
         path: '^src/',
         pathNot: [
           '^src/(transport/|tls/|dns/|http/limits/secure-port\\.ts$|commands/node-supervisor\\.ts$)',
+          // This only makes the TLS options of the driver.
+          '^src/storage/postgres/load-tls-files\\.ts$',
           // These only parse addresses.
           '^src/(config/values/networks|http/requests/trusted-proxies)\\.ts$',
         ],

@@ -51,7 +51,9 @@ it('shares one slow lookup, and keeps its result for later attempts', async () =
   server.afterMs = 5000;
   expect([await resolveWithin(2000), await resolveWithin(2000)]).toEqual(['pending', 'pending']);
   expect([queried, resolver.problems()]).toEqual([['a'], ['DNS lookups of a are slow']]);
+  expect(resolver.stalledNames()).toEqual(['a']);
   await advance(1000);
+  expect(resolver.stalledNames()).toEqual([]);
   server.result = second;
   expect([await resolveWithin(200), await resolveWithin(0)]).toEqual([first, first]);
   await advance(5000);

@@ -7,7 +7,7 @@ import * as timers from 'node:timers';
 /** A lookup has this long before the last addresses are used, so a host that has moved is found at once while DNS works. */
 const graceMs = 200;
 
-/** A lookup that takes this long counts as slow. The system waits at least a second for a name server that is down. */
+/** A name stays marked as slow after a lookup that took this long. The system waits at least a second for a name server that is down. */
 const slowMs = 1000;
 
 /** The last addresses are dropped once lookups have failed for this long. */
@@ -74,7 +74,7 @@ export class NameResolver {
   problemOf(name: string): string | null {
     const { pending = null, last = null } = this.hosts.get(name) ?? {};
     const nowMs = performance.now();
-    if (pending !== null && nowMs - pending.sinceMs >= slowMs) {
+    if (pending !== null && nowMs - pending.sinceMs >= graceMs) {
       return describe(name, last?.errorCode ?? null);
     }
     const isRecent = last !== null && nowMs - last.endedMs < reportedMs;
@@ -84,6 +84,11 @@ export class NameResolver {
   /** {@link problemOf} for all names. */
   problems(): string[] {
     return [...this.hosts.keys()].sort().flatMap((name) => this.problemOf(name) ?? []);
+  }
+
+  /** The names with a pending lookup that is likely to take long. */
+  stalledNames(): string[] {
+    return [...this.hosts].flatMap(([name, { pending }]) => (pending && this.problemOf(name) !== null ? [name] : []));
   }
 
   private hostOf(name: string): Host {

@@ -1,4 +1,5 @@
 import type { ConsoleLogger } from '@nestjs/common';
+import { nameResolver } from '../dns/name-resolver.js';
 import { FileQueue } from '../files/file-queue.js';
 
 /** Node.js has it from 22.15 on. */
@@ -6,11 +7,13 @@ interface Replaceable {
   readonly execve?: (file: string, args: string[], env: NodeJS.ProcessEnv) => never;
 }
 
-/** Ends the process even if a file hangs. `process.exit` alone waits for every thread that is in a system call. */
+/** Ends the process even if a file or a DNS lookup hangs. `process.exit` alone waits for every thread that is in a system call. */
 export function exitProcess(code: number, logger: ConsoleLogger): void {
-  const paths = FileQueue.blockedPaths;
-  if (paths.length > 0) {
-    logger.warn(`the process ends without waiting for ${paths.join(', ')}`, 'Node');
+  // A lookup times out in the end, so it is not worth losing the exit code.
+  const names = (process as Replaceable).execve === undefined ? [] : nameResolver.stalledNames();
+  const blockers = [...FileQueue.blockedPaths, ...names.map((name) => `the lookup of ${name}`)];
+  if (blockers.length > 0) {
+    logger.warn(`the process ends without waiting for ${blockers.join(', ')}`, 'Node');
     // This is the last listener, so the log is written first.
     process.once('exit', () => {
       abandonThreads(code);

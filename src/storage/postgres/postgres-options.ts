@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import type { ClientBase } from 'pg';
 import type { DataSourceOptions } from 'typeorm';
 import { postgresNameBytesMax } from '../../config/values/text-value.js';
+import { ResolvingSocket } from '../../dns/resolving-socket.js';
 import { logEntities } from '../sql/log-tables.js';
 import { snapshotEntities } from '../sql/snapshot-tables.js';
 import { InitialLog } from '../migrations/1-initial-log.js';
@@ -87,6 +88,7 @@ async function connectionOptions({ url, password, timeoutMs }: PostgresOptions, 
     logging: false,
     extra: {
       ...tls,
+      stream: () => new ResolvingSocket(),
       keepAlive: true,
       keepAliveInitialDelayMillis: keepAliveAfterMs,
       query_timeout: timeoutMs,

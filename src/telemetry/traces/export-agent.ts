@@ -3,6 +3,7 @@ import { Agent as HttpAgent } from 'node:http';
 import type { ClientRequest } from 'node:http';
 import { Agent as HttpsAgent } from 'node:https';
 import { SettingsError } from '../../config/values/messages.js';
+import { socketLookup } from '../../dns/name-resolver.js';
 import { otlpVariable } from '../trace-export.js';
 
 /** The default of the specification, and the longest delay of a timer. */
@@ -23,16 +24,17 @@ interface RequestAgent extends HttpAgent {
  * @throws SettingsError if a certificate or key cannot be read.
  */
 export function exportAgent({ protocol }: URL, env: NodeJS.ProcessEnv): HttpAgent {
+  const shared = { keepAlive: true, lookup: socketLookup() };
   const agent = (
     protocol === 'https:'
       ? new HttpsAgent({
-          keepAlive: true,
+          ...shared,
           ca: fileOf(env, 'CERTIFICATE'),
           allowPartialTrustChain: true,
           cert: fileOf(env, 'CLIENT_CERTIFICATE'),
           key: fileOf(env, 'CLIENT_KEY'),
         })
-      : new HttpAgent({ keepAlive: true })
+      : new HttpAgent(shared)
   ) as RequestAgent;
   const timeoutMs = timeoutMsOf(env);
   const addRequest = agent.addRequest.bind(agent);
