@@ -272,7 +272,9 @@ it('says for whom a node waits that founds a cluster', async () => {
     await node.until(async () => (await node.json('/cluster/founding')).status === 200, 'waiting');
     expect(await raftctl(['status', '--endpoints', node.url])).toMatchObject({
       code: 1,
-      out: expect.stringMatching(/^early is waiting to bootstrap a cluster of 3 nodes\..*: start the others\.\n$/),
+      out: expect.stringMatching(
+        /^early is waiting to bootstrap a cluster of 3 nodes\..*: start the others\. .*check DNS.*\n$/,
+      ),
     });
     expect((await raftctl(['status', '--node', '--endpoints', node.url])).out).toMatch(/^early +\S+ +joining /m);
   } finally {
