@@ -1,5 +1,6 @@
 import { RaftdbError } from '../errors.js';
 import type { ErrorCode } from '../errors.js';
+import { asSentence } from '../message-of.js';
 import type { Call } from './call.js';
 import { isTimeout } from './verdict.js';
 import type { Verdict } from './verdict.js';
@@ -27,6 +28,12 @@ export function outcomeOf({ idempotencyKey, isCanceledOnFailure }: Call, verdict
   const isDecisive =
     idempotencyKey !== undefined && decisiveCodes.includes(error.code) && !('clusterId' in error.details);
   return isDecisive ? error : unlessUncertain(error, verdicts);
+}
+
+/** The error of a call that has timed out in a queue. @param obstacle - Why the calls ahead of it reach no node; null if they do. */
+export function queueTimeout(message: string, obstacle: RaftdbError | null): RaftdbError {
+  const cause = obstacle === null ? '' : ` The client's last attempt failed: ${asSentence(obstacle.message)}`;
+  return new RaftdbError(message + cause, { code: 'UNREACHABLE', status: null });
 }
 
 /** The error itself, unless it would claim that nothing was changed although an attempt may have taken effect. */

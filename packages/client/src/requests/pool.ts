@@ -1,4 +1,4 @@
-import { RaftdbError } from '../errors.js';
+import type { RaftdbError } from '../errors.js';
 import type { Scope } from '../lifetime/scope.js';
 import { onAbort } from '../lifetime/signals.js';
 import type { Signal } from '../lifetime/signals.js';
@@ -6,6 +6,7 @@ import type { Cancel } from '../runtime.js';
 import type { Deadline } from './deadline.js';
 import { LinkedList } from './linked-list.js';
 import type { Linked } from './linked-list.js';
+import { queueTimeout } from './outcome.js';
 
 /**
  * How many calls of each kind use a connection at a time. A lane has its own queue, so nothing waits behind calls of another kind.
@@ -64,6 +65,7 @@ export class Pool {
     private readonly scope: Scope,
     private readonly size: number,
     private readonly order: 'arrival' | 'deadline' = 'arrival',
+    private readonly obstacle: () => RaftdbError | null = () => null,
   ) {}
 
   get isIdle(): boolean {
@@ -130,7 +132,7 @@ export class Pool {
       return true;
     }
     const message = `The call timed out before it was sent: all ${this.size} connections were busy. If the nodes are up, raise timeoutMs or make fewer calls at once.`;
-    this.dismiss(waiter, new RaftdbError(message, { code: 'UNREACHABLE', status: null }));
+    this.dismiss(waiter, queueTimeout(message, this.obstacle()));
     return false;
   }
 

@@ -69,6 +69,8 @@ export class Requester {
   private readonly order: WriteOrder;
   private readonly keyPrefix: string;
   private keyCount = 0;
+  /** Why the latest attempt has reached no node; null if it has. */
+  private obstacle: RaftdbError | null = null;
   /** Watches that have no starting revision yet. A write that overtook one of them would be missing from its events. */
   readonly startingWatches = new Set<Promise<unknown>>();
   /** For each lock that callers of this client wait for, those that do so at the store. */
@@ -83,6 +85,7 @@ export class Requester {
     this.sender = new Sender(this.scope, options, this.clock, failover);
     const channel: Channel = {
       scope: this.scope,
+      obstacle: () => this.obstacle,
       format: options.json,
       timeoutMs: options.timeoutMs,
       hasOwnTimeout: options.hasOwnTimeout,
@@ -216,7 +219,7 @@ export class Requester {
   private poolOf({ lane = 'calls' }: Pick<Call, 'lane'>): Pool {
     let pool = this.pools.get(lane);
     if (pool === undefined) {
-      pool = new Pool(this.scope, laneSizes[lane], lane === 'renewals' ? 'deadline' : 'arrival');
+      pool = new Pool(this.scope, laneSizes[lane], lane === 'renewals' ? 'deadline' : 'arrival', () => this.obstacle);
       this.pools.set(lane, pool);
     }
     return pool;
@@ -255,8 +258,10 @@ export class Requester {
   /** @param verdict - Null: the attempt has succeeded. */
   private noteResponse({ call, sentMs }: Attempt, verdict: Verdict | null): void {
     if (verdict !== null && !isFromNode(verdict.error)) {
+      this.obstacle = call.signal?.aborted === true ? this.obstacle : verdict.error;
       return;
     }
+    this.obstacle = null;
     const pool = this.poolOf(call);
     this.options.endpoints.isConfirmed = true;
     if (verdict === null || verdict.next === 'stop') {

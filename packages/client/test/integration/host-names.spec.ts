@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { Server } from 'node:http';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
-import { until } from '../../../../test/support/eventually.js';
+import { patienceMs, until } from '../../../../test/support/eventually.js';
 import { freePorts } from '../../../../test/support/ports.js';
 import { FetchTransport, RaftdbClient } from '../../src/index.js';
 import { scriptedRuntime } from '../support/scripted-client.js';
@@ -95,6 +95,16 @@ it.each([
     expect(error).toMatchObject({ code: 'UNREACHABLE', mayHaveHappened: false });
     expect(String(error)).toContain(cause);
   }
+});
+
+it('calls that time out in a queue name DNS too', async () => {
+  names = { 'queued.test': 'EAI_AGAIN' };
+  const onAttempt = jest.fn();
+  client = new RaftdbClient({ endpoints: 'queued.test', timeoutMs: patienceMs, batching: false, onAttempt });
+  void Promise.allSettled(Array.from({ length: 96 }, (_, number) => client.put(`k${number}`, 1)));
+  await until(() => onAttempt.mock.calls.length > 0);
+  await expect(client.put('other', 1, { timeoutMs: 50 })).rejects.toThrow(/connections were busy.*DNS lookups/);
+  await expect(client.put('k0', 1, { timeoutMs: 50 })).rejects.toThrow(/behind earlier writes.*DNS lookups/);
 });
 
 it('the error names DNS with fetch too', async () => {

@@ -1,13 +1,11 @@
 import type { JsonFormat } from '../../json-format.js';
-import type { Scope } from '../../lifetime/scope.js';
 import type { Call } from '../call.js';
+import type { WaitingClient } from '../ordering/wait-limit.js';
 import type { Outlet } from '../ordering/write-order.js';
 import type { Parser, Success } from '../sender.js';
 
 /** What batching needs of the requester. */
-export interface Channel {
-  /** Ends when the client is closed. */
-  readonly scope: Scope;
+export interface Channel extends WaitingClient {
   readonly format: JsonFormat;
   /** The default of a call. */
   readonly timeoutMs: number;

@@ -1,8 +1,16 @@
-import { RaftdbError } from '../../errors.js';
+import type { RaftdbError } from '../../errors.js';
 import { Scope } from '../../lifetime/scope.js';
 import { warn } from '../../warnings.js';
 import type { Call } from '../call.js';
 import { queueMarginMs } from '../deadline.js';
+import { queueTimeout } from '../outcome.js';
+
+export interface WaitingClient {
+  /** Ends when the client is closed. */
+  readonly scope: Scope;
+  /** Why its latest attempt has reached no node; null if it has. */
+  readonly obstacle: () => RaftdbError | null;
+}
 
 const warnedClients = new WeakSet<Scope>();
 
@@ -18,13 +26,13 @@ export class WaitLimit {
 
   /** @param mayWaitLonger - Whether the wait so far is left out of the timeout. */
   constructor(
-    private readonly client: Scope,
-    { signal, startedMs = client.runtime.nowMs() }: Call,
+    private readonly client: WaitingClient,
+    { signal, startedMs = client.scope.runtime.nowMs() }: Call,
     private readonly timeoutMs: number,
     private readonly mayWaitLonger: () => boolean,
   ) {
     this.endMs = startedMs + timeoutMs;
-    this.scope = new Scope(client.runtime, [signal, client], this.checkClock.bind(this));
+    this.scope = new Scope(client.scope.runtime, [signal, client.scope], this.checkClock.bind(this));
     this.arm();
   }
 
@@ -50,12 +58,12 @@ export class WaitLimit {
     }
     if (!this.isSent && this.mayWaitLonger()) {
       this.endMs = this.scope.runtime.nowMs() + this.timeoutMs;
-      warnOfBacklog(this.client);
+      warnOfBacklog(this.client.scope);
       return;
     }
     const message =
       'The call timed out behind earlier writes to the same key. If the nodes are up, raise timeoutMs or set the option ordering to false.';
-    this.scope.end(new RaftdbError(message, { code: 'UNREACHABLE', status: null }));
+    this.scope.end(queueTimeout(message, this.client.obstacle()));
   }
 }
 

@@ -1,9 +1,9 @@
-import type { Scope } from '../../lifetime/scope.js';
 import { largeBatchMs } from '../batching/batch-size.js';
 import type { Call, WriteTargets } from '../call.js';
 import type { Parser } from '../sender.js';
 import { PendingWrites } from './pending-writes.js';
 import { WaitLimit } from './wait-limit.js';
+import type { WaitingClient } from './wait-limit.js';
 
 /** The queues count as moving for this long after a write ahead of others has succeeded: twice the time of a large batch. */
 const movingMs = 2 * largeBatchMs;
@@ -15,9 +15,7 @@ export interface Outlet {
   sendBehind?(call: Call, parser: Parser, previous: Promise<unknown>): Promise<unknown> | null;
 }
 
-interface ClientLimits {
-  /** Ends when the client is closed. */
-  readonly scope: Scope;
+interface ClientLimits extends WaitingClient {
   readonly timeoutMs: number;
   /** Whether the program has chosen `timeoutMs`. */
   readonly hasOwnTimeout: boolean;
@@ -79,7 +77,7 @@ export class WriteOrder {
     // The order must not fail a burst that would succeed in parallel, unless the program has set a limit.
     const mayWaitLonger = (): boolean =>
       call.timeoutMs === undefined && !hasOwnTimeout && scope.runtime.nowMs() - this.movedMs < movingMs;
-    const limit = new WaitLimit(scope, call, timeoutMs, mayWaitLonger);
+    const limit = new WaitLimit(this.client, call, timeoutMs, mayWaitLonger);
     return limit.scope.run(() =>
       limit.scope.wait<unknown>((resolve) => {
         write.waiting = { call, limit, parser, resolve };
