@@ -18,6 +18,9 @@ import { Upload } from './upload.js';
 import { verdictOf } from './verdict.js';
 import type { Failure, Verdict } from './verdict.js';
 
+/** A wrong clock costs the idle connections at most this often, or each call of a burst would close those of the others. */
+const idleKeptMs = 2000;
+
 export interface SenderOptions {
   readonly transport: ScopedTransport;
   readonly json: JsonFormat;
@@ -77,6 +80,7 @@ interface Exchange {
 /** Sends single attempts. */
 export class Sender {
   private readonly tokens: TokenSource | undefined;
+  private keepsIdleUntilMs = -Infinity;
 
   constructor(
     private readonly scope: Scope,
@@ -176,9 +180,12 @@ export class Sender {
   private noteClockRefusal({ call, endpoint, number }: Attempt, { error }: Verdict): boolean {
     const headers = { ...this.options.headers, ...call.headers };
     const isRefusal = isClockRefusal(error, { ...call, headers }, this.scope.runtime.dateMs());
+    const nowMs = this.scope.runtime.nowMs();
     // A load balancer picks a node for each connection. The first retry spares the idle ones, which may lead to other nodes.
-    if (isRefusal && number > 1) {
+    if (isRefusal && number > 1 && nowMs >= this.keepsIdleUntilMs) {
       this.options.transport.closeIdle?.(endpoint);
+      // A node that names its time also closes the connection, so those that become idle from now on lead to other nodes.
+      this.keepsIdleUntilMs = 'nodeTime' in error.details ? nowMs + idleKeptMs : nowMs;
     }
     return isRefusal;
   }

@@ -41,7 +41,7 @@ export class NodeTransport implements ScopedTransport {
       const { request, dialing } = this.open(sent, (response) => {
         this.pending.delete(abandon);
         patience.renew();
-        if (!request.reusedSocket) {
+        if (!request.reusedSocket || response.statusCode === 401) {
           this.placeOf(base).order.noteResponse(response.socket.remoteAddress, response.statusCode ?? 0);
           this.stopPrefetch ??= nameResolver.prefetch(this.options.hostNames ?? []);
         }

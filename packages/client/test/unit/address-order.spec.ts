@@ -1,4 +1,4 @@
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
 import { AddressOrder } from '../../src/transport/address-order.js';
 
 /** Each letter is an address, and a capital one has IPv6. */
@@ -25,6 +25,17 @@ it.each([
   next(order, 'abc');
   order.noteResponse('a', status);
   expect(next(order, 'abc')).toBe(expected);
+});
+
+it('leaves an address out of a burst for ten seconds after a 401', () => {
+  jest.useFakeTimers();
+  const order = new AddressOrder();
+  const burst = () => Array.from({ length: 4 }, () => next(order, 'abc')[0]).join('');
+  order.noteResponse('a', 401);
+  expect(burst()).toBe('bcbc');
+  jest.advanceTimersByTime(10_000);
+  expect(burst()).toContain('a');
+  jest.useRealTimers();
 });
 
 it('rotates within each family, and keeps the preferred one first', () => {

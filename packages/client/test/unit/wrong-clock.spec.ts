@@ -91,6 +91,14 @@ it('repeats a batch with its idempotency key', async () => {
   expect(keys).toEqual([expect.any(String), keys[0]]);
 });
 
+it('closes the idle connections only once if nodes close those on which they refuse', async () => {
+  const closeIdle = jest.fn();
+  const respond = () => Promise.resolve(problem(401, 'UNAUTHENTICATED', { detail: expired, nodeTime: '' }));
+  const transport = Object.assign(new FetchTransport(respond), { closeIdle });
+  await expect(clusterFailingAt(/./, { endpoints: '127.0.0.1', transport }).client.put('a', 1)).rejects.toThrow();
+  expect(closeIdle).toHaveBeenCalledTimes(1);
+});
+
 it('opens a new connection to a load balancer', async () => {
   const closeIdle = jest.fn();
   const respond = () => Promise.resolve(closeIdle.mock.calls.length === 0 ? refusal() : Response.json(grant));
