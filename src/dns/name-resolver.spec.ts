@@ -1,5 +1,5 @@
 import type { LookupAddress } from 'node:dns';
-import { setTimeout as realSleep } from 'node:timers/promises';
+import { setImmediate as realTurn, setTimeout as realSleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { NameResolver } from './name-resolver.js';
 
@@ -33,11 +33,13 @@ async function resolveWithin(ms: number, name = 'a') {
   return Promise.race([outcome, Promise.resolve('pending')]);
 }
 
-/** The turn of a slow name begins with a real timer, which fires before the one that is set here. */
+/** The turn of a slow name begins with a real timer, and the grace period ends with a real immediate. Both precede those set here. */
 async function advance(ms: number) {
   await jest.advanceTimersByTimeAsync(0);
   await realSleep(1);
-  await jest.advanceTimersByTimeAsync(ms);
+  await jest.advanceTimersByTimeAsync(Math.min(ms, 200));
+  await realTurn();
+  await jest.advanceTimersByTimeAsync(Math.max(0, ms - 200));
 }
 
 it('finds a host that has moved with the next lookup', async () => {
@@ -45,6 +47,14 @@ it('finds a host that has moved with the next lookup', async () => {
   server = { result: second, afterMs: 100 };
   expect(await resolveWithin(100)).toEqual(second);
   expect([resolver.problems(), jest.getTimerCount()]).toEqual([[], 0]);
+});
+
+it('does not take a busy event loop for a slow lookup', async () => {
+  await resolveWithin(0);
+  server = { result: second, afterMs: 2000 };
+  const addresses = resolver.resolve('a');
+  jest.advanceTimersByTime(2000);
+  expect([resolver.problems(), await addresses, resolver.problems()]).toEqual([[], second, []]);
 });
 
 it('shares one slow lookup, and keeps its result for later attempts', async () => {

@@ -1,7 +1,7 @@
 import dns from 'node:dns';
 import type { LookupAddress } from 'node:dns';
 import type { LookupFunction } from 'node:net';
-// The global timers of jsdom lack `unref`.
+// The global timers of jsdom lack `unref` and `setImmediate`.
 import * as timers from 'node:timers';
 
 /** A lookup has this long before the last addresses are used, so a host that has moved is found at once while DNS works. */
@@ -31,7 +31,9 @@ interface Host {
   addresses: Addresses | null;
   /** For how long lookups have failed since then. */
   failingMs: number;
-  pending: { readonly sinceMs: number; readonly addresses: Promise<Addresses> } | null;
+  pending: Promise<Addresses> | null;
+  /** Whether the pending lookup has outlasted its grace period. */
+  isLate: boolean;
   last: { readonly endedMs: number; readonly isSlow: boolean; readonly errorCode: string | null } | null;
 }
 
@@ -50,8 +52,17 @@ export class NameResolver {
   /** The current addresses, or the last ones if the lookup is late or fails. A name that does not exist has none. */
   resolve(name: string): Promise<Addresses> {
     const host = this.hostOf(name);
-    host.pending ??= { sinceMs: performance.now(), addresses: orAfterGrace(this.schedule(name, host), host.addresses) };
-    return host.pending.addresses;
+    host.pending ??= new Promise((resolve, reject) => {
+      const lookup = this.schedule(name, host);
+      lookup.then(resolve, reject);
+      whenLate(lookup, () => {
+        host.isLate = true;
+        if (host.addresses !== null) {
+          resolve(host.addresses);
+        }
+      });
+    });
+    return host.pending;
   }
 
   /** Looks up the names that are still unknown, one at a time and in the background. @returns A function that stops this. */
@@ -72,12 +83,11 @@ export class NameResolver {
 
   /** What is wrong with the lookups of a name, as a clause for a message; null if nothing is. */
   problemOf(name: string): string | null {
-    const { pending = null, last = null } = this.hosts.get(name) ?? {};
-    const nowMs = performance.now();
-    if (pending !== null && nowMs - pending.sinceMs >= graceMs) {
+    const { isLate = false, last = null } = this.hosts.get(name) ?? {};
+    if (isLate) {
       return describe(name, last?.errorCode ?? null);
     }
-    const isRecent = last !== null && nowMs - last.endedMs < reportedMs;
+    const isRecent = last !== null && performance.now() - last.endedMs < reportedMs;
     return isRecent && (last.isSlow || last.errorCode !== null) ? describe(name, last.errorCode) : null;
   }
 
@@ -92,7 +102,7 @@ export class NameResolver {
   }
 
   private hostOf(name: string): Host {
-    const host = this.hosts.get(name) ?? { addresses: null, failingMs: 0, pending: null, last: null };
+    const host = this.hosts.get(name) ?? { addresses: null, failingMs: 0, pending: null, isLate: false, last: null };
     this.hosts.delete(name);
     this.hosts.set(name, host);
     if (this.hosts.size > namesMax) {
@@ -128,8 +138,9 @@ export class NameResolver {
       }
     } finally {
       const endedMs = performance.now();
-      host.last = { endedMs, isSlow: endedMs - startedMs >= slowMs, errorCode };
+      host.last = { endedMs, isSlow: host.isLate && endedMs - startedMs >= slowMs, errorCode };
       host.pending = null;
+      host.isLate = false;
     }
     return host.addresses;
   }
@@ -170,16 +181,15 @@ function systemLookup(name: string): Promise<Addresses> {
   });
 }
 
-function orAfterGrace(lookup: Promise<Addresses>, last: Addresses | null): Promise<Addresses> {
-  if (last === null) {
-    return lookup;
-  }
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(resolve, graceMs, last);
-    void lookup.then(resolve, reject).finally(() => {
-      clearTimeout(timer);
-    });
-  });
+function whenLate(lookup: Promise<unknown>, listener: () => void): void {
+  let turn: NodeJS.Immediate | undefined;
+  // A process that was busy runs its timers before it takes a result that is already waiting.
+  const timer = setTimeout(() => (turn = timers.setImmediate(listener)), graceMs);
+  const cancel = (): void => {
+    clearTimeout(timer);
+    timers.clearImmediate(turn);
+  };
+  lookup.then(cancel, cancel);
 }
 
 /** Never resolves in a process that has nothing else to do. A running lookup would delay its exit. */
