@@ -1,4 +1,7 @@
 import type { DataSource } from 'typeorm';
+import { nameResolver } from '../../dns/name-resolver.js';
+import { asError } from '../../lib/as-error.js';
+import { parseUrl } from '../../lib/url.js';
 
 /**
  * Initializes a data source, and leaves no connection open if that fails. TypeORM keeps its pool if one of its first statements fails
@@ -10,6 +13,13 @@ export async function openDataSource(dataSource: DataSource): Promise<DataSource
   } catch (error) {
     // This rejects if there is no pool.
     await dataSource.driver.disconnect().catch(() => undefined);
-    throw error;
+    throw withDnsProblem(error, dataSource);
   }
+}
+
+/** The driver reports a hung lookup as a timeout of the connection. The error keeps the fields by which it is classified. */
+function withDnsProblem(error: unknown, { options }: DataSource): unknown {
+  const url = parseUrl(('url' in options ? options.url : undefined) ?? '');
+  const problem = url && nameResolver.problemOf(url.searchParams.get('host') ?? url.hostname);
+  return problem === null ? error : Object.assign(new Error(`${asError(error).message}; ${problem}`), error);
 }
