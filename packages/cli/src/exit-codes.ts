@@ -42,7 +42,7 @@ export function partialFailure(summary: string, cause: unknown): CommandFailure 
 
 /** What to type after an error that the node explains without knowing this program. */
 const remedies: Readonly<Partial<Record<string, string>>> = {
-  UNREACHABLE: 'Start the nodes, or set their addresses with --endpoints or RAFTDB_ENDPOINTS.',
+  UNREACHABLE: 'Check the nodes and the network, or set the addresses with --endpoints or RAFTDB_ENDPOINTS.',
   UNAUTHENTICATED:
     'Pass a valid token with --token-file or RAFTDB_TOKEN. The current one may have expired or been revoked.',
   FORBIDDEN: '`raftctl token show` lists the permissions of this token.',

@@ -32,10 +32,11 @@ export class WarningService {
   ) {}
 
   ofNode(): Warning[] {
+    const dnsProblems = nameResolver.problems().join('; ');
     const detailsByCode: Record<string, readonly (string | null | undefined)[]> = {
       ISSUER_KEYS_MISSING: this.verifier.issuers.map((issuer) => issuer.warning),
       CERTIFICATE_INVALID: [this.tls.http?.warning, this.tls.peers?.warning],
-      DNS_DEGRADED: nameResolver.problems().map((problem) => `${problem}. Check the name and the name servers`),
+      DNS_DEGRADED: dnsProblems === '' ? [] : [`${dnsProblems}. Check the names and the name servers`],
     };
     const member = this.raft.status().nodeId;
     return Object.entries(detailsByCode).flatMap(([code, details]) =>

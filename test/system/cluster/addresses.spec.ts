@@ -81,7 +81,7 @@ describe('members whose lookups fail', () => {
     at(started, 1).signal('SIGCONT');
     await until(() => /peer node02 .* is up/.test(node.output.slice(logged)));
     await until(async () => (await tryPut(node, 'key', 'value')) === 'acknowledged');
-    expect(await statusOf(node)).toContain('DNS_DEGRADED on node01: DNS lookups of node02.a.test fail with EAI_AGAIN');
+    expect(await statusOf(node)).toMatch(/DNS_DEGRADED on node01: .*DNS lookups of node02.a.test fail with EAI_AGAIN/);
   });
 
   it('name the missing names, and advise checking them before a recovery', async () => {

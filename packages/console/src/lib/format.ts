@@ -59,6 +59,6 @@ export function formatTime(time: string | number): string {
 /** Turns the log-style text of an alarm into a sentence. */
 export function sentence(text: string): string {
   return text
-    .replace(/^(?:missing|the|no|this)(?=[ :])/, (word) => word.charAt(0).toUpperCase() + word.slice(1))
+    .replace(/^(?:its|missing|the|no|this)(?=[ :])/, (word) => word.charAt(0).toUpperCase() + word.slice(1))
     .replace(/\.?$/, '.');
 }
