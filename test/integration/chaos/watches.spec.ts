@@ -1,7 +1,9 @@
-import { createServer } from 'node:http';
+import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { afterEach, expect, it } from '@jest/globals';
+import { validFor } from '../../../src/commands/make-certificates.js';
 import { Random } from '../../../src/lib/random.js';
+import { makeAuthority } from '../../../src/tls/issue-certificates.js';
 import type { WatchedChange } from '../../support/watch/events.js';
 import { WriteIndex } from '../../tools/chaos/checks/write-index.js';
 import type { ChaosCluster } from '../../tools/chaos/cluster/chaos-cluster.js';
@@ -15,6 +17,7 @@ import type { Manner } from '../../tools/chaos/watches/manner.js';
 type Sent = readonly [event: string, revision: number, ...changes: WatchedChange[]];
 
 const everything: Manner = { keys: [], prefixes: ['a'], form: 'events', isInitial: false, hasPrevious: true };
+const certificate = await makeAuthority('node', validFor(1));
 const never = new AbortController().signal;
 
 const begin: Sent = ['progress', 1];
@@ -54,7 +57,7 @@ async function follow(
   const asked: (string | null)[] = [];
   const left = [...connections];
   let refusals = unreadable;
-  const server = createServer((request, response) => {
+  const server = createServer(certificate, (request, response) => {
     const { pathname, searchParams } = new URL(request.url ?? '', 'http://node');
     if (pathname === '/key' && refusals > 0) {
       refusals -= 1;

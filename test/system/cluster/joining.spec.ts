@@ -27,7 +27,7 @@ beforeAll(async () => {
   cluster = await ProcessCluster.start(1, ['-promote-lag-entries-max', '0', '-append-bytes-max', '65536']);
   leader = cluster.node('node01');
   const [http = 0, raft = 0] = await freePorts(2);
-  const shown = await network.peerPort('node02', raft);
+  const shown = await network.clientPort('node01', 'node02', raft);
   const folder = dirname(leader.dataDir);
   joiner = new NodeProcess({ id: 'node02', http: `127.0.0.1:${http}`, raft: `127.0.0.1:${shown}`, folder }, [
     '-raft-bind',

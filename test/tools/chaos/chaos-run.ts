@@ -1,19 +1,19 @@
 import { Random } from '../../../src/lib/random.js';
 import { pick } from '../../support/draw.js';
-import { abortAfter } from '../../../src/cluster/client/abort-after.js';
-import type { TimedAbort } from '../../../src/cluster/client/abort-after.js';
+import { Availability } from './availability/availability.js';
+import { applicationName, applicationPrefix } from './availability/protocol.js';
 import { ChaosStage } from './chaos-stage.js';
 import { checkProgress } from './checks/check-run.js';
 import type { Patch } from './cluster/build.js';
-import { faultKinds, holderFaultKinds, possibleKinds } from './fault-kinds.js';
-import type { FaultKind } from './fault-kinds.js';
+import { wantedKinds } from './fault-kinds.js';
 import { LockHolders } from './holders/lock-holders.js';
-import { outageMs } from './holders/settings.js';
 import type { ChaosOptions } from './options.js';
+import { runPhases } from './phases.js';
 import { recoveriesOf } from './recovery-times.js';
 import type { Recovery } from './recovery-times.js';
-import { interruptibleSleep, runSchedule } from './schedule.js';
-import type { PastFault, SchedulePlan } from './schedule.js';
+import { interruptibleSleep } from './schedule.js';
+import type { PastFault } from './schedule.js';
+import { describeSite } from './site/describe-site.js';
 import { readerNames, Watches } from './watches/watches.js';
 import type { WatchCounts } from './watches/watches.js';
 import type { Finding } from './workload/observation.js';
@@ -23,6 +23,10 @@ import type { Workload } from './workload/workload.js';
 
 /** What came of a run. */
 export interface ChaosResult {
+  /** Lines that describe the set-up. */
+  readonly setUp: readonly string[];
+  /** The kinds of fault that could be drawn. */
+  readonly kinds: readonly string[];
   /** Empty: the run is accepted. */
   readonly findings: readonly Finding[];
   readonly recoveries: readonly Recovery[];
@@ -48,12 +52,8 @@ export interface ChaosRunParts {
 /** How often what was seen so far is judged, in milliseconds. */
 const progressCheckMs = 15_000;
 
-/** A fault lasts this part of the run at most, and this many milliseconds. */
-const holdPart = 1 / 8;
-const holdMsMax = 20_000;
-
-/** Mean time between two faults of a lane, in milliseconds. */
-const pauseMs = 700;
+/** A run of this many seconds has the time to heal while lookups are slow. */
+const slowHealSecondsMin = 120;
 
 const workloads = { registers: RegisterWorkload, holders: LockHolders } as const;
 
@@ -72,13 +72,15 @@ export async function runChaos(parts: ChaosRunParts): Promise<ChaosResult> {
   const hasWatches = options.workload !== 'holders';
   const stage = await ChaosStage.build({
     ...options,
-    clients: hasWatches ? [...clients, ...readerNames] : clients,
+    clients: [...clients, applicationName, ...(hasWatches ? readerNames : [])],
     flags,
     smallDisks,
     patches,
     print,
   });
   stage.print(`seed ${options.seed}, ${options.nodeCount} nodes, flags ${flags.join(' ')}, folder ${stage.folder}`);
+  const setUp = describeSite(stage.site, options.storage);
+  setUp.forEach(stage.print.bind(stage));
   const endNow = (): void => {
     stage.cluster.killNow();
   };
@@ -94,7 +96,7 @@ export async function runChaos(parts: ChaosRunParts): Promise<ChaosResult> {
     const of = (): ClientParts => ({ cluster: stage.cluster, recorder: stage.recorder, random: stage.random.fork() });
     const workload = new workloads[options.workload](clients, of());
     watches = hasWatches ? new Watches(of()) : null;
-    findings = await play(stage, { ...parts, workload, watches }, past);
+    findings = await play(stage, { ...parts, workload, watches, availability: new Availability(of()) }, past);
   } catch (error) {
     findings = [{ check: 'the run', text: error instanceof Error ? (error.stack ?? error.message) : String(error) }];
   } finally {
@@ -104,6 +106,8 @@ export async function runChaos(parts: ChaosRunParts): Promise<ChaosResult> {
     await stage.clear(findings);
   }
   return {
+    setUp,
+    kinds: wantedKinds(options),
     findings,
     recoveries: recoveriesOf(past, stage.recorder.observations),
     tally: stage.recorder.tally,
@@ -121,57 +125,53 @@ async function play(
     signal,
     workload,
     watches,
-  }: ChaosRunParts & { readonly workload: Workload; readonly watches: Watches | null },
+    availability,
+  }: ChaosRunParts & {
+    readonly workload: Workload;
+    readonly watches: Watches | null;
+    readonly availability: Availability;
+  },
   past: PastFault[],
 ): Promise<Finding[]> {
-  let ending: TimedAbort | undefined;
+  const faultsOver = new AbortController();
+  const ending = AbortSignal.any([signal, stage.found.signal, faultsOver.signal]);
   try {
-    await workload.start();
+    await Promise.all([workload.start(), availability.start()]);
     watches?.start();
-    ending = abortAfter(options.seconds * 1000, [signal, stage.found.signal]);
-    const [, ofRun] = await Promise.all([
-      watchProgress(stage, ending.signal),
-      runFaults(stage, options, ending.signal),
+    await Promise.all([
+      watchProgress(stage, ending),
+      runPhases(stage, { options, availability, signal: ending }, past).finally(() => {
+        faultsOver.abort();
+      }),
     ]);
-    past.push(...ofRun);
     if (!signal.aborted && !stage.found.signal.aborted) {
-      stage.print('healing');
-      await stage.cluster.heal();
-      await interruptibleSleep(afterHealMs, signal);
+      await heal(stage, options);
+      await Promise.all([interruptibleSleep(afterHealMs, signal), availability.finish()]);
       await workload.finish();
+      await stage.cluster.clearKeys(applicationPrefix);
       await watches?.finish(signal);
     }
   } finally {
-    ending?.stop();
-    await Promise.all([workload.stop(), watches?.stop()]);
+    await Promise.all([workload.stop(), watches?.stop(), availability.stop()]);
     workload.close();
   }
   return signal.aborted ? [] : stage.verdict(() => [...workload.judge(), ...(watches?.judge() ?? [])]);
 }
 
-function runFaults(stage: ChaosStage, options: ChaosOptions, signal: AbortSignal): Promise<PastFault[]> {
-  return runSchedule({
-    cluster: stage.cluster,
-    random: stage.random.fork(),
-    wanted: possibleKinds(wantedKinds(options), options.storage),
-    ...paceOf(options),
-    recovered: (since, waiting) => stage.recorder.writeAcknowledged(since, waiting),
-    signal,
-    print: (line) => {
-      stage.print(line);
-    },
-  });
-}
-
-/** Holders need faults that outlast a lock, in a short run too, and time between them in which locks change hands. */
-function paceOf({ workload, seconds }: ChaosOptions): Pick<SchedulePlan, 'holdMsMax' | 'pauseMs'> {
-  return workload === 'holders'
-    ? { holdMsMax: outageMs, pauseMs: 3 * pauseMs }
-    : { holdMsMax: Math.min(holdMsMax, seconds * 1000 * holdPart), pauseMs };
-}
-
-function wantedKinds({ faults, workload }: ChaosOptions): readonly FaultKind[] {
-  return faults ?? (workload === 'holders' ? holderFaultKinds : faultKinds);
+/** Nodes must also find each other while lookups are slow, and no earlier address helps one that has just started. */
+async function heal(stage: ChaosStage, options: ChaosOptions): Promise<void> {
+  const { cluster, random } = stage;
+  const { nameServers } = stage.site;
+  if (nameServers === null || options.seconds < slowHealSecondsMin || !wantedKinds(options).includes('dns-slow')) {
+    stage.print('healing');
+    return cluster.heal();
+  }
+  const node = pick(random, cluster.nodes);
+  stage.print(`healing, with slow lookups and a restart of ${node.id}`);
+  nameServers.fault = { kind: 'slow', name: null };
+  await node.kill();
+  await cluster.heal();
+  nameServers.fault = null;
 }
 
 /** Judges what was seen so far again and again: a run that has failed ends early. */

@@ -9,8 +9,10 @@ import type { FinalState } from './checks/final-state.js';
 import { copyBuild } from './cluster/build.js';
 import type { Patch } from './cluster/build.js';
 import { ChaosCluster } from './cluster/chaos-cluster.js';
+import type { ClusterPlan } from './cluster/chaos-cluster.js';
 import type { ChaosNode, ProcessEnd } from './cluster/chaos-node.js';
 import { Network } from './network/network.js';
+import { Site } from './site/site.js';
 import { allKeys } from './workload/all-keys.js';
 import type { Finding } from './workload/observation.js';
 import { Recorder } from './workload/recorder.js';
@@ -40,8 +42,8 @@ const findingsShownMax = 10;
  * A stage that was judged good leaves nothing behind; any other keeps its folder.
  */
 export class ChaosStage {
-  readonly random: Random;
   readonly network: Network;
+  readonly site: Site;
   readonly recorder: Recorder;
   readonly cluster: ChaosCluster;
   /** Tells how processes end, whoever ended them. */
@@ -53,11 +55,11 @@ export class ChaosStage {
   private constructor(
     readonly plan: StagePlan,
     readonly folder: string,
-    program: string,
-    private readonly server: PostgresServer | null,
+    { program, server, network, site }: Pick<ClusterPlan, 'program' | 'server' | 'network' | 'site'>,
+    readonly random: Random,
   ) {
-    this.random = new Random(plan.seed);
-    this.network = new Network(this.random.fork());
+    this.network = network;
+    this.site = site;
     this.recorder = new Recorder(join(folder, 'history.jsonl'), () => {
       this.found.abort();
     });
@@ -69,7 +71,8 @@ export class ChaosStage {
       flags: plan.flags,
       smallDisks: plan.smallDisks && server === null,
       server,
-      network: this.network,
+      network,
+      site,
       onEnd: (node, end, isExpected) => {
         this.ends.emit('end', end);
         if (!isExpected) {
@@ -79,14 +82,17 @@ export class ChaosStage {
     });
   }
 
-  /** Makes the folder and the copy of the program; no process is started. */
+  /** Makes the folder, the copy of the program and the site; no node is started. */
   static async build(plan: StagePlan): Promise<ChaosStage> {
     const folder = await mkdtemp(join(tmpdir(), 'raftdb-chaos-'));
     try {
       const program = await copyBuild(join(folder, 'build'), plan.patches, plan.checkout);
       // A server of the run's own: it is stopped and started.
       const server = plan.storage === 'postgres' ? await PostgresServer.start({ settings: [] }) : null;
-      return new ChaosStage(plan, folder, program, server);
+      const random = new Random(plan.seed);
+      const network = new Network(random.fork());
+      const site = await Site.start(join(folder, 'site'), network);
+      return new ChaosStage(plan, folder, { program, server, network, site }, random);
     } catch (error) {
       await rm(folder, { recursive: true, force: true });
       throw error;
@@ -128,8 +134,9 @@ export class ChaosStage {
   /** Ends all processes; keeps the folder where there are findings, and says where. */
   async clear(findings: readonly Finding[]): Promise<void> {
     await this.cluster.stop();
-    await this.server?.stop();
+    await this.cluster.plan.server?.stop();
     await this.network.close();
+    await this.site.stop();
     await this.recorder.close();
     if (findings.length === 0) {
       await rm(this.folder, { recursive: true, force: true });

@@ -37,9 +37,30 @@ export const networkFaults = {
   'cut-clients': 2,
 } as const;
 
+/** What goes wrong around the cluster. Each group has its own lane, so the groups overlap. */
+export const siteFaults = {
+  names: { 'dns-slow': 3, 'dns-timeout': 3, 'dns-servfail': 2, 'dns-nxdomain': 2 },
+  clocks: { 'wrong-clock': 2, 'wrong-clocks': 1 },
+  issuer: { 'issuer-down': 1, 'issuer-hangs': 1 },
+  certificates: { 'renew-certificates': 1 },
+} as const;
+
+type SiteFaults = typeof siteFaults;
+
+export type SiteFaultKind = { [Group in keyof SiteFaults]: keyof SiteFaults[Group] }[keyof SiteFaults];
 export type ProcessFaultKind = keyof typeof processFaults;
 export type NetworkFaultKind = keyof typeof networkFaults;
-export type FaultKind = ProcessFaultKind | NetworkFaultKind;
+export type FaultKind = ProcessFaultKind | NetworkFaultKind | SiteFaultKind;
+
+/** What a running application must not notice. */
+export const calmKinds: readonly FaultKind[] = [
+  'dns-slow',
+  'dns-timeout',
+  'wrong-clock',
+  'issuer-down',
+  'issuer-hangs',
+  'renew-certificates',
+];
 
 /** What is about files, and what about a database server. */
 const kindsOf: Readonly<Record<'sqlite' | 'postgres', readonly FaultKind[]>> = {
@@ -47,15 +68,22 @@ const kindsOf: Readonly<Record<'sqlite' | 'postgres', readonly FaultKind[]>> = {
   postgres: ['server-stop', 'server-crash', 'server-sessions'],
 };
 
-/** Those of the kinds that can happen to nodes with this store. */
-export function possibleKinds(kinds: readonly FaultKind[], storage: 'sqlite' | 'postgres'): readonly FaultKind[] {
-  const other = kindsOf[storage === 'sqlite' ? 'postgres' : 'sqlite'];
-  return kinds.filter((kind) => !other.includes(kind));
-}
+export const faultKinds = [processFaults, networkFaults, ...Object.values(siteFaults)].flatMap((kinds) =>
+  Object.keys(kinds),
+) as readonly FaultKind[];
 
-export const faultKinds = [processFaults, networkFaults].flatMap((kinds) => Object.keys(kinds)) as readonly FaultKind[];
-
-/** What lock holders can notice: nodes that are killed, paused, restarted or cut off. */
-export const holderFaultKinds: readonly FaultKind[] = faultKinds.filter(
-  (kind) => kind in networkFaults || (kind in processFaults && /^(kill|pause|rolling|server)-/.test(kind)),
+/** What lock holders can notice: all but the faults of disks and members. */
+const holderFaultKinds = faultKinds.filter(
+  (kind) => !(kind in processFaults) || /^(kill|pause|rolling|server)-/.test(kind),
 );
+
+/** The kinds that a run draws from: those that it names or that suit its workload, if they can happen to its storage. */
+export function wantedKinds(run: {
+  readonly faults: readonly FaultKind[] | null;
+  readonly workload: string;
+  readonly storage: keyof typeof kindsOf;
+}): readonly FaultKind[] {
+  const impossible = kindsOf[run.storage === 'sqlite' ? 'postgres' : 'sqlite'];
+  const kinds = run.faults ?? (run.workload === 'holders' ? holderFaultKinds : faultKinds);
+  return kinds.filter((kind) => !impossible.includes(kind));
+}

@@ -7,6 +7,7 @@ import type { ChaosNode } from './cluster/chaos-node.js';
 import { drawFailpoint } from './draw-failpoint.js';
 import type { FaultKind, ProcessFaultKind } from './fault-kinds.js';
 import { removingNode, replacingNode } from './membership-faults.js';
+import { nodeIds } from './site/site.js';
 
 /** Something that goes wrong for a while. */
 export interface Fault {
@@ -15,8 +16,8 @@ export interface Fault {
   readonly text: string;
   /** How long it lasts, in milliseconds. */
   readonly holdMs: number;
-  begin(): Promise<void>;
-  end(): Promise<void>;
+  begin(): Promise<void> | void;
+  end(): Promise<void> | void;
 }
 
 export interface FaultDraw {
@@ -27,9 +28,6 @@ export interface FaultDraw {
   /** Longest duration in milliseconds. */
   readonly holdMsMax: number;
 }
-
-/** Nodes that a cluster grows to at most. */
-const nodesMax = 5;
 
 /** A process that failed may take this long to be gone, in milliseconds. */
 const dyingMs = 500;
@@ -204,7 +202,7 @@ function fillingDisk(kind: ProcessFaultKind, draw: FaultDraw): Fault | null {
 }
 
 function addingNode(kind: ProcessFaultKind, { cluster, random, holdMsMax }: FaultDraw): Fault | null {
-  if (cluster.nodes.length >= nodesMax) {
+  if (cluster.nodes.length >= nodeIds.length) {
     return null;
   }
   return {
@@ -265,7 +263,7 @@ async function restart(cluster: ChaosCluster, nodes: readonly ChaosNode[]): Prom
 /** One of the kinds that are wanted, by its weight; null where none is. */
 export function drawKind<Kind extends FaultKind>(
   random: Random,
-  weights: Readonly<Record<Kind, number>>,
+  weights: Readonly<Partial<Record<Kind, number>>>,
   wanted: readonly FaultKind[],
 ): Kind | null {
   const kinds = (Object.entries(weights) as [Kind, number][])

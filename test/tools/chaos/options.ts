@@ -134,7 +134,7 @@ function oneOf<Name extends string>(flag: string, text: string, names: readonly 
 }
 
 function builtCheckout(folder: string, workload: WorkloadKind): string {
-  const packages = workload === 'holders' ? ['packages/client/dist', 'packages/cli/dist'] : [];
+  const packages = ['packages/client/dist', ...(workload === 'holders' ? ['packages/cli/dist'] : [])];
   const missing = ['dist', ...packages].find((path) => !existsSync(resolve(folder, path)));
   if (missing !== undefined) {
     throw new RangeError(`${folder} has no ${missing}: run npm run build && npm run build:packages there`);

@@ -3,11 +3,13 @@ import type { Random } from '../../../src/lib/random.js';
 import { exponential } from '../../support/draw.js';
 import { abortAfter } from '../../../src/cluster/client/abort-after.js';
 import type { ChaosCluster } from './cluster/chaos-cluster.js';
-import { networkFaults, processFaults } from './fault-kinds.js';
-import type { FaultKind } from './fault-kinds.js';
+import { networkFaults, processFaults, siteFaults } from './fault-kinds.js';
+import type { FaultKind, SiteFaultKind } from './fault-kinds.js';
 import { drawKind, drawProcessFault } from './faults.js';
-import type { Fault, FaultDraw } from './faults.js';
+import type { Fault } from './faults.js';
 import { drawNetworkFault } from './network-faults.js';
+import { drawSiteFault } from './site/site-faults.js';
+import type { SiteFaultDraw } from './site/site-faults.js';
 
 /** A fault that happened; times in milliseconds of `performance.now()`. */
 export interface PastFault {
@@ -16,15 +18,30 @@ export interface PastFault {
   readonly ended: number;
 }
 
+export interface Pace {
+  /** Longest duration of one fault in milliseconds. */
+  readonly holdMsMax: number;
+  /** Mean time between two faults of a lane, in milliseconds. */
+  readonly pauseMs: number;
+}
+
+interface Lane<Kind extends FaultKind> extends Pace {
+  readonly weights: Readonly<Partial<Record<Kind, number>>>;
+  readonly draw: (kind: Kind, draw: SiteFaultDraw) => Fault | null;
+}
+
 export interface SchedulePlan {
   readonly cluster: ChaosCluster;
   readonly random: Random;
   /** The kinds to draw from. */
   readonly wanted: readonly FaultKind[];
-  /** Longest duration of one fault in milliseconds. */
-  readonly holdMsMax: number;
-  /** Mean time between two faults of a lane, in milliseconds. */
-  readonly pauseMs: number;
+  /** The pace of processes and links, and that of the site. */
+  readonly pace: Pace;
+  readonly sitePace: Pace;
+  /** Whether the application must not notice the faults. */
+  readonly isCalm: boolean;
+  /** The ID of the node that last responded to the application. */
+  readonly nodeInUse: () => string;
   /** Resolves when clients are served again after a moment, or the signal aborts. */
   readonly recovered: (since: number, signal: AbortSignal) => Promise<void>;
   /** Ends the schedule; the fault under way ends with it. */
@@ -38,7 +55,7 @@ const recoveryChance = 0.7;
 const recoveryMs = 15_000;
 
 /**
- * Lets one fault follow the other, in lanes of their own at once: processes and disks, and the network.
+ * Lets one fault follow the other, in lanes of their own at once: processes and disks, the network, and each part of the site.
  *
  * The seed decides what is drawn and for how long; which node leads at the moment is not its doing.
  *
@@ -46,30 +63,31 @@ const recoveryMs = 15_000;
  */
 export async function runSchedule(plan: SchedulePlan): Promise<PastFault[]> {
   const past: PastFault[] = [];
-  const lanes = [
-    (draw: FaultDraw): Fault | null => {
-      const kind = drawKind(draw.random, processFaults, plan.wanted);
-      return kind === null ? null : drawProcessFault(kind, draw);
-    },
-    (draw: FaultDraw): Fault | null => {
-      const kind = drawKind(draw.random, networkFaults, plan.wanted);
-      return kind === null ? null : drawNetworkFault(kind, draw);
-    },
-  ];
-  await Promise.all(lanes.map((draw) => runLane(plan, draw, past)));
+  await Promise.all([
+    runLane(plan, { ...plan.pace, weights: processFaults, draw: drawProcessFault }, past),
+    runLane(plan, { ...plan.pace, weights: networkFaults, draw: drawNetworkFault }, past),
+    ...Object.values(siteFaults).map((weights) =>
+      runLane<SiteFaultKind>(plan, { ...plan.sitePace, weights, draw: drawSiteFault }, past),
+    ),
+  ]);
   return past.sort((left, right) => left.began - right.began);
 }
 
-async function runLane(
+async function runLane<Kind extends FaultKind>(
   plan: SchedulePlan,
-  drawFault: (draw: FaultDraw) => Fault | null,
+  { weights, draw, holdMsMax, pauseMs }: Lane<Kind>,
   past: PastFault[],
 ): Promise<void> {
+  const { cluster, isCalm } = plan;
   const random = plan.random.fork();
   while (!plan.signal.aborted) {
-    await interruptibleSleep(exponential(random, plan.pauseMs), plan.signal);
-    const leader = await plan.cluster.leader();
-    const fault = drawFault({ cluster: plan.cluster, random, leader, holdMsMax: plan.holdMsMax });
+    await interruptibleSleep(exponential(random, pauseMs), plan.signal);
+    const kind = drawKind(random, weights, plan.wanted);
+    if (kind === null) {
+      continue;
+    }
+    const leader = await cluster.leader();
+    const fault = draw(kind, { cluster, random, leader, holdMsMax, isCalm, nodeInUse: plan.nodeInUse() });
     if (fault !== null && !isAborted(plan.signal)) {
       const over = await runFault(fault, plan);
       past.push(over);

@@ -3,8 +3,9 @@ import { spreadOf } from './recovery-times.js';
 import type { WatchCounts } from './watches/watches.js';
 
 /** The result of a run, line by line. */
-export function summaryOf({ findings, recoveries, tally, notes, watches, isInterrupted }: ChaosResult): string[] {
-  const faults = new Map<string, number>();
+export function summaryOf(result: ChaosResult): string[] {
+  const { setUp, kinds, findings, recoveries, tally, notes, watches, isInterrupted } = result;
+  const faults = new Map(kinds.map((kind) => [kind, 0]));
   for (const { fault } of recoveries) {
     faults.set(fault.kind, (faults.get(fault.kind) ?? 0) + 1);
   }
@@ -12,6 +13,7 @@ export function summaryOf({ findings, recoveries, tally, notes, watches, isInter
   const verdict =
     findings.length === 0 ? 'accepted' : `NOT accepted: ${[...new Set(findings.map(({ check }) => check))].join(', ')}`;
   return [
+    ...setUp,
     `faults: ${recoveries.length} (${listOf(faults)})`,
     `operations: ${[...tally.values()].reduce((sum, count) => sum + count, 0)} (${listOf(tally)})`,
     ...(notes.size === 0 ? [] : [`in them: ${listOf(notes)}`]),

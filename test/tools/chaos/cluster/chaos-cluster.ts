@@ -1,10 +1,13 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { at } from '../../../../src/lib/assert.js';
-import { eventually } from '../../../support/eventually.js';
 import { freePorts } from '../../../support/ports.js';
 import type { PostgresServer } from '../../../support/postgres/postgres-server.js';
 import type { Network } from '../network/network.js';
+import { hostOf } from '../site/certificates.js';
+import { nodeIds } from '../site/site.js';
+import type { Site } from '../site/site.js';
 import { jsonOf, send } from '../workload/http-request.js';
 import { ChaosNode } from './chaos-node.js';
 import type { WatchEnd } from './chaos-node.js';
@@ -33,13 +36,14 @@ export interface ClusterPlan {
   /** Holds the data of all nodes, a schema each; null: they are in files. */
   readonly server: PostgresServer | null;
   readonly network: Network;
+  readonly site: Site;
   /** Called when a process ends. */
   readonly onEnd: WatchEnd;
 }
 
-/** A start may fall into the longest absence of the server. */
-function postgresVariables(server: PostgresServer): Record<string, string> {
-  return { RAFTDB_STORAGE: 'postgres', RAFTDB_POSTGRES_URL: server.url, RAFTDB_POSTGRES_TIMEOUT_MS: '60000' };
+/** A start may fall into the longest absence of the server or its name. */
+function postgresVariables(url: string): Record<string, string> {
+  return { RAFTDB_STORAGE: 'postgres', RAFTDB_POSTGRES_URL: url, RAFTDB_POSTGRES_TIMEOUT_MS: '600000' };
 }
 
 /** Longest wait for a cluster to form or to recover, in milliseconds: far above what a loaded machine needs. */
@@ -60,19 +64,29 @@ export class ChaosCluster {
 
   constructor(readonly plan: ClusterPlan) {}
 
-  /** Starts all nodes and waits until each is a voter that knows a leader. */
+  /** Starts all nodes and waits until each is a voter that knows a leader. Then creates the tokens and schemas. */
   async start(): Promise<void> {
+    const { site, server } = this.plan;
+    if (server !== null) {
+      await site.securePostgres(server);
+    }
     for (let count = 0; count < this.plan.nodeCount; count += 1) {
       const node = await this.prepareNode();
       node.start(...this.joinFlags(node));
-      await this.ready(node);
     }
+    await Promise.all(this.nodes.map((node) => this.ready(node)));
+    await site.provision(at(this.nodes, 0).plan.httpPort);
+    await this.settle();
   }
 
   /** Makes the ports, proxies and folders of one more node, without starting it. */
   async prepareNode(): Promise<ChaosNode> {
-    const { folder, network, clients, program, flags, server, onEnd } = this.plan;
-    const id = `node${String(this.nodes.length + 1).padStart(2, '0')}`;
+    const { folder, network, clients, program, site, server, onEnd } = this.plan;
+    const id = at(nodeIds, this.nodes.length);
+    const flags = [...this.plan.flags, ...(await site.secureNode(id))];
+    const { launcher, env } = site.machine(id, new URL('../network/record-dials.mjs', import.meta.url));
+    const dials = join(folder, 'dials');
+    await mkdir(dials, { recursive: true });
     const ports = await freePorts(2);
     const [httpPort, raftPort] = [at(ports, 0), at(ports, 1)];
     const disk = join(folder, `${id}.disk`);
@@ -84,11 +98,17 @@ export class ChaosCluster {
         program,
         httpPort,
         raftPort,
-        advertisedRaftPort: await network.peerPort(id, raftPort),
+        advertisedRaftPort: await network.peerPort(id, raftPort, dials),
         dataDir: join(disk, 'data'),
         logFile: join(folder, `${id}.log`),
         failpointPrefix: join(folder, id),
-        env: server === null ? {} : postgresVariables(server),
+        launcher,
+        env: {
+          ...env,
+          CHAOS_DIALS: dials,
+          CHAOS_NODE_ID: id,
+          ...(server === null ? {} : postgresVariables(site.postgresUrl(server))),
+        },
         flags: isSmall ? [...flags, '-storage-reserve-bytes', String(8 * 1024 * 1024)] : flags,
       },
       onEnd,
@@ -104,7 +124,7 @@ export class ChaosCluster {
   joinFlags(node: ChaosNode): string[] {
     const before = this.nodes.slice(0, this.nodes.indexOf(node));
     const others = node.incarnation === 0 ? before : this.nodes.filter((other) => other !== node);
-    const targets = others.map((other) => `127.0.0.1:${other.plan.httpPort}`);
+    const targets = others.map((other) => `${hostOf(other.id)}:${other.plan.httpPort}`);
     const replace = this.wiped.has(node) ? ['-replace'] : [];
     return targets.length === 0 ? [] : ['-join', targets.join(','), ...replace];
   }
@@ -215,6 +235,18 @@ export class ChaosCluster {
     return views;
   }
 
+  /** Waits until all leases have ended, and deletes a prefix. Nothing may expire while the nodes are compared. */
+  async clearKeys(prefix: string): Promise<void> {
+    const target = { port: at(this.nodes, 0).plan.httpPort, timeoutMs: 30_000 };
+    await this.until(async () => {
+      const { leases } = jsonOf(await send(false, { ...target, method: 'GET', path: '/lease' })) as {
+        leases: unknown[];
+      };
+      const path = `/key?prefix=${prefix}`;
+      return leases.length === 0 && (await send(false, { ...target, method: 'DELETE', path })).status === 200;
+    }, 'a lock without a client is still held');
+  }
+
   /** Ends every process in the turn of the call; nothing is waited for any more. */
   killNow(): void {
     this.isGivenUp = true;
@@ -231,13 +263,19 @@ export class ChaosCluster {
 
   /** Waits until the condition holds; an error counts as not yet. @throws Error when it does not for a long time. */
   async until(condition: () => Promise<boolean>, complaint: string): Promise<void> {
-    const read = async (): Promise<boolean> => {
+    let sinceMs = performance.now();
+    while (!(await condition().catch(() => false))) {
       if (this.isGivenUp) {
         throw new Error('the run is interrupted');
       }
-      return condition().catch(() => false);
-    };
-    const failure = (): string => `${complaint} after ${patienceMs / 1000} s; the logs are in ${this.plan.folder}`;
-    await eventually(read, { failure, timeoutMs: patienceMs, intervalMs: pollMs });
+      // A node that has just started cannot reach anything while its lookups fail.
+      if (this.plan.site.nameServers?.isFailing === true) {
+        sinceMs = performance.now();
+      }
+      if (performance.now() - sinceMs > patienceMs) {
+        throw new Error(`${complaint} after ${patienceMs / 1000} s; the logs are in ${this.plan.folder}`);
+      }
+      await sleep(pollMs);
+    }
   }
 }

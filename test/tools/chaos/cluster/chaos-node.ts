@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { assert } from '../../../../src/lib/assert.js';
 import { Failpoints } from '../../../support/cluster/failpoints.js';
 import { LaunchedNode } from '../../../support/cluster/launched-node.js';
+import { hostOf } from '../site/certificates.js';
 
 const injectedError = 'a failpoint of the test';
 
@@ -32,7 +33,8 @@ export interface ChaosNodePlan {
   readonly failpointPrefix: string;
   /** Flags beside those of the addresses. */
   readonly flags: readonly string[];
-  /** Variables that say where its data are; empty: in its folder. */
+  /** The command that runs Node.js. */
+  readonly launcher: readonly string[];
   readonly env: Readonly<Record<string, string>>;
 }
 
@@ -76,11 +78,12 @@ export class ChaosNode {
         program,
         dataDir,
         logFile,
-        httpAddr: `127.0.0.1:${httpPort}`,
-        raftAddr: `127.0.0.1:${advertisedRaftPort}`,
+        httpAddr: `${hostOf(id)}:${httpPort}`,
+        raftAddr: `${hostOf(id)}:${advertisedRaftPort}`,
         joinAddr: null,
-        flags: ['-raft-bind', `127.0.0.1:${raftPort}`, ...this.plan.flags, ...flags],
-        env: { NODE_OPTIONS: '', ...this.failpoints.environment, ...this.plan.env },
+        launcher: this.plan.launcher,
+        flags: ['-http-bind', '127.0.0.1', '-raft-bind', `127.0.0.1:${raftPort}`, ...this.plan.flags, ...flags],
+        env: { ...this.plan.env, ...this.failpoints.environment },
       },
       { isUnderTest: true },
     );

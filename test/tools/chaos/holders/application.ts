@@ -9,12 +9,12 @@ import { heldLock, RaftdbModule, WithLock } from 'raftdb-client/nestjs';
 import { abortAfter } from '../../../../src/cluster/client/abort-after.js';
 import { Random } from '../../../../src/lib/random.js';
 import { exponential, pick, spread } from '../../../support/draw.js';
-import type { ApplicationPlan } from './applications.js';
+import type { ApplicationArgument } from '../cluster/applications.js';
 import { observeWork } from './observe-work.js';
 import type { Report, Usage } from './reports.js';
 import { holdersPrefix, nowMs, outageMs, periodMs, timeoutMs, ttlMs } from './settings.js';
 
-const { name: app, seed, endpoints } = JSON.parse(process.argv[2] ?? '') as ApplicationPlan;
+const { name: app, seed, endpoints, access } = JSON.parse(process.argv[2] ?? '') as ApplicationArgument;
 const ttl = `${ttlMs}ms`;
 const stopping = new AbortController();
 
@@ -48,7 +48,10 @@ class Service {
   }
 }
 
-@Module({ imports: [RaftdbModule.forRoot({ endpoints, timeoutMs, attemptMs: timeoutMs / 2 })], providers: [Service] })
+@Module({
+  imports: [RaftdbModule.forRoot({ endpoints, ...access, timeoutMs, attemptMs: timeoutMs / 2 })],
+  providers: [Service],
+})
 class Application {}
 
 setMaxListeners(0);

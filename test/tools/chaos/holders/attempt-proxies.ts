@@ -1,12 +1,14 @@
 import { once, setMaxListeners } from 'node:events';
 import { appendFileSync } from 'node:fs';
-import { Agent, createServer } from 'node:http';
-import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { Agent, createServer } from 'node:https';
+import type { Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pick, pickWeighted, spread } from '../../../support/draw.js';
+import { hostOf } from '../site/certificates.js';
 import type { ClientParts } from '../workload/client.js';
 import { send } from '../workload/http-request.js';
 import type { HttpAnswer, HttpRequest } from '../workload/http-request.js';
@@ -35,7 +37,7 @@ const faultChance = { acquire: 0.5, other: 0.15 } as const;
 /** Longer than any request of a client waits, in milliseconds. */
 const responseWithinMs = 60_000;
 
-/** HTTP proxies in front of the clients' links that deliver attempts late, twice and out of order. See `attempts.jsonl`. */
+/** HTTPS proxies in front of the clients' links that deliver attempts late, twice and out of order. See `attempts.jsonl`. */
 export class AttemptProxies {
   /** False: every attempt passes. */
   isFaulty = false;
@@ -51,13 +53,14 @@ export class AttemptProxies {
   listen(client: string): Promise<string[]> {
     const { cluster } = this.parts;
     const ports = cluster.nodes.map((node) => cluster.clientPort(client, node));
-    const endpoints = ports.map(async (port) => {
-      const server = createServer((request, response) => {
+    const endpoints = cluster.nodes.map(async (node) => {
+      const port = cluster.clientPort(client, node);
+      const server = createServer(await cluster.plan.site.certificates.issue(node.id), (request, response) => {
         this.relay(request, response, { port, ports }).catch(() => response.destroy());
       });
       this.servers.push(server);
       await once(server.listen(0, '127.0.0.1'), 'listening');
-      return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+      return `${hostOf(node.id)}:${(server.address() as AddressInfo).port}`;
     });
     return Promise.all(endpoints);
   }
@@ -133,5 +136,13 @@ export class AttemptProxies {
 async function readAttempt(request: IncomingMessage, port: number): Promise<HttpRequest> {
   const { connection, 'transfer-encoding': encoding, ...headers } = request.headers as Record<string, string>;
   const method = request.method as HttpRequest['method'];
-  return { port, method, path: request.url ?? '/', headers, body: await text(request), timeoutMs: responseWithinMs };
+  return {
+    port,
+    method,
+    path: request.url ?? '/',
+    headers,
+    token: null,
+    body: await text(request),
+    timeoutMs: responseWithinMs,
+  };
 }

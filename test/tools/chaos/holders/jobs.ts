@@ -92,21 +92,22 @@ export class Jobs {
     await outage;
   }
 
-  private spawnRaftctl({ endpoints }: JobHost, job: string, jobArgs: readonly string[]): ChildProcess {
-    const { folder, program } = this.parts.cluster.plan;
+  private spawnRaftctl({ name, endpoints }: JobHost, job: string, jobArgs: readonly string[]): ChildProcess {
+    const { folder, program, site } = this.parts.cluster.plan;
+    const { launcher, env } = site.machine(name, new URL('heartbeat.mjs', import.meta.url));
     const args = [
-      ...['--import', new URL('heartbeat.mjs', import.meta.url).href],
+      ...launcher.slice(1),
       join(program, '../../packages/cli/dist/raftctl.js'),
-      ...['--endpoints', endpoints.join(), '--timeout', `${timeoutMs}ms`],
+      ...['--endpoints', endpoints.join(), '--cacert', site.certificates.caFile, '--timeout', `${timeoutMs}ms`],
       ...['lock', `${holdersPrefix}job`, '--ttl', `${ttlMs}ms`, '--value', job],
       ...['--', 'sh', fileURLToPath(new URL('job.sh', import.meta.url)), ...jobArgs],
     ];
     const log = openSync(join(folder, 'raftctl.log'), 'a');
-    const child = spawn(process.execPath, args, {
+    const child = spawn(launcher[0], args, {
       // In a session of its own, as under cron, it behaves the same whether the run has a terminal or not.
       detached: true,
       stdio: ['ignore', 'pipe', log],
-      env: { ...environmentWithoutSettings(), NODE_OPTIONS: '', JOURNAL: this.journalFile, JOB: job },
+      env: { ...environmentWithoutSettings(), ...env, RAFTDB_TOKEN: site.token, JOURNAL: this.journalFile, JOB: job },
     });
     closeSync(log);
     return child;

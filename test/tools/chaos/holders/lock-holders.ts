@@ -1,19 +1,19 @@
 import { setMaxListeners } from 'node:events';
 import { at } from '../../../../src/lib/assert.js';
 import { exponential, pick, shuffled } from '../../../support/draw.js';
+import { Applications } from '../cluster/applications.js';
 import { passing } from '../network/link.js';
 import { between, bothWays } from '../network/network.js';
 import { interruptibleSleep } from '../schedule.js';
 import { Client } from '../workload/client.js';
 import type { ClientParts } from '../workload/client.js';
-import { jsonOf, send } from '../workload/http-request.js';
 import type { Finding } from '../workload/observation.js';
 import type { Workload } from '../workload/workload.js';
 import { putKey } from '../workload/writes.js';
-import { Applications } from './applications.js';
 import { attemptFaults, AttemptProxies } from './attempt-proxies.js';
 import { checkCandidates, checkJobs, checkOverlaps, checkPeriods, idleUsages } from './checks.js';
 import { Jobs } from './jobs.js';
+import type { Report } from './reports.js';
 import { holdersPrefix, nowMs, outageMs, timeoutMs } from './settings.js';
 
 /** One writer, two hosts of raftctl, and at least two applications. */
@@ -33,7 +33,7 @@ const worksPerSecondMin = 1;
  */
 export class LockHolders implements Workload {
   private readonly proxies: AttemptProxies;
-  private readonly applications: Applications;
+  private readonly applications: Applications<Report>;
   private readonly jobs: Jobs;
   private readonly writer: Client;
   private readonly stopping = new AbortController();
@@ -47,7 +47,7 @@ export class LockHolders implements Workload {
     const own = (): ClientParts => ({ ...parts, random: parts.random.fork() });
     setMaxListeners(0, this.stopping.signal);
     this.proxies = new AttemptProxies(own());
-    this.applications = new Applications(parts);
+    this.applications = new Applications(parts, 'holders');
     this.jobs = new Jobs(own());
     this.writer = new Client(at(names, 0), own());
   }
@@ -94,7 +94,7 @@ export class LockHolders implements Workload {
     await cluster.until(() => Promise.resolve(!this.applications.isRunning), 'an application has not exited');
     await cluster.until(() => Promise.resolve(!this.jobs.isRunning), 'a raftctl has not exited');
     await this.stop();
-    await cluster.until(() => this.clearKeys(), 'a lock without a client is still held');
+    await cluster.clearKeys(holdersPrefix);
   }
 
   async stop(): Promise<void> {
@@ -164,13 +164,5 @@ export class LockHolders implements Workload {
     } catch (cause) {
       throw new Error(`the workload is idle; it has waited in vain for ${missing().join(', ')}`, { cause });
     }
-  }
-
-  /** Nothing may expire while the nodes are compared. @returns Whether all leases have ended and the marks are deleted. */
-  private async clearKeys(): Promise<boolean> {
-    const target = { port: at(this.parts.cluster.nodes, 0).plan.httpPort, timeoutMs: 30_000 };
-    const { leases } = jsonOf(await send(false, { ...target, method: 'GET', path: '/lease' })) as { leases: unknown[] };
-    const path = `/key?prefix=${holdersPrefix}`;
-    return leases.length === 0 && (await send(false, { ...target, method: 'DELETE', path })).status === 200;
   }
 }

@@ -1,7 +1,7 @@
 import type { Random } from '../../../../src/lib/random.js';
+import { readDialler } from './dialler.js';
 import { Link, passing } from './link.js';
 import type { LinkMode } from './link.js';
-import { readDialler } from './peer-greeting.js';
 import { TcpProxy } from './tcp-proxy.js';
 
 /** One way between two parties, nodes or clients. */
@@ -13,7 +13,7 @@ const nothing = Buffer.alloc(0);
  * Everything between the nodes, and between clients and nodes: a proxy in front of each node's peer port, and one for
  * each client and node in front of HTTP.
  *
- * A node advertises the one address of its proxy to all peers; who dials is told by the greeting. Bytes from A to B are
+ * A node advertises the one address of its proxy to all peers; who dials is told by `readDialler`. Bytes from A to B are
  * of the link A to B, whichever of the two dialled.
  */
 export class Network {
@@ -30,13 +30,9 @@ export class Network {
   }
 
   /** The port that peers dial for the node that listens on `targetPort`. */
-  async peerPort(nodeId: string, targetPort: number): Promise<number> {
+  async peerPort(nodeId: string, targetPort: number, dialsFolder: string): Promise<number> {
     return this.listen(async (socket) => {
-      const dialler = await readDialler(socket);
-      if (dialler === null) {
-        return null;
-      }
-      const { nodeId: from, head } = dialler;
+      const { nodeId: from, head } = await readDialler(socket, dialsFolder);
       return { targetPort, there: this.link(from, nodeId), back: this.link(nodeId, from), head };
     });
   }
@@ -52,6 +48,13 @@ export class Network {
   set(directions: readonly Direction[], mode: LinkMode): void {
     for (const [from, to] of directions) {
       this.link(from, to).set(mode);
+    }
+  }
+
+  /** Resets every open connection. New ones pass. */
+  resetConnections(): void {
+    for (const proxy of this.proxies) {
+      proxy.resetConnections();
     }
   }
 

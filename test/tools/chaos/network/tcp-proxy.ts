@@ -13,8 +13,8 @@ export interface Route {
   readonly head: Buffer;
 }
 
-/** Finds the route of a new connection; null: it is reset. */
-export type FindRoute = (dialler: Socket) => Promise<Route | null>;
+/** Finds the route of a new connection. If it rejects, the connection is reset. */
+export type FindRoute = (dialler: Socket) => Promise<Route>;
 
 interface Pair {
   readonly near: Socket;
@@ -59,6 +59,13 @@ export class TcpProxy {
     return address !== null && typeof address === 'object' ? address.port : 0;
   }
 
+  resetConnections(): void {
+    for (const { near, far } of this.pairs) {
+      near.resetAndDestroy();
+      far.resetAndDestroy();
+    }
+  }
+
   /** Breaks every connection and listens no more. */
   async close(): Promise<void> {
     for (const stranger of this.strangers) {
@@ -82,7 +89,7 @@ export class TcpProxy {
     near.once('close', () => this.strangers.delete(near));
     const route = await this.findRoute(near);
     this.strangers.delete(near);
-    if (route === null || route.there.mode.kind === 'refuse' || near.destroyed) {
+    if (route.there.mode.kind === 'refuse' || near.destroyed) {
       near.resetAndDestroy();
       return;
     }

@@ -1,10 +1,10 @@
 import { once } from 'node:events';
-import { request } from 'node:http';
 import type { IncomingMessage } from 'node:http';
 import { abortAfter } from '../../../../src/cluster/client/abort-after.js';
 import { EventReader } from '../../../support/watch/events.js';
 import type { WatchedEvent } from '../../../support/watch/events.js';
 import { judge } from '../workload/answers.js';
+import { openRequest } from '../workload/http-request.js';
 import { requestOf } from './manner.js';
 import type { Manner } from './manner.js';
 
@@ -49,7 +49,7 @@ export async function* eventsOf(plan: ConnectionPlan): AsyncGenerator<WatchedEve
 
 /** Null: no answer began. */
 async function open({ port, manner, cursor, signal }: ConnectionPlan): Promise<IncomingMessage | null> {
-  const sent = request({ agent: false, host: '127.0.0.1', port, ...requestOf(manner, cursor) });
+  const sent = openRequest(false, { port, method: 'GET', ...requestOf(manner, cursor) });
   // Whatever happens to the connection shows in the answer.
   sent.on('error', () => undefined);
   signal.addEventListener('abort', () => sent.destroy(), { once: true });

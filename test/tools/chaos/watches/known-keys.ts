@@ -1,4 +1,5 @@
 import type { WatchedChange } from '../../../support/watch/events.js';
+import { applicationPrefix } from '../availability/protocol.js';
 import { nameOfValue } from '../workload/values.js';
 import type { Item } from '../workload/reads.js';
 
@@ -64,7 +65,8 @@ export class KnownKeys {
 function follows(change: WatchedChange, former: KnownKey | undefined, revision: number): boolean {
   const { type, reason, createRevision, modRevision, version } = change;
   if (type === 'delete') {
-    return former !== undefined && reason === 'deleted';
+    // Only the application has a lease.
+    return former !== undefined && (reason === 'deleted' || change.key.startsWith(applicationPrefix));
   }
   const { createRevision: created, version: versions } = former ?? { createRevision: revision, version: 0 };
   return modRevision === revision && createRevision === created && version === versions + 1;

@@ -1,3 +1,4 @@
+import { applicationPrefix } from '../availability/protocol.js';
 import { checkValues } from '../checks/values.js';
 import type { WriteIndex } from '../checks/write-index.js';
 import type { WatchedChange } from '../../../support/watch/events.js';
@@ -78,7 +79,7 @@ export class Ledger {
   judge(index: WriteIndex): Finding[] {
     const entries = [...this.entries.values()];
     const seen = entries.flatMap(({ key, value, revision }) =>
-      value === null ? [] : [{ key, value, revision, seenBy: 'a watch' }],
+      value === null || key.startsWith(applicationPrefix) ? [] : [{ key, value, revision, seenBy: 'a watch' }],
     );
     return [...this.missed(entries), ...this.unheard(index), ...checkValues(index, seen)];
   }

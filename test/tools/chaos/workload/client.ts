@@ -1,4 +1,4 @@
-import { Agent } from 'node:http';
+import { Agent } from 'node:https';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { at } from '../../../../src/lib/assert.js';
 import type { Random } from '../../../../src/lib/random.js';
@@ -97,7 +97,7 @@ export class Client {
     const { kind, path, ...rest } = question;
     const request = { ...rest, path: `${path}?${query}`, port: cluster.clientPort(this.linkName, node) };
     try {
-      const answer = await send(this.agent, { ...request, timeoutMs: clientTimeoutMs });
+      const answer = await send(this.agent, { ...request, token: cluster.plan.site.token, timeoutMs: clientTimeoutMs });
       const judged = judge(kind, answer);
       if (judged.complaint !== null) {
         recorder.find({ check: 'documented answers', text: `${node.id}, ${rest.method} ${path}: ${judged.complaint}` });

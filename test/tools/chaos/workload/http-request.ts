@@ -1,13 +1,24 @@
-import { request } from 'node:http';
-import type { Agent, IncomingHttpHeaders, RequestOptions } from 'node:http';
+import { randomBytes } from 'node:crypto';
+import type { ClientRequest, IncomingHttpHeaders } from 'node:http';
+import { request } from 'node:https';
+import type { Agent } from 'node:https';
+import { createSecureContext } from 'node:tls';
 
-/** One HTTP request to a port of 127.0.0.1. */
+/** The content of the root token file of every cluster that this process starts. */
+export const rootSecret = randomBytes(32).toString('hex');
+
+/** Verifying certificates is left to the product's own clients. */
+const connection = { host: '127.0.0.1', secureContext: createSecureContext({ ca: [] }), rejectUnauthorized: false };
+
+/** One HTTPS request to a port of 127.0.0.1. */
 export interface HttpRequest {
   readonly port: number;
   readonly method: 'GET' | 'PUT' | 'POST' | 'DELETE';
   /** Path and query. */
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
+  /** By default the root token. Null: none but that in the headers. */
+  readonly token?: string | null;
   readonly body?: string;
   /** How long the whole answer may take, in milliseconds. */
   readonly timeoutMs: number;
@@ -43,16 +54,7 @@ export function send(agent: Agent | false, options: HttpRequest): Promise<HttpAn
   return new Promise((resolve, reject) => {
     const body = options.body === undefined ? null : Buffer.from(options.body);
     const length = body === null ? {} : { 'content-length': String(body.length) };
-    const details: RequestOptions = {
-      agent,
-      host: '127.0.0.1',
-      port: options.port,
-      method: options.method,
-      path: options.path,
-      signal: options.signal,
-      headers: { ...options.headers, ...length },
-    };
-    const sent = request(details);
+    const sent = openRequest(agent, { ...options, headers: { ...options.headers, ...length } });
     const timer = setTimeout(() => sent.destroy(new Error('timeout')), options.timeoutMs);
     const fail = (error: Error): void => {
       clearTimeout(timer);
@@ -74,6 +76,13 @@ export function send(agent: Agent | false, options: HttpRequest): Promise<HttpAn
     });
     sent.end(body);
   });
+}
+
+/** Begins a request, which the caller ends. */
+export function openRequest(agent: Agent | false, options: Omit<HttpRequest, 'body' | 'timeoutMs'>): ClientRequest {
+  const { port, method, path, signal, token = `root.${rootSecret}` } = options;
+  const headers = { ...options.headers, ...(token === null ? {} : { authorization: `Bearer ${token}` }) };
+  return request({ ...connection, agent, port, method, path, signal, headers });
 }
 
 /** The JSON of an answer; undefined where it is none. */

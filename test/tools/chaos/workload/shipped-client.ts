@@ -71,10 +71,12 @@ export class ShippedClient {
   /** A change of the members takes a new client. */
   private store(): RaftdbClient {
     const { linkName, parts } = this.client;
-    const endpoints = parts.cluster.nodes.map((node) => `127.0.0.1:${parts.cluster.clientPort(linkName, node)}`).join();
+    const endpoints = parts.cluster.nodes.map((node) => `localhost:${parts.cluster.clientPort(linkName, node)}`).join();
     if (this.current?.endpoints !== endpoints) {
       this.close();
-      this.current = { endpoints, store: new RaftdbClient({ ...limits, endpoints, onAttempt: this.count.bind(this) }) };
+      const { token, access } = parts.cluster.plan.site;
+      const options = { ...limits, endpoints, token, tls: access.tls, onAttempt: this.count.bind(this) };
+      this.current = { endpoints, store: new RaftdbClient(options) };
     }
     return this.current.store;
   }
