@@ -55,7 +55,9 @@ export class AttemptProxies {
     const ports = cluster.nodes.map((node) => cluster.clientPort(client, node));
     const endpoints = cluster.nodes.map(async (node) => {
       const port = cluster.clientPort(client, node);
-      const server = createServer(await cluster.plan.site.certificates.issue(node.id), (request, response) => {
+      const certificate = await cluster.plan.site.certificates.issue(node.id);
+      // Many attempts need a new connection, and TLS 1.2 resumes a session without a key exchange.
+      const server = createServer({ ...certificate, maxVersion: 'TLSv1.2' }, (request, response) => {
         this.relay(request, response, { port, ports }).catch(() => response.destroy());
       });
       this.servers.push(server);

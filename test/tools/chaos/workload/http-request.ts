@@ -3,12 +3,17 @@ import type { ClientRequest, IncomingHttpHeaders } from 'node:http';
 import { request } from 'node:https';
 import type { Agent } from 'node:https';
 import { createSecureContext } from 'node:tls';
+import type { TLSSocket } from 'node:tls';
 
 /** The content of the root token file of every cluster that this process starts. */
 export const rootSecret = randomBytes(32).toString('hex');
 
-/** Verifying certificates is left to the product's own clients. */
-const connection = { host: '127.0.0.1', secureContext: createSecureContext({ ca: [] }), rejectUnauthorized: false };
+/**
+ * This process opens many connections and also runs all proxies. A resumed TLS 1.2 session needs no key exchange, so it
+ * costs it far less than any other handshake. TLS 1.3 and verification are left to the product's own clients.
+ */
+const secureContext = createSecureContext({ ca: [], maxVersion: 'TLSv1.2' });
+const sessions = new Map<number, Buffer | undefined>();
 
 /** One HTTPS request to a port of 127.0.0.1. */
 export interface HttpRequest {
@@ -82,7 +87,13 @@ export function send(agent: Agent | false, options: HttpRequest): Promise<HttpAn
 export function openRequest(agent: Agent | false, options: Omit<HttpRequest, 'body' | 'timeoutMs'>): ClientRequest {
   const { port, method, path, signal, token = `root.${rootSecret}` } = options;
   const headers = { ...options.headers, ...(token === null ? {} : { authorization: `Bearer ${token}` }) };
-  return request({ ...connection, agent, port, method, path, signal, headers });
+  const tls = { secureContext, rejectUnauthorized: false, session: sessions.get(port) };
+  const sent = request({ ...tls, agent, host: '127.0.0.1', port, method, path, signal, headers });
+  return sent.once('response', ({ socket }) => {
+    if (!sent.reusedSocket) {
+      sessions.set(port, (socket as TLSSocket).getSession());
+    }
+  });
 }
 
 /** The JSON of an answer; undefined where it is none. */
