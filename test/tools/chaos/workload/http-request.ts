@@ -3,7 +3,6 @@ import type { ClientRequest, IncomingHttpHeaders } from 'node:http';
 import { request } from 'node:https';
 import type { Agent } from 'node:https';
 import { createSecureContext } from 'node:tls';
-import type { TLSSocket } from 'node:tls';
 
 /** The content of the root token file of every cluster that this process starts. */
 export const rootSecret = randomBytes(32).toString('hex');
@@ -13,7 +12,7 @@ export const rootSecret = randomBytes(32).toString('hex');
  * costs it far less than any other handshake. TLS 1.3 and verification are left to the product's own clients.
  */
 const secureContext = createSecureContext({ ca: [], maxVersion: 'TLSv1.2' });
-const sessions = new Map<number, Buffer | undefined>();
+const sessions = new Map<number, Buffer>();
 
 /** One HTTPS request to a port of 127.0.0.1. */
 export interface HttpRequest {
@@ -89,9 +88,9 @@ export function openRequest(agent: Agent | false, options: Omit<HttpRequest, 'bo
   const headers = { ...options.headers, ...(token === null ? {} : { authorization: `Bearer ${token}` }) };
   const tls = { secureContext, rejectUnauthorized: false, session: sessions.get(port) };
   const sent = request({ ...tls, agent, host: '127.0.0.1', port, method, path, signal, headers });
-  return sent.once('response', ({ socket }) => {
+  return sent.once('socket', (socket) => {
     if (!sent.reusedSocket) {
-      sessions.set(port, (socket as TLSSocket).getSession());
+      socket.once('session', (session: Buffer) => sessions.set(port, session));
     }
   });
 }
