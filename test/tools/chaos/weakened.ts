@@ -23,8 +23,8 @@ export const weakenedBuilds: Readonly<Record<string, WeakenedBuild>> = {
     patches: [
       {
         file: 'raft/replication/commit.js',
-        from: 'majorityValue(state.configuration.voterIds, (id) => durableIndexOf(state, id));',
-        to: 'durableIndexOf(state, state.config.nodeId);',
+        from: 'majorityValue(state.configuration.voterIds,',
+        to: 'majorityValue([state.config.nodeId],',
       },
     ],
     provoke: { kind: 'faults', options: { faults: ['isolate-leader', 'kill-leader'] } },
