@@ -74,7 +74,8 @@ async function hold({ signal }: HeldLock): Promise<void> {
 
 async function watch(): Promise<void> {
   for await (const event of client.watch({ keys: [valueKey] })) {
-    if (event.type === 'change') {
+    // In a run without a history, every change arrives as a gap.
+    if (event.type === 'change' || event.type === 'gone') {
       report('watch', null);
     }
   }
