@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { afterEach, expect, it } from '@jest/globals';
 import { validFor } from '../../../src/commands/make-certificates.js';
 import { Random } from '../../../src/lib/random.js';
-import { makeAuthority } from '../../../src/tls/issue-certificates.js';
+import { issueCertificate, makeAuthority } from '../../../src/tls/issue-certificates.js';
 import type { WatchedChange } from '../../support/watch/events.js';
 import { WriteIndex } from '../../tools/chaos/checks/write-index.js';
 import type { ChaosCluster } from '../../tools/chaos/cluster/chaos-cluster.js';
@@ -17,7 +17,7 @@ import type { Manner } from '../../tools/chaos/watches/manner.js';
 type Sent = readonly [event: string, revision: number, ...changes: WatchedChange[]];
 
 const everything: Manner = { keys: [], prefixes: ['a'], form: 'events', isInitial: false, hasPrevious: true };
-const certificate = await makeAuthority('node', validFor(1));
+const certificate = await issueCertificate(await makeAuthority('test', validFor(1)), ['localhost'], validFor(1));
 const never = new AbortController().signal;
 
 const begin: Sent = ['progress', 1];

@@ -62,7 +62,7 @@ export async function runPhases(
 }
 
 /** How long the calm phase of a run lasts, in milliseconds. */
-export function calmMsOf(options: ChaosOptions): number {
+function calmMsOf(options: ChaosOptions): number {
   const isCalm = wantedKinds(options).map((kind) => calmKinds.includes(kind));
   const runMs = options.seconds * 1000;
   if (!isCalm.includes(false)) {
