@@ -3,6 +3,7 @@ import { hasCode, RaftdbError } from '../errors.js';
 import type { ErrorCode } from '../errors.js';
 import { BackgroundLoop } from '../lifetime/background-loop.js';
 import { Scope } from '../lifetime/scope.js';
+import { withObstacle } from '../requests/outcome.js';
 import type { RenewalLimits, Requester } from '../requests/requester.js';
 import type { Cancel } from '../runtime.js';
 import { keepAlive, release } from './lease-requests.js';
@@ -82,7 +83,7 @@ export class HeldLease {
 
   /** What the holder is told if its time runs out. @internal */
   get expiryReason(): string {
-    return this.refusal ?? 'The lease was not renewed in time.';
+    return this.refusal ?? withObstacle('The lease was not renewed in time.', this.requester.obstacle);
   }
 
   /**

@@ -30,10 +30,14 @@ export function outcomeOf({ idempotencyKey, isCanceledOnFailure }: Call, verdict
   return isDecisive ? error : unlessUncertain(error, verdicts);
 }
 
-/** The error of a call that has timed out in a queue. @param obstacle - Why the calls ahead of it reach no node; null if they do. */
+/** The error of a call that has timed out in a queue. */
 export function queueTimeout(message: string, obstacle: RaftdbError | null): RaftdbError {
-  const cause = obstacle === null ? '' : ` The client's last attempt failed: ${asSentence(obstacle.message)}`;
-  return new RaftdbError(message + cause, { code: 'UNREACHABLE', status: null });
+  return new RaftdbError(withObstacle(message, obstacle), { code: 'UNREACHABLE', status: null });
+}
+
+/** Adds the likely cause to the message of a timeout. @param obstacle - Why the client reaches no node; null if it does. */
+export function withObstacle(message: string, obstacle: RaftdbError | null): string {
+  return obstacle === null ? message : `${message} The client's last attempt failed: ${asSentence(obstacle.message)}`;
 }
 
 /** The error itself, unless it would claim that nothing was changed although an attempt may have taken effect. */

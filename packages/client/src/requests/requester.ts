@@ -70,7 +70,7 @@ export class Requester {
   private readonly keyPrefix: string;
   private keyCount = 0;
   /** Why the latest attempt has reached no node; null if it has. */
-  private obstacle: RaftdbError | null = null;
+  obstacle: RaftdbError | null = null;
   /** Watches that have no starting revision yet. A write that overtook one of them would be missing from its events. */
   readonly startingWatches = new Set<Promise<unknown>>();
   /** For each lock that callers of this client wait for, those that do so at the store. */

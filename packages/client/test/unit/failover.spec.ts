@@ -164,6 +164,15 @@ describe('at a silent node', () => {
     expect(to('/key').map(({ node }) => node)).toEqual(['a', 'b', 'c']);
   });
 
+  it('names the cause when it loses a lease because it reaches no node', async () => {
+    const failure = new TypeError('fetch failed', { cause: { code: 'ENOTFOUND' } });
+    const { client } = clientOf(({ path }) =>
+      path === '/lease' ? Response.json({ lease: 'l', ttlMs: 9000 }) : Promise.reject(failure),
+    );
+    const lease = await outcomeAfter(9000, client.lease('9s'));
+    expect(lease).toHaveProperty('signal.reason.message', expect.stringMatching(/not renewed in time.*DNS lookup/));
+  });
+
   it('renews a lease elsewhere', async () => {
     const { client, to } = clientOf((request) =>
       request.path === '/lease' ? Response.json({ lease: 'l', ttlMs: 9000 }) : frozenA(request),
