@@ -3,7 +3,7 @@ import { hasCode, RaftdbError } from '../errors.js';
 import type { ErrorCode } from '../errors.js';
 import { BackgroundLoop } from '../lifetime/background-loop.js';
 import { Scope } from '../lifetime/scope.js';
-import { withObstacle } from '../requests/outcome.js';
+import { withObstacle } from '../requests/obstacle.js';
 import type { RenewalLimits, Requester } from '../requests/requester.js';
 import type { Cancel } from '../runtime.js';
 import { keepAlive, release } from './lease-requests.js';

@@ -1,6 +1,5 @@
 import { RaftdbError } from '../errors.js';
 import type { ErrorCode } from '../errors.js';
-import { asSentence } from '../message-of.js';
 import type { Call } from './call.js';
 import { isTimeout } from './verdict.js';
 import type { Verdict } from './verdict.js';
@@ -28,16 +27,6 @@ export function outcomeOf({ idempotencyKey, isCanceledOnFailure }: Call, verdict
   const isDecisive =
     idempotencyKey !== undefined && decisiveCodes.includes(error.code) && !('clusterId' in error.details);
   return isDecisive ? error : unlessUncertain(error, verdicts);
-}
-
-/** The error of a call that has timed out in a queue. */
-export function queueTimeout(message: string, obstacle: RaftdbError | null): RaftdbError {
-  return new RaftdbError(withObstacle(message, obstacle), { code: 'UNREACHABLE', status: null });
-}
-
-/** Adds the likely cause to the message of a timeout. @param obstacle - Why the client reaches no node; null if it does. */
-export function withObstacle(message: string, obstacle: RaftdbError | null): string {
-  return obstacle === null ? message : `${message} The client's last attempt failed: ${asSentence(obstacle.message)}`;
 }
 
 /** The error itself, unless it would claim that nothing was changed although an attempt may have taken effect. */

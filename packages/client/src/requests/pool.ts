@@ -6,7 +6,7 @@ import type { Cancel } from '../runtime.js';
 import type { Deadline } from './deadline.js';
 import { LinkedList } from './linked-list.js';
 import type { Linked } from './linked-list.js';
-import { queueTimeout } from './outcome.js';
+import { queueTimeout } from './obstacle.js';
 
 /**
  * How many calls of each kind use a connection at a time. A lane has its own queue, so nothing waits behind calls of another kind.

@@ -3,7 +3,7 @@ import { Scope } from '../../lifetime/scope.js';
 import { warn } from '../../warnings.js';
 import type { Call } from '../call.js';
 import { queueMarginMs } from '../deadline.js';
-import { queueTimeout } from '../outcome.js';
+import { queueTimeout } from '../obstacle.js';
 
 export interface WaitingClient {
   /** Ends when the client is closed. */
