@@ -57,7 +57,7 @@ export class NoAnswerError extends Error {
 export function send(agent: Agent | false, options: HttpRequest): Promise<HttpAnswer> {
   return new Promise((resolve, reject) => {
     const body = options.body === undefined ? null : Buffer.from(options.body);
-    const length = body === null ? {} : { 'content-length': String(body.length) };
+    const length: Record<string, string> = body === null ? {} : { 'content-length': String(body.length) };
     const sent = openRequest(agent, { ...options, headers: { ...options.headers, ...length } });
     const timer = setTimeout(() => sent.destroy(new Error('timeout')), options.timeoutMs);
     const fail = (error: Error): void => {
