@@ -33,13 +33,13 @@ export class WarningService {
 
   ofNode(): Warning[] {
     const dnsProblems = nameResolver.problems().join('; ');
-    const detailsByCode: Record<string, readonly (string | null | undefined)[]> = {
-      ISSUER_KEYS_MISSING: this.verifier.issuers.map((issuer) => issuer.warning),
-      CERTIFICATE_INVALID: [this.tls.http?.warning, this.tls.peers?.warning],
-      DNS_DEGRADED: dnsProblems === '' ? [] : [`${dnsProblems}. Check the names and the name servers`],
-    };
+    const detailsByCode: readonly (readonly [string, readonly (string | null | undefined)[]])[] = [
+      ['ISSUER_KEYS_MISSING', this.verifier.issuers.map((issuer) => issuer.warning)],
+      ['CERTIFICATE_INVALID', [this.tls.http?.warning, this.tls.peers?.warning]],
+      ['DNS_DEGRADED', dnsProblems === '' ? [] : [`${dnsProblems}. Check the names and the name servers`]],
+    ];
     const member = this.raft.status().nodeId;
-    return Object.entries(detailsByCode).flatMap(([code, details]) =>
+    return detailsByCode.flatMap(([code, details]) =>
       details.filter((detail) => typeof detail === 'string').map((detail) => ({ code, member, detail })),
     );
   }
