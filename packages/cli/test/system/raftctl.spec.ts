@@ -297,7 +297,9 @@ it('says how the cluster is when a node is lost, and when a majority is', async 
   expect(refused.errors).toMatch(/`raftctl status` shows the cause/);
   expect([5, 6]).toContain(refused.code);
   const alone = ['--endpoints', first?.url ?? ''];
-  expect((await raftctl(['status', ...alone])).out).toMatch(/QUORUM_LOST: .*`raftctl recovery` says what to do/);
+  expect((await raftctl(['status', ...alone])).out).toMatch(
+    /QUORUM_LOST: .*DNS names and the network first.*see `raftctl recovery`/,
+  );
   expect(await raftctl(['recovery', ...alone])).toMatchObject({
     code: 0,
     out: expect.stringMatching(/raftd recover --keep node01=.*^node03 +absent /ms),
