@@ -8,10 +8,12 @@ import net from 'node:net';
 const dials = JSON.parse(process.env.GOLDEN_DIALS ?? '{}');
 const { connect } = net.Socket.prototype;
 
-net.Socket.prototype.connect = function (port, host, ...rest) {
+net.Socket.prototype.connect = function (...args) {
+  // Releases up to 0.6.0 pass a port and a host, and later ones pass options.
+  const [port, host, ...rest] = typeof args[0] === 'object' ? [args[0].port, args[0].host, ...args.slice(1)] : args;
   const target = typeof host === 'string' ? dials[`${host}:${port}`] : undefined;
   if (target === undefined) {
-    return connect.call(this, port, host, ...rest);
+    return connect.apply(this, args);
   }
   const [toHost, toPort] = target.split(':');
   return connect.call(this, Number(toPort), toHost, ...rest);
