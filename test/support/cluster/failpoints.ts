@@ -57,7 +57,7 @@ export class Failpoints {
     await (isFull ? writeFile(this.fullFile, '') : rm(this.fullFile, { force: true }));
   }
 
-  /** Stops each snapshot at its next check of the free space, while the log keeps working. */
+  /** Stops each new snapshot before its first chunk, while the log keeps working. */
   async holdSnapshots(isHeld: boolean): Promise<void> {
     const file = `${this.fullFile}.held`;
     await (isHeld ? writeFile(file, '') : rm(file, { force: true }));

@@ -8,7 +8,7 @@
 import fs from 'node:fs';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
 import { basename } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
+import { Worker } from 'node:worker_threads';
 
 const { CHAOS_FAILPOINT_FILE: failpointFile, CHAOS_NO_SPACE_FILE: fullFile } = process.env;
 
@@ -17,6 +17,7 @@ if (failpointFile !== undefined) {
 }
 if (fullFile !== undefined) {
   wrapFreeSpace(fullFile);
+  holdSnapshots(`${fullFile}.held`);
 }
 
 function wrapStatements(Database, file) {
@@ -97,10 +98,6 @@ function act(Database, action) {
 function wrapFreeSpace(file) {
   const { statfs } = fs.promises;
   fs.promises.statfs = async function (...parameters) {
-    const isForSnapshot = fs.existsSync(`${file}.held`) && new Error().stack.includes('SnapshotRoom');
-    while (isForSnapshot && fs.existsSync(`${file}.held`)) {
-      await pause(20);
-    }
     const answer = await statfs.apply(this, parameters);
     if (fs.existsSync(file)) {
       answer.bavail = 0;
@@ -108,4 +105,16 @@ function wrapFreeSpace(file) {
     return answer;
   };
   syncBuiltinESMExports();
+}
+
+/** Delays the request in the main thread, because the storage worker must keep serving the log. */
+function holdSnapshots(file) {
+  const { postMessage } = Worker.prototype;
+  Worker.prototype.postMessage = function (request, ...rest) {
+    if (request?.name === 'beginSnapshot' && fs.existsSync(file)) {
+      setTimeout(() => this.postMessage(request, ...rest), 20);
+    } else {
+      postMessage.call(this, request, ...rest);
+    }
+  };
 }

@@ -78,7 +78,7 @@ async function fill(states: readonly Full[]) {
   expect(await write(isQuotaFull ? 30 : 16, (place) => `data/${place}`)).toBe(isQuotaFull ? 507 : 200);
   if (states.includes('log')) {
     await failpoints.holdSnapshots(true);
-    // A snapshot in progress may be past its last check.
+    // A snapshot in progress is not held.
     await restart();
     expect(await write(1000, () => 'data/small', 3900)).toBe(503);
     // Uses up the room that is left for any write.
