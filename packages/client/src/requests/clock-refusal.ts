@@ -1,6 +1,5 @@
 import { clockToleranceSeconds, jwtTimeRefusals } from '../../../../src/api/jwt-times.js';
 import type { RaftdbError } from '../errors.js';
-import type { Call } from './call.js';
 import { objectIn } from './verdict.js';
 
 /** Nodes up to 0.6.0 do not say why they end a wait. The response to its next attempt does. */
@@ -9,14 +8,14 @@ const unexplainedRefusal = 'Send a token that is valid';
 /** Whether a node has refused a JWT for its times although it is valid at `dateMs`, so that another node may accept it. */
 export function isClockRefusal(
   { code, message }: RaftdbError,
-  { headers, waitMs = 0 }: Pick<Call, 'headers' | 'waitMs'>,
+  { authorization, waitMs }: { readonly authorization: string; readonly waitMs: number },
   dateMs: number,
 ): boolean {
   const refusals = [...Object.values(jwtTimeRefusals), ...(waitMs > 0 ? [unexplainedRefusal] : [])];
   if (code !== 'UNAUTHENTICATED' || !refusals.some((refusal) => message.startsWith(refusal))) {
     return false;
   }
-  const { exp, nbf = 0 } = claimsOf(headers?.authorization ?? '') ?? {};
+  const { exp, nbf = 0 } = claimsOf(authorization) ?? {};
   return (Number(nbf) - clockToleranceSeconds) * 1000 <= dateMs && dateMs < Number(exp) * 1000;
 }
 

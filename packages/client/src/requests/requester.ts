@@ -29,7 +29,6 @@ export interface RequesterOptions extends SenderOptions, ProbeOptions {
   readonly endpoints: Endpoints;
   readonly timeoutMs: number;
   readonly hasOwnTimeout: boolean;
-  readonly attemptMs: number;
   /** Whether a silent node may be left before `attemptMs`. */
   readonly failsOverEarly: boolean;
   readonly waitWhenLimited: boolean;

@@ -178,8 +178,8 @@ export class Sender {
 
   /** @returns Whether the verdict is one. */
   private noteClockRefusal({ call, endpoint, number }: Attempt, { error }: Verdict): boolean {
-    const headers = { ...this.options.headers, ...call.headers };
-    const isRefusal = isClockRefusal(error, { ...call, headers }, this.scope.runtime.dateMs());
+    const authorization = call.headers?.authorization ?? this.options.headers.authorization ?? '';
+    const isRefusal = isClockRefusal(error, { authorization, waitMs: call.waitMs ?? 0 }, this.scope.runtime.dateMs());
     const nowMs = this.scope.runtime.nowMs();
     // A load balancer picks a node for each connection. The first retry spares the idle ones, which may lead to other nodes.
     if (isRefusal && number > 1 && nowMs >= this.keepsIdleUntilMs) {
