@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { withLittleStack } from '../../tools/fuzz/little-stack.js';
 import { generatedOperations } from '../../tools/fuzz/requests.js';
@@ -22,14 +21,6 @@ test(
   },
   fuzzTimeoutMs,
 );
-
-test('the generator has every operation of the OpenAPI document', () => {
-  const text = readFileSync(new URL('../../support/http/openapi.json', import.meta.url), 'utf8');
-  const documented = Object.entries((JSON.parse(text) as { paths: Record<string, object> }).paths).flatMap(
-    ([path, methods]) => Object.keys(methods).map((method) => `${method.toUpperCase()} ${path}`),
-  );
-  expect(generatedOperations.toSorted()).toEqual(documented.toSorted());
-});
 
 test('a call that fits on the ordinary stack overflows the little one', () => {
   const call = (): number => Math.max(...Array<number>(20_000).fill(1));

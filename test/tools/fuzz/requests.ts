@@ -60,7 +60,8 @@ const headerNames = [
 ];
 
 const withoutInput = [
-  ...['backup', 'cluster', 'cluster/founding', 'cluster/recovery', 'status', 'livez', 'readyz', 'probe', 'metrics'],
+  ...['cluster', 'cluster/founding', 'cluster/recovery', 'cluster/warnings'],
+  ...['backup', 'status', 'livez', 'readyz', 'probe', 'metrics'],
   ...['token', 'token/self', 'rights', 'rights/visitors', 'schema'],
 ]
   .map((path) => `GET /${path}`)
