@@ -98,10 +98,11 @@ const operations: readonly (readonly [weight: number, operation: string, draw: D
   [3, 'POST /restore', restore],
   [8, 'POST /token', createToken],
   [
-    2,
+    4,
     'PUT /token/{id}',
     (inputs) => ({
-      name: tokenId(inputs),
+      // A restore usually brings an ID that the cluster lacks.
+      name: inputs.oneOf([tokenId(inputs), 'restored-one', 'restored-two']),
       body: JSON.stringify({ name: 'restored', rules: rules(inputs), ends: null, digest: 'a'.repeat(64) }),
     }),
   ],
