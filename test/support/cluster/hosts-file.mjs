@@ -12,7 +12,8 @@ const lookupAll = dns.promises.lookup;
 
 /** The addresses of a name; null where it is to be looked up as usual. */
 function addressesOf(name) {
-  const hosts = JSON.parse(readFileSync(process.env.RAFTDB_TEST_HOSTS, 'utf8'));
+  const file = process.env.RAFTDB_TEST_HOSTS;
+  const hosts = file === undefined ? {} : JSON.parse(readFileSync(file, 'utf8'));
   if (hosts[name] === undefined && !name.endsWith('.test')) {
     return null;
   }

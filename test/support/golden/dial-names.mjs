@@ -3,8 +3,9 @@
  * GOLDEN_DIALS, a JSON object from `host:port` to `host:port`, go where it says. So stored members can be dialled whatever
  * ports are free; the program itself knows nothing of it.
  */
-import dns from 'node:dns';
 import net from 'node:net';
+// Other connections to these names, such as those to the HTTP ports, must not reach the machine's name server.
+import '../cluster/hosts-file.mjs';
 
 const dials = JSON.parse(process.env.GOLDEN_DIALS ?? '{}');
 const { connect } = net.Socket.prototype;
@@ -18,15 +19,4 @@ net.Socket.prototype.connect = function (...args) {
   }
   const [toHost, toPort] = target.split(':');
   return connect.call(this, Number(toPort), toHost, ...rest);
-};
-
-const { lookup } = dns;
-
-// Other connections to these names, such as those to the HTTP ports, must not reach the machine's name server.
-dns.lookup = (name, ...rest) => {
-  if (name.endsWith('.test')) {
-    process.nextTick(rest.at(-1), Object.assign(new Error(`getaddrinfo ENOTFOUND ${name}`), { code: 'ENOTFOUND' }));
-  } else {
-    lookup(name, ...rest);
-  }
 };
