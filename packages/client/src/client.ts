@@ -372,6 +372,7 @@ export class RaftdbClient extends Reader {
     checkOptions('backup', { level, tokens, ...options }, ['level', 'tokens', ...callNames]);
     this.requireRoot('backup');
     const call = {
+      kind: 'download',
       method: 'GET',
       path: `/backup${queryOf({ level, tokens: tokens === true || undefined })}`,
       ...options,
@@ -392,25 +393,26 @@ export class RaftdbClient extends Reader {
     checkOptions('restore', { bumpRevision, ...options }, [...callNames, 'idempotencyKey', 'bumpRevision']);
     this.requireRoot('restore');
     const call = {
+      kind: 'upload',
       method: 'POST',
       path: `/restore${queryOf({ 'bump-revision': bumpRevision })}`,
       body: open,
       ...options,
     } as const;
     const { idempotencyKey = this.requester.newIdempotencyKey() } = options;
-    return this.requester.json<Restored>({ ...call, idempotencyKey, usesNodeRetention: true, lane: 'streams' });
+    return this.requester.json<Restored>({ ...call, idempotencyKey, usesNodeRetention: true });
   }
 
   /** The metrics of the node that responds, in Prometheus text format. */
   async metrics(options: CallOptions = {}): Promise<string> {
     checkOptions('metrics', options, callNames);
-    return this.requester.text({ method: 'GET', path: '/metrics', ...options });
+    return this.requester.text({ kind: 'read', method: 'GET', path: '/metrics', ...options });
   }
 
   /** Resolves when a node can answer requests. @throws RaftdbError if none can within `timeoutMs`. */
   async ready(options: CallOptions = {}): Promise<void> {
     checkOptions('ready', options, callNames);
-    await this.requester.json({ method: 'GET', path: '/readyz', lane: 'probes', ...options });
+    await this.requester.json({ kind: 'healthCheck', method: 'GET', path: '/readyz', ...options });
   }
 
   /** Who holds a lock, or leads: the present holder first, then each change. */

@@ -263,12 +263,12 @@ export class Reader extends Writer {
 
 function readCall(path: string, { signal, timeoutMs, minRevision }: ReadOptions, operation?: Operation): Call {
   return {
+    kind: minRevision === undefined ? 'read' : 'waitingRead',
     method: 'GET',
     path,
     signal,
     timeoutMs,
     operation,
-    lane: minRevision === undefined ? 'calls' : 'waitingReads',
   };
 }
 

@@ -264,12 +264,13 @@ export class Writer {
 
   private write<Body>(
     { signal, timeoutMs }: CallOptions,
-    { method, path, body, headers, operation, targets }: Call,
+    { method, path, body, headers, operation, targets }: Omit<Call, 'kind'>,
   ): Promise<Body> {
     const { startingWatches } = this.requester;
     const after = startingWatches.size === 0 ? undefined : Promise.all(startingWatches);
     const idempotencyKey = this.requester.newIdempotencyKey();
     return this.sendWrite<Body>({
+      kind: 'write',
       method,
       path,
       body,

@@ -87,17 +87,16 @@ export class LockRequest {
             path: next.path.replace(/\?wait=\d+/, `?wait=${isDue ? 1 : leftMs}`),
             isResponseDue: isDue ? undefined : isResponseDue,
           };
-    const lane = waitMs === 0 ? 'locks' : 'streams';
+    const kind = waitMs === 0 ? 'lock' : 'lockWait';
     const call: Call = {
+      kind,
       method: 'POST',
       path,
       body,
       idempotencyKey,
-      isCanceledOnFailure: true,
       waitMs,
       onFailure,
       prepare,
-      lane,
       signal,
       headers,
     };
@@ -111,7 +110,7 @@ export class LockRequest {
 
   /** Whether the lock is free, or has a new holder that may be this request. Holders change all the time, so that counts only after a failure. */
   private async isResponseDue(signal: Call['signal'], isLikelyLost: boolean): Promise<boolean> {
-    const call = { method: 'GET', path: lockPath(this.name), lane: 'locks', isUnreported: true, signal } as const;
+    const call = { kind: 'holderCheck', method: 'GET', path: lockPath(this.name), signal } as const;
     try {
       const { fence } = (await this.requester.timed<Holder>(call)).body;
       return isLikelyLost && fence !== this.otherFence;
@@ -132,7 +131,7 @@ export async function renewLock(
   limits: RenewalLimits,
 ): Promise<number> {
   const sinceMs = await keepAlive(requester, lease, limits);
-  const { body } = await requester.timed<Holder>({ method: 'GET', path: lockPath(name), lane: 'renewals', ...limits });
+  const { body } = await requester.timed<Holder>({ kind: 'keepAlive', method: 'GET', path: lockPath(name), ...limits });
   if (body.fence !== fence) {
     throw new RaftdbError('Another client holds the lock.', { code: 'NOT_LOCKED', status: null });
   }

@@ -1,7 +1,8 @@
 import type { BatchResult } from '../../../../src/api/batches.js';
 import type { RaftdbError } from '../errors.js';
 import type { Signal } from '../lifetime/signals.js';
-import type { Lane } from './pool.js';
+import { rulesOf } from './kinds.js';
+import type { Kind } from './kinds.js';
 
 /** Limits of one call. */
 export interface CallOptions {
@@ -14,58 +15,49 @@ export interface CallOptions {
 export type Method = 'GET' | 'PUT' | 'POST' | 'PATCH' | 'DELETE';
 
 /** What a feature asks of the store. The requester turns it into attempts. */
-export interface Call extends Omit<CallOptions, 'signal'> {
-  readonly signal?: Signal | undefined;
+export interface Call extends Omit<CallOptions, 'signal'>, Placement, Hooks {
+  readonly kind: Kind;
   readonly method: Method;
   /** Path and query. */
   readonly path: string;
-  /** A function gives the bytes of each attempt. `timeoutMs` then limits only the time in which the node is silent. */
+  /** An `upload` has a function, which gives the bytes of each attempt. */
   readonly body?: string | Uint8Array | (() => AsyncIterable<Uint8Array>) | undefined;
   readonly headers?: Readonly<Record<string, string>> | undefined;
+  readonly signal?: Signal | undefined;
   /** Identifies a write: repeated attempts take effect once. */
   readonly idempotencyKey?: string | undefined;
   /** The key outlives `timeoutMs`, so the node decides how long it is remembered. */
   readonly usesNodeRetention?: boolean;
-  /** It changes the cluster itself, so its expiry must name the current members or leader, which only a rejection tells. */
-  readonly hasOwnScope?: boolean;
-  /** A lock request that its caller cancels after a failure, so that no earlier attempt keeps the lock. */
-  readonly isCanceledOnFailure?: boolean;
-  /** Whether to retry after an attempt that may have happened. Default: only with an idempotency key. */
-  readonly isRepeatable?: boolean;
-  /** Default: `calls`. */
-  readonly lane?: Lane;
   /** The node may wait this much longer before it responds, in milliseconds. */
   readonly waitMs?: number;
-  /** For a wait behind a load balancer, whose silence proves nothing: finds out whether it should have ended. Must not reject. */
-  readonly isResponseDue?: ((isLikelyLost: boolean) => Promise<boolean>) | undefined;
-  /** How a silent attempt is repeated. Renewals are `hedged`, see `hedge`. Default: `ifLikelyLost` where that is safe and cheap. */
-  readonly repeats?: 'ifPossiblyLost' | 'ifLikelyLost' | 'atTimeLimit' | 'hedged' | undefined;
-  /** Called instead of abandoning an attempt that may be lost. */
-  readonly onStalled?: (() => void) | undefined;
-  /** Shortens the client's `attemptMs`. */
-  readonly attemptMs?: number | undefined;
-  /** The call is sent when this has settled, or after half of its timeout. */
-  readonly after?: Promise<unknown> | undefined;
-  /** Called for each failed attempt, also one that the signal aborted. */
-  readonly onFailure?: (error: RaftdbError) => void;
-  /** Lets the call travel in a batch instead. */
-  readonly operation?: Operation | undefined;
+}
+
+/** How a call is ordered and batched. */
+interface Placement {
   /** Orders the call behind this client's earlier writes to the same keys. */
   readonly targets?: WriteTargets | undefined;
-  /** When `timeoutMs` began, by `Runtime.nowMs()`. Default: now. */
-  readonly startedMs?: number | undefined;
+  /** The call is sent when this has settled, or after half of its timeout. */
+  readonly after?: Promise<unknown> | undefined;
+  /** Lets the call travel in a batch instead. */
+  readonly operation?: Operation | undefined;
   /** It was held back for earlier writes, and others may be released with it. */
   readonly hasWaited?: boolean;
-  /** Called with each time that is left out of `timeoutMs`. */
-  readonly onExtended?: (ms: number) => void;
-  /** It changes nothing, whatever its method is. */
-  readonly isRead?: boolean;
-  /** The caller has an alternative: a refusal ends the call, unless an attempt may have taken effect or a write must wait for a node. */
-  readonly isOptional?: boolean;
-  /** `onAttempt` does not hear of it. */
-  readonly isUnreported?: boolean;
+  /** When `timeoutMs` began, by `Runtime.nowMs()`. Default: now. */
+  readonly startedMs?: number | undefined;
+}
+
+/** How a batch or a lock request follows its attempts. */
+interface Hooks {
   /** Completes the call immediately before each attempt. */
   readonly prepare?: (call: Call) => Call;
+  /** Called for each failed attempt, also one that the signal aborted. */
+  readonly onFailure?: (error: RaftdbError) => void;
+  /** Called instead of abandoning an attempt that may be lost. */
+  readonly onStalled?: (() => void) | undefined;
+  /** Called with each time that is left out of `timeoutMs`. */
+  readonly onExtended?: (ms: number) => void;
+  /** For a wait behind a load balancer, whose silence proves nothing: finds out whether it should have ended. Must not reject. */
+  readonly isResponseDue?: ((isLikelyLost: boolean) => Promise<boolean>) | undefined;
 }
 
 /** What a write may change, by the names in the store. */
@@ -104,16 +96,13 @@ export interface AttemptReport {
 /** Names the cluster in which a revision or a fence is valid. Nodes before 0.4.0 neither send nor check it. */
 export const clusterIdHeader = 'raftdb-cluster-id';
 
-export function isWrite({ method, isRead }: Call): boolean {
-  return method !== 'GET' && isRead !== true;
+export function isWrite(call: Call): boolean {
+  return call.method !== 'GET' && rulesOf(call).isRead !== true;
 }
 
-export function isRenewal(call: Call): boolean {
-  return call.repeats === 'hedged';
-}
-
+/** Whether a call may be retried after an attempt that may have taken effect. All methods but POST set a state. */
 export function isRepeatable(call: Call): boolean {
-  return call.isRepeatable ?? call.idempotencyKey !== undefined;
+  return call.idempotencyKey !== undefined || call.method !== 'POST' || rulesOf(call).isIdempotent === true;
 }
 
 /** The first part of a path, such as `key`. */

@@ -47,7 +47,7 @@ export class Expiry {
   private text = unknownExpiry;
   /** From the rejection of the previous attempt. It counts however long that attempt took. */
   private offered: Sample | null = null;
-  /** Null if the call has a scope of its own. */
+  /** Null for a change of the cluster: its expiry must name the current members or leader, which only a rejection tells. */
   private readonly clock: LogClock | null;
 
   constructor(
@@ -55,7 +55,7 @@ export class Expiry {
     clock: LogClock,
     private readonly deadline: Deadline,
   ) {
-    this.clock = call.hasOwnScope === true ? null : clock;
+    this.clock = call.kind === 'clusterChange' ? null : clock;
   }
 
   /** The header for an attempt that starts now. */
@@ -83,7 +83,7 @@ export class Expiry {
   private textFrom({ time, sentMs }: Sample, nowMs: number): string {
     const { call, deadline } = this;
     // An upload does not count towards the timeout, so its retry can begin minutes later.
-    const isUpload = typeof call.body === 'function';
+    const isUpload = call.kind === 'upload';
     const endMs = isUpload ? Infinity : nowMs + deadline.limitsAt(nowMs).wholeMs + driftMs;
     const retentionMs = Math.min(time.retentionMs, isUpload ? defaultRetentionMs : deadline.retentionMs);
     // A lost request for the time may have left a record, just before the level rose.

@@ -1,6 +1,7 @@
 import { RaftdbError } from '../errors.js';
 import type { ErrorCode } from '../errors.js';
 import type { Call } from './call.js';
+import { rulesOf } from './kinds.js';
 import { isTimeout } from './verdict.js';
 import type { Verdict } from './verdict.js';
 
@@ -8,7 +9,7 @@ import type { Verdict } from './verdict.js';
 const decisiveCodes: readonly ErrorCode[] = ['CONDITION_FAILED', 'LOCKED', 'LOCK_LOST', 'LEASE_NOT_FOUND'];
 
 /** The error of a call that has given up, from the verdicts of all its attempts. */
-export function outcomeOf({ idempotencyKey, isCanceledOnFailure }: Call, verdicts: readonly Verdict[]): RaftdbError {
+export function outcomeOf(call: Call, verdicts: readonly Verdict[]): RaftdbError {
   // A node that redirects has not failed, and a refused token was replaced if another attempt has followed.
   const errors = verdicts
     .map(({ error }) => error)
@@ -20,12 +21,12 @@ export function outcomeOf({ idempotencyKey, isCanceledOnFailure }: Call, verdict
   // The last attempt may have had no time left. What a node has said tells more, and so does what the network said.
   const telling = errors.findLast(({ status }) => status !== null) ?? errors.findLast((error) => !isTimeout(error));
   const error = last.next === 'stop' ? last.error : (telling ?? last.error);
-  if (error.code === 'LOCKED' && isCanceledOnFailure !== true && mayHaveHappened(verdicts)) {
+  if (error.code === 'LOCKED' && rulesOf(call).isCanceledOnFailure !== true && mayHaveHappened(verdicts)) {
     return asUncertain(error, 'An earlier attempt got no response, and may still acquire it.');
   }
   // Another cluster, which names itself, knows nothing of the earlier attempts.
   const isDecisive =
-    idempotencyKey !== undefined && decisiveCodes.includes(error.code) && !('clusterId' in error.details);
+    call.idempotencyKey !== undefined && decisiveCodes.includes(error.code) && !('clusterId' in error.details);
   return isDecisive ? error : unlessUncertain(error, verdicts);
 }
 

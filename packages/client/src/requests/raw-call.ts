@@ -1,6 +1,6 @@
 import { routeOf } from './call.js';
 import type { Call, CallOptions, Method } from './call.js';
-import type { Lane } from './pool.js';
+import type { Kind } from './kinds.js';
 import type { Requester } from './requester.js';
 
 export interface RetryOptions extends CallOptions {
@@ -24,35 +24,47 @@ export function rawCall(
   { idempotencyKey, signal, timeoutMs }: RetryOptions,
 ): Call {
   const route = routeOf(path);
-  const lane = laneOf(method, path);
-  // A session is only a cookie. A page of another origin may ask for one, but its preflight allows no expiry.
-  const traits = {
-    lane,
-    repeats: lane === 'streams' ? ('atTimeLimit' as const) : undefined,
-    hasOwnScope: clusterRoutes.includes(route),
-    isRead: route === 'session',
+  const takesKey =
+    method !== 'GET' && (dataRoutes.includes(route) || (tokenRoutes.includes(route) && method !== 'POST'));
+  const key = idempotencyKey ?? (takesKey ? requester.newIdempotencyKey() : undefined);
+  const kind = kindOf(method, path, key !== undefined);
+  return {
+    kind,
+    method,
+    path,
+    body,
+    signal,
+    timeoutMs,
+    idempotencyKey: key,
+    usesNodeRetention: idempotencyKey !== undefined,
   };
-  const call = { method, path, body, signal, timeoutMs, ...traits };
-  if (idempotencyKey !== undefined) {
-    return { ...call, idempotencyKey, usesNodeRetention: true };
-  }
-  const setsState = method === 'PUT' || method === 'PATCH' || method === 'DELETE';
-  if ((dataRoutes.includes(route) && method !== 'GET') || (tokenRoutes.includes(route) && setsState)) {
-    return { ...call, idempotencyKey: requester.newIdempotencyKey() };
-  }
-  return { ...call, isRepeatable: setsState };
 }
 
-function laneOf(method: Method, path: string): Lane {
+function kindOf(method: Method, path: string, hasKey: boolean): Kind {
+  // A batch with `min-revision` may be waiting for a write, whose connection it must not take.
+  if (/[?&]wait=/.test(path) || /^\/batch.*[?&]min-revision=/.test(path)) {
+    return 'longPoll';
+  }
+  // A session is only a cookie. A page of another origin may ask for one, but its preflight allows no expiry.
+  if (method === 'GET' || routeOf(path) === 'session') {
+    return readKindOf(path);
+  }
+  if (clusterRoutes.includes(routeOf(path))) {
+    return 'clusterChange';
+  }
   if (method === 'DELETE' && /^\/(?:lease|lock)\//.test(path)) {
-    return 'releases';
+    return 'release';
   }
   if (path.startsWith('/lease/')) {
-    // `RaftdbHealth` looks a lease up.
-    return method === 'GET' ? 'probes' : 'renewals';
+    return 'keepAlive';
   }
-  if (/[?&]wait=/.test(path)) {
-    return 'streams';
+  return hasKey ? 'write' : 'command';
+}
+
+function readKindOf(path: string): Kind {
+  // `RaftdbHealth` looks a lease up.
+  if (path.startsWith('/lease/')) {
+    return 'healthCheck';
   }
-  return /[?&]min-revision=/.test(path) ? 'waitingReads' : 'calls';
+  return /[?&]min-revision=/.test(path) ? 'waitingRead' : 'read';
 }

@@ -14,6 +14,7 @@ import { LogClock } from './expiry.js';
 import { Failover } from './failover/failover.js';
 import { hedge } from './failover/hedge.js';
 import type { ProbeOptions } from './failover/prober.js';
+import { rulesOf } from './kinds.js';
 import { WriteOrder } from './ordering/write-order.js';
 import { abortOutcomeOf, outcomeOf, unlessUncertain } from './outcome.js';
 import { laneSizes, Pool } from './pool.js';
@@ -47,7 +48,7 @@ export interface Timed<Body> {
 }
 
 /** For the calls of one renewal. */
-export type RenewalLimits = Pick<Call, 'signal' | 'timeoutMs' | 'waitMs' | 'lane' | 'repeats'>;
+export type RenewalLimits = Partial<Pick<Call, 'kind' | 'signal' | 'timeoutMs' | 'waitMs'>>;
 
 /** A request of a renewal is abandoned once so many later renewals have become overdue too. */
 const overdueRenewalsMax = 3;
@@ -144,7 +145,7 @@ export class Requester {
   /** A response for the client's own use. The program's JSON format does not apply, so it cannot cost a lock. */
   async timed<Body>(call: Call): Promise<Timed<Body>> {
     const perform = (each: Call): Promise<Success> => this.perform(each, asJson);
-    const { attempt, response, body } = await (call.repeats === 'hedged'
+    const { attempt, response, body } = await (rulesOf(call).ifLost === 'race'
       ? hedge(this.scope, call, perform)
       : perform(call));
     const { sentMs, number } = attempt;
@@ -155,7 +156,7 @@ export class Requester {
   async open(call: Call, silenceMs: number): Promise<ResponseStream> {
     const scope = this.scope.child(call.signal);
     try {
-      const { attempt, response } = await this.perform({ ...call, signal: scope.signal, lane: 'streams' }, null);
+      const { attempt, response } = await this.perform({ ...call, signal: scope.signal }, null);
       const { endpoint } = attempt;
       const leaveNode = (): void => {
         this.options.endpoints.leave(endpoint);
@@ -185,37 +186,30 @@ export class Requester {
     const timeoutMs = Math.min(patienceMs, attemptMs);
     const send = async (): Promise<void> => {
       const { forRenewals } = endpoints;
-      const renewal = renew({
-        signal,
-        timeoutMs,
-        waitMs: timeoutMs * overdueRenewalsMax,
-        lane: 'streams',
-        repeats: 'hedged',
-      });
+      const renewal = renew({ kind: 'renewal', signal, timeoutMs, waitMs: timeoutMs * overdueRenewalsMax });
       if (await this.scope.settlesWithin(renewal, timeoutMs)) {
         return renewal;
       }
       endpoints.leave(forRenewals);
     };
-    await this.poolOf({ lane: 'renewals' }).run(send, { leaveQueueByMs: untilMs }, signal);
+    await this.poolOf('renewals').run(send, { leaveQueueByMs: untilMs }, signal);
   }
 
   private perform(call: Call, parser: Parser): Promise<Success> {
     const { timeoutMs = this.options.timeoutMs, waitMs = 0, after, signal } = call;
-    const attemptMs = Math.min(call.attemptMs ?? Infinity, this.options.attemptMs);
+    const { lane, waitsWhenQueued = false, attemptMs: attemptMsMax = Infinity } = rulesOf(call);
+    const attemptMs = Math.min(attemptMsMax, this.options.attemptMs);
     const waitsWhenLimited = this.options.waitWhenLimited && call.timeoutMs === undefined;
-    // The program cannot raise the timeout of these.
-    const waitsWhenQueued = call.lane === 'locks' || call.lane === 'releases';
     const limits = { timeoutMs, attemptMs, waitMs, waitsWhenLimited, waitsWhenQueued, onExtended: call.onExtended };
     const deadline = new Deadline(this.scope.runtime, limits, call.startedMs);
-    const pool = this.poolOf(call);
+    const pool = this.poolOf(lane);
     const send = (): Promise<Success> => this.sendUntilDecided(call, parser, deadline);
     return after === undefined
       ? pool.run(send, deadline, signal)
       : this.scope.settlesWithin(after, timeoutMs / 2, signal).then(() => pool.run(send, deadline, signal));
   }
 
-  private poolOf({ lane = 'calls' }: Pick<Call, 'lane'>): Pool {
+  private poolOf(lane: Lane): Pool {
     let pool = this.pools.get(lane);
     if (pool === undefined) {
       pool = new Pool(this.scope, laneSizes[lane], lane === 'renewals' ? 'deadline' : 'arrival', () => this.obstacle);
@@ -261,7 +255,7 @@ export class Requester {
       return;
     }
     this.obstacle = null;
-    const pool = this.poolOf(call);
+    const pool = this.poolOf(rulesOf(call).lane);
     this.options.endpoints.isConfirmed = true;
     if (verdict === null || verdict.next === 'stop') {
       pool.servedMs = Math.max(pool.servedMs, sentMs);

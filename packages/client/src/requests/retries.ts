@@ -2,12 +2,13 @@ import { unknownExpiry } from '../../../../src/api/expiry.js';
 import type { ErrorCode, RaftdbError } from '../errors.js';
 import type { Runtime } from '../runtime.js';
 import { retryPauseMs } from './back-off.js';
-import { isRenewal, isRepeatable, isWrite } from './call.js';
+import { isRepeatable, isWrite } from './call.js';
 import type { Call } from './call.js';
 import type { Deadline } from './deadline.js';
 import type { Endpoints } from './endpoints.js';
 import { Expiry } from './expiry.js';
 import type { LogClock } from './expiry.js';
+import { rulesOf } from './kinds.js';
 import type { Attempt, Failed, Parser } from './sender.js';
 import { isNodeUnavailable, isObstructed, isTimeout, isWrongSite, limitOf } from './verdict.js';
 import type { Verdict } from './verdict.js';
@@ -67,9 +68,9 @@ export class Retries {
     const expiry = this.expiry?.next(sentMs);
     const mayPrepare = !this.isPrepared && this.expiry?.isFixed === false;
     // A program may be unable to supply an upload twice, so the request for the time leaves it out.
-    const omitsBody = mayPrepare && expiry === unknownExpiry && typeof call.body === 'function';
+    const omitsBody = mayPrepare && expiry === unknownExpiry && call.kind === 'upload';
     return {
-      call: omitsBody ? { ...call, body: '', isRead: true } : call,
+      call: omitsBody ? { ...call, kind: 'read', body: '' } : call,
       endpoint: this.nextEndpoint(),
       parser,
       deadline,
@@ -144,7 +145,7 @@ export class Retries {
 
   private nextEndpoint(): URL {
     const { endpoints } = this.context;
-    return this.detour ?? (isRenewal(this.call) ? endpoints.forRenewals : endpoints.current);
+    return this.detour ?? (this.call.kind === 'renewal' ? endpoints.forRenewals : endpoints.current);
   }
 
   private isFinal({ error, next }: Verdict): boolean {
@@ -154,8 +155,8 @@ export class Retries {
 
   /** A write keeps its idempotency key where it can: a proxy may have given the same attempt to another node, which applies it. */
   private yieldsTo(error: RaftdbError): boolean {
-    const { isOptional, isRead, idempotencyKey } = this.call;
-    const keepsKey = idempotencyKey !== undefined && isNodeUnavailable(error);
+    const { isOptional, isRead } = rulesOf(this.call);
+    const keepsKey = this.call.idempotencyKey !== undefined && isNodeUnavailable(error);
     const isRefusal =
       error.status === null
         ? isRead === true && isObstructed(this.verdicts.map((verdict) => verdict.error))
@@ -172,7 +173,7 @@ export class Retries {
     const limit = limitOf(error);
     // What other attempts have left of the call's time can be too short for any node.
     const wasFair = number === 1 || deadline.wasFair(sentMs) || !isTimeout(error);
-    if (error.code === 'OVERLOADED' && !isRenewal(this.call)) {
+    if (error.code === 'OVERLOADED' && this.call.kind !== 'renewal') {
       endpoints.leaveOverloaded(endpoint);
     } else if (limit === null && wasFair) {
       endpoints.leave(endpoint);

@@ -11,7 +11,8 @@ import { isClockRefusal } from './clock-refusal.js';
 import type { Deadline } from './deadline.js';
 import type { LogClock } from './expiry.js';
 import type { Failover } from './failover/failover.js';
-import { mayAbandon, TrackedAttempt } from './failover/tracked-attempt.js';
+import { TrackedAttempt } from './failover/tracked-attempt.js';
+import { rulesOf } from './kinds.js';
 import { TokenSource } from './token-source.js';
 import type { TokenProvider } from './token-source.js';
 import { Upload } from './upload.js';
@@ -140,7 +141,9 @@ export class Sender {
 
   private track(attempt: Attempt): TrackedAttempt | null {
     const { failover, scope } = this;
-    return failover !== null && mayAbandon(attempt.call) ? new TrackedAttempt(attempt, failover, scope.runtime) : null;
+    return failover !== null && rulesOf(attempt.call).ifLost !== 'wait'
+      ? new TrackedAttempt(attempt, failover, scope.runtime)
+      : null;
   }
 
   private conclude(attempt: Attempt, result: Success | Failure, exchange: Exchange): Success | Failed {
@@ -222,11 +225,8 @@ export class Sender {
     return upload === null ? request : { ...request, ...upload.request };
   }
 
-  private headersOf(
-    { headers, idempotencyKey, usesNodeRetention, isOptional }: Call,
-    deadline: Deadline,
-    expiry: string | undefined,
-  ): HttpRequest['headers'] {
+  private headersOf(call: Call, deadline: Deadline, expiry: string | undefined): HttpRequest['headers'] {
+    const { headers, idempotencyKey, usesNodeRetention } = call;
     if (expiry === undefined) {
       return headers === undefined ? this.options.headers : { ...this.options.headers, ...headers };
     }
@@ -240,7 +240,7 @@ export class Sender {
     // A node with a shorter retention than the default refuses a retry that it may not recognize. The age also tells it that a batch
     // cannot be split any more.
     const { uncertainMs } = deadline;
-    if (uncertainMs > retentionMarginMs || (isOptional === true && deadline.isUncertain)) {
+    if (uncertainMs > retentionMarginMs || (rulesOf(call).isOptional === true && deadline.isUncertain)) {
       all['idempotency-age'] = secondsOf(uncertainMs);
     }
     return Object.assign(all, this.options.headers, headers);
@@ -249,7 +249,7 @@ export class Sender {
   private report({ call, endpoint, number, sentMs }: Attempt, status: number | null, code: string | null): void {
     const { onAttempt } = this.options;
     // An attempt that the program ended itself says nothing about the node.
-    if (onAttempt === undefined || call.isUnreported === true || call.signal?.aborted === true) {
+    if (onAttempt === undefined || rulesOf(call).isUnreported === true || call.signal?.aborted === true) {
       return;
     }
     const ms = this.scope.runtime.nowMs() - sentMs;

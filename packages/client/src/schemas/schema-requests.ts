@@ -36,7 +36,7 @@ export class SchemaRequests {
     const query = { ...this.fullScope(scope), nested, 'dry-run': dryRun, after: after && names.fullPrefix(after) };
     const report = await requester.json<SchemaReport>({
       ...options,
-      ...(dryRun === true ? { isRead: true } : { idempotencyKey: requester.newIdempotencyKey() }),
+      ...(dryRun === true ? { kind: 'read' } : { kind: 'write', idempotencyKey: requester.newIdempotencyKey() }),
       method: 'PUT',
       path: `/schema${queryOf(query)}`,
       body: jsonOf(schema, requester.format, 'schema'),
@@ -47,8 +47,9 @@ export class SchemaRequests {
 
   async list(options: CallOptions): Promise<AttachedSchema[]> {
     const { requester, names } = this;
+    const text = await requester.text({ ...options, kind: 'read', method: 'GET', path: '/schema' });
     // The program's format would take a member named `value` for a stored value.
-    const { schemas } = JSON.parse(await requester.text({ ...options, method: 'GET', path: '/schema' })) as SchemaList;
+    const { schemas } = JSON.parse(text) as SchemaList;
     return schemas
       .filter((each) => ('key' in each ? each.key : each.prefix).startsWith(names.prefix))
       .map((each) => ('key' in each ? names.relativeItem(each) : { ...each, prefix: names.relative(each.prefix) }));
@@ -59,6 +60,7 @@ export class SchemaRequests {
     const call = { ...options, method: 'DELETE', path: `/schema${queryOf(this.fullScope(scope))}` } as const;
     const { deleted } = await requester.json<{ deleted: number }>({
       ...call,
+      kind: 'write',
       idempotencyKey: requester.newIdempotencyKey(),
     });
     return deleted > 0;

@@ -37,7 +37,7 @@ export class WatchConnection<Value> {
   ) {}
 
   static async open<Value>({ requester, scope }: WatchContext, path: string): Promise<WatchConnection<Value>> {
-    const call = { method: 'GET', path, headers, signal: scope.signal, repeats: 'ifPossiblyLost' } as const;
+    const call = { kind: 'watch', method: 'GET', path, headers, signal: scope.signal } as const;
     return new WatchConnection(requester, await requester.open(call, silenceMsMax));
   }
 

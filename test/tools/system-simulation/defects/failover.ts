@@ -33,9 +33,9 @@ export const failoverDefects: readonly Defect[] = [
       { file: 'src/services/lock/lock-waits.ts', before: 'this.interruptions += 1;', after: 'return;' },
       // Either the node or the client would end the wait.
       {
-        file: 'packages/client/src/locking/lock-request.ts',
-        before: 'isCanceledOnFailure: true,',
-        after: 'isCanceledOnFailure: true, ...(waitMs > 0 && { repeats: "atTimeLimit" }),',
+        file: 'packages/client/src/requests/kinds.ts',
+        before: "lockWait: { lane: 'streams', ifLost: 'replace'",
+        after: "lockWait: { lane: 'streams', ifLost: 'wait'",
       },
     ],
     ...progress,

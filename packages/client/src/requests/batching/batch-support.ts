@@ -10,14 +10,7 @@ const pauseMsMax = 5 * 60_000;
 const emptyBatch = '{"operations":[]}';
 
 /** It is not repeated after a failure without a cause, which is all that a page of another origin sees. */
-const probe: Call = {
-  method: 'POST',
-  path: '/batch',
-  lane: 'probes',
-  isOptional: true,
-  isUnreported: true,
-  repeats: 'ifLikelyLost',
-};
+const probe: Call = { kind: 'batchProbe', method: 'POST', path: '/batch' };
 
 /**
  * Finds out whether batches reach a cluster that takes them. No write is the first to try: after a lost response it could neither be

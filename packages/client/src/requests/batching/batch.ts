@@ -136,27 +136,25 @@ export class Batch {
   /** Repeats the batch with every call skipped. That uses up its idempotency key, or returns the results of a copy that took effect. */
   private withdraw(request: Call): Promise<Outcome> {
     this.isWithdrawn = true;
-    return this.perform({ ...request, isOptional: false, startedMs: this.startedMs });
+    return this.perform({ ...request, kind: 'batchWithdrawal', startedMs: this.startedMs });
   }
 
   private request(): Call {
     const { channel, first, level } = this.options;
     const clusterId = first.headers?.[clusterIdHeader];
-    const lane = level === null ? 'writeBatches' : 'readBatches';
+    const writeKind = this.bytes > smallBatchBytesMax ? 'largeBatch' : 'writeBatch';
     return {
+      kind: level === null ? writeKind : 'readBatch',
       method: 'POST',
       path: `/batch${queryOf({ level: level ?? undefined })}`,
       headers: clusterId === undefined ? undefined : { [clusterIdHeader]: clusterId },
-      ...(level === null ? { idempotencyKey: channel.newIdempotencyKey() } : { isRead: true }),
+      idempotencyKey: level === null ? channel.newIdempotencyKey() : undefined,
       timeoutMs: first.timeoutMs,
       startedMs: this.startedMs,
       onExtended: (ms) => {
         this.startedMs += ms;
       },
       signal: this.scope?.signal,
-      // A batch that may wait among the bulk writes must not take the connection of a small one.
-      lane: this.bytes > smallBatchBytesMax ? 'calls' : lane,
-      isOptional: true,
       prepare: (call) => this.prepare(call),
       onFailure: (error) => {
         this.isInFlight = false;

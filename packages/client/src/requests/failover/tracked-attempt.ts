@@ -1,23 +1,16 @@
 import { Scope } from '../../lifetime/scope.js';
 import { onAbort } from '../../lifetime/signals.js';
 import type { Cancel, Runtime } from '../../runtime.js';
-import { isRenewal, isRepeatable, isWrite } from '../call.js';
+import { isWrite } from '../call.js';
 import type { Call } from '../call.js';
 import type { Deadline } from '../deadline.js';
+import { rulesOf } from '../kinds.js';
 import type { Ending, Failover, Pending } from './failover.js';
 import type { Finding } from './node-search.js';
 
 interface Attempt extends Pick<Pending, 'endpoint' | 'silentAttempts'> {
   readonly call: Call;
   readonly deadline: Deadline;
-}
-
-/** Whether a call can be repeated at no great cost, and its silence says something about its node. */
-export function mayAbandon(call: Call): boolean {
-  if (call.repeats !== undefined) {
-    return call.repeats !== 'atTimeLimit';
-  }
-  return typeof call.body !== 'function' && (!isWrite(call) || (isRepeatable(call) && call.hasOwnScope !== true));
 }
 
 /** An attempt that is abandoned if its node fails before the response begins. */
@@ -62,9 +55,7 @@ export class TrackedAttempt {
       return finding === 'moved' || call.isResponseDue(finding === 'likelyLost');
     }
     // Abandoning a request that is only slow wastes its work, and makes the outcome of a write uncertain.
-    return (
-      deadline.allows(0) && (finding !== 'possiblyLost' || silentAttempts > 0 || call.repeats === 'ifPossiblyLost')
-    );
+    return deadline.allows(0) && (finding !== 'possiblyLost' || silentAttempts > 0 || rulesOf(call).isUrgent === true);
   }
 }
 
@@ -73,5 +64,5 @@ function kindOf(call: Call): Pending['kind'] {
   if (call.isResponseDue !== undefined) {
     return 'wait';
   }
-  return isWrite(call) ? (isRenewal(call) ? 'renewal' : 'write') : 'read';
+  return isWrite(call) ? (call.kind === 'renewal' ? 'renewal' : 'write') : 'read';
 }

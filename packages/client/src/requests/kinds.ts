@@ -1,0 +1,78 @@
+import type { Lane } from './pool.js';
+
+/** How the calls of one kind are queued, limited and repeated. */
+export interface Rules {
+  readonly lane: Lane;
+  /**
+   * What happens to an attempt that is probably lost (ADR 37).
+   *
+   * - `race`: it stays open, and a copy races it.
+   * - `replace`: it is aborted and repeated.
+   * - `wait`: it runs until its time limit.
+   */
+  readonly ifLost: 'race' | 'replace' | 'wait';
+  /** Behind one address, an overdue attempt counts as lost even if nothing is known to have failed. */
+  readonly isUrgent?: true;
+  /** It changes nothing, whatever its method is. */
+  readonly isRead?: true;
+  /** It may take effect twice, so it is retried without an idempotency key. */
+  readonly isIdempotent?: true;
+  /** Its caller has an alternative, so a refusal ends the call instead of being retried. */
+  readonly isOptional?: true;
+  /** Its caller cancels it after a failure, so that no earlier attempt keeps the lock. */
+  readonly isCanceledOnFailure?: true;
+  /** `onAttempt` is not called for it. */
+  readonly isUnreported?: true;
+  /** The program cannot raise its timeout, so the time in a queue that keeps moving does not count. */
+  readonly waitsWhenQueued?: true;
+  /** Shortens the client's `attemptMs`. */
+  readonly attemptMs?: number;
+}
+
+const table = {
+  read: { lane: 'calls', ifLost: 'replace', isRead: true },
+  /** A read with `minRevision`. */
+  waitingRead: { lane: 'waitingReads', ifLost: 'replace' },
+  healthCheck: { lane: 'probes', ifLost: 'replace' },
+  write: { lane: 'calls', ifLost: 'replace' },
+  /** A write without an idempotency key, whose copy would take effect too. */
+  command: { lane: 'calls', ifLost: 'wait' },
+  /** A change of the members or the leader. Nodes keep no idempotency record of it. */
+  clusterChange: { lane: 'calls', ifLost: 'wait' },
+
+  readBatch: { lane: 'readBatches', ifLost: 'replace', isOptional: true, isRead: true },
+  writeBatch: { lane: 'writeBatches', ifLost: 'replace', isOptional: true },
+  /** It may wait among the bulk writes of a node, and must not take the connection of a small batch. */
+  largeBatch: { lane: 'calls', ifLost: 'replace', isOptional: true },
+  /** The retry of a refused batch, with all its writes skipped. */
+  batchWithdrawal: { lane: 'writeBatches', ifLost: 'replace' },
+  /** An empty batch, which shows whether batches reach the cluster. */
+  batchProbe: { lane: 'probes', ifLost: 'replace', isOptional: true, isUnreported: true },
+
+  /** A request for a lock that does not wait. */
+  lock: { lane: 'locks', ifLost: 'replace', isCanceledOnFailure: true, waitsWhenQueued: true },
+  /** A copy would take a second waiter's slot for as long as the wait lasts. */
+  lockWait: { lane: 'streams', ifLost: 'replace', isCanceledOnFailure: true },
+  /** Reads the holder of a lock, to find out whether a silent wait should have ended. */
+  holderCheck: { lane: 'locks', ifLost: 'replace', isUnreported: true, waitsWhenQueued: true },
+  /** A keepalive that a caller awaits, or the read that confirms the holder after it. */
+  keepAlive: { lane: 'renewals', ifLost: 'replace', isIdempotent: true },
+  /** The same in the background. `Requester.runRenewal` holds its place in the lane `renewals`. */
+  renewal: { lane: 'streams', ifLost: 'race', isIdempotent: true },
+  release: { lane: 'releases', ifLost: 'replace', waitsWhenQueued: true },
+  /** A shutdown has only a few seconds, which one silent node must not use up. */
+  shutdownRelease: { lane: 'releases', ifLost: 'replace', waitsWhenQueued: true, attemptMs: 1500 },
+
+  watch: { lane: 'streams', ifLost: 'replace', isUrgent: true },
+  /** A `request()` that waits at the node, so its silence is expected. */
+  longPoll: { lane: 'streams', ifLost: 'wait' },
+  download: { lane: 'streams', ifLost: 'replace' },
+  /** A restore. A copy would discard what the node has staged, so `Upload` supervises it instead. */
+  upload: { lane: 'streams', ifLost: 'wait' },
+} as const satisfies Readonly<Record<string, Rules>>;
+
+export type Kind = keyof typeof table;
+
+export function rulesOf({ kind }: { readonly kind: Kind }): Rules {
+  return table[kind];
+}
