@@ -24,7 +24,7 @@ export type { DiscoverOptions, Instance } from './registry/discovery.js';
 export { Registration } from './registry/registration.js';
 export type { RegisterOptions } from './registry/registration.js';
 export type { AttemptReport, CallOptions, Method } from './requests/call.js';
-export type { TokenProvider } from './requests/token-source.js';
+export type { TokenProvider } from './requests/attempts/token-source.js';
 export type { RetryOptions } from './requests/raw-call.js';
 export type { PublishableSchema } from './schemas/conversion.js';
 export type { PublishDocumentOptions } from './schemas/schema-publisher.js';

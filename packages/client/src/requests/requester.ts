@@ -3,31 +3,30 @@ import type { JsonFormat } from '../json-format.js';
 import type { Lifecycle } from '../lifetime/lifecycle.js';
 import type { Scope } from '../lifetime/scope.js';
 import { parseWithBytes } from '../values/wire-form.js';
+import { AttemptLoop } from './attempts/attempt-loop.js';
+import type { LoopContext } from './attempts/attempt-loop.js';
+import type { Parser, Result, Success } from './attempts/attempt.js';
+import { ClockRefusals } from './attempts/clock-refusal.js';
+import { LogClock } from './attempts/expiry.js';
+import { Sender } from './attempts/sender.js';
+import type { SenderOptions } from './attempts/sender.js';
 import { withoutBatches } from './batching/channel.js';
 import type { Channel } from './batching/channel.js';
 import { Combiner } from './batching/combiner.js';
 import { clusterIdHeader } from './call.js';
 import type { Call } from './call.js';
 import { Deadline } from './deadline.js';
-import type { Endpoints } from './endpoints.js';
-import { LogClock } from './expiry.js';
 import { Failover } from './failover/failover.js';
 import { hedge } from './failover/hedge.js';
 import type { ProbeOptions } from './failover/prober.js';
 import { rulesOf } from './kinds.js';
 import { WriteOrder } from './ordering/write-order.js';
-import { abortOutcomeOf, outcomeOf, unlessUncertain } from './outcome.js';
 import { laneSizes, Pool } from './pool.js';
 import type { Lane } from './pool.js';
 import { ResponseStream } from './response-stream.js';
-import { Retries } from './retries.js';
-import { Sender } from './sender.js';
-import type { Attempt, Parser, SenderOptions, Success } from './sender.js';
 import { isFromNode, limitOf } from './verdict.js';
-import type { Verdict } from './verdict.js';
 
-export interface RequesterOptions extends SenderOptions, ProbeOptions {
-  readonly endpoints: Endpoints;
+export interface RequesterOptions extends SenderOptions, ProbeOptions, Pick<LoopContext, 'endpoints' | 'onAttempt'> {
   readonly timeoutMs: number;
   readonly hasOwnTimeout: boolean;
   /** Whether a silent node may be left before `attemptMs`. */
@@ -57,15 +56,18 @@ const asText: Parser = (text) => text;
 const asJson: Parser = (text): unknown => JSON.parse(text);
 
 /**
- * Performs calls: queues each for a connection, and sends it until it has a result or its deadline has passed.
+ * Performs calls, by the rules that `kinds.ts` has for each. A call passes three stages:
+ *
+ * 1. `WriteOrder` holds it back behind earlier writes to its keys, and `Combiner` may put it into a batch.
+ * 2. Once the `Pool` of its lane has room, `AttemptLoop` sends it until it has a result or its deadline has passed.
+ * 3. The `Transport` carries each attempt.
  *
  * Its methods reject with a `RaftdbError`, or with the reason of the call's signal.
  */
 export class Requester {
   private readonly scope: Scope;
   private readonly pools = new Map<Lane, Pool>();
-  private readonly clock = new LogClock();
-  private readonly sender: Sender;
+  private readonly loopContext: LoopContext;
   private readonly order: WriteOrder;
   private readonly keyPrefix: string;
   private keyCount = 0;
@@ -82,7 +84,17 @@ export class Requester {
   ) {
     this.scope = lifecycle.requests;
     const failover = options.failsOverEarly ? new Failover(this.scope, options) : null;
-    this.sender = new Sender(this.scope, options, this.clock, failover);
+    const clock = new LogClock();
+    this.loopContext = {
+      scope: this.scope,
+      runtime: lifecycle.runtime,
+      endpoints: options.endpoints,
+      clock,
+      clockRefusals: new ClockRefusals(lifecycle.runtime, options),
+      sender: new Sender(this.scope, options, clock, failover),
+      onResult: this.noteResult.bind(this),
+      onAttempt: options.onAttempt,
+    };
     const channel: Channel = {
       scope: this.scope,
       obstacle: () => this.obstacle,
@@ -203,7 +215,7 @@ export class Requester {
     const limits = { timeoutMs, attemptMs, waitMs, waitsWhenLimited, waitsWhenQueued, onExtended: call.onExtended };
     const deadline = new Deadline(this.scope.runtime, limits, call.startedMs);
     const pool = this.poolOf(lane);
-    const send = (): Promise<Success> => this.sendUntilDecided(call, parser, deadline);
+    const send = (): Promise<Success> => new AttemptLoop(call, parser, deadline, this.loopContext).run();
     return after === undefined
       ? pool.run(send, deadline, signal)
       : this.scope.settlesWithin(after, timeoutMs / 2, signal).then(() => pool.run(send, deadline, signal));
@@ -218,58 +230,21 @@ export class Requester {
     return pool;
   }
 
-  private async sendUntilDecided(call: Call, parser: Parser, deadline: Deadline): Promise<Success> {
-    const { runtime } = this.scope;
-    const { endpoints } = this.options;
-    const retries = new Retries(call, { runtime, endpoints, deadline, clock: this.clock });
-    const { verdicts } = retries;
-    this.throwIfEnded(call, verdicts);
-    const hasWaited = call.startedMs !== undefined || call.after !== undefined;
-    if (hasWaited && !deadline.allows(0)) {
-      throw outcomeOf(call, verdicts);
-    }
-    for (;;) {
-      const attempt = retries.next(parser);
-      const result = await this.sender.send(attempt);
-      this.noteResponse(attempt, 'error' in result ? result : null);
-      if (!('error' in result)) {
-        return result;
-      }
-      const pauseMs = retries.after(attempt, result);
-      if (pauseMs !== null && pauseMs > 0) {
-        // What ends the pause early is thrown below, with the verdicts.
-        await this.scope.sleep(pauseMs, call.signal).catch(() => undefined);
-      }
-      this.throwIfEnded(call, verdicts);
-      // The deadline is checked again immediately before the attempt: the process may have been frozen during the pause.
-      if (pauseMs === null || !deadline.allows(0)) {
-        throw outcomeOf(call, verdicts);
-      }
-    }
-  }
-
-  /** @param verdict - Null: the attempt has succeeded. */
-  private noteResponse({ call, sentMs }: Attempt, verdict: Verdict | null): void {
-    if (verdict !== null && !isFromNode(verdict.error)) {
-      this.obstacle = call.signal?.aborted === true ? this.obstacle : verdict.error;
+  /** Keeps what an attempt has shown for the calls that are still queued. */
+  private noteResult(result: Result): void {
+    const { call, sentMs } = result.attempt;
+    const failed = 'error' in result ? result : null;
+    if (failed !== null && !isFromNode(failed.error)) {
+      this.obstacle = call.signal?.aborted === true ? this.obstacle : failed.error;
       return;
     }
     this.obstacle = null;
     const pool = this.poolOf(rulesOf(call).lane);
     this.options.endpoints.isConfirmed = true;
-    if (verdict === null || verdict.next === 'stop') {
+    if (failed === null || failed.next === 'stop') {
       pool.servedMs = Math.max(pool.servedMs, sentMs);
-    } else if (limitOf(verdict.error) !== null) {
+    } else if (limitOf(failed.error) !== null) {
       pool.limitedMs = this.scope.runtime.nowMs();
-    }
-  }
-
-  private throwIfEnded({ signal }: Call, verdicts: readonly Verdict[]): void {
-    if (signal?.aborted === true) {
-      throw abortOutcomeOf(signal.reason, verdicts);
-    }
-    if (this.scope.isEnded) {
-      throw unlessUncertain(this.scope.reason as RaftdbError, verdicts);
     }
   }
 }

@@ -1,4 +1,5 @@
 import type { LookupAddress } from 'node:dns';
+import { systemRuntime } from '../runtime.js';
 
 /** For how long an address comes last after its node has refused credentials. Its clock may be wrong. */
 const avoidedMs = 10_000;
@@ -15,7 +16,7 @@ export class AddressOrder {
 
   /** The order for a new connection. The family that the system prefers stays first. */
   next(addresses: readonly LookupAddress[]): LookupAddress[] {
-    const avoided = performance.now() < (this.avoided?.untilMs ?? 0) ? this.avoided?.address : undefined;
+    const avoided = systemRuntime.nowMs() < (this.avoided?.untilMs ?? 0) ? this.avoided?.address : undefined;
     const rank = ({ address }: LookupAddress): number =>
       address === avoided ? this.unproven.length : this.unproven.indexOf(address);
     const families = [...new Set(addresses.map(({ family }) => family))].map((family) =>
@@ -30,7 +31,7 @@ export class AddressOrder {
   /** Takes the first response on a connection, and every 401. A node that is cut off responds with 503. */
   noteResponse(address: string | undefined, status: number): void {
     if (status === 401) {
-      this.avoided = { address, untilMs: performance.now() + avoidedMs };
+      this.avoided = { address, untilMs: systemRuntime.nowMs() + avoidedMs };
     } else if (status < 500) {
       this.unproven = this.unproven.filter((each) => each !== address);
     }

@@ -1,6 +1,7 @@
 import type { Defect } from './defects.js';
 
 const client = 'packages/client/src';
+const attempts = `${client}/requests/attempts`;
 const batching = `${client}/requests/batching`;
 
 export const clientDefects: readonly Defect[] = [
@@ -42,7 +43,7 @@ export const clientDefects: readonly Defect[] = [
     bug: 'a write that the loss of its lock interrupts claims not to have happened',
     edits: [
       {
-        file: `${client}/requests/requester.ts`,
+        file: `${attempts}/attempt-loop.ts`,
         before: 'throw abortOutcomeOf(signal.reason, verdicts);',
         after: 'throw signal.reason;',
       },
@@ -56,7 +57,7 @@ export const clientDefects: readonly Defect[] = [
     bug: 'an abandoned attempt has no expiry, and outlives its idempotency record',
     edits: [
       {
-        file: `${client}/requests/sender.ts`,
+        file: `${attempts}/request-of.ts`,
         before: 'idempotencyKey, [expiryHeader]: expiry }',
         after: 'idempotencyKey }',
       },
@@ -66,7 +67,7 @@ export const clientDefects: readonly Defect[] = [
   {
     name: 'moved-expiry',
     bug: 'the expiry moves after an attempt with an unknown outcome',
-    edits: [{ file: `${client}/requests/expiry.ts`, before: "happened !== 'no' &&", after: 'false &&' }],
+    edits: [{ file: `${attempts}/expiry.ts`, before: "happened !== 'no' &&", after: 'false &&' }],
     check: 'one-cluster',
     workload: 'single',
     faults: ['rebuild'],
@@ -74,7 +75,7 @@ export const clientDefects: readonly Defect[] = [
   {
     name: 'distant-expiry',
     bug: 'a write expires with its idempotency record instead of its call',
-    edits: [{ file: `${client}/requests/expiry.ts`, before: 'endMs - sentMs, ', after: '' }],
+    edits: [{ file: `${attempts}/expiry.ts`, before: 'endMs - sentMs, ', after: '' }],
     check: 'expiry',
     workload: 'bursts',
     faults: ['outage'],
@@ -143,7 +144,7 @@ export const clientDefects: readonly Defect[] = [
     edits: [
       { file: `${batching}/batch.ts`, before: 'if (isRefused && hasTime)', after: 'if (hasTime)' },
       {
-        file: `${client}/requests/retries.ts`,
+        file: `${attempts}/retries.ts`,
         before: " && this.verdicts.every(({ happened }) => happened === 'no')",
         after: '',
       },

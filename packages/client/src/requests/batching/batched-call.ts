@@ -1,10 +1,10 @@
 import type { BatchResult } from '../../../../../src/api/batches.js';
 import { onAbort } from '../../lifetime/signals.js';
 import type { Cancel } from '../../runtime.js';
+import type { Parser } from '../attempts/attempt.js';
 import type { Call, Operation } from '../call.js';
 import type { WriteOrder } from '../ordering/write-order.js';
 import { abortOutcomeOf, unlessUncertain } from '../outcome.js';
-import type { Parser } from '../sender.js';
 import { verdictOf } from '../verdict.js';
 
 export interface CallParts {

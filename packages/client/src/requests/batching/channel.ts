@@ -1,8 +1,8 @@
 import type { JsonFormat } from '../../json-format.js';
+import type { Parser, Success } from '../attempts/attempt.js';
 import type { Call } from '../call.js';
 import type { WaitingClient } from '../ordering/wait-limit.js';
 import type { Outlet } from '../ordering/write-order.js';
-import type { Parser, Success } from '../sender.js';
 
 /** What batching needs of the requester. */
 export interface Channel extends WaitingClient {

@@ -1,8 +1,8 @@
 import { utf8Length } from '../../values/bytes.js';
+import type { Parser } from '../attempts/attempt.js';
 import { clusterIdHeader } from '../call.js';
 import type { Call, Operation } from '../call.js';
 import type { Outlet } from '../ordering/write-order.js';
-import type { Parser } from '../sender.js';
 import { QueuedBatchSize, smallBatchBytesMax } from './batch-size.js';
 import { BatchSupport } from './batch-support.js';
 import { Batch } from './batch.js';

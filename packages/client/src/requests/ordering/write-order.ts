@@ -1,6 +1,6 @@
+import type { Parser } from '../attempts/attempt.js';
 import { largeBatchMs } from '../batching/batch-size.js';
 import type { Call, WriteTargets } from '../call.js';
-import type { Parser } from '../sender.js';
 import { PendingWrites } from './pending-writes.js';
 import { WaitLimit } from './wait-limit.js';
 import type { WaitingClient } from './wait-limit.js';

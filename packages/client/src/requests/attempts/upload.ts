@@ -1,8 +1,8 @@
-import type { Scope } from '../lifetime/scope.js';
-import { TimeoutError } from '../transport/transport.js';
-import type { HttpRequest } from '../transport/transport.js';
-import type { Deadline } from './deadline.js';
-import type { Failure } from './verdict.js';
+import type { Scope } from '../../lifetime/scope.js';
+import { TimeoutError } from '../../transport/transport.js';
+import type { HttpRequest } from '../../transport/transport.js';
+import type { Deadline } from '../deadline.js';
+import type { Failure } from '../verdict.js';
 
 /** After this long without progress the node is probed, in milliseconds. */
 const probeIntervalMs = 1000;

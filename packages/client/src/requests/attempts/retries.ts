@@ -1,17 +1,18 @@
-import { unknownExpiry } from '../../../../src/api/expiry.js';
-import type { ErrorCode, RaftdbError } from '../errors.js';
-import type { Runtime } from '../runtime.js';
-import { retryPauseMs } from './back-off.js';
-import { isRepeatable, isWrite } from './call.js';
-import type { Call } from './call.js';
-import type { Deadline } from './deadline.js';
-import type { Endpoints } from './endpoints.js';
+import { unknownExpiry } from '../../../../../src/api/expiry.js';
+import type { ErrorCode, RaftdbError } from '../../errors.js';
+import type { Runtime } from '../../runtime.js';
+import { retryPauseMs } from '../back-off.js';
+import { isRepeatable, isWrite } from '../call.js';
+import type { Call } from '../call.js';
+import type { Deadline } from '../deadline.js';
+import type { Endpoints } from '../endpoints.js';
+import { rulesOf } from '../kinds.js';
+import { isNodeUnavailable, isObstructed, isTimeout, isWrongSite, limitOf } from '../verdict.js';
+import type { Verdict } from '../verdict.js';
+import type { Attempt, Failed, Parser } from './attempt.js';
+import type { ClockRefusals } from './clock-refusal.js';
 import { Expiry } from './expiry.js';
 import type { LogClock } from './expiry.js';
-import { rulesOf } from './kinds.js';
-import type { Attempt, Failed, Parser } from './sender.js';
-import { isNodeUnavailable, isObstructed, isTimeout, isWrongSite, limitOf } from './verdict.js';
-import type { Verdict } from './verdict.js';
 
 /** So many broken uploads of a call do not count towards its timeout, unless they were shorter than `longUploadMs`. */
 const longUploadsMax = 3;
@@ -20,9 +21,6 @@ const longUploadMs = 500;
 /** A provider may make a new token at each call, and a node refuse them all. */
 const tokenChangesMax = 2;
 const refusalMsMax = 1000;
-
-/** A load balancer may pick the node with the wrong clock several times, but the wrong clock may also be the client's. */
-const clockRetriesMax = 8;
 
 /** How a node tells the log time. Below level 8 it ignores the expiry, and finds the body of an upload missing. */
 const timeCodes: Readonly<Record<'none' | 'request' | 'upload', readonly ErrorCode[]>> = {
@@ -35,7 +33,7 @@ export interface RetryContext {
   readonly clock: LogClock;
   readonly runtime: Runtime;
   readonly endpoints: Endpoints;
-  readonly deadline: Deadline;
+  readonly clockRefusals: ClockRefusals;
 }
 
 /** Decides whether, when and where a call is sent again. */
@@ -55,14 +53,16 @@ export class Retries {
 
   constructor(
     private call: Call,
+    private readonly deadline: Deadline,
     private readonly context: RetryContext,
   ) {
-    this.expiry = isWrite(call) ? new Expiry(call, context.clock, context.deadline) : null;
+    this.expiry = isWrite(call) ? new Expiry(call, context.clock, deadline) : null;
   }
 
   /** The attempt to send now. */
   next(parser: Parser): Attempt {
-    const { runtime, deadline } = this.context;
+    const { runtime } = this.context;
+    const { deadline } = this;
     const call = this.call.prepare?.(this.call) ?? this.call;
     const sentMs = runtime.nowMs();
     const expiry = this.expiry?.next(sentMs);
@@ -83,64 +83,65 @@ export class Retries {
   }
 
   /** Takes the verdict of an attempt. @returns The pause before the next one, in milliseconds; null: give up. */
-  after(attempt: Attempt, failed: Failed): number | null {
-    const { runtime, deadline } = this.context;
+  after(failed: Failed): number | null {
+    const { attempt, error } = failed;
+    const spentMs = this.context.runtime.nowMs() - attempt.sentMs;
     this.expiry?.noteFailure(failed, attempt.sentMs);
-    this.isPrepared = attempt.preparatoryCodes.includes(failed.error.code);
+    this.isPrepared = attempt.preparatoryCodes.includes(error.code);
     if (this.isPrepared) {
-      this.charge(runtime.nowMs() - attempt.sentMs, 0, failed);
+      this.charge(spentMs, 0, failed);
       return 0;
     }
     this.verdicts.push(failed);
-    this.silentAttempts += Number(failed.isAbandoned === true || isTimeout(failed.error));
-    if (failed.isClockRefusal === true && this.clockRetries < clockRetriesMax) {
-      this.clockRetries += 1;
-      this.move(attempt, failed.error);
-      deadline.noteAttempt(runtime.nowMs() - attempt.sentMs);
+    this.silentAttempts += Number(failed.isAbandoned === true || isTimeout(error));
+    if (failed.happened !== 'no') {
+      this.deadline.noteUncertain(failed.effectiveFromMs);
+    }
+    if (this.retriesAtOnce(failed, spentMs)) {
+      this.deadline.noteAttempt(spentMs);
       return 0;
     }
-    if (failed.isTokenReplaced === true && this.tokenChanges < tokenChangesMax) {
-      const spentMs = runtime.nowMs() - attempt.sentMs;
-      // A token that has expired during a wait was valid.
-      this.tokenChanges += (this.call.waitMs ?? 0) > 0 && spentMs > refusalMsMax ? 0 : 1;
-      deadline.noteAttempt(spentMs);
-      return 0;
-    }
-    return this.pauseAfter(attempt, failed);
+    return this.isFinal(failed) ? null : this.pauseAfter(failed, spentMs);
   }
 
-  private pauseAfter(attempt: Attempt, failed: Failed): number | null {
-    const { runtime, endpoints, deadline } = this.context;
-    const { error } = failed;
-    if (failed.happened !== 'no') {
-      deadline.noteUncertain(failed.effectiveFromMs);
-    }
-    if (this.isFinal(failed)) {
-      return null;
-    }
+  /** The failures whose remedy is known, so that a pause would gain nothing. */
+  private retriesAtOnce(failed: Failed, spentMs: number): boolean {
+    const { endpoints, clockRefusals } = this.context;
     if (failed.isAbandoned === true) {
       // The client is at a healthy node already. A call that searches alone has yet to move.
-      this.detour &&= endpoints.after(attempt.endpoint);
-      deadline.noteAttempt(runtime.nowMs() - attempt.sentMs);
-      return 0;
+      this.detour &&= endpoints.after(failed.attempt.endpoint);
+      return true;
     }
+    if (clockRefusals.prepareRetry(failed, this.clockRetries)) {
+      this.clockRetries += 1;
+      this.move(failed);
+      return true;
+    }
+    if (failed.isTokenReplaced === true && this.tokenChanges < tokenChangesMax) {
+      // A token that has expired during a wait was valid.
+      this.tokenChanges += (this.call.waitMs ?? 0) > 0 && spentMs > refusalMsMax ? 0 : 1;
+      return true;
+    }
+    return false;
+  }
+
+  private pauseAfter(failed: Failed, spentMs: number): number | null {
+    const { runtime, endpoints } = this.context;
+    const { attempt, error } = failed;
     if (this.yieldsTo(error)) {
       // A proxy that refuses one route still serves the others.
       if (!isWrongSite(error)) {
-        this.move(attempt, error);
+        this.move(failed);
       }
       return null;
     }
-    this.move(attempt, error);
+    this.move(failed);
     const pauseMs = retryPauseMs(failed, { attempt: attempt.number, endpoints: endpoints.count }, runtime);
-    this.charge(runtime.nowMs() - attempt.sentMs, pauseMs, failed);
-    if (!this.mayRetry(attempt, failed, pauseMs) || !deadline.allows(pauseMs)) {
-      return null;
-    }
+    this.charge(spentMs, pauseMs, failed);
     if (error.status === 307 && !this.isForwarded) {
       this.askToForward();
     }
-    return pauseMs;
+    return this.mayRetry(failed, pauseMs) ? pauseMs : null;
   }
 
   private nextEndpoint(): URL {
@@ -168,11 +169,11 @@ export class Retries {
    * All calls leave a node that has failed. A call that finds no free slot searches alone: others, such as keepalives, must not follow it
    * from a healthy node to one that hangs.
    */
-  private move({ endpoint, number, sentMs }: Attempt, error: RaftdbError): void {
-    const { endpoints, deadline } = this.context;
+  private move({ attempt: { endpoint, number, sentMs }, error }: Failed): void {
+    const { endpoints } = this.context;
     const limit = limitOf(error);
     // What other attempts have left of the call's time can be too short for any node.
-    const wasFair = number === 1 || deadline.wasFair(sentMs) || !isTimeout(error);
+    const wasFair = number === 1 || this.deadline.wasFair(sentMs) || !isTimeout(error);
     if (error.code === 'OVERLOADED' && this.call.kind !== 'renewal') {
       endpoints.leaveOverloaded(endpoint);
     } else if (limit === null && wasFair) {
@@ -184,7 +185,7 @@ export class Retries {
   }
 
   private charge(spentMs: number, pauseMs: number, { error, aliveMs }: Failed): void {
-    const { deadline } = this.context;
+    const { deadline } = this;
     if (limitOf(error) !== null && deadline.noteLimited(spentMs + pauseMs)) {
       return;
     }
@@ -196,7 +197,7 @@ export class Retries {
     }
   }
 
-  private mayRetry({ number }: Attempt, { error, happened }: Failed, pauseMs: number): boolean {
+  private mayRetry({ attempt: { number }, error, happened }: Failed, pauseMs: number): boolean {
     const { waitMs = 0 } = this.call;
     const { endpoints } = this.context;
     // A lock waiter backs off by itself, because the pause shortens the wait of its next attempt.

@@ -1,7 +1,7 @@
-import type { Scope } from '../lifetime/scope.js';
-import type { Signal } from '../lifetime/signals.js';
-import { messageOf } from '../message-of.js';
-import { NotSentError } from '../transport/transport.js';
+import type { Scope } from '../../lifetime/scope.js';
+import type { Signal } from '../../lifetime/signals.js';
+import { messageOf } from '../../message-of.js';
+import { NotSentError } from '../../transport/transport.js';
 
 /** A token is read again at the first request after this time, and after a node has refused it. */
 const rereadMs = 5000;

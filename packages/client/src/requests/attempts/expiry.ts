@@ -1,10 +1,10 @@
-import { expiryText, logTimeIn, parseLogTime, unknownExpiry } from '../../../../src/api/expiry.js';
-import type { LogTime } from '../../../../src/api/expiry.js';
-import { retentionMarginMs } from '../../../../src/api/retries.js';
-import type { Call } from './call.js';
-import { defaultRetentionMs } from './deadline.js';
-import type { Deadline } from './deadline.js';
-import type { Verdict } from './verdict.js';
+import { expiryText, logTimeIn, parseLogTime, unknownExpiry } from '../../../../../src/api/expiry.js';
+import type { LogTime } from '../../../../../src/api/expiry.js';
+import { retentionMarginMs } from '../../../../../src/api/retries.js';
+import type { Call } from '../call.js';
+import { defaultRetentionMs } from '../deadline.js';
+import type { Deadline } from '../deadline.js';
+import type { Verdict } from '../verdict.js';
 
 /** An expiry lies this far behind the end of its call, in case the leader's clock runs faster than this one. */
 const driftMs = 1000;
