@@ -230,7 +230,7 @@ export default {
       comment: 'The client knows the answers of the server and needs no package.',
       from: { path: '^packages/client/src/', pathNot: '^packages/client/src/nestjs/' },
       to: {
-        pathNot: '^packages/client/src/|^src/(api|dns|files)/|^src/lib/(duration|url)|^src/tls/pem',
+        pathNot: '^packages/client/src/|^src/(api|dns|files)/|^src/lib/(assert|duration|url)|^src/tls/pem',
         dependencyTypesNot: ['core'],
       },
     },

@@ -1,6 +1,7 @@
 import type { BatchResult } from '../../../../src/api/batches.js';
 import type { RaftdbError } from '../errors.js';
 import type { Signal } from '../lifetime/signals.js';
+import { utf8Length } from '../values/bytes.js';
 import { rulesOf } from './kinds.js';
 import type { Kind } from './kinds.js';
 
@@ -50,10 +51,8 @@ interface Placement {
 interface Hooks {
   /** Completes the call immediately before each attempt. */
   readonly prepare?: (call: Call) => Call;
-  /** Called for each failed attempt, also one that the signal aborted. */
+  /** Called for each attempt that fails or stalls, also one that the signal aborted. */
   readonly onFailure?: (error: RaftdbError) => void;
-  /** Called instead of abandoning an attempt that may be lost. */
-  readonly onStalled?: (() => void) | undefined;
   /** Called with each time that is left out of `timeoutMs`. */
   readonly onExtended?: (ms: number) => void;
   /** For a wait behind a load balancer, whose silence proves nothing: finds out whether it should have ended. Must not reject. */
@@ -103,6 +102,11 @@ export function isWrite(call: Call): boolean {
 /** Whether a call may be retried after an attempt that may have taken effect. All methods but POST set a state. */
 export function isRepeatable(call: Call): boolean {
   return call.idempotencyKey !== undefined || call.method !== 'POST' || rulesOf(call).isIdempotent === true;
+}
+
+/** 0 for an upload, whose size is unknown. */
+export function bodyBytesOf({ body = '' }: Call): number {
+  return typeof body === 'string' ? utf8Length(body) : typeof body === 'function' ? 0 : body.length;
 }
 
 /** The first part of a path, such as `key`. */

@@ -30,43 +30,43 @@ export interface Rules {
 }
 
 const table = {
-  read: { lane: 'calls', ifLost: 'replace', isRead: true },
+  read: { lane: 'calls', ifLost: 'race', isRead: true },
   /** A read with `minRevision`. */
-  waitingRead: { lane: 'waitingReads', ifLost: 'replace' },
-  healthCheck: { lane: 'probes', ifLost: 'replace' },
-  write: { lane: 'calls', ifLost: 'replace' },
+  waitingRead: { lane: 'waitingReads', ifLost: 'race' },
+  healthCheck: { lane: 'probes', ifLost: 'race' },
+  write: { lane: 'calls', ifLost: 'race' },
   /** A write without an idempotency key, whose copy would take effect too. */
   command: { lane: 'calls', ifLost: 'wait' },
   /** A change of the members or the leader. Nodes keep no idempotency record of it. */
   clusterChange: { lane: 'calls', ifLost: 'wait' },
 
-  readBatch: { lane: 'readBatches', ifLost: 'replace', isOptional: true, isRead: true },
-  writeBatch: { lane: 'writeBatches', ifLost: 'replace', isOptional: true },
+  readBatch: { lane: 'readBatches', ifLost: 'race', isOptional: true, isRead: true },
+  writeBatch: { lane: 'writeBatches', ifLost: 'race', isOptional: true },
   /** It may wait among the bulk writes of a node, and must not take the connection of a small batch. */
-  largeBatch: { lane: 'calls', ifLost: 'replace', isOptional: true },
+  largeBatch: { lane: 'calls', ifLost: 'race', isOptional: true },
   /** The retry of a refused batch, with all its writes skipped. */
-  batchWithdrawal: { lane: 'writeBatches', ifLost: 'replace' },
+  batchWithdrawal: { lane: 'writeBatches', ifLost: 'race' },
   /** An empty batch, which shows whether batches reach the cluster. */
-  batchProbe: { lane: 'probes', ifLost: 'replace', isOptional: true, isUnreported: true },
+  batchProbe: { lane: 'probes', ifLost: 'race', isOptional: true, isUnreported: true },
 
   /** A request for a lock that does not wait. */
-  lock: { lane: 'locks', ifLost: 'replace', isCanceledOnFailure: true, waitsWhenQueued: true },
+  lock: { lane: 'locks', ifLost: 'race', isCanceledOnFailure: true, waitsWhenQueued: true },
   /** A copy would take a second waiter's slot for as long as the wait lasts. */
   lockWait: { lane: 'streams', ifLost: 'replace', isCanceledOnFailure: true },
   /** Reads the holder of a lock, to find out whether a silent wait should have ended. */
-  holderCheck: { lane: 'locks', ifLost: 'replace', isUnreported: true, waitsWhenQueued: true },
+  holderCheck: { lane: 'locks', ifLost: 'race', isUnreported: true, waitsWhenQueued: true },
   /** A keepalive that a caller awaits, or the read that confirms the holder after it. */
-  keepAlive: { lane: 'renewals', ifLost: 'replace', isIdempotent: true },
+  keepAlive: { lane: 'renewals', ifLost: 'race', isIdempotent: true },
   /** The same in the background. `Requester.runRenewal` holds its place in the lane `renewals`. */
   renewal: { lane: 'streams', ifLost: 'race', isIdempotent: true },
-  release: { lane: 'releases', ifLost: 'replace', waitsWhenQueued: true },
+  release: { lane: 'releases', ifLost: 'race', waitsWhenQueued: true },
   /** A shutdown has only a few seconds, which one silent node must not use up. */
-  shutdownRelease: { lane: 'releases', ifLost: 'replace', waitsWhenQueued: true, attemptMs: 1500 },
+  shutdownRelease: { lane: 'releases', ifLost: 'race', waitsWhenQueued: true, attemptMs: 1500 },
 
-  watch: { lane: 'streams', ifLost: 'replace', isUrgent: true },
+  watch: { lane: 'streams', ifLost: 'race', isUrgent: true },
   /** A `request()` that waits at the node, so its silence is expected. */
   longPoll: { lane: 'streams', ifLost: 'wait' },
-  download: { lane: 'streams', ifLost: 'replace' },
+  download: { lane: 'streams', ifLost: 'race' },
   /** A restore. A copy would discard what the node has staged, so `Upload` supervises it instead. */
   upload: { lane: 'streams', ifLost: 'wait' },
 } as const satisfies Readonly<Record<string, Rules>>;

@@ -1,5 +1,6 @@
 import { RaftdbError } from '../errors.js';
 import type { ErrorCode } from '../errors.js';
+import { isWrite } from './call.js';
 import type { Call } from './call.js';
 import { rulesOf } from './kinds.js';
 import { isTimeout } from './verdict.js';
@@ -24,10 +25,15 @@ export function outcomeOf(call: Call, verdicts: readonly Verdict[]): RaftdbError
   if (error.code === 'LOCKED' && rulesOf(call).isCanceledOnFailure !== true && mayHaveHappened(verdicts)) {
     return asUncertain(error, 'An earlier attempt got no response, and may still acquire it.');
   }
-  // Another cluster, which names itself, knows nothing of the earlier attempts.
-  const isDecisive =
+  return isConclusive(call, last) ? error : unlessUncertain(error, verdicts);
+}
+
+/** Whether a refusal is the result of the call, whatever becomes of its other attempts. */
+export function isConclusive(call: Call, { error, happened, next }: Verdict): boolean {
+  // Another cluster, which names itself, knows nothing of the other attempts.
+  const isRemembered =
     call.idempotencyKey !== undefined && decisiveCodes.includes(error.code) && !('clusterId' in error.details);
-  return isDecisive ? error : unlessUncertain(error, verdicts);
+  return next === 'stop' && (isRemembered || happened === 'yes' || !isWrite(call) || call.kind === 'renewal');
 }
 
 /** The error itself, unless it would claim that nothing was changed although an attempt may have taken effect. */

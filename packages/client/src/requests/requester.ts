@@ -17,7 +17,6 @@ import { clusterIdHeader } from './call.js';
 import type { Call } from './call.js';
 import { Deadline } from './deadline.js';
 import { Failover } from './failover/failover.js';
-import { hedge } from './failover/hedge.js';
 import type { ProbeOptions } from './failover/prober.js';
 import { rulesOf } from './kinds.js';
 import { WriteOrder } from './ordering/write-order.js';
@@ -83,7 +82,6 @@ export class Requester {
     private readonly options: RequesterOptions,
   ) {
     this.scope = lifecycle.requests;
-    const failover = options.failsOverEarly ? new Failover(this.scope, options) : null;
     const clock = new LogClock();
     this.loopContext = {
       scope: this.scope,
@@ -91,7 +89,8 @@ export class Requester {
       endpoints: options.endpoints,
       clock,
       clockRefusals: new ClockRefusals(lifecycle.runtime, options),
-      sender: new Sender(this.scope, options, clock, failover),
+      sender: new Sender(this.scope, options, clock),
+      failover: options.failsOverEarly ? new Failover(this.scope, options) : null,
       onResult: this.noteResult.bind(this),
       onAttempt: options.onAttempt,
     };
@@ -156,10 +155,7 @@ export class Requester {
 
   /** A response for the client's own use. The program's JSON format does not apply, so it cannot cost a lock. */
   async timed<Body>(call: Call): Promise<Timed<Body>> {
-    const perform = (each: Call): Promise<Success> => this.perform(each, asJson);
-    const { attempt, response, body } = await (rulesOf(call).ifLost === 'race'
-      ? hedge(this.scope, call, perform)
-      : perform(call));
+    const { attempt, response, body } = await this.perform(call, asJson);
     const { sentMs, number } = attempt;
     return { body: body as Body, sentMs, isRepeated: number > 1, clusterId: response.header(clusterIdHeader) };
   }

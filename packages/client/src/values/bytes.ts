@@ -36,5 +36,8 @@ export function decodeUtf8(bytes: Uint8Array): string | null {
 
 /** The size of a string in UTF-8. */
 export function utf8Length(text: string): number {
+  if (typeof Buffer === 'function') {
+    return Buffer.byteLength(text);
+  }
   return /[\u0080-\uffff]/.test(text) ? new TextEncoder().encode(text).length : text.length;
 }

@@ -6,15 +6,15 @@ import type { Deadline } from '../deadline.js';
 import { rulesOf } from '../kinds.js';
 import { abortOutcomeOf, outcomeOf, unlessUncertain } from '../outcome.js';
 import type { Parser, Result, Success } from './attempt.js';
+import { Race } from './race.js';
+import type { RaceContext } from './race.js';
 import { Retries } from './retries.js';
 import type { RetryContext } from './retries.js';
-import type { Sender } from './sender.js';
 
 /** What all calls of a client share. */
-export interface LoopContext extends RetryContext {
+export interface LoopContext extends RetryContext, RaceContext {
   /** Ends when the client is closed. */
   readonly scope: Scope;
-  readonly sender: Sender;
   readonly onResult: (result: Result) => void;
   readonly onAttempt: ((report: AttemptReport) => void) | undefined;
 }
@@ -22,6 +22,7 @@ export interface LoopContext extends RetryContext {
 /** Sends one call until it has a result or its deadline has passed. */
 export class AttemptLoop {
   private readonly retries: Retries;
+  private readonly race: Race;
 
   constructor(
     private readonly call: Call,
@@ -30,34 +31,61 @@ export class AttemptLoop {
     private readonly context: LoopContext,
   ) {
     this.retries = new Retries(call, deadline, context);
+    this.race = new Race(context, this.retries.noteLate.bind(this.retries));
   }
 
   /** @throws RaftdbError, the reason of the call's signal, or what `onAttempt` throws. */
   async run(): Promise<Success> {
-    const { call, deadline, retries, context } = this;
-    this.throwIfEnded();
+    const { call, deadline, retries, race } = this;
     // Even the shortest timeout allows one attempt, unless the call has spent it waiting.
     let hasTime = (call.startedMs ?? call.after) === undefined || deadline.allows(0);
-    while (hasTime) {
-      const result = await context.sender.send(retries.next(this.parser));
-      context.onResult(result);
-      if (!('error' in result)) {
-        this.report(result);
-        return result;
+    try {
+      for (;;) {
+        this.throwIfEnded();
+        const result = await (hasTime && !race.isDecided ? race.send(retries.next(this.parser)) : race.lastResult());
+        if (result === null) {
+          break;
+        }
+        this.note(result);
+        if (!('error' in result)) {
+          return result;
+        }
+        const pauseMs = retries.after(result);
+        if (pauseMs === null) {
+          break;
+        }
+        // The process may be frozen during the pause, and a late retry could outlast its idempotency record.
+        hasTime = (await this.pause(pauseMs)) && deadline.allows(0);
       }
-      call.onFailure?.(result.error);
-      this.report(result);
-      const pauseMs = retries.after(result);
-      hasTime = pauseMs !== null && deadline.allows(pauseMs);
-      if (hasTime && pauseMs !== null && pauseMs > 0) {
-        // What ends the pause early is thrown below, with the verdicts.
-        await context.scope.sleep(pauseMs, call.signal).catch(() => undefined);
-      }
-      this.throwIfEnded();
-      // The process may have been frozen during the pause, and a late retry could outlast its idempotency record.
-      hasTime &&= deadline.allows(0);
+    } finally {
+      race.end();
     }
+    this.throwIfEnded();
     throw outcomeOf(call, retries.verdicts);
+  }
+
+  /** It ends early with the call, or when the race is decided. @returns False if the call has no time for it. */
+  private async pause(ms: number): Promise<boolean> {
+    if (!this.deadline.allows(ms) || this.race.isDecided) {
+      return false;
+    }
+    const waiting = this.context.scope.child(this.call.signal);
+    this.race.onDecided(() => {
+      waiting.end();
+    });
+    if (ms > 0) {
+      await waiting.pause(ms);
+    }
+    waiting.end();
+    return true;
+  }
+
+  private note(result: Result): void {
+    this.context.onResult(result);
+    if ('error' in result) {
+      this.call.onFailure?.(result.error);
+    }
+    this.report(result);
   }
 
   private report(result: Result): void {

@@ -21,7 +21,7 @@ export interface Attempt {
   readonly sentMs: number;
   /** The value of `Raftdb-Expiry`; undefined for a read. */
   readonly expiry: string | undefined;
-  /** Set by the sender if the client's token can change. */
+  /** The value of a token that can change. Default: the current one, which the sender gets. */
   readonly token?: string | undefined;
   /** The codes with which this attempt may merely prepare the next one. That is no failure, and is not reported. */
   readonly preparatoryCodes: readonly ErrorCode[];
@@ -45,6 +45,6 @@ export interface Failed extends Verdict {
   readonly aliveMs: number;
   /** The node has refused a token that is no longer the current one. */
   readonly isTokenReplaced?: boolean;
-  /** It was ended early, in favor of a node that responds. */
-  readonly isAbandoned?: boolean;
+  /** It is probably lost, and a node that responds was found. It may still be open. */
+  readonly isStalled?: boolean;
 }

@@ -72,7 +72,12 @@ export class Expiry {
   noteFailure({ error, happened }: Verdict, sentMs: number): void {
     // An attempt that asks for the time can take effect only in a cluster that ignores expiries.
     this.isFixed ||= happened !== 'no' && this.text !== unknownExpiry;
-    const time = logTimeIn(error.details);
+    this.noteTime(error, sentMs);
+  }
+
+  /** Takes the log time from a rejection. */
+  noteTime({ details }: Verdict['error'], sentMs: number): void {
+    const time = logTimeIn(details);
     if (time !== null) {
       this.offered = { time, sentMs };
       this.clock?.note(this.offered);

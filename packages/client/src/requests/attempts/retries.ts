@@ -93,7 +93,7 @@ export class Retries {
       return 0;
     }
     this.verdicts.push(failed);
-    this.silentAttempts += Number(failed.isAbandoned === true || isTimeout(error));
+    this.silentAttempts += Number(failed.isStalled === true || isTimeout(error));
     if (failed.happened !== 'no') {
       this.deadline.noteUncertain(failed.effectiveFromMs);
     }
@@ -104,10 +104,15 @@ export class Retries {
     return this.isFinal(failed) ? null : this.pauseAfter(failed, spentMs);
   }
 
+  /** Takes the failure of an attempt that has stalled before. In a slow cluster, only such an attempt may bring the log time. */
+  noteLate({ error, attempt }: Failed): void {
+    this.expiry?.noteTime(error, attempt.sentMs);
+  }
+
   /** The failures whose remedy is known, so that a pause would gain nothing. */
   private retriesAtOnce(failed: Failed, spentMs: number): boolean {
     const { endpoints, clockRefusals } = this.context;
-    if (failed.isAbandoned === true) {
+    if (failed.isStalled === true) {
       // The client is at a healthy node already. A call that searches alone has yet to move.
       this.detour &&= endpoints.after(failed.attempt.endpoint);
       return true;

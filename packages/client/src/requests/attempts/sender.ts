@@ -4,9 +4,7 @@ import type { Scope } from '../../lifetime/scope.js';
 import { NotSentError } from '../../transport/transport.js';
 import type { HttpAnswer, ScopedTransport } from '../../transport/transport.js';
 import { isWrite } from '../call.js';
-import type { Failover } from '../failover/failover.js';
-import { TrackedAttempt } from '../failover/tracked-attempt.js';
-import { rulesOf } from '../kinds.js';
+import type { TrackedAttempt } from '../failover/tracked-attempt.js';
 import { verdictOf } from '../verdict.js';
 import type { Failure } from '../verdict.js';
 import type { Attempt, Failed, Result, Success } from './attempt.js';
@@ -33,23 +31,24 @@ export class Sender {
     private readonly scope: Scope,
     private readonly options: SenderOptions,
     private readonly clock: LogClock,
-    private readonly failover: Failover | null,
   ) {
     this.tokens = options.tokenProvider && new TokenSource(scope, options.tokenProvider);
   }
 
   /** Never rejects. */
-  send(attempt: Attempt): Promise<Result> {
-    return this.tokens === undefined ? this.transmit(attempt) : this.sendWithToken(attempt, this.tokens);
+  send(attempt: Attempt, tracked?: TrackedAttempt): Promise<Result> {
+    return this.tokens === undefined
+      ? this.transmit(attempt, tracked)
+      : this.sendWithToken(attempt, this.tokens, tracked);
   }
 
-  private async sendWithToken(attempt: Attempt, tokens: TokenSource): Promise<Result> {
+  private async sendWithToken(attempt: Attempt, tokens: TokenSource, tracked?: TrackedAttempt): Promise<Result> {
     const { call, deadline } = attempt;
     const { runtime } = this.scope;
     const limitMs = (): number => Math.min(deadline.silenceMs, deadline.limitsAt(runtime.nowMs()).wholeMs);
     let token: string;
     try {
-      token = await tokens.current(limitMs(), call.signal);
+      token = attempt.token ?? (await tokens.current(limitMs(), call.signal));
       // A retry must not outlast its idempotency record, and the process may have been frozen during the wait.
       if (this.scope.isEnded || call.signal?.aborted === true || (deadline.isUncertain && !deadline.allows(0))) {
         throw new NotSentError(new Error('the call ended while it waited for its token'));
@@ -57,14 +56,14 @@ export class Sender {
     } catch (thrown) {
       return failedOf(attempt, { kind: 'network', thrown, isAborted: false });
     }
-    const result = await this.transmit({ ...attempt, token, sentMs: runtime.nowMs() });
+    const result = await this.transmit({ ...attempt, token, sentMs: runtime.nowMs() }, tracked);
     const isRefused = 'error' in result && result.error.code === 'UNAUTHENTICATED';
     return isRefused ? { ...result, isTokenReplaced: await tokens.isReplaced(token, limitMs(), call.signal) } : result;
   }
 
-  private async transmit(attempt: Attempt): Promise<Result> {
+  private async transmit(attempt: Attempt, tracked?: TrackedAttempt): Promise<Result> {
     const { call, parser } = attempt;
-    const tracked = this.track(attempt);
+    tracked?.start(attempt);
     const upload = typeof call.body === 'function' ? this.startUpload(attempt, call.body) : null;
     let response: HttpAnswer | undefined;
     let result: Success | Failure;
@@ -83,20 +82,7 @@ export class Sender {
       upload?.end();
     }
     tracked?.settle(false);
-    // A stream still has to end with its call.
-    if ('kind' in result || parser !== null) {
-      tracked?.detach();
-    }
-    return 'kind' in result
-      ? { ...failedOf(attempt, result, response, upload), isAbandoned: tracked?.isAbandoned === true }
-      : result;
-  }
-
-  private track(attempt: Attempt): TrackedAttempt | null {
-    const { failover, scope } = this;
-    return failover !== null && rulesOf(attempt.call).ifLost !== 'wait'
-      ? new TrackedAttempt(attempt, failover, scope.runtime)
-      : null;
+    return 'kind' in result ? failedOf(attempt, result, response, upload) : result;
   }
 
   private startUpload({ call, deadline, endpoint }: Attempt, open: () => AsyncIterable<Uint8Array>): Upload {
@@ -124,7 +110,7 @@ function resultOf(attempt: Attempt, response: HttpAnswer, text: string, json: Js
   }
 }
 
-function failedOf(attempt: Attempt, failure: Failure, response?: HttpAnswer, upload?: Upload | null): Failed {
+export function failedOf(attempt: Attempt, failure: Failure, response?: HttpAnswer, upload?: Upload | null): Failed {
   const effectiveFromMs = upload?.completedMs ?? attempt.sentMs;
   const canTakeEffect = isWrite(attempt.call) && effectiveFromMs !== Infinity;
   const verdict = verdictOf(failure, { origin: attempt.endpoint.origin, canTakeEffect });

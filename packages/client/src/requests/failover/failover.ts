@@ -3,6 +3,8 @@ import type { Cancel } from '../../runtime.js';
 import { NodeSearch } from './node-search.js';
 import type { Finding, SearchOptions } from './node-search.js';
 import { ResponseTimes } from './response-times.js';
+import { Uplink } from './uplink.js';
+import type { Transfer } from './uplink.js';
 
 /** All lock waits of a client are checked together at this interval, so that they share a probe. */
 const waitCheckMs = 5000;
@@ -18,16 +20,20 @@ export type Ending = 'served' | 'failed' | 'aborted';
 /** A request that awaits its response. */
 export interface Pending {
   readonly endpoint: URL;
-  readonly kind: 'read' | 'write' | 'renewal' | 'wait';
+  readonly timing: 'read' | 'write' | 'renewal' | 'wait';
+  readonly bodyBytes: number;
   /** The earlier attempts of its call that stayed silent. */
   readonly silentAttempts: number;
+  /** False once a copy races it. Its response still counts towards the usual response time. */
+  readonly needsSearch: () => boolean;
   /** It may be lost, and a node that responds was found. */
-  readonly onStalled: (finding: Finding) => void;
+  readonly onSuspected: (finding: Finding, mayBeUploading: boolean) => void;
 }
 
 interface Tracked {
   readonly pending: Pending;
   readonly sentMs: number;
+  readonly transfer: Transfer | null;
   allowedMs: number;
   cancelTimer?: Cancel;
 }
@@ -44,6 +50,7 @@ export class Failover {
   private readonly tracked = new Set<Tracked>();
   private readonly suspicions = new Map<URL, Suspicion>();
   private readonly times = { read: new ResponseTimes(), write: new ResponseTimes(), renewal: new ResponseTimes() };
+  private readonly uplink = new Uplink();
   private readonly createdMs: number;
   private servedMs = -Infinity;
   /** Since when the program has aborted all requests before their responses, as short deadlines do at a frozen node. */
@@ -59,35 +66,38 @@ export class Failover {
 
   /** @returns What to call when the request has its response, or has failed. */
   track(pending: Pending): (ending: Ending) => void {
-    const { kind, silentAttempts } = pending;
+    const { timing, bodyBytes, silentAttempts } = pending;
     const sentMs = this.scope.runtime.nowMs();
-    const allowedMs = this.overdueMs(kind) * 2 ** Math.max(0, silentAttempts - quickRetries);
-    const tracked = { pending, sentMs, allowedMs };
+    const allowedMs = this.overdueMs(timing) * 2 ** Math.max(0, silentAttempts - quickRetries);
+    const tracked = { pending, sentMs, transfer: this.uplink.begin({ bytes: bodyBytes, sentMs }), allowedMs };
     this.tracked.add(tracked);
     this.schedule(tracked, Math.max(0, (this.abortedSinceMs ?? sentMs) - sentMs + allowedMs));
     return this.forget.bind(this, tracked);
   }
 
-  private overdueMs(kind: Pending['kind']): number {
-    return this.times[kind === 'wait' ? 'write' : kind].overdueMs;
+  private overdueMs(timing: Pending['timing']): number {
+    return this.times[timing === 'wait' ? 'write' : timing].overdueMs;
   }
 
   private schedule(tracked: Tracked, afterMs: number): void {
     const { runtime } = this.scope;
-    const isWait = tracked.pending.kind === 'wait';
+    const isWait = tracked.pending.timing === 'wait';
     const ms = isWait ? waitCheckMs - ((runtime.nowMs() - this.createdMs) % waitCheckMs) : afterMs;
     tracked.cancelTimer = runtime.setTimer(this.suspect.bind(this, tracked), ms);
   }
 
   private forget(tracked: Tracked, ending: Ending): void {
-    const { pending, sentMs } = tracked;
+    const { pending, sentMs, transfer } = tracked;
     tracked.cancelTimer?.();
     this.tracked.delete(tracked);
-    if (pending.kind !== 'wait' && ending === 'served') {
+    if (transfer !== null) {
+      this.uplink.end(transfer, ending === 'served', this.scope.runtime.nowMs());
+    }
+    if (pending.timing !== 'wait' && ending === 'served') {
       this.servedMs = this.scope.runtime.nowMs();
       this.abortedSinceMs = null;
-      this.times[pending.kind].note({ sentMs, respondedMs: this.servedMs });
-    } else if (pending.kind !== 'wait' && ending === 'aborted' && this.servedMs <= sentMs) {
+      this.times[pending.timing].note({ sentMs, respondedMs: this.servedMs });
+    } else if (pending.timing !== 'wait' && ending === 'aborted' && this.servedMs <= sentMs) {
       this.abortedSinceMs ??= sentMs;
     }
     const suspicion = this.suspicions.get(pending.endpoint);
@@ -111,6 +121,9 @@ export class Failover {
   }
 
   private suspect(tracked: Tracked): void {
+    if (!tracked.pending.needsSearch()) {
+      return;
+    }
     const suspicion = this.suspicions.get(tracked.pending.endpoint);
     if (suspicion === undefined) {
       void this.investigate(tracked);
@@ -121,7 +134,7 @@ export class Failover {
 
   private async investigate(first: Tracked): Promise<void> {
     const scope = this.scope.child();
-    const { endpoint: suspect, kind } = first.pending;
+    const { endpoint: suspect, timing } = first.pending;
     const overdue = new Set([first]);
     this.suspicions.set(suspect, { scope, overdue });
     scope.own(() => this.suspicions.delete(suspect));
@@ -129,23 +142,24 @@ export class Failover {
     await new Promise<void>((resolve) => {
       scope.runtime.afterTurn(resolve);
     });
-    const found = await this.search.run({ scope, suspect, headStartMs: this.overdueMs(kind) / 2 });
+    const found = await this.search.run({ scope, suspect, headStartMs: this.overdueMs(timing) / 2 });
     if (scope.isEnded) {
       return;
     }
     scope.end();
     this.abortedSinceMs = null;
+    const nowMs = scope.runtime.nowMs();
     for (const tracked of overdue) {
-      this.schedule(tracked, tracked.allowedMs);
+      this.schedule(tracked, Math.min(tracked.allowedMs, this.uplink.leftMs(tracked.transfer, nowMs) || Infinity));
       tracked.allowedMs *= 2;
     }
     if (found !== null) {
       const { endpoint, finding } = found;
       this.options.endpoints.leave(suspect, endpoint);
-      const stalled =
+      const suspected =
         finding === 'moved' ? [...this.tracked].filter(({ pending }) => pending.endpoint === suspect) : overdue;
-      for (const { pending } of stalled) {
-        pending.onStalled(finding);
+      for (const { pending, transfer } of suspected) {
+        pending.onSuspected(finding, this.uplink.leftMs(transfer, nowMs) > 0);
       }
     }
   }

@@ -1,39 +1,51 @@
 import { Scope } from '../../lifetime/scope.js';
 import { onAbort } from '../../lifetime/signals.js';
 import type { Cancel, Runtime } from '../../runtime.js';
-import { isWrite } from '../call.js';
+import type { Attempt } from '../attempts/attempt.js';
+import { bodyBytesOf, isWrite } from '../call.js';
 import type { Call } from '../call.js';
-import type { Deadline } from '../deadline.js';
-import { rulesOf } from '../kinds.js';
 import type { Ending, Failover, Pending } from './failover.js';
-import type { Finding } from './node-search.js';
 
-interface Attempt extends Pick<Pending, 'endpoint' | 'silentAttempts'> {
-  readonly call: Call;
-  readonly deadline: Deadline;
-}
-
-/** An attempt that is abandoned if its node fails before the response begins. */
+/** An attempt whose silence `Failover` notices, and which can be aborted apart from its call. */
 export class TrackedAttempt {
   /** Ends the request, also when the call is aborted. */
   readonly signal: Scope;
   /** Call it when the response is complete. */
   readonly detach: Cancel;
-  isAbandoned = false;
-  private untrack: ((ending: Ending) => void) | null;
+  /** Its call has continued without it. */
+  isStalled = false;
+  private untrack: ((ending: Ending) => void) | null = null;
 
   constructor(
-    private readonly attempt: Attempt,
-    failover: Failover,
+    public attempt: Attempt,
+    private readonly failover: Failover,
     runtime: Runtime,
+    private readonly onSuspected: Pending['onSuspected'],
   ) {
-    const { call, endpoint, silentAttempts } = attempt;
+    const { signal } = attempt.call;
     this.signal = new Scope(runtime);
-    this.detach = onAbort(call.signal, () => {
-      this.signal.end(call.signal?.reason);
+    this.detach = onAbort(signal, () => {
+      this.signal.end(signal?.reason);
     });
-    const onStalled = call.onStalled ?? ((finding: Finding): void => void this.abandon(finding));
-    this.untrack = failover.track({ endpoint, kind: kindOf(call), silentAttempts, onStalled });
+  }
+
+  /** Whether it was sent, and no response has begun. */
+  get isSilent(): boolean {
+    return this.untrack !== null;
+  }
+
+  /** @param attempt - With its token. The wait for that is not the silence of a node. */
+  start(attempt: Attempt): void {
+    const { call, endpoint, silentAttempts } = attempt;
+    this.attempt = attempt;
+    this.untrack = this.failover.track({
+      endpoint,
+      timing: timingOf(call),
+      bodyBytes: bodyBytesOf(call),
+      silentAttempts,
+      needsSearch: () => !this.isStalled,
+      onSuspected: this.onSuspected,
+    });
   }
 
   /** The response has begun, or the attempt has failed. Only the first call has an effect. */
@@ -41,26 +53,10 @@ export class TrackedAttempt {
     this.untrack?.(isServed ? 'served' : this.attempt.call.signal?.aborted === true ? 'aborted' : 'failed');
     this.untrack = null;
   }
-
-  private async abandon(finding: Finding): Promise<void> {
-    if ((await this.isWorthRepeating(finding)) && this.untrack !== null) {
-      this.isAbandoned = true;
-      this.signal.end(new Error('it stayed silent while another connection responded'));
-    }
-  }
-
-  private isWorthRepeating(finding: Finding): boolean | Promise<boolean> {
-    const { call, deadline, silentAttempts } = this.attempt;
-    if (call.isResponseDue !== undefined) {
-      return finding === 'moved' || call.isResponseDue(finding === 'likelyLost');
-    }
-    // Abandoning a request that is only slow wastes its work, and makes the outcome of a write uncertain.
-    return deadline.allows(0) && (finding !== 'possiblyLost' || silentAttempts > 0 || rulesOf(call).isUrgent === true);
-  }
 }
 
 /** Renewals have response times of their own, because a busy node serves them first. */
-function kindOf(call: Call): Pending['kind'] {
+function timingOf(call: Call): Pending['timing'] {
   if (call.isResponseDue !== undefined) {
     return 'wait';
   }
