@@ -39,6 +39,8 @@ const table = {
   command: { lane: 'calls', ifLost: 'wait' },
   /** A change of the members or the leader. Nodes keep no idempotency record of it. */
   clusterChange: { lane: 'calls', ifLost: 'wait' },
+  /** An attempt of a long write that only asks for the log time. */
+  timeRequest: { lane: 'calls', ifLost: 'race', isRead: true },
 
   readBatch: { lane: 'readBatches', ifLost: 'race', isOptional: true, isRead: true },
   writeBatch: { lane: 'writeBatches', ifLost: 'race', isOptional: true },

@@ -85,20 +85,19 @@ export class AttemptLoop {
     if ('error' in result) {
       this.call.onFailure?.(result.error);
     }
-    this.report(result);
+    if (!('error' in result && this.retries.isPreparatory(result))) {
+      this.report(result);
+    }
   }
 
   private report(result: Result): void {
     const { onAttempt, runtime } = this.context;
-    const { call, endpoint, number, sentMs, preparatoryCodes } = result.attempt;
+    const { call, endpoint, number, sentMs } = result.attempt;
     // An attempt that the program ended itself says nothing about the node.
     if (onAttempt === undefined || rulesOf(call).isUnreported === true || call.signal?.aborted === true) {
       return;
     }
     const code = 'error' in result ? result.error.code : null;
-    if (code !== null && preparatoryCodes.includes(code)) {
-      return;
-    }
     const request = { method: call.method, route: routeOf(call.path), endpoint: endpoint.origin, attempt: number };
     onAttempt({ ...request, status: result.response?.status ?? null, code, ms: runtime.nowMs() - sentMs });
   }

@@ -1,4 +1,3 @@
-import type { ErrorCode } from '../../errors.js';
 import type { HttpAnswer } from '../../transport/transport.js';
 import type { Call } from '../call.js';
 import type { Deadline } from '../deadline.js';
@@ -23,8 +22,6 @@ export interface Attempt {
   readonly expiry: string | undefined;
   /** The value of a token that can change. Default: the current one, which the sender gets. */
   readonly token?: string | undefined;
-  /** The codes with which this attempt may merely prepare the next one. That is no failure, and is not reported. */
-  readonly preparatoryCodes: readonly ErrorCode[];
 }
 
 export type Result = Success | Failed;

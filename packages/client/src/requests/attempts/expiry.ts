@@ -18,10 +18,20 @@ interface Sample {
 /** The log time that the latest write of a client has seen. */
 export class LogClock {
   private latest: Sample | null = null;
+  private withheldMs = -Infinity;
 
   /** Null if there is none that leaves a call its whole timeout within the retention. */
   recentAt(nowMs: number): Sample | null {
     return this.latest !== null && nowMs - this.latest.sentMs < retentionMarginMs ? this.latest : null;
+  }
+
+  /** Whether a request for the time has recently got none, so that another would only add a round trip. */
+  isWithheldAt(nowMs: number): boolean {
+    return nowMs - this.withheldMs < retentionMarginMs;
+  }
+
+  noteWithheld(sentMs: number): void {
+    this.withheldMs = sentMs;
   }
 
   note(sample: Sample): void {

@@ -102,9 +102,8 @@ export class Race {
     }
   }
 
-  /** A 401 may be due to the clock of that node, or to a token that has expired meanwhile. */
   private finishStalled(result: Result): void {
-    if ('error' in result && (result.error.status === 401 || !isConclusive(result.attempt.call, result))) {
+    if ('error' in result && !mayWin(result)) {
       this.onLateFailure(result);
       return;
     }
@@ -140,6 +139,12 @@ export class Race {
       call.kind === 'renewal' ? this.stalled === null : silentAttempts > 0 || rulesOf(call).isUrgent === true;
     return deadline.allows(0) && (finding !== 'possiblyLost' || needsNoSign);
   }
+}
+
+/** A 401 may be due to the clock of that node, or to a token that has expired meanwhile. */
+function mayWin(failed: Failed): boolean {
+  const { call } = failed.attempt;
+  return call.kind !== 'timeRequest' && failed.error.status !== 401 && isConclusive(call, failed);
 }
 
 /** Nodes keep idempotency records by token, and only until the expiry. If either differed, both attempts could take effect. */

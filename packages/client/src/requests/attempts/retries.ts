@@ -1,8 +1,8 @@
 import { unknownExpiry } from '../../../../../src/api/expiry.js';
-import type { ErrorCode, RaftdbError } from '../../errors.js';
+import type { RaftdbError } from '../../errors.js';
 import type { Runtime } from '../../runtime.js';
 import { retryPauseMs } from '../back-off.js';
-import { isRepeatable, isWrite } from '../call.js';
+import { bodyBytesOf, isRepeatable, isWrite } from '../call.js';
 import type { Call } from '../call.js';
 import type { Deadline } from '../deadline.js';
 import type { Endpoints } from '../endpoints.js';
@@ -13,6 +13,7 @@ import type { Attempt, Failed, Parser } from './attempt.js';
 import type { ClockRefusals } from './clock-refusal.js';
 import { Expiry } from './expiry.js';
 import type { LogClock } from './expiry.js';
+import { isTimeWithheld, rejectedBodyBytesMax, timeRequestFor } from './time-request.js';
 
 /** So many broken uploads of a call do not count towards its timeout, unless they were shorter than `longUploadMs`. */
 const longUploadsMax = 3;
@@ -21,13 +22,6 @@ const longUploadMs = 500;
 /** A provider may make a new token at each call, and a node refuse them all. */
 const tokenChangesMax = 2;
 const refusalMsMax = 1000;
-
-/** How a node tells the log time. Below level 8 it ignores the expiry, and finds the body of an upload missing. */
-const timeCodes: Readonly<Record<'none' | 'request' | 'upload', readonly ErrorCode[]>> = {
-  none: [],
-  request: ['EXPIRY_REJECTED'],
-  upload: ['EXPIRY_REJECTED', 'INVALID_BACKUP'],
-};
 
 export interface RetryContext {
   readonly clock: LogClock;
@@ -61,34 +55,41 @@ export class Retries {
 
   /** The attempt to send now. */
   next(parser: Parser): Attempt {
-    const { runtime } = this.context;
-    const { deadline } = this;
     const call = this.call.prepare?.(this.call) ?? this.call;
-    const sentMs = runtime.nowMs();
+    const sentMs = this.context.runtime.nowMs();
     const expiry = this.expiry?.next(sentMs);
-    const mayPrepare = !this.isPrepared && this.expiry?.isFixed === false;
-    // A program may be unable to supply an upload twice, so the request for the time leaves it out.
-    const omitsBody = mayPrepare && expiry === unknownExpiry && call.kind === 'upload';
-    return {
-      call: omitsBody ? { ...call, kind: 'read', body: '' } : call,
+    const attempt = {
+      call,
       endpoint: this.nextEndpoint(),
       parser,
-      deadline,
+      deadline: this.deadline,
       number: this.verdicts.length + 1,
       silentAttempts: this.silentAttempts,
       sentMs,
       expiry,
-      preparatoryCodes: omitsBody ? timeCodes.upload : mayPrepare ? timeCodes.request : timeCodes.none,
     };
+    return expiry === unknownExpiry && this.needsTimeRequest(attempt)
+      ? { ...attempt, ...timeRequestFor(call) }
+      : attempt;
+  }
+
+  /** Whether the latest attempt has merely asked for the log time. That is no failure. */
+  isPreparatory(failed: Failed): boolean {
+    const mayPrepare = !this.isPrepared && this.expiry?.isFixed === false;
+    return mayPrepare && (failed.error.code === 'EXPIRY_REJECTED' || isTimeWithheld(this.call, failed));
   }
 
   /** Takes the verdict of an attempt. @returns The pause before the next one, in milliseconds; null: give up. */
   after(failed: Failed): number | null {
+    const { runtime, clock } = this.context;
     const { attempt, error } = failed;
-    const spentMs = this.context.runtime.nowMs() - attempt.sentMs;
+    const spentMs = runtime.nowMs() - attempt.sentMs;
+    this.isPrepared = this.isPreparatory(failed);
     this.expiry?.noteFailure(failed, attempt.sentMs);
-    this.isPrepared = attempt.preparatoryCodes.includes(error.code);
     if (this.isPrepared) {
+      if (error.code !== 'EXPIRY_REJECTED') {
+        clock.noteWithheld(attempt.sentMs);
+      }
       this.charge(spentMs, 0, failed);
       return 0;
     }
@@ -107,6 +108,13 @@ export class Retries {
   /** Takes the failure of an attempt that has stalled before. In a slow cluster, only such an attempt may bring the log time. */
   noteLate({ error, attempt }: Failed): void {
     this.expiry?.noteTime(error, attempt.sentMs);
+  }
+
+  private needsTimeRequest({ call, number, sentMs }: Attempt): boolean {
+    const { clock, endpoints } = this.context;
+    // A proxy that drops that request must not keep the call itself from being sent.
+    const mayGetTime = number <= endpoints.count + 1 && !clock.isWithheldAt(sentMs);
+    return !this.isPrepared && (call.kind === 'upload' || (mayGetTime && bodyBytesOf(call) > rejectedBodyBytesMax));
   }
 
   /** The failures whose remedy is known, so that a pause would gain nothing. */
