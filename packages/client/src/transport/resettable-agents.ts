@@ -11,7 +11,7 @@ const tcpSockets = new WeakMap<Duplex, Socket>();
 
 /**
  * Resets an established connection, which discards its unsent bytes. After an ordinary close the kernel retransmits them for minutes,
- * so an abandoned write could arrive long after its retry.
+ * so an abandoned write would take the link from its retry. Below level 8 it could also take effect twice.
  *
  * @returns False if the connection is not TCP or is closing already. Nothing was done then.
  */
@@ -43,7 +43,11 @@ export class TlsAgent extends HttpsAgent {
   override createConnection(
     options: RequestOptions,
     done: (error: Error | null, connection: Duplex) => void,
-  ): undefined {
+  ): Duplex | null | undefined {
+    // The agent of an interceptor, such as nock or msw, wraps this one and needs the connection at once.
+    if (options.agent !== this) {
+      return super.createConnection(options);
+    }
     const tcp = connect(options as NetConnectOpts);
     const fail = done as (error: Error) => void;
     this.dialing = tcp;
@@ -56,6 +60,7 @@ export class TlsAgent extends HttpsAgent {
         tcp.destroy(new NotSentError(error, true));
       }
     });
+    return undefined;
   }
 }
 
