@@ -196,7 +196,7 @@ export async function openLease(
   { ttl, timeoutMs }: { readonly ttl: string; readonly timeoutMs: number | undefined },
 ): Promise<HeldLease> {
   const limits = { signal: scope.signal, timeoutMs };
-  const call = { kind: 'write', method: 'POST', path: '/lease', body: JSON.stringify({ ttl }), ...limits } as const;
+  const call = { kind: 'lease', method: 'POST', path: '/lease', body: JSON.stringify({ ttl }), ...limits } as const;
   const idempotencyKey = requester.newIdempotencyKey();
   const { body, sentMs, isRepeated } = await requester.timed<Lease>({ ...call, idempotencyKey });
   // The time of a lease begins with the first attempt that a node has taken.

@@ -1,3 +1,4 @@
+import type { HttpRequest } from '../transport/transport.js';
 import type { Lane } from './pool.js';
 
 /** How the calls of one kind are queued, limited and repeated. */
@@ -11,6 +12,8 @@ export interface Rules {
    * - `wait`: it runs until its time limit.
    */
   readonly ifLost: 'race' | 'replace' | 'wait';
+  /** Selects its connection. */
+  readonly purpose?: HttpRequest['purpose'];
   /** Behind one address, an overdue attempt counts as lost even if nothing is known to have failed. */
   readonly isUrgent?: true;
   /** It changes nothing, whatever its method is. */
@@ -51,16 +54,17 @@ const table = {
   /** An empty batch, which shows whether batches reach the cluster. */
   batchProbe: { lane: 'probes', ifLost: 'race', isOptional: true, isUnreported: true },
 
+  lease: { lane: 'calls', ifLost: 'race', purpose: 'grant' },
   /** A request for a lock that does not wait. */
-  lock: { lane: 'locks', ifLost: 'race', isCanceledOnFailure: true, waitsWhenQueued: true },
+  lock: { lane: 'locks', ifLost: 'race', purpose: 'grant', isCanceledOnFailure: true, waitsWhenQueued: true },
   /** A copy would take a second waiter's slot for as long as the wait lasts. */
   lockWait: { lane: 'streams', ifLost: 'replace', isCanceledOnFailure: true },
   /** Reads the holder of a lock, to find out whether a silent wait should have ended. */
   holderCheck: { lane: 'locks', ifLost: 'race', isUnreported: true, waitsWhenQueued: true },
   /** A keepalive that a caller awaits, or the read that confirms the holder after it. */
-  keepAlive: { lane: 'renewals', ifLost: 'race', isIdempotent: true },
+  keepAlive: { lane: 'renewals', ifLost: 'race', purpose: 'renewal', isIdempotent: true },
   /** The same in the background. `Requester.runRenewal` holds its place in the lane `renewals`. */
-  renewal: { lane: 'streams', ifLost: 'race', isIdempotent: true },
+  renewal: { lane: 'streams', ifLost: 'race', purpose: 'renewal', isIdempotent: true },
   release: { lane: 'releases', ifLost: 'race', waitsWhenQueued: true },
   /** A shutdown has only a few seconds, which one silent node must not use up. */
   shutdownRelease: { lane: 'releases', ifLost: 'race', waitsWhenQueued: true, attemptMs: 1500 },

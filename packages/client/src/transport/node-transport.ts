@@ -1,20 +1,14 @@
-import { request as httpRequest } from 'node:http';
-import type { Agent as HttpAgent, ClientRequest, IncomingMessage } from 'node:http';
-import { request as httpsRequest } from 'node:https';
-import type { LookupFunction, Socket } from 'node:net';
+import type { ClientRequest, IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { nameResolver, socketLookup } from '../../../../src/dns/name-resolver.js';
-import { keyPairIn, trustAnchorsIn } from '../../../../src/tls/pem.js';
+import { nameResolver } from '../../../../src/dns/name-resolver.js';
 import { onAbort } from '../lifetime/signals.js';
-import { AddressOrder } from './address-order.js';
-import { resetConnection, TcpAgent, TlsAgent } from './resettable-agents.js';
+import { Connections } from './connections.js';
+import type { OpenedRequest } from './connections.js';
+import { resetConnection } from './resettable-agents.js';
 import { linesOf, NotSentError, Patience } from './transport.js';
-import type { HttpAnswer, HttpRequest, ScopedRequest, ScopedTransport, TlsOptions } from './transport.js';
-
-/** So many idle connections to each node are not replaced by ones to other nodes: one for a renewal, and one for a probe. */
-const keptIdleCount = 2;
+import type { HttpAnswer, ScopedRequest, ScopedTransport, TlsOptions } from './transport.js';
 
 interface ConnectionOptions {
   /** Opens a connection in another way than by a port. */
@@ -25,7 +19,7 @@ interface ConnectionOptions {
 
 /** HTTP by Node's own client: `fetch` takes no authority, and refuses some ports. */
 export class NodeTransport implements ScopedTransport {
-  private readonly places = new Map<URL, Place>();
+  private readonly endpoints = new Map<URL, Connections>();
   /** For each request whose response has not begun, the function that abandons it. */
   private readonly pending = new Set<(error: Error) => void>();
   private stopPrefetch: (() => void) | undefined;
@@ -37,21 +31,25 @@ export class NodeTransport implements ScopedTransport {
 
   send(sent: ScopedRequest): Promise<HttpAnswer> {
     const { base, body, signal } = sent;
+    const whole = typeof body === 'string' ? body : body?.whole;
     return new Promise((resolve, reject) => {
-      const { request, dialing } = this.open(sent, (response) => {
+      const { request, group, dialing } = this.open(sent, whole);
+      request.on('response', (response) => {
         this.pending.delete(abandon);
         patience.renew();
         if (!request.reusedSocket || response.statusCode === 401) {
-          this.placeOf(base).order.noteResponse(response.socket.remoteAddress, response.statusCode ?? 0);
+          this.endpoints.get(base)?.order.noteResponse(response.socket.remoteAddress, response.statusCode ?? 0);
           this.stopPrefetch ??= nameResolver.prefetch(this.options.hostNames ?? []);
         }
+        // `closeIdle` would spare this connection, although it may lead to a node with a wrong clock.
+        request.shouldKeepAlive &&= group === 'shared' || response.statusCode !== 401;
         resolve(new NodeAnswer(response, patience));
       });
       const fail = (error: Error): void => {
         patience.stop();
         if (signal?.aborted !== true || error.name === 'TimeoutError') {
           // After a proxy has failed over, its other connections are dead too, and each would cost an attempt.
-          this.closeIdle(base);
+          this.endpoints.get(base)?.closeIdle(group);
         }
         reject(isConnected || error instanceof NotSentError ? error : connectionError(error, base));
       };
@@ -87,7 +85,6 @@ export class NodeTransport implements ScopedTransport {
         patience.stop();
         unsubscribe();
       });
-      const whole = wholeOf(body);
       if (body === null || whole !== undefined) {
         request.end(whole);
       } else {
@@ -98,9 +95,7 @@ export class NodeTransport implements ScopedTransport {
   }
 
   closeIdle(base: URL): void {
-    for (const socket of idleSocketsOf(this.placeOf(base))) {
-      socket.destroy();
-    }
+    this.endpoints.get(base)?.closeIdle('shared');
   }
 
   close(): void {
@@ -109,90 +104,35 @@ export class NodeTransport implements ScopedTransport {
       // What Node reports for a connection that closes before the response.
       abandon(Object.assign(new Error('socket hang up'), { code: 'ECONNRESET' }));
     }
-    for (const { agent } of this.places.values()) {
-      agent.destroy();
+    for (const connections of this.endpoints.values()) {
+      connections.close();
     }
   }
 
   /** @throws NotSentError if a header or a TLS option is invalid. */
-  private open(
-    { method, base, path, headers, body }: ScopedRequest,
-    onResponse: (response: IncomingMessage) => void,
-  ): { readonly request: ClientRequest; readonly dialing: Socket | null } {
+  private open(sent: ScopedRequest, whole: string | Uint8Array | undefined): OpenedRequest {
     try {
-      const { request, host, port, prefix, authority, agent } = this.placeOf(base);
-      const opened = request(
-        { method, host, port, path: prefix + path, headers: allHeaders(authority, headers, body), agent },
-        onResponse,
-      );
-      return { request: opened, dialing: agent instanceof TlsAgent ? agent.takeDialing() : null };
+      let connections = this.endpoints.get(sent.base);
+      if (connections === undefined) {
+        connections = new Connections(sent.base, this.tls, this.options.connect);
+        this.endpoints.set(sent.base, connections);
+      }
+      return connections.open(sent, whole);
     } catch (error) {
       throw new NotSentError(error, true);
     }
   }
 
-  private placeOf(base: URL): Place {
-    let place = this.places.get(base);
-    if (place === undefined) {
-      const { protocol, hostname, host: authority, port, pathname } = base;
-      const host = hostname.startsWith('[') ? hostname.slice(1, -1) : hostname;
-      const prefix = pathname === '/' ? '' : pathname;
-      const order = new AddressOrder();
-      const lookup = socketLookup((addresses) => order.next(addresses));
-      const way =
-        protocol === 'https:'
-          ? { request: httpsRequest, agent: httpsAgent(this.tls, lookup) }
-          : { request: httpRequest, agent: httpAgent(this.options.connect, lookup) };
-      // An agent serves one endpoint. Node would build its name three times for each request, with all certificates in it.
-      way.agent.getName = (): string => authority;
-      place = { authority, host, port, prefix, order, ...way };
-      this.places.set(base, place);
-    }
-    return place;
-  }
-
   /** A new connection replaces one to a node that the client has left, so their total stays near the size of the pool. */
   private dropOneIdleBeside(base: URL): void {
-    const others = [...this.places].filter(([other]) => other !== base);
-    others.flatMap(([, place]) => idleSocketsOf(place).slice(0, -keptIdleCount))[0]?.destroy();
+    const others = [...this.endpoints].filter(([other]) => other !== base);
+    others.flatMap(([, { surplus }]) => surplus)[0]?.destroy();
   }
 }
 
 /** A timeout may have been spent on the lookup, and a refusal may come from an outdated address. */
 function connectionError(cause: Error, { hostname }: URL): NotSentError {
   return new NotSentError(cause, false, nameResolver.problemOf(hostname));
-}
-
-/** Oldest first. */
-function idleSocketsOf({ agent }: Place): Duplex[] {
-  return Object.values(agent.freeSockets)
-    .flatMap((sockets) => sockets ?? [])
-    .filter(({ destroyed }) => !destroyed);
-}
-
-/** An endpoint as requests need it. */
-interface Place {
-  readonly authority: string;
-  readonly host: string;
-  readonly port: string;
-  readonly prefix: string;
-  readonly order: AddressOrder;
-  readonly request: typeof httpRequest;
-  readonly agent: HttpAgent;
-}
-
-/** An object, although Node takes a list faster: OpenTelemetry's HTTP instrumentation copies headers by their keys. */
-function allHeaders(host: string, headers: HttpRequest['headers'], body: HttpRequest['body']): Record<string, string> {
-  const all: Record<string, string> = { host, ...headers };
-  const whole = wholeOf(body);
-  if (whole !== undefined) {
-    all['content-length'] = String(Buffer.byteLength(whole));
-  }
-  return all;
-}
-
-function wholeOf(body: HttpRequest['body']): string | Uint8Array | undefined {
-  return typeof body === 'string' ? body : body?.whole;
 }
 
 /** Calls `listener` before the first byte can leave. With TLS, that is after the node's certificate was verified. */
@@ -249,24 +189,4 @@ class NodeAnswer implements HttpAnswer {
     this.response.setEncoding('utf8');
     return linesOf(this.response as AsyncIterable<string>, onData);
   }
-}
-
-/** Otherwise Node derives a TLS server name for every request, also over plain HTTP. */
-const withoutServerName = { servername: '' };
-
-/** Nodes say after which time they close idle connections, and the agents close them before. Only sockets can be kept. */
-function httpAgent(connect: (() => Duplex) | undefined, lookup: LookupFunction): HttpAgent {
-  const agent = new TcpAgent({ keepAlive: connect === undefined, lookup, ...withoutServerName });
-  if (connect !== undefined) {
-    agent.createConnection = connect;
-  }
-  return agent;
-}
-
-/** An empty option counts as missing, as in Node. @throws CertificateError. */
-function httpsAgent({ ca = '', cert = '', key = '' }: TlsOptions, lookup: LookupFunction): TlsAgent {
-  const names = { cert: 'the TLS option "cert"', key: 'the TLS option "key"' };
-  const pair = cert.length === 0 && key.length === 0 ? undefined : keyPairIn(names, { cert, key });
-  const anchors = ca.length === 0 ? undefined : trustAnchorsIn('the TLS option "ca"', ca);
-  return new TlsAgent({ keepAlive: true, lookup, ca: anchors, cert: pair?.cert, key: pair?.key });
 }

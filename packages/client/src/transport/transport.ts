@@ -20,6 +20,11 @@ export interface HttpRequest {
   readonly patienceMs: number;
   /** It fails if all of the answer takes longer, in milliseconds. Null: the answer may go on for good, and be silent after its head. */
   readonly wholeMs: number | null;
+  /**
+   * A `renewal` should get a connection that other requests cannot occupy. A `grant` obtains a lock or lease, and should open that
+   * connection if there is none: by the first renewal, an overloaded node may take seconds to accept one.
+   */
+  readonly purpose?: 'renewal' | 'grant' | undefined;
 }
 
 export interface HttpAnswer {

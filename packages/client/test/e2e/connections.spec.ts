@@ -111,7 +111,7 @@ it.each<[string, (near: Socket) => void]>([
   await store.close();
 });
 
-it('replaces the idle connections to one node by those to the next, except for two', async () => {
+it('replaces the idle connections to one node by those to the next, except for one', async () => {
   const { url } = cluster.node('node01');
   const [first, next] = [new URL(`http://${await relayTo(url)}`), new URL(`http://${await relayTo(url)}`)];
   const transport = defaultTransport(undefined);
@@ -123,5 +123,5 @@ it('replaces the idle connections to one node by those to the next, except for t
     await Promise.all(Array.from({ length: 5 }, send));
   }
   transport.close();
-  expect(connections).toBe(5 + 3);
+  expect(connections).toBe(5 + 4);
 });

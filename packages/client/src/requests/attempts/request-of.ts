@@ -22,6 +22,8 @@ export function requestOf(attempt: Attempt, clientHeaders: Headers, signal: Sign
     signal: signal ?? null,
     patienceMs,
     wholeMs: parser === null ? null : wholeMs,
+    // After a silence, the connection of the successful probe is the one that is known to work.
+    purpose: attempt.silentAttempts === 0 ? rulesOf(call).purpose : undefined,
   };
 }
 

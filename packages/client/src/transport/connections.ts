@@ -1,0 +1,109 @@
+import { request as httpRequest } from 'node:http';
+import type { Agent as HttpAgent, ClientRequest, RequestOptions } from 'node:http';
+import { request as httpsRequest } from 'node:https';
+import type { LookupFunction, Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
+import { createSecureContext } from 'node:tls';
+import { socketLookup } from '../../../../src/dns/name-resolver.js';
+import { keyPairIn, trustAnchorsIn } from '../../../../src/tls/pem.js';
+import { AddressOrder } from './address-order.js';
+import { TcpAgent, TlsAgent } from './resettable-agents.js';
+import type { ScopedRequest, TlsOptions } from './transport.js';
+
+/** A request reuses only the connections of its group. */
+type Group = 'shared' | 'renewals';
+
+interface GroupedOptions extends RequestOptions {
+  readonly group?: Group;
+}
+
+export interface OpenedRequest {
+  readonly request: ClientRequest;
+  readonly group: Group;
+  /** See `TlsAgent.takeDialing`. */
+  readonly dialing: Socket | null;
+}
+
+/** The connections to one endpoint. */
+export class Connections {
+  readonly order = new AddressOrder();
+  private readonly agent: HttpAgent;
+  private readonly address: Readonly<Record<'authority' | 'host' | 'port' | 'prefix', string>>;
+
+  /** @throws If a TLS option is invalid. */
+  constructor(base: URL, tls: TlsOptions, connect: (() => Duplex) | undefined) {
+    const { protocol, hostname, host: authority, port, pathname } = base;
+    const host = hostname.startsWith('[') ? hostname.slice(1, -1) : hostname;
+    this.address = { authority, host, port, prefix: pathname === '/' ? '' : pathname };
+    const lookup = socketLookup((addresses) => this.order.next(addresses));
+    this.agent = protocol === 'https:' ? httpsAgent(tls, lookup) : httpAgent(connect, lookup);
+    // An agent pools its connections by this name.
+    this.agent.getName = (options?: GroupedOptions): Group => options?.group ?? 'shared';
+  }
+
+  /** @param whole - The body, if it is known in advance. @throws If a header is invalid. */
+  open(
+    { method, path, headers: given, purpose }: ScopedRequest,
+    whole: string | Uint8Array | undefined,
+  ): OpenedRequest {
+    const { agent } = this;
+    const { authority, host, port, prefix } = this.address;
+    // An object, although Node takes a list faster: OpenTelemetry's HTTP instrumentation copies headers by their keys.
+    const headers: Record<string, string> = { host: authority, ...given };
+    if (whole !== undefined) {
+      headers['content-length'] = String(Buffer.byteLength(whole));
+    }
+    const isFirstGrant = purpose === 'grant' && (agent.sockets.renewals ?? agent.freeSockets.renewals) === undefined;
+    const group = purpose === 'renewal' || isFirstGrant ? 'renewals' : 'shared';
+    const options: GroupedOptions = { method, host, port, path: prefix + path, headers, agent, group };
+    return agent instanceof TlsAgent
+      ? { request: httpsRequest(options), group, dialing: agent.takeDialing() }
+      : { request: httpRequest(options), group, dialing: null };
+  }
+
+  /** The idle connections beyond one for a probe and one for a renewal. */
+  get surplus(): Socket[] {
+    return [...this.idle('shared').slice(0, -1), ...this.idle('renewals').slice(0, -1)];
+  }
+
+  /** The silence of other requests may be mere overload, so only a failure in its own group closes the last connection of renewals. */
+  closeIdle(failed: Group): void {
+    for (const socket of [
+      ...this.idle('shared'),
+      ...this.idle('renewals').slice(0, failed === 'shared' ? -1 : undefined),
+    ]) {
+      socket.destroy();
+    }
+  }
+
+  close(): void {
+    this.agent.destroy();
+  }
+
+  /** Oldest first. */
+  private idle(group: Group): Socket[] {
+    return (this.agent.freeSockets[group] ?? []).filter(({ destroyed }) => !destroyed);
+  }
+}
+
+/** Otherwise Node derives a TLS server name for every request, also over plain HTTP. */
+const withoutServerName = { servername: '' };
+
+/** Nodes say after which time they close idle connections, and the agents close them before. Only sockets can be kept. */
+function httpAgent(connect: (() => Duplex) | undefined, lookup: LookupFunction): HttpAgent {
+  const agent = new TcpAgent({ keepAlive: connect === undefined, lookup, ...withoutServerName });
+  if (connect !== undefined) {
+    agent.createConnection = connect;
+  }
+  return agent;
+}
+
+/** An empty option counts as missing, as in Node. @throws CertificateError. */
+function httpsAgent({ ca = '', cert = '', key = '' }: TlsOptions, lookup: LookupFunction): TlsAgent {
+  const names = { cert: 'the TLS option "cert"', key: 'the TLS option "key"' };
+  const pair = cert.length === 0 && key.length === 0 ? undefined : keyPairIn(names, { cert, key });
+  const anchors = ca.length === 0 ? undefined : trustAnchorsIn('the TLS option "ca"', ca);
+  // Otherwise Node parses the certificates for each connection.
+  const secureContext = createSecureContext({ ca: anchors, cert: pair?.cert, key: pair?.key });
+  return new TlsAgent({ keepAlive: true, lookup, secureContext });
+}
