@@ -5,8 +5,8 @@ import { queueMarginMs } from '../requests/deadline.js';
 /** The time limit of an update, which spans several requests. */
 export class UpdateTime {
   private endMs: number;
-  /** How long the latest request has taken of the limit. */
-  private requestMs = 0;
+  /** How long the last two requests have taken of the limit. */
+  private requestsMs: readonly [number, number] = [0, 0];
   /** How long the latest call of the update's function has taken. */
   private functionMs = 0;
 
@@ -28,7 +28,10 @@ export class UpdateTime {
 
   /** Whether a read, the function and a write fit after a pause. A write without enough time would end with an unknown outcome. */
   allows(pauseMs: number): boolean {
-    return pauseMs + 4 * this.requestMs + this.functionMs < this.leftMs;
+    // One slow request is probably a failover, which does not recur, so it claims at most a third of the timeout.
+    const [earlierMs, latestMs] = this.requestsMs;
+    const neededMs = Math.min(4 * latestMs, Math.max(4 * earlierMs, this.timeoutMs / 3));
+    return pauseMs + neededMs + this.functionMs < this.leftMs;
   }
 
   async request<Result>(send: (timeoutMs: number | undefined) => Promise<Result>): Promise<Result> {
@@ -39,7 +42,7 @@ export class UpdateTime {
       if (this.isPatient) {
         this.endMs += this.nowMs - startedMs;
       } else {
-        this.requestMs = this.nowMs - startedMs;
+        this.requestsMs = [this.requestsMs[1], this.nowMs - startedMs];
       }
     }
   }
