@@ -69,11 +69,12 @@ export class LockRequest {
     const { runtime } = this.requester.lifecycle;
     const endMs = runtime.nowMs() + waitMs;
     const path = lockPath(this.name) + queryOf(waitMs === 0 ? {} : { wait: `${waitMs}ms` });
-    let leftMs = waitMs;
+    let isRetry = false;
+    // A retry continues the same wait.
+    const leftMs = (): number => (isRetry ? Math.max(1, Math.round(endMs - runtime.nowMs())) : waitMs);
     const onFailure = ({ mayHaveHappened }: RaftdbError): void => {
       this.isUnclear ||= mayHaveHappened;
-      // The next attempt continues this wait.
-      leftMs = Math.max(1, Math.round(endMs - runtime.nowMs()));
+      isRetry = true;
     };
     // A response that is due needs no further wait, so its next attempts can fail over as quickly as those of a write.
     let isDue = false;
@@ -84,7 +85,7 @@ export class LockRequest {
         ? next
         : {
             ...next,
-            path: next.path.replace(/\?wait=\d+/, `?wait=${isDue ? 1 : leftMs}`),
+            path: next.path.replace(/\?wait=\d+/, `?wait=${isDue ? 1 : leftMs()}`),
             isResponseDue: isDue ? undefined : isResponseDue,
           };
     const kind = waitMs === 0 ? 'lock' : 'lockWait';

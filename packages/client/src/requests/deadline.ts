@@ -77,9 +77,14 @@ export class Deadline {
     return this.startByMs - queueMarginMs(this.limits.timeoutMs);
   }
 
+  /** For how much longer an attempt may start. */
+  get leftMs(): number {
+    return Math.max(0, Math.min(this.startByMs - this.runtime.nowMs(), retryWindowMs - this.uncertainMs));
+  }
+
   /** Whether an attempt may start after a pause of `pauseMs`. */
   allows(pauseMs: number): boolean {
-    return this.runtime.nowMs() + pauseMs < this.startByMs && this.uncertainMs + pauseMs < retryWindowMs;
+    return pauseMs < this.leftMs;
   }
 
   /** The limits of an attempt that starts at `nowMs`, as a transport takes them. */

@@ -8,6 +8,7 @@ import type { LoopContext } from './attempts/attempt-loop.js';
 import type { Parser, Result, Success } from './attempts/attempt.js';
 import { ClockRefusals } from './attempts/clock-refusal.js';
 import { LogClock } from './attempts/expiry.js';
+import { Outage } from './attempts/outage.js';
 import { Sender } from './attempts/sender.js';
 import type { SenderOptions } from './attempts/sender.js';
 import { withoutBatches } from './batching/channel.js';
@@ -89,6 +90,7 @@ export class Requester {
       endpoints: options.endpoints,
       clock,
       clockRefusals: new ClockRefusals(lifecycle.runtime, options),
+      outage: new Outage(lifecycle.runtime, options.endpoints.count),
       sender: new Sender(this.scope, options, clock),
       failover: options.failsOverEarly ? new Failover(this.scope, options) : null,
       onResult: this.noteResult.bind(this),
@@ -226,7 +228,7 @@ export class Requester {
     return pool;
   }
 
-  /** Keeps what an attempt has shown for the calls that are still queued. */
+  /** Keeps what an attempt has shown for the calls that wait. */
   private noteResult(result: Result): void {
     const { call, sentMs } = result.attempt;
     const failed = 'error' in result ? result : null;
@@ -239,6 +241,7 @@ export class Requester {
     this.options.endpoints.isConfirmed = true;
     if (failed === null || failed.next === 'stop') {
       pool.servedMs = Math.max(pool.servedMs, sentMs);
+      this.loopContext.outage.end();
     } else if (limitOf(failed.error) !== null) {
       pool.limitedMs = this.scope.runtime.nowMs();
     }

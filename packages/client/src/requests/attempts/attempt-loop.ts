@@ -5,7 +5,8 @@ import type { AttemptReport, Call } from '../call.js';
 import type { Deadline } from '../deadline.js';
 import { rulesOf } from '../kinds.js';
 import { abortOutcomeOf, outcomeOf, unlessUncertain } from '../outcome.js';
-import type { Parser, Result, Success } from './attempt.js';
+import type { Failed, Parser, Result, Success } from './attempt.js';
+import type { Outage } from './outage.js';
 import { Race } from './race.js';
 import type { RaceContext } from './race.js';
 import { Retries } from './retries.js';
@@ -15,6 +16,7 @@ import type { RetryContext } from './retries.js';
 export interface LoopContext extends RetryContext, RaceContext {
   /** Ends when the client is closed. */
   readonly scope: Scope;
+  readonly outage: Outage;
   readonly onResult: (result: Result) => void;
   readonly onAttempt: ((report: AttemptReport) => void) | undefined;
 }
@@ -55,7 +57,7 @@ export class AttemptLoop {
           break;
         }
         // The process may be frozen during the pause, and a late retry could outlast its idempotency record.
-        hasTime = (await this.pause(pauseMs)) && deadline.allows(0);
+        hasTime = (await this.pause(pauseMs, result)) && deadline.allows(0);
       }
     } finally {
       race.end();
@@ -65,19 +67,33 @@ export class AttemptLoop {
   }
 
   /** It ends early with the call, or when the race is decided. @returns False if the call has no time for it. */
-  private async pause(ms: number): Promise<boolean> {
-    if (!this.deadline.allows(ms) || this.race.isDecided) {
+  private async pause(ms: number, failed: Failed): Promise<boolean> {
+    const { call, deadline, race } = this;
+    const { scope, outage } = this.context;
+    const { verdicts } = this.retries;
+    if (!deadline.allows(ms) || race.isDecided) {
       return false;
     }
-    const waiting = this.context.scope.child(this.call.signal);
-    this.race.onDecided(() => {
+    // A stalled attempt or one that has got the log time shows that a node responds.
+    const takesTurns = failed === verdicts.at(-1) && failed.isStalled !== true && outage.noteFailure(verdicts);
+    const waiting = scope.child(call.signal);
+    const end = (): void => {
       waiting.end();
-    });
+    };
+    race.onDecided(end);
     if (ms > 0) {
       await waiting.pause(ms);
     }
-    waiting.end();
-    return true;
+    let hasTime = true;
+    if (takesTurns) {
+      waiting.setTimer(() => {
+        hasTime = false;
+        end();
+      }, deadline.leftMs);
+      await outage.waitForTurn(waiting, verdicts.length);
+    }
+    end();
+    return hasTime;
   }
 
   private note(result: Result): void {
