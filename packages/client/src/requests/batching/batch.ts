@@ -38,7 +38,7 @@ interface BatchOptions {
   /** The read level; null for writes. */
   readonly level: string | null;
   /** Called before the calls get their results. */
-  readonly onEnd: () => void;
+  readonly onEnd: (callCount: number) => void;
 }
 
 /**
@@ -126,7 +126,7 @@ export class Batch {
     const { size, onEnd } = this.options;
     this.isOpen = false;
     size?.noteEnded({ bytes: this.bytes, startedMs: this.startedMs });
-    onEnd();
+    onEnd(this.calls.length);
   }
 
   private perform(request: Call): Promise<Outcome> {

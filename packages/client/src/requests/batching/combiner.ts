@@ -25,12 +25,17 @@ interface Group {
  * Combines concurrent gets, puts and deletes into batches (ADR 31). A call leaves at once unless another of its group is in progress.
  * Otherwise it waits for the end of the turn, and travels with the calls that are made until its batch is sent.
  *
+ * The callers of a batch get their results together, and usually call again together. The first of them therefore waits for a microtask:
+ * sending it alone would split each burst into two requests and two disk writes.
+ *
  * A call that has waited for earlier writes travels with those that are released at the same moment.
  */
 export class Combiner implements Outlet {
   private readonly groups = new Map<string, Group>();
   private readonly support: BatchSupport;
   private readonly size: QueuedBatchSize;
+  /** The group of the batch that has ended last, unless that had only one call. */
+  private burstKey: string | null = null;
 
   constructor(private readonly channel: Channel) {
     this.support = new BatchSupport(channel);
@@ -44,7 +49,7 @@ export class Combiner implements Outlet {
       return this.channel.perform(call, parser).then(({ body }) => body);
     }
     const group = this.groupOf(groupKey(call));
-    const hasCompany = group.active > 0 || call.hasWaited === true;
+    const hasCompany = group.active > 0 || call.hasWaited === true || group.key === this.burstKey;
     const parts = hasCompany && this.support.isLikely() ? partsOf(call, parser) : null;
     if (parts === null) {
       return this.runAlone(group, call, parser);
@@ -91,13 +96,14 @@ export class Combiner implements Outlet {
       size: first.hasWaited === true ? this.size : null,
       first,
       level,
-      onEnd: () => {
+      onEnd: (callCount) => {
+        this.burstKey = callCount > 1 ? group.key : null;
         this.leave(group);
       },
     });
     group.active += 1;
     const start = batch.start.bind(batch);
-    if (first.hasWaited !== true) {
+    if (first.hasWaited !== true && group.active > 1) {
       this.channel.scope.runtime.afterTurn(start);
     } else {
       void Promise.resolve().then(start);
