@@ -56,11 +56,21 @@ export class BatchResults {
   }
 
   answer(): Answer {
-    const parts: BodyText[] = ['{"results":['];
+    // Each part costs two native calls when it is copied, so neighboring strings are joined first.
+    const parts: BodyText[] = [];
+    let text = '{"results":[';
     for (const [position, result] of this.results.entries()) {
-      parts.push(position === 0 ? '' : ',', ...result);
+      text += position === 0 ? '' : ',';
+      for (const part of result) {
+        if (typeof part === 'string') {
+          text += part;
+        } else {
+          parts.push(text, part);
+          text = '';
+        }
+      }
     }
-    parts.push(']}\n');
+    parts.push(`${text}]}\n`);
     return new Answer(200, contentHeaders, joinBody(parts));
   }
 }

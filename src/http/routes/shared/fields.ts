@@ -71,7 +71,7 @@ export class Fields {
     if (part === undefined) {
       throw problemAt(placeIn(this.place, name), 'This required field is missing.');
     }
-    return read({ place: placeIn(this.place, name), part });
+    return read({ place: memberPlace(this.place, name), part });
   }
 
   /** @returns `absent` if there is no such member. */
@@ -176,10 +176,11 @@ function placeOf(path: JsonPath): string {
 }
 
 function placeIn(place: string, step: string | number): string {
-  if (typeof step === 'number') {
-    return `${place}[${step}]`;
-  }
-  const name = oneLine(step, SHOWN_NAME_MAX);
+  return typeof step === 'number' ? `${place}[${step}]` : memberPlace(place, oneLine(step, SHOWN_NAME_MAX));
+}
+
+/** @param name - Must be safe to show. */
+function memberPlace(place: string, name: string): string {
   return place === '' ? name : `${place}.${name}`;
 }
 
