@@ -137,9 +137,14 @@ function endOfValue(json: string, start: number): number {
 }
 
 function closingQuote(json: string, opening: number): number {
-  let index = opening + 1;
-  while (index < json.length && json[index] !== '"') {
-    index += json[index] === '\\' ? 2 : 1;
+  for (let index = json.indexOf('"', opening + 1); index >= 0; index = json.indexOf('"', index + 1)) {
+    let backslashes = 0;
+    while (json[index - 1 - backslashes] === '\\') {
+      backslashes += 1;
+    }
+    if (backslashes % 2 === 0) {
+      return index;
+    }
   }
-  return index;
+  return json.length;
 }

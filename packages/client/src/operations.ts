@@ -90,7 +90,17 @@ function writeJson(op: string, { key, options, under }: WriteTarget, value: stri
     return null;
   }
   const { ttl, lease, keepTtl } = lifetimeOf(options);
-  return `${JSON.stringify({ op, key, ttl, lease, keepTtl, ifRevision, ...under }).slice(0, -1)}${value}}`;
+  const head = `{"op":"${op}","key":${JSON.stringify(key)}`;
+  return `${head}${membersOf({ ttl, lease, keepTtl, ifRevision, lock: under?.lock, fence: under?.fence })}${value}}`;
+}
+
+/** The members that are set, each after a comma. Most writes have none, for which `JSON.stringify` is slow. */
+function membersOf(members: Readonly<Record<string, unknown>>): string {
+  let json = '';
+  for (const name in members) {
+    json += members[name] === undefined ? '' : `,"${name}":${JSON.stringify(members[name])}`;
+  }
+  return json;
 }
 
 /** Whether a value can neither make a node refuse the whole body, nor add members or operations of its own. */

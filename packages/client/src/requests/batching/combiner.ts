@@ -124,8 +124,12 @@ export class Combiner implements Outlet {
 
 /** Deletes stay apart from puts, because a full store accepts a batch of deletes. Only the queue of one key must mix them. */
 function groupKey({ method, operation, timeoutMs, hasWaited, signal, headers }: Call): string {
-  const kind = hasWaited === true ? 'queued' : method;
-  return `${kind} ${operation?.level} ${timeoutMs} ${signal === undefined} ${headers?.[clusterIdHeader]}`;
+  const kind = operation?.level ?? (hasWaited === true ? 'queued' : method);
+  const clusterId = headers?.[clusterIdHeader];
+  // A constant needs neither joining nor hashing.
+  return (timeoutMs ?? signal ?? clusterId) === undefined
+    ? kind
+    : `${kind} ${timeoutMs} ${signal === undefined} ${clusterId}`;
 }
 
 /** Null if the call cannot travel in a batch. */
