@@ -78,6 +78,17 @@ test('a thousand concurrent calls take few requests, and each has its own result
   expect(sent.length).toBeLessThan(50);
 });
 
+test('a burst that recurs leaves as one request, and lone calls after it soon leave at once again', async () => {
+  connect();
+  await putAll(64);
+  sent = [];
+  await putAll(64);
+  await client.put('a', 1);
+  const next = client.put('b', 1);
+  expect(sent.map(({ path }) => path)).toEqual(['/batch', '/key/a', '/key/b']);
+  await next;
+});
+
 test('results and errors are those of single requests', async () => {
   const results: unknown[][] = [];
   for (const batching of [false, true]) {
@@ -338,7 +349,7 @@ test('after a batch has timed out in its first attempt, the next one waits for a
   await putAll(4);
   const [, ...later] = sent.filter(({ path }) => path === '/batch');
   expect(later.map(isProbe)).toEqual([false, true, false]);
-  expect(new Set(later.map(({ body }) => (body as string).length)).size).toBe(1);
+  expect(new Set(later.slice(0, 2).map(({ body }) => (body as string).length)).size).toBe(1);
 });
 
 test('writes go alone if a proxy limits the rate of batches', async () => {

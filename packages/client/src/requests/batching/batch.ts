@@ -103,9 +103,7 @@ export class Batch {
       await support.untilKnown((first.timeoutMs ?? channel.timeoutMs) * probePart);
     }
     if (!support.isConfirmed || this.calls.length === 1) {
-      this.isOpen = false;
-      await Promise.allSettled(this.calls.map((call) => this.sendAlone(call)));
-      this.end();
+      this.dissolve();
       return;
     }
     const request = this.request();
@@ -119,6 +117,22 @@ export class Batch {
       this.fail(outcome.error);
     } else {
       this.deliver(outcome);
+    }
+  }
+
+  /** Sends all calls alone. `Promise.allSettled` would end the batch after the caller's next call, which would then open another one. */
+  private dissolve(): void {
+    let pending = this.calls.length;
+    const countDown = (): void => {
+      pending -= 1;
+      if (pending === 0) {
+        this.end();
+      }
+    };
+    this.isOpen = false;
+    for (const call of this.calls) {
+      call.result.then(countDown, countDown);
+      this.sendAlone(call);
     }
   }
 
@@ -219,7 +233,7 @@ export class Batch {
     const source = { origin: attempt.endpoint.origin, requestId: response.header('x-request-id'), isUndecided };
     for (const [position, call] of this.calls.entries()) {
       if (!call.settle(results[position] ?? null, source)) {
-        void this.sendAlone(call);
+        this.sendAlone(call);
       }
     }
   }
@@ -231,7 +245,7 @@ export class Batch {
     const hasTime = channel.scope.runtime.nowMs() - this.startedMs < (first.timeoutMs ?? channel.timeoutMs);
     for (const call of this.calls) {
       if (isRefused && hasTime) {
-        void this.sendAlone(call);
+        this.sendAlone(call);
       } else {
         call.reject(error);
       }
@@ -261,10 +275,10 @@ export class Batch {
     return error.status !== null || isObstructedRead || hasCode(error, 'PARSE_FAILED', 'UNEXPECTED_ANSWER');
   }
 
-  private sendAlone(call: BatchedCall): Promise<void> {
+  private sendAlone(call: BatchedCall): void {
     const { channel } = this.options;
     this.order ??= new WriteOrder(channel, withoutBatches(channel));
-    return call.sendAlone(this.order, this.startedMs);
+    call.sendAlone(this.order, this.startedMs);
   }
 }
 

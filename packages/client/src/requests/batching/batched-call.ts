@@ -83,12 +83,12 @@ export class BatchedCall {
     this.fail(error);
   }
 
-  /** Never rejects. @param startedMs - When its timeout began. */
-  async sendAlone(order: WriteOrder, startedMs: number): Promise<void> {
+  /** @param startedMs - When its timeout began. */
+  sendAlone(order: WriteOrder, startedMs: number): void {
     const { call, parser } = this.parts;
     this.unsubscribe?.();
     if (!this.isAborted) {
-      await order.run({ ...call, startedMs }, parser).then(this.resolve, this.fail);
+      order.run({ ...call, startedMs }, parser).then(this.resolve, this.fail);
     }
   }
 }
