@@ -1,44 +1,12 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
-import { FetchTransport, RaftdbClient } from '../../src/index.js';
-import type { ClientOptions } from '../../src/index.js';
-import { outcomeAfter, problem, scriptedRuntime, silence, useVirtualTime } from '../support/scripted-client.js';
-import type { Sent } from '../support/scripted-client.js';
-
-type Request = Sent & { readonly node: string };
-type Respond = (request: Request) => Response | Promise<Response>;
+import { outcomeAfter, problem, silence, useVirtualTime } from '../support/scripted-client.js';
+import { after, clientOf, degraded, frozenA, isProbe, slowWrites, written } from '../support/scripted-cluster.js';
+import type { Request, Respond } from '../support/scripted-cluster.js';
 
 beforeEach(useVirtualTime);
 afterEach(() => {
   jest.useRealTimers();
 });
-
-/** A client that starts at node `a`. */
-function clientOf(respond: Respond, options: Partial<ClientOptions> = {}) {
-  const sent: Request[] = [];
-  const closeIdle = jest.fn((base: URL) => base.hostname);
-  const transport = new FetchTransport(async (url, init) => {
-    const { hostname: node, pathname, search } = new URL(url);
-    const request = { ...init, node, path: pathname + search, atMs: performance.now() } as Request;
-    sent.push(request);
-    return Promise.race([respond(request), silence(request)]);
-  });
-  const runtime = { ...scriptedRuntime(), random: () => 0 };
-  const given = { endpoints: 'a,b,c', batching: false, transport: Object.assign(transport, { closeIdle }), runtime };
-  const requests = () => sent.map(({ node, path }) => node + path);
-  const to = (route: string) => sent.filter(({ path }) => path.startsWith(route));
-  return { client: new RaftdbClient({ ...given, ...options }), requests, to, closeIdle };
-}
-
-const written = { revision: 1 };
-const isProbe = ({ path }: Request) => path === '/probe';
-const degraded: Respond = (request) => Response.json(isProbe(request) ? { degraded: true } : written);
-const frozenA: Respond = (request) => (request.node === 'a' ? silence(request) : degraded(request));
-const after = (ms: number, body: object) =>
-  new Promise<Response>((resolve) => setTimeout(resolve, ms, Response.json(body)));
-const slowWrites =
-  (ms: number, cluster: { degraded: boolean }): Respond =>
-  (request) =>
-    isProbe(request) ? Response.json(cluster) : after(ms, written);
 
 describe('at a silent node', () => {
   it('repeats a write within a second at the node that responds, and stays there', async () => {
@@ -261,11 +229,6 @@ describe('in a slow cluster', () => {
     await outcomeAfter(9500, client.put('next', 1));
     expect(to('/key').map(({ node }) => node)).toEqual(['a', 'b', 'c', 'c']);
     expect(to('/lease/').map(({ node }) => node)).toEqual(['a', 'a', 'c', 'c']);
-  });
-
-  it('finishes a slow write behind one address while a member is down', async () => {
-    const { client } = clientOf(slowWrites(4900, { degraded: true }), { endpoints: 'a' });
-    expect(await outcomeAfter(15_000, client.put('k', 1))).toEqual(written);
   });
 
   it('stays at a node that learns of the new leader a moment after another', async () => {

@@ -71,11 +71,11 @@ export class AttemptLoop {
     const { call, deadline, race } = this;
     const { scope, outage } = this.context;
     const { verdicts } = this.retries;
+    // A stalled attempt or one that has got the log time shows that a node responds.
+    const takesTurns = failed === verdicts.at(-1) && failed.isStalled !== true && outage.noteFailure(verdicts);
     if (!deadline.allows(ms) || race.isDecided) {
       return false;
     }
-    // A stalled attempt or one that has got the log time shows that a node responds.
-    const takesTurns = failed === verdicts.at(-1) && failed.isStalled !== true && outage.noteFailure(verdicts);
     const waiting = scope.child(call.signal);
     const end = (): void => {
       waiting.end();
