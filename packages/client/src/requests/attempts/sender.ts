@@ -63,26 +63,25 @@ export class Sender {
 
   private async transmit(attempt: Attempt, tracked?: TrackedAttempt): Promise<Result> {
     const { call, parser } = attempt;
-    tracked?.start(attempt);
+    const { transport, headers, json } = this.options;
+    const request = requestOf(attempt, headers, tracked === undefined ? call.signal : tracked.start(attempt));
     const upload = typeof call.body === 'function' ? this.startUpload(attempt, call.body) : null;
     let response: HttpAnswer | undefined;
-    let result: Success | Failure;
     try {
-      const request = requestOf(attempt, this.options.headers, tracked?.signal ?? call.signal);
-      response = await this.options.transport.send(upload === null ? request : { ...request, ...upload.request });
+      response = await transport.send(upload === null ? request : { ...request, ...upload.request });
       tracked?.settle(response.status < 500);
       if (attempt.expiry !== undefined) {
         this.clock.noteHeader(response.header(logTimeHeader), attempt.sentMs);
       }
       const text = parser === null && response.status < 300 ? '' : await response.text();
-      result = resultOf(attempt, response, text, this.options.json);
+      const result = resultOf(attempt, response, text, json);
+      return 'kind' in result ? failedOf(attempt, result, response, upload) : result;
     } catch (thrown) {
-      result = upload?.sourceFailure ?? { kind: 'network', thrown, isAborted: call.signal?.aborted === true };
+      tracked?.settle(false);
+      return failedOf(attempt, failureOf(attempt, thrown, upload), response, upload);
     } finally {
       upload?.end();
     }
-    tracked?.settle(false);
-    return 'kind' in result ? failedOf(attempt, result, response, upload) : result;
   }
 
   private startUpload({ call, deadline, endpoint }: Attempt, open: () => AsyncIterable<Uint8Array>): Upload {
@@ -108,6 +107,10 @@ function resultOf(attempt: Attempt, response: HttpAnswer, text: string, json: Js
   } catch (thrown) {
     return { kind: 'body', text, thrown };
   }
+}
+
+function failureOf({ call }: Attempt, thrown: unknown, upload: Upload | null): Failure {
+  return upload?.sourceFailure ?? { kind: 'network', thrown, isAborted: call.signal?.aborted === true };
 }
 
 export function failedOf(attempt: Attempt, failure: Failure, response?: HttpAnswer, upload?: Upload | null): Failed {

@@ -34,8 +34,8 @@ export class TrackedAttempt {
     return this.untrack !== null;
   }
 
-  /** @param attempt - With its token. The wait for that is not the silence of a node. */
-  start(attempt: Attempt): void {
+  /** @param attempt - With its token. The wait for that is not the silence of a node. @returns The signal of its request. */
+  start(attempt: Attempt): Scope {
     const { call, endpoint, silentAttempts } = attempt;
     this.attempt = attempt;
     this.untrack = this.failover.track({
@@ -46,6 +46,7 @@ export class TrackedAttempt {
       needsSearch: () => !this.isStalled,
       onSuspected: this.onSuspected,
     });
+    return this.signal;
   }
 
   /** The response has begun, or the attempt has failed. Only the first call has an effect. */
