@@ -111,6 +111,25 @@ it.each<[string, (near: Socket) => void]>([
   await store.close();
 });
 
+it('sends a long body once from a new client, and changes nothing else', async () => {
+  const endpoints = cluster.node('node01').url;
+  const methods: string[] = [];
+  const transport = transportAfter((request) => {
+    methods.push(request.method);
+    return request;
+  });
+  const [other, store] = [
+    new RaftdbClient({ endpoints, ...patient }),
+    new RaftdbClient({ endpoints, transport, ...patient }),
+  ];
+  const { revision } = await other.put('long', Uint8Array.of(1));
+  expect([await store.put('long', 'x'.repeat(100_000)), methods]).toEqual([
+    { revision: revision + 1 },
+    ['POST', 'PUT'],
+  ]);
+  await Promise.all([other.close(), store.close()]);
+});
+
 it('replaces the idle connections to one node by those to the next, except for one', async () => {
   const { url } = cluster.node('node01');
   const [first, next] = [new URL(`http://${await relayTo(url)}`), new URL(`http://${await relayTo(url)}`)];

@@ -1,11 +1,13 @@
 import dns from 'node:dns';
 import { once } from 'node:events';
+import https from 'node:https';
 import { createServer } from 'node:net';
 import type { AddressInfo, Server, Socket } from 'node:net';
 import tls from 'node:tls';
 import { afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { issueCertificate, makeAuthority } from '../../../../src/tls/issue-certificates.js';
 import { NodeTransport } from '../../src/transport/node-transport.js';
+import { TlsAgent } from '../../src/transport/resettable-agents.js';
 import type { ScopedRequest } from '../../src/transport/transport.js';
 
 const emptyResponse = 'HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n';
@@ -63,9 +65,9 @@ async function deliver(overrides: Partial<ScopedRequest> = {}) {
   return { response, ...received };
 }
 
-async function exchange() {
-  const delivered = await deliver();
-  delivered.socket.write(emptyResponse);
+async function exchange(overrides: Partial<ScopedRequest> = {}, response = emptyResponse) {
+  const delivered = await deliver(overrides);
+  delivered.socket.write(response);
   await (await delivered.response).text();
   return delivered;
 }
@@ -138,6 +140,23 @@ describe.each(['http', 'https'])('over %s', (scheme) => {
     expect(await ending).toBe('closed');
   });
 
+  it('the first grant opens a connection that only renewals use, and that outlasts the failures of others', async () => {
+    await listen(scheme);
+    const { socket } = await exchange({ purpose: 'grant' });
+    expect((await exchange({ purpose: 'grant' })).socket === socket).toBe(false);
+    const { response } = await deliver();
+    jest.advanceTimersByTime(1000);
+    await expect(response).rejects.toThrow();
+    transport.closeIdle(base);
+    expect((await exchange({ purpose: 'renewal' })).socket === socket).toBe(true);
+  });
+
+  it('renewals leave a connection on which their token was refused', async () => {
+    await listen(scheme);
+    const { socket } = await exchange({ purpose: 'renewal' }, emptyResponse.replace('200', '401'));
+    expect((await exchange({ purpose: 'renewal' })).socket === socket).toBe(false);
+  });
+
   it('an idle connection is closed without a reset', async () => {
     await listen(scheme);
     const { ending } = await exchange();
@@ -161,6 +180,16 @@ it('TLS reaches the second address of a name, sends the name, and resumes its se
   transport.close();
   const { socket } = await exchange();
   expect(socket instanceof tls.TLSSocket && socket.isSessionReused()).toBe(true);
+});
+
+it('an agent that wraps the TLS agent gets its connection at once, as nock and msw need it', async () => {
+  await listen('https');
+  const inner = new TlsAgent();
+  const agent = new https.Agent({ ca });
+  agent.createConnection = (options) => (inner.createConnection(options, jest.fn()) as Socket).setNoDelay();
+  const responded = once(https.get(base, { agent }), 'response');
+  server.once('received', ({ socket }: { socket: Socket }) => socket.end(emptyResponse));
+  expect(await responded).toMatchObject([{ statusCode: 200 }]);
 });
 
 it('a request is not sent to a node with a certificate for another name', async () => {

@@ -118,6 +118,26 @@ it.each([
   expect([open.mock.calls.length, expiries()]).toEqual([1, ['0', expiry]]);
 });
 
+it.each<[string, Reply[]]>([
+  ['tells the time', [rejected(0)]],
+  ['ignores expiries', [() => Response.json({ revision: 7 })]],
+  ['has no transactions', [() => problem(404, 'NOT_FOUND')]],
+  ['is behind a proxy that refuses the route', [() => new Response('', { status: 403 })]],
+  ['elects a leader', [() => problem(503, 'NO_LEADER'), rejected(0)]],
+])('sends each long body once to a cluster that %s', async (_what, replies) => {
+  const { client, sent } = clientOf([...replies, () => Response.json({ revision: 1 })]);
+  const put = () => outcomeAfter(100, client.put('a', 'é'.repeat(10_000)));
+  expect([await put(), await put()]).toEqual([{ revision: 1 }, { revision: 1 }]);
+  expect(sent.map(({ method }) => method)).toEqual([...replies.map(() => 'POST'), 'PUT', 'PUT']);
+});
+
+it('sends a long body although a proxy drops the request for the time', async () => {
+  const { client } = clientOf([
+    (sent) => (sent.method === 'PUT' ? written()(sent) : Promise.reject(new Error('reset'))),
+  ]);
+  expect(await outcomeAfter(200, client.put('a', 'x'.repeat(20_000)))).toEqual({ revision: 1 });
+});
+
 it('does not deny a batched write whose token became read-only after a lost response', async () => {
   let batches = 0;
   const { client } = scriptedClient((request) => {
