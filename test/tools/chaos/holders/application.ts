@@ -49,7 +49,7 @@ class Service {
 }
 
 @Module({
-  imports: [RaftdbModule.forRoot({ endpoints, tokenFile: access.tokenFile, timeoutMs, attemptMs: timeoutMs / 2 })],
+  imports: [RaftdbModule.forRoot({ endpoints, ...access, timeoutMs, attemptMs: timeoutMs / 2 })],
   providers: [Service],
 })
 class Application {}

@@ -1,8 +1,8 @@
 import { once, setMaxListeners } from 'node:events';
 import { appendFileSync } from 'node:fs';
-import { createServer } from 'node:http';
-import type { IncomingMessage, Server, ServerResponse } from 'node:http';
-import { Agent } from 'node:https';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { Agent, createServer } from 'node:https';
+import type { Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -37,12 +37,7 @@ const faultChance = { acquire: 0.5, other: 0.15 } as const;
 /** Longer than any request of a client waits, in milliseconds. */
 const responseWithinMs = 60_000;
 
-/**
- * Proxies in front of the clients' links that deliver attempts late, twice and out of order. See `attempts.jsonl`.
- *
- * Like a sidecar, they accept plain HTTP and use TLS to the nodes. They break many connections, and on a busy machine a
- * second handshake for each makes this process slower than an attempt may be, which breaks even more.
- */
+/** HTTPS proxies in front of the clients' links that deliver attempts late, twice and out of order. See `attempts.jsonl`. */
 export class AttemptProxies {
   /** False: every attempt passes. */
   isFaulty = false;
@@ -60,12 +55,14 @@ export class AttemptProxies {
     const ports = cluster.nodes.map((node) => cluster.clientPort(client, node));
     const endpoints = cluster.nodes.map(async (node) => {
       const port = cluster.clientPort(client, node);
-      const server = createServer((request, response) => {
+      const certificate = await cluster.plan.site.certificates.issue(node.id);
+      // Many attempts need a new connection, and TLS 1.2 resumes a session without a key exchange.
+      const server = createServer({ ...certificate, maxVersion: 'TLSv1.2' }, (request, response) => {
         this.relay(request, response, { port, ports }).catch(() => response.destroy());
       });
       this.servers.push(server);
       await once(server.listen(0, '127.0.0.1'), 'listening');
-      return `http://${hostOf(node.id)}:${(server.address() as AddressInfo).port}`;
+      return `${hostOf(node.id)}:${(server.address() as AddressInfo).port}`;
     });
     return Promise.all(endpoints);
   }

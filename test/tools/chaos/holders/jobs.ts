@@ -98,7 +98,7 @@ export class Jobs {
     const args = [
       ...launcher.slice(1),
       join(program, '../../packages/cli/dist/raftctl.js'),
-      ...['--endpoints', endpoints.join(), '--timeout', `${timeoutMs}ms`],
+      ...['--endpoints', endpoints.join(), '--cacert', site.certificates.caFile, '--timeout', `${timeoutMs}ms`],
       ...['lock', `${holdersPrefix}job`, '--ttl', `${ttlMs}ms`, '--value', job],
       ...['--', 'sh', fileURLToPath(new URL('job.sh', import.meta.url)), ...jobArgs],
     ];

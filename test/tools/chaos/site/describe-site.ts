@@ -8,7 +8,7 @@ export function describeSite({ nameServers }: Site, storage: string): string[] {
   const version = execFileSync(shippedNode, ['--version'], { encoding: 'utf8' }).trim();
   const names = `host names from ${nameServers === null ? 'a file' : 'two name servers'}`;
   return [
-    `set-up: Node.js ${version}, ${storage}, TLS on both ports, ${names}, tokens, JWTs of ${jwtSeconds} s, schemas`,
+    `set-up: Node.js ${version}, ${storage}, TLS on all ports, ${names}, tokens, JWTs of ${jwtSeconds} s, schemas`,
     ...('SHIPPED_NODE' in process.env
       ? []
       : ["notice: this is the machine's Node.js; for the image's, export the variable that .ci/install-node prints"]),
