@@ -79,7 +79,8 @@ export class Deadline {
 
   /** For how much longer an attempt may start. */
   get leftMs(): number {
-    return Math.max(0, Math.min(this.startByMs - this.runtime.nowMs(), retryWindowMs - this.uncertainMs));
+    const endMs = Math.min(this.startByMs, (this.uncertainSinceMs ?? Infinity) + retryWindowMs);
+    return Math.max(0, endMs - this.runtime.nowMs());
   }
 
   /** Whether an attempt may start after a pause of `pauseMs`. */

@@ -52,6 +52,13 @@ it('takes a stale read to the last node at once while writes wait for a quorum',
   }
 });
 
+it('keeps a call with a long timeout waiting while newer calls take all turns', async () => {
+  const { client } = clientOf(downUntil(600_000));
+  const others = setInterval(() => void client.get('other').catch(() => undefined), 400);
+  expect(await outcomeAfter(601_000, client.put('k', 1, { timeoutMs: 3_600_000 }))).toEqual(written);
+  clearInterval(others);
+});
+
 it('ends the waiting calls when the client closes', async () => {
   const { client } = clientOf(downUntil(Infinity));
   const puts = trickle(client);
