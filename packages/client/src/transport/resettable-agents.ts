@@ -43,10 +43,10 @@ export class TlsAgent extends HttpsAgent {
   override createConnection(
     options: RequestOptions,
     done: (error: Error | null, connection: Duplex) => void,
-  ): Duplex | null | undefined {
+  ): Duplex | undefined {
     // The agent of an interceptor, such as nock or msw, wraps this one and needs the connection at once.
     if (options.agent !== this) {
-      return super.createConnection(options);
+      return keepErrorListener(super.createConnection(options) as Socket);
     }
     const tcp = connect(options as NetConnectOpts);
     const fail = done as (error: Error) => void;
@@ -71,4 +71,11 @@ export class TlsAgent extends HttpsAgent {
 function adopt({ connection, tcp }: Record<'connection' | 'tcp', Socket>): Socket {
   tcpSockets.set(connection, tcp);
   return connection.on('error', () => undefined);
+}
+
+/** An interceptor removes all listeners when its request ends. During a handshake, the error of the canceled write follows after that. */
+function keepErrorListener(socket: Socket): Socket {
+  const removeAll = socket.removeAllListeners.bind(socket);
+  socket.removeAllListeners = (...event: [] | [string]): Socket => removeAll(...event).on('error', () => undefined);
+  return socket;
 }

@@ -192,6 +192,12 @@ it('an agent that wraps the TLS agent gets its connection at once, as nock and m
   expect(await responded).toMatchObject([{ statusCode: 200 }]);
 });
 
+it('that connection throws no error after the wrapping agent has removed its listeners', async () => {
+  await listen('https');
+  const socket = new TlsAgent().createConnection({ host: base.hostname, port: base.port }, jest.fn());
+  expect(socket?.removeAllListeners().destroy().emit('error', new Error('write ECANCELED'))).toBe(true);
+});
+
 it('a request is not sent to a node with a certificate for another name', async () => {
   await listen('https', 'other.test');
   resolveNamesTo('127.0.0.1');
