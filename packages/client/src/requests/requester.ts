@@ -9,6 +9,7 @@ import type { Parser, Result, Success } from './attempts/attempt.js';
 import { ClockRefusals } from './attempts/clock-refusal.js';
 import { LogClock } from './attempts/expiry.js';
 import { Outage } from './attempts/outage.js';
+import { guessedRacesMax } from './attempts/race.js';
 import { Sender } from './attempts/sender.js';
 import type { SenderOptions } from './attempts/sender.js';
 import { withoutBatches } from './batching/channel.js';
@@ -93,6 +94,7 @@ export class Requester {
       outage: new Outage(lifecycle.runtime, options.endpoints.count),
       sender: new Sender(this.scope, options, clock),
       failover: options.failsOverEarly ? new Failover(this.scope, options) : null,
+      guessedRaces: new Pool(this.scope, guessedRacesMax),
       onResult: this.noteResult.bind(this),
       onAttempt: options.onAttempt,
     };

@@ -115,6 +115,22 @@ describe('a slow call', () => {
   });
 });
 
+describe('a burst', () => {
+  const burst = (client: RaftdbClient) => Promise.all(Array.from({ length: 50 }, (_, n) => client.put(`k${n}`, 1)));
+
+  it('has only eight copies at a time if it is slow', async () => {
+    const { client, openCount } = clientWith([slowly(3000)]);
+    const puts = burst(client);
+    expect([await outcomeAfter(2900, puts), openCount()]).toEqual(['pending', 58]);
+    expect(await outcomeAfter(101, puts)).toHaveLength(50);
+  });
+
+  it('needs only one search if it is lost', async () => {
+    const { client } = clientWith([(request) => (request.atMs < 500 ? silence(request) : after(10, written))]);
+    expect(await outcomeAfter(700, burst(client))).toHaveLength(50);
+  });
+});
+
 describe('a renewal', () => {
   const granted = slowly(1, { lease: 'l', ttlMs: 9000 });
 

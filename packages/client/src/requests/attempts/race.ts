@@ -6,15 +6,20 @@ import type { Finding } from '../failover/node-search.js';
 import { TrackedAttempt } from '../failover/tracked-attempt.js';
 import { rulesOf } from '../kinds.js';
 import { isConclusive } from '../outcome.js';
+import type { Pool } from '../pool.js';
 import type { Attempt, Failed, Result } from './attempt.js';
 import { failedOf } from './sender.js';
 import type { Sender } from './sender.js';
+
+/** So many calls of a client race on a guess at a time. If a burst is slow because its link is full, a copy of each would fail it. */
+export const guessedRacesMax = 8;
 
 export interface RaceContext {
   readonly runtime: Runtime;
   readonly sender: Sender;
   /** Null if every attempt runs until its time limit. */
   readonly failover: Failover | null;
+  readonly guessedRaces: Pool;
 }
 
 /**
@@ -30,7 +35,9 @@ export class Race {
   private stalled: TrackedAttempt | null = null;
   /** Resumes the loop of the call, which waits for one thing at a time. */
   private resume: ((result: Result) => void) | undefined;
-  private onStalledEnd: (() => void) | undefined;
+  /** Resolve when these attempts have ended. */
+  private currentEnd: Promise<void> | undefined;
+  private stalledEnd: Promise<void> | undefined;
 
   constructor(
     private readonly context: RaceContext,
@@ -55,7 +62,7 @@ export class Race {
     this.current = tracked;
     return new Promise((resolve, reject) => {
       this.resume = resolve;
-      sender.send(sent, tracked).then(this.finish.bind(this, tracked), reject);
+      this.currentEnd = sender.send(sent, tracked).then(this.finish.bind(this, tracked), reject);
     });
   }
 
@@ -64,12 +71,14 @@ export class Race {
     this.resume = listener;
   }
 
-  /** For a call that sends no further attempt. @returns The result of the stalled one, if that wins. */
+  /** For a call that sends no further attempt. @returns The result of the stalled one, if that wins; only once. */
   async lastResult(): Promise<Result | null> {
     if (this.stalled !== null) {
-      await new Promise<void>((resolve) => (this.onStalledEnd = resolve));
+      await this.stalledEnd;
     }
-    return this.winner;
+    const { winner } = this;
+    this.winner = null;
+    return winner;
   }
 
   /** Aborts the open attempts. Those of a renewal run on, because an overloaded node takes seconds to replace a connection. */
@@ -98,7 +107,6 @@ export class Race {
     } else if (tracked === this.stalled) {
       this.stalled = null;
       this.finishStalled(result);
-      this.onStalledEnd?.();
     }
   }
 
@@ -113,21 +121,42 @@ export class Race {
   }
 
   private async stallIfLost(tracked: TrackedAttempt, finding: Finding, mayBeUploading: boolean): Promise<void> {
-    const { attempt } = tracked;
-    const isLost = (finding === 'moved' || !mayBeUploading) && (await this.countsAsLost(attempt, finding));
-    if (!isLost || tracked !== this.current || !tracked.isSilent) {
+    const { call, deadline } = tracked.attempt;
+    const isGuess = finding !== 'moved';
+    if ((isGuess && mayBeUploading) || !(await this.countsAsLost(tracked.attempt, finding))) {
       return;
+    }
+    // The older attempt stays, because it finishes first if both are only slow.
+    const staysOpen = rulesOf(call).ifLost === 'race' && this.stalled === null && !mayBeUploading;
+    if (!staysOpen || !isGuess || call.kind === 'renewal') {
+      this.stall(tracked, staysOpen);
+      return;
+    }
+    const race = async (): Promise<void> => {
+      if (deadline.allows(0) && this.stall(tracked, true)) {
+        await this.stalledEnd;
+      }
+    };
+    // It rejects only if the attempt or the client has ended.
+    await this.context.guessedRaces.run(race, { leaveQueueByMs: Infinity }, tracked.signal).catch(() => undefined);
+  }
+
+  /** Lets the call continue without an attempt. @returns False if that has got its response or has stalled meanwhile. */
+  private stall(tracked: TrackedAttempt, staysOpen: boolean): boolean {
+    if (tracked !== this.current || !tracked.isSilent) {
+      return false;
     }
     const thrown = new Error('it stayed silent while another connection responded');
     tracked.isStalled = true;
     this.current = null;
-    // The older attempt stays, because it finishes first if both are only slow.
-    if (rulesOf(attempt.call).ifLost === 'race' && this.stalled === null && !mayBeUploading) {
+    if (staysOpen) {
       this.stalled = tracked;
+      this.stalledEnd = this.currentEnd;
     } else {
       tracked.signal.end(thrown);
     }
-    this.resume?.({ ...failedOf(attempt, { kind: 'network', thrown, isAborted: true }), isStalled: true });
+    this.resume?.({ ...failedOf(tracked.attempt, { kind: 'network', thrown, isAborted: true }), isStalled: true });
+    return true;
   }
 
   private countsAsLost({ call, deadline, silentAttempts }: Attempt, finding: Finding): boolean | Promise<boolean> {
