@@ -197,6 +197,21 @@ export const clientDefects: readonly Defect[] = [
           "const reads = (group.reads ??= new Map()); if (call.method === 'GET' && reads.has(call.path)) return reads.get(call.path); const result = group.open.add(parts); reads.set(call.path, result); result.catch(() => {}).then(() => reads.delete(call.path)); return result;",
       },
     ],
+    check: 'linearizability',
+    workload: 'bursts',
+    faults: ['slowResponses'],
+  },
+  {
+    name: 'cached-read',
+    bug: 'a default read takes the result of one that began up to ten seconds earlier',
+    edits: [
+      {
+        file: `${batching}/combiner.ts`,
+        before: 'return group.open.add(parts);',
+        after:
+          "const result = group.open.add(parts); if (operation.level !== 'default') return result; const reads = (this.reads ??= new Map()); const key = `${Math.floor(this.channel.scope.runtime.nowMs() / 10000)} ${call.path}`; return result.then((body) => (reads.has(key) ? reads : reads.set(key, body)).get(key));",
+      },
+    ],
     check: 'freshness',
     workload: 'bursts',
     faults: ['slowResponses'],
