@@ -36,6 +36,8 @@ const table = {
   read: { lane: 'calls', ifLost: 'race', isRead: true },
   /** A read with `minRevision`. */
   waitingRead: { lane: 'waitingReads', ifLost: 'race' },
+  /** A `request()` of a batch with `min-revision`. It may contain writes without an idempotency key. */
+  waitingBatch: { lane: 'waitingReads', ifLost: 'wait' },
   healthCheck: { lane: 'probes', ifLost: 'race' },
   write: { lane: 'calls', ifLost: 'race' },
   /** A write without an idempotency key, whose copy would take effect too. */

@@ -41,9 +41,11 @@ export function rawCall(
 }
 
 function kindOf(method: Method, path: string, hasKey: boolean): Kind {
-  // A batch with `min-revision` may be waiting for a write, whose connection it must not take.
-  if (/[?&]wait=/.test(path) || /^\/batch.*[?&]min-revision=/.test(path)) {
+  if (/[?&]wait=/.test(path)) {
     return 'longPoll';
+  }
+  if (/^\/batch.*[?&]min-revision=/.test(path)) {
+    return 'waitingBatch';
   }
   // A session is only a cookie. A page of another origin may ask for one, but its preflight allows no expiry.
   if (method === 'GET' || routeOf(path) === 'session') {

@@ -231,8 +231,7 @@ export class Requester {
   }
 
   /** Keeps what an attempt has shown for the calls that wait. */
-  private noteResult(result: Result): void {
-    const { call, sentMs } = result.attempt;
+  private noteResult(call: Call, result: Result): void {
     const failed = 'error' in result ? result : null;
     if (failed !== null && !isFromNode(failed.error)) {
       this.obstacle = call.signal?.aborted === true ? this.obstacle : failed.error;
@@ -242,7 +241,7 @@ export class Requester {
     const pool = this.poolOf(rulesOf(call).lane);
     this.options.endpoints.isConfirmed = true;
     if (failed === null || failed.next === 'stop') {
-      pool.servedMs = Math.max(pool.servedMs, sentMs);
+      pool.servedMs = Math.max(pool.servedMs, result.attempt.sentMs);
       this.loopContext.outage.end();
     } else if (limitOf(failed.error) !== null) {
       pool.limitedMs = this.scope.runtime.nowMs();

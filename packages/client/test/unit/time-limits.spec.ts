@@ -99,6 +99,26 @@ describe('the queue', () => {
     await client.close();
   });
 
+  it('limits the connections of raw batches that wait for a revision', async () => {
+    const { client, sent } = scriptedClient(silence);
+    const batch = () => client.request('POST', '/batch?min-revision=2', { body: { operations: [] } });
+    await outcomeAfter(1, Promise.allSettled(Array.from({ length: many }, batch)));
+    expect(sent).toHaveLength(laneSizes.waitingReads);
+    await client.close();
+  });
+
+  it('does not count the wait behind calls whose time requests are rate-limited', async () => {
+    const { client } = scriptedClient(
+      ({ atMs }) =>
+        atMs < 40_000 ? problem(429, 'TOO_MANY_REQUESTS', { limit: 'requests', retryAfter: 4 }) : Response.json({}),
+      { waitWhenLimited: true },
+    );
+    const operations = [{ op: 'put', key: 'a', value: 'x'.repeat(20_000) }];
+    const batch = () => client.request('POST', '/batch?min-revision=2', { body: { operations } });
+    const results = await outcomeAfter(45_000, Promise.all(Array.from({ length: many }, batch)));
+    expect(results).toHaveLength(many);
+  });
+
   it('does not count the wait behind rate-limited calls with waitWhenLimited', async () => {
     const { client } = scriptedClient(
       ({ atMs }) =>

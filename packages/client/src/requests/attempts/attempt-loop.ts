@@ -17,7 +17,7 @@ export interface LoopContext extends RetryContext, RaceContext {
   /** Ends when the client is closed. */
   readonly scope: Scope;
   readonly outage: Outage;
-  readonly onResult: (result: Result) => void;
+  readonly onResult: (call: Call, result: Result) => void;
   readonly onAttempt: ((report: AttemptReport) => void) | undefined;
 }
 
@@ -97,7 +97,7 @@ export class AttemptLoop {
   }
 
   private note(result: Result): void {
-    this.context.onResult(result);
+    this.context.onResult(this.call, result);
     if ('error' in result) {
       this.call.onFailure?.(result.error);
     }
