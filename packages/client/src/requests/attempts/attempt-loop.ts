@@ -113,9 +113,9 @@ export class AttemptLoop {
     if (onAttempt === undefined || rulesOf(call).isUnreported === true || call.signal?.aborted === true) {
       return;
     }
-    const code = 'error' in result ? result.error.code : null;
+    const [status, code] = 'error' in result ? [result.status, result.error.code] : [result.response.status, null];
     const request = { method: call.method, route: routeOf(call.path), endpoint: endpoint.origin, attempt: number };
-    onAttempt({ ...request, status: result.response?.status ?? null, code, ms: runtime.nowMs() - sentMs });
+    onAttempt({ ...request, status, code, ms: runtime.nowMs() - sentMs });
   }
 
   private throwIfEnded(): void {

@@ -35,9 +35,6 @@ export class Race {
   private stalled: TrackedAttempt | null = null;
   /** Resumes the loop of the call, which waits for one thing at a time. */
   private resume: ((result: Result) => void) | undefined;
-  /** Resolve when these attempts have ended. */
-  private currentEnd: Promise<void> | undefined;
-  private stalledEnd: Promise<void> | undefined;
 
   constructor(
     private readonly context: RaceContext,
@@ -62,7 +59,7 @@ export class Race {
     this.current = tracked;
     return new Promise((resolve, reject) => {
       this.resume = resolve;
-      this.currentEnd = sender.send(sent, tracked).then(this.finish.bind(this, tracked), reject);
+      tracked.ended = sender.send(sent, tracked).then(this.finish.bind(this, tracked), reject);
     });
   }
 
@@ -74,7 +71,7 @@ export class Race {
   /** For a call that sends no further attempt. @returns The result of the stalled one, if that wins; only once. */
   async lastResult(): Promise<Result | null> {
     if (this.stalled !== null) {
-      await this.stalledEnd;
+      await this.stalled.ended;
     }
     const { winner } = this;
     this.winner = null;
@@ -134,7 +131,7 @@ export class Race {
     }
     const race = async (): Promise<void> => {
       if (deadline.allows(0) && this.stall(tracked, true)) {
-        await this.stalledEnd;
+        await tracked.ended;
       }
     };
     // It rejects only if the attempt or the client has ended.
@@ -151,7 +148,6 @@ export class Race {
     this.current = null;
     if (staysOpen) {
       this.stalled = tracked;
-      this.stalledEnd = this.currentEnd;
     } else {
       tracked.signal.end(thrown);
     }

@@ -117,5 +117,5 @@ export function failedOf(attempt: Attempt, failure: Failure, response?: HttpAnsw
   const effectiveFromMs = upload?.completedMs ?? attempt.sentMs;
   const canTakeEffect = isWrite(attempt.call) && effectiveFromMs !== Infinity;
   const verdict = verdictOf(failure, { origin: attempt.endpoint.origin, canTakeEffect });
-  return { ...verdict, attempt, response, effectiveFromMs, aliveMs: upload?.aliveMs ?? 0 };
+  return { ...verdict, attempt, status: response?.status ?? null, effectiveFromMs, aliveMs: upload?.aliveMs ?? 0 };
 }

@@ -14,6 +14,8 @@ export class TrackedAttempt {
   readonly detach: Cancel;
   /** Its call has continued without it. */
   isStalled = false;
+  /** Resolves once its race has taken its result. */
+  ended: Promise<void> | undefined;
   private untrack: ((ending: Ending) => void) | null = null;
 
   constructor(
