@@ -111,7 +111,7 @@ describe('the queue', () => {
     const { client } = scriptedClient(
       ({ atMs }) =>
         atMs < 40_000 ? problem(429, 'TOO_MANY_REQUESTS', { limit: 'requests', retryAfter: 4 }) : Response.json({}),
-      { waitWhenLimited: true },
+      { waitWhenLimited: true, timeoutMs: 8000, endpoints: ['127.0.0.1', '127.0.0.2', '127.0.0.3'] },
     );
     const operations = [{ op: 'put', key: 'a', value: 'x'.repeat(20_000) }];
     const batch = () => client.request('POST', '/batch?min-revision=2', { body: { operations } });
