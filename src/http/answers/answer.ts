@@ -62,7 +62,7 @@ const STRING_LENGTH_MAX = 4096;
 
 /** Joins `parts` to one body. Bytes are copied, and must not split a character of UTF-8. */
 export function joinBody(parts: readonly BodyText[]): BodyText {
-  return lengthOf(parts) <= STRING_LENGTH_MAX ? joinText(parts) : joinBytes(parts);
+  return lengthOf(parts) <= STRING_LENGTH_MAX ? joinText(parts) : joinBytes(mergeStrings(parts));
 }
 
 /** In characters or bytes, whichever each part has. */
@@ -80,6 +80,22 @@ function joinText(parts: readonly BodyText[]): string {
     text += typeof part === 'string' ? part : decodeText(part);
   }
   return text;
+}
+
+/** Joins neighboring strings, because `joinBytes` makes two native calls for each part. */
+function mergeStrings(parts: readonly BodyText[]): BodyText[] {
+  const merged: BodyText[] = [];
+  let text = '';
+  for (const part of parts) {
+    if (typeof part === 'string') {
+      text += part;
+    } else {
+      merged.push(text, part);
+      text = '';
+    }
+  }
+  merged.push(text);
+  return merged;
 }
 
 /** Makes no buffer for each part: a page has up to 40,000, which would outlive the young generation of the heap. */

@@ -56,21 +56,11 @@ export class BatchResults {
   }
 
   answer(): Answer {
-    // Each part costs two native calls when it is copied, so neighboring strings are joined first.
-    const parts: BodyText[] = [];
-    let text = '{"results":[';
+    const parts: BodyText[] = ['{"results":['];
     for (const [position, result] of this.results.entries()) {
-      text += position === 0 ? '' : ',';
-      for (const part of result) {
-        if (typeof part === 'string') {
-          text += part;
-        } else {
-          parts.push(text, part);
-          text = '';
-        }
-      }
+      parts.push(position === 0 ? '' : ',', ...result);
     }
-    parts.push(`${text}]}\n`);
+    parts.push(']}\n');
     return new Answer(200, contentHeaders, joinBody(parts));
   }
 }
