@@ -63,6 +63,14 @@ describe('a slow call', () => {
     expect([attempts.at(-1)?.headers.authorization, openCount()]).toEqual(['Bearer t2', 1]);
   });
 
+  it('outlasts several tokens that expire between its attempts', async () => {
+    let count = 0;
+    const expired = refused(1, 401, 'UNAUTHENTICATED');
+    const replies = [expired, silence, expired, silence, expired, slowly(1)];
+    const { client } = clientWith(replies, { token: () => `t${(count += 1)}` });
+    expect(await outcomeAfter(2000, client.put('k', 1))).toEqual(written);
+  });
+
   it('wins with a refusal that the nodes remember', async () => {
     const { client } = clientWith([refused(2000, 412, 'CONDITION_FAILED')]);
     const outcome = await outcomeAfter(2001, client.put('k', 1, { ifMissing: true }));

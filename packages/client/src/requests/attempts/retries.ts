@@ -19,7 +19,7 @@ import { isTimeWithheld, rejectedBodyBytesMax, timeRequestFor } from './time-req
 const longUploadsMax = 3;
 const longUploadMs = 500;
 
-/** A provider may make a new token at each call, and a node refuse them all. */
+/** So many refusals in a row are retried. A provider may make a new token at each call, and a node refuse them all. */
 const tokenChangesMax = 2;
 const refusalMsMax = 1000;
 
@@ -95,6 +95,9 @@ export class Retries {
     }
     this.verdicts.push(failed);
     this.silentAttempts += Number(failed.isStalled === true || isTimeout(error));
+    if (error.code !== 'UNAUTHENTICATED') {
+      this.tokenChanges = 0;
+    }
     if (failed.happened !== 'no') {
       this.deadline.noteUncertain(failed.effectiveFromMs);
     }
