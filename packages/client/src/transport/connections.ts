@@ -29,6 +29,8 @@ export class Connections {
   readonly order = new AddressOrder();
   private readonly agent: HttpAgent;
   private readonly address: Readonly<Record<'authority' | 'host' | 'port' | 'prefix', string>>;
+  /** The open requests of the group `renewals`. The agent's own list lacks the TLS connections that are still being opened. */
+  private readonly renewalRequests = new Set<ClientRequest>();
 
   /** @throws If a TLS option is invalid. */
   constructor(base: URL, tls: TlsOptions, connect: (() => Duplex) | undefined) {
@@ -53,12 +55,15 @@ export class Connections {
     if (whole !== undefined) {
       headers['content-length'] = String(Buffer.byteLength(whole));
     }
-    const isFirstGrant = purpose === 'grant' && (agent.sockets.renewals ?? agent.freeSockets.renewals) === undefined;
-    const group = purpose === 'renewal' || isFirstGrant ? 'renewals' : 'shared';
+    const group = this.groupFor(purpose);
     const options: GroupedOptions = { method, host, port, path: prefix + path, headers, agent, group };
-    return agent instanceof TlsAgent
-      ? { request: httpsRequest(options), group, dialing: agent.takeDialing() }
-      : { request: httpRequest(options), group, dialing: null };
+    const isTls = agent instanceof TlsAgent;
+    const request = isTls ? httpsRequest(options) : httpRequest(options);
+    if (group === 'renewals') {
+      const forget = (): boolean => this.renewalRequests.delete(request);
+      this.renewalRequests.add(request.once('error', forget).once('close', forget));
+    }
+    return { request, group, dialing: isTls ? agent.takeDialing() : null };
   }
 
   /** The idle connections beyond one for a probe and one for a renewal. */
@@ -78,6 +83,22 @@ export class Connections {
 
   close(): void {
     this.agent.destroy();
+  }
+
+  /**
+   * The first grant or renewal opens a connection for renewals. While that one is in use, a renewal prefers any idle connection to a
+   * new one, which a load balancer may give to a failed node.
+   */
+  private groupFor(purpose: ScopedRequest['purpose']): Group {
+    if (purpose === undefined) {
+      return 'shared';
+    }
+    const hasIdle = this.idle('renewals').length > 0;
+    const isInUse = this.renewalRequests.size > 0;
+    if (purpose === 'grant') {
+      return hasIdle || isInUse ? 'shared' : 'renewals';
+    }
+    return !hasIdle && isInUse && this.idle('shared').length > 0 ? 'shared' : 'renewals';
   }
 
   /** Oldest first. */

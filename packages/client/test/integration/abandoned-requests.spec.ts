@@ -151,6 +151,28 @@ describe.each(['http', 'https'])('over %s', (scheme) => {
     expect((await exchange({ purpose: 'renewal' })).socket === socket).toBe(true);
   });
 
+  it.each(['grant', 'renewal'] as const)(
+    'a renewal takes an idle connection while a silent %s has its own',
+    async (purpose) => {
+      await listen(scheme);
+      const { socket } = await exchange();
+      const silent = await deliver({ purpose });
+      silent.response.catch(() => undefined);
+      expect(silent.socket === socket).toBe(false);
+      expect((await exchange({ purpose: 'renewal' })).socket === socket).toBe(true);
+    },
+  );
+
+  it('renewals get their own connection after a failed attempt to open it', async () => {
+    await listen(scheme);
+    await once(server.close(), 'close');
+    await expect(send({ purpose: 'grant' })).rejects.toThrow();
+    await once(server.listen(Number(base.port), '127.0.0.1'), 'listening');
+    const { socket } = await exchange({ purpose: 'grant' });
+    expect((await exchange()).socket === socket).toBe(false);
+    expect((await exchange({ purpose: 'renewal' })).socket === socket).toBe(true);
+  });
+
   it('renewals leave a connection on which their token was refused', async () => {
     await listen(scheme);
     const { socket } = await exchange({ purpose: 'renewal' }, emptyResponse.replace('200', '401'));
