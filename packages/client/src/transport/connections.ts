@@ -71,12 +71,12 @@ export class Connections {
     return [...this.idle('shared').slice(0, -1), ...this.idle('renewals').slice(0, -1)];
   }
 
-  /** The silence of other requests may be mere overload, so only a failure in its own group closes the last connection of renewals. */
-  closeIdle(failed: Group): void {
-    for (const socket of [
-      ...this.idle('shared'),
-      ...this.idle('renewals').slice(0, failed === 'shared' ? -1 : undefined),
-    ]) {
+  /**
+   * Spares the newest connection of renewals. The failure may be mere overload, or the timeout of a renewal that a later one has replaced
+   * on this very connection.
+   */
+  closeIdle(): void {
+    for (const socket of [...this.idle('shared'), ...this.idle('renewals').slice(0, -1)]) {
       socket.destroy();
     }
   }

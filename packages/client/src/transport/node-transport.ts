@@ -49,7 +49,7 @@ export class NodeTransport implements ScopedTransport {
         patience.stop();
         if (signal?.aborted !== true || error.name === 'TimeoutError') {
           // After a proxy has failed over, its other connections are dead too, and each would cost an attempt.
-          this.endpoints.get(base)?.closeIdle(group);
+          this.endpoints.get(base)?.closeIdle();
         }
         reject(isConnected || error instanceof NotSentError ? error : connectionError(error, base));
       };
@@ -95,7 +95,7 @@ export class NodeTransport implements ScopedTransport {
   }
 
   closeIdle(base: URL): void {
-    this.endpoints.get(base)?.closeIdle('shared');
+    this.endpoints.get(base)?.closeIdle();
   }
 
   close(): void {

@@ -163,6 +163,15 @@ describe.each(['http', 'https'])('over %s', (scheme) => {
     },
   );
 
+  it('the timeout of a lost renewal spares the connection that has served the next', async () => {
+    await listen(scheme);
+    const { response } = await deliver({ purpose: 'renewal' });
+    const { socket } = await exchange({ purpose: 'renewal' });
+    jest.advanceTimersByTime(1000);
+    await expect(response).rejects.toThrow();
+    expect((await exchange({ purpose: 'renewal' })).socket === socket).toBe(true);
+  });
+
   it('renewals get their own connection after a failed attempt to open it', async () => {
     await listen(scheme);
     await once(server.close(), 'close');
