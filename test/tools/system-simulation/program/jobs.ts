@@ -8,13 +8,16 @@ import { write } from './writing.js';
 interface Jobs {
   /** When the latest call was made that has returned without running. */
   skippedMs: number;
-  /** @returns What {@link skippedMs} was when the work began. Undefined if it did not run. */
-  report(): Promise<number | undefined>;
+  /** @returns Undefined if it did not run. */
+  report(): Promise<JobRun | undefined>;
 }
+
+/** When the work began, and what {@link Jobs.skippedMs} was then. */
+type JobRun = Readonly<Record<'startedMs' | 'skippedMs', number>>;
 
 /** Stands in for the explorer of `@nestjs/schedule`, through which the client marks scheduled calls. */
 class Scheduler {
-  lookupSchedulers(jobs: Jobs, name: 'report'): Promise<number | undefined> {
+  lookupSchedulers(jobs: Jobs, name: 'report'): Promise<JobRun | undefined> {
     return jobs[name]();
   }
 }
@@ -43,7 +46,7 @@ function schedule(program: Program, jobs: Jobs, scheduler: Scheduler): void {
     if (result !== undefined) {
       program.unconfirmedRunCount -= 1;
       // A call that waits for the end of an outage takes the place of the later ones.
-      world.periods.noteSuccess(name, Math.max(calledMs, result));
+      world.periods.noteSuccess(name, { dueMs: Math.max(calledMs, result.skippedMs), startedMs: result.startedMs });
     } else {
       jobs.skippedMs = Math.max(jobs.skippedMs, calledMs);
       world.report.count('periodSkipped');
@@ -59,12 +62,12 @@ function schedule(program: Program, jobs: Jobs, scheduler: Scheduler): void {
 
 /** The decorators are applied by hand, because they belong to the bundle of this run. */
 function decoratedClass(program: Program): new () => Jobs {
-  const { dice, locks, client } = program.world;
+  const { clock, dice, locks, client } = program.world;
   class Reports implements Jobs {
     skippedMs = 0;
 
-    async report(): Promise<number> {
-      const { skippedMs } = this;
+    async report(): Promise<JobRun> {
+      const run = { startedMs: clock.nowMs, skippedMs: this.skippedMs };
       const held = client.heldLock();
       locks.enter(program, held);
       await program.sleep(dice.scale(10, 4000), held.signal);
@@ -74,7 +77,7 @@ function decoratedClass(program: Program): new () => Jobs {
       }
       program.unconfirmedRunCount += 1;
       program.onJobDone?.();
-      return skippedMs;
+      return run;
     }
 
     async onChange(): Promise<void> {
