@@ -86,8 +86,8 @@ export class Connections {
   }
 
   /**
-   * The first grant or renewal opens a connection for renewals. A load balancer may give that one to a failed node, and the next
-   * ones too. Until it responds, a renewal therefore prefers any idle connection to a new one.
+   * The first grant or renewal opens a connection for renewals. While that one is in use, a renewal prefers any idle connection to a
+   * new one, which a load balancer may give to a failed node.
    */
   private groupFor(purpose: ScopedRequest['purpose']): Group {
     if (purpose === undefined) {
@@ -98,8 +98,7 @@ export class Connections {
     if (purpose === 'grant') {
       return hasIdle || isInUse ? 'shared' : 'renewals';
     }
-    const isUnproven = !hasIdle && isInUse && [...this.renewalRequests].every(({ reusedSocket }) => !reusedSocket);
-    return isUnproven && this.idle('shared').length > 0 ? 'shared' : 'renewals';
+    return !hasIdle && isInUse && this.idle('shared').length > 0 ? 'shared' : 'renewals';
   }
 
   /** Oldest first. */
