@@ -89,7 +89,7 @@ async function runBlock(cluster: RaftdbCluster, subject: Subject, order: Order):
   const term = await cluster.term();
   const counted = await subject.run(order);
   await cluster.requireRunning();
-  console.log(`  ${subject.name}: ${Math.round(counted.perSecond)} calls a second`);
+  console.log(`  ${subject.name}: ${Math.round(counted.perSecond)} calls a second, ${counted.lostLeases} leases lost`);
   return { ...counted, elections: (await cluster.term()) - term };
 }
 
