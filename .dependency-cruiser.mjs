@@ -227,10 +227,11 @@ export default {
     {
       name: 'client-stands-alone',
       severity: 'error',
-      comment: 'The client knows the answers of the server and needs no package.',
+      comment: 'The client knows the responses of the server, and bundles no package but its cron parser.',
       from: { path: '^packages/client/src/', pathNot: '^packages/client/src/nestjs/' },
       to: {
-        pathNot: '^packages/client/src/|^src/(api|dns|files)/|^src/lib/(assert|duration|url)|^src/tls/pem',
+        pathNot:
+          '^packages/client/src/|^src/(api|dns|files)/|^src/lib/(assert|duration|url)|^src/tls/pem|node_modules/croner/',
         dependencyTypesNot: ['core'],
       },
     },

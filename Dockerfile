@@ -5,6 +5,7 @@ FROM --platform=$BUILDPLATFORM node:24.21.0-trixie-slim@sha256:8ec5d7557396cfe32
 WORKDIR /build
 COPY package.json package-lock.json ./
 COPY packages/cli/package.json ./packages/cli/
+COPY packages/client/package.json ./packages/client/
 COPY packages/console/package.json ./packages/console/
 RUN npm ci --ignore-scripts --no-audit --no-fund
 COPY .swcrc LICENSE nest-cli.json tsconfig.json tsconfig.build.json ./

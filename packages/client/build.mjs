@@ -35,13 +35,15 @@ const builtinsWithoutRequire = {
     }));
   },
 };
-await build({
+const client = await build({
   ...common,
   platform: 'node',
   format: 'cjs',
   outfile: join(dist, 'index.js'),
   plugins: [builtinsWithoutRequire],
+  metafile: true,
 });
+await writeFile(join(dist, 'licences.txt'), licencesOf(await bundledPackages(client.metafile, [])));
 
 /** Has the file for browsers take the place of the one for Node. */
 const forBrowsers = {

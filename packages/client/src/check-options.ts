@@ -18,6 +18,7 @@ const yesOrNo: Check = [(value) => typeof value === 'boolean', 'true or false'];
 const revision: Check = [(value) => Number.isSafeInteger(value) && (value as number) >= 0, 'a revision (an integer)'];
 const count: Check = [(value) => Number.isSafeInteger(value) && (value as number) > 0, 'an integer above 0'];
 const positive: Check = [(value) => isNumber(value) && value > 0, 'a number above 0, in milliseconds'];
+const zeroOrMore: Check = [(value) => isNumber(value) && value >= 0, 'a number, in milliseconds'];
 const callback: Check = [(value) => typeof value === 'function', 'a function'];
 const anything: Check = [() => true, ''];
 
@@ -25,12 +26,16 @@ const anything: Check = [() => true, ''];
 const checks = {
   after: text,
   attemptMs: positive,
+  attempts: count,
   before: revision,
   bumpRevision: count,
+  cron: text,
+  deadlineMs: positive,
   delimiter: [(value) => isText(value) && value !== '', "a non-empty string, such as '/'"],
   dryRun: yesOrNo,
   endpoints: texts,
   force: yesOrNo,
+  graceMs: zeroOrMore,
   id: [(value) => isText(value) && /^[^/]+$/.test(value as string), 'a non-empty string without a slash'],
   idempotencyKey: text,
   ifMissing: yesOrNo,
@@ -42,9 +47,11 @@ const checks = {
   ],
   keepTtl: yesOrNo,
   keys: texts,
+  keysMax: count,
   keysOnly: yesOrNo,
   lease: text,
   level: [(value) => ['stale', 'default', 'consistent'].includes(String(value)), "'stale', 'default' or 'consistent'"],
+  limit: count,
   minRevision: revision,
   namespace: text,
   nested: yesOrNo,
@@ -56,10 +63,12 @@ const checks = {
   prefixes: texts,
   previous: yesOrNo,
   progress: yesOrNo,
+  retryMs: zeroOrMore,
   revision,
   signal: [isSignal, 'an AbortSignal, such as `controller.signal`'],
   since: revision,
   timeoutMs: positive,
+  timeZone: text,
   tls: [(value) => typeof value === 'object', 'an object with `ca`, `cert` and `key`'],
   token: [(value) => isText(value) || typeof value === 'function', 'a string, or a function that returns one'],
   tokenFile: text,
@@ -67,7 +76,7 @@ const checks = {
   transport: [(value) => typeof value === 'object', 'a Transport'],
   ttl: [isText, "a duration with a unit, such as '30s'"],
   value: anything,
-  waitMs: [(value) => isNumber(value) && value >= 0, 'a number, in milliseconds'],
+  waitMs: zeroOrMore,
   waitWhenLimited: yesOrNo,
   whenUnreachable: [(value) => value === 'fail' || value === 'empty', "'fail' or 'empty'"],
   batching: yesOrNo,

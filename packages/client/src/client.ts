@@ -1,6 +1,8 @@
 import type { Holder, Restored } from '../../../src/api/answers.js';
 import type { AttachedSchema, JsonSchema, SchemaReport, SchemaScope } from '../../../src/api/schemas.js';
 import { callNames, callOptionsOf, checkOptions, requireText } from './check-options.js';
+import { schedule } from './jobs/schedule.js';
+import type { JobWork, ScheduleOptions } from './jobs/schedule-options.js';
 import type { JsonFormat } from './json-format.js';
 import { queryOf } from './keys.js';
 import { BackgroundLoop } from './lifetime/background-loop.js';
@@ -13,9 +15,11 @@ import { openLease } from './locking/held-lease.js';
 import type { HeldLease } from './locking/held-lease.js';
 import { runWithLock } from './locking/lock.js';
 import type { LockWork } from './locking/lock.js';
+import { runWithPermit } from './locking/semaphore.js';
+import type { SemaphoreOptions } from './locking/semaphore.js';
 import { Namespace } from './namespace.js';
 import { Reader } from './reader.js';
-import type { ReadOptions } from './reader.js';
+import type { ClientParts, ReadOptions } from './reader.js';
 import { Discovery, folderOf } from './registry/discovery.js';
 import type { DiscoverOptions } from './registry/discovery.js';
 import { Registration } from './registry/registration.js';
@@ -45,7 +49,6 @@ import { jsonOf } from './values/checked-json.js';
 import { warnOfSecondArgument } from './warnings.js';
 import { CachedKeys } from './watching/cached-keys.js';
 import type { CacheOptions } from './watching/cached-keys.js';
-import type { WatchClient } from './watching/connection.js';
 import { openHolderWatch, openWatch } from './watching/open-watch.js';
 import { requireSelection } from './watching/selection.js';
 import type { WatchEvent, WatchOptions } from './watching/watch.js';
@@ -204,7 +207,7 @@ export class RaftdbClient extends Reader {
   watch<Value = unknown>(options: WatchOptions = {}): AsyncGenerator<WatchEvent<Value>, void> {
     checkOptions('watch', options, [...watchNames, 'signal', 'onError']);
     requireSelection(options);
-    return openWatch<Value>(this.watchClient, options);
+    return openWatch<Value>(this.parts, options);
   }
 
   /**
@@ -219,7 +222,7 @@ export class RaftdbClient extends Reader {
     const endMs = runtime.nowMs() + (options.timeoutMs ?? this.requester.timeoutMs);
     // Says at once what is wrong, where a watch would go on trying.
     await this.ready(callOptionsOf(options));
-    return CachedKeys.open<Value>(this.watchClient, prefix, { ...options, timeoutMs: endMs - runtime.nowMs() });
+    return CachedKeys.open<Value>(this.parts, prefix, { ...options, timeoutMs: endMs - runtime.nowMs() });
   }
 
   /** A lease that renews itself. Keys that are written with its id go when this program dies or closes the client. */
@@ -253,7 +256,7 @@ export class RaftdbClient extends Reader {
     const turn = Math.floor(this.requester.lifecycle.runtime.random() * 2 ** 20);
     const copy =
       whenUnreachable === 'empty'
-        ? CachedKeys.open<Value>(this.watchClient, prefix, { ...cacheOptions, timeoutMs, mayStartEmpty: true })
+        ? CachedKeys.open<Value>(this.parts, prefix, { ...cacheOptions, timeoutMs, mayStartEmpty: true })
         : this.cached<Value>(prefix, cacheOptions);
     return new Discovery(await copy, prefix, turn);
   }
@@ -302,6 +305,30 @@ export class RaftdbClient extends Reader {
       });
     };
     return Object.defineProperty(campaign(), 'status', { get: () => loop?.status });
+  }
+
+  /**
+   * Runs `work` at the times of a cron expression, on one of the clients that schedule this job. The schedule's state is in the store,
+   * so a run that was interrupted or missed is made up, and a failed one is retried. A run can complete twice: use its `dueAt` as the
+   * idempotency key.
+   *
+   * The result resolves when `signal` aborts or the client is closed. It never rejects, because the job outlasts every error.
+   *
+   * @param name - The job's lock, and the folder of its keys. `raftctl jobs` looks under `jobs/` by default.
+   * @throws TypeError at once if an option is invalid, such as the cron expression or the time zone.
+   */
+  schedule(name: string, options: ScheduleOptions, work: JobWork): Election {
+    return schedule(this.parts, name, options, work);
+  }
+
+  /**
+   * Runs `work` with one of `limit` permits. Callers start in order of arrival, and wait as with {@link lock}. `held` is the caller's
+   * own ticket, so its fence excludes no other holder.
+   *
+   * @throws RaftdbError `LOCKED` if no permit is free at the end of `waitMs`, `LOCK_LOST` if it was lost before the work was done.
+   */
+  semaphore<Result>(name: string, options: SemaphoreOptions, work: LockWork<Result>): Promise<Result> {
+    return runWithPermit(this.parts, name, options, work);
   }
 
   /** Makes the store refuse values that break a JSON Schema. Present values stay, and the report names those that break it. */
@@ -421,7 +448,7 @@ export class RaftdbClient extends Reader {
     options: Pick<WatchOptions, 'signal' | 'onError'> = {},
   ): AsyncGenerator<Holder<Value> | null, void> {
     checkOptions('followHolder', options, ['signal', 'onError']);
-    return openHolderWatch<Value>(this.watchClient, name, options);
+    return openHolderWatch<Value>(this.parts, name, options);
   }
 
   /**
@@ -432,8 +459,8 @@ export class RaftdbClient extends Reader {
     await this.requester.lifecycle.close();
   }
 
-  private get watchClient(): WatchClient {
-    return { requester: this.requester, keyNames: this.keyNames };
+  private get parts(): ClientParts {
+    return { store: this, requester: this.requester, keyNames: this.keyNames };
   }
 
   private requireRoot(method: string): void {

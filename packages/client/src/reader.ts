@@ -17,8 +17,10 @@ import type { JsonFormat } from './json-format.js';
 import { isDots, pathOf, queryOf, survivesInPath } from './keys.js';
 import type { Query } from './keys.js';
 import { lockPath } from './locking/lock-request.js';
+import type { Namespace } from './namespace.js';
 import { getOperation } from './operations.js';
 import type { Call, CallOptions, Operation } from './requests/call.js';
+import type { Requester } from './requests/requester.js';
 import { isBytes } from './values/bytes.js';
 import { ambiguous, parsePlainValue } from './values/plain-value.js';
 import { Writer } from './writer.js';
@@ -50,6 +52,13 @@ export interface FolderOptions extends ListOptions {
 export interface HistoryOptions extends CallOptions, Pick<ListOptions, 'pageSize' | 'level'> {
   /** Only changes before this revision. */
   readonly before?: number | undefined;
+}
+
+/** What a feature that is built on reads and locks needs of its client. */
+export interface ClientParts {
+  readonly store: Reader;
+  readonly requester: Requester;
+  readonly keyNames: Namespace;
 }
 
 const readNames = ['level', 'minRevision', 'revision', ...callNames] as const;

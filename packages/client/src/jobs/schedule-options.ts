@@ -1,0 +1,89 @@
+import { checkOptions, requireText } from '../check-options.js';
+import { durationMs } from '../duration.js';
+import type { JsonFormat } from '../json-format.js';
+import type { LoopOption } from '../lifetime/background-loop.js';
+import type { HeldLock } from '../locking/lock.js';
+import { messageOf } from '../message-of.js';
+import { jsonOf } from '../values/checked-json.js';
+import { Calendar } from './calendar.js';
+import type { JobRules } from './job-rules.js';
+
+export interface JobOptions {
+  /** Five fields, or six with the seconds first: `0 2 * * *` is every day at 2:00. */
+  readonly cron: string;
+  /** An IANA name, such as `UTC` or `Europe/Berlin`. It has no default, because all replicas must agree. */
+  readonly timeZone: string;
+  /** How often a run is attempted. An error, a crash or a lost lock costs an attempt, and a shutdown does not. Default: 3. */
+  readonly attempts?: number | undefined;
+  /** The pause after a failed attempt, in milliseconds. Default: 60,000. */
+  readonly retryMs?: number | undefined;
+  /** No attempt starts later than this after the due time, in milliseconds. Manual runs have no deadline. Default: none. */
+  readonly deadlineMs?: number | undefined;
+  /** How long nobody can take the job over after its replica has crashed. Default: `30s`. */
+  readonly ttl?: string | undefined;
+  /** Names the replica in `raftctl jobs` and the console. Default: the host name. */
+  readonly value?: unknown;
+}
+
+export interface ScheduleOptions extends JobOptions, LoopOption {
+  /** Ends this replica's part in the job, as `close()` does. */
+  readonly signal?: AbortSignal | undefined;
+  /** Called with the error of each failed attempt, and with each error of the store. Default: a warning, except in an outage. */
+  readonly onError?: ((error: unknown) => void) | undefined;
+}
+
+/** One attempt of a job. */
+export interface JobRun {
+  /** When the run was due, or when a manual one first started. All its attempts have the same, so use it as the idempotency key. */
+  readonly dueAt: Date;
+  /** Counts from 1. An attempt that a shutdown has interrupted is repeated with the same number. */
+  readonly attempt: number;
+  /** Whether somebody requested the run, as with `raftctl jobs run`. */
+  readonly manual: boolean;
+}
+
+/** Returning means success, also during a shutdown. Work that stops early must throw, as `held.signal.throwIfAborted()` does. */
+export type JobWork = (held: HeldLock, run: JobRun) => unknown;
+
+const optionNames = [
+  ...['cron', 'timeZone', 'attempts', 'retryMs', 'deadlineMs'],
+  ...['ttl', 'value', 'signal', 'onError'],
+] as const;
+
+/** The limits of the nodes. A job retries every refusal, so it would never report these at startup. */
+const ttlMsMin = 1000;
+const ttlMsMax = 365 * 86_400_000;
+
+/** @throws TypeError that names the job and the cause. */
+export function rulesOf(
+  name: string,
+  options: ScheduleOptions,
+  { nowMs, format }: { readonly nowMs: number; readonly format: JsonFormat },
+): JobRules & { readonly value: unknown } {
+  requireText('The name of a job', name);
+  try {
+    checkOptions('schedule', options, optionNames);
+    const { cron, timeZone, ttl = '30s', value = hostName() } = options as Partial<ScheduleOptions>;
+    const { attempts = 3, retryMs = 60_000, deadlineMs = Infinity } = options;
+    if (name === '' || name.endsWith('/')) {
+      throw new TypeError('Use a name such as jobs/report, without a slash at its end.');
+    }
+    if (cron === undefined || timeZone === undefined) {
+      throw new TypeError("It needs cron and timeZone, such as { cron: '0 2 * * *', timeZone: 'UTC' }.");
+    }
+    const ttlMs = durationMs('ttl', ttl);
+    if (ttlMs < ttlMsMin || ttlMs > ttlMsMax) {
+      throw new TypeError(`ttl must be between 1s and 365d, not ${ttl}.`);
+    }
+    const host = typeof value === 'string' ? value : jsonOf(value, format);
+    return { calendar: new Calendar(cron, timeZone, nowMs), attempts, retryMs, deadlineMs, host, value };
+  } catch (cause) {
+    throw new TypeError(`The job ${JSON.stringify(name)} cannot be scheduled. ${messageOf(cause)}`, { cause });
+  }
+}
+
+/** An import of `node:os` would break the build for browsers. */
+function hostName(): string {
+  const { process } = globalThis as { process?: Partial<NodeJS.Process> };
+  return process?.getBuiltinModule?.('node:os').hostname() ?? 'browser';
+}

@@ -1,0 +1,183 @@
+import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { Deferred } from '../../../../src/lib/deferred.js';
+import { until } from '../../../../test/support/eventually.js';
+import type { HeldLock, RaftdbClient, SemaphoreOptions } from '../../src/index.js';
+import type { TestServer } from '../../src/testing/test-server.js';
+import { closeClients, connect } from '../support/clients.js';
+import { startVirtualClock, stopVirtualClock } from '../support/clock.js';
+import { optionsThrough, optionsWithOutage, startTestServer } from '../support/in-memory-server.js';
+import { pause, untilAborted } from '../support/waiting.js';
+
+const name = 'locks/partner';
+const folder = `${name}/tickets/`;
+
+let server: TestServer;
+let store: RaftdbClient;
+let started: string[];
+
+beforeEach(async () => {
+  startVirtualClock();
+  server = await startTestServer();
+  store = connect(server.options());
+  started = [];
+});
+
+afterEach(async () => {
+  await closeClients();
+  await server.stop();
+  stopVirtualClock();
+});
+
+/** A caller that has its ticket. Its work lasts until `release()`. */
+async function enter(who: string, options: Partial<SemaphoreOptions> = {}, client = store) {
+  const released = new Deferred<null>();
+  const granted = new Deferred<HeldLock>();
+  const before = await store.count(folder);
+  const result = client
+    .semaphore(name, { limit: 1, ttl: '1h', value: who, ...options }, async (held) => {
+      started.push(who);
+      granted.resolve(held);
+      await Promise.race([released.promise, untilAborted(held.signal)]);
+      return who;
+    })
+    .catch((error: unknown) => error);
+  await until(async () => (await store.count(folder)) > before);
+  const release = () => {
+    released.resolve(null);
+    return result;
+  };
+  return { result, release, held: granted.promise };
+}
+
+it('lets three work at a time, in order of arrival, for two writes each', async () => {
+  const clients = [store, connect(server.options())];
+  const { revision } = await store.page();
+  const callers = [];
+  for (const [index, who] of Array.from('abcdefgh').entries()) {
+    callers.push(await enter(who, { limit: 3 }, clients[index % 2]));
+  }
+  for (const [index, { release, held }] of callers.entries()) {
+    await callers[Math.min(index + 2, 7)]?.held;
+    await held;
+    await pause(500);
+    expect(started.join('')).toBe('abcdefgh'.slice(0, index + 3));
+    expect(await release()).toBe('abcdefgh'[index]);
+  }
+  expect(await store.page()).toMatchObject({ items: [], revision: revision + 2 * callers.length });
+});
+
+it('shares one watch among the waiters of a client, and opens none without contention', async () => {
+  let watches = 0;
+  const client = connect(
+    optionsThrough(server, ({ path }, send) => {
+      watches += Number(path.startsWith('/watch'));
+      return send();
+    }),
+  );
+  const holder = await enter('a', {}, client);
+  await holder.held;
+  expect(watches).toBe(0);
+  const waiters = [await enter('b', {}, client), await enter('c', {}, client.namespace(''))];
+  await pause(500);
+  await Promise.all([holder, ...waiters].map(({ release }) => release()));
+  expect([watches, client.backgroundStatus()]).toEqual([1, []]);
+});
+
+it('grants every free permit to callers that do not wait, and refuses the others', async () => {
+  const done = new Deferred<null>();
+  const outcomes: unknown[] = [];
+  const calls = Array.from({ length: 10 }, () =>
+    store
+      .semaphore(name, { limit: 5, ttl: '1h', waitMs: 0 }, () => outcomes.push('granted') && done.promise)
+      .catch((error: unknown) => outcomes.push((error as { code: string }).code)),
+  );
+  await until(() => outcomes.length === 10);
+  done.resolve(null);
+  await Promise.all(calls);
+  expect(outcomes.sort()).toEqual([...Array<string>(5).fill('LOCKED'), ...Array<string>(5).fill('granted')]);
+});
+
+it.each([
+  ['the end of waitMs', () => ({ waitMs: 5000 }), { code: 'LOCKED', message: expect.stringContaining(name) }],
+  ['an abort', (signal: AbortSignal) => ({ signal }), { name: 'AbortError' }],
+])('gives up the ticket at %s', async (_what, optionsOf, error) => {
+  await enter('a');
+  const controller = new AbortController();
+  const { result } = await enter('b', optionsOf(controller.signal));
+  controller.abort();
+  expect(await result).toMatchObject(error);
+  expect([started, await store.count(folder), store.backgroundStatus()]).toEqual([['a'], 1, []]);
+});
+
+it('decides by the store at the end of waitMs if the watch does not connect', async () => {
+  const holder = await enter('a');
+  const blind = connect(optionsWithOutage(server, ({ path }) => path.startsWith('/watch')));
+  const waiter = await enter('b', { waitMs: 20_000 }, blind);
+  await pause(500);
+  await holder.release();
+  expect(await waiter.release()).toBe('b');
+});
+
+it('applies the limit of each caller', async () => {
+  await enter('a', { limit: 2 });
+  await enter('b', { limit: 1 });
+  await (
+    await enter('c', { limit: 3 })
+  ).held;
+  await enter('d', { limit: 3 });
+  await pause(500);
+  expect(started).toEqual(['a', 'c']);
+});
+
+it('passes on the permit of a holder that has expired, and refuses its writes', async () => {
+  const holder = await enter('a', { ttl: '10m' });
+  const held = await holder.held;
+  const waiter = await enter('b');
+  await server.skip(11 * 60_000);
+  await waiter.held;
+  await expect(held.put('result', 1)).rejects.toMatchObject({ code: 'LOCK_LOST' });
+  expect([await holder.result, started]).toMatchObject([{ code: 'LOCK_LOST' }, ['a', 'b']]);
+});
+
+it('queues a waiter again whose ticket expires in an outage that outlasts every call', async () => {
+  let isDown = false;
+  const holder = await enter('a');
+  const waiter = await enter('b', { ttl: '10m' }, connect(optionsWithOutage(server, () => isDown)));
+  await pause(500);
+  isDown = true;
+  await server.skip(11 * 60_000);
+  await pause(60_000);
+  isDown = false;
+  await until(async () => (await store.count(folder)) === 2);
+  expect(started).toEqual(['a']);
+  await holder.release();
+  expect(await waiter.release()).toBe('b');
+});
+
+it('does not queue again when the lock that it waits under is lost', async () => {
+  await enter('a');
+  const waiting = new Deferred<{ readonly result: Promise<unknown> }>();
+  const outer = store.lock('locks/outer', { ttl: '10m' }, async ({ signal }) => {
+    const waiter = await enter('b', { signal });
+    waiting.resolve(waiter);
+    await waiter.result;
+  });
+  const [{ result }, ended] = [await waiting.promise, outer.catch((error: unknown) => error)];
+  await server.skip(11 * 60_000);
+  expect([await result, await ended]).toMatchObject([{ code: 'LOCK_LOST' }, { code: 'LOCK_LOST' }]);
+});
+
+it('keeps the semaphores of two namespaces apart, and releases all tickets at close()', async () => {
+  const client = connect(server.options());
+  const work = (held: HeldLock) => started.push(held.name) && untilAborted(held.signal);
+  const calls = ['x/', 'x/', 'y/'].map((prefix) => client.namespace(prefix).semaphore(name, { limit: 1 }, work));
+  const outcomes = Promise.allSettled(calls);
+  await until(async () => started.length === 2 && (await store.count()) === 3);
+  await client.close();
+  expect((await outcomes).map(({ status }) => status).sort()).toEqual(['fulfilled', 'fulfilled', 'rejected']);
+  expect([started.map((each) => each.startsWith(folder)), await store.count()]).toEqual([[true, true], 0]);
+});
+
+it.each([{}, { limit: 0 }, { limit: 1.5 }, { limit: '3' }, { limit: Infinity }])('refuses %j', async (options) => {
+  await expect(store.semaphore(name, options as never, () => undefined)).rejects.toThrow(/limit/);
+});
