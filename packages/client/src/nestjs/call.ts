@@ -2,7 +2,7 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { Logger } from '@nestjs/common';
 import { messageOf } from '../message-of.js';
 import { isLocalShutdown } from '../requests/verdict.js';
-import { copyMetadata, metadata } from './metadata.js';
+import { copyMetadata, metadata, SCHEDULER_TYPE } from './metadata.js';
 
 /** A call of a method. */
 export interface Call {
@@ -76,7 +76,7 @@ export class ScheduledCalls {
     const register = provider.lookupSchedulers.bind(provider);
     provider.lookupSchedulers = (instance, name) => {
       const method = instance[name];
-      if (typeof method !== 'function' || metadata.getMetadata('SCHEDULER_TYPE', method) === undefined) {
+      if (typeof method !== 'function' || metadata.getMetadata(SCHEDULER_TYPE, method) === undefined) {
         return register(instance, name);
       }
       const value = this.marked(instance, name, method as Method);

@@ -1,22 +1,23 @@
 import { Logger } from '@nestjs/common';
 import type { BeforeApplicationShutdown, OnApplicationShutdown } from '@nestjs/common';
 import type { RaftdbClient } from '../client.js';
-import { hasCode, RaftdbError } from '../errors.js';
 import { Running } from '../lifetime/running.js';
 import { Scope } from '../lifetime/scope.js';
 import { messageOf } from '../message-of.js';
-import { isInterruption, isLocalShutdown, isStoreFull, limitOf } from '../requests/verdict.js';
+import { isInterruption, isLocalShutdown } from '../requests/verdict.js';
 import type { Cancel, Runtime } from '../runtime.js';
 import { KeyCopy } from '../watching/key-copy.js';
 import { ScheduledCalls } from './call.js';
 import type { Call } from './call.js';
 import { followKeys, logFailure } from './followed-keys.js';
+import { JobRunner } from './job-runner.js';
 import { Leadership } from './leadership.js';
 import type { Candidacy } from './leadership.js';
 import { LockedCalls } from './locked-calls.js';
 import { metadata } from './metadata.js';
 import { lacks, lifecycleOf, runMocked } from './mock-client.js';
 import { Outage } from './outage.js';
+import { shutdownError } from './shutdown-order.js';
 
 /** What has become of a key. */
 export interface KeyChange<Value = unknown> {
@@ -63,6 +64,7 @@ export class Coordination implements BeforeApplicationShutdown, OnApplicationShu
   private readonly outage: Outage;
   readonly scheduled = new ScheduledCalls();
   readonly locks: LockedCalls;
+  readonly jobs: JobRunner;
   readonly runtime: Runtime;
 
   constructor(private readonly client: RaftdbClient) {
@@ -71,15 +73,16 @@ export class Coordination implements BeforeApplicationShutdown, OnApplicationShu
     this.draining = new Scope(this.runtime);
     this.outage = new Outage(client, this.logger, this.serving);
     this.locks = new LockedCalls(client, this.outage, this.serving, this.draining);
+    this.jobs = new JobRunner(client, this.outage, this.serving.child());
   }
 
   /** Lets the work end in order, while the application still answers requests. */
   async beforeApplicationShutdown(): Promise<void> {
-    this.serving.end(new RaftdbError('The application is shutting down.', { code: 'SHUTTING_DOWN', status: null }));
+    this.serving.end(shutdownError());
     this.cancelGrace ??= this.draining.setTimer(() => {
       this.draining.end(this.serving.reason);
     }, graceMs);
-    await Promise.all([this.running.ended(), this.locks.ended()]);
+    await Promise.all([this.running.ended(), this.locks.ended(), this.jobs.ended()]);
   }
 
   onApplicationShutdown(): void {
@@ -131,20 +134,8 @@ export class Coordination implements BeforeApplicationShutdown, OnApplicationShu
     }
     const leadership = new Leadership(this.client, this.serving.child(), candidacy);
     this.leaderships.set(name, leadership);
-    void this.running.add(leadership.stand(this.logElectionError.bind(this, name)));
+    void this.running.add(leadership.stand(this.outage.logElectionError.bind(this.outage, name)));
     return leadership;
-  }
-
-  private logElectionError(name: string, error: unknown): void {
-    if (isStoreFull(error)) {
-      this.outage.warnFull(error);
-    } else if (hasCode(error, 'LOCK_LOST')) {
-      this.logger.warn(`The leadership of ${name} was lost: ${error.message}`);
-    } else if (!isInterruption(error)) {
-      this.logger.error(`Election ${name} failed: ${messageOf(error)} Retrying.`);
-    } else if (limitOf(error) === null) {
-      void this.outage.over(error);
-    }
   }
 
   /**

@@ -3,14 +3,11 @@ import type { OnApplicationBootstrap, OnModuleInit } from '@nestjs/common';
 import { DiscoveryService, MetadataScanner } from '@nestjs/core';
 import { dutiesOf, startupMsMax } from './coordination.js';
 import type { Coordination, KeyChange } from './coordination.js';
-import { COORDINATION, metadata } from './metadata.js';
-import { FarthestModule } from './shutdown-order.js';
+import { jobMethodsOf } from './job-methods.js';
+import type { Provided } from './job-methods.js';
+import { COORDINATION, metadata, ROUTE_METHOD } from './metadata.js';
+import { FarthestModule, ShutdownStart } from './shutdown-order.js';
 import { attach } from './wrap-method.js';
-
-type Instance = Readonly<Record<string, unknown>>;
-
-/** Metadata key under which `@Get`, `@Post` and the like store the HTTP method of a route. */
-const ROUTE_METHOD = 'method';
 
 /** Finds the decorated methods of an application, and delays its startup until they work. */
 @Injectable()
@@ -22,7 +19,13 @@ export class DecoratedProviders implements OnModuleInit, OnApplicationBootstrap 
     @Inject(DiscoveryService) private readonly discovery: DiscoveryService,
     @Inject(MetadataScanner) private readonly scanner: MetadataScanner,
     @Inject(FarthestModule) first: FarthestModule,
+    @Inject(ShutdownStart) shutdown: ShutdownStart,
   ) {
+    // The hooks of other modules close what a job uses. Its errors must count as an interruption by then, not as a failed attempt.
+    shutdown.add(() => {
+      coordination.jobs.interrupt();
+      return Promise.resolve();
+    });
     // The scheduler collects its methods in its own `onModuleInit`, which may precede that of this provider.
     first.beforeInit(() => {
       for (const { instance } of discovery.getProviders()) {
@@ -45,26 +48,33 @@ export class DecoratedProviders implements OnModuleInit, OnApplicationBootstrap 
   }
 
   async onApplicationBootstrap(): Promise<void> {
-    const starts = new Map<unknown, Promise<unknown>[]>();
-    for (const wrapper of [...this.discovery.getProviders(), ...this.discovery.getControllers()]) {
-      const instance: unknown = wrapper.instance;
-      // An alias has the instance of another provider.
-      if (typeof instance === 'object' && instance !== null && !starts.has(instance)) {
-        starts.set(instance, [
-          ...this.start(instance as Instance, wrapper.isDependencyTreeStatic() && !wrapper.isTransient),
-        ]);
-      }
-    }
-    if (!(await this.coordination.startsInTime([...starts.values()].flat()))) {
+    const instances = this.instances();
+    this.coordination.jobs.start(instances.flatMap(jobMethodsOf));
+    if (!(await this.coordination.startsInTime(instances.flatMap((each) => [...this.start(each)])))) {
       this.logger.warn(
         `@OnKeyChange or @LeaderOnly is not ready after ${startupMsMax} ms. Starting anyway and retrying in the background.`,
       );
     }
   }
 
-  /** @param isSingleton - Otherwise there is no instance yet that could receive changes, only one with the methods of the class. */
-  private *start(instance: Instance, isSingleton: boolean): Generator<Promise<unknown>> {
-    for (const name of this.scanner.getAllMethodNames(Object.getPrototypeOf(instance) as object)) {
+  private instances(): Provided[] {
+    const found = new Map<unknown, Provided>();
+    for (const wrapper of [...this.discovery.getProviders(), ...this.discovery.getControllers()]) {
+      const instance: unknown = wrapper.instance;
+      // An alias has the instance of another provider.
+      if (typeof instance === 'object' && instance !== null && !found.has(instance)) {
+        found.set(instance, {
+          instance: instance as Provided['instance'],
+          methodNames: this.scanner.getAllMethodNames(Object.getPrototypeOf(instance) as object),
+          isSingleton: wrapper.isDependencyTreeStatic() && !wrapper.isTransient,
+        });
+      }
+    }
+    return [...found.values()];
+  }
+
+  private *start({ instance, methodNames, isSingleton }: Provided): Generator<Promise<unknown>> {
+    for (const name of methodNames) {
       const method = instance[name];
       if (typeof method !== 'function') {
         continue;

@@ -1,6 +1,8 @@
 import { durationMs } from '../duration.js';
+import type { JobOptions, JobWork } from '../jobs/schedule-options.js';
 import { DUTIES, dutiesOf } from './coordination.js';
 import type { Duty, KeyChangeOptions } from './coordination.js';
+import { markJob } from './job-methods.js';
 import type { WithLockOptions } from './locked-calls.js';
 import { metadata } from './metadata.js';
 import { wrapMethod } from './wrap-method.js';
@@ -10,15 +12,29 @@ import type { AsyncMethodDecorator } from './wrap-method.js';
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- the arguments are those of the user's method
 export type LockName = string | ((...args: any[]) => string);
 
+/** Decorates methods that take the arguments of a job, or fewer. */
+export type JobDecorator = <Method extends JobWork>(
+  target: object,
+  name: string,
+  descriptor: TypedPropertyDescriptor<Method>,
+) => void;
+
 /**
- * The method runs under a lock: one call at a time, in all applications together. {@link heldLock} gives the lock to the method.
+ * One replica calls the method at the times of a cron expression, as `RaftdbClient.schedule` does. A run that was interrupted or
+ * missed is made up, and a failed one is retried. The method is not wrapped, so a direct call is an ordinary one.
  *
  * ```ts
- * @Cron('0 2 * * *')
- * @WithLock('locks/nightly', { oncePer: '24h' })
- * async sendReport() {}
+ * @Job('jobs/report', { cron: '0 2 * * *', timeZone: 'UTC' })
+ * async sendReport(held: HeldLock, { dueAt }: JobRun) {}
  * ```
  */
+export function Job(name: string, options: JobOptions): JobDecorator {
+  return (target, key) => {
+    markJob(target, key, { name, options });
+  };
+}
+
+/** The method runs under a lock: one call at a time, in all applications together. {@link heldLock} gives the lock to the method. */
 export function WithLock(name: LockName, options: WithLockOptions = {}): AsyncMethodDecorator {
   const { ttl, oncePer } = options;
   checkTimes({ ttl, oncePer });

@@ -25,7 +25,7 @@ interface Holding extends LockScope {
 const current = new AsyncLocalStorage<Holding>();
 
 /**
- * The lock under which the running method was called by `@WithLock` or `@LeaderOnly`. What is written through it counts only while it is
+ * The lock under which the running method was called by `@Job`, `@WithLock` or `@LeaderOnly`. What is written through it counts only while it is
  * held, and its `signal` says when to stop.
  *
  * @throws Error outside of such a method.
@@ -33,7 +33,9 @@ const current = new AsyncLocalStorage<Holding>();
 export function heldLock(): HeldLock {
   const holding = current.getStore();
   if (holding === undefined) {
-    throw new Error('heldLock() works in methods with @WithLock or @LeaderOnly, and in what they call.');
+    throw new Error(
+      'heldLock() works in methods with @WithLock or @LeaderOnly, in scheduled runs of a @Job, and in what they call.',
+    );
   }
   return holding.held;
 }

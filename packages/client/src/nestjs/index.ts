@@ -8,7 +8,7 @@ export type {
   StoredDocumentOptions,
 } from './config/config-options.js';
 export type { KeyChange, KeyChangeOptions } from './coordination.js';
-export { LeaderOnly, OnKeyChange, WithLock } from './decorators.js';
+export { Job, LeaderOnly, OnKeyChange, WithLock } from './decorators.js';
 export type { LockName } from './decorators.js';
 export { heldLock } from './held-lock.js';
 export { LiveConfig } from './config/live-config.js';

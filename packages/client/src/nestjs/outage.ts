@@ -1,8 +1,10 @@
 import type { Logger } from '@nestjs/common';
 import type { RaftdbClient } from '../client.js';
+import { hasCode } from '../errors.js';
 import type { RaftdbError } from '../errors.js';
 import type { Scope } from '../lifetime/scope.js';
 import { messageOf } from '../message-of.js';
+import { isInterruption, isStoreFull, limitOf } from '../requests/verdict.js';
 
 /** Pause between two looks whether the store is back, in milliseconds. */
 const retryPauseMs = 1000;
@@ -34,6 +36,19 @@ export class Outage {
     if (this.scope.runtime.nowMs() - this.warnedFullMs >= fullWarningMs) {
       this.warnedFullMs = this.scope.runtime.nowMs();
       this.logger.warn(`The store is full, so jobs and elections are paused: ${messageOf(error)}`);
+    }
+  }
+
+  /** Logs what has interrupted the election of a `@LeaderOnly` or a `@Job`. */
+  logElectionError(name: string, error: unknown): void {
+    if (isStoreFull(error)) {
+      this.warnFull(error);
+    } else if (hasCode(error, 'LOCK_LOST')) {
+      this.logger.warn(`The leadership of ${name} was lost: ${error.message}`);
+    } else if (!isInterruption(error)) {
+      this.logger.error(`Election ${name} failed: ${messageOf(error)} Retrying.`);
+    } else if (limitOf(error) === null) {
+      void this.over(error);
     }
   }
 

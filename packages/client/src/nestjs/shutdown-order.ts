@@ -1,6 +1,12 @@
 import { Inject, Injectable, Module } from '@nestjs/common';
 import type { OnApplicationShutdown, OnModuleDestroy, OnModuleInit } from '@nestjs/common';
 import { ModulesContainer } from '@nestjs/core';
+import { RaftdbError } from '../errors.js';
+
+/** The reason of the signals that abort when the application shuts down. */
+export function shutdownError(): RaftdbError {
+  return new RaftdbError('The application is shutting down.', { code: 'SHUTTING_DOWN', status: null });
+}
 
 /**
  * A module at one end of the order of lifecycle hooks.

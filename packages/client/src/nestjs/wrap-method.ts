@@ -2,7 +2,7 @@ import { Inject, Optional } from '@nestjs/common';
 import { RaftdbClient } from '../client.js';
 import type { Call } from './call.js';
 import { Coordination } from './coordination.js';
-import { COORDINATION, copyMetadata } from './metadata.js';
+import { COORDINATION, copyMetadata, IS_WRAPPED, metadata } from './metadata.js';
 
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- the arguments are those of the user's method
 type AsyncMethod = (...args: any[]) => Promise<unknown>;
@@ -50,6 +50,7 @@ export function wrapMethod(around: (coordination: Coordination, call: Call) => P
       });
     }
     copyMetadata(method, wrapped);
+    metadata.defineMetadata(IS_WRAPPED, true, wrapped);
     Object.defineProperty(wrapped, 'name', { value: method.name });
     descriptor.value = wrapped;
     Reflect.defineProperty(target, CLIENT, { value: undefined, writable: true });

@@ -1,0 +1,90 @@
+import { Logger } from '@nestjs/common';
+import type { RaftdbClient } from '../client.js';
+import type { JobRun } from '../jobs/schedule-options.js';
+import { Running } from '../lifetime/running.js';
+import type { Scope } from '../lifetime/scope.js';
+import type { HeldLock } from '../locking/lock.js';
+import { messageOf } from '../message-of.js';
+import { CallQueue } from './call-queue.js';
+import { runHolding } from './held-lock.js';
+import type { JobMethod } from './job-methods.js';
+import { completeLock, lacks, lifecycleOf } from './mock-client.js';
+import type { Outage } from './outage.js';
+import { shutdownError } from './shutdown-order.js';
+
+/** Schedules the methods with `@Job`. */
+export class JobRunner {
+  private readonly logger = new Logger('Raftdb');
+  private readonly running = new Running();
+
+  constructor(
+    private readonly client: RaftdbClient,
+    private readonly outage: Outage,
+    private readonly scope: Scope,
+  ) {}
+
+  /** @throws TypeError if two jobs have one name, or one has invalid options. None of them runs then. */
+  start(jobs: readonly JobMethod[]): void {
+    requireUniqueNames(jobs);
+    if (lacks(this.client, 'schedule')) {
+      return;
+    }
+    try {
+      jobs.forEach(this.schedule.bind(this));
+    } catch (error) {
+      this.interrupt();
+      throw error;
+    }
+  }
+
+  /** Aborts the signals of the runs, and starts no more. */
+  interrupt(): void {
+    this.scope.end(shutdownError());
+  }
+
+  ended(): Promise<void> {
+    return this.running.ended();
+  }
+
+  private schedule(job: JobMethod): void {
+    const { client, scope } = this;
+    const { name } = job;
+    const onError = this.outage.logElectionError.bind(this.outage, name);
+    const loop = lifecycleOf(client).startLoop(scope, { kind: 'election', name, isPersistent: true, onError });
+    // The errors of the store go to the loop, and `attempt` logs those of the method.
+    const options = { ...job.options, signal: scope.signal, loop, onError: () => undefined };
+    void this.running.add(client.schedule(name, options, this.attempt.bind(this, job)));
+  }
+
+  private async attempt({ name, who, work }: JobMethod, given: HeldLock, run: JobRun): Promise<void> {
+    const { client, scope, logger } = this;
+    const held = completeLock(client, name, given);
+    const nested = new CallQueue(scope.runtime);
+    try {
+      await runHolding({ held, client, nested, isExclusive: true }, () => work(held, run));
+    } catch (error) {
+      const what = `Attempt ${run.attempt} of ${name} (${who}), due at ${run.dueAt.toISOString()},`;
+      if (scope.isEnded) {
+        logger.log(`${what} was interrupted by the shutdown.`);
+      } else {
+        logger.error(`${what} failed: ${messageOf(error)}`, error instanceof Error ? error.stack : undefined);
+      }
+      throw error;
+    } finally {
+      await nested.drained();
+    }
+  }
+}
+
+function requireUniqueNames(jobs: readonly JobMethod[]): void {
+  const methods = new Map<string, string>();
+  for (const { name, who } of jobs) {
+    const other = methods.get(name);
+    if (other !== undefined) {
+      throw new TypeError(
+        `${other} and ${who} both declare the job ${JSON.stringify(name)}. Give each job its own name, and provide its class in only one module.`,
+      );
+    }
+    methods.set(name, who);
+  }
+}
