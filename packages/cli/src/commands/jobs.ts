@@ -1,0 +1,92 @@
+import type { Command } from 'commander';
+import { durationMs } from '../../../client/src/duration.js';
+import { listJobs, triggerJob } from '../../../client/src/index.js';
+import type { JobStatus } from '../../../client/src/index.js';
+import { withClient } from '../command.js';
+import type { Context } from '../command.js';
+import { CommandFailure, exitCodes } from '../exit-codes.js';
+import { shortened } from '../output/output.js';
+import { tableOf } from '../output/table.js';
+
+interface JobsFlags {
+  readonly check?: true;
+  readonly grace?: string;
+}
+
+export function addJobCommands(program: Command): void {
+  program
+    .command('jobs [prefix]')
+    .description('list the scheduled jobs, by default those under jobs/')
+    .option('--check', 'exit with 1 if a job is overdue, and with 3 if there is none')
+    .option('--grace <time>', 'how long a run may be due without a success (default: 1h)')
+    .action(withClient<JobsFlags>(list))
+    .command('run <name>')
+    .description('request a manual run, which does not affect the schedule')
+    .action(withClient<JobsFlags>(requestRun));
+}
+
+async function list({ client, output, options }: Context<JobsFlags>, prefix = 'jobs/'): Promise<void> {
+  const graceMs = options.grace === undefined ? undefined : durationMs('--grace', options.grace);
+  const jobs = await listJobs(client, prefix, { graceMs });
+  await output.result(jobs, () => (jobs.length === 0 ? '' : tableOf(head, jobs.map(rowOf))));
+  if (jobs.length === 0) {
+    const message = `No job begins with ${JSON.stringify(prefix)}. Pass the prefix of the jobs, including any namespace.`;
+    if (options.check) {
+      throw new CommandFailure(message, exitCodes.notFound);
+    }
+    output.note(message);
+  }
+  const overdue = jobs.filter((job) => job.overdue);
+  if (options.check && overdue.length > 0) {
+    throw new CommandFailure(overdue.map(overdueText).join('\n'));
+  }
+}
+
+const head = ['JOB', 'SCHEDULE', 'LAST RUN', 'STATUS', 'REPLICA', 'NEXT RUN', 'HOLDER', 'ERROR'];
+
+function rowOf(job: JobStatus): (string | null | undefined)[] {
+  const { name, cron, timeZone, run, nextDueAt, holder } = job;
+  const schedule = cron === null ? null : `${cron} ${timeZone ?? ''}`;
+  const [last, next] = [run?.dueAt, nextDueAt].map((time) => time && withoutMilliseconds(time));
+  return [name, schedule, last, statusOf(job), run?.host, next, holder, run?.error].map(
+    (cell, column) => cell && (column === 0 ? cell : shortened(cell)),
+  );
+}
+
+function statusOf({ run, nextDueAt, triggered, overdue }: JobStatus): string {
+  if (nextDueAt === null) {
+    return 'invalid record';
+  }
+  const notes = [
+    run !== null && run.attempt > 1 && `attempt ${run.attempt}`,
+    run?.manual === true && 'manual',
+    triggered && 'run requested',
+    overdue && 'overdue',
+  ];
+  return [run?.status ?? 'not run yet', ...notes.filter((note) => note !== false)].join(', ');
+}
+
+function overdueText({ name, owedSince, nextDueAt, holder }: JobStatus): string {
+  const job = JSON.stringify(name);
+  const problem =
+    nextDueAt === null
+      ? `${job} has an invalid record.`
+      : `${job} has been due since ${withoutMilliseconds(owedSince ?? nextDueAt)} without a success.`;
+  const key = JSON.stringify(`${name}/job`);
+  return holder === null ? `${problem} No replica holds it. If the job was removed, delete the key ${key}.` : problem;
+}
+
+function withoutMilliseconds(time: string): string {
+  return time.replace(/\.\d+Z$/, 'Z');
+}
+
+async function requestRun({ client, output, options }: Context<JobsFlags>, name = ''): Promise<void> {
+  if (options.check !== undefined || options.grace !== undefined) {
+    throw new CommandFailure('`jobs run` takes neither --check nor --grace.', exitCodes.wrongUse);
+  }
+  if (!(await triggerJob(client, name))) {
+    const message = `No job is named ${JSON.stringify(name)}. Use its full name, as \`raftctl jobs\` shows it.`;
+    throw new CommandFailure(message, exitCodes.notFound);
+  }
+  await output.result({ name, triggered: true }, () => `Requested a run of ${name}`);
+}

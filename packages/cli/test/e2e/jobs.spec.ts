@@ -1,0 +1,78 @@
+import { tmpdir } from 'node:os';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { ProcessCluster, quickBootstrap } from '../../../../test/support/cluster/process-cluster.js';
+import { patienceMs, until } from '../../../../test/support/eventually.js';
+import { endOf, startIn } from '../../../../test/support/raftctl.js';
+import type { Run } from '../../../../test/support/raftctl.js';
+import { listJobs, RaftdbClient } from '../../../client/src/index.js';
+
+let cluster: ProcessCluster;
+let store: RaftdbClient;
+
+beforeAll(async () => {
+  cluster = await ProcessCluster.start(1, quickBootstrap);
+  store = new RaftdbClient({ endpoints: cluster.node('node01').url, timeoutMs: patienceMs });
+});
+
+afterAll(async () => {
+  await store.close();
+  await cluster.destroy();
+});
+
+function raftctl(command: string): Promise<Run> {
+  return endOf(startIn(tmpdir(), command.split(' '), { RAFTDB_ENDPOINTS: cluster.node('node01').url }));
+}
+
+it('starts a run, and shows its replica and its error on one line', async () => {
+  const options = { cron: '0 0 29 2 *', timeZone: 'UTC', attempts: 2, retryMs: 0, value: 'pod-7', ttl: '1h' };
+  void store.schedule('jobs/report', { ...options, onError: () => undefined }, () => {
+    throw new Error('No\npaper.\u001b[2J');
+  });
+  await until(async () => (await listJobs(store)).length === 1);
+  expect(await raftctl('jobs run jobs/report')).toEqual({
+    code: 0,
+    out: 'Requested a run of jobs/report\n',
+    errors: '',
+  });
+  await until(async () => (await listJobs(store)).some(({ run, holder }) => run?.status === 'failed' && holder));
+
+  const [head, row, end] = (await raftctl('jobs')).out.split('\n').map((line) => line.split(/ {3,}/));
+  expect([head, row, end]).toEqual([
+    ['JOB', 'SCHEDULE', 'LAST RUN', 'STATUS', 'REPLICA', 'NEXT RUN', 'HOLDER', 'ERROR'],
+    [
+      ...['jobs/report', '0 0 29 2 * UTC', expect.stringMatching(/T\d\d:\d\d:\d\dZ$/), 'failed, attempt 2, manual'],
+      ...['pod-7', expect.stringContaining('-02-29T00:00:00Z'), 'pod-7', 'No\\npaper.\\u001b[2J'],
+    ],
+    [''],
+  ]);
+  expect(JSON.parse((await raftctl('jobs -o json')).out)).toEqual(await listJobs(store));
+});
+
+it('fails a check for a job that is overdue or damaged, and says which', async () => {
+  const ago = (minutes: number): string => new Date(Date.now() - minutes * 60_000).toISOString();
+  await store.putMany({
+    'a/late/job': { nextDueAt: ago(30) },
+    'b/failing/job': { nextDueAt: ago(-30), owedSince: ago(90) },
+    'c/damaged/job': 'paused',
+  });
+  expect(await raftctl('jobs a/ --check')).toMatchObject({ code: 0, errors: '' });
+  expect(await raftctl('jobs b/')).toMatchObject({ code: 0, out: expect.stringContaining('overdue') });
+  for (const [command, message] of Object.entries({
+    'jobs a/ --check --grace 10m': /"a\/late" has been due since .* No replica holds it.*"a\/late\/job"/,
+    'jobs --check b/ -o json': /"b\/failing" has been due since/,
+    'jobs c/ --check': /"c\/damaged" has an invalid record/,
+  })) {
+    expect(await raftctl(command)).toMatchObject({ code: 1, errors: expect.stringMatching(message) });
+  }
+});
+
+it.each([
+  ['jobs none/', 0, 'No job begins with "none/"'],
+  ['jobs none/ --check', 3, 'No job begins with "none/"'],
+  ['jobs run report', 3, 'No job is named "report"'],
+  ['jobs run jobs/report --check', 2, 'takes neither'],
+  ['jobs --check --grace 5', 2, '--grace must be a duration with a unit'],
+])('%s exits with %d', async (command, code, message) => {
+  expect(await raftctl(command)).toEqual({ code, out: '', errors: expect.stringContaining(message) });
+  expect(await store.count('report')).toBe(0);
+});
