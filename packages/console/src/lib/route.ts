@@ -1,4 +1,4 @@
-const views = ['cluster', 'keys', 'schemas', 'locks', 'leases', 'tokens'] as const;
+const views = ['cluster', 'keys', 'schemas', 'jobs', 'locks', 'leases', 'tokens'] as const;
 
 export type View = (typeof views)[number];
 

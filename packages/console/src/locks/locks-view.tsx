@@ -1,54 +1,22 @@
 import type { VNode } from 'preact';
-import { useState } from 'preact/hooks';
 import { exactJson } from 'raftdb-client';
 import type { LockPage, LockStatus } from 'raftdb-client';
 import { formatCount, formatDuration, unknown } from '../lib/format.js';
 import { hrefOf, queryOf } from '../lib/route.js';
-import { visibleText } from '../lib/visible-text.js';
 import { useSession } from '../session/session.js';
 import { usePoll } from '../session/use-poll.js';
-import { Select, TextInput } from '../ui/fields.js';
 import { Remaining } from '../ui/figures.js';
 import { Empty, Loaded } from '../ui/notice.js';
+import { PrefixView } from '../ui/prefix-view.js';
 import { Pager, rowsPerPage, Table, usePages } from '../ui/table.js';
 import { UserText } from '../ui/user-text.js';
 import { LeaseButton } from './lease-dialog.js';
 
 export function LocksView(): VNode {
-  const [filter, setFilter] = useState('');
-  const [chosen, setChosen] = useState('');
-  const { prefixes } = useSession().permissions.scope(filter);
-  const prefix = prefixes.includes(chosen) ? chosen : prefixes[0];
   return (
-    <>
-      <div class="row bottom">
-        <h1 class="grow">Locks</h1>
-        {prefixes.length > 1 && (
-          <Select
-            label="Within"
-            value={prefix ?? ''}
-            options={prefixes.map((each) => [each, visibleText(each, 'name')])}
-            onValue={setChosen}
-          />
-        )}
-        <TextInput
-          label="Filter by prefix"
-          placeholder="Filter by prefix"
-          isLabelHidden
-          value={filter}
-          onValue={setFilter}
-        />
-      </div>
-      <section class="card">
-        {prefix === undefined ? (
-          <Empty icon="locks" title="No locks to show">
-            Your token cannot list this prefix.
-          </Empty>
-        ) : (
-          <Locks key={prefix} prefix={prefix} />
-        )}
-      </section>
-    </>
+    <PrefixView title="Locks" icon="locks">
+      {(prefix) => <Locks key={prefix} prefix={prefix} />}
+    </PrefixView>
   );
 }
 

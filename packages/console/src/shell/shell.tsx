@@ -3,6 +3,7 @@ import { useEffect, useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import type { Cluster, TokenInfo } from 'raftdb-client';
 import { ClusterView } from '../cluster/cluster-view.js';
 import { useMonitor } from '../cluster/use-monitor.js';
+import { JobsView } from '../jobs/jobs-view.js';
 import { KeysView } from '../keys/keys-view.js';
 import { hrefOf, parseRoute } from '../lib/route.js';
 import type { Route, View } from '../lib/route.js';
@@ -25,12 +26,13 @@ const titles: Record<View, string> = {
   cluster: 'Cluster',
   keys: 'Keys',
   schemas: 'Schemas',
+  jobs: 'Jobs',
   locks: 'Locks',
   leases: 'Leases',
   tokens: 'Tokens',
 };
-const adminViews = ['cluster', 'keys', 'schemas', 'locks', 'leases', 'tokens'] as const;
-const scopedViews = ['keys', 'schemas', 'locks', 'tokens'] as const;
+const adminViews = ['cluster', 'keys', 'schemas', 'jobs', 'locks', 'leases', 'tokens'] as const;
+const scopedViews = ['keys', 'schemas', 'jobs', 'locks', 'tokens'] as const;
 
 /** The navigation, the health of the cluster, and the current view. */
 export function Shell({ onSignIn, onSignOut, onRulesChange }: ShellProps): VNode {
@@ -103,6 +105,8 @@ function dataViewOf(view: View, query: URLSearchParams, level: number | undefine
       return <KeysView query={query} />;
     case 'schemas':
       return level !== undefined && level < schemaLevel ? <SchemasUnavailable /> : <SchemasView query={query} />;
+    case 'jobs':
+      return <JobsView />;
     case 'locks':
       return <LocksView />;
     case 'leases':

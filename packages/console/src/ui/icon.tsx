@@ -6,6 +6,7 @@ const paths = {
   cluster: 'M4 4h16v6H4zM4 14h16v6H4zM8 7h.01M8 17h.01',
   keys: 'M3 5h6l2 3h10v11H3z',
   schemas: 'M9 4H6v6l-3 2l3 2v6h3M15 4h3v6l3 2l-3 2v6h-3',
+  jobs: 'M4 6h16v14H4zM4 10h16M8 3v4M16 3v4',
   locks: 'M5 11h14v9H5zM8 11V8a4 4 0 0 1 8 0v3',
   leases: `${circle}M12 7v5l3 2`,
   tokens: 'M12 3l8 3v6c0 4-3 7-8 9c-5-2-8-5-8-9V6z',

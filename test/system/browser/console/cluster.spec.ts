@@ -15,6 +15,7 @@ describeWithBrowser('the cluster view of the web console', () => {
     const views = {
       Cluster: 'survives 1 more failure',
       Keys: 'No keys yet',
+      Jobs: 'No jobs',
       Locks: 'No locks are held',
       Leases: 'No leases',
       Tokens: 'Never',
