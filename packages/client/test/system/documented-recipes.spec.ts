@@ -54,9 +54,9 @@ it('sets up the secured cluster of docs/operations/security.md, and manages its 
   );
 });
 
-it('compiles the nightly job, and passes its tests of docs/reference/nest.md without a cluster', async () => {
-  const files = ['app.module.ts', 'main.ts', 'nightly-job.spec.ts'];
-  const blocks = ['guides/locks-and-jobs', 'guides/set-up', 'reference/nest'].flatMap((page) =>
+it('compiles the nightly job, and passes its tests without a cluster', async () => {
+  const files = ['app.module.ts', 'nightly-job.spec.ts', 'main.ts'];
+  const blocks = ['guides/locks-and-jobs', 'guides/set-up'].flatMap((page) =>
     blocksOf(`docs/${page}.md`, { language: 'ts' }),
   );
   expect(blocks).toHaveLength(files.length);

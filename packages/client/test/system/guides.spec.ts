@@ -15,7 +15,7 @@ import { itWith } from '../../../../test/support/optional.js';
 import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
 import { nestCompilerOptions } from '../support/nest-compiler-options.js';
 
-/** The files that each guide's TypeScript blocks are saved as. */
+/** The files that each guide's TypeScript blocks are saved as. documented-recipes.spec.ts runs the tests among them. */
 const sources = {
   configuration: ['schema', 'app.module', 'publish-schema'],
   'locks-and-jobs': ['app.module'],
@@ -45,7 +45,7 @@ beforeAll(async () => {
     ${documented.replace('(AppModule)', '(AppModule, new FastifyAdapter())')}
     process.send?.('listening');`;
   for (const [guide, names] of Object.entries(sources)) {
-    const blocks = blocksOf(pageOf(guide), { language: 'ts' });
+    const blocks = blocksOf(pageOf(guide), { language: 'ts' }).filter((block) => !block.includes('@nestjs/testing'));
     expect(blocks).toHaveLength(names.length);
     await Promise.all(names.map((name, index) => save(`${guide}/${name}.ts`, blocks[index] ?? '')));
     await save(`${guide}/main.ts`, main);
@@ -89,11 +89,14 @@ itWithCurl('configuration: publish, apply, catch a typo, promote, review and und
   await untilShows(false, 10);
 });
 
-itWithCurl('locks and jobs: two replicas run the job once', async () => {
+it('locks and jobs: two replicas run the job once', async () => {
+  const [request = '', inspect = '', lock = ''] = commandsOf(pageOf('locks-and-jobs'));
   await startReplicas('locks-and-jobs', 2);
-  const output = await shell(commandsOf(pageOf('locks-and-jobs')).join('\n'));
-  expect(output.match(/\{.*\}/g)).toEqual([`{"by":${String(replicas[0]?.child.pid)}}`]);
-  expect(output).toMatch(/^migrating$/m);
+  await untilPrints('raftctl jobs', /jobs\/nightly .* not run yet/);
+  await shell(request);
+  await untilPrints('raftctl jobs --check', /succeeded, manual/);
+  expect((await shell(inspect)).match(/\{.*\}/g)).toEqual([expect.stringMatching(/^\{"dueAt":".*Z","by":\d+\}$/)]);
+  expect(await shell(lock)).toBe('migrating\n');
 });
 
 itWithCurl('service registry: calls reach both replicas, which deregister at shutdown', async () => {
