@@ -8,6 +8,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { build } from 'esbuild';
 import { blocksOf } from '../../../../test/support/documented-commands.js';
 import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
+import { installPackedClient } from '../support/packed-client.js';
 
 const run = promisify(execFile);
 const source = resolve('packages/client');
@@ -18,12 +19,7 @@ let cluster: ProcessCluster;
 
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'raftdb-client-'));
-  const { stdout } = await run('npm', ['pack', '--json', '--ignore-scripts', '--pack-destination', folder], {
-    cwd: source,
-  });
-  const [{ filename }] = JSON.parse(stdout) as [{ readonly filename: string }];
-  await writeFile(join(folder, 'package.json'), '{"private": true}');
-  await run('npm', ['install', '--offline', '--no-audit', '--no-fund', `./${filename}`], { cwd: folder });
+  await installPackedClient(folder);
   cluster = await ProcessCluster.start(1);
 });
 
@@ -37,6 +33,7 @@ it('is one package without scripts or dependencies', async () => {
   expect(packages).toEqual(['raftdb-client']);
   const files = await readdir(join(folder, 'node_modules/raftdb-client'));
   expect(files.sort()).toEqual(['LICENSE', 'README.md', 'dist', 'package.json']);
+  expect(await readFile(join(folder, 'node_modules/raftdb-client/dist/licences.txt'), 'utf8')).toMatch(/^croner /m);
 });
 
 it('runs the first program of its README', async () => {
