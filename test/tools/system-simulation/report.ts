@@ -32,6 +32,8 @@ export type Check =
   | 'leader'
   | 'recovery'
   | 'once-per'
+  | 'job'
+  | 'semaphore'
   | 'watch-order'
   | 'write-order'
   | 'update'

@@ -2,7 +2,16 @@ import type { FaultKind } from './faults/kinds.js';
 import type { Slowness } from './slow-cluster.js';
 
 /** What the programs of a run do: see `program/tasks.ts`. */
-export const workloads = ['mixed', 'single', 'bursts', 'services', 'transfers', 'failover'] as const;
+export const workloads = [
+  'mixed',
+  'single',
+  'bursts',
+  'services',
+  'transfers',
+  'failover',
+  'jobs',
+  'semaphore',
+] as const;
 
 export type Workload = (typeof workloads)[number];
 

@@ -2,12 +2,14 @@ import type { Entry } from '../../../src/raft/index.js';
 import { decodeCommand } from '../../../src/state-machine/index.js';
 import { CallCheck } from './checks/call-check.js';
 import { UpdateCheck } from './checks/update-check.js';
+import { JobCheck } from './checks/job-check.js';
 import { LockCheck } from './checks/lock-check.js';
 import { MembershipCheck } from './checks/membership-check.js';
 import { PeriodCheck } from './checks/period-check.js';
 import { PermissionCheck } from './checks/permission-check.js';
 import { ProgressCheck } from './checks/progress-check.js';
 import { ReadCheck } from './checks/read-check.js';
+import { SemaphoreCheck } from './checks/semaphore-check.js';
 import { LockAudit } from './checks/store/lock-audit.js';
 import { TransactionCheck } from './checks/store/transaction-check.js';
 import { WriteCheck } from './checks/write-check.js';
@@ -66,6 +68,8 @@ export class World {
   readonly calls = new CallCheck(this);
   readonly progress = new ProgressCheck(this);
   readonly periods = new PeriodCheck(this);
+  readonly jobs = new JobCheck(this);
+  readonly permits = new SemaphoreCheck(this);
   readonly updates = new UpdateCheck(this);
   readonly membership = new MembershipCheck(this);
   readonly permissions = new PermissionCheck(this);
@@ -173,6 +177,7 @@ export class World {
       this.locks.onChange(change);
       this.writes.onChange(change, revision);
       this.updates.onChange(change);
+      this.jobs.onChange(change);
       this.progress.onChange(change);
     }
   }

@@ -49,7 +49,7 @@ export class LockCheck {
 
   onChange(change: Change): void {
     const { clock, epoch } = this.world;
-    const name = /^(locks\/\w+)\/[0-9a-f]+$/.exec(change.key)?.[1];
+    const name = /^(locks\/\w+(?:\/tickets\/[\w.]+)?)\/[0-9a-f]+$/.exec(change.key)?.[1];
     if (name === undefined) {
       return;
     }

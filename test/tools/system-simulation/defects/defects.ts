@@ -5,6 +5,7 @@ import type { Procedure, Workload } from '../run.js';
 import { clientDefects } from './client.js';
 import { clusterDefects } from './cluster.js';
 import { failoverDefects } from './failover.js';
+import { jobDefects } from './jobs.js';
 import { serverDefects } from './server.js';
 import { shutdownDefects } from './shutdown.js';
 
@@ -26,6 +27,7 @@ export const defects: readonly Defect[] = [
   ...clientDefects,
   ...clusterDefects,
   ...failoverDefects,
+  ...jobDefects,
   ...serverDefects,
   ...shutdownDefects,
 ];

@@ -18,6 +18,7 @@ export const programFaultKinds = [
   'slowResponses',
   'editInstance',
   'loseStore',
+  'deployment',
 ] as const;
 
 export const nodeFaultKinds = [

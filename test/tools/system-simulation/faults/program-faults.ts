@@ -58,7 +58,7 @@ export class ProgramFaults {
       }
     };
     program.onJobDone = () => {
-      if (world.phase === 'faults' && world.workload === 'mixed' && world.dice.chance(outageAfterJobChance)) {
+      if (world.phase === 'faults' && world.workload !== 'single' && world.dice.chance(outageAfterJobChance)) {
         this.onEpisode(this.outageAfterJob(program));
       }
     };
@@ -104,7 +104,32 @@ export class ProgramFaults {
       slowResponses: () => this.slowDown(program, dice),
       editInstance: administrator.editInstance.bind(administrator),
       loseStore: () => this.loseStore(dice),
+      deployment: () => (dice.chance(0.5) ? this.replaceInTurn(dice) : this.replaceAll(durations.draw(dice))),
     };
+  }
+
+  /** A rolling deployment. */
+  private async replaceInTurn(dice: Dice): Promise<void> {
+    for (const program of this.world.runningPrograms) {
+      if (this.world.runningPrograms.includes(program)) {
+        this.start(program.tokenName);
+        program.exit('close');
+        await this.world.clock.sleep(dice.scale(100, 5000));
+      }
+    }
+  }
+
+  /** A deployment that stops all programs, and starts their successors after `ms`. */
+  private async replaceAll(ms: number): Promise<void> {
+    const { clock, report, runningPrograms } = this.world;
+    report.headline(`no program runs for ${ms} ms`);
+    for (const program of runningPrograms) {
+      program.exit('close');
+    }
+    await clock.sleep(ms);
+    for (const { tokenName } of runningPrograms) {
+      this.start(tokenName);
+    }
   }
 
   /** One fault hits all new requests of these programs. */

@@ -1,4 +1,5 @@
 import type { Dice } from '../kernel/dice.js';
+import type { Workload } from '../run.js';
 import type { World } from '../world.js';
 import { faultKinds, maintenanceKinds, nodeFaultKinds, programFaultKinds } from './kinds.js';
 import type { FaultKind } from './kinds.js';
@@ -12,8 +13,12 @@ const faultsMs = 60_000;
 /** A cluster without faults is ready after about this time. */
 const bootstrapMs = 3000;
 
-/** No run of the workload `services` leaves these out. */
-const serviceKinds: readonly FaultKind[] = ['lateToken', 'slowResponses', 'editInstance', 'loseStore'];
+/** No run of these workloads leaves these out. */
+const requiredKinds: Partial<Record<Workload, readonly FaultKind[]>> = {
+  services: ['lateToken', 'slowResponses', 'editInstance', 'loseStore'],
+  jobs: ['deployment', 'stop'],
+  semaphore: ['deployment', 'stop'],
+};
 
 /** Selects the kinds of faults for a run, and the times at which they begin. */
 export class Schedule {
@@ -28,7 +33,7 @@ export class Schedule {
   ) {
     // Runs that leave out some kinds reach states which the others would cut short.
     const drawn = (dice.chance(0.15) ? programFaultKinds : faultKinds).filter(() => dice.chance(0.5));
-    this.kinds = only ?? ['outage', ...(world.workload === 'services' ? serviceKinds : []), ...drawn];
+    this.kinds = only ?? ['outage', ...(requiredKinds[world.workload] ?? []), ...drawn];
   }
 
   /** In some runs, faults hit the nodes while they bootstrap. Resolves when they have ended. */

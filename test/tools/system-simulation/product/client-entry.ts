@@ -1,5 +1,5 @@
 /** What the simulator uses of the client. `load.ts` bundles this file. */
-export { hasCode, RaftdbClient, RaftdbError } from '../../../../packages/client/src/index.js';
+export { hasCode, RaftdbClient, RaftdbError, triggerJob } from '../../../../packages/client/src/index.js';
 export {
   attachClient,
   heldLock,

@@ -5,9 +5,11 @@ import { startConfiguration } from './configuration.js';
 import { startCounters } from './counters.js';
 import { startFailover } from './failover.js';
 import { startJobs } from './jobs.js';
+import { startPermits } from './permits.js';
 import type { Program } from './program.js';
 import { startReading } from './reading.js';
 import { startRegistry } from './registry.js';
+import { startScheduledJobs } from './scheduled-jobs.js';
 import { startSeries } from './series.js';
 import { startTransfers } from './transfers.js';
 import { startWriting } from './writing.js';
@@ -20,4 +22,6 @@ export const tasksOf: Readonly<Record<Workload, readonly ((program: Program) => 
   services: [startWriting, startRegistry, startConfiguration, startCounters, startSeries],
   transfers: [startWriting, startTransfers, startCarelessHolder],
   failover: [startFailover],
+  jobs: [startWriting, startScheduledJobs],
+  semaphore: [startWriting, startPermits],
 };

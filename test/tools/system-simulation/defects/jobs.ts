@@ -1,0 +1,59 @@
+import type { Defect } from './defects.js';
+
+const jobs = 'packages/client/src/jobs';
+const locking = 'packages/client/src/locking';
+
+export const jobDefects: readonly Defect[] = [
+  {
+    name: 'deployment-costs-attempt',
+    bug: 'a run that a shutdown interrupts counts as failed',
+    edits: [{ file: `${jobs}/job-term.ts`, before: 'if (scope.isEnded) {', after: 'if (false) {' }],
+    check: 'job',
+    workload: 'jobs',
+    faults: ['deployment'],
+  },
+  {
+    name: 'missed-run-dropped',
+    bug: 'a run that was due while no replica reached the store is not made up',
+    edits: [
+      {
+        file: `${jobs}/job-rules.ts`,
+        before: 'const dueAt = fromMs <= nowMs ?',
+        after: 'const dueAt = fromMs <= nowMs && nowMs - fromMs < 15_000 ?',
+      },
+    ],
+    check: 'job',
+    workload: 'jobs',
+    faults: ['outage', 'deployment', 'stop'],
+  },
+  {
+    name: 'outcome-not-retried',
+    bug: 'a success that the store refuses for a moment is never recorded, so the run is repeated',
+    edits: [{ file: `${jobs}/job-term.ts`, before: 'await loop.recover(error, retrying);', after: 'throw error;' }],
+    check: 'job',
+    workload: 'jobs',
+    faults: ['narrowToken', 'lateToken'],
+  },
+  {
+    name: 'permit-before-own-ticket',
+    bug: 'a waiter decides by a copy that does not have its ticket yet',
+    edits: [
+      {
+        file: `${locking}/ticket-queue.ts`,
+        before: '      this.startWaiters();\n    });',
+        after: '      if (this.tickets.indexOf(ticket) < limit) start();\n    });',
+      },
+    ],
+    check: 'semaphore',
+    workload: 'semaphore',
+    faults: ['deployment', 'stop'],
+  },
+  {
+    name: 'outage-rejects-waiter',
+    bug: 'a waiter whose ticket has expired fails if the outage lasts longer than a call',
+    edits: [{ file: `${locking}/semaphore.ts`, before: 'isKnown: progress.hadTicket', after: 'isKnown: false' }],
+    check: 'semaphore',
+    workload: 'semaphore',
+    faults: ['outage'],
+  },
+];
