@@ -82,8 +82,8 @@ it('shares the tenants evenly through a rolling deployment, a restart of the sto
   await node.stop('SIGKILL');
   node.start();
   await node.ready();
-  const [crashed] = replicas;
-  await stop(crashed as Replica, 'SIGKILL');
+  const [crashed] = [...replicas] as [Replica];
+  await stop(crashed, 'SIGKILL');
   await untilShared();
   const store = connect();
   for (const { child, serving } of replicas) {

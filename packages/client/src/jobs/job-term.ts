@@ -111,7 +111,10 @@ export class JobTerm {
     const { requester, scope } = this.job;
     const put: Operation = { op: 'put', key: this.held.name + recordSuffix, value: padded(record) };
     await requester.lifecycle.requests.child().run((writing) => {
-      writing.own(scope.onEnd(() => writing.setTimer(() => writing.end(scope.reason), requester.timeoutMs)));
+      const giveUp = (): void => {
+        writing.end(scope.reason);
+      };
+      writing.own(scope.onEnd(() => writing.setTimer(giveUp, requester.timeoutMs)));
       return this.held.txn({ then: [put, ...more] }, { signal: writing.signal, timeoutMs: Infinity });
     });
   }

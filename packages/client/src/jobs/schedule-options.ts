@@ -63,7 +63,7 @@ export function rulesOf(
   requireText('The name of a job', name);
   try {
     checkOptions('schedule', options, optionNames);
-    const { cron, timeZone, ttl = '30s', value = hostName() } = options as Partial<ScheduleOptions>;
+    const { cron, timeZone, value = hostName() } = options as Partial<ScheduleOptions>;
     const { attempts = 3, retryMs = 60_000, deadlineMs = Infinity } = options;
     if (name === '' || name.endsWith('/')) {
       throw new TypeError('Use a name such as jobs/report, without a slash at its end.');
@@ -71,14 +71,18 @@ export function rulesOf(
     if (cron === undefined || timeZone === undefined) {
       throw new TypeError("It needs cron and timeZone, such as { cron: '0 2 * * *', timeZone: 'UTC' }.");
     }
-    const ttlMs = durationMs('ttl', ttl);
-    if (ttlMs < ttlMsMin || ttlMs > ttlMsMax) {
-      throw new TypeError(`ttl must be between 1s and 365d, not ${ttl}.`);
-    }
+    requireTtl(options.ttl);
     const host = typeof value === 'string' ? value : jsonOf(value, format);
     return { calendar: new Calendar(cron, timeZone, nowMs), attempts, retryMs, deadlineMs, host, value };
   } catch (cause) {
     throw new TypeError(`The job ${JSON.stringify(name)} cannot be scheduled. ${messageOf(cause)}`, { cause });
+  }
+}
+
+function requireTtl(ttl: string | undefined): void {
+  const ttlMs = ttl === undefined ? ttlMsMin : durationMs('ttl', ttl);
+  if (ttlMs < ttlMsMin || ttlMs > ttlMsMax) {
+    throw new TypeError('ttl must be between 1s and 365d.');
   }
 }
 

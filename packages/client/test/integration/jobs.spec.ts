@@ -170,7 +170,7 @@ it('starts a manual run after the unfinished one, and still runs the next occurr
 it('starts no attempt whose deadline has passed during the write before it', async () => {
   await makeDue();
   const slow = optionsThrough(server, async (request, send) => {
-    await pause(String(request.body).includes('"running"') ? 4000 : 0);
+    await pause(typeof request.body === 'string' && request.body.includes('"running"') ? 4000 : 0);
     return send();
   });
   startReplica('a', undefined, { deadlineMs: 3000 }, slow);

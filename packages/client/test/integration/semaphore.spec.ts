@@ -169,7 +169,10 @@ it('does not queue again when the lock that it waits under is lost', async () =>
 
 it('keeps the semaphores of two namespaces apart, and releases all tickets at close()', async () => {
   const client = connect(server.options());
-  const work = (held: HeldLock) => started.push(held.name) && untilAborted(held.signal);
+  const work = (held: HeldLock) => {
+    started.push(held.name);
+    return untilAborted(held.signal);
+  };
   const calls = ['x/', 'x/', 'y/'].map((prefix) => client.namespace(prefix).semaphore(name, { limit: 1 }, work));
   const outcomes = Promise.allSettled(calls);
   await until(async () => started.length === 2 && (await store.count()) === 3);

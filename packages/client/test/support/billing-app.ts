@@ -48,9 +48,12 @@ const tls = { ca: readFileSync('certs/ca.crt') };
 })
 class AppModule {}
 
-const app = await NestFactory.createApplicationContext(AppModule, { logger: ['error'] });
-app.enableShutdownHooks();
-process.send?.('started');
-await Promise.all(
-  Array.from({ length: Number(CALLERS) }, (_, index) => app.get(Billing).callPartner(`${REPLICA}${index}`)),
-);
+async function main(): Promise<void> {
+  const app = await NestFactory.createApplicationContext(AppModule);
+  app.enableShutdownHooks();
+  process.send?.('started');
+  const callers = Array.from({ length: Number(CALLERS) }, (_, index) => `${REPLICA}${index}`);
+  await Promise.all(callers.map((caller) => app.get(Billing).callPartner(caller)));
+}
+
+void main();

@@ -1,4 +1,4 @@
-import type { HeldLock, JobRun, RunStatus } from '../../../../packages/client/src/index.js';
+import type { HeldLock, JobRun, RecordedRun, RunStatus } from '../../../../packages/client/src/index.js';
 import type { JobRecord } from '../../../../packages/client/src/jobs/job-record.js';
 import type { Change } from '../../../../src/api/answers.js';
 import { driftMax } from '../kernel/simulated-process.js';
@@ -66,10 +66,15 @@ export class JobCheck {
     if (fault !== null) {
       report.violate('job', `${name} ${fault}`);
     }
-    const { run } = record;
+    if (record.run !== null) {
+      this.noteOutcome(name, record.run);
+    }
+  }
+
+  private noteOutcome(name: string, { status, host, dueAt }: RecordedRun): void {
     const attempt = this.attempts.findLast(({ held }) => held.name === name);
-    if (run !== null && run.status !== 'running' && attempt?.program.name === run.host && attempt.dueAt === run.dueAt) {
-      attempt.recorded ??= run.status;
+    if (status !== 'running' && attempt?.program.name === host && attempt.dueAt === dueAt) {
+      attempt.recorded ??= status;
     }
   }
 
@@ -77,15 +82,16 @@ export class JobCheck {
   requireOutcomes(program: Program, name: string, hasEnded: boolean): void {
     const { clock, report, resetMs } = this.world;
     const own = this.attempts.filter((each) => each.program === program && each.held.name === name);
-    for (const { held, dueAt, startedMs, end, recorded } of own) {
-      if (end === undefined || (recorded !== undefined && end.statuses.includes(recorded))) {
+    for (const { held, dueAt, startedMs, end, recorded = 'running' } of own) {
+      if (end === undefined || end.statuses.includes(recorded) || held.lost.aborted || resetMs >= startedMs) {
         continue;
       }
-      const isPending = !hasEnded && clock.nowMs - end.atMs < settledMs;
-      const hasGivenUp = hasEnded && held === own.at(-1)?.held && couldNotRecord(program, end.atMs);
-      if (!held.lost.aborted && resetMs < startedMs && !isPending && !hasGivenUp) {
+      const isExcused = hasEnded
+        ? held === own.at(-1)?.held && couldNotRecord(program, end.atMs)
+        : clock.nowMs - end.atMs < settledMs;
+      if (!isExcused) {
         const expected = end.statuses.join(' or ');
-        report.violate('job', `${name} at ${dueAt} is ${recorded ?? 'running'} after ${program.name}, not ${expected}`);
+        report.violate('job', `${name} at ${dueAt} is ${recorded} after ${program.name}, not ${expected}`);
       }
     }
   }
@@ -109,24 +115,27 @@ export class JobCheck {
 
 /** What is wrong if one record follows another. All replicas have the same schedule, and no deadline. */
 function faultOf(before: JobRecord, { run, nextDueAt }: JobRecord): string | null {
-  const last = before.run;
-  const isNewOccurrence = run !== null && !run.manual && run.dueAt >= String(before.nextDueAt);
-  if (isNewOccurrence) {
+  if (run !== null && !run.manual && run.dueAt >= String(before.nextDueAt)) {
     return run.status === 'running' && run.attempt === 1 ? null : `does not start the run of ${run.dueAt}`;
   }
   if (String(nextDueAt) > String(before.nextDueAt)) {
     return `drops the run of ${String(before.nextDueAt)}`;
   }
-  if (last === null || (run?.status === last.status && run.dueAt === last.dueAt && run.attempt === last.attempt)) {
-    return null;
-  }
+  return before.run === null || mayFollow(before.run, run)
+    ? null
+    : `goes from ${JSON.stringify(before.run)} to ${JSON.stringify(run)}`;
+}
+
+/** Whether a run may follow another while no occurrence becomes due. */
+function mayFollow(last: RecordedRun, run: RecordedRun | null): boolean {
   if (run?.dueAt !== last.dueAt) {
-    return unfinished.includes(last.status) || run?.manual !== true ? `abandons the run of ${last.dueAt}` : null;
+    return !unfinished.includes(last.status) && run?.manual === true;
+  }
+  if (run.status === last.status && run.attempt === last.attempt) {
+    return true;
   }
   const isInOrder = run.attempt === last.attempt + Number(last.status === 'retrying') && run.attempt <= attemptsMax;
-  const isValid =
-    unfinished.includes(last.status) && isInOrder && (run.status !== 'failed' || run.attempt === attemptsMax);
-  return isValid ? null : `goes from ${last.status} #${last.attempt} to ${run.status} #${run.attempt}`;
+  return unfinished.includes(last.status) && isInOrder && (run.status !== 'failed' || run.attempt === attemptsMax);
 }
 
 /** Whether a replica that has shut down had its write refused, or had waited for it as long as for a call. */
