@@ -1,48 +1,40 @@
 import type { Item } from '../../../../src/api/answers.js';
+import type { BackgroundLoop } from '../lifetime/background-loop.js';
 import type { Scope } from '../lifetime/scope.js';
-import { Namespace } from '../namespace.js';
-import type { Requester } from '../requests/requester.js';
+import type { ClientParts } from '../reader.js';
 import { KeyCopy } from '../watching/key-copy.js';
 import { watchEvents } from '../watching/watch.js';
 
-/** The names of the tickets that these keys hold, oldest first. The key of a lock is its name, a slash and its lease. */
-export function ticketsInOrder(items: readonly Item[]): string[] {
-  return items
-    .toSorted((one, other) => one.createRevision - other.createRevision)
-    .map(({ key }) => key.slice(0, key.lastIndexOf('/')));
-}
+/** While the watch is not connected, as at a limit on watches, the tickets are read this often. */
+const pollMs = 1000;
 
 interface Waiter {
   readonly limit: number;
   readonly start: () => void;
 }
 
-/** The open queues of each client, by their folder in the store. */
-const queuesOf = new WeakMap<Requester, Map<string, TicketQueue>>();
-
 /**
  * A copy of a semaphore's tickets, which the waiters of one client share. A copy that has a ticket also has every older one that
  * still exists, so one that lags can delay a waiter, but never start it early.
  */
 export class TicketQueue {
-  /** By the name of their ticket in the store. */
+  /** By the id of their ticket. */
   private readonly waiters = new Map<string, Waiter>();
   private readonly scope: Scope;
   private tickets: readonly string[] = [];
 
-  /** The queue of this client for a folder in the store. It closes when its last waiter leaves. */
-  static of(requester: Requester, folder: string): TicketQueue {
-    const queues = queuesOf.get(requester) ?? new Map<string, TicketQueue>();
-    queuesOf.set(requester, queues);
-    return queues.get(folder) ?? new TicketQueue(requester, folder, queues);
+  constructor(client: ClientParts, folder: string) {
+    const { lifecycle } = client.requester;
+    this.scope = lifecycle.work.child();
+    // It retries every refusal. If one lasts, the waiters cannot renew their tickets either, and fail when they ask for new ones.
+    const loop = lifecycle.startLoop(this.scope, { kind: 'copy', name: folder, isPersistent: true });
+    // They reject only because the scope has ended.
+    void Promise.allSettled([this.watch(client, folder, loop), this.poll(client, folder, loop)]);
   }
 
-  private constructor(requester: Requester, folder: string, queues: Map<string, TicketQueue>) {
-    this.scope = requester.lifecycle.work.child();
-    queues.set(folder, this);
-    this.scope.own(() => queues.delete(folder));
-    // It rejects only because the scope has ended.
-    this.follow(requester, folder).catch(() => undefined);
+  /** The queue closes when its last waiter leaves. */
+  get isOpen(): boolean {
+    return !this.scope.isEnded;
   }
 
   /** Resolves when fewer than `limit` older tickets exist. The waiter leaves when its scope ends. */
@@ -55,29 +47,57 @@ export class TicketQueue {
           this.scope.end();
         }
       });
-      this.startWaiters();
+      this.update(this.tickets);
     });
   }
 
-  /** Retries every refusal. If one lasts, the waiters cannot renew their tickets either, and fail when they ask for new ones. */
-  private async follow(requester: Requester, folder: string): Promise<void> {
+  private async watch(client: ClientParts, folder: string, loop: BackgroundLoop): Promise<void> {
     const { scope } = this;
-    const loop = requester.lifecycle.startLoop(scope, { kind: 'copy', name: folder, isPersistent: true });
     const copy = new KeyCopy(scope.runtime);
-    const context = { requester, keyNames: Namespace.root, scope, loop };
-    for await (const event of watchEvents(context, { prefixes: folder, initial: true, keysOnly: true })) {
+    const options = { prefixes: folder, initial: true, keysOnly: true };
+    for await (const event of watchEvents({ ...client, scope, loop }, options)) {
       copy.take(event);
-      this.tickets = ticketsInOrder([...copy.keys()].flatMap((key) => copy.getItem(key) ?? []));
-      this.startWaiters();
+      this.update(
+        ticketsOf(
+          [...copy.keys()].flatMap((key) => copy.getItem(key) ?? []),
+          folder,
+        ),
+      );
     }
   }
 
-  private startWaiters(): void {
-    this.tickets.forEach((ticket, olderCount) => {
+  /** A waiter that missed its turn would keep its permit unused, and hold up the callers of all other clients. */
+  private async poll(client: ClientParts, folder: string, loop: BackgroundLoop): Promise<void> {
+    while (await this.scope.pause(pollMs)) {
+      if (loop.status.state !== 'active') {
+        await readTickets(client, folder, this.scope.signal).then(this.update.bind(this), () => undefined);
+      }
+    }
+  }
+
+  private update(tickets: readonly string[]): void {
+    this.tickets = tickets;
+    tickets.forEach((ticket, olderCount) => {
       const waiter = this.waiters.get(ticket);
       if (waiter !== undefined && olderCount < waiter.limit) {
         waiter.start();
       }
     });
   }
+}
+
+/** The ids of the tickets that exist now, oldest first. */
+export async function readTickets({ store }: ClientParts, folder: string, signal: AbortSignal): Promise<string[]> {
+  const items: Item[] = [];
+  for await (const item of store.list(folder, { level: 'consistent', keysOnly: true, signal })) {
+    items.push(item);
+  }
+  return ticketsOf(items, folder);
+}
+
+/** The key of a ticket is `FOLDER/ID/LEASE`. Any other key in the folder takes no place. */
+function ticketsOf(items: readonly Item[], folder: string): string[] {
+  return items
+    .toSorted((one, other) => one.createRevision - other.createRevision)
+    .flatMap(({ key }) => /^([^/]+)\/[0-9a-f]+$/.exec(key.slice(folder.length))?.[1] ?? []);
 }

@@ -109,13 +109,50 @@ it.each([
   expect([started, await store.count(folder), store.backgroundStatus()]).toEqual([['a'], 1, []]);
 });
 
-it('decides by the store at the end of waitMs if the watch does not connect', async () => {
+it.each([
+  ['by reading the tickets each second', undefined],
+  ['at the end of waitMs', 900],
+])('gets its turn without a watch, %s', async (_what, waitMs) => {
   const holder = await enter('a');
-  const blind = connect(optionsWithOutage(server, ({ path }) => path.startsWith('/watch')));
-  const waiter = await enter('b', { waitMs: 20_000 }, blind);
-  await pause(500);
-  await holder.release();
-  expect(await waiter.release()).toBe('b');
+  const blind = optionsThrough(server, async ({ path }, send) => {
+    if (!path.startsWith('/watch')) {
+      return send();
+    }
+    await holder.release();
+    throw new Error('refused');
+  });
+  expect(await connect(blind).semaphore(name, { limit: 1, ttl: '1h', waitMs }, () => 'b')).toBe('b');
+});
+
+it('refuses a caller that does not wait without a write', async () => {
+  await enter('a');
+  const { revision } = await store.page();
+  await expect(store.semaphore(name, { limit: 1, waitMs: 0 }, () => 'b')).rejects.toMatchObject({ code: 'LOCKED' });
+  expect((await store.page()).revision).toBe(revision);
+});
+
+it('gives no place to a key that is no ticket', async () => {
+  await store.put(`${folder}note`, 1);
+  for (const waitMs of [0, undefined]) {
+    expect(await store.semaphore(name, { limit: 1, ttl: '1h', waitMs }, () => 'a')).toBe('a');
+  }
+});
+
+it('asks for few tickets at a time in a burst, and fails all of it within two timeouts in an outage', async () => {
+  const asking = { now: 0, max: 0 };
+  const counting = optionsThrough(server, async ({ method, path }, send) => {
+    const step = Number(method === 'POST' && path.startsWith('/lock/'));
+    asking.max = Math.max(asking.max, (asking.now += step));
+    return send().finally(() => (asking.now -= step));
+  });
+  const burst = (client: RaftdbClient) =>
+    Promise.allSettled(Array.from({ length: 100 }, () => client.semaphore(name, { limit: 3, ttl: '1h' }, () => 0)));
+  expect(new Set((await burst(connect(counting))).map(({ status }) => status))).toEqual(new Set(['fulfilled']));
+  expect(asking.max).toBe(8);
+
+  const sinceMs = Date.now();
+  await burst(connect(optionsThrough(server, () => Promise.reject(new Error('down')))));
+  expect(Date.now() - sinceMs).toBeLessThan(31_000);
 });
 
 it('applies the limit of each caller', async () => {

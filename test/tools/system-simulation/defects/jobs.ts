@@ -40,8 +40,8 @@ export const jobDefects: readonly Defect[] = [
     edits: [
       {
         file: `${locking}/ticket-queue.ts`,
-        before: '      this.startWaiters();\n    });',
-        after: '      if (this.tickets.indexOf(ticket) < limit) start();\n    });',
+        before: 'this.update(this.tickets);',
+        after: 'if (this.tickets.indexOf(ticket) < limit) start();',
       },
     ],
     check: 'semaphore',
@@ -51,7 +51,7 @@ export const jobDefects: readonly Defect[] = [
   {
     name: 'outage-rejects-waiter',
     bug: 'a waiter whose ticket has expired fails if the outage lasts longer than a call',
-    edits: [{ file: `${locking}/semaphore.ts`, before: 'isKnown: progress.hadTicket', after: 'isKnown: false' }],
+    edits: [{ file: `${locking}/semaphore-call.ts`, before: 'isKnown: this.hadTicket', after: 'isKnown: false' }],
     check: 'semaphore',
     workload: 'semaphore',
     faults: ['outage'],

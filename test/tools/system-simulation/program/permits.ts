@@ -35,7 +35,7 @@ async function usePermit(program: Program): Promise<void> {
     waitMs: dice.pick([0, 3000, undefined, undefined]),
     signal: program.signal(dice.chance(0.1) ? dice.scale(10, 10_000) : undefined),
   };
-  // A caller that may wait counts the tickets each time that it has got one.
+  // A caller that counts the tickets has one. It does so unless another caller of its client is waiting.
   const progress = { ticketCount: 0, hasStarted: false };
   const count: RaftdbClient['count'] = (...args) => {
     progress.ticketCount += 1;
