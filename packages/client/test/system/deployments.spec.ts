@@ -138,6 +138,16 @@ it('makes up a run that is due while all replicas are stopped, and reports it as
   expect(events('done')).toEqual([[dueAt, expect.stringMatching(/^new/)]]);
 });
 
+it('has types that compile without skipLibCheck', async () => {
+  await writeFile(join(folder, 'typed.mts'), "export * from 'raftdb-client/nestjs';");
+  const flags = ['--noEmit', '--strict', '--module', 'nodenext', '--types', 'node'];
+  const args = [resolve('node_modules/typescript/lib/tsc.js'), ...flags, '--typeRoots', resolve('node_modules/@types')];
+  expect(await endOf(spawn(process.execPath, [...args, 'typed.mts'], { cwd: folder }))).toMatchObject({
+    code: 0,
+    out: '',
+  });
+});
+
 it('exits at startup with the cause if the schedule is invalid', async () => {
   const { child, exit } = launch('wrong', { CRON: '0 25 * * *' });
   let errors = '';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { Logger } from '@nestjs/common';
-import type { FactoryProvider, OnApplicationShutdown } from '@nestjs/common';
+import type { FactoryProvider } from '@nestjs/common';
 import { RaftdbClient } from '../../client.js';
 import type { BackgroundLoop, BackgroundStatus } from '../../lifetime/background-loop.js';
 import type { Scope } from '../../lifetime/scope.js';
@@ -34,7 +34,7 @@ type ConstructorOptions<Values> = LiveDocumentOptions<Values> & LiveConfigOption
  * A write that does not fit the schema is logged and withheld. So is the deletion of a document. With a `prefix`, writes to other
  * keys still arrive.
  */
-export class LiveConfig<Values extends object> implements OnApplicationShutdown {
+export class LiveConfig<Values extends object> {
   // Programs extend this class, and names with # cannot collide with those of their members.
   readonly #client: RaftdbClient;
   readonly #options: LiveOptions<Values>;
@@ -117,7 +117,7 @@ export class LiveConfig<Values extends object> implements OnApplicationShutdown 
     };
   }
 
-  /** @internal */
+  /** Called by Nest. @internal */
   onApplicationShutdown(): void {
     this.#scope.end();
   }
