@@ -68,12 +68,14 @@ function statusOf({ run, nextDueAt, triggered, overdue }: JobStatus): string {
 
 function overdueText({ name, owedSince, nextDueAt, holder }: JobStatus): string {
   const job = JSON.stringify(name);
-  const problem =
-    nextDueAt === null
-      ? `${job} has an invalid record.`
-      : `${job} has been due since ${withoutMilliseconds(owedSince ?? nextDueAt)} without a success.`;
-  const key = JSON.stringify(`${name}/job`);
-  return holder === null ? `${problem} No replica holds it. If the job was removed, delete the key ${key}.` : problem;
+  if (nextDueAt === null) {
+    return `${job} has an invalid record. If ${JSON.stringify(`${name}/job`)} belongs to no job, pass a prefix that excludes it.`;
+  }
+  const problem = `${job} has been due since ${withoutMilliseconds(owedSince ?? nextDueAt)} without a success.`;
+  const folder = JSON.stringify(`${name}/`);
+  return holder === null
+    ? `${problem} No replica holds it. If the job was removed, delete the keys under ${folder}.`
+    : problem;
 }
 
 function withoutMilliseconds(time: string): string {

@@ -58,7 +58,7 @@ it('fails a check for a job that is overdue or damaged, and says which', async (
   expect(await raftctl('jobs a/ --check')).toMatchObject({ code: 0, errors: '' });
   expect(await raftctl('jobs b/')).toMatchObject({ code: 0, out: expect.stringContaining('overdue') });
   for (const [command, message] of Object.entries({
-    'jobs a/ --check --grace 10m': /"a\/late" has been due since .* No replica holds it.*"a\/late\/job"/,
+    'jobs a/ --check --grace 10m': /"a\/late" has been due since .* No replica holds it.*"a\/late\/"/,
     'jobs --check b/ -o json': /"b\/failing" has been due since/,
     'jobs c/ --check': /"c\/damaged" has an invalid record/,
   })) {

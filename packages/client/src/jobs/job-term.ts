@@ -1,11 +1,12 @@
+import { RaftdbError } from '../errors.js';
 import type { BackgroundLoop } from '../lifetime/background-loop.js';
 import type { Scope } from '../lifetime/scope.js';
 import type { HeldLock } from '../locking/lock.js';
-import { messageOf } from '../message-of.js';
 import type { Reader } from '../reader.js';
 import type { Requester } from '../requests/requester.js';
 import type { Operation } from '../transactions.js';
 import { isBytes } from '../values/bytes.js';
+import { errorTextOf } from './error-text.js';
 import { padded, recordOf, recordSuffix, triggerSuffix } from './job-record.js';
 import type { JobRecord, RecordedRun } from './job-record.js';
 import { decide, isLate, withOutcome } from './job-rules.js';
@@ -38,14 +39,15 @@ export class JobTerm {
   async run(): Promise<void> {
     const { scope, rules } = this.job;
     for (;;) {
-      const observation = await this.observe();
+      const observation = await this.retry(() => this.observe());
       const { record, takesTrigger, retryAtMs = Infinity } = decide(observation, rules);
       if (JSON.stringify(padded(record)) !== JSON.stringify(observation.record)) {
         await this.write(record, takesTrigger ? [{ op: 'delete', key: this.held.name + triggerSuffix }] : []);
       }
       if (record.run?.status === 'running') {
         const outcome = await this.attempt(record.run);
-        await this.writeOutcome(withOutcome(record, outcome, scope.runtime.dateMs(), rules));
+        const ended = withOutcome(record, outcome, scope.runtime.dateMs(), rules);
+        await this.retry(() => this.write(ended));
         return;
       }
       const untilDueMs = Math.min(Date.parse(record.nextDueAt), retryAtMs) - scope.runtime.dateMs();
@@ -82,21 +84,26 @@ export class JobTerm {
         return { status: 'interrupted' };
       }
       onFailure(error);
-      // Node's error for a name with several addresses has no message.
-      return { status: 'failed', error: messageOf(error) || String(error) };
+      return { status: 'failed', error: errorTextOf(error) };
     }
   }
 
-  /** Without its outcome, the next leader would repeat the attempt, so this retries every refusal while the lock is held. */
-  private async writeOutcome(record: JobRecord): Promise<void> {
+  /**
+   * Retries a request while the lock is held. Without an outcome, the next leader would repeat the attempt. And whatever refuses a
+   * read, such as a late token, also refuses the release, so ending the term would block the job until the lock expires.
+   */
+  private retry<Result>(request: () => Promise<Result>): Promise<Result> {
     const { scope, loop } = this.job;
-    await scope.child(this.held.lost).run(async (retrying) => {
+    return scope.child(this.held.lost).run(async (retrying) => {
       for (;;) {
         try {
-          await this.write(record);
+          const result = await request();
           loop.succeed();
-          return;
+          return result;
         } catch (error) {
+          if (!(error instanceof RaftdbError)) {
+            throw error;
+          }
           await loop.recover(error, retrying);
         }
       }

@@ -28,7 +28,7 @@ export interface JobOptions {
 export interface ScheduleOptions extends JobOptions, LoopOption {
   /** Ends this replica's part in the job, as `close()` does. */
   readonly signal?: AbortSignal | undefined;
-  /** Called with the error of each failed attempt, and with each error of the store. Default: a warning, except in an outage. */
+  /** Called with the error of each failed attempt, and with each error of the store. Default: a warning, except for transient errors. */
   readonly onError?: ((error: unknown) => void) | undefined;
 }
 

@@ -2,10 +2,10 @@ import type { BackgroundLoop } from '../lifetime/background-loop.js';
 import { callBack } from '../lifetime/call-back.js';
 import { elect } from '../locking/election.js';
 import type { Election } from '../locking/election.js';
-import { messageOf } from '../message-of.js';
 import type { ClientParts } from '../reader.js';
 import { isInterruption } from '../requests/verdict.js';
 import { warn } from '../warnings.js';
+import { errorTextOf } from './error-text.js';
 import { JobTerm } from './job-term.js';
 import { rulesOf } from './schedule-options.js';
 import type { JobWork, ScheduleOptions } from './schedule-options.js';
@@ -19,7 +19,7 @@ export function schedule(client: ClientParts, name: string, options: ScheduleOpt
     throw new TypeError('The last argument of schedule must be the function to run.');
   }
   const warnOf = (error: unknown): void => {
-    warn(`The job ${JSON.stringify(name)} reports an error: ${messageOf(error)}`);
+    warn(`The job ${JSON.stringify(name)} reports an error: ${errorTextOf(error)}`);
   };
   const warnUnlessOutage = (error: unknown): void => {
     if (!isInterruption(error)) {

@@ -32,6 +32,9 @@ const conflicts = {
 };
 
 export function markJob(prototype: object, method: string, mark: JobMark): void {
+  if (typeof prototype === 'function') {
+    throw new TypeError(`${prototype.name}.${method} has @Job, so it must not be static.`);
+  }
   const marks = (metadata.getOwnMetadata(JOBS, prototype, method) ?? []) as readonly JobMark[];
   metadata.defineMetadata(JOBS, [...marks, mark], prototype, method);
 }

@@ -1,10 +1,10 @@
 import { Logger } from '@nestjs/common';
 import type { RaftdbClient } from '../client.js';
+import { errorTextOf } from '../jobs/error-text.js';
 import type { JobRun } from '../jobs/schedule-options.js';
 import { Running } from '../lifetime/running.js';
 import type { Scope } from '../lifetime/scope.js';
 import type { HeldLock } from '../locking/lock.js';
-import { messageOf } from '../message-of.js';
 import { CallQueue } from './call-queue.js';
 import { runHolding } from './held-lock.js';
 import type { JobMethod } from './job-methods.js';
@@ -67,7 +67,7 @@ export class JobRunner {
       if (scope.isEnded) {
         logger.log(`${what} was interrupted by the shutdown.`);
       } else {
-        logger.error(`${what} failed: ${messageOf(error)}`, error instanceof Error ? error.stack : undefined);
+        logger.error(`${what} failed: ${errorTextOf(error)}`, error instanceof Error ? error.stack : undefined);
       }
       throw error;
     } finally {

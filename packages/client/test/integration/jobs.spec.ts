@@ -113,7 +113,15 @@ it('makes up only the latest of the runs that were missed', async () => {
 
 it.each([
   [new Error('The partner is down.'), 'The partner is down.'],
-  [new AggregateError([]), 'AggregateError'],
+  [
+    new TypeError('fetch failed', { cause: new AggregateError([new Error('refused')]) }),
+    'fetch failed: AggregateError: refused',
+  ],
+  [new Error('Cannot print: no paper', { cause: new Error('no paper') }), 'Cannot print: no paper'],
+  [Object.assign(new Error(), { message: { error: 'denied' } }), 'Error'],
+  [{ message: 'Not found', config: { token: 'secret' } }, 'Not found'],
+  [Object.create(null), 'The error has no message.'],
+  [undefined, 'undefined'],
   ['a string', 'a string'],
 ])('retries work that throws %p, and then records the failure', async (thrown, error) => {
   await makeDue();
@@ -214,6 +222,17 @@ describe('in an outage', () => {
     startReplica('a', work, {}, refusing(status, code));
     await untilStatus('succeeded');
     expect(summary()).toEqual(['a 2 #1']);
+  });
+
+  it('an idle job keeps its lock while its token is refused, and runs at once afterwards', async () => {
+    isDown = false;
+    startReplica('a', undefined, {}, refusing(401, 'UNAUTHENTICATED'));
+    await untilScheduled();
+    isDown = true;
+    await until(() => errors.length >= 3);
+    isDown = false;
+    await triggerJob(store, name);
+    await untilStatus('succeeded');
   });
 
   it('close() gives up the outcome after the time of a call', async () => {

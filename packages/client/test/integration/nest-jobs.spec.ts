@@ -144,6 +144,12 @@ it('schedules nothing with a mocked client, and leaves the method as it is', asy
   expect([Reflect.get(app.get<object>(type), 'send'), send.mock.calls]).toEqual([send, []]);
 });
 
+it('refuses a static method', () => {
+  expect(() => {
+    Job(name, yearly)(jobWith(), 'send', {});
+  }).toThrow('Reports.send has @Job, so it must not be static.');
+});
+
 function jobWith(...decorators: unknown[]): Type {
   class Reports {
     send(): Promise<void> {
