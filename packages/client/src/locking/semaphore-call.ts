@@ -8,7 +8,7 @@ import type { HeldLock, LockWork } from './lock.js';
 import { readTickets, TicketQueue } from './ticket-queue.js';
 
 /** What the calls of one client at one semaphore share. */
-interface Shared {
+export interface Shared {
   callCount: number;
   /** The calls that are getting their tickets. */
   readonly entering: Pool;

@@ -1,13 +1,10 @@
-import type { RaftdbClient } from '../../../../packages/client/src/index.js';
+import type { RaftdbError } from '../../../../packages/client/src/index.js';
 import { semaphore } from '../checks/semaphore-check.js';
 import { driftMax } from '../kernel/simulated-process.js';
 import type { Program } from './program.js';
 import { write } from './writing.js';
 
 const callerCount = 3;
-
-/** The refusals of a new ticket that end a wait. An outage or a lost ticket must not. */
-const finalStatuses = [401, 403, 507];
 
 /** Several callers take turns at one semaphore, with those of the other programs. */
 export function startPermits(program: Program): void {
@@ -35,18 +32,17 @@ async function usePermit(program: Program): Promise<void> {
     waitMs: dice.pick([0, 3000, undefined, undefined]),
     signal: program.signal(dice.chance(0.1) ? dice.scale(10, 10_000) : undefined),
   };
-  // A caller that counts the tickets has one. It does so unless another caller of its client is waiting.
-  const progress = { ticketCount: 0, hasStarted: false };
-  const count: RaftdbClient['count'] = (...args) => {
-    progress.ticketCount += 1;
-    return client.count(...args);
+  // Each request for a ticket serializes the value anew.
+  const progress = { askedMs: new Set<number>(), hasStarted: false };
+  const toJSON = (): string => {
+    progress.askedMs.add(clock.nowMs);
+    return name;
   };
-  const observed = Object.create(client, { count: { value: count } }) as RaftdbClient;
   try {
-    await observed.semaphore(semaphore.name, options, async (held) => {
+    await client.semaphore(semaphore.name, { ...options, value: { toJSON } }, async (held) => {
       progress.hasStarted = true;
       program.noteDelivery('a permit', options.signal);
-      if (progress.ticketCount > 1) {
+      if (progress.askedMs.size > 1) {
         report.count('ticketReplaced');
       }
       world.locks.enter(program, held);
@@ -56,10 +52,18 @@ async function usePermit(program: Program): Promise<void> {
     });
   } catch (error) {
     const hasTimeLeft = clock.nowMs - calledMs < (options.waitMs ?? Infinity) * (1 - 2 * driftMax);
-    const isWaiting = progress.ticketCount > 0 && !progress.hasStarted && program.isRunning && hasTimeLeft;
-    if (isWaiting && error instanceof world.client.RaftdbError && !finalStatuses.includes(error.status ?? 0)) {
+    const isWaiting = !progress.hasStarted && program.isRunning && hasTimeLeft;
+    if (isWaiting && error instanceof world.client.RaftdbError && !mayEndWait(error, progress.askedMs.size)) {
       report.violate('semaphore', `a waiter of ${name} gives up with ${error.code}: ${error.message}`);
     }
     throw error;
   }
+}
+
+/** As with `lock()`, an outage can fail the first request, and a refusal or a TTL that is too short for the network any. */
+function mayEndWait({ code, status, message }: RaftdbError, requestCount: number): boolean {
+  if (code === 'LOCK_LOST' || code === 'LOCKED') {
+    return message.includes('arrived too late');
+  }
+  return requestCount <= 1 || [401, 403, 507].includes(status ?? 0);
 }
