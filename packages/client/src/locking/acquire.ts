@@ -3,7 +3,6 @@ import type { RaftdbError } from '../errors.js';
 import type { BackgroundLoop } from '../lifetime/background-loop.js';
 import type { Scope } from '../lifetime/scope.js';
 import type { Namespace } from '../namespace.js';
-import { Pool } from '../requests/pool.js';
 import type { Requester } from '../requests/requester.js';
 import { isFromNode, isInterruption, limitOf } from '../requests/verdict.js';
 import type { Runtime } from '../runtime.js';
@@ -41,9 +40,6 @@ export interface Candidate extends Omit<LockOptions, 'signal'> {
 /** Longest wait of one request: proxies cut longer ones. */
 const waitPieceMs = 20_000;
 
-/** So many callers of one client wait for a lock at the store, each on a connection. Further ones wait for their turn in the client. */
-export const waitersPerLockMax = 128;
-
 /** Asks until the lock is there. The request keeps its turn by its idempotency key. */
 export async function acquire(requester: Requester, candidate: Candidate): Promise<Grant> {
   const { name, scope, ttl = '30s', value = null, waitMs = Infinity } = candidate;
@@ -53,16 +49,20 @@ export async function acquire(requester: Requester, candidate: Candidate): Promi
   const endMs = scope.runtime.nowMs() + waitMs;
   const initialOutage = candidate.isKnown === true ? null : new InitialOutage(scope.runtime);
   const wait = async (): Promise<Grant> => {
-    for (;;) {
-      const grant = await ask(request, candidate, { endMs, isTaken: true, initialOutage: null });
-      if (grant !== null) {
-        return grant;
+    const release = await requester.lockWaits.enter(name, endMs, scope.signal);
+    try {
+      for (;;) {
+        const grant = await ask(request, candidate, { endMs, isTaken: true, initialOutage: null });
+        if (grant !== null) {
+          return grant;
+        }
       }
+    } finally {
+      release();
     }
   };
   try {
-    const grant = await ask(request, candidate, { endMs, isTaken: false, initialOutage });
-    return grant ?? (await inTurn(requester, candidate, { endMs, wait }));
+    return (await ask(request, candidate, { endMs, isTaken: false, initialOutage })) ?? (await wait());
   } catch (error) {
     request.withdraw();
     throw error;
@@ -106,33 +106,6 @@ async function ask(
       initialOutage?.tolerate(error);
       waits &&= limitOf(error) !== null;
       await loop.recover(error, scope, { pauseMsMax: leftMs() });
-    }
-  }
-}
-
-/** Runs `wait` once it is among the client's waiters for this lock, or when its time is over, for a last request. */
-async function inTurn(
-  { lockWaits, lifecycle }: Requester,
-  { name, scope }: Candidate,
-  { endMs, wait }: { readonly endMs: number; readonly wait: () => Promise<Grant> },
-): Promise<Grant> {
-  const pool = lockWaits.get(name) ?? new Pool(lifecycle.work, waitersPerLockMax);
-  lockWaits.set(name, pool);
-  const turn = { hasCome: false };
-  const start = (): Promise<Grant> => {
-    turn.hasCome = true;
-    return wait();
-  };
-  try {
-    return await pool.run(start, { leaveQueueByMs: endMs }, scope.signal);
-  } catch (error) {
-    if (turn.hasCome) {
-      throw error;
-    }
-    return await wait();
-  } finally {
-    if (pool.isIdle && lockWaits.get(name) === pool) {
-      lockWaits.delete(name);
     }
   }
 }

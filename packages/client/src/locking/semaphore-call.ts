@@ -1,19 +1,10 @@
 import { hasCode, RaftdbError } from '../errors.js';
 import type { ClientParts } from '../reader.js';
-import type { Pool } from '../requests/pool.js';
 import type { Cancel } from '../runtime.js';
 import type { Candidate } from './acquire.js';
 import { runWithLock } from './lock.js';
 import type { HeldLock, LockWork } from './lock.js';
 import { readTickets, TicketQueue } from './ticket-queue.js';
-
-/** What the calls of one client at one semaphore share. */
-export interface Shared {
-  callCount: number;
-  /** The calls that are getting their tickets. */
-  readonly entering: Pool;
-  queue?: TicketQueue;
-}
 
 /** A caller takes a lock that nobody else asks for, its ticket, and then waits until fewer than `limit` older tickets exist. */
 export class SemaphoreCall {
@@ -25,7 +16,6 @@ export class SemaphoreCall {
   /** @param caller - With the name of the semaphore as the program has it. */
   constructor(
     private readonly client: ClientParts,
-    private readonly shared: Shared,
     private readonly caller: Candidate & { readonly limit: number },
   ) {
     this.folder = `${caller.name}/tickets/`;
@@ -34,9 +24,9 @@ export class SemaphoreCall {
 
   async run<Result>(work: LockWork<Result>): Promise<Result> {
     for (;;) {
-      const leaveEntering = await this.untilEntering();
+      const releaseSlot = await this.enterTicketRequests();
       try {
-        return await this.runWithTicket(work, leaveEntering);
+        return await this.runWithTicket(work, releaseSlot);
       } catch (error) {
         // A waiter that has lost its ticket queues again.
         if (!this.hadTicket || this.hasStarted || this.caller.scope.isEnded || !hasCode(error, 'LOCK_LOST')) {
@@ -46,7 +36,7 @@ export class SemaphoreCall {
           throw this.lockedError();
         }
       } finally {
-        leaveEntering();
+        releaseSlot();
       }
     }
   }
@@ -55,21 +45,15 @@ export class SemaphoreCall {
     return Math.max(0, this.endMs - this.caller.scope.runtime.nowMs());
   }
 
-  /**
-   * Waits for a place among the calls that are getting their tickets. In an outage, the call goes on without one when it is time to fail.
-   *
-   * @returns What frees the place.
-   */
-  private untilEntering(): Promise<Cancel> {
-    const { scope } = this.caller;
-    const leaveQueueByMs = this.hadTicket ? this.endMs : scope.runtime.nowMs() + this.client.requester.timeoutMs;
-    return new Promise((enter) => {
-      const occupy = (): Promise<void> => new Promise(enter);
-      this.shared.entering.run(occupy, { leaveQueueByMs }, scope).catch(enter.bind(null, () => undefined));
-    });
+  /** In an outage, a call without a ticket stops waiting here after one call timeout, and then fails with its own request. */
+  private enterTicketRequests(): Promise<Cancel> {
+    const { requester } = this.client;
+    const { scope, keyNames } = this.caller;
+    const leaveQueueByMs = this.hadTicket ? this.endMs : scope.runtime.nowMs() + requester.timeoutMs;
+    return requester.ticketRequests.enter(keyNames.full(this.folder), leaveQueueByMs, scope);
   }
 
-  private async runWithTicket<Result>(work: LockWork<Result>, leaveEntering: Cancel): Promise<Result> {
+  private async runWithTicket<Result>(work: LockWork<Result>, releaseSlot: Cancel): Promise<Result> {
     const { client, caller, folder } = this;
     const { scope, keyNames, limit } = caller;
     // The tickets of callers that are only refused would make each other fail while the permits are free.
@@ -82,7 +66,7 @@ export class SemaphoreCall {
       this.hadTicket = true;
       caller.loop.succeed();
       const isUncontended = await this.isUncontended(held);
-      leaveEntering();
+      releaseSlot();
       if (!isUncontended) {
         await this.untilTurn(id, held);
       }
@@ -94,7 +78,7 @@ export class SemaphoreCall {
 
   /** False also if that is unknown after an error, which the queue outlasts without giving up the ticket. */
   private async isUncontended({ signal }: HeldLock): Promise<boolean> {
-    if (this.shared.queue?.isOpen === true || this.leftMs === 0) {
+    if (TicketQueue.isOpen(this.client, this.folder) || this.leftMs === 0) {
       return false;
     }
     const count = await this.client.store.count(this.folder, { level: 'consistent', signal }).catch(() => Infinity);
@@ -102,13 +86,14 @@ export class SemaphoreCall {
   }
 
   private async untilTurn(id: string, { signal }: HeldLock): Promise<void> {
-    const { client, shared, folder } = this;
+    const { client, folder } = this;
     const { scope, limit } = this.caller;
     const waitInQueue = (): Promise<boolean> =>
-      scope.child(signal).run((waiting) => {
-        shared.queue = shared.queue?.isOpen === true ? shared.queue : new TicketQueue(client, folder);
-        return waiting.settlesWithin(shared.queue.turnOf(id, limit, waiting), this.leftMs);
-      });
+      scope
+        .child(signal)
+        .run((waiting) =>
+          waiting.settlesWithin(TicketQueue.open(client, folder).turnOf(id, limit, waiting), this.leftMs),
+        );
     const hasTurn = this.leftMs > 0 && (await waitInQueue());
     // The copy may lag, so only a consistent read can refuse a caller.
     if (!hasTurn && !(await readTickets(client, folder, signal)).slice(0, limit).includes(id)) {

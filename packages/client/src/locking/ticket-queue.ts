@@ -2,11 +2,15 @@ import type { Item } from '../../../../src/api/answers.js';
 import type { BackgroundLoop } from '../lifetime/background-loop.js';
 import type { Scope } from '../lifetime/scope.js';
 import type { ClientParts } from '../reader.js';
+import type { Requester } from '../requests/requester.js';
 import { KeyCopy } from '../watching/key-copy.js';
 import { watchEvents } from '../watching/watch.js';
 
 /** While the watch is not connected, as at a limit on watches, the tickets are read this often. */
 const pollMs = 1000;
+
+/** By the folder's name in the store. */
+const openQueues = new WeakMap<Requester, Map<string, TicketQueue>>();
 
 interface Waiter {
   readonly limit: number;
@@ -23,7 +27,7 @@ export class TicketQueue {
   private readonly scope: Scope;
   private tickets: readonly string[] = [];
 
-  constructor(client: ClientParts, folder: string) {
+  private constructor(client: ClientParts, folder: string) {
     const { lifecycle } = client.requester;
     this.scope = lifecycle.work.child();
     // It retries every refusal. If one lasts, the waiters cannot renew their tickets either, and fail when they ask for new ones.
@@ -32,9 +36,21 @@ export class TicketQueue {
     void Promise.allSettled([this.watch(client, folder, loop), this.poll(client, folder, loop)]);
   }
 
-  /** The queue closes when its last waiter leaves. */
-  get isOpen(): boolean {
-    return !this.scope.isEnded;
+  static isOpen({ requester, keyNames }: ClientParts, folder: string): boolean {
+    return openQueues.get(requester)?.has(keyNames.full(folder)) === true;
+  }
+
+  /** The client's queue for this folder. It closes when its last waiter leaves. */
+  static open(client: ClientParts, folder: string): TicketQueue {
+    const name = client.keyNames.full(folder);
+    const queues = openQueues.get(client.requester) ?? new Map<string, TicketQueue>();
+    let queue = queues.get(name);
+    if (queue === undefined) {
+      queue = new TicketQueue(client, folder);
+      openQueues.set(client.requester, queues.set(name, queue));
+      queue.scope.own(() => queues.delete(name));
+    }
+    return queue;
   }
 
   /** Resolves when fewer than `limit` older tickets exist. The waiter leaves when its scope ends. */

@@ -8,6 +8,7 @@ import type { LoopContext } from './attempts/attempt-loop.js';
 import type { Parser, Result, Success } from './attempts/attempt.js';
 import { ClockRefusals } from './attempts/clock-refusal.js';
 import { LogClock } from './attempts/expiry.js';
+import { NamedPools, ticketRequestsMax, waitersPerLockMax } from './named-pools.js';
 import { Outage } from './attempts/outage.js';
 import { guessedRacesMax } from './attempts/race.js';
 import { Sender } from './attempts/sender.js';
@@ -77,13 +78,17 @@ export class Requester {
   /** Watches that have no starting revision yet. A write that overtook one of them would be missing from its events. */
   readonly startingWatches = new Set<Promise<unknown>>();
   /** For each lock that callers of this client wait for, those that do so at the store. */
-  readonly lockWaits = new Map<string, Pool>();
+  readonly lockWaits: NamedPools;
+  /** For each semaphore, the callers of this client that are taking their tickets. */
+  readonly ticketRequests: NamedPools;
 
   constructor(
     readonly lifecycle: Lifecycle,
     private readonly options: RequesterOptions,
   ) {
     this.scope = lifecycle.requests;
+    this.lockWaits = new NamedPools(lifecycle.work, waitersPerLockMax);
+    this.ticketRequests = new NamedPools(lifecycle.work, ticketRequestsMax);
     const clock = new LogClock();
     this.loopContext = {
       scope: this.scope,

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { batchOperationsMax } from '../../../../src/api/batches.js';
 import type { HeldLease } from '../../src/index.js';
-import { waitersPerLockMax } from '../../src/locking/acquire.js';
+import { waitersPerLockMax } from '../../src/requests/named-pools.js';
 import { laneSizes } from '../../src/requests/pool.js';
 import {
   openResponse,
