@@ -16,6 +16,9 @@ const aims: Partial<Record<Situation, Partial<Run>>> = {
   copyReportedError: { workload: 'single', faults: ['narrowToken'] },
   configurationWithheld: { workload: 'services', faults: ['slowResponses'] },
   closeDuringBatch: { workload: 'bursts', faults: ['slowResponses', 'close'] },
+  jobRepeated: { workload: 'jobs', faults: ['rebuild', 'restore'] },
+  arrivalAfterTenMinutes: { workload: 'mixed', faults: ['cutConnections'], length: 'long' },
+  arrivalAfterExit: { workload: 'mixed', faults: ['cutConnections'], length: 'long' },
 };
 
 const worker = workerOfSpec();
