@@ -2,6 +2,8 @@ import type { Command } from 'commander';
 import { durationMs } from '../../../client/src/duration.js';
 import { listJobs, triggerJob } from '../../../client/src/index.js';
 import type { JobStatus } from '../../../client/src/index.js';
+import { defaultJobPrefix } from '../../../client/src/jobs/job-list.js';
+import { recordSuffix } from '../../../client/src/jobs/job-record.js';
 import { withClient } from '../command.js';
 import type { Context } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
@@ -16,7 +18,7 @@ interface JobsFlags {
 export function addJobCommands(program: Command): void {
   program
     .command('jobs [prefix]')
-    .description('list the scheduled jobs, by default those under jobs/')
+    .description(`list the scheduled jobs, by default those under ${defaultJobPrefix}`)
     .option('--check', 'exit with 1 if a job is overdue, and with 3 if there is none')
     .option('--grace <time>', 'how long a run may be due without a success (default: 1h)')
     .action(withClient<JobsFlags>(list))
@@ -25,7 +27,7 @@ export function addJobCommands(program: Command): void {
     .action(withClient<JobsFlags>(requestRun));
 }
 
-async function list({ client, output, options }: Context<JobsFlags>, prefix = 'jobs/'): Promise<void> {
+async function list({ client, output, options }: Context<JobsFlags>, prefix = defaultJobPrefix): Promise<void> {
   const graceMs = options.grace === undefined ? undefined : durationMs('--grace', options.grace);
   const jobs = await listJobs(client, prefix, { graceMs });
   await output.result(jobs, () => (jobs.length === 0 ? '' : tableOf(head, jobs.map(rowOf))));
@@ -69,7 +71,7 @@ function statusOf({ run, nextDueAt, triggered, overdue }: JobStatus): string {
 function overdueText({ name, owedSince, nextDueAt, holder }: JobStatus): string {
   const job = JSON.stringify(name);
   if (nextDueAt === null) {
-    return `${job} has an invalid record. If ${JSON.stringify(`${name}/job`)} belongs to no job, pass a prefix that excludes it.`;
+    return `${job} has an invalid record. If ${JSON.stringify(name + recordSuffix)} belongs to no job, pass a prefix that excludes it.`;
   }
   const problem = `${job} has been due since ${withoutMilliseconds(owedSince ?? nextDueAt)} without a success.`;
   const folder = JSON.stringify(`${name}/`);

@@ -23,6 +23,8 @@ export interface ListJobsOptions extends CallOptions, Pick<ReadOptions, 'level'>
   readonly keysMax?: number | undefined;
 }
 
+export const defaultJobPrefix = 'jobs/';
+
 /** Each job needs two reads, and a client's queue of calls counts towards their timeout. */
 const concurrentJobsMax = 100;
 
@@ -33,7 +35,7 @@ const concurrentJobsMax = 100;
  */
 export async function listJobs(
   store: RaftdbClient,
-  prefix = 'jobs/',
+  prefix = defaultJobPrefix,
   options: ListJobsOptions = {},
 ): Promise<JobStatus[]> {
   checkOptions('listJobs', options, ['graceMs', 'keysMax', 'level', ...callNames]);
