@@ -38,7 +38,7 @@ const imports = {
  * no room imports them, unless one is listed like a room.
  */
 const rooms = {
-  raft: ['facts', 'replication', 'membership', 'election', 'roles'],
+  raft: ['state', 'replication', 'membership', 'election', 'roles'],
   'state-machine': [
     ...['commands', 'json', 'tables', 'keyspace'],
     ...['idempotency', 'quota', 'schemas', 'leases', 'auth', 'locks', 'kv', 'restore'],

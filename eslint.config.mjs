@@ -58,7 +58,7 @@ export default defineConfig(
   {
     // These switch over every kind of command, which the compiler checks. Such a switch counts as one branch.
     files: [
-      'src/state-machine/commands/{command-codec,command-priority,needs}.ts',
+      'src/state-machine/commands/{command-codec,command-priority,required-permissions}.ts',
       'src/state-machine/apply/pipeline.ts',
       'src/services/auth/audit-entry.ts',
       'test/tools/simulation/checkers/reference-state.ts',

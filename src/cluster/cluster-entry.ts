@@ -5,7 +5,7 @@ import { Enrollment } from '../consensus/enrollment.js';
 import { Replica } from '../consensus/replica.js';
 import { RaftService } from '../consensus/raft.service.js';
 import { assert } from '../lib/assert.js';
-import { QuietLog } from '../lib/quiet-log.js';
+import { ThrottledLogger } from '../lib/throttled-logger.js';
 import { NodeLifecycle } from '../lifecycle/node-lifecycle.js';
 import { securingCommands } from '../services/auth/securing-commands.js';
 import { MemberClient } from './client/member-client.js';
@@ -66,7 +66,7 @@ export class ClusterEntry {
         ...(replace ? { replace } : {}),
       },
       signal: this.signal,
-      log: new QuietLog(this.logger, performance),
+      log: new ThrottledLogger(this.logger, performance),
       client: this.client,
     });
     await this.enrollment.join(clusterId);
@@ -89,7 +89,7 @@ export class ClusterEntry {
         targets: [...new Set([...others, ...join, httpAddr])],
         self: { id, instanceId, httpAddr, raftAddr, ...(clusterId === null ? {} : { clusterId }) },
         signal: this.signal,
-        log: new QuietLog(this.logger, performance),
+        log: new ThrottledLogger(this.logger, performance),
         client: this.client,
       });
       this.logger.log('the cluster knows the new addresses of this node');

@@ -1,6 +1,6 @@
 import { RaftLog } from '../raft/index.js';
 import type { DurableState } from '../raft/index.js';
-import { encodeCommand, rightsLevel } from '../state-machine/index.js';
+import { encodeCommand, authLevel } from '../state-machine/index.js';
 import type { KeyValueStore } from '../state-machine/index.js';
 
 /**
@@ -36,5 +36,5 @@ export function recoveryCommands(store: KeyValueStore, durable: DurableState, re
 
 /** A higher level stays. Raising it further would lock out members of version 0.2.0 in the middle of an upgrade. */
 function levelCommand(revisionBump: number): Uint8Array {
-  return encodeCommand({ idempotency: null, command: { kind: 'level', level: rightsLevel, revisionBump } });
+  return encodeCommand({ idempotency: null, command: { kind: 'level', level: authLevel, revisionBump } });
 }

@@ -2,7 +2,7 @@ import { Injectable, Logger } from '@nestjs/common';
 import { HttpAdapterHost } from '@nestjs/core';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { assert } from '../lib/assert.js';
-import { QuietLog } from '../lib/quiet-log.js';
+import { ThrottledLogger } from '../lib/throttled-logger.js';
 import { Metrics } from '../metrics/metrics.js';
 import { LagMonitor } from '../services/health/lag-monitor.js';
 import type { Telemetry } from '../telemetry/telemetry.js';
@@ -48,7 +48,7 @@ export class HttpHooks {
 }
 
 function observeBudgets({ budgets }: HttpAdapter, metrics: Metrics): void {
-  const log = new QuietLog(new Logger('Http'), performance);
+  const log = new ThrottledLogger(new Logger('Http'), performance);
   for (const [direction, budget] of Object.entries(budgets)) {
     metrics.httpSlowClients.inc({ direction }, 0);
     metrics.onScrape(() => {

@@ -1,4 +1,4 @@
-import type { RaftState } from './facts/raft-state.js';
+import type { RaftState } from './state/raft-state.js';
 import { hearsQuorum } from './replication/leader-log.js';
 import { hasUnannouncedCommit } from './replication/replicate.js';
 

@@ -1,23 +1,23 @@
 /** The front door of the core: what the shell may use. */
-export * from './facts/types.js';
-export type { SnapshotMetadata } from './facts/snapshot-metadata.js';
-export * from './facts/messages.js';
-export { proposalOrigin } from './facts/core-config.js';
-export type { CoreConfig } from './facts/core-config.js';
-export type { CoreWrite, ProposalOutcome, ReadOutcome, Ready, SnapshotTask, StatusChange } from './facts/ready.js';
+export * from './state/types.js';
+export type { SnapshotMetadata } from './state/snapshot-metadata.js';
+export * from './state/messages.js';
+export { proposalOrigin } from './state/core-config.js';
+export type { CoreConfig } from './state/core-config.js';
+export type { CoreWrite, ProposalOutcome, ReadOutcome, Ready, SnapshotTask, StatusChange } from './state/ready.js';
 export { RaftCore } from './raft-core.js';
-export type { DurableState } from './facts/raft-state.js';
-export { Configuration, decodeConfiguration, encodeConfiguration } from './facts/configuration.js';
-export type { Member } from './facts/configuration.js';
+export type { DurableState } from './state/raft-state.js';
+export { Configuration, decodeConfiguration, encodeConfiguration } from './state/configuration.js';
+export type { Member } from './state/configuration.js';
 export type { SilentMember } from './membership/change-membership.js';
-export { unknownInstance } from './facts/conf-change.js';
-export type { JoinRequest, MembershipChange } from './facts/conf-change.js';
-export { RaftLog } from './facts/raft-log.js';
+export { unknownInstance } from './state/conf-change.js';
+export type { JoinRequest, MembershipChange } from './state/conf-change.js';
+export { RaftLog } from './state/raft-log.js';
 export {
   decodeEntries,
   encodeEntries,
   entryBytes,
   entryFormatVersion,
   writeEntriesBlock,
-} from './facts/entry-codec.js';
-export { logLimits } from './replication/log-room.js';
+} from './state/entry-codec.js';
+export { logLimits } from './replication/log-capacity.js';

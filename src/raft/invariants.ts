@@ -1,5 +1,5 @@
 import { assert } from '../lib/assert.js';
-import type { RaftState } from './facts/raft-state.js';
+import type { RaftState } from './state/raft-state.js';
 
 /**
  * Checks what must hold after every input.

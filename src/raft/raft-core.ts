@@ -2,18 +2,18 @@ import type { Random } from '../lib/random.js';
 import { countOwnVote } from './election/campaign.js';
 import { continueEarlyCampaign, handleConnectionRefused } from './election/early-campaign.js';
 import { transferLeadership } from './election/leadership-transfer.js';
-import type { CoreConfig } from './facts/core-config.js';
-import { validateCoreConfig } from './facts/core-config.js';
+import type { CoreConfig } from './state/core-config.js';
+import { validateCoreConfig } from './state/core-config.js';
 import { idleTicks } from './idle-ticks.js';
 import { checkInvariants } from './invariants.js';
 import { changeRefusal, removeSilent } from './membership/change-membership.js';
 import type { SilentMember } from './membership/change-membership.js';
-import type { MembershipChange } from './facts/conf-change.js';
-import type { Message, Proposal, ProposalRefusal, ReadConfirmation } from './facts/messages.js';
-import type { DurableState } from './facts/raft-state.js';
-import { RaftState } from './facts/raft-state.js';
+import type { MembershipChange } from './state/conf-change.js';
+import type { Message, Proposal, ProposalRefusal, ReadConfirmation } from './state/messages.js';
+import type { DurableState } from './state/raft-state.js';
+import { RaftState } from './state/raft-state.js';
 import { readIndex } from './replication/serve-reads.js';
-import type { Ready, StatusChange } from './facts/ready.js';
+import type { Ready, StatusChange } from './state/ready.js';
 import { handleChunkStored, handleSnapshotInstalled, handleSnapshotRejected } from './replication/install-snapshot.js';
 import { askForCommits } from './replication/append-entries.js';
 import { logTime, noteCommitted, skipSilence } from './replication/leader-log.js';
@@ -26,8 +26,8 @@ import { tickFollower } from './roles/follower.js';
 import { tickLeader } from './roles/leader.js';
 import { step } from './step.js';
 import { takeReady } from './take-ready.js';
-import type { SnapshotMetadata } from './facts/snapshot-metadata.js';
-import type { LogIndex, NodeId, ProposalId, Term } from './facts/types.js';
+import type { SnapshotMetadata } from './state/snapshot-metadata.js';
+import type { LogIndex, NodeId, ProposalId, Term } from './state/types.js';
 
 /**
  * Raft as a deterministic machine: inputs in, {@link Ready} out.

@@ -1,6 +1,6 @@
 import { handleRequestVote } from './election/vote.js';
-import type { Message } from './facts/messages.js';
-import type { RaftState } from './facts/raft-state.js';
+import type { Message } from './state/messages.js';
+import type { RaftState } from './state/raft-state.js';
 import { handleReadIndexRequest, handleReadIndexResponse } from './replication/serve-reads.js';
 import { handlePropose, handleProposeResponse } from './replication/propose.js';
 import { handleChangeMembership } from './membership/propose-change.js';

@@ -1,10 +1,10 @@
-import type { RaftState } from './facts/raft-state.js';
-import type { CoreWrite, Ready, StatusChange } from './facts/ready.js';
+import type { RaftState } from './state/raft-state.js';
+import type { CoreWrite, Ready, StatusChange } from './state/ready.js';
 import { forwardReads } from './replication/serve-reads.js';
 import { appendHeld } from './replication/propose.js';
 import { replicateToAll } from './replication/replicate.js';
 import { startReadRound, stepDownIfRemoved } from './roles/leader.js';
-import type { Entry, HardState } from './facts/types.js';
+import type { Entry, HardState } from './state/types.js';
 
 /**
  * Behind this many writes, responses that bring nothing to store are dropped, as the network might drop them. A hung disk would

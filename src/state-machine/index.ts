@@ -16,19 +16,19 @@ export {
   lockAttemptsLevel,
   lockReleaseLevel,
   quotaLevel,
-  rightsLevel,
+  authLevel,
   schemaLevel,
   tokenBackupLevel,
 } from './commands/levels.js';
-export { rootActorId, rootTokenId, rulesPerTokenMax, tokensMax } from './commands/rights.js';
-export { readToken, writeToken } from './commands/rights-codec.js';
-export type { Binding, Need, RightsCommand, RightsRefusal, Rule, Token } from './commands/rights.js';
+export { rootActorId, rootTokenId, rulesPerTokenMax, tokensMax } from './commands/auth-commands.js';
+export { readToken, writeToken } from './commands/auth-codec.js';
+export type { Binding, RequiredPermission, AuthCommand, AuthRefusal, Rule, Token } from './commands/auth-commands.js';
 export { schemaBytesMax, schemasBytesMax, schemasMax } from './commands/schemas.js';
 export type { Schema, SchemaCheck, SchemaCommand } from './commands/schemas.js';
 export type { SchemaTable } from './schemas/schema-table.js';
 export { writtenValues } from './commands/written-values.js';
 export type { WrittenValue } from './commands/written-values.js';
-export { lockNeed, needsOf } from './commands/needs.js';
+export { lockPermission, requiredPermissions } from './commands/required-permissions.js';
 export type { AccessRefusal } from './auth/auth.js';
 export type { TokenTable } from './auth/token-table.js';
 export { isKept, keysPerLeaseMax, ttlMsMax, ttlMsMin } from './commands/lifetimes.js';
@@ -48,7 +48,7 @@ export type {
   LevelCommand,
   LockCommand,
   MemberCapacity,
-  PlaceName,
+  QueueEntryId,
   PutCommand,
   QuotaCommand,
   RestoreCommand,

@@ -1,7 +1,7 @@
 import { ConfigurableModuleBuilder, Global, Logger, Module } from '@nestjs/common';
 import type { OnApplicationShutdown } from '@nestjs/common';
 import { FileQueue } from '../files/file-queue.js';
-import { QuietLog } from '../lib/quiet-log.js';
+import { ThrottledLogger } from '../lib/throttled-logger.js';
 import { LifecycleModule } from '../lifecycle/lifecycle.module.js';
 import { NodeLifecycle } from '../lifecycle/node-lifecycle.js';
 import { FreeSpace } from '../ports/free-space.port.js';
@@ -85,7 +85,7 @@ async function backendOf(options: StorageOptions, events: StorageEvents): Promis
   };
   const storedSize = new DirectoryStoredSize(dataDir, [logFile, snapshotFile]);
   const queue = new FileQueue();
-  const log = new QuietLog(new Logger('Storage'), performance);
+  const log = new ThrottledLogger(new Logger('Storage'), performance);
   const onHang = ({ message }: Error): void => {
     log.sometimes('warn', 'hung', message);
   };

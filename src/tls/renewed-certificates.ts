@@ -1,5 +1,5 @@
 import { Logger } from '@nestjs/common';
-import { QuietLog } from '../lib/quiet-log.js';
+import { ThrottledLogger } from '../lib/throttled-logger.js';
 import { notesOf, timeNote, usageNote, validityNote } from './certificate-notes.js';
 import { areSame, describeAuthorities, describeCertificate, isOver, readCertificates } from './certificates.js';
 import type { CertificateFiles, Certificates } from './certificates.js';
@@ -43,7 +43,7 @@ export class RenewedCertificates {
 
   /** @throws CertificateError. */
   static async open(files: CertificateFiles, use: CertificateUse): Promise<RenewedCertificates> {
-    const log = new QuietLog(new Logger('Tls'), performance);
+    const log = new ThrottledLogger(new Logger('Tls'), performance);
     const found = await readCertificates(files, ({ message }) => {
       log.onChange('warn', `the node waits for its certificates: ${message}`, { subject: 'files' });
     });

@@ -14,7 +14,7 @@ import { PeerClient } from './links/peer-client.js';
 import { PeerDirectory, sameTarget } from './links/peer-directory.js';
 import { PeerServer } from './links/peer-server.js';
 import { PeerStats } from './links/peer-stats.js';
-import { QuietLog, printable } from '../lib/quiet-log.js';
+import { ThrottledLogger, printable } from '../lib/throttled-logger.js';
 import { TRANSPORT_OPTIONS } from './links/transport-options.js';
 import type { TransportOptions } from './links/transport-options.js';
 
@@ -27,7 +27,7 @@ import type { TransportOptions } from './links/transport-options.js';
 @Injectable()
 export class TcpPeerTransport extends PeerTransport implements OnApplicationShutdown {
   private readonly logger = new Logger('PeerTransport');
-  private readonly log = new QuietLog(this.logger, performance);
+  private readonly log = new ThrottledLogger(this.logger, performance);
   private readonly directory = new PeerDirectory();
   private readonly clients = new Map<NodeId, PeerClient>();
   private messageHandler: ((message: PeerMessage) => void) | null = null;

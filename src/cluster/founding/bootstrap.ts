@@ -9,7 +9,7 @@ import { RaftService } from '../../consensus/raft.service.js';
 import { foundingClusterId, foundingPosition } from '../../consensus/start/founding.js';
 import type { Founder } from '../../consensus/start/founding.js';
 import { assert } from '../../lib/assert.js';
-import { QuietLog } from '../../lib/quiet-log.js';
+import { ThrottledLogger } from '../../lib/throttled-logger.js';
 import { MemberClient } from '../client/member-client.js';
 import type { PeerReport } from '../dto/bootstrap.dto.js';
 import { emptyNodes, nameOf, nextStep } from './founding-step.js';
@@ -46,7 +46,7 @@ export class Bootstrap {
    * @throws FoundingRefusedError if a cluster that knows the id of this node contacts it.
    */
   async run(signal: AbortSignal): Promise<boolean> {
-    const log = new QuietLog(new Logger('Node'), performance);
+    const log = new ThrottledLogger(new Logger('Node'), performance);
     for (;;) {
       const step = await this.poll(signal);
       switch (step.kind) {

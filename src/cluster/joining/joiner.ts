@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Backoff } from '../../lib/backoff.js';
-import type { QuietLog } from '../../lib/quiet-log.js';
+import type { ThrottledLogger } from '../../lib/throttled-logger.js';
 import type { JoiningNode } from '../client/join-request.js';
 import type { MemberClient } from '../client/member-client.js';
 import { resolvePeers } from '../founding/resolve-peers.js';
@@ -25,7 +25,7 @@ export interface JoinOptions {
   readonly self: JoiningNode;
   /** Ends the attempts: `joinCluster` rejects with its reason. */
   readonly signal: AbortSignal;
-  readonly log: QuietLog;
+  readonly log: ThrottledLogger;
   readonly client: MemberClient;
   /** Pauses between two rounds over all targets. */
   readonly backoff?: Backoff;

@@ -6,7 +6,7 @@ import type { RaftService } from '../../consensus/raft.service.js';
 import type { RaftStatus } from '../../consensus/reports/raft-status.js';
 import { Configuration } from '../../raft/index.js';
 import type { Member } from '../../raft/index.js';
-import { decodeCommand, levelMax, rightsLevel } from '../../state-machine/index.js';
+import { decodeCommand, levelMax, authLevel } from '../../state-machine/index.js';
 import { versionOfLevel } from './held-back.js';
 import { LevelMonitor } from './level-monitor.js';
 
@@ -135,17 +135,17 @@ test('those that hold it back are named', () => {
 
 test('a new cluster of mixed versions gets their common level at once, and the next one an hour after its upgrade', async () => {
   hasFounded = true;
-  readable.b = rightsLevel;
-  expect(await levelAfter(0)).toBe(rightsLevel);
-  expect(await levelAfter(2 * hourMs)).toBe(rightsLevel);
+  readable.b = authLevel;
+  expect(await levelAfter(0)).toBe(authLevel);
+  expect(await levelAfter(2 * hourMs)).toBe(authLevel);
   expect(monitor.heldBackBy()).toEqual(['b']);
   readable.b = levelMax;
-  expect(await levelAfter(hourMs - 1)).toBe(rightsLevel);
+  expect(await levelAfter(hourMs - 1)).toBe(authLevel);
   expect(await levelAfter(1)).toBe(levelMax);
 });
 
 test('time spent waiting for one level does not count for a higher one', async () => {
-  readable.b = rightsLevel;
+  readable.b = authLevel;
   await levelAfter(hourMs - 1);
   readable.b = levelMax;
   expect(await levelAfter(hourMs - 1)).toBe(0);

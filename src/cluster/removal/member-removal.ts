@@ -4,7 +4,7 @@ import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { MemberProgress } from '../../consensus/reports/raft-status.js';
 import { oneLine } from '../../lib/one-line.js';
-import { QuietLog } from '../../lib/quiet-log.js';
+import { ThrottledLogger } from '../../lib/throttled-logger.js';
 import { Periodic } from '../../lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import { DeadMembers } from './dead-members.js';
@@ -27,7 +27,7 @@ const shownTextMax = 200;
 @Periodic({ stage: 'member' })
 export class MemberRemoval implements PeriodicTask {
   private readonly deadMembers: DeadMembers;
-  private readonly events: QuietLog;
+  private readonly events: ThrottledLogger;
 
   constructor(
     private readonly raft: RaftService,
@@ -39,7 +39,7 @@ export class MemberRemoval implements PeriodicTask {
     const note = (line: string): void => {
       raft.noteEvent(line);
     };
-    this.events = new QuietLog({ log: note, warn: note }, performance);
+    this.events = new ThrottledLogger({ log: note, warn: note }, performance);
   }
 
   get intervalMs(): number | null {

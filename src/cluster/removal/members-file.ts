@@ -4,7 +4,7 @@ import type { Settings } from '../../config/table/settings.js';
 import { readMountedFile } from '../../files/mounted-files.js';
 import { oneLine } from '../../lib/one-line.js';
 import { parseOrdinalName } from '../../lib/ordinal-name.js';
-import { QuietLog } from '../../lib/quiet-log.js';
+import { ThrottledLogger } from '../../lib/throttled-logger.js';
 import { Periodic } from '../../lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import { isSurplus, parseMemberCount } from './surplus-members.js';
@@ -29,7 +29,7 @@ export interface AnnouncedSize {
 @Injectable()
 @Periodic({ stage: 'listening', firstRun: 'awaited' })
 export class MembersFile implements PeriodicTask {
-  private readonly log = new QuietLog(new Logger('Node'), performance);
+  private readonly log = new ThrottledLogger(new Logger('Node'), performance);
   private current: number | null = null;
   private announced: (AnnouncedSize & { readonly untilMs: number }) | null = null;
 

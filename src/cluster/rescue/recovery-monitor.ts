@@ -3,7 +3,7 @@ import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { readMountedFile } from '../../files/mounted-files.js';
-import { QuietLog } from '../../lib/quiet-log.js';
+import { ThrottledLogger } from '../../lib/throttled-logger.js';
 import { NodeLifecycle } from '../../lifecycle/node-lifecycle.js';
 import { Periodic } from '../../lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
@@ -16,7 +16,7 @@ const intervalMs = 1000;
 @Injectable()
 @Periodic({ stage: 'member' })
 export class RecoveryMonitor implements PeriodicTask {
-  private readonly log = new QuietLog(new Logger('Node'), performance);
+  private readonly log = new ThrottledLogger(new Logger('Node'), performance);
 
   constructor(
     private readonly raft: RaftService,

@@ -1,4 +1,4 @@
-import { Numbered } from '../../lib/numbered.js';
+import { SequenceMap } from '../../lib/sequence-map.js';
 import type {
   Entry,
   LogIndex,
@@ -72,7 +72,7 @@ export interface ProposalBatch {
 export class PendingProposals {
   private queued: Waiting[] = [];
   /** By the sequence of their proposals. */
-  private readonly sent = new Numbered<Waiting>();
+  private readonly sent = new SequenceMap<Waiting>();
   private highestAppliedTerm: Term = 0;
   private bytesWaiting = 0;
   /** Whether any caller has had an observer. */

@@ -1,4 +1,4 @@
-import { Numbered } from '../../lib/numbered.js';
+import { SequenceMap } from '../../lib/sequence-map.js';
 import type { LogIndex, ReadConfirmation, ReadOutcome } from '../../raft/index.js';
 import { NoLeaderError, OverloadedError, ReadTimeoutError, ShuttingDownError } from './consensus.errors.js';
 import type { Caller } from './pending-proposals.js';
@@ -32,7 +32,7 @@ interface RevisionWait {
  */
 export class PendingReads {
   private queued: Reader[] = [];
-  private readonly asked = new Numbered<Group>();
+  private readonly asked = new SequenceMap<Group>();
   private applyWaits: ApplyWait[] = [];
   private revisionWaits: RevisionWait[] = [];
   private askedCount = 0;

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Injectable, Logger } from '@nestjs/common';
 import { Backoff } from '../../lib/backoff.js';
-import { QuietLog } from '../../lib/quiet-log.js';
+import { ThrottledLogger } from '../../lib/throttled-logger.js';
 import { NodeLifecycle } from '../../lifecycle/node-lifecycle.js';
 import { Clock } from '../../ports/clock.port.js';
 import { FreeSpace } from '../../ports/free-space.port.js';
@@ -74,7 +74,7 @@ export class StateLoader {
   /** Waits for the storage without a time limit. */
   async loadAfterOutage(cause: Outage): Promise<LoadedState> {
     const sinceMs = this.clock.nowMs();
-    const log = new QuietLog(this.logger, performance);
+    const log = new ThrottledLogger(this.logger, performance);
     const backoff = new Backoff(outagePauses, Math);
     let result: LoadedState | Outage = cause;
     while (isOutage(result)) {

@@ -1,6 +1,6 @@
 import type { IncomingMessage, Server } from 'node:http';
 import { Logger } from '@nestjs/common';
-import { QuietLog } from '../../lib/quiet-log.js';
+import { ThrottledLogger } from '../../lib/throttled-logger.js';
 import type { Metrics } from '../../metrics/metrics.js';
 import { Problem } from '../../services/call/problem.js';
 
@@ -14,7 +14,7 @@ const RESERVE = 64;
  * would take the node for dead.
  */
 export class ConnectionLimit {
-  private readonly log = new QuietLog(new Logger('Http'), performance);
+  private readonly log = new ThrottledLogger(new Logger('Http'), performance);
   /** By their addresses: with TLS a request has another socket than its connection. */
   private readonly beyond = new Set<string>();
   private open = 0;

@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { Logger } from '@nestjs/common';
 import type { FastifyRequest } from 'fastify';
-import { QuietLog } from '../../lib/quiet-log.js';
+import { ThrottledLogger } from '../../lib/throttled-logger.js';
 import { Problem } from '../../services/call/problem.js';
 import { timeRefusal } from '../../services/call/time-refusal.js';
 import { certificateFault, isValidityFault } from '../../tls/certificate-fault.js';
@@ -32,7 +32,7 @@ export function takeTls(
   server: Server,
   { certificates, takesPlain, handshakeTimeoutMs, unused }: SecurePortOptions,
 ): void {
-  const log = new QuietLog(new Logger('Http'), performance);
+  const log = new ThrottledLogger(new Logger('Http'), performance);
   const listeners = server.listeners('connection') as ((socket: Socket) => void)[];
   server.removeAllListeners('connection');
   const accept = (socket: Socket): void => {

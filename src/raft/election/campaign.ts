@@ -1,7 +1,7 @@
-import { voteResult } from '../facts/majority-quorum.js';
-import type { RequestVoteResponse } from '../facts/messages.js';
-import type { RaftState } from '../facts/raft-state.js';
-import type { RoleReason } from '../facts/types.js';
+import { voteResult } from '../state/majority-quorum.js';
+import type { RequestVoteResponse } from '../state/messages.js';
+import type { RaftState } from '../state/raft-state.js';
+import type { RoleReason } from '../state/types.js';
 import { becomeCandidate, becomeLeader, becomePreCandidate, forgetLeader, stepDown } from './transitions.js';
 
 /** Starts an election, or asks first whether it can be won; not every node may, nor one whose own vote cannot be stored. */

@@ -1,4 +1,4 @@
-import type { RaftState } from '../facts/raft-state.js';
+import type { RaftState } from '../state/raft-state.js';
 import { stepDown } from './transitions.js';
 
 /**

@@ -1,5 +1,5 @@
-import type { RaftState } from '../facts/raft-state.js';
-import type { NodeId } from '../facts/types.js';
+import type { RaftState } from '../state/raft-state.js';
+import type { NodeId } from '../state/types.js';
 import { campaign } from './campaign.js';
 import { forgetLeader, stepDown } from './transitions.js';
 

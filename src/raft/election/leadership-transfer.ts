@@ -1,9 +1,9 @@
-import type { TimeoutNow } from '../facts/messages.js';
-import type { RaftState } from '../facts/raft-state.js';
+import type { TimeoutNow } from '../state/messages.js';
+import type { RaftState } from '../state/raft-state.js';
 import { logTime } from '../replication/leader-log.js';
 import { progressOf, replicateTo } from '../replication/replicate.js';
-import { memberHasRoom } from '../replication/storage-room.js';
-import type { NodeId } from '../facts/types.js';
+import { memberHasRoom } from '../replication/storage-capacity.js';
+import type { NodeId } from '../state/types.js';
 import { startElection } from './campaign.js';
 import { stepDown } from './transitions.js';
 

@@ -1,10 +1,10 @@
 import { assert } from '../../lib/assert.js';
-import type { RaftState } from '../facts/raft-state.js';
+import type { RaftState } from '../state/raft-state.js';
 import { abandonForwardedReads, abandonLeaderReads } from '../replication/serve-reads.js';
 import { appendNoop, noteCommitted } from '../replication/leader-log.js';
 import { abandonHeld } from '../replication/propose.js';
 import { broadcastHeartbeat, syncProgress } from '../replication/replicate.js';
-import type { NodeId, RoleReason, Term } from '../facts/types.js';
+import type { NodeId, RoleReason, Term } from '../state/types.js';
 
 /** Follows `leaderId`, null where no leader is known; a higher term forgets the vote (Raft paper §5.1). */
 export function becomeFollower(

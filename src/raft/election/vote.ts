@@ -1,5 +1,5 @@
-import type { RequestVote } from '../facts/messages.js';
-import type { RaftState } from '../facts/raft-state.js';
+import type { RequestVote } from '../state/messages.js';
+import type { RaftState } from '../state/raft-state.js';
 import { yieldEarlyCampaign } from './early-campaign.js';
 
 /**

@@ -1,10 +1,10 @@
-import type { ProposalRefusal } from '../facts/messages.js';
-import type { RaftState } from '../facts/raft-state.js';
+import type { ProposalRefusal } from '../state/messages.js';
+import type { RaftState } from '../state/raft-state.js';
 import { appendConfiguration, logTime } from '../replication/leader-log.js';
-import type { InstanceId, LogIndex, NodeId, ProposalId, Term } from '../facts/types.js';
-import { nextConfiguration } from '../facts/conf-change.js';
-import type { ChangeCondition, MembershipChange } from '../facts/conf-change.js';
-import type { Configuration } from '../facts/configuration.js';
+import type { InstanceId, LogIndex, NodeId, ProposalId, Term } from '../state/types.js';
+import { nextConfiguration } from '../state/conf-change.js';
+import type { ChangeCondition, MembershipChange } from '../state/conf-change.js';
+import type { Configuration } from '../state/configuration.js';
 import { voterLossRefusal } from './removal.js';
 
 export type ChangeResult =

@@ -1,7 +1,7 @@
-import type { RaftState } from '../facts/raft-state.js';
-import type { Progress } from '../facts/progress.js';
+import type { RaftState } from '../state/raft-state.js';
+import type { Progress } from '../state/progress.js';
 import { changeMembership } from './change-membership.js';
-import type { Member } from '../facts/configuration.js';
+import type { Member } from '../state/configuration.js';
 
 /**
  * Makes learners voters that have caught up: their last round of catching up took less than an election timeout, so

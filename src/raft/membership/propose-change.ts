@@ -1,7 +1,7 @@
-import type { MembershipChange } from '../facts/conf-change.js';
-import type { ChangeMembership } from '../facts/messages.js';
-import type { RaftState } from '../facts/raft-state.js';
-import type { ProposalId } from '../facts/types.js';
+import type { MembershipChange } from '../state/conf-change.js';
+import type { ChangeMembership } from '../state/messages.js';
+import type { RaftState } from '../state/raft-state.js';
+import type { ProposalId } from '../state/types.js';
 import { respond } from '../replication/propose.js';
 import { changeMembership } from './change-membership.js';
 import type { ChangeResult } from './change-membership.js';

@@ -1,6 +1,6 @@
-import type { ProposalRefusal } from '../facts/messages.js';
-import type { RaftState } from '../facts/raft-state.js';
-import type { Configuration } from '../facts/configuration.js';
+import type { ProposalRefusal } from '../state/messages.js';
+import type { RaftState } from '../state/raft-state.js';
+import type { Configuration } from '../state/configuration.js';
 
 /**
  * Why the members may not become `next`, which has a voter less; null: they may, or no voter leaves.

@@ -1,7 +1,7 @@
 import { assert } from '../../lib/assert.js';
-import type { AppendEntries, Heartbeat } from '../facts/messages.js';
-import type { RaftState } from '../facts/raft-state.js';
-import type { Entry, LogIndex, NodeId, Term } from '../facts/types.js';
+import type { AppendEntries, Heartbeat } from '../state/messages.js';
+import type { RaftState } from '../state/raft-state.js';
+import type { Entry, LogIndex, NodeId, Term } from '../state/types.js';
 import { needsPause } from './window.js';
 
 /**

@@ -1,10 +1,10 @@
-import { majorityValue } from '../facts/majority-quorum.js';
-import type { AppendEntriesResponse, HeartbeatResponse } from '../facts/messages.js';
+import { majorityValue } from '../state/majority-quorum.js';
+import type { AppendEntriesResponse, HeartbeatResponse } from '../state/messages.js';
 import { answerLeaderReads } from './serve-reads.js';
-import type { RaftState } from '../facts/raft-state.js';
-import type { NodeId } from '../facts/types.js';
+import type { RaftState } from '../state/raft-state.js';
+import type { NodeId } from '../state/types.js';
 import { noteCommitted } from './leader-log.js';
-import type { Progress } from '../facts/progress.js';
+import type { Progress } from '../state/progress.js';
 import { ackedRoundOf, progressOf, replicateTo, sendProbe } from './replicate.js';
 
 /** Moves the follower's progress and, with it, the commit index (Figure 2, rules for leaders). */

@@ -1,6 +1,6 @@
-import { majorityValue } from '../facts/majority-quorum.js';
-import type { RaftState } from '../facts/raft-state.js';
-import type { LogIndex, NodeId } from '../facts/types.js';
+import { majorityValue } from '../state/majority-quorum.js';
+import type { RaftState } from '../state/raft-state.js';
+import type { LogIndex, NodeId } from '../state/types.js';
 
 /**
  * Moves `commitIndex` to the highest entry of the current term that a quorum stores durably.

@@ -1,8 +1,8 @@
 import { assert } from '../../lib/assert.js';
-import type { InstallSnapshot } from '../facts/messages.js';
-import type { RaftState, ReceivingSnapshot } from '../facts/raft-state.js';
-import type { SnapshotMetadata } from '../facts/snapshot-metadata.js';
-import type { LogIndex, NodeId, Term } from '../facts/types.js';
+import type { InstallSnapshot } from '../state/messages.js';
+import type { RaftState, ReceivingSnapshot } from '../state/raft-state.js';
+import type { SnapshotMetadata } from '../state/snapshot-metadata.js';
+import type { LogIndex, NodeId, Term } from '../state/types.js';
 
 /**
  * Takes a snapshot from the leader, chunk by chunk (Raft paper §7, InstallSnapshot RPC).

@@ -1,9 +1,9 @@
 import { assert } from '../../lib/assert.js';
-import type { Configuration } from '../facts/configuration.js';
-import { encodeConfiguration } from '../facts/configuration.js';
+import type { Configuration } from '../state/configuration.js';
+import { encodeConfiguration } from '../state/configuration.js';
 import { releaseEarlyReads } from './serve-reads.js';
-import type { RaftState } from '../facts/raft-state.js';
-import type { Entry, EntryKind, LogIndex, ProposalId } from '../facts/types.js';
+import type { RaftState } from '../state/raft-state.js';
+import type { Entry, EntryKind, LogIndex, ProposalId } from '../state/types.js';
 import { advanceCommitIndex } from './commit.js';
 import { syncProgress } from './replicate.js';
 

@@ -1,13 +1,13 @@
-import type { HeldProposal } from '../facts/bulk-window.js';
-import { proposalOrigin } from '../facts/core-config.js';
-import type { Proposal, ProposalRefusal, Propose, ProposeResponse } from '../facts/messages.js';
-import type { RaftState } from '../facts/raft-state.js';
-import type { LogIndex } from '../facts/types.js';
+import type { HeldProposal } from '../state/bulk-window.js';
+import { proposalOrigin } from '../state/core-config.js';
+import type { Proposal, ProposalRefusal, Propose, ProposeResponse } from '../state/messages.js';
+import type { RaftState } from '../state/raft-state.js';
+import type { LogIndex } from '../state/types.js';
 import { bulkAllowance } from './window.js';
 import { appendAsLeader } from './leader-log.js';
-import { hasLogRoom } from './log-room.js';
+import { hasLogRoom } from './log-capacity.js';
 import { noteAwaited } from './replicate.js';
-import { hasStorageRoom } from './storage-room.js';
+import { hasStorageRoom } from './storage-capacity.js';
 
 /** Appends proposals of this node's callers, or forwards them to the leader. Each has an outcome in the next Ready, unless it is held. */
 export function propose(state: RaftState, proposals: readonly Proposal[]): void {

@@ -1,7 +1,7 @@
 import { assert } from '../../lib/assert.js';
-import type { RaftState } from '../facts/raft-state.js';
-import type { InstanceId, LogIndex, NodeId } from '../facts/types.js';
-import { Progress } from '../facts/progress.js';
+import type { RaftState } from '../state/raft-state.js';
+import type { InstanceId, LogIndex, NodeId } from '../state/types.js';
+import { Progress } from '../state/progress.js';
 
 /** Sends every follower what its window has room for, or the new commit index where it has to learn it. */
 export function replicateToAll(state: RaftState): void {

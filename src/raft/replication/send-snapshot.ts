@@ -1,8 +1,8 @@
-import type { InstallSnapshotResponse } from '../facts/messages.js';
-import type { RaftState } from '../facts/raft-state.js';
-import type { LogIndex, NodeId } from '../facts/types.js';
+import type { InstallSnapshotResponse } from '../state/messages.js';
+import type { RaftState } from '../state/raft-state.js';
+import type { LogIndex, NodeId } from '../state/types.js';
 import { noteCommitted } from './leader-log.js';
-import type { Progress, SnapshotTransfer } from '../facts/progress.js';
+import type { Progress, SnapshotTransfer } from '../state/progress.js';
 import { progressOf, replicateTo } from './replicate.js';
 
 /** A follower may be silent for one election timeout for each so many bytes of a snapshot that it loads. */

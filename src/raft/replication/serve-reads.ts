@@ -1,9 +1,9 @@
-import { majorityValue } from '../facts/majority-quorum.js';
-import type { ReadConfirmation, ReadIndexRequest, ReadIndexResponse } from '../facts/messages.js';
-import type { RaftState } from '../facts/raft-state.js';
+import { majorityValue } from '../state/majority-quorum.js';
+import type { ReadConfirmation, ReadIndexRequest, ReadIndexResponse } from '../state/messages.js';
+import type { RaftState } from '../state/raft-state.js';
 import { ackedRoundOf, noteAwaited } from './replicate.js';
-import type { LogIndex } from '../facts/types.js';
-import type { ReadOrigin } from '../facts/read-index.js';
+import type { LogIndex } from '../state/types.js';
+import type { ReadOrigin } from '../state/read-index.js';
 
 /**
  * Asks from which index on reads of callers on this node may be answered (Ongaro 2014 §6.4).

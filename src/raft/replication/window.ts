@@ -1,7 +1,7 @@
-import type { BulkEntry } from '../facts/bulk-window.js';
-import type { Progress } from '../facts/progress.js';
-import type { RaftState } from '../facts/raft-state.js';
-import { logLimits, logPart } from './log-room.js';
+import type { BulkEntry } from '../state/bulk-window.js';
+import type { Progress } from '../state/progress.js';
+import type { RaftState } from '../state/raft-state.js';
+import { logLimits, logPart } from './log-capacity.js';
 
 /** A follower delays bulk writes for at most this many election timeouts in a row. */
 const busyTimeoutsMax = 30;

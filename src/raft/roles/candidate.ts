@@ -1,6 +1,6 @@
 import { campaign, handleRequestVoteResponse } from '../election/campaign.js';
-import type { Message } from '../facts/messages.js';
-import type { RaftState } from '../facts/raft-state.js';
+import type { Message } from '../state/messages.js';
+import type { RaftState } from '../state/raft-state.js';
 import { follow, isFromLeader } from './follower.js';
 
 /** No candidate won in time: starts another election (Raft paper §5.2). */

@@ -1,7 +1,7 @@
 import { campaign } from '../election/campaign.js';
 import { handleTimeoutNow } from '../election/leadership-transfer.js';
-import type { AppendEntries, Heartbeat, InstallSnapshot, Message } from '../facts/messages.js';
-import type { RaftState } from '../facts/raft-state.js';
+import type { AppendEntries, Heartbeat, InstallSnapshot, Message } from '../state/messages.js';
+import type { RaftState } from '../state/raft-state.js';
 import { abandonForwardedReads } from '../replication/serve-reads.js';
 import { handleAppendEntries, handleHeartbeat } from '../replication/append-entries.js';
 import { handleInstallSnapshot } from '../replication/install-snapshot.js';

@@ -7,8 +7,8 @@ import type {
   InstallSnapshotResponse,
   Message,
   WatchCommits,
-} from '../facts/messages.js';
-import type { RaftState } from '../facts/raft-state.js';
+} from '../state/messages.js';
+import type { RaftState } from '../state/raft-state.js';
 import { answerLeaderReads } from '../replication/serve-reads.js';
 import {
   confirmedRound,

@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { jwtTimeRefusals } from '../../api/jwt-times.js';
 import { KeyValueStore, leaseText } from '../../state-machine/index.js';
-import type { AccessRefusal, Need } from '../../state-machine/index.js';
+import type { AccessRefusal, RequiredPermission } from '../../state-machine/index.js';
 import type { Caller, Client } from '../call/call.js';
 import { Problem } from '../call/problem.js';
 import { timeRefusal } from '../call/time-refusal.js';
@@ -27,7 +27,7 @@ export class Access {
    *
    * @throws Problem UNAUTHENTICATED, FORBIDDEN.
    */
-  require(caller: Caller, needs: Iterable<Need>): void {
+  require(caller: Caller, needs: Iterable<RequiredPermission>): void {
     const refusal = this.refusal(caller, needs);
     if (refusal !== null) {
       throw accessProblem(refusal, caller.client);
@@ -47,7 +47,7 @@ export class Access {
   }
 
   /** Why the client may not do this now; null: he may. */
-  refusal(caller: Caller, needs: Iterable<Need>): AccessRefusal | null {
+  refusal(caller: Caller, needs: Iterable<RequiredPermission>): AccessRefusal | null {
     const { tokens } = this.store.peek().auth;
     if (!tokens.hasRoot) {
       return null;
@@ -60,7 +60,7 @@ export class Access {
   }
 
   /** As {@link refusal}, for what needs a token even while tokens are not required. */
-  strictRefusal(caller: Pick<Caller, 'client'>, needs: Iterable<Need>): AccessRefusal | null {
+  strictRefusal(caller: Pick<Caller, 'client'>, needs: Iterable<RequiredPermission>): AccessRefusal | null {
     return this.store.peek().auth.refusal(this.validClient(caller) ?? undefined, needs);
   }
 

@@ -31,7 +31,7 @@ export function describeCommand(command: Command): Pick<AuditEntry, 'action' | '
     case 'lock':
       return describeLease(command);
     case 'rights':
-      return describeRights(command);
+      return describeAuthCommand(command);
     case 'schema':
       return command.step === 'attach'
         ? { action: 'schema put', on: command.schema.scope }
@@ -58,7 +58,7 @@ function describeLease(
   return 'name' in command ? { action, on: { lock: command.name } } : null;
 }
 
-function describeRights(command: Extract<Command, { kind: 'rights' }>): Pick<AuditEntry, 'action' | 'on'> | null {
+function describeAuthCommand(command: Extract<Command, { kind: 'rights' }>): Pick<AuditEntry, 'action' | 'on'> | null {
   switch (command.step) {
     case 'create': {
       const { id, name, rules, binding } = command.token;

@@ -2,7 +2,7 @@ import { Inject, Injectable, Logger } from '@nestjs/common';
 import type { OnApplicationShutdown } from '@nestjs/common';
 import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
-import { QuietLog } from '../../lib/quiet-log.js';
+import { ThrottledLogger } from '../../lib/throttled-logger.js';
 import { Periodic } from '../../lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import type { Caller } from '../call/call.js';
@@ -39,7 +39,7 @@ export class AuditLog implements PeriodicTask, OnApplicationShutdown {
     if (settings.auditFile !== null) {
       const logger = new Logger('Audit');
       // Every batch can fail, and a line for each would flood the log.
-      const log = new QuietLog({ log: logger.log.bind(logger), warn: logger.error.bind(logger) }, performance);
+      const log = new ThrottledLogger({ log: logger.log.bind(logger), warn: logger.error.bind(logger) }, performance);
       this.file = new AuditFile(settings.auditFile, ({ message }) => {
         log.sometimes('warn', 'write', `the audit log cannot be written: ${message}`);
       });

@@ -3,7 +3,7 @@ import { RaftService } from '../../consensus/raft.service.js';
 import { Periodic } from '../../lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import { KeyValueStore } from '../../state-machine/index.js';
-import type { AccessRefusal, Need, TokenTable } from '../../state-machine/index.js';
+import type { AccessRefusal, RequiredPermission, TokenTable } from '../../state-machine/index.js';
 import type { Caller } from '../call/call.js';
 import { Access, accessProblem } from './access.js';
 
@@ -12,7 +12,7 @@ const intervalMs = 250;
 
 interface OpenRequest {
   readonly request: Caller;
-  readonly needs: readonly Need[];
+  readonly needs: readonly RequiredPermission[];
   readonly end: (refusal: AccessRefusal) => void;
 }
 
@@ -40,7 +40,7 @@ export class OpenRequests implements PeriodicTask {
   }
 
   /** Calls `end` once if the request loses a permission that it needs. @returns What to call when it has finished. */
-  add(request: Caller, needs: readonly Need[], end: OpenRequest['end']): () => void {
+  add(request: Caller, needs: readonly RequiredPermission[], end: OpenRequest['end']): () => void {
     const open = { request, needs, end };
     this.unchecked.add(open);
     return () => {
@@ -50,7 +50,7 @@ export class OpenRequests implements PeriodicTask {
   }
 
   /** Waits for `work` while the request is permitted. @throws Problem UNAUTHENTICATED, FORBIDDEN. */
-  during<T>(request: Caller, needs: readonly Need[], work: Promise<T>): Promise<T> {
+  during<T>(request: Caller, needs: readonly RequiredPermission[], work: Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       const remove = this.add(request, needs, (refusal) => {
         reject(accessProblem(refusal, request.client));

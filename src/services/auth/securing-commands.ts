@@ -1,4 +1,4 @@
-import { encodeCommand, rightsLevel, rootTokenId } from '../../state-machine/index.js';
+import { encodeCommand, authLevel, rootTokenId } from '../../state-machine/index.js';
 import { digestOf } from './credentials.js';
 
 /**
@@ -13,7 +13,7 @@ export function securingCommands(rootSecret: string | null): readonly Uint8Array
   }
   const actor = { tokenId: rootTokenId, tokenName: rootTokenId };
   const commands = [
-    { kind: 'level', level: rightsLevel, revisionBump: 0 },
+    { kind: 'level', level: authLevel, revisionBump: 0 },
     { kind: 'rights', step: 'root', digest: digestOf(rootSecret), replaces: false },
     { kind: 'rights', step: 'require', required: true },
   ] as const;

@@ -4,7 +4,13 @@ import { budgetOf } from '../../config/table/memory-budget.js';
 import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { RequestOptions } from '../../consensus/raft.service.js';
-import { encodeCommand, handleResult, KeyValueStore, needsOf, rootTokenId } from '../../state-machine/index.js';
+import {
+  encodeCommand,
+  handleResult,
+  KeyValueStore,
+  requiredPermissions,
+  rootTokenId,
+} from '../../state-machine/index.js';
 import type {
   AccessRefusal,
   Command,
@@ -48,7 +54,7 @@ type Admitted = Proposal & Pick<CommandEnvelope, 'expiresMs'>;
 /** One function for each result of a command that is no shared refusal. */
 export type Handlers<C extends Command, T> = ResultHandlers<Exclude<ResultKindOf<C>, SharedRefusal>, T>;
 
-/** The commands that need no permission, see `needsOf`. */
+/** The commands that need no permission, see `requiredPermissions`. */
 type Unrestricted = { kind: 'level' | 'history' | 'quota' } | { step: 'expire' | 'root' | 'renew' | 'leave' };
 
 type OwnResultKind<C extends Command, I extends Idempotency | null> =
@@ -99,7 +105,7 @@ export class Gateway {
       isRefused: isUnauthenticated,
     });
     if (this.access.isAnnounced && !isUnauthenticated(result) && result.kind !== 'forbidden') {
-      this.access.refusal(call, needsOf(proposal) ?? []);
+      this.access.refusal(call, requiredPermissions(proposal) ?? []);
     }
     if (result.kind === 'expiryRejected') {
       throw this.expiries.rejection(this.store.peek().timeMs);

@@ -12,7 +12,7 @@ import {
   lockAttemptsLevel,
   needsLeases,
   quotaLevel,
-  rightsLevel,
+  authLevel,
   schemaLevel,
 } from '../../state-machine/index.js';
 import type { Command, CommandEnvelope, PutCommand, Transaction } from '../../state-machine/index.js';
@@ -34,7 +34,7 @@ function commandLevel(command: Command): number {
     case 'lock':
       return 'isLast' in command ? lockAttemptsLevel : leaseLevel;
     case 'rights':
-      return command.step === 'create' && command.token.binding !== undefined ? bindingLevel : rightsLevel;
+      return command.step === 'create' && command.token.binding !== undefined ? bindingLevel : authLevel;
     default:
       return fixedLevels[command.kind];
   }

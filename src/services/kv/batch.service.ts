@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { RaftService } from '../../consensus/raft.service.js';
 import { assert } from '../../lib/assert.js';
-import { batchLevel, KeyValueStore, needsOf, readBatchResults } from '../../state-machine/index.js';
+import { batchLevel, KeyValueStore, requiredPermissions, readBatchResults } from '../../state-machine/index.js';
 import type { BatchCommand, BatchResult, BatchWrite, Idempotency } from '../../state-machine/index.js';
 import { describeCommand, endOf } from '../auth/audit-entry.js';
 import { AuditLog } from '../auth/audit-log.js';
@@ -135,7 +135,7 @@ function outcomeOf(
     case 'schemaViolation':
       return violationProblem(violations?.get(write.position));
     case 'forbidden': {
-      const need = [...(needsOf(write) ?? [])][result.permission];
+      const need = [...(requiredPermissions(write) ?? [])][result.permission];
       assert(need !== undefined, 'a result belongs to the same request');
       return refusalProblem({ kind: 'forbidden', need }, call.client);
     }

@@ -10,7 +10,7 @@ import type {
   FolderResult,
   KeyChanges,
   Lifetime,
-  Need,
+  RequiredPermission,
   PastView,
   PutCommand,
   RangeRequest,
@@ -208,7 +208,7 @@ export class KeyService {
   }
 
   /** Call it in the turn in which the store is read. @throws Problem UNAUTHENTICATED, FORBIDDEN, REVISION_GONE. */
-  private view(caller: Caller, need: Need, { revision }: Pick<ReadAt, 'revision'>): StoreView {
+  private view(caller: Caller, need: RequiredPermission, { revision }: Pick<ReadAt, 'revision'>): StoreView {
     this.access.require(caller, [need]);
     if (revision === null) {
       return { revision: this.store.revision(), lifetimeOf: this.currentLifetime };

@@ -6,7 +6,7 @@ import {
   leaseLevel,
   leaseText,
   lockAttemptsLevel,
-  lockNeed,
+  lockPermission,
   lockReleaseLevel,
 } from '../../state-machine/index.js';
 import type { Command, Fence, Idempotency, Result } from '../../state-machine/index.js';
@@ -56,7 +56,7 @@ export class LockService {
   /** The holder of a lock, with its value as JSON text in UTF-8. @throws Problem NOT_LOCKED. */
   async holder(call: Call, name: string, freshness: Freshness): Promise<Holder<Uint8Array>> {
     await this.barrier.wait(call, freshness, leaseLevel);
-    this.access.require(call, [lockNeed(name, 'read')]);
+    this.access.require(call, [lockPermission(name, 'read')]);
     const holder = this.store.read().locks.holder(name);
     if (holder === null) {
       throw new Problem('NOT_LOCKED', 'Nobody holds this lock.');
@@ -131,13 +131,15 @@ export class LockService {
   }
 
   private hasLostAccess(call: Call, name: string): boolean {
-    return this.store.peek().auth.tokens.required && this.access.refusal(call, [lockNeed(name, 'write')]) !== null;
+    return (
+      this.store.peek().auth.tokens.required && this.access.refusal(call, [lockPermission(name, 'write')]) !== null
+    );
   }
 
   /** @throws Problem LOCKED, or the refusal that ended the wait. */
   private requireHeld(call: Call, name: string, outcome: WaitingOutcome): HeldSince {
     if (outcome === 'over') {
-      this.access.require(call, [lockNeed(name, 'write')]);
+      this.access.require(call, [lockPermission(name, 'write')]);
       const found = this.store.read().locks.holder(name);
       const holder = found === null ? 'null' : holderJson(name, found);
       throw new Problem('LOCKED', 'Another client holds the lock.', { jsonMembers: { holder } });

@@ -1,4 +1,4 @@
-import type { PlaceName } from '../../state-machine/index.js';
+import type { QueueEntryId } from '../../state-machine/index.js';
 
 /** The waiters of a node, in order of arrival and by place, and those of them that are due for a check. */
 export class WaiterIndex<Waiter> {
@@ -20,7 +20,7 @@ export class WaiterIndex<Waiter> {
   }
 
   /** Adds a waiter, or moves it to another place. */
-  set(waiter: Waiter, place: PlaceName): void {
+  set(waiter: Waiter, place: QueueEntryId): void {
     const placeKey = keyOf(place);
     this.leavePlace(waiter);
     this.arrivals += 1;
@@ -40,7 +40,7 @@ export class WaiterIndex<Waiter> {
   }
 
   /** The marked waiters and those at the changed places, in order of arrival. @param changed - Null: all places. */
-  takeDue(changed: readonly PlaceName[] | null): readonly Waiter[] {
+  takeDue(changed: readonly QueueEntryId[] | null): readonly Waiter[] {
     if (this.size === 0 || (changed?.length === 0 && this.due.size === 0)) {
       return [];
     }
@@ -65,6 +65,6 @@ export class WaiterIndex<Waiter> {
   }
 }
 
-function keyOf({ name, lease }: PlaceName): string {
+function keyOf({ name, lease }: QueueEntryId): string {
   return `${lease}/${name}`;
 }

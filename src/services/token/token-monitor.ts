@@ -3,8 +3,8 @@ import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { Periodic } from '../../lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
-import { KeyValueStore, rightsLevel, rootTokenId } from '../../state-machine/index.js';
-import type { RightsCommand } from '../../state-machine/index.js';
+import { KeyValueStore, authLevel, rootTokenId } from '../../state-machine/index.js';
+import type { AuthCommand } from '../../state-machine/index.js';
 import { NodeSecrets } from '../auth/node-secrets.js';
 import { Gateway } from '../gateway/gateway.js';
 
@@ -37,7 +37,7 @@ export class TokenMonitor implements PeriodicTask {
     const { level } = this.store;
     const { tokens } = this.store.peek().auth;
     const { rootDigest } = this.secrets;
-    if (level < rightsLevel) {
+    if (level < authLevel) {
       return;
     }
     if (rootDigest !== null && (this.mustReset || !tokens.hasRoot)) {
@@ -72,7 +72,7 @@ export class TokenMonitor implements PeriodicTask {
   }
 
   /** @returns Whether it was applied. Otherwise the next run tries again. */
-  private propose(command: Extract<RightsCommand, { step: 'root' }>): Promise<boolean> {
+  private propose(command: Extract<AuthCommand, { step: 'root' }>): Promise<boolean> {
     const options = { timeoutMs: proposalTimeoutMs };
     return this.gateway
       .proposeOwn<typeof command, boolean>({ command }, options, { noted: () => true })

@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { Injectable } from '@nestjs/common';
 import type { CreatedToken, TokenInfo, TokenList } from '../../api/tokens.js';
-import { credentialsLevel, KeyValueStore, rightsLevel, tokensMax } from '../../state-machine/index.js';
-import type { Binding, RightsCommand, RightsRefusal, Token } from '../../state-machine/index.js';
+import { credentialsLevel, KeyValueStore, authLevel, tokensMax } from '../../state-machine/index.js';
+import type { Binding, AuthCommand, AuthRefusal, Token } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';
 import { digestOf } from '../auth/credentials.js';
 import type { Call, Caller } from '../call/call.js';
@@ -169,9 +169,9 @@ export class TokenService {
     return this.store.peek().rememberedResult(retries.idempotency.key, client?.tokenName ?? '') !== undefined;
   }
 
-  private async change(call: Call, command: RightsCommand, retries: TokenRetries | null): Promise<void> {
+  private async change(call: Call, command: AuthCommand, retries: TokenRetries | null): Promise<void> {
     // A cluster below this level has no root token either, but the remedy is another.
-    await this.barrier.requireLevel(rightsLevel, call.deadline);
+    await this.barrier.requireLevel(authLevel, call.deadline);
     if (!this.store.peek().auth.tokens.hasRoot) {
       throw refusal('noRoot');
     }
@@ -197,7 +197,7 @@ function withSecret(token: Token, secret: string): CreatedToken {
   return { ...tokenInfo(token), token: token.binding === undefined ? `${token.id}.${secret}` : '' };
 }
 
-function refusal(reason: RightsRefusal): Problem {
+function refusal(reason: AuthRefusal): Problem {
   switch (reason) {
     case 'noRoot':
       return new Problem(

@@ -4,8 +4,8 @@ import { RaftService } from '../../consensus/raft.service.js';
 import { Periodic } from '../../lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import { Scheduler } from '../../ports/scheduler.port.js';
-import { KeyValueStore, lockNeed } from '../../state-machine/index.js';
-import type { Need } from '../../state-machine/index.js';
+import { KeyValueStore, lockPermission } from '../../state-machine/index.js';
+import type { RequiredPermission } from '../../state-machine/index.js';
 import { Access, accessProblem } from '../auth/access.js';
 import { OpenRequests } from '../auth/open-requests.js';
 import type { Call } from '../call/call.js';
@@ -82,7 +82,7 @@ export class WatchService implements PeriodicTask, OnModuleDestroy {
   /** @throws Problem, ConsensusError. */
   async admit(call: Call, request: WatchRequest): Promise<AdmittedWatch> {
     const begin = await this.begin.find(call, request);
-    const needs = needsOfWatch(request);
+    const needs = permissionsOfWatch(request);
     this.access.require(call, needs);
     call.timeline?.enter('idle');
     return {
@@ -125,11 +125,11 @@ export class WatchService implements PeriodicTask, OnModuleDestroy {
 }
 
 /** What a client must be allowed to read for this. */
-function needsOfWatch({ lock, subscription: { keys, prefixes } }: WatchRequest): readonly Need[] {
+function permissionsOfWatch({ lock, subscription: { keys, prefixes } }: WatchRequest): readonly RequiredPermission[] {
   return lock === null
     ? [
         ...keys.map((key) => ({ access: 'read', key }) as const),
         ...prefixes.map((prefix) => ({ access: 'read', prefix }) as const),
       ]
-    : [lockNeed(lock, 'read')];
+    : [lockPermission(lock, 'read')];
 }

@@ -2,7 +2,7 @@ import { ByteWriter } from '../../lib/bytes.js';
 import { batchResultBytesMax, writeBatchResult } from '../commands/batch-results.js';
 import type { BatchResult } from '../commands/batch-results.js';
 import type { BatchWrite } from '../commands/commands.js';
-import { needsOf } from '../commands/needs.js';
+import { requiredPermissions } from '../commands/required-permissions.js';
 import type { Result } from '../commands/result-handlers.js';
 import type { Mutation } from '../keyspace/index.js';
 import type { State } from '../state.js';
@@ -24,7 +24,8 @@ export function applyBatch(state: State, origin: Mutation, { writes, invalid }: 
   const results = new ByteWriter(writes.length * batchResultBytesMax);
   for (const write of writes) {
     const mutation = keyspace.begin(origin);
-    const permission = allows === null ? -1 : [...(needsOf(write) ?? [])].findIndex((need) => !allows(need));
+    const permission =
+      allows === null ? -1 : [...(requiredPermissions(write) ?? [])].findIndex((need) => !allows(need));
     writeBatchResult(
       results,
       write.position,

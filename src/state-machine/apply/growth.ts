@@ -1,5 +1,5 @@
 import type { BatchCommand, Command, CommandEnvelope, Fence } from '../commands/commands.js';
-import { needsOf } from '../commands/needs.js';
+import { requiredPermissions } from '../commands/required-permissions.js';
 import type { Result } from '../commands/result-handlers.js';
 import type { Operation, Transaction } from '../commands/transactions.js';
 import { rememberedKey } from '../commands/visible-ascii.js';
@@ -59,7 +59,8 @@ function batchGrowth(state: State, batch: BatchCommand, mutation: Mutation): num
   const byKey = new Map<string, number>();
   for (const write of writes) {
     const { command, fence } = write;
-    const isPermitted = !auth.tokens.required || auth.refusal(mutation.actor, needsOf(write) ?? []) === null;
+    const isPermitted =
+      !auth.tokens.required || auth.refusal(mutation.actor, requiredPermissions(write) ?? []) === null;
     if (command.kind === 'delete' && isPermitted && (fence === undefined || staysHeld(fence))) {
       byKey.set(command.key, Math.min(byKey.get(command.key) ?? 0, growthOf(state, command, mutation)));
     }

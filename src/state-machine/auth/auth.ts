@@ -1,11 +1,11 @@
 import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
 import type { Actor, CommandEnvelope } from '../commands/commands.js';
-import { checkedRenewalLevel, credentialsLevel, ownerlessLeaseLevel, rightsLevel } from '../commands/levels.js';
+import { checkedRenewalLevel, credentialsLevel, ownerlessLeaseLevel, authLevel } from '../commands/levels.js';
 import type { LeaseId } from '../commands/lifetimes.js';
-import { joinNeeds, needsOf } from '../commands/needs.js';
+import { joinPermissions, requiredPermissions } from '../commands/required-permissions.js';
 import type { Result, ResultOf } from '../commands/result-handlers.js';
-import { readToken, writeToken } from '../commands/rights-codec.js';
-import type { Need, RightsCommand, Token } from '../commands/rights.js';
+import { readToken, writeToken } from '../commands/auth-codec.js';
+import type { RequiredPermission, AuthCommand, Token } from '../commands/auth-commands.js';
 import type { Keyspace, Mutation } from '../keyspace/index.js';
 import type { Leases } from '../leases/leases.js';
 import type { LogContext } from '../tables/log-context.js';
@@ -21,7 +21,7 @@ export type AccessRefusal = Result<'unauthenticated' | 'forbidden'>;
 
 /** The tokens, and what each permits. */
 export class Auth {
-  /** @param table - Empty below {@link rightsLevel}. */
+  /** @param table - Empty below {@link authLevel}. */
   constructor(
     private readonly context: LogContext,
     private readonly features: { readonly keyspace: Keyspace; readonly leases: Leases },
@@ -44,12 +44,12 @@ export class Auth {
       // Each write is checked when it is its turn, and fails alone.
       return this.table.required ? this.refusal(actor, []) : null;
     }
-    const permissions = this.table.required || command.kind === 'rights' ? needsOf(envelope) : null;
+    const permissions = this.table.required || command.kind === 'rights' ? requiredPermissions(envelope) : null;
     return permissions === null ? null : this.refusal(actor, this.withLeasedKeys(permissions, envelope));
   }
 
   /** Returns the first missing permission, or null. An actor without a token has none. */
-  refusal(actor: Actor | undefined, permissions: Iterable<Need>): AccessRefusal | null {
+  refusal(actor: Actor | undefined, permissions: Iterable<RequiredPermission>): AccessRefusal | null {
     const allows = this.permissionsOf(actor);
     if (allows === null) {
       return { kind: 'unauthenticated' };
@@ -63,7 +63,7 @@ export class Auth {
   }
 
   /** Tells what an actor may do, for the duration of one command. Null if it has no token. */
-  permissionsOf(actor: Actor | undefined): ((need: Need) => boolean) | null {
+  permissionsOf(actor: Actor | undefined): ((need: RequiredPermission) => boolean) | null {
     const token = actor && this.table.findActor(actor.tokenId);
     if (token === undefined) {
       return null;
@@ -89,7 +89,7 @@ export class Auth {
   }
 
   /** The keys count only if the rules differ from those of the last renewal, so a renewal usually takes constant time (ADR 40). */
-  *renewalPermissions(actor: Actor | undefined, lease: LeaseId): Generator<Need, void> {
+  *renewalPermissions(actor: Actor | undefined, lease: LeaseId): Generator<RequiredPermission, void> {
     const { keyspace, leases } = this.features;
     yield { lease };
     const [before, now] = [leases.find(lease)?.rulesHash, this.rulesHashOf(actor)];
@@ -111,7 +111,7 @@ export class Auth {
   }
 
   /** Changes of tokens have no revision. */
-  apply(mutation: Mutation, command: RightsCommand): ResultOf<RightsCommand> {
+  apply(mutation: Mutation, command: AuthCommand): ResultOf<AuthCommand> {
     const { revision } = this.features.keyspace;
     const changed = changeTokens(this.table, command, revision);
     if (typeof changed === 'string') {
@@ -128,11 +128,11 @@ export class Auth {
 
   /**
    * One summary (required u8, number of tokens u53), and the tokens by id in the format of rights-codec.ts. Neither below
-   * {@link rightsLevel}.
+   * {@link authLevel}.
    */
   freeze(): Record<'summary' | 'tokens', SnapshotRecords> {
     const { table } = this;
-    const hasTokens = this.context.level >= rightsLevel;
+    const hasTokens = this.context.level >= authLevel;
     return {
       summary: { items: hasTokens ? [table] : [], write: writeSummary },
       tokens: { items: hasTokens ? repeatable(() => table.all()) : [], write: writeToken },
@@ -141,7 +141,7 @@ export class Auth {
 
   /** @returns The number of tokens that follow. @throws MalformedBytesError. */
   loadSummary(page: ByteReader): number {
-    requireIntact(this.context.level >= rightsLevel, 'rights are out of place');
+    requireIntact(this.context.level >= authLevel, 'rights are out of place');
     this.table = this.table.requiring(page.flag());
     return page.u53();
   }
@@ -152,12 +152,15 @@ export class Auth {
   }
 
   /** Adds the permissions for the keys that a command deletes or prolongs through their lease. */
-  private withLeasedKeys(permissions: Iterable<Need>, { command, actor }: CommandEnvelope): Iterable<Need> {
+  private withLeasedKeys(
+    permissions: Iterable<RequiredPermission>,
+    { command, actor }: CommandEnvelope,
+  ): Iterable<RequiredPermission> {
     if (command.kind === 'lease' && command.step === 'revoke') {
-      return joinNeeds(permissions, writePermissions(this.revokedKeys(command.id)));
+      return joinPermissions(permissions, writePermissions(this.revokedKeys(command.id)));
     }
     if (command.kind === 'lock' && command.step === 'acquire' && command.ttlMs === 0) {
-      return joinNeeds(permissions, this.renewalPermissions(actor, command.lease));
+      return joinPermissions(permissions, this.renewalPermissions(actor, command.lease));
     }
     return permissions;
   }
@@ -192,7 +195,7 @@ export class Auth {
 }
 
 /** The permissions to write or delete these keys. */
-export function* writePermissions(keys: Iterable<string>): Generator<Need, void> {
+export function* writePermissions(keys: Iterable<string>): Generator<RequiredPermission, void> {
   for (const key of keys) {
     yield { access: 'write', key };
   }

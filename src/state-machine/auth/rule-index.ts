@@ -1,5 +1,5 @@
 import { coveringPrefix, widestPrefixes } from '../../lib/sorted-strings.js';
-import type { Access, KeyScope, Need, Rule } from '../commands/rights.js';
+import type { Access, KeyScope, RequiredPermission, Rule } from '../commands/auth-commands.js';
 import { EntryHasher } from '../tables/state-checksum.js';
 
 /** The keys to which some rules give one kind of access. */
@@ -35,7 +35,7 @@ export class RuleIndex {
   }
 
   /** A lease needs an owner, which rules other than `admin` do not name. */
-  allows(need: Need): boolean {
+  allows(need: RequiredPermission): boolean {
     if (this.isAdmin || 'lease' in need || need.access === 'admin') {
       return this.isAdmin;
     }

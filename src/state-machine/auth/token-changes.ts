@@ -1,8 +1,8 @@
-import { rootTokenId, tokensMax } from '../commands/rights.js';
-import type { RightsCommand, RightsRefusal, Token } from '../commands/rights.js';
+import { rootTokenId, tokensMax } from '../commands/auth-commands.js';
+import type { AuthCommand, AuthRefusal, Token } from '../commands/auth-commands.js';
 import type { TokenTable } from './token-table.js';
 
-type Step<Name extends RightsCommand['step']> = Extract<RightsCommand, { step: Name }>;
+type Step<Name extends AuthCommand['step']> = Extract<AuthCommand, { step: Name }>;
 
 /**
  * The table after a command, or why the command is refused. Null if it only proposes a root token to a cluster that has one.
@@ -11,9 +11,9 @@ type Step<Name extends RightsCommand['step']> = Extract<RightsCommand, { step: N
  */
 export function changeTokens(
   table: TokenTable,
-  command: RightsCommand,
+  command: AuthCommand,
   revision: number,
-): TokenTable | RightsRefusal | null {
+): TokenTable | AuthRefusal | null {
   switch (command.step) {
     case 'root':
       return table.hasRoot && !command.replaces ? null : withRoot(table, command.digest, revision);
@@ -36,14 +36,14 @@ function withRoot(table: TokenTable, digest: string, revision: number): TokenTab
   return table.with(root).requiring(table.required || isNew);
 }
 
-function create(table: TokenTable, token: Token): TokenTable | RightsRefusal {
+function create(table: TokenTable, token: Token): TokenTable | AuthRefusal {
   if (table.size >= tokensMax) {
     return 'full';
   }
   return table.find(token.id) === undefined ? table.with(token) : 'taken';
 }
 
-function changeOne(table: TokenTable, command: Step<'change' | 'remove'>): TokenTable | RightsRefusal {
+function changeOne(table: TokenTable, command: Step<'change' | 'remove'>): TokenTable | AuthRefusal {
   const token = table.find(command.id);
   if (token === undefined) {
     return 'unknown';

@@ -1,5 +1,5 @@
-import { endedTokenKeptMs, rootActorId, rootTokenId } from '../commands/rights.js';
-import type { Token } from '../commands/rights.js';
+import { endedTokenKeptMs, rootActorId, rootTokenId } from '../commands/auth-commands.js';
+import type { Token } from '../commands/auth-commands.js';
 import { compareUnits, SortedTree } from '../tables/sorted-tree.js';
 import { Checksum, EntryHasher } from '../tables/state-checksum.js';
 import type { Hash64 } from '../tables/state-checksum.js';

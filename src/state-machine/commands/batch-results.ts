@@ -13,7 +13,7 @@ import type { GrowthResultOf, Result } from './result-handlers.js';
  *   forbidden         permission u8
  */
 
-/** The result of one write. `permission` is the index of the missing one in `needsOf` the write. */
+/** The result of one write. `permission` is the index of the missing one in `requiredPermissions` the write. */
 export type BatchResult =
   | GrowthResultOf<PutCommand>
   | Result<'deleted' | 'schemaViolation'>

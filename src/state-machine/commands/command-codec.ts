@@ -27,7 +27,7 @@ import { isKept } from './lifetimes.js';
 import { readLockCommand, readLockName, writeLockCommand } from './lock-codec.js';
 import { readQuotaCommand, writeQuotaCommand } from './quota-codec.js';
 import { readRestoreCommand, writeRestoreCommand } from './restore-codec.js';
-import { readRightsCommand, writeRightsCommand } from './rights-codec.js';
+import { readAuthCommand, writeAuthCommand } from './auth-codec.js';
 import { readSchemaCheck, readSchemaCommand, writeSchemaCheck, writeSchemaCommand } from './schema-codec.js';
 import { readTransaction, writeTransaction } from './transaction-codec.js';
 import { readBytesValue, readEntries, readKey, readPrefix, writeEntries } from './value-codec.js';
@@ -174,7 +174,7 @@ function writeCommand(writer: ByteWriter, command: Command): void {
       writeQuotaCommand(writer, command);
       return;
     case 'rights':
-      writeRightsCommand(writer, command);
+      writeAuthCommand(writer, command);
       return;
     case 'schema':
       writeSchemaCommand(writer, command);
@@ -348,7 +348,7 @@ const readers: Readonly<
   }),
   lease: readLeaseCommand,
   lock: readLockCommand,
-  rights: readRightsCommand,
+  rights: readAuthCommand,
   quota: readQuotaCommand,
   schema: readSchemaCommand,
 };

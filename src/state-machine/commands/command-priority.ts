@@ -4,7 +4,7 @@ import { decodeCommand, formats, kindBytes, readCondition, readHead } from './co
 import type { Command } from './commands.js';
 import { leaseStepBytes, readLifetime } from './lease-codec.js';
 import { lockStepBytes } from './lock-codec.js';
-import { rightsStepBytes } from './rights-codec.js';
+import { authStepBytes } from './auth-codec.js';
 import { readTransaction } from './transaction-codec.js';
 import { conditionsOf, mayPut, operationsOf } from './transactions.js';
 import type { Transaction } from './transactions.js';
@@ -107,7 +107,7 @@ function countListed({ then, else: otherwise }: Transaction, countOf: KeyCounter
 
 /** The root token is revoked by replacing it. */
 function revokes(kind: number, step: number): boolean {
-  return kind === kindBytes.rights && (step === rightsStepBytes.remove || step === rightsStepBytes.root);
+  return kind === kindBytes.rights && (step === authStepBytes.remove || step === authStepBytes.root);
 }
 
 function hasStep(bytes: Uint8Array, matches: (kind: number, step: number) => boolean): boolean {

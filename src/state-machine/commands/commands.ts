@@ -1,6 +1,6 @@
 import type { Entries } from '../../lib/packed-entries.js';
 import type { LeaseId, PutLifetime } from './lifetimes.js';
-import type { RightsCommand } from './rights.js';
+import type { AuthCommand } from './auth-commands.js';
 import type { Schema, SchemaCheck, SchemaCommand } from './schemas.js';
 import type { Transaction } from './transactions.js';
 
@@ -173,13 +173,13 @@ export type LockCommand = { readonly kind: 'lock' } & (
       /** Ends the request unless it has the lock: no other attempt gets it later. Not with `waits`. Needs `lockAttemptsLevel`. */
       readonly isLast?: true;
     }
-  | { readonly step: 'renew'; readonly places: readonly PlaceName[] }
-  | ({ readonly step: 'leave'; readonly asker: number } & PlaceName)
+  | { readonly step: 'renew'; readonly places: readonly QueueEntryId[] }
+  | ({ readonly step: 'leave'; readonly asker: number } & QueueEntryId)
   | { readonly step: 'release'; readonly name: string; readonly fence: number }
 );
 
 /** Says whose place at which lock it is. */
-export interface PlaceName {
+export interface QueueEntryId {
   readonly name: string;
   readonly lease: LeaseId;
 }
@@ -225,7 +225,7 @@ export type Command =
   | LeaseCommand
   | LockCommand
   | QuotaCommand
-  | RightsCommand
+  | AuthCommand
   | SchemaCommand;
 
 /** The token that authenticated a request. Both texts are 1 to `tokenTextLengthMax` visible ASCII characters. */

@@ -27,7 +27,7 @@ export const historyLevel = 2;
 export const leaseLevel = 3;
 
 /** The state has tokens. */
-export const rightsLevel = 4;
+export const authLevel = 4;
 
 /** The state has a quota. */
 export const quotaLevel = 5;

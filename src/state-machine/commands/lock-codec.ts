@@ -1,6 +1,6 @@
 import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
 import { MalformedBytesError, NewerFormatError } from '../../lib/bytes.js';
-import type { LockCommand, PlaceName } from './commands.js';
+import type { LockCommand, QueueEntryId } from './commands.js';
 import { checkedTtl, readLeaseId } from './lease-codec.js';
 import { validateLockName } from './keys.js';
 import { readValue, requireValid } from './value-codec.js';
@@ -46,7 +46,7 @@ export function readLockCommand(reader: ByteReader): LockCommand {
   switch (step) {
     case lockStepBytes.acquire:
     case lockStepBytes.lastAcquire: {
-      const place = readPlace(reader);
+      const place = readQueueEntryId(reader);
       const ttlMs = readTtlOrNone(reader);
       const [value, waits, asker] = [readValue(reader), reader.flag(), reader.u53()];
       const command = { kind: 'lock', step: 'acquire', ...place, ttlMs, value, waits, asker } as const;
@@ -57,10 +57,10 @@ export function readLockCommand(reader: ByteReader): LockCommand {
       if (count > reader.remaining) {
         throw new MalformedBytesError('a command has more places than bytes');
       }
-      return { kind: 'lock', step: 'renew', places: Array.from({ length: count }, () => readPlace(reader)) };
+      return { kind: 'lock', step: 'renew', places: Array.from({ length: count }, () => readQueueEntryId(reader)) };
     }
     case lockStepBytes.leave:
-      return { kind: 'lock', step: 'leave', ...readPlace(reader), asker: reader.u53() };
+      return { kind: 'lock', step: 'leave', ...readQueueEntryId(reader), asker: reader.u53() };
     case lockStepBytes.release:
       return { kind: 'lock', step: 'release', name: readLockName(reader), fence: reader.u53() };
     default:
@@ -73,7 +73,7 @@ export function readLockName(reader: ByteReader): string {
   return requireValid(reader.text(), validateLockName);
 }
 
-function readPlace(reader: ByteReader): PlaceName {
+function readQueueEntryId(reader: ByteReader): QueueEntryId {
   return { name: readLockName(reader), lease: readLeaseId(reader) };
 }
 

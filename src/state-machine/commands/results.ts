@@ -1,6 +1,6 @@
-import type { PlaceName } from './commands.js';
+import type { QueueEntryId } from './commands.js';
 import type { LeaseId } from './lifetimes.js';
-import type { Need, RightsRefusal } from './rights.js';
+import type { RequiredPermission, AuthRefusal } from './auth-commands.js';
 import type { Value } from './values.js';
 
 /**
@@ -69,13 +69,13 @@ export type CommandResult =
     }
   | { readonly kind: 'lockHeld'; readonly lease: LeaseId; readonly isWaiting: boolean }
   | { readonly kind: 'lockLost' | 'lockTableFull' }
-  | { readonly kind: 'renewed'; readonly lost: readonly PlaceName[] }
+  | { readonly kind: 'renewed'; readonly lost: readonly QueueEntryId[] }
   | { readonly kind: 'expired'; readonly hasMore: boolean }
   | { readonly kind: 'noted' }
   | { readonly kind: 'levelRaised'; readonly level: number; readonly revision: number }
   | { readonly kind: 'unauthenticated' }
-  | { readonly kind: 'forbidden'; readonly need: Need }
-  | { readonly kind: 'rightsRefused'; readonly reason: RightsRefusal }
+  | { readonly kind: 'forbidden'; readonly need: RequiredPermission }
+  | { readonly kind: 'rightsRefused'; readonly reason: AuthRefusal }
   | { readonly kind: 'schemaViolation' | 'schemaOutdated' | 'schemaTableFull' }
   | { readonly kind: 'malformed' };
 

@@ -1,6 +1,6 @@
 import { decodeText, MalformedBytesError, NewerFormatError, textBytes } from '../../lib/bytes.js';
 import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
-import type { KeyScope } from './rights.js';
+import type { KeyScope } from './auth-commands.js';
 import { schemaBytesMax, schemasBytesMax, schemasMax } from './schemas.js';
 import type { Schema, SchemaCheck, SchemaCommand } from './schemas.js';
 import { readKey, readPrefix } from './value-codec.js';

@@ -1,4 +1,4 @@
-import type { KeyScope } from './rights.js';
+import type { KeyScope } from './auth-commands.js';
 
 /** Bounds of one schema's text, and of all schemas with their scopes. They fit into one command of a restore. */
 export const schemaBytesMax = 64 * 1024;

@@ -7,7 +7,7 @@ export { Keyspace } from './keyspace.js';
 export { directDeletionsMax } from './mutation.js';
 export type { Mutation, Prefetched } from './mutation.js';
 export type { PastView } from './past-view.js';
-export type { FollowedChange } from './past.js';
+export type { FollowedChange } from './history-reader.js';
 export type { PendingView } from './pending-view.js';
 export { keyCost, recordCost, writesExtra, writtenCost } from './records/key-cost.js';
 export { isForGood, RecordReader } from './records/key-record.js';

@@ -16,7 +16,7 @@ import type { FrozenKeyspace } from './keyspace-records.js';
 import { LeasedKeys } from './leased-keys.js';
 import { Mutation } from './mutation.js';
 import type { CommandOrigin } from './mutation.js';
-import { Past } from './past.js';
+import { HistoryReader } from './history-reader.js';
 import { PendingView } from './pending-view.js';
 import { fromOrderedForm, toOrderedForm } from './records/key-order.js';
 import type { LockHolders } from './records/lock-holders.js';
@@ -142,8 +142,8 @@ export class Keyspace {
   }
 
   /** Reads revisions from {@link oldestRevision} on. */
-  get past(): Past {
-    return new Past(this.parts.records, this.parts.history, this.parts.versions);
+  get past(): HistoryReader {
+    return new HistoryReader(this.parts.records, this.parts.history, this.parts.versions);
   }
 
   /** A view in which writes are collected before they take effect in `mutation`. */

@@ -2,7 +2,7 @@ import { assert } from '../../lib/assert.js';
 import { textBytes } from '../../lib/bytes.js';
 import type { ByteReader } from '../../lib/bytes.js';
 import type { AccessRefusal, Auth } from '../auth/auth.js';
-import type { Actor, Fence, LockCommand, PlaceName } from '../commands/commands.js';
+import type { Actor, Fence, LockCommand, QueueEntryId } from '../commands/commands.js';
 import { lockReleaseLevel } from '../commands/levels.js';
 import type { LeaseId } from '../commands/lifetimes.js';
 import type { GrowthResultOf, ResultOf } from '../commands/result-handlers.js';
@@ -86,12 +86,12 @@ export class Locks {
     return listLocks({ keyspace, leases, holders: this.holders, waitingCount }, range);
   }
 
-  waiter(name: PlaceName): Pick<Waiter, 'attemptId' | 'phase'> | undefined {
+  waiter(name: QueueEntryId): Pick<Waiter, 'attemptId' | 'phase'> | undefined {
     return this.queue.find(name);
   }
 
   /** See {@link WaitQueue.takeChanged}. */
-  takeChangedWaiters(): readonly PlaceName[] | null {
+  takeChangedWaiters(): readonly QueueEntryId[] | null {
     return this.queue.takeChanged();
   }
 
@@ -195,7 +195,7 @@ export class Locks {
   }
 
   /** Renews all waiters before it grants a lock, so that the order of the queue decides and not that of the renewals. */
-  private renew(mutation: Mutation, names: readonly PlaceName[]): ResultOf<Step<'renew'>> {
+  private renew(mutation: Mutation, names: readonly QueueEntryId[]): ResultOf<Step<'renew'>> {
     const lost = names.filter((name) => !this.waiters.renew(mutation, name));
     this.waiters.grantEach(mutation, new Set(names.map(({ name }) => name)));
     return { kind: 'renewed', lost };

@@ -1,4 +1,4 @@
-import type { PlaceName } from '../commands/commands.js';
+import type { QueueEntryId } from '../commands/commands.js';
 import type { LeaseId } from '../commands/lifetimes.js';
 import { SortedTree } from '../tables/sorted-tree.js';
 import { Checksum, EntryHasher } from '../tables/state-checksum.js';
@@ -30,7 +30,7 @@ export interface Attempt {
 }
 
 /** A request that waits for a lock, or got it a moment ago, with its latest attempt. */
-export interface Waiter extends PlaceName, Attempt {
+export interface Waiter extends QueueEntryId, Attempt {
   /** The TTL of the lease that it gets with the lock, in milliseconds; 0: it has a lease already. */
   readonly ttlMs: number;
   /** The value of the holder's key, a JSON text in UTF-8. */
@@ -84,7 +84,7 @@ export class WaitQueue {
   private arrivals = 0;
   /** No waiter has a lower `renewedMs`. */
   private oldestMs = Infinity;
-  private changed: PlaceName[] | null = null;
+  private changed: QueueEntryId[] | null = null;
   private sum = new Checksum();
   private count = 0;
   private grantedCount = 0;
@@ -105,7 +105,7 @@ export class WaitQueue {
     return this.sum.value();
   }
 
-  find({ name, lease }: PlaceName): Waiter | undefined {
+  find({ name, lease }: QueueEntryId): Waiter | undefined {
     return this.byName.get(name)?.entries.get(lease)?.waiter;
   }
 
@@ -128,7 +128,7 @@ export class WaitQueue {
     }
   }
 
-  delete({ name, lease }: PlaceName): void {
+  delete({ name, lease }: QueueEntryId): void {
     const entries = this.byName.get(name)?.entries;
     const entry = entries?.get(lease);
     if (entries === undefined || entry === undefined) {
@@ -190,7 +190,7 @@ export class WaitQueue {
   }
 
   /** The waiters that were granted, have left or were deleted since the previous call; null if any may have been. For one caller only. */
-  takeChanged(): readonly PlaceName[] | null {
+  takeChanged(): readonly QueueEntryId[] | null {
     const { changed } = this;
     this.changed = [];
     return changed;
@@ -232,7 +232,7 @@ export class WaitQueue {
     entry.isCandidate = isCandidate;
   }
 
-  private noteChanged({ name, lease }: PlaceName): void {
+  private noteChanged({ name, lease }: QueueEntryId): void {
     if (this.changed !== null && this.changed.push({ name, lease }) > changedWaitersMax) {
       this.changed = null;
     }

@@ -1,5 +1,5 @@
 import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
-import { leaseLevel, lockAttemptsLevel, rightsLevel } from '../commands/levels.js';
+import { leaseLevel, lockAttemptsLevel, authLevel } from '../commands/levels.js';
 import { requireIntact } from '../tables/snapshot-records.js';
 import type { SnapshotRecords } from '../tables/snapshot-records.js';
 import { waiterPhases } from './wait-queue.js';
@@ -30,7 +30,7 @@ export function readWaiter(page: ByteReader, level: number): Waiter {
   const [renewedMs, entryIndex, attemptId] = [page.u53(), page.u53(), page.u53()];
   const phase = waiterPhases[page.u8()];
   requireIntact(phase !== undefined, 'a lock request has no known phase');
-  const [requestKey, owner] = [page.text(), level >= rightsLevel ? page.text() : ''];
+  const [requestKey, owner] = [page.text(), level >= authLevel ? page.text() : ''];
   const length = level >= lockAttemptsLevel ? page.u8() : 0;
   const earlier = Array.from({ length }, () => ({ attemptId: page.u53(), renewedMs: page.u53() }));
   return { name, lease, ttlMs, value, attemptId, renewedMs, owner, entryIndex, earlier, phase, requestKey };
@@ -39,7 +39,7 @@ export function readWaiter(page: ByteReader, level: number): Waiter {
 function writeWaiter(page: ByteWriter, waiter: Waiter, level: number): void {
   page.text(waiter.name).u53(waiter.lease).u53(waiter.ttlMs).block(waiter.value).u53(waiter.renewedMs);
   page.u53(waiter.entryIndex).u53(waiter.attemptId).u8(waiterPhases.indexOf(waiter.phase)).text(waiter.requestKey);
-  if (level >= rightsLevel) {
+  if (level >= authLevel) {
     page.text(waiter.owner);
   }
   if (level >= lockAttemptsLevel) {

@@ -1,4 +1,4 @@
-import type { LockCommand, PlaceName } from '../commands/commands.js';
+import type { LockCommand, QueueEntryId } from '../commands/commands.js';
 import { batchLimitsLevel, chainedGrantsLevel, lockAttemptsLevel } from '../commands/levels.js';
 import type { IdempotencyTable } from '../idempotency/idempotency-table.js';
 import type { Keyspace, Mutation } from '../keyspace/index.js';
@@ -33,7 +33,7 @@ export class Waiters {
   ) {}
 
   /** The waiter of a request. One that had the lock and lost it is removed: it queues behind the others if it asks again. */
-  current(name: PlaceName): Waiter | undefined {
+  current(name: QueueEntryId): Waiter | undefined {
     const waiter = this.queue.find(name);
     if (waiter?.phase !== 'granted' || this.holds(name)) {
       return waiter;
@@ -42,7 +42,7 @@ export class Waiters {
     return undefined;
   }
 
-  holds({ name, lease }: PlaceName): boolean {
+  holds({ name, lease }: QueueEntryId): boolean {
     return this.features.holders.find(name)?.lease === lease;
   }
 
@@ -86,7 +86,7 @@ export class Waiters {
   }
 
   /** A waiter without attempts gets no lock, but keeps its turn for a while. @returns Whether this was its last attempt. */
-  endAttempt({ timeMs }: Mutation, attempt: PlaceName & { readonly asker: number }): boolean {
+  endAttempt({ timeMs }: Mutation, attempt: QueueEntryId & { readonly asker: number }): boolean {
     const waiter = this.current(attempt);
     if (waiter === undefined) {
       return false;
@@ -97,13 +97,13 @@ export class Waiters {
   }
 
   /** Ends a request permanently. Its idempotency key stays, so that a late attempt gets `lockLost`. */
-  cancel({ requestKey, timeMs }: Mutation, name: PlaceName): void {
+  cancel({ requestKey, timeMs }: Mutation, name: QueueEntryId): void {
     this.queue.delete(name);
     this.features.idempotency.keepUntil(requestKey, timeMs + retryWindowMs);
   }
 
   /** @returns Whether the request still has its waiter, or the lock. */
-  renew({ timeMs }: Mutation, name: PlaceName): boolean {
+  renew({ timeMs }: Mutation, name: QueueEntryId): boolean {
     const waiter = this.current(name);
     if (waiter === undefined) {
       return this.holds(name);

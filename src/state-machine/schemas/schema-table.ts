@@ -1,6 +1,6 @@
 import { coveringPrefix, floorIndex, widestPrefixes } from '../../lib/sorted-strings.js';
 import type { Command } from '../commands/commands.js';
-import type { KeyScope } from '../commands/rights.js';
+import type { KeyScope } from '../commands/auth-commands.js';
 import { schemaBytes } from '../commands/schema-codec.js';
 import type { Schema } from '../commands/schemas.js';
 import { writtenValues } from '../commands/written-values.js';

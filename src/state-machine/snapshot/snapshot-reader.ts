@@ -1,6 +1,6 @@
 import { assert } from '../../lib/assert.js';
 import { ByteReader, NewerFormatError } from '../../lib/bytes.js';
-import { levelMax, rightsLevel } from '../commands/levels.js';
+import { levelMax, authLevel } from '../commands/levels.js';
 import type { KeyspaceLoader } from '../keyspace/index.js';
 import type { State } from '../state.js';
 import { requireIntact } from '../tables/snapshot-records.js';
@@ -67,7 +67,7 @@ export class SnapshotReader {
     requireIntact(this.splitter.isBetweenPages, 'the end is missing');
     header.keyspace.verify();
     requireIntact(state.idempotency.entryCount === header.idempotencyCount, 'idempotency entries are missing');
-    requireIntact((this.tokenCount !== null) === state.level >= rightsLevel, 'the rights are missing');
+    requireIntact((this.tokenCount !== null) === state.level >= authLevel, 'the rights are missing');
     requireIntact((this.tokenCount ?? 0) === state.auth.tokens.size, 'tokens are missing');
     requireIntact(state.restore.stagedCount === this.stagedCount, 'staged keys are missing');
     requireIntact(state.checksum() === header.checksum, 'the checksum does not match');

@@ -1,7 +1,7 @@
 import type { Worker } from 'node:worker_threads';
 import { asError } from '../../lib/as-error.js';
 import { Deferred } from '../../lib/deferred.js';
-import { Numbered } from '../../lib/numbered.js';
+import { SequenceMap } from '../../lib/sequence-map.js';
 import type { VerificationStep } from '../../ports/snapshot-store.port.js';
 import type { NodeId } from '../../raft/index.js';
 import type { StorageEvents } from '../errors/storage-events.js';
@@ -27,7 +27,7 @@ interface PendingRequest {
  */
 export class WorkerClient extends StorageClient {
   private worker: Worker | null = null;
-  private readonly pending = new Numbered<PendingRequest>();
+  private readonly pending = new SequenceMap<PendingRequest>();
   private stepsHandled = 0;
 
   constructor(

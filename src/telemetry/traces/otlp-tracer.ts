@@ -7,8 +7,8 @@ import type { Resource } from '@opentelemetry/resources';
 import { BasicTracerProvider } from '@opentelemetry/sdk-trace-base';
 import { programVersion } from '../../config/reading/program-version.js';
 import { oneLine } from '../../lib/one-line.js';
-import { QuietLog } from '../../lib/quiet-log.js';
-import type { LineLogger } from '../../lib/quiet-log.js';
+import { ThrottledLogger } from '../../lib/throttled-logger.js';
+import type { LineLogger } from '../../lib/throttled-logger.js';
 import type { Metrics } from '../../metrics/metrics.js';
 import type { RequestTracer } from '../request-record.js';
 import type { TraceExport } from '../trace-export.js';
@@ -25,7 +25,7 @@ export function otlpTracer(
   { url, protocol, continuesTraces }: TraceExport,
   { nodeId, metrics, logger }: { readonly nodeId: string; readonly metrics: Metrics; readonly logger: LineLogger },
 ): RequestTracer {
-  const log = new QuietLog(logger, performance);
+  const log = new ThrottledLogger(logger, performance);
   onSdkWarning((message) => {
     logger.warn(oneLine(message, MESSAGE_CHARACTERS_MAX));
   });
@@ -66,7 +66,7 @@ function resourceOf(nodeId: string): Resource {
     .merge(detectResources({ detectors: [envDetector] }));
 }
 
-function reportTo({ traceSpans }: Metrics, log: QuietLog): ExportListener {
+function reportTo({ traceSpans }: Metrics, log: ThrottledLogger): ExportListener {
   traceSpans.inc({ outcome: 'exported' }, 0);
   traceSpans.inc({ outcome: 'dropped' }, 0);
   return {

@@ -7,7 +7,7 @@ import { acceptorHandshake } from './handshake.js';
 import { versionsAt } from '../wire/hello.js';
 import type { ChannelKind, Hello } from '../wire/hello.js';
 import { PeerStats } from './peer-stats.js';
-import { QuietLog, printable } from '../../lib/quiet-log.js';
+import { ThrottledLogger, printable } from '../../lib/throttled-logger.js';
 import { TRANSPORT_OPTIONS } from './transport-options.js';
 import type { TransportOptions } from './transport-options.js';
 
@@ -31,7 +31,7 @@ export class AcceptedLinks implements LinkOwner {
   /** Connections that are not secure yet, by their addresses. */
   private readonly held = new Map<string, Socket>();
   private readonly peers = new Map<NodeId, FrameSocket[]>();
-  private readonly log = new QuietLog(new Logger('PeerTransport'), performance);
+  private readonly log = new ThrottledLogger(new Logger('PeerTransport'), performance);
 
   constructor(
     @Inject(TRANSPORT_OPTIONS) private readonly options: TransportOptions,

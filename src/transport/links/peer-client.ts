@@ -1,7 +1,7 @@
 import { nameResolver } from '../../dns/name-resolver.js';
 import { formatAddress } from '../../lib/address.js';
-import { QuietLog } from '../../lib/quiet-log.js';
-import type { LineLogger } from '../../lib/quiet-log.js';
+import { ThrottledLogger } from '../../lib/throttled-logger.js';
+import type { LineLogger } from '../../lib/throttled-logger.js';
 import { certificateFault } from '../../tls/certificate-fault.js';
 import type { PeerMessage } from '../../ports/member-messages.js';
 import type { LinkEnd } from './frame-socket.js';
@@ -19,7 +19,7 @@ const PATIENCE_MS = 10_000;
 /** The connections that this node dials to one peer. Logs when the peer becomes reachable or unreachable. */
 export class PeerClient {
   private readonly channels: Readonly<Record<ChannelKind, PeerChannel>>;
-  private readonly log: QuietLog;
+  private readonly log: ThrottledLogger;
   private failedDials = 0;
   /** Whether the last connection ended because the two programs share no version. */
   private isOtherVersion = false;
@@ -33,7 +33,7 @@ export class PeerClient {
     readonly target: PeerTarget,
     logger: LineLogger,
   ) {
-    this.log = new QuietLog(logger, performance);
+    this.log = new ThrottledLogger(logger, performance);
     this.channels = { raft: this.channel('raft'), bulk: this.channel('bulk') };
     this.publish('dialling', null);
     this.channels.raft.start();

@@ -6,7 +6,7 @@ import { MixedPort } from '../../tls/mixed-port.js';
 import { AcceptedLinks } from './accepted-links.js';
 import { FrameSocket, frameSocketClass } from './frame-socket.js';
 import type { InboundPacket } from './frame-socket.js';
-import { QuietLog } from '../../lib/quiet-log.js';
+import { ThrottledLogger } from '../../lib/throttled-logger.js';
 import { TRANSPORT_OPTIONS } from './transport-options.js';
 import type { PeerTls, TransportOptions } from './transport-options.js';
 
@@ -18,7 +18,7 @@ import type { PeerTls, TransportOptions } from './transport-options.js';
  */
 @Injectable()
 export class PeerServer extends ServerTCP {
-  private readonly log = new QuietLog(new Logger('PeerServer'), performance);
+  private readonly log = new ThrottledLogger(new Logger('PeerServer'), performance);
   /** Null: connections are not secure. */
   private readonly secure: MixedPort | null;
 

@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { IncomingMessage, Server } from 'node:http';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { Backoff } from '../../../src/lib/backoff.js';
-import { QuietLog } from '../../../src/lib/quiet-log.js';
+import { ThrottledLogger } from '../../../src/lib/throttled-logger.js';
 import { joinCluster, JoinRefusedError } from '../../../src/cluster/joining/joiner.js';
 
 interface Reply {
@@ -64,7 +64,7 @@ function start(...targets: readonly string[]) {
     self,
     signal: stop.signal,
     client: MemberClient.plain,
-    log: new QuietLog({ log: (line) => lines.push(line), warn: () => undefined }, { now: () => 0 }),
+    log: new ThrottledLogger({ log: (line) => lines.push(line), warn: () => undefined }, { now: () => 0 }),
     backoff: new Backoff({ firstMs: 1, maxMs: 4 }, Math),
   });
   return { result, lines, stop };

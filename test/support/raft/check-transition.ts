@@ -1,5 +1,5 @@
 import { assert } from '../../../src/lib/assert.js';
-import type { RaftState } from '../../../src/raft/facts/raft-state.js';
+import type { RaftState } from '../../../src/raft/state/raft-state.js';
 
 /** What must not go back from one input to the next. */
 export interface Watermarks {

@@ -18,7 +18,7 @@ import type {
   SnapshotTask,
 } from '../../../src/raft/index.js';
 import { checkTransition, watermarks } from './check-transition.js';
-import type { RaftState } from '../../../src/raft/facts/raft-state.js';
+import type { RaftState } from '../../../src/raft/state/raft-state.js';
 import { HighestRandom, coreConfig, durableState } from './raft-builders.js';
 import { RaftDisk } from './raft-disk.js';
 import { formatMessage, formatReady } from './format.js';

@@ -44,7 +44,7 @@ export const weakenedBuilds: Readonly<Record<string, WeakenedBuild>> = {
   'reused-batch': {
     patches: [
       {
-        file: 'raft/facts/forwarded-reads.js',
+        file: 'raft/state/forwarded-reads.js',
         from: 'sent.splice(0, count)',
         to: 'sent.splice(0)',
       },

@@ -13,7 +13,7 @@ import {
   encodeCommand,
   levelMax,
   quotaLevel,
-  rightsLevel,
+  authLevel,
   ttlMsMax,
 } from '../../../src/state-machine/index.js';
 import type { Command } from '../../../src/state-machine/index.js';
@@ -84,7 +84,7 @@ export class Session {
     await this.node.app.listen(0, '127.0.0.1');
     await this.propose({
       kind: 'level',
-      level: this.inputs.oneOf([rightsLevel, quotaLevel, levelMax, levelMax]),
+      level: this.inputs.oneOf([authLevel, quotaLevel, levelMax, levelMax]),
       revisionBump: 0,
     });
     await this.propose({ kind: 'rights', step: 'root', digest: digestOf(rootSecret), replaces: false });

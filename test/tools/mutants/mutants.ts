@@ -1,7 +1,7 @@
 import { clientMutants } from './catalogue/clients.js';
 import { electionMutants } from './catalogue/election.js';
 import { leaseMutants } from './catalogue/leases.js';
-import { rightsMutants } from './catalogue/rights.js';
+import { rightsMutants } from './catalogue/permissions.js';
 import { membershipMutants } from './catalogue/membership.js';
 import { readMutants } from './catalogue/reads.js';
 import { replicationMutants } from './catalogue/replication.js';

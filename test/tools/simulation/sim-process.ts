@@ -5,7 +5,7 @@ import { RaftLoop } from '../../../src/consensus/loop/raft-loop.js';
 import { Ticker } from '../../../src/consensus/loop/ticker.js';
 import { proposalOrigin } from '../../../src/raft/index.js';
 import type { CoreConfig, LogIndex, NodeId, ReadConfirmation, Role, StatusChange } from '../../../src/raft/index.js';
-import type { RaftState } from '../../../src/raft/facts/raft-state.js';
+import type { RaftState } from '../../../src/raft/state/raft-state.js';
 import type { IdempotencyLimits } from '../../../src/state-machine/index.js';
 import { checkBounds, checkWaiting } from './checkers/bounds.js';
 import { NodeWatch } from './checkers/node-watch.js';

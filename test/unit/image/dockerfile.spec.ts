@@ -71,7 +71,7 @@ describe('.dockerignore', () => {
   it.each([
     ['src/main.ts', false],
     ['src/raft/raft-core.ts', false],
-    ['src/raft/facts/raft-log.spec.ts', true],
+    ['src/raft/state/raft-log.spec.ts', true],
     ['scripts/copy-unbundled.mjs', false],
     ['packages/cli/src/raftctl.ts', false],
     ['packages/cli/dist/raftctl.js', true],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { formatEntry } from '../../support/raft/format.js';
-import type { Entry } from '../../../src/raft/facts/types.js';
+import type { Entry } from '../../../src/raft/state/types.js';
 
 function command(data: Uint8Array): Entry {
   return { index: 5, term: 2, kind: 'command', timeMs: 0, proposal: null, data };

@@ -5,7 +5,7 @@ import {
   batchLevel,
   decodeCommand,
   encodeCommand,
-  needsOf,
+  requiredPermissions,
   readBatchResults,
 } from '../../../src/state-machine/index.js';
 import type { BatchWrite, Command, CommandResult } from '../../../src/state-machine/index.js';
@@ -74,7 +74,9 @@ test('each write of a batch has the result and the effect of a command of its ow
     for (const write of writes) {
       const found = results?.get(write.position);
       const result =
-        found?.kind === 'forbidden' ? { kind: found.kind, need: [...(needsOf(write) ?? [])][found.permission] } : found;
+        found?.kind === 'forbidden'
+          ? { kind: found.kind, need: [...(requiredPermissions(write) ?? [])][found.permission] }
+          : found;
       expect(result).toEqual(single.apply(write.command, { ...asApp, fence: write.fence }));
       kinds.add(result?.kind ?? '');
     }

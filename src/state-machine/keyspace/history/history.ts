@@ -10,8 +10,8 @@ import { changeBytes, changeKinds, readChange, revisionAt, writeChange } from '.
 import type { Change, ChangeHead, ChangeKind, DeletionKind } from './change-format.js';
 import { ChangeMemory } from './change-memory.js';
 import type { ChangeAddress, FrozenChanges, Links, Place } from './change-memory.js';
-import { DayClock } from './day-clock.js';
-import type { ClockSegment } from './day-clock.js';
+import { WallClockOffsets } from './wall-clock-offsets.js';
+import type { ClockSegment } from './wall-clock-offsets.js';
 import { Deletions } from './deletions.js';
 import { SlotLinks } from './slot-links.js';
 
@@ -58,7 +58,7 @@ export class History implements ChangeObserver {
   /** The oldest revision that can be read: every later change is known. */
   oldest = 0;
   bytesMax = historyBytesDefault;
-  readonly clock = new DayClock();
+  readonly clock = new WallClockOffsets();
   private readonly memory = new ChangeMemory();
   private head: ChangeContext = { revision: 0, timeMs: 0, tokenName: '', deletionKind: changeKinds.deleted };
   /** The newest change of each key, also after it was dropped. */

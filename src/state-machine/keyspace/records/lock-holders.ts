@@ -1,4 +1,4 @@
-import type { PlaceName } from '../../commands/commands.js';
+import type { QueueEntryId } from '../../commands/commands.js';
 import type { LeaseId } from '../../commands/lifetimes.js';
 import type { RecordExtra } from './key-record.js';
 import { fromOrderedForm, toOrderedForm } from './key-order.js';
@@ -21,7 +21,7 @@ export class LockHolders {
     compareUnits,
   );
   /** Locks that lost their holder since they were taken last, and its lease. */
-  private freed: PlaceName[] = [];
+  private freed: QueueEntryId[] = [];
 
   add(form: string, { isHolder }: RecordExtra): void {
     if (isHolder === true) {
@@ -81,7 +81,7 @@ export class LockHolders {
     return this.freed.length > 0;
   }
 
-  takeFreed(): readonly PlaceName[] {
+  takeFreed(): readonly QueueEntryId[] {
     if (this.freed.length === 0) {
       return none;
     }
@@ -95,7 +95,7 @@ export class LockHolders {
   }
 }
 
-const none: readonly PlaceName[] = [];
+const none: readonly QueueEntryId[] = [];
 
 /** The name of the lock in the form of its holder's key: a slash is itself in every form. */
 function nameOf(form: string): string {

@@ -4,7 +4,7 @@ import type { SnapshotRecords } from '../../tables/snapshot-records.js';
 import { compareUnits, SortedTree } from '../../tables/sorted-tree.js';
 import { Checksum } from '../../tables/state-checksum.js';
 import type { Hash64 } from '../../tables/state-checksum.js';
-import type { ClockSegment } from '../history/day-clock.js';
+import type { ClockSegment } from '../history/wall-clock-offsets.js';
 import { toOrderedForm } from '../records/key-order.js';
 import { copyVersion, hashVersion, versionBytes, writeVersion } from './version.js';
 import type { Version } from './version.js';

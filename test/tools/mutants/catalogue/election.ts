@@ -8,7 +8,7 @@ export const electionMutants: readonly Mutant[] = [
     bug: 'Half of the voters elect a leader where their number is even, and less than half where it is odd.',
     edits: [
       {
-        file: 'src/raft/facts/majority-quorum.ts',
+        file: 'src/raft/state/majority-quorum.ts',
         before: 'const quorum = quorumSize(voterIds.length);',
         after: 'const quorum = Math.max(1, Math.floor(voterIds.length / 2));',
       },
@@ -58,7 +58,7 @@ export const electionMutants: readonly Mutant[] = [
     bug: 'Logs are compared by their last index first and by their last term only where that is equal.',
     edits: [
       {
-        file: 'src/raft/facts/raft-log.ts',
+        file: 'src/raft/state/raft-log.ts',
         before: 'return last.term > this.lastTerm || (last.term === this.lastTerm && last.index >= this.lastIndex);',
         after: 'return last.index > this.lastIndex || (last.index === this.lastIndex && last.term >= this.lastTerm);',
       },
@@ -95,7 +95,7 @@ export const electionMutants: readonly Mutant[] = [
     bug: 'Votes and pre-votes are given in spite of contact with a leader.',
     edits: [
       {
-        file: 'src/raft/facts/raft-state.ts',
+        file: 'src/raft/state/raft-state.ts',
         before: 'return this.isLeader || this.isRecent(this.electionTimerTick);',
         after: 'return false;',
       },
@@ -146,12 +146,12 @@ export const electionMutants: readonly Mutant[] = [
         after: 'state.votes.set(`${message.from}, ${state.votes.size}`, message.granted);',
       },
       {
-        file: 'src/raft/facts/majority-quorum.ts',
+        file: 'src/raft/state/majority-quorum.ts',
         before: 'voterIds.filter((id) => votes.get(id) === true).length',
         after: '[...votes.values()].filter((isGranted) => isGranted).length',
       },
       {
-        file: 'src/raft/facts/majority-quorum.ts',
+        file: 'src/raft/state/majority-quorum.ts',
         before: 'voterIds.filter((id) => votes.get(id) === false).length',
         after: '[...votes.values()].filter((isGranted) => !isGranted).length',
       },

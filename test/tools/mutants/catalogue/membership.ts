@@ -3,7 +3,7 @@ import { bySimulator, byTest } from '../mutant.js';
 
 const changeMembership = 'src/raft/membership/change-membership.ts';
 
-const confChange = 'src/raft/facts/conf-change.ts';
+const confChange = 'src/raft/state/conf-change.ts';
 
 /** Bugs in who counts. */
 export const membershipMutants: readonly Mutant[] = [
@@ -24,7 +24,7 @@ export const membershipMutants: readonly Mutant[] = [
     bug: 'A change of the members is active only once it is committed.',
     edits: [
       {
-        file: 'src/raft/facts/raft-state.ts',
+        file: 'src/raft/state/raft-state.ts',
         before: 'return this.log.configuration;',
         after: 'return this.log.configurationAsOf(this.commitIndex);',
       },
@@ -51,7 +51,7 @@ export const membershipMutants: readonly Mutant[] = [
     bug: 'A change of the members that is cut off with the end of the log stays active.',
     edits: [
       {
-        file: 'src/raft/facts/configuration-history.ts',
+        file: 'src/raft/state/configuration-history.ts',
         before: '    this.steps = this.steps.filter((step) => step.index < from);\n',
         after: '',
       },

@@ -45,7 +45,7 @@ export const readMutants: readonly Mutant[] = [
     bug: 'The response to a batch also serves the reads that the follower has forwarded later.',
     edits: [
       {
-        file: 'src/raft/facts/forwarded-reads.ts',
+        file: 'src/raft/state/forwarded-reads.ts',
         before: 'sent.splice(0, count)',
         after: 'sent.splice(0)',
       },
@@ -57,7 +57,7 @@ export const readMutants: readonly Mutant[] = [
     bug: 'Reads that wait together take the commit index as it was when the first of them arrived.',
     edits: [
       {
-        file: 'src/raft/facts/read-index.ts',
+        file: 'src/raft/state/read-index.ts',
         before: 'readIndex: position.readIndex,',
         after: 'readIndex: this.waiting[0]?.readIndex ?? position.readIndex,',
       },

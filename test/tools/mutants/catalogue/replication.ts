@@ -11,7 +11,7 @@ export const replicationMutants: readonly Mutant[] = [
     bug: 'What a majority stores is taken from the match indexes in the order of the members.',
     edits: [
       {
-        file: 'src/raft/facts/majority-quorum.ts',
+        file: 'src/raft/state/majority-quorum.ts',
         before: '.sort((left, right) => right - left)',
         after: '',
       },

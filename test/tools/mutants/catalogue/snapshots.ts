@@ -12,7 +12,7 @@ export const snapshotMutants: readonly Mutant[] = [
     bug: 'A start after a crash between storing a snapshot and the log that follows it takes the log as it is.',
     edits: [
       {
-        file: 'src/raft/facts/raft-log.ts',
+        file: 'src/raft/state/raft-log.ts',
         before: 'const usable = reachesAnchor(stored, anchor) ? stored : [];',
         after: 'const usable = reachesAnchor(stored, anchor) ? stored : stored;',
       },

@@ -1,6 +1,6 @@
 import { entryBytes } from '../../../../src/raft/index.js';
 import type { Entry, NodeId, Ready } from '../../../../src/raft/index.js';
-import type { RaftState } from '../../../../src/raft/facts/raft-state.js';
+import type { RaftState } from '../../../../src/raft/state/raft-state.js';
 import { holds } from './violation.js';
 
 /** Bytes that entries cost besides their commands, for each entry appended in a step. */

@@ -1,6 +1,6 @@
 import { at } from '../../../../src/lib/assert.js';
 import type { LogIndex, Term } from '../../../../src/raft/index.js';
-import type { RaftState } from '../../../../src/raft/facts/raft-state.js';
+import type { RaftState } from '../../../../src/raft/state/raft-state.js';
 import type { Step } from './step.js';
 import { holds } from './violation.js';
 

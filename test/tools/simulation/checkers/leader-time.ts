@@ -1,5 +1,5 @@
 import type { Entry, NodeId, Term } from '../../../../src/raft/index.js';
-import type { RaftState } from '../../../../src/raft/facts/raft-state.js';
+import type { RaftState } from '../../../../src/raft/state/raft-state.js';
 import type { Step } from './step.js';
 import { holds } from './violation.js';
 

@@ -3,7 +3,7 @@ import { Configuration } from '../../../../src/raft/index.js';
 import type { PeerMessage } from '../../../../src/ports/member-messages.js';
 import type { Entry, LogIndex, Ready, SnapshotMetadata, Term } from '../../../../src/raft/index.js';
 import { checkTransition } from '../../../support/raft/check-transition.js';
-import type { RaftState } from '../../../../src/raft/facts/raft-state.js';
+import type { RaftState } from '../../../../src/raft/state/raft-state.js';
 import type { SimDisk } from '../sim-disk.js';
 import type { SimStateMachine } from '../sim-state-machine.js';
 import type { ClusterWatch } from './cluster-watch.js';

@@ -1,6 +1,6 @@
 import type { Entry, InstanceId, LogIndex, NodeId, Ready, Role } from '../../../../src/raft/index.js';
 import type { Watermarks } from '../../../support/raft/check-transition.js';
-import type { RaftState } from '../../../../src/raft/facts/raft-state.js';
+import type { RaftState } from '../../../../src/raft/state/raft-state.js';
 import type { Coverage } from '../coverage.js';
 import type { SimDisk } from '../sim-disk.js';
 import type { CommittedLog } from './committed-log.js';

@@ -1,20 +1,20 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { printable, QuietLog } from './quiet-log.js';
+import { printable, ThrottledLogger } from './throttled-logger.js';
 
 let nowMs: number;
 let lines: string[];
-let log: QuietLog;
+let log: ThrottledLogger;
 
 beforeEach(() => {
   nowMs = 0;
   lines = [];
-  log = new QuietLog(
+  log = new ThrottledLogger(
     { log: (line) => lines.push(`info ${line}`), warn: (line) => lines.push(`warn ${line}`) },
     { now: () => nowMs },
   );
 });
 
-describe('QuietLog', () => {
+describe('ThrottledLogger', () => {
   it('writes one line of a kind a minute, and then says how many it left out', () => {
     log.sometimes('warn', 'kind', 'it happened');
     log.sometimes('warn', 'kind', 'it happened');

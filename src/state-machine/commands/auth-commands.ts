@@ -16,7 +16,7 @@ export type Rule = { readonly access: 'admin' } | ({ readonly access: Access } &
  * - `admin`.
  * - `lease`: to be the owner of this lease.
  */
-export type Need = Rule | { readonly lease: LeaseId };
+export type RequiredPermission = Rule | { readonly lease: LeaseId };
 
 /** Whose JWTs get the rules of a token. `issuer` is a name in the settings of the nodes. */
 export type Binding = { readonly issuer: string } & ({ readonly subject: string } | { readonly group: string });
@@ -56,7 +56,7 @@ export function rootActorId(digest: string): string {
 export const endedTokenKeptMs = 24 * 3_600_000;
 
 /**
- * A change of tokens and rights. Needs `rightsLevel`.
+ * A change of tokens and rights. Needs `authLevel`.
  *
  * - `root`: sets the root token if there is none, or if it `replaces` the present one. In a store that was never written, tokens are
  *   required from then on. Nodes propose it themselves.
@@ -66,7 +66,7 @@ export const endedTokenKeptMs = 24 * 3_600_000;
  * - `require`: says whether every request needs a token.
  * - `expire`: deletes tokens that ended {@link endedTokenKeptMs} before this time of day. Leaders propose it themselves.
  */
-export type RightsCommand = { readonly kind: 'rights' } & (
+export type AuthCommand = { readonly kind: 'rights' } & (
   | { readonly step: 'root'; readonly digest: string; readonly replaces: boolean }
   | { readonly step: 'create'; readonly token: Token }
   | { readonly step: 'change'; readonly id: string; readonly rules: readonly Rule[] }
@@ -84,4 +84,4 @@ export type RightsCommand = { readonly kind: 'rights' } & (
  * - `root`: the root token cannot be changed or removed, only replaced by a file.
  * - `noRoot`: without a root token nobody could come in any more.
  */
-export type RightsRefusal = 'unknown' | 'taken' | 'full' | 'root' | 'noRoot';
+export type AuthRefusal = 'unknown' | 'taken' | 'full' | 'root' | 'noRoot';

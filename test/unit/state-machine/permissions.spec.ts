@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 import { encodeText } from '../../../src/lib/bytes.js';
-import { needsOf, rightsLevel } from '../../../src/state-machine/index.js';
-import type { Actor, Command, Need, Rule } from '../../../src/state-machine/index.js';
-import { endedTokenKeptMs } from '../../../src/state-machine/commands/rights.js';
-import type { Token } from '../../../src/state-machine/commands/rights.js';
+import { requiredPermissions, authLevel } from '../../../src/state-machine/index.js';
+import type { Actor, Command, RequiredPermission, Rule } from '../../../src/state-machine/index.js';
+import { endedTokenKeptMs } from '../../../src/state-machine/commands/auth-commands.js';
+import type { Token } from '../../../src/state-machine/commands/auth-commands.js';
 import { Driver as StoreDriver } from './driver.js';
 
 const digest = 'ab'.repeat(32);
@@ -16,7 +16,7 @@ const put = (key: string): Command => ({ kind: 'put', entries: [{ key, value }],
 
 class Driver extends StoreDriver {
   constructor() {
-    super(rightsLevel);
+    super(authLevel);
   }
 
   /** Asks for tokens from now on, and adds these. */
@@ -33,13 +33,13 @@ class Driver extends StoreDriver {
 const listOf = <T>(items: Iterable<T> | null) => items && [...items];
 
 describe('what a command needs', () => {
-  const write = (key: string): Need => ({ access: 'write', key });
-  const read = (key: string): Need => ({ access: 'read', key });
-  const admin: Need = { access: 'admin' };
+  const write = (key: string): RequiredPermission => ({ access: 'write', key });
+  const read = (key: string): RequiredPermission => ({ access: 'read', key });
+  const admin: RequiredPermission = { access: 'admin' };
   const lockCommand = { kind: 'lock', name: 'l', lease: 7 } as const;
   const acquire = { ...lockCommand, step: 'acquire', ttlMs: 0, value, waits: false, asker: 1 } as const;
 
-  test.each<[string, Command, readonly Need[] | null]>([
+  test.each<[string, Command, readonly RequiredPermission[] | null]>([
     [
       'a put',
       { kind: 'put', entries: [{ key: 'a', value }], condition: null, lifetime: { lease: 7 } },
@@ -105,12 +105,15 @@ describe('what a command needs', () => {
       ],
     ],
   ])('%s', (_name, command, needs) => {
-    expect(listOf(needsOf({ command }))).toEqual(needs);
+    expect(listOf(requiredPermissions({ command }))).toEqual(needs);
   });
 
   test('a fence adds that its lock may be read', () => {
     const fence = { lock: 'l', fence: 1 };
-    expect(listOf(needsOf({ command: put('a'), fence }))).toEqual([write('a'), { access: 'read', prefix: 'l/' }]);
+    expect(listOf(requiredPermissions({ command: put('a'), fence }))).toEqual([
+      write('a'),
+      { access: 'read', prefix: 'l/' },
+    ]);
   });
 });
 
@@ -120,7 +123,7 @@ describe('rules', () => {
     { access: 'read', key: 'rates' },
   ]);
 
-  test.each<[Need, boolean]>([
+  test.each<[RequiredPermission, boolean]>([
     [{ access: 'write', key: 'a/b' }, true],
     [{ access: 'read', key: 'a/' }, true],
     [{ access: 'write', key: 'a' }, false],

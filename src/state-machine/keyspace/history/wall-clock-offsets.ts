@@ -12,7 +12,7 @@ export interface ClockSegment {
 }
 
 /** Translates the time of the log into time of day, by the clocks of the leaders. Only people read it. */
-export class DayClock {
+export class WallClockOffsets {
   private list: readonly ClockSegment[] = [];
 
   get segments(): readonly ClockSegment[] {

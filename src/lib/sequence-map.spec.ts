@@ -1,5 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
-import { Numbered } from './numbered.js';
+import { SequenceMap } from './sequence-map.js';
 import { Random } from './random.js';
 
 interface Item {
@@ -8,7 +8,7 @@ interface Item {
 
 describe('Numbered', () => {
   it('counts from one and gives no number twice', () => {
-    const items = new Numbered<Item>();
+    const items = new SequenceMap<Item>();
     expect([items.add({ name: 'a' }), items.add({ name: 'b' })]).toEqual([1, 2]);
     items.take(1);
     items.take(2);
@@ -16,7 +16,7 @@ describe('Numbered', () => {
   });
 
   it('has nothing under a number that was taken or never given', () => {
-    const items = new Numbered<Item>();
+    const items = new SequenceMap<Item>();
     const number = items.add({ name: 'a' });
     expect(items.take(number)).toEqual({ name: 'a' });
     expect([items.take(number), items.get(number), items.get(0), items.get(number + 1), items.size]).toEqual([
@@ -29,7 +29,7 @@ describe('Numbered', () => {
   });
 
   it('keeps what is not taken however many follow', () => {
-    const items = new Numbered<Item>();
+    const items = new SequenceMap<Item>();
     const first = items.add({ name: 'first' });
     for (let count = 0; count < 10_000; count += 1) {
       items.take(items.add({ name: 'other' }));
@@ -41,7 +41,7 @@ describe('Numbered', () => {
 
   it('is a Map to whoever uses it, whatever comes and goes', () => {
     const random = new Random(1);
-    const items = new Numbered<Item>();
+    const items = new SequenceMap<Item>();
     const expected = new Map<number, Item>();
     let mistakes = 0;
     for (let step = 0; step < 30_000; step += 1) {
@@ -58,7 +58,7 @@ describe('Numbered', () => {
   });
 
   it('may be emptied while it is gone through', () => {
-    const items = new Numbered<Item>();
+    const items = new SequenceMap<Item>();
     for (let count = 0; count < 3000; count += 1) {
       items.add({ name: 'a' });
     }
@@ -71,7 +71,7 @@ describe('Numbered', () => {
   });
 
   it('gives all away in their order', () => {
-    const items = new Numbered<Item>();
+    const items = new SequenceMap<Item>();
     const names = Array.from({ length: 3000 }, (_, place) => ({ name: String(place) }));
     names.forEach((item) => items.add(item));
     expect(items.takeAll()).toEqual(names);

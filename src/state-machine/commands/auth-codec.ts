@@ -1,12 +1,12 @@
 import type { ByteReader, ByteWriter } from '../../lib/bytes.js';
 import { MalformedBytesError, NewerFormatError } from '../../lib/bytes.js';
 import { validateKey, validatePrefix } from './keys.js';
-import { rulesPerTokenMax, tokenIdLengthMax } from './rights.js';
-import type { Access, Binding, RightsCommand, Rule, Token } from './rights.js';
+import { rulesPerTokenMax, tokenIdLengthMax } from './auth-commands.js';
+import type { Access, Binding, AuthCommand, Rule, Token } from './auth-commands.js';
 import { requireValid } from './value-codec.js';
 import { isVisibleAscii, tokenTextLengthMax } from './visible-ascii.js';
 
-export const rightsStepBytes = { root: 1, create: 2, change: 3, remove: 4, require: 5, expire: 6 } as const;
+export const authStepBytes = { root: 1, create: 2, change: 3, remove: 4, require: 5, expire: 6 } as const;
 const accessBytes = { read: 1, write: 2, admin: 3 } as const;
 const scopeBytes = { key: 1, prefix: 2 } as const;
 
@@ -23,8 +23,8 @@ const digestForm = /^[0-9a-f]{64}$/;
  * - require: required u8;
  * - expire: nowMs u53.
  */
-export function writeRightsCommand(writer: ByteWriter, command: RightsCommand): void {
-  writer.u8(rightsStepBytes[command.step]);
+export function writeAuthCommand(writer: ByteWriter, command: AuthCommand): void {
+  writer.u8(authStepBytes[command.step]);
   switch (command.step) {
     case 'root':
       writer.text(command.digest).u8(command.replaces ? 1 : 0);
@@ -47,20 +47,20 @@ export function writeRightsCommand(writer: ByteWriter, command: RightsCommand): 
 }
 
 /** @throws MalformedBytesError, NewerFormatError. */
-export function readRightsCommand(reader: ByteReader): RightsCommand {
+export function readAuthCommand(reader: ByteReader): AuthCommand {
   const step = reader.u8();
   switch (step) {
-    case rightsStepBytes.root:
+    case authStepBytes.root:
       return { kind: 'rights', step: 'root', digest: readDigest(reader), replaces: reader.flag() };
-    case rightsStepBytes.create:
+    case authStepBytes.create:
       return { kind: 'rights', step: 'create', token: readToken(reader) };
-    case rightsStepBytes.change:
+    case authStepBytes.change:
       return { kind: 'rights', step: 'change', id: readTokenId(reader), rules: readRules(reader) };
-    case rightsStepBytes.remove:
+    case authStepBytes.remove:
       return { kind: 'rights', step: 'remove', id: readTokenId(reader) };
-    case rightsStepBytes.require:
+    case authStepBytes.require:
       return { kind: 'rights', step: 'require', required: reader.flag() };
-    case rightsStepBytes.expire:
+    case authStepBytes.expire:
       return { kind: 'rights', step: 'expire', nowMs: reader.u53() };
     default:
       throw new NewerFormatError(`a change of rights has an unknown type: ${step}`);

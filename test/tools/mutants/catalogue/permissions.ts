@@ -1,7 +1,7 @@
 import type { Mutant } from '../mutant.js';
 import { byTest } from '../mutant.js';
 
-const spec = 'test/unit/state-machine/rights.spec.ts';
+const spec = 'test/unit/state-machine/permissions.spec.ts';
 
 /** Bugs in who may do what. */
 export const rightsMutants: readonly Mutant[] = [
@@ -22,9 +22,9 @@ export const rightsMutants: readonly Mutant[] = [
     bug: 'Only the first branch of a transaction needs rights.',
     edits: [
       {
-        file: 'src/state-machine/commands/needs.ts',
-        before: '...[...then, ...otherwise].flatMap(operationNeeds)',
-        after: '...then.flatMap(operationNeeds)',
+        file: 'src/state-machine/commands/required-permissions.ts',
+        before: '...[...then, ...otherwise].flatMap(operationPermissions)',
+        after: '...then.flatMap(operationPermissions)',
       },
     ],
     killers: [byTest(spec, 'a transaction, with both branches and inner ones')],

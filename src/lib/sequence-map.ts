@@ -8,7 +8,7 @@ const recentMax = 1024;
  * shrinks, and each former table refers to the next one. Once one of them is in the old generation, all later tables
  * stay in memory with whole requests in them, until the next full garbage collection.
  */
-export class Numbered<T extends object> {
+export class SequenceMap<T extends object> {
   /** The latest values, by their number modulo the length. */
   private readonly recent = new Array<T | null>(recentMax).fill(null);
   /** Values that stayed until their place in the array was needed. */

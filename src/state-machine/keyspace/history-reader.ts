@@ -23,7 +23,7 @@ export class FollowedChange {
   readonly key: string;
 
   constructor(
-    private readonly past: Past,
+    private readonly past: HistoryReader,
     private readonly place: Place,
   ) {
     this.revision = revisionAt(place.view, place.offset);
@@ -49,7 +49,7 @@ export class FollowedChange {
 }
 
 /** What the keys had at earlier revisions. All revisions must be at least `History.oldest`. */
-export class Past {
+export class HistoryReader {
   constructor(
     private readonly keys: VersionedMap,
     private readonly history: History,

@@ -19,7 +19,7 @@ export interface LineLogger {
 }
 
 /** Logs events that repeat, without filling the log. A line may quote other nodes, so its control characters are removed. */
-export class QuietLog {
+export class ThrottledLogger {
   private readonly sinceMs: number;
   private readonly kinds = new Map<string, { loggedAtMs: number; leftOut: number }>();
   private readonly states = new Map<string, string>();

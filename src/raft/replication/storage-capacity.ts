@@ -1,6 +1,6 @@
-import { majorityValue } from '../facts/majority-quorum.js';
-import type { RaftState } from '../facts/raft-state.js';
-import type { NodeId } from '../facts/types.js';
+import { majorityValue } from '../state/majority-quorum.js';
+import type { RaftState } from '../state/raft-state.js';
+import type { NodeId } from '../state/types.js';
 
 /**
  * Whether this leader has storage to spare, and so have enough voters for a quorum. Without it only what frees space

@@ -1,6 +1,6 @@
-import type { RaftState } from '../facts/raft-state.js';
-import { majorityValue } from '../facts/majority-quorum.js';
-import type { NodeId } from '../facts/types.js';
+import type { RaftState } from '../state/raft-state.js';
+import { majorityValue } from '../state/majority-quorum.js';
+import type { NodeId } from '../state/types.js';
 
 /** How far the log may grow for each kind of command, as a multiple of `logBytesMax`. Snapshots begin at a half. */
 export const logLimits = {
