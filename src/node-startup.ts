@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Injectable } from '@nestjs/common';
-import { ClusterEntry } from './cluster/cluster-entry.js';
+import { ClusterStartup } from './cluster/cluster-startup.js';
 import { Readiness } from './http/routes/health/readiness.js';
 import { NodeLifecycle } from './lifecycle/node-lifecycle.js';
 import { TaskRunner } from './lifecycle/task-runner.js';
@@ -17,7 +17,7 @@ export class NodeStartup {
   constructor(
     private readonly lifecycle: NodeLifecycle,
     private readonly tasks: TaskRunner,
-    private readonly cluster: ClusterEntry,
+    private readonly cluster: ClusterStartup,
     private readonly readiness: Readiness,
   ) {}
 

@@ -2,7 +2,7 @@ import { deepStrictEqual, match, strictEqual } from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import { DataSource } from 'typeorm';
-import { versionOfLevel } from '../../src/cluster/level/held-back.js';
+import { versionOfLevel } from '../../src/cluster/level/member-levels.js';
 import { levelMax } from '../../src/state-machine/index.js';
 import { sqliteFile } from '../../src/storage/sqlite/connect-sqlite.js';
 import { logFile, snapshotFile } from '../../src/storage/sqlite/data-files.js';

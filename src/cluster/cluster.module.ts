@@ -1,31 +1,31 @@
 import { Module } from '@nestjs/common';
 import { ServicesModule } from '../services/services.module.js';
-import { ClusterEntry } from './cluster-entry.js';
+import { ClusterStartup } from './cluster-startup.js';
 import { AlarmMonitor } from './alarms/alarm-monitor.js';
 import { CapacityMonitor } from './alarms/capacity-monitor.js';
 import { MemberClient } from './client/member-client.js';
 import { ClusterService } from './cluster.service.js';
-import { Bootstrap } from './founding/bootstrap.js';
+import { Bootstrap } from './bootstrap/bootstrap.js';
 import { LevelMonitor } from './level/level-monitor.js';
 import { ClusterAdminService } from './membership/cluster-admin.service.js';
 import { MembershipService } from './membership/membership.service.js';
 import { MemberRemoval } from './removal/member-removal.js';
 import { MembersFile } from './removal/members-file.js';
 import { MembershipMonitor } from './removal/membership-monitor.js';
-import { RecoveryMonitor } from './rescue/recovery-monitor.js';
-import { RescueService } from './rescue/rescue.service.js';
+import { RecoveryMonitor } from './recovery/recovery-monitor.js';
+import { RecoveryService } from './recovery/recovery.service.js';
 import { ExpiredTokenSweeper } from './warnings/expired-token-sweeper.js';
 import { WarningService } from './warnings/warning.service.js';
 
 const exported = [
-  ClusterEntry,
+  ClusterStartup,
   Bootstrap,
   ClusterAdminService,
   ClusterService,
   MemberClient,
   MembersFile,
   MembershipService,
-  RescueService,
+  RecoveryService,
   WarningService,
 ];
 

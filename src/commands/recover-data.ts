@@ -4,10 +4,10 @@ import type { RecoverRequest } from '../config/reading/offline-commands.js';
 import type { Settings } from '../config/table/settings.js';
 import { storageOptions } from '../storage/storage.config.js';
 import { RescueRefusedError } from '../consensus/callers/consensus.errors.js';
-import { newClusterId } from '../consensus/start/founding.js';
+import { newClusterId } from '../consensus/start/bootstrap.js';
 import { loadState } from '../consensus/start/load-state.js';
 import type { Stores } from '../consensus/start/load-state.js';
-import { rescue } from '../consensus/start/rescue.js';
+import { planRecovery } from '../consensus/start/recovery.js';
 import { nextEpoch } from '../lib/cluster-epoch.js';
 import { runOffline, withStores } from './offline.js';
 import { recoveryCommands } from './recovery-commands.js';
@@ -70,7 +70,7 @@ export async function writeNextEpoch(stores: Stores, { keep, bump: revisionBump 
   if (clusterId === null) {
     throw new RescueRefusedError(`the data of ${self.id} belong to no cluster: there is nothing to recover`);
   }
-  const { write, uncommittedCount } = rescue(found, keep, commands);
+  const { write, uncommittedCount } = planRecovery(found, keep, commands);
   const next = nextEpoch(clusterId, newClusterId());
   await stores.log.setClusterId(next, write);
   return { clusterId: next, uncommittedCount };

@@ -6,7 +6,7 @@ import { leftOutText, refusalTexts, RestoreSteps } from '../services/backup/rest
 import type { RestoreRequest } from '../config/reading/offline-commands.js';
 import { usableBytes } from '../config/table/memory-budget.js';
 import type { Settings } from '../config/table/settings.js';
-import { foundingHardState, foundingMembers, foundingPosition, newClusterId } from '../consensus/start/founding.js';
+import { bootstrapHardState, bootstrapMembers, bootstrapPosition, newClusterId } from '../consensus/start/bootstrap.js';
 import { storageOptions } from '../storage/storage.config.js';
 import type { SnapshotPlan } from '../consensus/contract/loop-effects.js';
 import { MonotonicClock } from '../consensus/loop/monotonic-clock.js';
@@ -124,9 +124,13 @@ function writeData(store: KeyValueStore, settings: Settings): Promise<string> {
   return withStores(storageOptions(settings), async ({ log, snapshots }) => {
     const opened = await log.open(settings.id);
     requireEmpty(opened);
-    await writeSnapshot(snapshots, foundingPlan(store, { settings, opened }), new SliceScheduler(new MonotonicClock()));
+    await writeSnapshot(
+      snapshots,
+      bootstrapPlan(store, { settings, opened }),
+      new SliceScheduler(new MonotonicClock()),
+    );
     const clusterId = newClusterId();
-    await log.setClusterId(clusterId, { reset: foundingPosition, entries: [], hardState: foundingHardState });
+    await log.setClusterId(clusterId, { reset: bootstrapPosition, entries: [], hardState: bootstrapHardState });
     return clusterId;
   });
 }
@@ -141,14 +145,14 @@ function requireEmpty({ identity, hardState, entries }: StoredLog): void {
 }
 
 /** The restored state takes the position of the entry that bootstraps a cluster. */
-function foundingPlan(
+function bootstrapPlan(
   store: KeyValueStore,
   { settings, opened }: { readonly settings: Settings; readonly opened: StoredLog },
 ): SnapshotPlan {
   const { haddr: httpAddr, raddr: raftAddr } = settings;
-  const { index: lastIncludedIndex, term: lastIncludedTerm } = foundingPosition;
+  const { index: lastIncludedIndex, term: lastIncludedTerm } = bootstrapPosition;
   const { nodeId: id, instanceId } = opened.identity;
-  const configuration = foundingMembers([{ id, instanceId, httpAddr, raftAddr }]);
+  const configuration = bootstrapMembers([{ id, instanceId, httpAddr, raftAddr }]);
   return {
     position: { lastIncludedIndex, lastIncludedTerm, lastIncludedTimeMs: 0, configuration },
     pieces: store.snapshot(),

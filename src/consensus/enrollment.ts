@@ -14,8 +14,8 @@ import { withinTime } from './callers/within-time.js';
 import { CONSENSUS_SETTINGS } from './consensus.config.js';
 import type { ConsensusSettings } from './consensus.config.js';
 import { Replica } from './replica.js';
-import { foundingClusterId, foundingWrite } from './start/founding.js';
-import type { Founder } from './start/founding.js';
+import { bootstrapClusterId, bootstrapWrite } from './start/bootstrap.js';
+import type { InitialMember } from './start/bootstrap.js';
 import type { LoadedState } from './start/load-state.js';
 import { StateLoader } from './start/state-loader.js';
 
@@ -74,15 +74,15 @@ export class Enrollment {
    *
    * @throws FoundingRefusedError if a cluster that knows the id of this node has contacted it; nothing was changed.
    */
-  async bootstrap(founders: readonly Founder[]): Promise<void> {
+  async bootstrap(founders: readonly InitialMember[]): Promise<void> {
     const identity = this.requireJoining();
     // Another member of the same cluster may be running already.
-    const clusterId = foundingClusterId(founders);
+    const clusterId = bootstrapClusterId(founders);
     const greeting = this.greetings.find((each) => each.clusterId !== clusterId);
     if (greeting !== undefined) {
       throw new FoundingRefusedError(bootstrapRefusal(this.settings.id, greeting));
     }
-    const write = foundingWrite(founders);
+    const write = bootstrapWrite(founders);
     await this.log.setClusterId(clusterId, write);
     this.bootstrapMs = performance.now();
     const names = founders.map(({ id }) => id).join(', ');

@@ -19,7 +19,7 @@ import type { ConsensusSettings } from './consensus.config.js';
 import { countChange, describeChange, isRoutine } from './reports/describe-change.js';
 import { describeDivergence } from './comparison/describe-divergence.js';
 import type { EventLog } from './reports/event-log.js';
-import { Gathering } from './loop/gathering.js';
+import { RequestBatcher } from './loop/request-batcher.js';
 import type { LoopEffects, SnapshotPlan } from './contract/loop-effects.js';
 import type { RaftInput } from './contract/raft-input.js';
 import { OverfullLog } from './loop/overfull-log.js';
@@ -71,7 +71,7 @@ export class RaftNode implements LoopEffects {
   private wakeTimer: NodeJS.Timeout | undefined;
   /** When `wakeTimer` fires, by `performance.now()`: unlike the node's clock, timers stand still while the machine is suspended. */
   private wakeMs = Infinity;
-  private readonly gathering: Gathering;
+  private readonly batcher: RequestBatcher;
   private readonly overfullLog: OverfullLog;
   private isStopped = false;
   private nextExpiryMs = 0;
@@ -103,7 +103,7 @@ export class RaftNode implements LoopEffects {
       origin: proposalOrigin(config),
       limits: loopLimits(settings, Math.random()),
     });
-    this.gathering = new Gathering({
+    this.batcher = new RequestBatcher({
       nowMs: () => clock.nowMs(),
       waiting: () => this.loop.proposals.size + this.loop.reads.size,
       flush: () => {
@@ -164,7 +164,7 @@ export class RaftNode implements LoopEffects {
 
   /** Schedules a flush; callers of the same turn of the event loop share it. */
   scheduleFlush(): void {
-    this.gathering.add();
+    this.batcher.add();
   }
 
   /** Resolves with true once `condition` holds, checked after each change of role, leader or members; with false after `timeoutMs` or a stop. */

@@ -32,7 +32,7 @@ import { exclusionWords } from './reports/raft-status.js';
 import { refusalError } from './callers/refusal-error.js';
 import { RequestMeter } from './callers/request-meter.js';
 import type { Exclusion, RaftStatus } from './reports/raft-status.js';
-import { StorageLook } from './reports/storage-sizes.js';
+import { StorageCheck } from './reports/storage-sizes.js';
 import type { StorageSizes } from './reports/storage-sizes.js';
 import { TurnEnd } from './loop/turn-end.js';
 
@@ -62,7 +62,7 @@ export interface MembershipOutcome {
 @Injectable()
 export class RaftService {
   private readonly meter: RequestMeter;
-  private readonly storage: StorageLook;
+  private readonly storage: StorageCheck;
   private readonly turnEnd = new TurnEnd();
   private readonly watched = new Set<Watched>();
 
@@ -79,7 +79,7 @@ export class RaftService {
     metrics: Metrics,
   ) {
     this.meter = new RequestMeter(metrics);
-    this.storage = new StorageLook({ storedSize, freeSpace, clock }, settings.electionTimeoutMs);
+    this.storage = new StorageCheck({ storedSize, freeSpace, clock }, settings.electionTimeoutMs);
   }
 
   /** The latest events of the cluster, oldest first. */

@@ -13,8 +13,8 @@ import type { ConsensusSettings } from './consensus.config.js';
 import { RaftNodeFactory } from './raft-node-factory.js';
 import type { RaftNode } from './raft-node.js';
 import type { Exclusion } from './reports/raft-status.js';
-import { ReloadRequired } from './snapshots/second-state.js';
-import { entriesAfterRestore } from './start/founding.js';
+import { ReloadRequired } from './snapshots/snapshot-memory.js';
+import { entriesAfterRestore } from './start/bootstrap.js';
 import type { LoadedState } from './start/load-state.js';
 import { StateLoader } from './start/state-loader.js';
 

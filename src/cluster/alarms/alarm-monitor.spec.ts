@@ -4,8 +4,8 @@ import type { RaftService } from '../../consensus/raft.service.js';
 import type { MemberProgress, RaftStatus } from '../../consensus/reports/raft-status.js';
 import { Configuration } from '../../raft/index.js';
 import type { Member } from '../../raft/index.js';
-import type { RescueView } from '../rescue/rescue.dto.js';
-import type { RescueService } from '../rescue/rescue.service.js';
+import type { RecoveryView } from '../recovery/recovery.dto.js';
+import type { RecoveryService } from '../recovery/recovery.service.js';
 import { AlarmMonitor } from './alarm-monitor.js';
 
 const electionTimeoutMs = 1000;
@@ -33,7 +33,7 @@ function progress(): MemberProgress[] {
   });
 }
 
-function recovery(): Pick<RescueView, 'isQuorumLost' | 'advice'> & { members: object[] } {
+function recovery(): Pick<RecoveryView, 'isQuorumLost' | 'advice'> & { members: object[] } {
   const { members, quorumSize } = status.configuration;
   return {
     members: members.map(({ id }) => ({ id, voter: true, state: down.includes(id) ? 'absent' : 'present' })),
@@ -61,7 +61,7 @@ beforeEach(() => {
   };
   monitor = new AlarmMonitor(
     raft as unknown as RaftService,
-    { view: () => Promise.resolve(recovery()) } as unknown as RescueService,
+    { view: () => Promise.resolve(recovery()) } as unknown as RecoveryService,
     { electionTimeoutMs } as unknown as Settings,
   );
 });

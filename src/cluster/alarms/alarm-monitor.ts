@@ -6,10 +6,10 @@ import type { MemberProgress, RaftStatus } from '../../consensus/reports/raft-st
 import { Periodic } from '../../lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import type { ClusterView } from '../dto/cluster.dto.js';
-import type { RescueView } from '../rescue/rescue.dto.js';
-import { RescueService } from '../rescue/rescue.service.js';
+import type { RecoveryView } from '../recovery/recovery.dto.js';
+import { RecoveryService } from '../recovery/recovery.service.js';
 import { missingAlarm, MissingMembers } from './missing-members.js';
-import type { Alarm, ProgressLook, SilentMember } from './missing-members.js';
+import type { Alarm, ProgressCheck, SilentMember } from './missing-members.js';
 
 /** Election timeouts after which the lack of a leader is reported: an election takes up to two. */
 const leaderlessTimeouts = 3;
@@ -30,7 +30,7 @@ export class AlarmMonitor implements PeriodicTask {
 
   constructor(
     private readonly raft: RaftService,
-    private readonly rescue: RescueService,
+    private readonly recovery: RecoveryService,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {
     this.members = new MissingMembers(settings.electionTimeoutMs);
@@ -91,7 +91,7 @@ export class AlarmMonitor implements PeriodicTask {
     this.report(missingAlarm(status.configuration.voterIds.length, missing), status);
   }
 
-  private missing(look: ProgressLook & { readonly status: RaftStatus }): SilentMember[] {
+  private missing(look: ProgressCheck & { readonly status: RaftStatus }): SilentMember[] {
     const { configuration, level } = look.status;
     return this.members.find(look).map((member) => {
       const instanceId = configuration.member(member.id)?.instanceId ?? '';
@@ -101,7 +101,7 @@ export class AlarmMonitor implements PeriodicTask {
   }
 
   private async checkMajority(signal: AbortSignal): Promise<void> {
-    const alarm = leaderlessAlarm(await this.rescue.view(signal));
+    const alarm = leaderlessAlarm(await this.recovery.view(signal));
     const status = this.raft.status();
     if (status.leaderId === null && takesPart(status)) {
       this.leaderless = alarm;
@@ -127,7 +127,7 @@ function takesPart({ phase, exclusion, configuration, nodeId, instanceId }: Raft
 }
 
 /** A majority that answers but has no leader has another problem than missing members. */
-function leaderlessAlarm({ members, isQuorumLost, advice }: RescueView): Alarm {
+function leaderlessAlarm({ members, isQuorumLost, advice }: RecoveryView): Alarm {
   const missing = members
     .filter(({ state }) => state === 'absent')
     .map(({ id, voter }) => ({ id, isVoter: voter, hasLostData: false }));

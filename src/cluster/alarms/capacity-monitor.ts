@@ -6,8 +6,8 @@ import type { RaftStatus } from '../../consensus/reports/raft-status.js';
 import { Periodic } from '../../lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import type { ClusterView } from '../dto/cluster.dto.js';
-import { fullStates } from './full-states.js';
-import type { FullState } from './full-states.js';
+import { capacityAlarms } from './capacity-alarms.js';
+import type { CapacityAlarm } from './capacity-alarms.js';
 
 /** Under overload the log is full before each snapshot. An alarm is logged at most once in this time. */
 const warningIntervalMs = 60_000;
@@ -16,8 +16,8 @@ const warningIntervalMs = 60_000;
 @Injectable()
 @Periodic({ stage: 'member' })
 export class CapacityMonitor implements PeriodicTask {
-  private raisedAtMs = new Map<FullState['code'], number>();
-  private readonly warnedAtMs = new Map<FullState['code'], number>();
+  private raisedAtMs = new Map<CapacityAlarm['code'], number>();
+  private readonly warnedAtMs = new Map<CapacityAlarm['code'], number>();
 
   constructor(
     private readonly raft: RaftService,
@@ -33,7 +33,7 @@ export class CapacityMonitor implements PeriodicTask {
     const nowMs = performance.now();
     const before = this.raisedAtMs;
     this.raisedAtMs = new Map();
-    return fullStates(status, this.settings.logBytesMax).map((state) => {
+    return capacityAlarms(status, this.settings.logBytesMax).map((state) => {
       const { code, detail } = state;
       if (!before.has(code) && nowMs - (this.warnedAtMs.get(code) ?? -Infinity) >= warningIntervalMs) {
         this.warnedAtMs.set(code, nowMs);

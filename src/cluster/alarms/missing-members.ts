@@ -1,4 +1,4 @@
-import { versionOfLevel } from '../level/held-back.js';
+import { versionOfLevel } from '../level/member-levels.js';
 import { unknownInstance } from '../../consensus/reports/raft-status.js';
 import type { MemberProgress, RaftStatus } from '../../consensus/reports/raft-status.js';
 import type { ClusterView } from '../dto/cluster.dto.js';
@@ -9,7 +9,7 @@ const patienceTimeouts = 3;
 type Status = Pick<RaftStatus, 'term' | 'leaderId' | 'configuration'>;
 
 /** What the leader knows of the members at one moment. */
-export interface ProgressLook {
+export interface ProgressCheck {
   readonly nowMs: number;
   readonly status: Status;
   readonly progress: readonly MemberProgress[];
@@ -47,7 +47,7 @@ export class MissingMembers {
   }
 
   /** Leaves out members whose node has yet to join: `changes` of the cluster show them. */
-  find({ nowMs, status, progress }: ProgressLook): SilentMember[] {
+  find({ nowMs, status, progress }: ProgressCheck): SilentMember[] {
     return progress.flatMap(({ id, healthy, lastContactMs }) => {
       const member = status.configuration.member(id);
       if (healthy || member === undefined || member.instanceId === unknownInstance) {

@@ -8,7 +8,7 @@ import { peerReportSchema } from '../dto/bootstrap.dto.js';
 import type { PeerReport } from '../dto/bootstrap.dto.js';
 import { membershipViewSchema, memberStatusSchema, warningReportSchema } from '../dto/member-views.dto.js';
 import type { MembershipView, MemberStatus, WarningReport } from '../dto/member-views.dto.js';
-import { visitorsSchema } from '../dto/visitors.dto.js';
+import { visitorsSchema } from '../dto/unauthorized-clients.dto.js';
 import { requestJoin } from './join-request.js';
 import type { JoiningNode, JoinOutcome } from './join-request.js';
 import { forLog, parseBody, problemSchema, sendRequest } from './member-request.js';

@@ -3,8 +3,8 @@ import { Backoff } from '../../lib/backoff.js';
 import type { ThrottledLogger } from '../../lib/throttled-logger.js';
 import type { JoiningNode } from '../client/join-request.js';
 import type { MemberClient } from '../client/member-client.js';
-import { resolvePeers } from '../founding/resolve-peers.js';
-import type { PeerPlace } from '../founding/resolve-peers.js';
+import { resolvePeers } from '../bootstrap/resolve-peers.js';
+import type { PeerAddress } from '../bootstrap/resolve-peers.js';
 
 /** Longest wait for one response, in milliseconds; above the time that a member waits for a leader by default. */
 const ATTEMPT_TIMEOUT_MS = 10_000;
@@ -42,7 +42,7 @@ export async function joinCluster(options: JoinOptions): Promise<{ clusterId: st
   const { backoff = new Backoff({ firstMs: 200, maxMs: 5000 }, Math) } = options;
   for (;;) {
     // A name may stand for several members. One that does not resolve is tried as it is, which gives the reason.
-    const places = (await resolvePeers(targets)) ?? targets.map((address): PeerPlace => ({ address }));
+    const places = (await resolvePeers(targets)) ?? targets.map((address): PeerAddress => ({ address }));
     for (const { address: target, name } of places) {
       const outcome = await client.join(target, self, { name, viaLeader, timeoutMs: ATTEMPT_TIMEOUT_MS, signal });
       if (outcome.kind === 'joined') {

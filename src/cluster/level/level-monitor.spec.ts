@@ -7,7 +7,7 @@ import type { RaftStatus } from '../../consensus/reports/raft-status.js';
 import { Configuration } from '../../raft/index.js';
 import type { Member } from '../../raft/index.js';
 import { decodeCommand, levelMax, authLevel } from '../../state-machine/index.js';
-import { versionOfLevel } from './held-back.js';
+import { versionOfLevel } from './member-levels.js';
 import { LevelMonitor } from './level-monitor.js';
 
 const hourMs = 3_600_000;

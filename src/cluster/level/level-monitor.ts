@@ -8,8 +8,8 @@ import { Periodic } from '../../lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import { Gateway } from '../../services/gateway/gateway.js';
 import { levelMax } from '../../state-machine/index.js';
-import { commonLevel, membersBelow } from './held-back.js';
-import type { ProgramLook } from './held-back.js';
+import { commonLevel, membersBelow } from './member-levels.js';
+import type { MemberLevels } from './member-levels.js';
 
 /** Longest pause between two runs, in milliseconds. */
 const intervalMsMax = 1000;
@@ -110,7 +110,7 @@ export class LevelMonitor implements PeriodicTask {
     return phase === 'running' && leaderId === nodeId && configurationIndex <= commitIndex;
   }
 
-  private programs(): ProgramLook {
+  private programs(): MemberLevels {
     return { status: this.raft.status(), readableLevel: (id, instanceId) => this.raft.readableLevel(id, instanceId) };
   }
 }

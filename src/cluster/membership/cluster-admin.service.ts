@@ -9,7 +9,7 @@ import { Problem } from '../../services/call/problem.js';
 import { Expiries } from '../../services/gateway/expiries.js';
 import { linearizable, ReadBarrier } from '../../services/gateway/read-barrier.js';
 import { levelMax } from '../../state-machine/index.js';
-import { versionOfLevel } from '../level/held-back.js';
+import { versionOfLevel } from '../level/member-levels.js';
 import { LevelMonitor } from '../level/level-monitor.js';
 import { MembersFile } from '../removal/members-file.js';
 import type { AnnouncedSize } from '../removal/members-file.js';

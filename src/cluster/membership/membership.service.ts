@@ -9,7 +9,7 @@ import type { Call, Deadline } from '../../services/call/call.js';
 import { Problem } from '../../services/call/problem.js';
 import { Expiries } from '../../services/gateway/expiries.js';
 import type { JoinBody } from '../dto/members.dto.js';
-import { versionOfLevel } from '../level/held-back.js';
+import { versionOfLevel } from '../level/member-levels.js';
 import { MembersFile } from '../removal/members-file.js';
 import { joinProblem, removalProblem } from '../removal/refused-change.js';
 import { ClusterAdminService } from './cluster-admin.service.js';

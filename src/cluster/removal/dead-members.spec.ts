@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from '@jest/globals';
 import { Configuration } from '../../raft/index.js';
 import type { Member } from '../../raft/index.js';
 import { DeadMembers } from './dead-members.js';
-import type { Look } from './dead-members.js';
+import type { MemberCheck } from './dead-members.js';
 
 const afterMs = 60_000;
 
@@ -14,7 +14,7 @@ function member(id: string, changes: Partial<Member> = {}): Member {
 const four = ['n1', 'n2', 'n3', 'n4'].map((id) => member(id));
 
 /** The leader n1 looks, and hears all but `silent`. */
-function look(nowMs: number, silent: readonly string[], changes: Partial<Look['status']> = {}): Look {
+function look(nowMs: number, silent: readonly string[], changes: Partial<MemberCheck['status']> = {}): MemberCheck {
   const configuration = changes.configuration ?? new Configuration(four);
   const progress = configuration.members.map(({ id }) => ({
     id,

@@ -14,7 +14,7 @@ export interface DeadMemberLimits {
 type Member = RaftStatus['configuration']['members'][number];
 
 /** One look of the leader at its members. */
-export interface Look {
+export interface MemberCheck {
   readonly nowMs: number;
   readonly status: Pick<RaftStatus, 'nodeId' | 'leaderId' | 'term' | 'configuration'>;
   readonly progress: readonly MemberProgress[] | null;
@@ -35,7 +35,7 @@ export class DeadMembers {
    * The member to remove now: the one that has been silent for longest, a voter only if enough of them stay. Null if there is none.
    * Members whose node has yet to join are left alone.
    */
-  next({ nowMs, status, progress }: Look): Member | null {
+  next({ nowMs, status, progress }: MemberCheck): Member | null {
     const { nodeId, leaderId, term, configuration } = status;
     if (leaderId !== nodeId || progress === null || term !== this.term) {
       this.term = term;

@@ -11,7 +11,7 @@ interface Wanted {
 }
 
 /** One look of the leader at its members. */
-export interface SurplusLook {
+export interface SurplusCheck {
   readonly status: Pick<RaftStatus, 'nodeId' | 'configuration' | 'configurationIndex' | 'commitIndex'>;
   readonly progress: readonly MemberProgress[];
   readonly count: number;
@@ -46,7 +46,7 @@ export function isSurplus(id: string, { nodeId, count }: Wanted): boolean {
 }
 
 /** The next step of the leader: the highest ordinal goes first, the leader itself last, by way of another leader. */
-export function nextSurplusStep({ status, progress, count }: SurplusLook): SurplusStep {
+export function nextSurplusStep({ status, progress, count }: SurplusCheck): SurplusStep {
   const { nodeId, configuration, configurationIndex, commitIndex } = status;
   const goes = ({ id }: { readonly id: string }): boolean => isSurplus(id, { nodeId, count });
   const surplus = configuration.members.filter(goes).sort((left, right) => ordinalOf(right.id) - ordinalOf(left.id));

@@ -4,7 +4,7 @@ import { Clock } from '../../ports/clock.port.js';
 import { FreeSpace } from '../../ports/free-space.port.js';
 import { StoredSize } from '../../ports/stored-size.port.js';
 import type { StorageSizes } from './storage-sizes.js';
-import { StorageLook } from './storage-sizes.js';
+import { StorageCheck } from './storage-sizes.js';
 
 class SlowSize extends StoredSize {
   readonly questions: Deferred<number | null>[] = [];
@@ -33,13 +33,13 @@ class SettableClock extends Clock {
 const patienceMs = 500;
 let clock: SettableClock;
 let storedSize: SlowSize;
-let look: StorageLook;
+let look: StorageCheck;
 
 beforeEach(() => {
   jest.useFakeTimers();
   clock = new SettableClock();
   storedSize = new SlowSize();
-  look = new StorageLook({ storedSize, freeSpace: new KnownSpace(), clock }, patienceMs);
+  look = new StorageCheck({ storedSize, freeSpace: new KnownSpace(), clock }, patienceMs);
 });
 
 afterEach(() => {
@@ -57,7 +57,7 @@ async function sizesAfter(bytes: number | null): Promise<StorageSizes> {
   return sizes;
 }
 
-describe('StorageLook', () => {
+describe('StorageCheck', () => {
   it('tells what is used and what is free', async () => {
     expect(await sizesAfter(30)).toEqual({ usedBytes: 30, freeBytes: 70 });
   });

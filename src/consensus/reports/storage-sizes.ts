@@ -18,7 +18,7 @@ const ageMaxMs = 1000;
 const unknownSizes: StorageSizes = { usedBytes: null, freeBytes: null };
 
 /** Asks the storage itself, one question at a time. */
-export class StorageLook {
+export class StorageCheck {
   private latest: Promise<StorageSizes> = Promise.resolve(unknownSizes);
   private isUnderWay = false;
   private askedMs = -Infinity;

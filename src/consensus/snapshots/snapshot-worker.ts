@@ -11,8 +11,8 @@ import type { StateMachine, StateRestore } from '../../ports/state-machine.port.
 import type { SnapshotMetadata, SnapshotTask } from '../../raft/index.js';
 import type { SnapshotPlan } from '../contract/loop-effects.js';
 import type { RaftInput } from '../contract/raft-input.js';
-import { fitsAlone, fitsBeside, ReloadRequired } from './second-state.js';
-import { NoRoomError, SnapshotRoom } from './snapshot-room.js';
+import { fitsAlone, fitsBeside, ReloadRequired } from './snapshot-memory.js';
+import { SnapshotCapacityError, SnapshotDiskSpace } from './snapshot-disk-space.js';
 import { writeSnapshot } from './write-snapshot.js';
 
 /**
@@ -28,7 +28,7 @@ export class SnapshotWorker {
   /** Resolves when no local snapshot is being written. */
   private writing: Promise<void> = Promise.resolve();
   private isReloading = false;
-  private readonly disk: SnapshotRoom;
+  private readonly disk: SnapshotDiskSpace;
   private readonly logger = new Logger('Snapshots');
 
   /**
@@ -51,7 +51,7 @@ export class SnapshotWorker {
       readonly scheduler: Scheduler;
     },
   ) {
-    this.disk = new SnapshotRoom(store, room);
+    this.disk = new SnapshotDiskSpace(store, room);
   }
 
   run(task: SnapshotTask): void {
@@ -130,7 +130,7 @@ export class SnapshotWorker {
   private requireMemory(snapshotBytes: number): void {
     const { memoryBytes } = this.room;
     if (!fitsAlone({ snapshotBytes, memoryBytes })) {
-      throw new NoRoomError(
+      throw new SnapshotCapacityError(
         `its data take at least ${sizeText(snapshotBytes)}; give this node more than ${sizeText(memoryBytes)} of memory`,
       );
     }

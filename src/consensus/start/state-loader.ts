@@ -13,7 +13,7 @@ import { StateMachine } from '../../ports/state-machine.port.js';
 import { collectGarbage } from '../../process/memory.js';
 import { CONSENSUS_SETTINGS } from '../consensus.config.js';
 import type { ConsensusSettings } from '../consensus.config.js';
-import { fitsBeside } from '../snapshots/second-state.js';
+import { fitsBeside } from '../snapshots/snapshot-memory.js';
 import { loadState } from './load-state.js';
 import type { LoadedState } from './load-state.js';
 

@@ -1,5 +1,5 @@
 import { replaceAdvice } from '../../lib/replace-advice.js';
-import type { PassingError } from '../../ports/outage.js';
+import type { TransientError } from '../../ports/outage.js';
 
 /**
  * - `UNUSABLE`: the directory or its settings do not allow durable writes.
@@ -19,7 +19,7 @@ export type StorageErrorCode =
 const outageCodes: readonly StorageErrorCode[] = ['FULL', 'DISCONNECTED'];
 
 /** The storage refused or failed. The message is one line and says what to do. */
-export class StorageError extends Error implements PassingError {
+export class StorageError extends Error implements TransientError {
   readonly isOutage: boolean;
   readonly isFull: boolean;
 

@@ -1,5 +1,5 @@
 import { expect } from '@jest/globals';
-import { Bootstrap } from '../../../src/cluster/founding/bootstrap.js';
+import { Bootstrap } from '../../../src/cluster/bootstrap/bootstrap.js';
 import { operations, requestOf, statusOf } from '../../support/http/api-operations.js';
 import type { Headers, TokenNode } from '../../support/http/token-node.js';
 

@@ -6,7 +6,7 @@ import { Logger } from '@nestjs/common';
 import { withStores } from '../../../src/commands/offline.js';
 import { startNextEpoch } from '../../../src/commands/recover-data.js';
 import { storageOptions } from '../../../src/storage/storage.config.js';
-import { foundingWrite } from '../../../src/consensus/start/founding.js';
+import { bootstrapWrite } from '../../../src/consensus/start/bootstrap.js';
 import { encodeText } from '../../../src/lib/bytes.js';
 import type { Entry } from '../../../src/raft/index.js';
 import { encodeCommand, KeyValueStore } from '../../../src/state-machine/index.js';
@@ -67,7 +67,7 @@ it.each([
     });
     await withStores(storageOptions(settings), async ({ log }) => {
       const { identity } = await log.open(self.id);
-      const write = foundingWrite([{ ...self, instanceId: identity.instanceId }]);
+      const write = bootstrapWrite([{ ...self, instanceId: identity.instanceId }]);
       await log.setClusterId('cluster', { ...write, entries: [...write.entries, ...commands] });
     });
 

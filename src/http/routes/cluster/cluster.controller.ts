@@ -14,11 +14,11 @@ import {
   transferSchema,
 } from '../../../cluster/dto/members.dto.js';
 import { clusterWarningsSchema } from '../../../cluster/dto/warnings.dto.js';
-import { Bootstrap } from '../../../cluster/founding/bootstrap.js';
+import { Bootstrap } from '../../../cluster/bootstrap/bootstrap.js';
 import { ClusterAdminService } from '../../../cluster/membership/cluster-admin.service.js';
 import { MembershipService } from '../../../cluster/membership/membership.service.js';
-import { rescueSchema } from '../../../cluster/rescue/rescue.dto.js';
-import { RescueService } from '../../../cluster/rescue/rescue.service.js';
+import { recoverySchema } from '../../../cluster/recovery/recovery.dto.js';
+import { RecoveryService } from '../../../cluster/recovery/recovery.service.js';
 import { WarningService } from '../../../cluster/warnings/warning.service.js';
 import { decodeText } from '../../../lib/bytes.js';
 import {
@@ -54,7 +54,7 @@ export class ClusterController {
     private readonly membership: MembershipService,
     private readonly admin: ClusterAdminService,
     private readonly bootstrap: Bootstrap,
-    private readonly rescue: RescueService,
+    private readonly recovery: RecoveryService,
     private readonly warnings: WarningService,
     private readonly routing: LeaderRouting,
     private readonly changes: ChangeResponder,
@@ -199,10 +199,10 @@ export class ClusterController {
     description:
       'Reports the last log entry of this node, the reachable members, and the survivor on which to run `raftd recover`. Survivors that reach the same members recommend the same one. Works without a leader.',
   })
-  @ApiJsonResponse('The remaining members, and what to do.', rescueSchema)
+  @ApiJsonResponse('The remaining members, and what to do.', recoverySchema)
   @ApiProblems(['STARTING'])
   @Get('cluster/recovery')
   async showRecovery(@ParsedRequest() _request: ApiRequest): Promise<Answer> {
-    return jsonAnswer((await this.rescue.view()) satisfies Recovery);
+    return jsonAnswer((await this.recovery.view()) satisfies Recovery);
   }
 }

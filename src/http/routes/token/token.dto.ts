@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { visitorsSchema } from '../../../cluster/dto/visitors.dto.js';
+import { visitorsSchema } from '../../../cluster/dto/unauthorized-clients.dto.js';
 import { rootTokenId, rulesPerTokenMax, validateKey, validatePrefix } from '../../../state-machine/index.js';
 
 const access = z.enum(['read', 'write']).meta({ description: '`write` includes `read`.' });

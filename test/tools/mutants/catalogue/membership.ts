@@ -184,11 +184,11 @@ export const membershipMutants: readonly Mutant[] = [
     bug: 'After a rescue the lost voters still count.',
     edits: [
       {
-        file: 'src/consensus/start/rescue.ts',
+        file: 'src/consensus/start/recovery.ts',
         before: "instanceId: unknownInstance, role: 'learner', promote };",
         after: 'instanceId: unknownInstance, promote };',
       },
     ],
-    killers: [byTest('src/consensus/start/rescue.spec.ts', 'lets the others wait as learners')],
+    killers: [byTest('src/consensus/start/recovery.spec.ts', 'lets the others wait as learners')],
   },
 ];

@@ -5,8 +5,8 @@ export const clusterDefects: readonly Defect[] = [
     name: 'hasty-bootstrap',
     bug: 'a majority of empty nodes bootstraps without waiting for the others',
     edits: [
-      { file: 'src/cluster/founding/founding-step.ts', before: 'count < expect', after: 'count <= expect / 2' },
-      { file: 'src/cluster/founding/founding-step.ts', before: 'reports.length < addressCount', after: 'false' },
+      { file: 'src/cluster/bootstrap/bootstrap-step.ts', before: 'count < expect', after: 'count <= expect / 2' },
+      { file: 'src/cluster/bootstrap/bootstrap-step.ts', before: 'reports.length < addressCount', after: 'false' },
     ],
     check: 'single-cluster',
     workload: 'single',
@@ -17,7 +17,7 @@ export const clusterDefects: readonly Defect[] = [
     bug: 'a recovery ticket applies although the cluster has had a leader since',
     edits: [
       {
-        file: 'src/cluster/rescue/recovery-ticket.ts',
+        file: 'src/cluster/recovery/recovery-ticket.ts',
         before: 'view.lastTerm !== lastTerm || view.lastIndex !== lastIndex',
         after: 'false',
       },
@@ -31,7 +31,7 @@ export const clusterDefects: readonly Defect[] = [
     bug: 'a recovery continues from the survivor with the shortest log',
     edits: [
       {
-        file: 'src/cluster/rescue/survivors.ts',
+        file: 'src/cluster/recovery/survivors.ts',
         before: 'b.lastIndex - a.lastIndex',
         after: 'a.lastIndex - b.lastIndex',
       },

@@ -26,7 +26,7 @@ export const shutdownDefects: readonly Defect[] = [
     bug: 'a stopped node keeps its request to join open',
     edits: [
       {
-        file: 'src/cluster/cluster-entry.ts',
+        file: 'src/cluster/cluster-startup.ts',
         before: 'lifecycle.createSignal()',
         after: 'new AbortController().signal',
       },

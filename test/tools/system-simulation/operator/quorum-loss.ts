@@ -1,4 +1,4 @@
-import type { RescueView } from '../../../../src/cluster/rescue/rescue.dto.js';
+import type { RecoveryView } from '../../../../src/cluster/recovery/recovery.dto.js';
 import { isFull } from '../../../../src/ports/outage.js';
 import { shuffled } from '../../../support/draw.js';
 import { fileLagMsMax } from '../cluster/deployment.js';
@@ -97,17 +97,17 @@ export async function tryRecovery(world: World, survivors: readonly Machine[], d
 }
 
 /** @returns Null unless the node has reached all survivors that it knows. */
-async function askForAdvice(world: World, survivors: readonly Machine[], dice: Dice): Promise<RescueView | null> {
+async function askForAdvice(world: World, survivors: readonly Machine[], dice: Dice): Promise<RecoveryView | null> {
   const view = await world.operator.attempt(
-    (client) => client.request<RescueView>('GET', '/cluster/recovery'),
+    (client) => client.request<RecoveryView>('GET', '/cluster/recovery'),
     dice.pick(survivors),
   );
-  const isMissing = ({ id, state }: RescueView['members'][number]): boolean =>
+  const isMissing = ({ id, state }: RecoveryView['members'][number]): boolean =>
     state !== 'present' && survivors.some((machine) => machine.id === id);
   world.report.trace(`the operator is advised: ${view?.advice ?? 'nothing'}`);
   return view === undefined || view.members.some(isMissing) ? null : view;
 }
 
-function publishTicket({ deployment }: World, { advice }: RescueView): void {
+function publishTicket({ deployment }: World, { advice }: RecoveryView): void {
   deployment.publish(ticketFile, /recovery=(\S+)/.exec(advice)?.[1] ?? '');
 }

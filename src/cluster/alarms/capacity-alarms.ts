@@ -5,7 +5,7 @@ import { sizeText } from '../../lib/size-text.js';
 /** From about here on the log takes no bulk writes. The one that is refused would have filled the rest. */
 const fullLogPart = logLimits.trickle - 1 / 32;
 
-export interface FullState {
+export interface CapacityAlarm {
   readonly code: 'DISK_FULL' | 'LOG_FULL';
   readonly members: string[];
   /** The impact and the remedy. */
@@ -13,7 +13,7 @@ export interface FullState {
 }
 
 /** The full disks that this node knows of, and its own log if that is full. */
-export function fullStates(status: RaftStatus, logBytesMax: number): FullState[] {
+export function capacityAlarms(status: RaftStatus, logBytesMax: number): CapacityAlarm[] {
   const isDiskShort = status.isStorageFull || status.hasSnapshotFailed;
   const members = [...(isDiskShort ? [status.nodeId] : []), ...status.fullMemberIds];
   return [
@@ -22,7 +22,7 @@ export function fullStates(status: RaftStatus, logBytesMax: number): FullState[]
   ];
 }
 
-function fullDisk({ phase, nodeId }: RaftStatus, members: string[]): FullState {
+function fullDisk({ phase, nodeId }: RaftStatus, members: string[]): CapacityAlarm {
   const detail =
     phase === 'storageUnavailable'
       ? `the disk of ${nodeId} has no space even for deletes, and the node waits. Remove other files or enlarge the volume.`
@@ -30,7 +30,7 @@ function fullDisk({ phase, nodeId }: RaftStatus, members: string[]): FullState {
   return { code: 'DISK_FULL', members, detail };
 }
 
-function fullLog({ nodeId, logBytes }: RaftStatus, isDiskShort: boolean): FullState {
+function fullLog({ nodeId, logBytes }: RaftStatus, isDiskShort: boolean): CapacityAlarm {
   const remedy = isDiskShort
     ? 'The snapshot does not fit on the disk: delete keys by prefix, or enlarge the volume.'
     : 'Write less, or give the nodes more memory or a higher --log-bytes-max.';

@@ -1,4 +1,4 @@
-import type { RescueView } from './rescue.dto.js';
+import type { RecoveryView } from './recovery.dto.js';
 
 /**
  * An operator's consent to recover one cluster from one survivor (ADR 9). It cannot apply twice: a recovery changes the cluster id, and
@@ -31,7 +31,7 @@ export function parseTicket(text: string): RecoveryTicket | null {
 export function nextRecoveryStep(
   { survivorId, lastTerm, lastIndex }: RecoveryTicket,
   view: Pick<
-    RescueView,
+    RecoveryView,
     'nodeId' | 'leaderId' | 'quorum' | 'lastTerm' | 'lastIndex' | 'isQuorumLost' | 'choose' | 'members'
   >,
 ): RecoveryStep {

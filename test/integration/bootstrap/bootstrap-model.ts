@@ -1,8 +1,8 @@
 import type { PeerReport } from '../../../src/cluster/dto/bootstrap.dto.js';
-import { emptyNodes, nameOf } from '../../../src/cluster/founding/founding-step.js';
-import type { FoundingStep, nextStep } from '../../../src/cluster/founding/founding-step.js';
-import { foundingClusterId } from '../../../src/consensus/start/founding.js';
-import type { Founder } from '../../../src/consensus/start/founding.js';
+import { emptyNodes, nameOf } from '../../../src/cluster/bootstrap/bootstrap-step.js';
+import type { BootstrapStep, nextStep } from '../../../src/cluster/bootstrap/bootstrap-step.js';
+import { bootstrapClusterId } from '../../../src/consensus/start/bootstrap.js';
+import type { InitialMember } from '../../../src/consensus/start/bootstrap.js';
 import { at } from '../../../src/lib/assert.js';
 import type { Random } from '../../../src/lib/random.js';
 
@@ -22,7 +22,7 @@ export interface ModelOptions {
 interface Disk {
   readonly instanceId: string;
   clusterId: string | null;
-  founders: readonly Founder[];
+  founders: readonly InitialMember[];
 }
 
 /** One process slot: its address stays, its disk may be wiped. */
@@ -34,7 +34,7 @@ interface Slot {
   /** Answers of the look that is under way, gathered one at a time while others go on. */
   answers: (PeerReport | null)[];
   /** Decided and not yet stored: the node reports it already. */
-  storing: { readonly clusterId: string; readonly founders: readonly Founder[] } | null;
+  storing: { readonly clusterId: string; readonly founders: readonly InitialMember[] } | null;
 }
 
 const expectedNodes = 3;
@@ -127,11 +127,11 @@ export class FoundingModel {
     return true;
   }
 
-  private follow(slot: Slot, step: FoundingStep): void {
+  private follow(slot: Slot, step: BootstrapStep): void {
     if (step.kind === 'adopt') {
       slot.storing = { clusterId: step.clusterId, founders: [] };
     } else if (step.kind === 'found') {
-      slot.storing = { clusterId: foundingClusterId(step.founders), founders: step.founders };
+      slot.storing = { clusterId: bootstrapClusterId(step.founders), founders: step.founders };
     }
   }
 

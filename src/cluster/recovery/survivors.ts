@@ -3,9 +3,9 @@ import type { RaftStatus } from '../../consensus/reports/raft-status.js';
 import { isLaterEpoch } from '../../lib/cluster-epoch.js';
 import type { MemberStatus } from '../dto/member-views.dto.js';
 import { formatTicket } from './recovery-ticket.js';
-import type { RescueView } from './rescue.dto.js';
+import type { RecoveryView } from './recovery.dto.js';
 
-type MemberView = RescueView['members'][number];
+type MemberView = RecoveryView['members'][number];
 
 /** Phases in which a node answers but cannot say where its log ends. `recovering`: its storage is unavailable. */
 const unclearPhases = ['starting', 'recovering', 'stopping'];

@@ -6,14 +6,14 @@ import { StartingError } from '../../consensus/callers/consensus.errors.js';
 import { Enrollment } from '../../consensus/enrollment.js';
 import { Replica } from '../../consensus/replica.js';
 import { RaftService } from '../../consensus/raft.service.js';
-import { foundingClusterId, foundingPosition } from '../../consensus/start/founding.js';
-import type { Founder } from '../../consensus/start/founding.js';
+import { bootstrapClusterId, bootstrapPosition } from '../../consensus/start/bootstrap.js';
+import type { InitialMember } from '../../consensus/start/bootstrap.js';
 import { assert } from '../../lib/assert.js';
 import { ThrottledLogger } from '../../lib/throttled-logger.js';
 import { MemberClient } from '../client/member-client.js';
 import type { PeerReport } from '../dto/bootstrap.dto.js';
-import { emptyNodes, nameOf, nextStep } from './founding-step.js';
-import type { FoundingStep } from './founding-step.js';
+import { emptyNodes, nameOf, nextStep } from './bootstrap-step.js';
+import type { BootstrapStep } from './bootstrap-step.js';
 import { resolvePeers } from './resolve-peers.js';
 
 /** Longest wait for one response, and the pause between two rounds, in milliseconds. */
@@ -28,7 +28,7 @@ const PAUSE_MS = 250;
 export class Bootstrap {
   private sees: readonly string[] = [];
   /** Set before anything is stored: from then on this node counts as one of that cluster. */
-  private founding: { readonly clusterId: string; readonly founders: readonly Founder[] } | null = null;
+  private founding: { readonly clusterId: string; readonly founders: readonly InitialMember[] } | null = null;
 
   constructor(
     @Inject(SETTINGS) private readonly settings: Settings,
@@ -79,12 +79,12 @@ export class Bootstrap {
       ...{ nodeId, instanceId, httpAddr, raftAddr, expect: bootstrapExpect },
       clusterId: clusterId ?? this.founding?.clusterId ?? null,
       members: known.length > 0 ? known : (this.founding?.founders.map(founderOf) ?? []),
-      isFounding: known.length > 0 ? configurationIndex === foundingPosition.index : this.founding !== null,
+      isFounding: known.length > 0 ? configurationIndex === bootstrapPosition.index : this.founding !== null,
       sees: [...this.sees],
     };
   }
 
-  private async poll(signal: AbortSignal): Promise<FoundingStep> {
+  private async poll(signal: AbortSignal): Promise<BootstrapStep> {
     const { identity } = this.replica;
     assert(identity !== null, 'the node knows who it is');
     const places = await resolvePeers(this.settings.join);
@@ -106,12 +106,12 @@ export class Bootstrap {
     return step.kind === 'wait' ? { ...step, reason: [step.reason, ...refusals].join('; ') } : step;
   }
 
-  private async found(founders: readonly Founder[]): Promise<void> {
-    this.founding = { clusterId: foundingClusterId(founders), founders };
+  private async found(founders: readonly InitialMember[]): Promise<void> {
+    this.founding = { clusterId: bootstrapClusterId(founders), founders };
     await this.enrollment.bootstrap(founders);
   }
 }
 
-function founderOf({ id, instanceId, httpAddr, raftAddr }: Founder): Founder {
+function founderOf({ id, instanceId, httpAddr, raftAddr }: InitialMember): InitialMember {
   return { id, instanceId, httpAddr, raftAddr };
 }

@@ -7,13 +7,13 @@ import type { DurableState, Entry, HardState } from '../../raft/index.js';
 const clusterIdBytes = 16;
 
 /** The place of the founding entry; the founder's first election begins the next term. */
-export const foundingPosition = { index: 1, term: 1 } as const;
+export const bootstrapPosition = { index: 1, term: 1 } as const;
 
 /** What is durable together with it: it is committed. */
-export const foundingHardState: HardState = {
-  currentTerm: foundingPosition.term,
+export const bootstrapHardState: HardState = {
+  currentTerm: bootstrapPosition.term,
   votedFor: null,
-  commitIndex: foundingPosition.index,
+  commitIndex: bootstrapPosition.index,
 };
 
 /** An id that no other cluster has. */
@@ -22,7 +22,7 @@ export function newClusterId(): string {
 }
 
 /** A node that founds, alone or with others. */
-export interface Founder {
+export interface InitialMember {
   readonly id: string;
   readonly instanceId: string;
   readonly httpAddr: string;
@@ -30,12 +30,12 @@ export interface Founder {
 }
 
 /** The members of a new cluster: all of them voters. */
-export function foundingMembers(founders: readonly Founder[]): Configuration {
+export function bootstrapMembers(founders: readonly InitialMember[]): Configuration {
   return new Configuration(founders.map((founder) => ({ ...founder, role: 'voter', promote: true })));
 }
 
 /** The name of the cluster that these found: a hash of their ids and instances, the same on each of them. */
-export function foundingClusterId(founders: readonly Pick<Founder, 'id' | 'instanceId'>[]): string {
+export function bootstrapClusterId(founders: readonly Pick<InitialMember, 'id' | 'instanceId'>[]): string {
   const names = founders.map(({ id, instanceId }) => `${id} ${instanceId}`).sort();
   return createHash('sha256')
     .update(names.join('\n'))
@@ -48,12 +48,12 @@ export function foundingClusterId(founders: readonly Pick<Founder, 'id' | 'insta
  *
  * All later members come in by changes of this configuration, so that every log begins with the same entry.
  */
-export function foundingWrite(founders: readonly Founder[]): LogWrite {
-  const data = encodeConfiguration(foundingMembers(founders));
+export function bootstrapWrite(founders: readonly InitialMember[]): LogWrite {
+  const data = encodeConfiguration(bootstrapMembers(founders));
   return {
     reset: null,
-    entries: [{ ...foundingPosition, kind: 'configuration', timeMs: 0, proposal: null, data }],
-    hardState: foundingHardState,
+    entries: [{ ...bootstrapPosition, kind: 'configuration', timeMs: 0, proposal: null, data }],
+    hardState: bootstrapHardState,
   };
 }
 
@@ -67,7 +67,7 @@ export function entriesAfterRestore(
   { hardState, snapshot, entries }: DurableState,
   commands: readonly Uint8Array[],
 ): readonly Entry[] {
-  const { index, term } = foundingPosition;
+  const { index, term } = bootstrapPosition;
   const isUnused = snapshot?.lastIncludedIndex === index && hardState.currentTerm === term && entries.length === 0;
   return isUnused
     ? commands.map((data, offset) => ({

@@ -7,18 +7,18 @@ import { shownPhase } from '../../consensus/reports/raft-status.js';
 import type { RaftStatus } from '../../consensus/reports/raft-status.js';
 import { MemberClient } from '../client/member-client.js';
 import type { MemberStatus } from '../dto/member-views.dto.js';
-import type { RescueView } from './rescue.dto.js';
+import type { RecoveryView } from './recovery.dto.js';
 import { adviceOn, chooseSurvivor, reasonAgainst, stateOf } from './survivors.js';
 
 type Member = RaftStatus['configuration']['members'][number];
-type MemberView = RescueView['members'][number];
+type MemberView = RecoveryView['members'][number];
 
 /** Election timeouts within which a member must answer: it may be busy loading its data. */
 const patienceTimeouts = 2;
 
 /** Shows which members are left, and from which of them to continue with `raftd recover`. */
 @Injectable()
-export class RescueService {
+export class RecoveryService {
   constructor(
     private readonly raft: RaftService,
     @Inject(SETTINGS) private readonly settings: Settings,
@@ -30,7 +30,7 @@ export class RescueService {
    *
    * @throws StartingError before the data are loaded; the reason of `signal` if it aborts.
    */
-  async view(signal?: AbortSignal): Promise<RescueView> {
+  async view(signal?: AbortSignal): Promise<RecoveryView> {
     const { phase, configuration } = this.raft.status();
     if (phase === 'starting') {
       throw new StartingError('this node is loading its data');

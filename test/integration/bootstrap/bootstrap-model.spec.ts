@@ -1,10 +1,10 @@
 import { describe, expect, it } from '@jest/globals';
-import { emptyNodes, nameOf, nextStep } from '../../../src/cluster/founding/founding-step.js';
+import { emptyNodes, nameOf, nextStep } from '../../../src/cluster/bootstrap/bootstrap-step.js';
 import type { PeerReport } from '../../../src/cluster/dto/bootstrap.dto.js';
-import type { Founder } from '../../../src/consensus/start/founding.js';
+import type { InitialMember } from '../../../src/consensus/start/bootstrap.js';
 import { Random } from '../../../src/lib/random.js';
-import { FoundingModel } from './founding-model.js';
-import type { Decide, ModelOptions } from './founding-model.js';
+import { FoundingModel } from './bootstrap-model.js';
+import type { Decide, ModelOptions } from './bootstrap-model.js';
 
 const runs = 4000;
 
@@ -32,7 +32,7 @@ const trusting: Decide = (view) => {
   return nextStep({ ...view, addressCount: reports.length, reports: reports.map((each) => ({ ...each, sees })) });
 };
 
-function asFounder({ nodeId: id, instanceId, httpAddr, raftAddr }: PeerReport): Founder {
+function asFounder({ nodeId: id, instanceId, httpAddr, raftAddr }: PeerReport): InitialMember {
   return { id, instanceId, httpAddr, raftAddr };
 }
 

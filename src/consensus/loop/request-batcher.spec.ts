@@ -1,18 +1,18 @@
 import { beforeEach, describe, expect, it } from '@jest/globals';
-import { Gathering } from './gathering.js';
+import { RequestBatcher } from './request-batcher.js';
 
 let nowMs: number;
 let waiting: number;
 let flushed: number[];
 let works: (() => void)[];
-let gathering: Gathering;
+let batcher: RequestBatcher;
 
 beforeEach(() => {
   nowMs = 1000;
   waiting = 0;
   flushed = [];
   works = [];
-  gathering = new Gathering({
+  batcher = new RequestBatcher({
     nowMs: () => nowMs,
     waiting: () => waiting,
     flush: () => flushed.push(waiting),
@@ -23,7 +23,7 @@ beforeEach(() => {
 function come(callers = 1): void {
   for (let caller = 0; caller < callers; caller += 1) {
     waiting += 1;
-    gathering.add();
+    batcher.add();
   }
 }
 

@@ -11,7 +11,7 @@ export interface Kept {
 }
 
 /** What makes a member whose cluster has lost its majority the only voter of a new epoch. */
-export interface Rescue {
+export interface Recovery {
   readonly write: LogWrite;
   readonly configuration: Configuration;
   /** Entries that the log holds and that were not known to be committed: all of them are kept. */
@@ -27,11 +27,11 @@ export interface Rescue {
  * @param commands - The first commands of the new epoch.
  * @throws RescueRefusedError if the data are not a member's, or `keep` has a member that they do not know.
  */
-export function rescue(
+export function planRecovery(
   { identity, durable }: LoadedState,
   keep: readonly [Kept, ...Kept[]],
   commands: readonly Uint8Array[],
-): Rescue {
+): Recovery {
   const { hardState, snapshot } = durable;
   // As a start reads them: a log that lacks the position of the snapshot is dropped.
   const log = new RaftLog(snapshot, durable.entries);

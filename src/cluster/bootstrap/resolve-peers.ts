@@ -13,7 +13,7 @@ const dns: Resolver = {
 };
 
 /** Where a member may be. */
-export interface PeerPlace {
+export interface PeerAddress {
   /** `host:port`, the host being an IP address. */
   readonly address: string;
   /** The host name that was given, which its certificate has; missing: it was given as an IP address. */
@@ -25,7 +25,10 @@ export interface PeerPlace {
  *
  * @returns Null if a name does not resolve: other nodes may then be unknown.
  */
-export async function resolvePeers(targets: readonly string[], resolver: Resolver = dns): Promise<PeerPlace[] | null> {
+export async function resolvePeers(
+  targets: readonly string[],
+  resolver: Resolver = dns,
+): Promise<PeerAddress[] | null> {
   try {
     const services = await servicesOf(targets, resolver);
     const places = (await Promise.all(services.map((each) => allOf(each, resolver)))).flat();
@@ -49,7 +52,7 @@ async function servicesOf(targets: readonly string[], resolver: Resolver): Promi
   return expanded.flat();
 }
 
-async function allOf(target: string, resolver: Resolver): Promise<PeerPlace[]> {
+async function allOf(target: string, resolver: Resolver): Promise<PeerAddress[]> {
   const address = parseAddress(target);
   if (address === null) {
     return [];

@@ -11,21 +11,21 @@ const releases = [
 ];
 
 /** What a node knows of the programs of the members. */
-export interface ProgramLook {
+export interface MemberLevels {
   readonly status: Pick<RaftStatus, 'nodeId' | 'configuration'>;
   /** See `RaftService.readableLevel`. */
   readonly readableLevel: (id: string, instanceId: string) => number | null;
 }
 
 /** The members that keep the cluster from {@link levelMax}. */
-export function membersBelow(look: ProgramLook): string[] {
+export function membersBelow(look: MemberLevels): string[] {
   return peerLevels(look)
     .filter(({ level }) => level < levelMax)
     .map(({ id }) => id);
 }
 
 /** The highest level that every member is known to read. */
-export function commonLevel(look: ProgramLook): number {
+export function commonLevel(look: MemberLevels): number {
   return Math.min(levelMax, ...peerLevels(look).map(({ level }) => level));
 }
 
@@ -35,7 +35,7 @@ export function versionOfLevel(level: number): string {
 }
 
 /** A member that is not connected counts as level 0. Learners count too, since they apply the same commands. */
-function peerLevels({ status, readableLevel }: ProgramLook): { readonly id: string; readonly level: number }[] {
+function peerLevels({ status, readableLevel }: MemberLevels): { readonly id: string; readonly level: number }[] {
   return status.configuration.members
     .filter(({ id }) => id !== status.nodeId)
     .map(({ id, instanceId }) => ({ id, level: readableLevel(id, instanceId) ?? 0 }));

@@ -1,7 +1,7 @@
 /** Longest time for which a caller waits for others, in milliseconds. */
 const waitMsMax = 8;
 
-export interface GatheringParts {
+export interface RequestBatcherOptions {
   readonly nowMs: () => number;
   /** Number of callers that wait for an answer, those of earlier flushes included. */
   readonly waiting: () => number;
@@ -18,13 +18,13 @@ export interface GatheringParts {
  * Waits for a further turn of the event loop as long as a turn brought another caller, or answered some, since those often send the
  * next request at once. So a single caller waits for the end of the turn only, and no caller for a timer.
  */
-export class Gathering {
+export class RequestBatcher {
   private isOpen = false;
   private isGrowing = false;
   private sinceMs = 0;
   private waitingBefore = 0;
 
-  constructor(private readonly parts: GatheringParts) {}
+  constructor(private readonly parts: RequestBatcherOptions) {}
 
   /** A caller waits for a flush. */
   add(): void {

@@ -1,5 +1,5 @@
 import type { FreeSpace } from '../../ports/free-space.port.js';
-import type { PassingError } from '../../ports/outage.js';
+import type { TransientError } from '../../ports/outage.js';
 import type { SnapshotStore } from '../../ports/snapshot-store.port.js';
 
 /** Chunks of a snapshot between two checks of the free space. */
@@ -12,13 +12,13 @@ const logPart = 1 / 4;
 const leftBytesMin = 2 ** 20;
 
 /** A snapshot does not fit into the disk or the memory of this node. */
-export class NoRoomError extends Error implements PassingError {
+export class SnapshotCapacityError extends Error implements TransientError {
   readonly isOutage = true;
   readonly isFull = true;
 }
 
 /** Keeps snapshots from taking the disk space that the log needs, even to store deletes. */
-export class SnapshotRoom {
+export class SnapshotDiskSpace {
   constructor(
     private readonly store: Pick<SnapshotStore, 'dropPrevious'>,
     private readonly disk: { readonly freeSpace: FreeSpace; readonly reserveBytes: number },
@@ -28,7 +28,7 @@ export class SnapshotRoom {
    * Call it before each chunk. If space is short, the previous snapshot is given up for the new one.
    *
    * @param bytesMax - An upper bound of the size of the whole snapshot.
-   * @throws NoRoomError.
+   * @throws SnapshotCapacityError.
    */
   async require(chunk: number, bytesMax: number): Promise<void> {
     if (chunk % chunksPerLook !== 0 || this.fits(await this.freeBytes(), bytesMax)) {
@@ -37,7 +37,7 @@ export class SnapshotRoom {
     await this.store.dropPrevious();
     const freeBytes = await this.freeBytes();
     if (!this.fits(freeBytes, bytesMax)) {
-      throw new NoRoomError(`${Math.floor(freeBytes / 2 ** 20)} MiB are free, which are left to the log`);
+      throw new SnapshotCapacityError(`${Math.floor(freeBytes / 2 ** 20)} MiB are free, which are left to the log`);
     }
   }
 

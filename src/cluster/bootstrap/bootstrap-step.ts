@@ -1,9 +1,9 @@
-import { foundingClusterId } from '../../consensus/start/founding.js';
-import type { Founder } from '../../consensus/start/founding.js';
+import { bootstrapClusterId } from '../../consensus/start/bootstrap.js';
+import type { InitialMember } from '../../consensus/start/bootstrap.js';
 import type { PeerReport } from '../dto/bootstrap.dto.js';
 
 /** What an empty node sees when it asks all the addresses that it was given. */
-export interface FoundingView {
+export interface BootstrapView {
   readonly own: { readonly id: string; readonly instanceId: string };
   /** Number of nodes that bootstrap the cluster together, itself included. */
   readonly expect: number;
@@ -19,11 +19,11 @@ export interface FoundingView {
  * - `adopt`: a cluster lists this instance, and its members have changed since: the node waits for the leader.
  * - `join`: there is a cluster that does not list this instance.
  */
-export type FoundingStep =
+export type BootstrapStep =
   | { readonly kind: 'wait'; readonly reason: string }
   | { readonly kind: 'adopt'; readonly clusterId: string }
   | { readonly kind: 'join' }
-  | { readonly kind: 'found'; readonly founders: readonly Founder[] };
+  | { readonly kind: 'found'; readonly founders: readonly InitialMember[] };
 
 /** Names a node in `sees`. */
 export function nameOf({ nodeId, instanceId }: Pick<PeerReport, 'nodeId' | 'instanceId'>): string {
@@ -43,7 +43,7 @@ export function emptyNodes(reports: readonly PeerReport[]): PeerReport[] {
  * them has seen exactly these. A node that reports this has stored nothing, and stores another set only after it has reported another
  * set: docs/internals/adr/0008-founding-together.md says why this cannot create two clusters.
  */
-export function nextStep(view: FoundingView): FoundingStep {
+export function nextStep(view: BootstrapView): BootstrapStep {
   const { own, reports } = view;
   const clusters = new Set(reports.map(({ clusterId }) => clusterId).filter((clusterId) => clusterId !== null));
   if (clusters.size > 1) {
@@ -57,13 +57,13 @@ export function nextStep(view: FoundingView): FoundingStep {
     members.some(({ id, instanceId }) => id === own.id && instanceId === own.instanceId),
   );
   const founders = listing.find(({ isFounding }) => isFounding)?.members;
-  if (founders !== undefined && foundingClusterId(founders) === clusterId) {
+  if (founders !== undefined && bootstrapClusterId(founders) === clusterId) {
     return { kind: 'found', founders };
   }
   return listing.length > 0 ? { kind: 'adopt', clusterId } : { kind: 'join' };
 }
 
-function stepOfEmpty({ own, expect, addressCount, reports }: FoundingView): FoundingStep {
+function stepOfEmpty({ own, expect, addressCount, reports }: BootstrapView): BootstrapStep {
   const founders = emptyNodes(reports);
   const names = founders.map(nameOf);
   const problem =
@@ -82,7 +82,7 @@ function stepOfEmpty({ own, expect, addressCount, reports }: FoundingView): Foun
     : { kind: 'wait', reason: `${blind.join(', ')} must first see the others` };
 }
 
-function asFounder({ nodeId: id, instanceId, httpAddr, raftAddr }: PeerReport): Founder {
+function asFounder({ nodeId: id, instanceId, httpAddr, raftAddr }: PeerReport): InitialMember {
   return { id, instanceId, httpAddr, raftAddr };
 }
 

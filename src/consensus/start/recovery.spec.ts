@@ -3,7 +3,7 @@ import { InMemoryDisk } from '../../../test/support/storage/in-memory-stores.js'
 import { Configuration, decodeConfiguration, encodeConfiguration, RaftLog } from '../../raft/index.js';
 import type { Entry, Member } from '../../raft/index.js';
 import type { LoadedState } from './load-state.js';
-import { rescue } from './rescue.js';
+import { planRecovery } from './recovery.js';
 
 const members = ['n1', 'n2', 'n3'].map((id) => member(id));
 const identity = { nodeId: 'n1', instanceId: 'i-n1', clusterId: 'c', bootNumber: 4 };
@@ -30,7 +30,7 @@ const keep = { id: 'n1', httpAddr: 'new.test:8091' };
 
 describe('a rescue', () => {
   it('keeps every entry, and makes the survivor the only voter in a new term, before the command', () => {
-    const { write, uncommittedCount } = rescue(found(), [keep], [command]);
+    const { write, uncommittedCount } = planRecovery(found(), [keep], [command]);
     const [last, ...more] = write.entries;
 
     expect(more).toEqual([{ index: 6, term: 8, kind: 'command', timeMs: 40, proposal: null, data: command }]);
@@ -43,7 +43,7 @@ describe('a rescue', () => {
   });
 
   it('lets the others wait as learners for whoever comes with an empty disk', () => {
-    const { configuration } = rescue(found(), [keep, { id: 'n3', httpAddr: 'n3.new:8091' }], [command]);
+    const { configuration } = planRecovery(found(), [keep, { id: 'n3', httpAddr: 'n3.new:8091' }], [command]);
 
     expect(configuration.voterIds).toEqual(['n1']);
     expect(configuration.member('n3')).toEqual(
@@ -54,7 +54,7 @@ describe('a rescue', () => {
   it('goes by the last configuration of the log, committed or not, and by the snapshot where it has none', () => {
     const replicas = [member('n1', { role: 'learner', promote: false }), member('n4')];
     const kept = [keep, { id: 'n4', httpAddr: 'n4.test:8091' }] as const;
-    const later = rescue(found({ entries: [...entries, entry(5, 'configuration', replicas)] }), kept, [command]);
+    const later = planRecovery(found({ entries: [...entries, entry(5, 'configuration', replicas)] }), kept, [command]);
     expect(later.configuration.voterIds).toEqual(['n1']);
   });
 
@@ -65,7 +65,7 @@ describe('a rescue', () => {
     const position = { lastIncludedIndex: 40, lastIncludedTerm: 9, lastIncludedTimeMs: 77 };
     const snapshot = { ...position, configuration: new Configuration(members), chunkCount: 1, byteCount: 1 };
     const durable = { entries: stored, snapshot, hardState: { votedFor: null, ...hard } };
-    const { write, uncommittedCount } = rescue(found(durable), [keep], [command]);
+    const { write, uncommittedCount } = planRecovery(found(durable), [keep], [command]);
 
     expect(write).toMatchObject({
       reset: { index: 40, term: 9 },
@@ -89,13 +89,13 @@ describe('a rescue', () => {
   it.each<[string, () => unknown]>([
     [
       'n9 is not a member (n1, n2, n3 are)',
-      () => rescue(found(), [keep, { id: 'n9', httpAddr: 'n9.test:1' }], [command]),
+      () => planRecovery(found(), [keep, { id: 'n9', httpAddr: 'n9.test:1' }], [command]),
     ],
     [
       'not those of a member',
-      () => rescue({ ...found(), identity: { ...identity, instanceId: 'wiped' } }, [keep], [command]),
+      () => planRecovery({ ...found(), identity: { ...identity, instanceId: 'wiped' } }, [keep], [command]),
     ],
-    ['not those of a member', () => rescue(found({ entries: [] }), [keep], [command])],
+    ['not those of a member', () => planRecovery(found({ entries: [] }), [keep], [command])],
   ])('is refused: %s', (words, act) => {
     expect(act).toThrow(words);
   });

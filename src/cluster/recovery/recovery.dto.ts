@@ -20,7 +20,7 @@ const memberSchema = z
   .meta({ id: 'RecoveryMember' });
 
 /** Answer of `GET /cluster/recovery`. */
-export const rescueSchema = z
+export const recoverySchema = z
   .object({
     clusterId: z.string().nullable().meta({ description: 'Null while the node belongs to no cluster.' }),
     nodeId: z.string(),
@@ -43,4 +43,4 @@ export const rescueSchema = z
   })
   .meta({ id: 'Recovery' });
 
-export type RescueView = z.infer<typeof rescueSchema>;
+export type RecoveryView = z.infer<typeof recoverySchema>;

@@ -9,13 +9,13 @@ import { ThrottledLogger } from '../lib/throttled-logger.js';
 import { NodeLifecycle } from '../lifecycle/node-lifecycle.js';
 import { securingCommands } from '../services/auth/securing-commands.js';
 import { MemberClient } from './client/member-client.js';
-import { Bootstrap } from './founding/bootstrap.js';
+import { Bootstrap } from './bootstrap/bootstrap.js';
 import { joinCluster } from './joining/joiner.js';
 import { MembersFile } from './removal/members-file.js';
 
 /** Makes a node a member: it resumes from its data, bootstraps a cluster, or joins one through `-join`. */
 @Injectable()
-export class ClusterEntry {
+export class ClusterStartup {
   private readonly logger = new Logger('Node');
   private readonly signal: AbortSignal;
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import type { PeerReport } from '../dto/bootstrap.dto.js';
-import { emptyNodes, nameOf, nextStep } from './founding-step.js';
-import type { FoundingStep, FoundingView } from './founding-step.js';
-import { foundingClusterId } from '../../consensus/start/founding.js';
-import type { Founder } from '../../consensus/start/founding.js';
+import { emptyNodes, nameOf, nextStep } from './bootstrap-step.js';
+import type { BootstrapStep, BootstrapView } from './bootstrap-step.js';
+import { bootstrapClusterId } from '../../consensus/start/bootstrap.js';
+import type { InitialMember } from '../../consensus/start/bootstrap.js';
 
 function empty(nodeId: string, changes: Partial<PeerReport> = {}): PeerReport {
   const [httpAddr, raftAddr] = [`${nodeId}:8091`, `${nodeId}:8089`];
@@ -26,12 +26,12 @@ function agreeing(reports: readonly PeerReport[]): PeerReport[] {
   return reports.map((report) => ({ ...report, sees }));
 }
 
-function step(reports: readonly PeerReport[], changes: Partial<FoundingView> = {}): FoundingStep {
+function step(reports: readonly PeerReport[], changes: Partial<BootstrapView> = {}): BootstrapStep {
   const own = { id: 'a', instanceId: 'i-a' };
   return nextStep({ own, expect: 3, addressCount: reports.length, reports, ...changes });
 }
 
-function founders(reports: readonly PeerReport[]): Founder[] {
+function founders(reports: readonly PeerReport[]): InitialMember[] {
   return reports.map(({ nodeId: id, instanceId, httpAddr, raftAddr }) => ({ id, instanceId, httpAddr, raftAddr }));
 }
 
@@ -47,7 +47,7 @@ describe('empty nodes', () => {
     expect(step(reports)).toEqual({ kind: 'found', founders: founders(three) });
   });
 
-  it.each<[string, readonly PeerReport[], Partial<FoundingView>, string]>([
+  it.each<[string, readonly PeerReport[], Partial<BootstrapView>, string]>([
     ['one is missing', agreeing(three.slice(0, 2)), { addressCount: 3 }, '2 of 3 nodes respond'],
     ['an address does not answer', agreeing(three), { addressCount: 4 }, '3 of 4 addresses respond'],
     ['there are too many', agreeing([...three, empty('d')]), {}, '4 empty nodes respond, but 3'],
@@ -95,7 +95,7 @@ describe('where there is a cluster', () => {
 
   it('a founder stores what another founder has stored', () => {
     const members = founders(three);
-    const stored = empty('b', { clusterId: foundingClusterId(members), members, isFounding: true });
+    const stored = empty('b', { clusterId: bootstrapClusterId(members), members, isFounding: true });
     expect(step([empty('a'), stored], { addressCount: 3 })).toEqual({ kind: 'found', founders: members });
   });
 

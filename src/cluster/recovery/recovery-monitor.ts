@@ -8,7 +8,7 @@ import { NodeLifecycle } from '../../lifecycle/node-lifecycle.js';
 import { Periodic } from '../../lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import { nextRecoveryStep, parseTicket } from './recovery-ticket.js';
-import { RescueService } from './rescue.service.js';
+import { RecoveryService } from './recovery.service.js';
 
 const intervalMs = 1000;
 
@@ -20,7 +20,7 @@ export class RecoveryMonitor implements PeriodicTask {
 
   constructor(
     private readonly raft: RaftService,
-    private readonly rescue: RescueService,
+    private readonly recovery: RecoveryService,
     private readonly lifecycle: NodeLifecycle,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
@@ -41,7 +41,7 @@ export class RecoveryMonitor implements PeriodicTask {
       this.log.onChange('log', 'the recovery ticket is used up, or not for this cluster', { subject: 'ticket' });
       return;
     }
-    const step = nextRecoveryStep(ticket, await this.rescue.view(signal));
+    const step = nextRecoveryStep(ticket, await this.recovery.view(signal));
     if (step.kind === 'refuse') {
       const line = `the recovery ticket is not applied: ${step.reason}; see raftctl recovery`;
       this.log.onChange('warn', line, { subject: 'ticket' });
