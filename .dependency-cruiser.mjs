@@ -70,10 +70,10 @@ const rooms = {
     'membership',
     'joining',
   ],
-  config: ['values', 'table', 'typed', 'reading'],
+  config: ['values', 'table', 'suggestions', 'reading'],
   http: ['node-internals.ts', 'answers', 'requests', 'limits', 'openapi'],
   services: [
-    ...['call', 'jwt', 'auth', 'limits', 'validation', 'gateway', 'health'],
+    ...['context', 'jwt', 'auth', 'limits', 'validation', 'gateway', 'health'],
     ...['kv', 'schema', 'lease', 'lock', 'watch', 'token', 'backup', 'quota'],
   ],
   'services/watch': ['hub'],

@@ -6,7 +6,7 @@ import { readCommandLine } from './config/reading/command-line.js';
 import type { CommandLineOutcome } from './config/reading/command-line.js';
 import { takeFlag } from './config/reading/offline-commands.js';
 import { setHeapFlags } from './process/heap-flags.js';
-import { outliveReaders } from './process/log-readers.js';
+import { outliveReaders } from './process/stdio-errors.js';
 import { exitOnStopSignals, handleOtherSignals, stopWithShellOfNpm } from './process/signals.js';
 import { prepareWorker } from './storage/sqlite/prepared-worker.js';
 

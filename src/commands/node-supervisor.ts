@@ -28,7 +28,7 @@ export interface NodeHost {
   readonly settings: Settings;
   readonly logger: ConsoleLogger;
   /** Whether the process belongs to another program. */
-  readonly isGuest: boolean;
+  readonly isEmbedded: boolean;
   /** Called for each application. */
   overrides?(): NodeOverrides;
   /** Changes the closed storage of {@link overrides} before a restart. @returns What was done, for the log. */
@@ -111,12 +111,12 @@ export class NodeSupervisor {
   }
 
   private async create(ports: PortPlans): Promise<NestFastifyApplication> {
-    const { settings, logger, isGuest } = this.host;
+    const { settings, logger, isEmbedded } = this.host;
     const app = await createNode(withPeerAddress(settings, ports), {
       logger,
       tls: await NodeTls.open(settings),
       overrides: this.host.overrides?.(),
-      telemetry: (metrics) => startTelemetry(settings, { metrics, isGuest }),
+      telemetry: (metrics) => startTelemetry(settings, { metrics, isEmbedded }),
     });
     setUpExplorer(app, settings);
     app.connectMicroservice<MicroserviceOptions>({ strategy: app.get(PeerServer) });

@@ -4,7 +4,7 @@ import { Logger } from '@nestjs/common';
 import type { Settings } from '../config/table/settings.js';
 import { exitCodeOf } from './exit-codes.js';
 import { exitProcess } from '../process/exit-process.js';
-import { onLostReader, unblockTerminals } from '../process/log-readers.js';
+import { onLostReader, unblockTerminals } from '../process/stdio-errors.js';
 import { createLogger } from '../process/node-logger.js';
 import { NodeSupervisor } from './node-supervisor.js';
 import { onOtherSignal, shutDownOnSignals } from '../process/signals.js';
@@ -26,7 +26,7 @@ export function runNode(settings: Settings): void {
     // This is a bug, and the stack says where.
     stopWith(logger, error, error.stack);
   });
-  const node = NodeSupervisor.start({ settings, logger, isGuest: false });
+  const node = NodeSupervisor.start({ settings, logger, isEmbedded: false });
   shutDownOnSignals(() => node.stop(), logger, settings.shutdownTimeoutMs);
   void node.whenFailed.then((error) => {
     stopWith(logger, error);

@@ -22,13 +22,15 @@ export class EmbeddedNode {
     private readonly temporaryFolder: string | null,
     logger: ConsoleLogger,
   ) {
-    this.supervisor = withLogger(logger, (shared) => NodeSupervisor.start({ settings, logger: shared, isGuest: true }));
+    this.supervisor = withLogger(logger, (shared) =>
+      NodeSupervisor.start({ settings, logger: shared, isEmbedded: true }),
+    );
   }
 
   /** See `startNode`. */
   static async start(options: StartOptions): Promise<EmbeddedNode> {
     const { settings, temporaryFolder } = await complete(options);
-    const logger = createLogger(settings, { isGuest: true });
+    const logger = createLogger(settings, { isEmbedded: true });
     const node = new EmbeddedNode(settings, temporaryFolder, logger);
     try {
       await node.supervisor.untilReady();

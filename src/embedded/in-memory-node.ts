@@ -4,7 +4,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { TaskRunner } from '../lifecycle/task-runner.js';
 import { NodeStartup } from '../node-startup.js';
-import { LeaseClock } from '../services/lease/lease-clock.js';
+import { LeaseReaper } from '../services/lease/lease-reaper.js';
 import { inlineEngine } from '../services/validation/inline-engine.js';
 import { createNode } from '../commands/create-node.js';
 import { Replica } from '../consensus/replica.js';
@@ -29,7 +29,7 @@ export class InMemoryNode {
       logLevel: 'error',
       dialBackoffMaxMs: 10,
     });
-    const logger = createLogger(settings, { isGuest: true });
+    const logger = createLogger(settings, { isEmbedded: true });
     const overrides = { storage: VolatileStorageModule, validationEngine: inlineEngine() };
     const app = await createNode(settings, { logger, tls: NodeTls.none, overrides });
     await app.init();
@@ -53,7 +53,7 @@ export class InMemoryNode {
    */
   async skip(ms: number): Promise<void> {
     const { app } = this;
-    const [raft, store, leases] = [app.get(RaftService), app.get(KeyValueStore), app.get(LeaseClock)];
+    const [raft, store, leases] = [app.get(RaftService), app.get(KeyValueStore), app.get(LeaseReaper)];
     app.get(Replica).node?.core.advanceLogTime(ms);
     // A node that is stopped meanwhile has no time of the log.
     while ((store.peek().nextExpiryMs ?? Infinity) <= (raft.leaderTime?.logMs ?? -Infinity)) {

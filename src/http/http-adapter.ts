@@ -3,7 +3,7 @@ import type { IncomingMessage, Server, ServerOptions, ServerResponse } from 'nod
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify';
 import type { Settings } from '../config/table/settings.js';
-import { Problem } from '../services/call/problem.js';
+import { Problem } from '../services/context/problem.js';
 import { NodeTls } from '../tls/node-tls.js';
 import { Answer } from './answers/answer.js';
 import { ByteBudget } from './answers/flow/byte-budget.js';

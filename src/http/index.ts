@@ -1,5 +1,5 @@
 /** What the routes import from the rest of http/. */
-export { Problem } from '../services/call/problem.js';
+export { Problem } from '../services/context/problem.js';
 export type { ProblemCode } from '../api/problems.js';
 export { Answer, joinBody, jsonAnswer, JSON_CONTENT_TYPE, lengthOf, ResumableAnswer } from './answers/answer.js';
 export type { BodyText, BodyWriter, HeaderList } from './answers/answer.js';

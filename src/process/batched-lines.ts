@@ -1,4 +1,4 @@
-import { BACKLOG_CHARACTERS_MAX, lostLines } from './log-readers.js';
+import { BACKLOG_CHARACTERS_MAX, lostLines } from './stdio-errors.js';
 import { createLogger, missingLinesText } from './node-logger.js';
 
 /** A batch is written when it has this size, or this age. */
@@ -17,16 +17,16 @@ export class BatchedLines {
   private written = Promise.resolve();
   private readonly reportMissing: (count: number) => void;
 
-  /** @param isGuest - The node runs inside another program, and writes to the console of that. */
+  /** @param isEmbedded - The node runs inside another program, and writes to the console of that. */
   constructor(
     settings: Parameters<typeof createLogger>[0],
-    private readonly isGuest: boolean,
+    private readonly isEmbedded: boolean,
   ) {
-    const logger = createLogger({ ...settings, logLevel: 'warn' }, { isGuest });
+    const logger = createLogger({ ...settings, logLevel: 'warn' }, { isEmbedded });
     this.reportMissing = (count): void => {
       logger.warn(missingLinesText(count), 'Node');
     };
-    if (!isGuest) {
+    if (!isEmbedded) {
       process.on('exit', this.flush);
     }
   }
@@ -54,7 +54,7 @@ export class BatchedLines {
     if (count === 0 || !lostLines.stdout.admit(count, this.reportMissing, OWN_BACKLOG_CHARACTERS_MAX)) {
       return;
     }
-    if (this.isGuest) {
+    if (this.isEmbedded) {
       console.log(text.trimEnd());
       return;
     }

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { afterEach, describe, expect, it, jest } from '@jest/globals';
-import { BACKLOG_CHARACTERS_MAX, lostLines } from './log-readers.js';
+import { BACKLOG_CHARACTERS_MAX, lostLines } from './stdio-errors.js';
 import { createLogger } from './node-logger.js';
 
 let printed = '';

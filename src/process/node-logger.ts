@@ -3,7 +3,7 @@ import { isatty } from 'node:tty';
 import { ConsoleLogger } from '@nestjs/common';
 import type { ConsoleLoggerOptions, LogLevel } from '@nestjs/common';
 import type { Settings } from '../config/table/settings.js';
-import { BACKLOG_CHARACTERS_MAX, lostLines } from './log-readers.js';
+import { BACKLOG_CHARACTERS_MAX, lostLines } from './stdio-errors.js';
 
 /** Nest's names of the levels, the most important first. Each setting includes those before it. */
 const levels: LogLevel[] = ['fatal', 'error', 'warn', 'log', 'debug'];
@@ -25,11 +25,11 @@ const thrownContexts = new Set<unknown>(['NestApplication', 'NestMicroservice'])
 /**
  * Logs JSON lines that name their node, or text for people on a terminal.
  *
- * @param isGuest - The node runs inside another program, and writes to the console of that.
+ * @param isEmbedded - The node runs inside another program, and writes to the console of that.
  */
 export function createLogger(
   settings: Pick<Settings, 'logFormat' | 'logLevel' | 'id'>,
-  { isGuest = false }: { readonly isGuest?: boolean } = {},
+  { isEmbedded = false }: { readonly isEmbedded?: boolean } = {},
 ): ConsoleLogger {
   const isTerminal = isatty(process.stdout.fd);
   const json = isJsonLog(settings);
@@ -37,7 +37,7 @@ export function createLogger(
     json,
     colors: !json && isTerminal,
     prefix: settings.id,
-    forceConsole: isGuest,
+    forceConsole: isEmbedded,
     logLevels: levels.slice(0, levelCounts[settings.logLevel]),
   });
 }

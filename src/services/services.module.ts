@@ -5,8 +5,8 @@ import { Access } from './auth/access.js';
 import { AuditLog } from './auth/audit-log.js';
 import { Authenticator } from './auth/authenticator.js';
 import { NodeSecrets } from './auth/node-secrets.js';
-import { OpenRequests } from './auth/open-requests.js';
-import { Visitors } from './auth/visitors.js';
+import { RevocationMonitor } from './auth/revocation-monitor.js';
+import { UnauthorizedClients } from './auth/unauthorized-clients.js';
 import { Admission } from './gateway/admission.js';
 import { Expiries } from './gateway/expiries.js';
 import { Gateway } from './gateway/gateway.js';
@@ -14,11 +14,11 @@ import { ReadBarrier } from './gateway/read-barrier.js';
 import { LagMonitor } from './health/lag-monitor.js';
 import { ProbeService } from './health/probe.service.js';
 import { JwtVerifier } from './jwt/jwt-verifier.js';
-import { HistoryNotes } from './kv/history-notes.js';
+import { HistoryMetadataTask } from './kv/history-metadata-task.js';
 import { KeyService } from './kv/key.service.js';
 import { BatchService } from './kv/batch.service.js';
 import { TxnService } from './kv/txn.service.js';
-import { LeaseClock } from './lease/lease-clock.js';
+import { LeaseReaper } from './lease/lease-reaper.js';
 import { LeaseService } from './lease/lease.service.js';
 import { ClientLimits } from './limits/client-limits.js';
 import { LockLimits } from './lock/lock-limits.js';
@@ -51,7 +51,7 @@ const exported = [
   LockService,
   MemoryGuard,
   NodeSecrets,
-  OpenRequests,
+  RevocationMonitor,
   ProbeService,
   QuotaService,
   ReadBarrier,
@@ -59,7 +59,7 @@ const exported = [
   TokenService,
   TxnService,
   BatchService,
-  Visitors,
+  UnauthorizedClients,
   WatchService,
 ];
 
@@ -67,8 +67,8 @@ const exported = [
 @Module({
   providers: [
     ...exported,
-    HistoryNotes,
-    LeaseClock,
+    HistoryMetadataTask,
+    LeaseReaper,
     LockLimits,
     LockWaits,
     StoredValueCheck,

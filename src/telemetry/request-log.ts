@@ -1,6 +1,6 @@
 import type { Settings } from '../config/table/settings.js';
 import { isJsonLog } from '../process/node-logger.js';
-import { stages } from '../services/call/timeline.js';
+import { stages } from '../services/context/timeline.js';
 import type { RequestOutcome, RequestRecord } from './request-record.js';
 
 export interface LineWriter {

@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks';
-import { stages } from '../services/call/timeline.js';
-import type { Stage, Timeline } from '../services/call/timeline.js';
+import { stages } from '../services/context/timeline.js';
+import type { Stage, Timeline } from '../services/context/timeline.js';
 
 /** How a request ended. It has no key, value, query or secret. */
 export interface RequestOutcome {

@@ -2,7 +2,7 @@ import { Logger } from '@nestjs/common';
 import type { Settings } from '../config/table/settings.js';
 import type { Metrics } from '../metrics/metrics.js';
 import { BatchedLines } from '../process/batched-lines.js';
-import { lostLines } from '../process/log-readers.js';
+import { lostLines } from '../process/stdio-errors.js';
 import { RequestLog } from './request-log.js';
 import type { RequestTracer } from './request-record.js';
 import { Telemetry } from './telemetry.js';
@@ -14,19 +14,19 @@ const CLOSE_TIMEOUT_MS_MAX = 1000;
 const API_REGISTRY = Symbol.for('opentelemetry.js.api.1');
 
 /**
- * @param isGuest - The node runs inside another program, and uses its console and its OpenTelemetry SDK.
+ * @param isEmbedded - The node runs inside another program, and uses its console and its OpenTelemetry SDK.
  * @returns Null if requests are neither logged nor traced.
  */
 export async function startTelemetry(
   settings: Settings,
-  { metrics, isGuest }: { readonly metrics: Metrics; readonly isGuest: boolean },
+  { metrics, isEmbedded }: { readonly metrics: Metrics; readonly isEmbedded: boolean },
 ): Promise<Telemetry | null> {
   metrics.onScrape(() => {
     metrics.logLinesDropped.reset();
     metrics.logLinesDropped.inc(lostLines.stdout.total + lostLines.stderr.total);
   });
-  const tracer = await (isGuest ? tracerOfProgram(settings) : ownTracer(settings, metrics));
-  const log = settings.logRequests === 'off' ? null : new RequestLog(settings, new BatchedLines(settings, isGuest));
+  const tracer = await (isEmbedded ? tracerOfProgram(settings) : ownTracer(settings, metrics));
+  const log = settings.logRequests === 'off' ? null : new RequestLog(settings, new BatchedLines(settings, isEmbedded));
   // The storage closes afterwards, within the same shutdown timeout.
   const closeTimeoutMs = Math.min(CLOSE_TIMEOUT_MS_MAX, settings.shutdownTimeoutMs / 4);
   return log === null && tracer === null ? null : new Telemetry(log, tracer, closeTimeoutMs);

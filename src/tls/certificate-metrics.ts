@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { Injectable } from '@nestjs/common';
 import { Metrics } from '../metrics/metrics.js';
-import { issuersOf } from './certificate-notes.js';
+import { issuersOf } from './certificate-warnings.js';
 import type { Certificates } from './certificates.js';
 import { NodeTls } from './node-tls.js';
 import { certificatesIn } from './pem.js';

@@ -1,6 +1,6 @@
 import { Logger } from '@nestjs/common';
 import { ThrottledLogger } from '../lib/throttled-logger.js';
-import { notesOf, timeNote, usageNote, validityNote } from './certificate-notes.js';
+import { certificateWarnings, expiryWarning, usageWarning, validityWarning } from './certificate-warnings.js';
 import { areSame, describeAuthorities, describeCertificate, isOver, readCertificates } from './certificates.js';
 import type { CertificateFiles, Certificates } from './certificates.js';
 import { CertificateError } from './pem.js';
@@ -31,7 +31,7 @@ export class RenewedCertificates {
   private fault: string | null = null;
   private isFaultLogged = false;
   private remindedMs = performance.now();
-  private loggedTimeNote: string | null = null;
+  private loggedExpiryWarning: string | null = null;
 
   private constructor(
     private readonly files: CertificateFiles,
@@ -56,7 +56,7 @@ export class RenewedCertificates {
 
   /** Why the certificate in use is not valid now; null if it is, or if the other port reports it. */
   get warning(): string | null {
-    return this.use.isShared === true ? null : validityNote(this.files, this.present);
+    return this.use.isShared === true ? null : validityWarning(this.files, this.present);
   }
 
   /** Calls `listener` after each change. */
@@ -104,12 +104,12 @@ export class RenewedCertificates {
   }
 
   private logNotes(): void {
-    this.loggedTimeNote = timeNote(this.files, this.present);
+    this.loggedExpiryWarning = expiryWarning(this.files, this.present);
     if (this.use.isShared !== true) {
       const { by, host } = this.use;
       // The CA file of the HTTP port is for client certificates. It need not have signed that of the node.
       const files = by === 'clients' ? { ...this.files, ca: null } : this.files;
-      const notes = [...notesOf(files, this.present, host), usageNote(files, this.present, by)];
+      const notes = [...certificateWarnings(files, this.present, host), usageWarning(files, this.present, by)];
       notes
         .filter((note) => note !== null)
         .forEach((note) => {
@@ -119,12 +119,15 @@ export class RenewedCertificates {
   }
 
   private remind(): void {
-    const note = this.use.isShared === true ? null : timeNote(this.files, this.present);
-    if (note !== null && (note !== this.loggedTimeNote || performance.now() - this.remindedMs >= reminderIntervalMs)) {
+    const note = this.use.isShared === true ? null : expiryWarning(this.files, this.present);
+    if (
+      note !== null &&
+      (note !== this.loggedExpiryWarning || performance.now() - this.remindedMs >= reminderIntervalMs)
+    ) {
       this.remindedMs = performance.now();
       this.logger.warn(note);
     }
-    this.loggedTimeNote = note;
+    this.loggedExpiryWarning = note;
   }
 
   private noteFault(text: string): void {

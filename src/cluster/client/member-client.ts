@@ -8,7 +8,7 @@ import { peerReportSchema } from '../dto/bootstrap.dto.js';
 import type { PeerReport } from '../dto/bootstrap.dto.js';
 import { membershipViewSchema, memberStatusSchema, warningReportSchema } from '../dto/member-views.dto.js';
 import type { MembershipView, MemberStatus, WarningReport } from '../dto/member-views.dto.js';
-import { visitorsSchema } from '../dto/unauthorized-clients.dto.js';
+import { unauthorizedClientsSchema } from '../dto/unauthorized-clients.dto.js';
 import { requestJoin } from './join-request.js';
 import type { JoiningNode, JoinOutcome } from './join-request.js';
 import { forLog, parseBody, problemSchema, sendRequest } from './member-request.js';
@@ -106,7 +106,7 @@ export class MemberClient {
 
   /** The clients that the member would reject if tokens were required. */
   unauthorizedClients(address: string, options: DelegatedCall): Promise<readonly Visitor[] | null> {
-    return bodyOrNull(visitorsSchema, this.get(address, '/rights/visitors', options));
+    return bodyOrNull(unauthorizedClientsSchema, this.get(address, '/rights/visitors', options));
   }
 
   /** Sends a change to the leader, once, and returns its response of any status. If this rejects, the outcome is unknown. */

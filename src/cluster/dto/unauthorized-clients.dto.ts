@@ -1,7 +1,7 @@
 import { z } from 'zod';
 
 /** A client that would be refused if tokens were required. */
-const visitorSchema = z
+const unauthorizedClientSchema = z
   .object({
     from: z.string().meta({ description: 'Source address of its last request.' }),
     request: z.string().meta({ description: 'Method and first path segment of its last request.' }),
@@ -12,4 +12,4 @@ const visitorSchema = z
   .meta({ id: 'UnauthorizedClient' });
 
 /** Response to `GET /rights/visitors`. */
-export const visitorsSchema = z.array(visitorSchema).meta({ id: 'UnauthorizedClients' });
+export const unauthorizedClientsSchema = z.array(unauthorizedClientSchema).meta({ id: 'UnauthorizedClients' });

@@ -4,8 +4,8 @@ import { LeadershipNotTransferredError, OutdatedChangeError } from '../../consen
 import { RaftService } from '../../consensus/raft.service.js';
 import { Access } from '../../services/auth/access.js';
 import { AuditLog } from '../../services/auth/audit-log.js';
-import type { Call } from '../../services/call/call.js';
-import { Problem } from '../../services/call/problem.js';
+import type { RequestContext } from '../../services/context/request-context.js';
+import { Problem } from '../../services/context/problem.js';
 import { Expiries } from '../../services/gateway/expiries.js';
 import { linearizable, ReadBarrier } from '../../services/gateway/read-barrier.js';
 import { levelMax } from '../../state-machine/index.js';
@@ -36,7 +36,7 @@ export class ClusterAdminService {
    *
    * @throws Problem UNAUTHENTICATED, FORBIDDEN; ConsensusError.
    */
-  async requireAdmin(call: Call): Promise<void> {
+  async requireAdmin(call: RequestContext): Promise<void> {
     await this.barrier.wait(call, linearizable);
     this.access.require(call, [{ access: 'admin' }]);
   }
@@ -45,7 +45,7 @@ export class ClusterAdminService {
    * @param target - Null: the voter with the longest log.
    * @throws Problem NOT_FOUND, CONFLICT; ConsensusError.
    */
-  async transferLeadership(call: Call, target: string | null): Promise<Leader> {
+  async transferLeadership(call: RequestContext, target: string | null): Promise<Leader> {
     await this.requireAdmin(call);
     await this.requireCandidate(target);
     try {
@@ -67,7 +67,7 @@ export class ClusterAdminService {
    *
    * @throws Problem UPGRADE_PENDING; ConsensusError.
    */
-  async raiseLevel(call: Call): Promise<number> {
+  async raiseLevel(call: RequestContext): Promise<number> {
     await this.requireAdmin(call);
     const next = this.level.nextLevel();
     if (next !== null) {
@@ -82,7 +82,7 @@ export class ClusterAdminService {
   }
 
   /** Overrides the members file of this node. @throws Problem CONFLICT; ConsensusError. */
-  async announceSize(call: Call, size: AnnouncedSize): Promise<void> {
+  async announceSize(call: RequestContext, size: AnnouncedSize): Promise<void> {
     await this.requireAdmin(call);
     if (!this.membersFile.isGiven) {
       throw new Problem('CONFLICT', 'This node runs without --members-file. Add and remove members one by one.');

@@ -5,8 +5,8 @@ import type { MembershipOutcome } from '../../consensus/raft.service.js';
 import type { MembershipChange } from '../../consensus/reports/raft-status.js';
 import { AuditLog } from '../../services/auth/audit-log.js';
 import type { AuditEntry } from '../../services/auth/audit-log.js';
-import type { Call, Deadline } from '../../services/call/call.js';
-import { Problem } from '../../services/call/problem.js';
+import type { RequestContext, Deadline } from '../../services/context/request-context.js';
+import { Problem } from '../../services/context/problem.js';
 import { Expiries } from '../../services/gateway/expiries.js';
 import type { JoinBody } from '../dto/members.dto.js';
 import { versionOfLevel } from '../level/member-levels.js';
@@ -62,7 +62,7 @@ export class MembershipService {
    *
    * @throws Problem CONFLICT, NOT_WANTED; ConsensusError.
    */
-  async join(call: Call & { readonly isMember: boolean }, node: JoinBody): Promise<ChangeResult> {
+  async join(call: RequestContext & { readonly isMember: boolean }, node: JoinBody): Promise<ChangeResult> {
     const { id, instanceId, httpAddr, raftAddr, learner, replace } = node;
     if (this.membersFile.hasNoPlaceFor(id) && !this.raft.status().configuration.knows(id, instanceId ?? '')) {
       throw new Problem(
@@ -86,7 +86,7 @@ export class MembershipService {
   }
 
   /** A leader that is to be removed transfers leadership first. @throws Problem NOT_FOUND, CONFLICT; ConsensusError. */
-  async remove(call: Call, id: string): Promise<ChangeResult> {
+  async remove(call: RequestContext, id: string): Promise<ChangeResult> {
     // This also proves that the leader is alive before the request is forwarded to it.
     await this.admin.requireAdmin(call);
     try {
@@ -97,7 +97,7 @@ export class MembershipService {
     }
   }
 
-  private propose(call: Call, requested: RequestedChange): Promise<ChangeResult> {
+  private propose(call: RequestContext, requested: RequestedChange): Promise<ChangeResult> {
     const { excludedId, audited } = requested;
     const { deadline } = call;
     return this.expiries.guard(call, 'appliedIndex', async (expiry): Promise<ChangeResult> => {

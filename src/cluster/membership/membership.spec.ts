@@ -5,7 +5,7 @@ import type { Settings } from '../../config/table/settings.js';
 import type { RaftService } from '../../consensus/raft.service.js';
 import type { Access } from '../../services/auth/access.js';
 import { AuditLog } from '../../services/auth/audit-log.js';
-import { Deadline } from '../../services/call/call.js';
+import { Deadline } from '../../services/context/request-context.js';
 import { Expiries } from '../../services/gateway/expiries.js';
 import { ReadBarrier } from '../../services/gateway/read-barrier.js';
 import { KeyValueStore, levelMax } from '../../state-machine/index.js';

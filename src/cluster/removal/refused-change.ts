@@ -1,6 +1,6 @@
 import { MembershipConflictError, RemovalRefusedError } from '../../consensus/callers/consensus.errors.js';
 import type { Configuration, RemovalRefusal } from '../../consensus/reports/raft-status.js';
-import { Problem } from '../../services/call/problem.js';
+import { Problem } from '../../services/context/problem.js';
 import type { JoinBody } from '../dto/members.dto.js';
 
 /** Why a member cannot be removed, and what to do about it. */

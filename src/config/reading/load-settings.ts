@@ -5,14 +5,14 @@ import { defaultStoreBytes, withMemoryBudget } from '../table/memory-budget.js';
 import { checkSettingRelations, withFollowing } from '../table/setting-relations.js';
 import { flagOf, isSecret, settingTable } from '../table/settings.js';
 import type { Setting, SettingName, Settings } from '../table/settings.js';
-import { remedyFor } from '../typed/remedy.js';
+import { remedyFor } from '../suggestions/remedy.js';
 import { dataUnder, requireNoneLeftBehind } from '../values/data-directory.js';
 import { SettingsError, quote } from '../values/messages.js';
 import type { SettingsNote } from '../values/messages.js';
 import { parsePath } from '../values/path-value.js';
 import { acceptedValues, parseSettingValue } from '../values/setting-value.js';
 import type { SettingValue } from '../values/setting-value.js';
-import { slipIn } from '../values/slip.js';
+import { pasteErrorIn } from '../values/paste-errors.js';
 import { availableMemoryBytes } from './available-memory.js';
 import { readArguments } from './read-arguments.js';
 import type { AllGiven, Given, Question } from './read-arguments.js';
@@ -143,7 +143,7 @@ function valueOf(setting: Setting, given: Given | undefined): SettingValue {
 function refusalOf(setting: Setting, { source, text }: Given): string {
   const form = setting.kind === 'text' ? setting.form : null;
   const takes = `${source} takes ${acceptedValues(setting)}`;
-  const clean = slipIn(text)?.clean ?? text;
+  const clean = pasteErrorIn(text)?.clean ?? text;
   if (form === 'secretFile' && /^[^/.~$]/.test(clean) && !existsSync(clean)) {
     return `${takes}; there is no such file in ${process.cwd()} (the value is not shown, in case it is the secret itself)`;
   }

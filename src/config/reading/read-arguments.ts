@@ -1,8 +1,8 @@
 import { parseArgs } from 'node:util';
 import { configOption, settingOf, settingTable } from '../table/settings.js';
 import type { Setting, SettingName } from '../table/settings.js';
-import { adviceForName } from '../typed/other-names.js';
-import { strayWord } from '../typed/stray-word.js';
+import { adviceForName } from '../suggestions/other-names.js';
+import { unexpectedArgument } from '../suggestions/unexpected-argument.js';
 import { holdsData } from '../values/data-directory.js';
 import { SettingsError, quote, quoteUnlessPlain } from '../values/messages.js';
 import type { SettingsNote } from '../values/messages.js';
@@ -157,7 +157,11 @@ function notesOfWord(
   { place, before, isSpare }: { readonly place: number; readonly before: Token | undefined; readonly isSpare: boolean },
 ): readonly SettingsNote[] {
   const flag = before?.kind === 'option' && before.value === undefined ? `--${before.name}` : '';
-  const advice = strayWord(word, { isFirst: place === 0, behind: switches.includes(flag) ? flag : null, isSpare });
+  const advice = unexpectedArgument(word, {
+    isFirst: place === 0,
+    behind: switches.includes(flag) ? flag : null,
+    isSpare,
+  });
   if (advice === null) {
     return [];
   }

@@ -1,6 +1,6 @@
 import { configOption, settingTable } from '../table/settings.js';
 import type { Setting, SettingName } from '../table/settings.js';
-import { adviceForName } from '../typed/other-names.js';
+import { adviceForName } from '../suggestions/other-names.js';
 import { SettingsError, quoteUnlessPlain } from '../values/messages.js';
 import type { SettingsNote } from '../values/messages.js';
 import { notASetting } from './read-arguments.js';

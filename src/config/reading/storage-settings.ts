@@ -5,7 +5,7 @@ import { SettingsError, quote } from '../values/messages.js';
 import type { SettingsNote } from '../values/messages.js';
 import { parsePath } from '../values/path-value.js';
 import { notesOfPostgresUrl } from '../values/postgres-url.js';
-import { hasVariable, slipIn, unreplaced } from '../values/slip.js';
+import { hasVariable, pasteErrorIn, unreplaced } from '../values/paste-errors.js';
 import { postgresNameBytesMax } from '../values/text-value.js';
 import type { AllGiven } from './read-arguments.js';
 
@@ -118,7 +118,7 @@ function notesOfTexts(given: AllGiven): readonly SettingsNote[] {
   ];
   return texts.flatMap((name): readonly SettingsNote[] => {
     const { source, text } = given.get(name) ?? { source: '', text: '' };
-    const cause = hasVariable(text) ? unreplaced : name === 'postgresPassword' ? slipIn(text)?.cause : undefined;
+    const cause = hasVariable(text) ? unreplaced : name === 'postgresPassword' ? pasteErrorIn(text)?.cause : undefined;
     return cause === undefined ? [] : [{ level: 'warn', text: `${source} is used although it has ${cause}` }];
   });
 }

@@ -4,7 +4,7 @@ import { DAY_MS, GIB, HOUR_MS, KIB, MIB, MINUTE_MS } from './setting-row.js';
 import type { IntegerRow, ListForm, SettingRow } from './setting-row.js';
 import { cleanOrigins } from './origins.js';
 import { parseSettingValue } from './setting-value.js';
-import { slipIn } from './slip.js';
+import { pasteErrorIn } from './paste-errors.js';
 
 /** What people write for true and false in YAML, in systemd units and in PowerShell. */
 const truths = {
@@ -30,7 +30,7 @@ const counts = { k: 1e3, m: 1e6 };
 
 /** The accepted text that a refused one probably stands for. Null if that is not clear. */
 export function acceptedForm(row: SettingRow, text: string): string | null {
-  const plain = (slipIn(text)?.clean ?? text).normalize('NFKC').replace(/[\u2010-\u2015\u2212]/g, '-');
+  const plain = (pasteErrorIn(text)?.clean ?? text).normalize('NFKC').replace(/[\u2010-\u2015\u2212]/g, '-');
   const forms = [plain, ...otherForms(row, plain)];
   return forms.find((form) => form !== text && form !== '' && parseSettingValue(row, form) !== undefined) ?? null;
 }

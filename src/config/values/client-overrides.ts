@@ -1,5 +1,5 @@
 import { networkOf } from './networks.js';
-import { hasVariable } from './slip.js';
+import { hasVariable } from './paste-errors.js';
 
 export const limitNames = ['requests', 'watches', 'lock-waits'] as const;
 

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { SettingsError, shellWord } from './messages.js';
 import { literalPath } from './path-value.js';
-import { slipInPath } from './slip.js';
+import { pasteErrorInPath } from './paste-errors.js';
 
 /** The file that marks a data directory, as `storage/sqlite/data-files.ts` names it. */
 export const logFile = 'log.db';
@@ -17,7 +17,7 @@ export function holdsData(path: string): boolean {
  * none. Earlier releases created such folders.
  */
 export function dataUnder(text: string): string {
-  const [odd, clean] = [literalPath(text), slipInPath(text)?.clean ?? ''];
+  const [odd, clean] = [literalPath(text), pasteErrorInPath(text)?.clean ?? ''];
   if (!holdsData(odd)) {
     return '';
   }

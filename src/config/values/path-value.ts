@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { slipInPath, unreplaced } from './slip.js';
+import { pasteErrorInPath, unreplaced } from './paste-errors.js';
 
 /**
  * The absolute path that a text names. Undefined if it names none, or one that nobody means.
@@ -9,7 +9,7 @@ import { slipInPath, unreplaced } from './slip.js';
  * Whether the path can be used is checked elsewhere.
  */
 export function parsePath(text: string): string | undefined {
-  const isMeant = text !== '' && !text.includes('\0') && slipInPath(text) === null && unresolvedIn(text) === null;
+  const isMeant = text !== '' && !text.includes('\0') && pasteErrorInPath(text) === null && unresolvedIn(text) === null;
   return isMeant ? literalPath(text) : undefined;
 }
 

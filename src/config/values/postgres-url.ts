@@ -3,7 +3,7 @@ import { parseUrl } from '../../lib/url.js';
 import { quote, quoteUnlessPlain } from './messages.js';
 import type { SettingsNote } from './messages.js';
 import { nearest } from './nearest.js';
-import { slipIn } from './slip.js';
+import { pasteErrorIn } from './paste-errors.js';
 
 /** The URL parameters that the driver reads (`pg-connection-string`, and `ConnectionParameters` of `pg`). */
 export const driverParameters = [
@@ -66,8 +66,8 @@ const encoded = 'in a user name and a password write %25 for %, %2F for /, %3F f
 export function faultOfPostgresUrl(text: string): string | null {
   const trimmed = text.trim();
   if (!/^postgres(?:ql)?:\/\/./.test(trimmed)) {
-    const slip = slipIn(trimmed);
-    return slip === null ? 'it must begin with postgres://' : `it has ${slip.cause}`;
+    const pasteError = pasteErrorIn(trimmed);
+    return pasteError === null ? 'it must begin with postgres://' : `it has ${pasteError.cause}`;
   }
   if (/\s#/.test(trimmed)) {
     return 'it has a trailing comment, which only a shell removes';

@@ -3,7 +3,7 @@ import { faultOfIssuers } from './jwt-issuers.js';
 import { parsePath } from './path-value.js';
 import { faultOfPostgresUrl } from './postgres-url.js';
 import type { TextForm } from './setting-row.js';
-import { slipIn } from './slip.js';
+import { pasteErrorIn } from './paste-errors.js';
 
 /** Longest name that Postgres keeps, in bytes. */
 export const postgresNameBytesMax = 63;
@@ -52,7 +52,7 @@ function isSchemaName(text: string): boolean {
     text !== '' &&
     !text.startsWith('pg_') &&
     !text.includes('\0') &&
-    slipIn(text) === null &&
+    pasteErrorIn(text) === null &&
     Buffer.byteLength(text) <= postgresNameBytesMax
   );
 }

@@ -1,7 +1,7 @@
 import { STATUS_CODES } from 'node:http';
 import type { ProblemBody } from '../../api/answers.js';
 import type { ProblemCode } from '../../api/problems.js';
-import type { Problem } from '../../services/call/problem.js';
+import type { Problem } from '../../services/context/problem.js';
 import { Answer } from './answer.js';
 import { HttpProblem, problemKinds } from './problem.js';
 

@@ -6,7 +6,7 @@ import type { ProblemCode } from '../../api/problems.js';
 import { AwaitingStorageError, ConsensusError } from '../../consensus/callers/consensus.errors.js';
 import { InvariantViolation } from '../../lib/assert.js';
 import { oneLine } from '../../lib/one-line.js';
-import { Problem } from '../../services/call/problem.js';
+import { Problem } from '../../services/context/problem.js';
 import type { Answer } from './answer.js';
 import { awaitingStorageDetail, consensusDetails, problemAnswer, statusAnswer } from './problem-answer.js';
 

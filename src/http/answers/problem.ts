@@ -1,6 +1,6 @@
 import { problemStatuses } from '../../api/problems.js';
 import type { ProblemCode } from '../../api/problems.js';
-import { Problem } from '../../services/call/problem.js';
+import { Problem } from '../../services/context/problem.js';
 import type { HeaderList } from './answer.js';
 
 interface ProblemKind {

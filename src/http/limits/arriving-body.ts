@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
 import type { Scheduler } from '../../ports/scheduler.port.js';
-import { Problem } from '../../services/call/problem.js';
+import { Problem } from '../../services/context/problem.js';
 import { PROVEN_BYTES, ranks, SMALL_BODY_BYTES } from '../answers/flow/byte-budget.js';
 import type { ByteBudget, Transfer, Waiter } from '../answers/flow/byte-budget.js';
 

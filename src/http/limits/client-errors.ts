@@ -1,6 +1,6 @@
 import { STATUS_CODES } from 'node:http';
 import type { IncomingMessage } from 'node:http';
-import { Problem } from '../../services/call/problem.js';
+import { Problem } from '../../services/context/problem.js';
 import { endCorked } from '../answers/end-response.js';
 import { PROBLEM_CONTENT_TYPE, problemBody } from '../answers/problem-answer.js';
 import { problemKinds } from '../answers/problem.js';

@@ -2,7 +2,7 @@ import type { IncomingMessage, Server } from 'node:http';
 import { Logger } from '@nestjs/common';
 import { ThrottledLogger } from '../../lib/throttled-logger.js';
 import type { Metrics } from '../../metrics/metrics.js';
-import { Problem } from '../../services/call/problem.js';
+import { Problem } from '../../services/context/problem.js';
 
 type Socket = IncomingMessage['socket'];
 

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { queueMsMax } from '../../services/call/call.js';
-import { Problem } from '../../services/call/problem.js';
+import { queueMsMax } from '../../services/context/request-context.js';
+import { Problem } from '../../services/context/problem.js';
 import { SMALL_BODY_BYTES } from '../answers/flow/byte-budget.js';
 import { problemAnswer } from '../answers/problem-answer.js';
 import type { AnswerSender } from '../answers/send-answer.js';

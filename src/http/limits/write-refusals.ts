@@ -1,5 +1,5 @@
 import type { FastifyRequest } from 'fastify';
-import { Problem } from '../../services/call/problem.js';
+import { Problem } from '../../services/context/problem.js';
 import { consensusDetails, problemAnswer } from '../answers/problem-answer.js';
 import type { AnswerSender } from '../answers/send-answer.js';
 import { timeoutMsOf } from '../requests/api-request.js';

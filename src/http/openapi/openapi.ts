@@ -4,7 +4,7 @@ import type { OpenAPIObject } from '@nestjs/swagger';
 import type { ProblemCode } from '../../api/problems.js';
 import type { Settings } from '../../config/table/settings.js';
 import { programVersion } from '../../config/reading/program-version.js';
-import { Problem } from '../../services/call/problem.js';
+import { Problem } from '../../services/context/problem.js';
 import { consensusDetails, problemBody } from '../answers/problem-answer.js';
 import { problemKinds } from '../answers/problem.js';
 import { indentJson } from '../answers/readable-answer.js';

@@ -6,11 +6,11 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { expiryHeader, logTimeHeader, logTimeText } from '../../api/expiry.js';
 import type { LogTime } from '../../api/expiry.js';
 import type { Credentials } from '../../services/auth/credentials.js';
-import { Deadline, queueMsMax } from '../../services/call/call.js';
-import type { Call, Caller, Client } from '../../services/call/call.js';
-import { parseExpiry } from '../../services/call/expiry.js';
-import type { Expiry } from '../../services/call/expiry.js';
-import type { Timeline } from '../../services/call/timeline.js';
+import { Deadline, queueMsMax } from '../../services/context/request-context.js';
+import type { RequestContext, Caller, Client } from '../../services/context/request-context.js';
+import { parseExpiry } from '../../services/context/expiry.js';
+import type { Expiry } from '../../services/context/expiry.js';
+import type { Timeline } from '../../services/context/timeline.js';
 import { queryParserOf } from './query-parameter.decorator.js';
 import { parseWaitMs } from './query-parameters.js';
 import type { QueryParameters } from './query-parameters.js';
@@ -55,8 +55,8 @@ export class HttpCaller implements Caller {
   }
 }
 
-/** A request as controllers see it. Services get it as a {@link Call}. */
-export class ApiRequest extends HttpCaller implements Call {
+/** A request as controllers see it. Services get it as a {@link RequestContext}. */
+export class ApiRequest extends HttpCaller implements RequestContext {
   private startedDeadline: Deadline | null = null;
   private parsedExpiry: Expiry | undefined = undefined;
 

@@ -1,6 +1,6 @@
 import type { z } from 'zod';
 import { decodeText } from '../../lib/bytes.js';
-import { Problem } from '../../services/call/problem.js';
+import { Problem } from '../../services/context/problem.js';
 
 /** Longest body in bytes. */
 const BODY_BYTES_MAX = 16 * 1024;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { Problem } from '../../services/call/problem.js';
+import { Problem } from '../../services/context/problem.js';
 import { QueryParameters, QueryParser } from './query-parameters.js';
 
 const known = ['prefix', 'level', 'timeout', 'redirect', 'a', 'b'];

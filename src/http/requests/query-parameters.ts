@@ -1,6 +1,6 @@
 import type { ProblemCode } from '../../api/problems.js';
 import { durationMs } from '../../lib/duration.js';
-import { Problem } from '../../services/call/problem.js';
+import { Problem } from '../../services/context/problem.js';
 
 /** Longest time that a request may ask to wait, in milliseconds. */
 export const TIMEOUT_MS_MAX = 600_000;

@@ -1,5 +1,5 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { Problem } from '../../services/call/problem.js';
+import { Problem } from '../../services/context/problem.js';
 import { isFromForeignPage } from './foreign-pages.js';
 import type { RequestHead } from './foreign-pages.js';
 

@@ -1,5 +1,5 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify';
-import type { Problem } from '../../services/call/problem.js';
+import type { Problem } from '../../services/context/problem.js';
 import { HttpProblem } from '../answers/problem.js';
 
 /** Answers 405 with `Allow` to methods that a path does not support. */

@@ -2,18 +2,18 @@ import { Injectable } from '@nestjs/common';
 import { jwtTimeRefusals } from '../../api/jwt-times.js';
 import { KeyValueStore, leaseText } from '../../state-machine/index.js';
 import type { AccessRefusal, RequiredPermission } from '../../state-machine/index.js';
-import type { Caller, Client } from '../call/call.js';
-import { Problem } from '../call/problem.js';
-import { timeRefusal } from '../call/time-refusal.js';
+import type { Caller, Client } from '../context/request-context.js';
+import { Problem } from '../context/problem.js';
+import { timeRefusal } from '../context/time-refusal.js';
 import { BoundTokens, isUnexpired } from './bound-tokens.js';
-import { Visitors } from './visitors.js';
+import { UnauthorizedClients } from './unauthorized-clients.js';
 
 /** Decides what a client may read, by the state that the answer is taken from. What it writes is decided where that is applied. */
 @Injectable()
 export class Access {
   constructor(
     private readonly store: KeyValueStore,
-    private readonly visitors: Visitors,
+    private readonly visitors: UnauthorizedClients,
   ) {}
 
   /** Whether there are tokens, but none is required yet: who would be refused is noted. */

@@ -5,7 +5,7 @@ import type { Settings } from '../../config/table/settings.js';
 import { ThrottledLogger } from '../../lib/throttled-logger.js';
 import { Periodic } from '../../lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
-import type { Caller } from '../call/call.js';
+import type { Caller } from '../context/request-context.js';
 import { AuditFile } from './audit-file.js';
 
 /** How often an idle file is checked for a rotation. */

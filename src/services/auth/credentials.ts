@@ -1,5 +1,5 @@
 import { createHmac, hash, timingSafeEqual } from 'node:crypto';
-import type { Problem } from '../call/problem.js';
+import type { Problem } from '../context/problem.js';
 import type { Identity } from '../jwt/identity.js';
 
 /** What a request shows: the id of a token and its secret. */

@@ -1,7 +1,7 @@
 import { credentialsLevel, rootActorId, rootTokenId } from '../../state-machine/index.js';
 import type { KeyValueStore, Token } from '../../state-machine/index.js';
-import type { Client } from '../call/call.js';
-import { Problem } from '../call/problem.js';
+import type { Client } from '../context/request-context.js';
+import { Problem } from '../context/problem.js';
 import type { Identity } from '../jwt/identity.js';
 import { BoundTokens } from './bound-tokens.js';
 import { digestOf, isSecretOf, provesToken, sessionSecretOf } from './credentials.js';

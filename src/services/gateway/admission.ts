@@ -4,8 +4,8 @@ import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { bulkCostMax, smallWriteBytesMax, writeCost } from '../../lib/write-cost.js';
 import { Scheduler } from '../../ports/scheduler.port.js';
-import type { Call } from '../call/call.js';
-import { Problem } from '../call/problem.js';
+import type { RequestContext } from '../context/request-context.js';
+import { Problem } from '../context/problem.js';
 
 /** By what a body holds, the size up to which it is parsed at once. A batch may hold only reads, which should not wait for writes. */
 const smallBytesMax = { value: smallWriteBytesMax, keys: smallWriteBytesMax, batch: 64 * 1024 } as const;
@@ -17,7 +17,7 @@ const overloaded = new Problem(
   'Large or batched writes arrive faster than the cluster stores them; nothing was changed. Retry, or use a longer timeout.',
 );
 
-type WaitingCall = Pick<Call, 'deadline' | 'timeline' | 'isGone'>;
+type WaitingCall = Pick<RequestContext, 'deadline' | 'timeline' | 'isGone'>;
 
 /** Writes that share a limit. One starts while both `cost` and `count` are left, and may overdraw the cost. */
 interface WriteClass {

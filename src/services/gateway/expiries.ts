@@ -11,10 +11,10 @@ import {
 } from '../../consensus/callers/consensus.errors.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { encodeCommand, expiryLevel, KeyValueStore } from '../../state-machine/index.js';
-import type { Call } from '../call/call.js';
-import { scopeText } from '../call/expiry.js';
-import type { Expiry } from '../call/expiry.js';
-import { Problem } from '../call/problem.js';
+import type { RequestContext } from '../context/request-context.js';
+import { scopeText } from '../context/expiry.js';
+import type { Expiry } from '../context/expiry.js';
+import { Problem } from '../context/problem.js';
 import { ReadBarrier } from './read-barrier.js';
 
 /** Only lets time pass. It needs no permission, and an overloaded node or a nearly full disk still accepts it. */
@@ -43,7 +43,7 @@ export class Expiries {
    * @returns The expiry to enforce; undefined if the call has none, or the cluster is below `expiryLevel`.
    * @throws Problem EXPIRY_REJECTED if the call asks for the time, or is meant for another cluster or epoch.
    */
-  async admit(call: Call, source?: VersionSource): Promise<Expiry | undefined> {
+  async admit(call: RequestContext, source?: VersionSource): Promise<Expiry | undefined> {
     const { expiry } = call;
     if (expiry === undefined) {
       return undefined;
@@ -65,7 +65,11 @@ export class Expiries {
    *
    * @throws Problem EXPIRY_REJECTED.
    */
-  async guard<T>(call: Call, source: VersionSource, change: (expiry: Expiry | undefined) => Promise<T>): Promise<T> {
+  async guard<T>(
+    call: RequestContext,
+    source: VersionSource,
+    change: (expiry: Expiry | undefined) => Promise<T>,
+  ): Promise<T> {
     const expiry = await this.admit(call, source);
     try {
       return await change(expiry);
@@ -75,14 +79,14 @@ export class Expiries {
   }
 
   /** For a guarded change that has no log entry of its own. @throws OutdatedChangeError. */
-  async requireUnexpired(call: Call, expiry: Expiry | undefined): Promise<void> {
+  async requireUnexpired(call: RequestContext, expiry: Expiry | undefined): Promise<void> {
     if (expiry !== undefined && (await this.nowMs(call)) >= expiry.expiresMs) {
       throw new OutdatedChangeError('the change has expired');
     }
   }
 
   /** Call it when an entry of the call has just been applied. At other moments the time of this node can be hours old. */
-  reportTime(call: Call): void {
+  reportTime(call: RequestContext): void {
     if (this.isEnforced()) {
       call.noteLogTime?.(this.logTime(this.store.peek().timeMs));
     }
@@ -104,7 +108,7 @@ export class Expiries {
    * The time of a new entry, behind which no later leader can fall. If there can be none, an estimate must do: the request may be the
    * delete or the removal of a member that lets the log grow again.
    */
-  private async nowMs({ deadline }: Call): Promise<number> {
+  private async nowMs({ deadline }: RequestContext): Promise<number> {
     try {
       if (this.isEnforced()) {
         await this.raft.proposeOwn(encodeCommand(tick), deadline);

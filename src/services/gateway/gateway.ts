@@ -25,7 +25,7 @@ import type {
 import { Access } from '../auth/access.js';
 import { describeCommand, endOf } from '../auth/audit-entry.js';
 import { AuditLog } from '../auth/audit-log.js';
-import type { Call, Client } from '../call/call.js';
+import type { RequestContext, Client } from '../context/request-context.js';
 import { checkDeadline, needsCheck, violationProblem, violationsOf } from '../validation/check-command.js';
 import type { Violations } from '../validation/check-command.js';
 import { validationBusy, Validator } from '../validation/validator.js';
@@ -96,7 +96,11 @@ export class Gateway {
    * @returns What the handler of its result returns.
    * @throws Problem UPGRADE_PENDING, SCHEMA_VIOLATION, EXPIRY_REJECTED, or a shared refusal.
    */
-  async propose<C extends Command, T>(call: Call, proposal: Proposal<C>, handlers: Handlers<C, T>): Promise<T> {
+  async propose<C extends Command, T>(
+    call: RequestContext,
+    proposal: Proposal<C>,
+    handlers: Handlers<C, T>,
+  ): Promise<T> {
     const expiry = call.expiry && (await this.expiries.admit(call));
     const admitted = expiry === undefined ? proposal : { expiresMs: expiry.expiresMs, ...proposal };
     const result = await this.onBehalfOf(call, {
@@ -137,7 +141,7 @@ export class Gateway {
   }
 
   /** The checks of {@link propose} around work that reaches the log in a batch. @throws Problem UPGRADE_PENDING. */
-  async onBehalfOf<R>(call: Call, { level, attempt, isRefused }: ClientWork<R>): Promise<R> {
+  async onBehalfOf<R>(call: RequestContext, { level, attempt, isRefused }: ClientWork<R>): Promise<R> {
     const { deadline, timeline } = call;
     timeline?.enter('wait');
     if (this.raft.level < level) {
@@ -156,7 +160,7 @@ export class Gateway {
     return learned === null || learned.tokenId === client?.tokenId ? result : attempt(learned);
   }
 
-  private replicate(call: Call, client: Client | null, proposal: Admitted): Promise<CommandResult> {
+  private replicate(call: RequestContext, client: Client | null, proposal: Admitted): Promise<CommandResult> {
     const validated = (): Promise<CommandResult> => this.sendValidated(call, client, proposal);
     const replicate = (): Promise<CommandResult> =>
       needsCheck(this.store.peek().schemas.table, proposal.command)
@@ -174,7 +178,7 @@ export class Gateway {
    *
    * @throws Problem SCHEMA_VIOLATION, OVERLOADED.
    */
-  private async sendValidated(call: Call, client: Client | null, proposal: Admitted): Promise<CommandResult> {
+  private async sendValidated(call: RequestContext, client: Client | null, proposal: Admitted): Promise<CommandResult> {
     const deadline = checkDeadline(call, proposal.idempotency);
     do {
       const { table } = this.store.peek().schemas;
@@ -193,7 +197,7 @@ export class Gateway {
     throw validationBusy;
   }
 
-  private send(call: Call, envelope: CommandEnvelope): Promise<CommandResult> {
+  private send(call: RequestContext, envelope: CommandEnvelope): Promise<CommandResult> {
     const refusal = this.store.localRefusal(envelope, this.ownCapacity);
     if (refusal !== null) {
       return Promise.resolve(refusal);
@@ -212,7 +216,7 @@ interface ClientWork<R> {
   readonly isRefused: (result: R) => boolean;
 }
 
-function optionsOf({ deadline }: Call, command: Command): RequestOptions {
+function optionsOf({ deadline }: RequestContext, command: Command): RequestOptions {
   return command.kind === 'batch'
     ? { timeoutMs: deadline.timeoutMs, queueMs: deadline.queueMs, operations: command.writes.length }
     : deadline;

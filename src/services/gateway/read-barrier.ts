@@ -5,8 +5,8 @@ import { RaftService } from '../../consensus/raft.service.js';
 import type { ReadLevel } from '../../consensus/raft.service.js';
 import { Scheduler } from '../../ports/scheduler.port.js';
 import { KeyValueStore } from '../../state-machine/index.js';
-import { Deadline } from '../call/call.js';
-import type { Call } from '../call/call.js';
+import { Deadline } from '../context/request-context.js';
+import type { RequestContext } from '../context/request-context.js';
 import { upgradePending } from './refusals.js';
 
 /** How current the state must be for a read. */
@@ -38,7 +38,7 @@ export class ReadBarrier {
   ) {}
 
   /** Resolves in the turn in which the store may be read. @throws Problem UPGRADE_PENDING below `featureLevel`. */
-  async wait({ deadline, timeline }: Call, freshness: Freshness, featureLevel = 0): Promise<void> {
+  async wait({ deadline, timeline }: RequestContext, freshness: Freshness, featureLevel = 0): Promise<void> {
     const { consistency, minRevision, operations } = freshness;
     timeline?.enter('read');
     if (this.raft.level < featureLevel) {
@@ -63,7 +63,7 @@ export class ReadBarrier {
   }
 
   /** As {@link wait}, followed by a read whose cost grows with the data. Such reads share the event loop in slices. */
-  async scan<T>(call: Call, freshness: Freshness, featureLevel: number, read: () => T): Promise<T> {
+  async scan<T>(call: RequestContext, freshness: Freshness, featureLevel: number, read: () => T): Promise<T> {
     await this.wait(call, freshness, featureLevel);
     const revision = this.store.revision();
     const attempt = async (): Promise<T> => {

@@ -2,8 +2,8 @@ import { sizeText } from '../../lib/size-text.js';
 import { handleResult, keysPerLeaseMax } from '../../state-machine/index.js';
 import type { CommandResult, ResultHandlers, KeyValueStore } from '../../state-machine/index.js';
 import { accessProblem } from '../auth/access.js';
-import type { Client } from '../call/call.js';
-import { Problem } from '../call/problem.js';
+import type { Client } from '../context/request-context.js';
+import { Problem } from '../context/problem.js';
 
 export const quotaRemedy = 'Delete keys, or give every member more memory or a higher --store-bytes-max.';
 

@@ -6,7 +6,7 @@ import { NodeLifecycle } from '../../lifecycle/node-lifecycle.js';
 import { Periodic } from '../../lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import { Metrics } from '../../metrics/metrics.js';
-import { Problem } from '../call/problem.js';
+import { Problem } from '../context/problem.js';
 import type { Identity } from './identity.js';
 import { Issuer } from './issuer.js';
 import type { Verified } from './verify-jwt.js';

@@ -5,8 +5,8 @@ import { batchLevel, KeyValueStore, requiredPermissions, readBatchResults } from
 import type { BatchCommand, BatchResult, BatchWrite, Idempotency } from '../../state-machine/index.js';
 import { describeCommand, endOf } from '../auth/audit-entry.js';
 import { AuditLog } from '../auth/audit-log.js';
-import type { Call } from '../call/call.js';
-import type { Problem } from '../call/problem.js';
+import type { RequestContext } from '../context/request-context.js';
+import type { Problem } from '../context/problem.js';
 import { Admission } from '../gateway/admission.js';
 import { Expiries } from '../gateway/expiries.js';
 import { Gateway } from '../gateway/gateway.js';
@@ -55,7 +55,7 @@ export class BatchService {
    *
    * @throws Problem UPGRADE_PENDING, EXPIRY_REJECTED, TOO_MANY_REQUESTS; ConsensusError.
    */
-  async admit(call: Call, { count, writeCount, idempotency, isUncertain }: BatchSummary): Promise<void> {
+  async admit(call: RequestContext, { count, writeCount, idempotency, isUncertain }: BatchSummary): Promise<void> {
     if (this.raft.level < batchLevel) {
       await this.barrier.catchUp(call.deadline);
     }
@@ -78,7 +78,7 @@ export class BatchService {
    * @throws Problem, ConsensusError if the batch fails as a whole.
    */
   async write(
-    call: Call,
+    call: RequestContext,
     wanted: readonly BatchWrite[],
     idempotency: Idempotency | null,
   ): Promise<(write: BatchWrite) => WriteOutcome> {
@@ -104,7 +104,7 @@ export class BatchService {
   }
 
   private auditWrite(
-    call: Call,
+    call: RequestContext,
     write: BatchWrite,
     applied: Promise<ReadonlyMap<number, BatchResult>>,
   ): Promise<unknown> {
@@ -119,7 +119,7 @@ export class BatchService {
 }
 
 function outcomeOf(
-  call: Call,
+  call: RequestContext,
   write: BatchWrite,
   result: BatchResult | undefined,
   violations: Violations | undefined,

@@ -19,8 +19,8 @@ import type {
   StoredValue,
 } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';
-import type { Call, Caller } from '../call/call.js';
-import { Problem } from '../call/problem.js';
+import type { RequestContext, Caller } from '../context/request-context.js';
+import { Problem } from '../context/problem.js';
 import { Gateway } from '../gateway/gateway.js';
 import type { Handlers, WriteOptions } from '../gateway/gateway.js';
 import { linearizable, ReadBarrier } from '../gateway/read-barrier.js';
@@ -95,7 +95,7 @@ export class KeyService {
     private readonly access: Access,
   ) {}
 
-  async get<T>(call: Call, key: string, at: ReadAt, render: Render<StoredValue | undefined, T>): Promise<T> {
+  async get<T>(call: RequestContext, key: string, at: ReadAt, render: Render<StoredValue | undefined, T>): Promise<T> {
     await this.barrier.wait(call, at.freshness, levelOf(at));
     const view = this.view(call, { access: 'read', key }, at);
     return render(this.valueAt(key, at), view);
@@ -103,7 +103,7 @@ export class KeyService {
 
   /** Reads keys independently after one barrier. `render` must copy the values that it keeps. */
   getEach<T>(
-    call: Call,
+    call: RequestContext,
     reads: readonly KeyRead[],
     freshness: Freshness,
     render: (outcomes: ReadOutcome[]) => T,
@@ -115,7 +115,7 @@ export class KeyService {
   }
 
   list<T>(
-    call: Call,
+    call: RequestContext,
     { delimiter = '', ...range }: Omit<RangeRequest, 'bytesMax'> & { readonly delimiter?: string },
     at: ReadAt,
     render: (page: RangeResult | FolderResult, view: ListView) => T,
@@ -129,7 +129,7 @@ export class KeyService {
     });
   }
 
-  count(call: Call, prefix: string, at: ReadAt): Promise<Count> {
+  count(call: RequestContext, prefix: string, at: ReadAt): Promise<Count> {
     return this.barrier.scan(call, at.freshness, levelOf(at), () => {
       const { revision } = this.view(call, { access: 'read', prefix }, at);
       return { count: this.keysAt(at).count(prefix), revision };
@@ -138,7 +138,7 @@ export class KeyService {
 
   /** The deleted permanent keys that the history still has. */
   deletions(
-    call: Call,
+    call: RequestContext,
     range: Pick<RangeRequest, 'prefix' | 'after' | 'limit'>,
     freshness: Freshness,
   ): Promise<DeletionPage> {
@@ -156,7 +156,7 @@ export class KeyService {
 
   /** The changes of one key before a revision, newest first. */
   history<T>(
-    call: Call,
+    call: RequestContext,
     { key, before, limit }: { readonly key: string; readonly before: number | null; readonly limit: number },
     freshness: Freshness,
     render: Render<KeyChanges, T>,
@@ -169,7 +169,7 @@ export class KeyService {
 
   /** Writes all entries in one step. */
   put(
-    call: Call,
+    call: RequestContext,
     { entries, lifetime, isBytes }: Omit<PutCommand, 'kind' | 'condition'>,
     options: KeyWriteOptions,
   ): Promise<WriteResult> {
@@ -180,12 +180,12 @@ export class KeyService {
     );
   }
 
-  delete(call: Call, key: string, options: KeyWriteOptions): Promise<WriteResult> {
+  delete(call: RequestContext, key: string, options: KeyWriteOptions): Promise<WriteResult> {
     return this.write(call, { kind: 'delete', key, condition: options.precondition?.asCondition ?? null }, options);
   }
 
   /** Deletes all keys that begin with a prefix, in one step. */
-  deletePrefix(call: Call, prefix: string, options: WriteOptions): Promise<WriteResult> {
+  deletePrefix(call: RequestContext, prefix: string, options: WriteOptions): Promise<WriteResult> {
     return this.propose(call, { kind: 'deletePrefix', prefix }, options);
   }
 
@@ -228,7 +228,11 @@ export class KeyService {
     return revision === null ? keyspace.current : keyspace.past.at(revision);
   }
 
-  private write(call: Call, command: PutCommand | DeleteCommand, options: KeyWriteOptions): Promise<WriteResult> {
+  private write(
+    call: RequestContext,
+    command: PutCommand | DeleteCommand,
+    options: KeyWriteOptions,
+  ): Promise<WriteResult> {
     const { precondition } = options;
     return precondition === null || command.condition !== null
       ? this.propose(call, command, options)
@@ -240,7 +244,7 @@ export class KeyService {
    * another write was faster. With an idempotency key the first result counts, since a retry gets that.
    */
   private async writeIfAllowed(
-    call: Call,
+    call: RequestContext,
     command: PutCommand | DeleteCommand,
     precondition: Precondition,
     options: WriteOptions,
@@ -266,7 +270,11 @@ export class KeyService {
     }
   }
 
-  private propose(call: Call, command: WriteCommand, { idempotency, fence }: WriteOptions): Promise<WriteResult> {
+  private propose(
+    call: RequestContext,
+    command: WriteCommand,
+    { idempotency, fence }: WriteOptions,
+  ): Promise<WriteResult> {
     return this.gateway.propose(call, { command, idempotency, fence }, handlers);
   }
 }

@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import { KeyValueStore, transactionReadBytesMax } from '../../state-machine/index.js';
 import type { Result, Transaction } from '../../state-machine/index.js';
-import type { Call } from '../call/call.js';
-import { Problem } from '../call/problem.js';
+import type { RequestContext } from '../context/request-context.js';
+import { Problem } from '../context/problem.js';
 import { Gateway } from '../gateway/gateway.js';
 import type { WriteOptions } from '../gateway/gateway.js';
 import { refuseWith } from '../gateway/refusals.js';
@@ -22,7 +22,7 @@ export class TxnService {
   }
 
   /** @throws Problem, ConsensusError. */
-  run(call: Call, transaction: Transaction, options: WriteOptions): Promise<Result<'transaction'>> {
+  run(call: RequestContext, transaction: Transaction, options: WriteOptions): Promise<Result<'transaction'>> {
     const proposal = { ...options, command: { kind: 'transaction' as const, ...transaction } };
     return this.gateway.propose(call, proposal, {
       transaction: (result) => result,

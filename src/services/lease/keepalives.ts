@@ -3,7 +3,7 @@ import { OutcomeUnknownError } from '../../consensus/callers/consensus.errors.js
 import { withinTime } from '../../consensus/callers/within-time.js';
 import type { RequestOptions } from '../../consensus/raft.service.js';
 import type { LeaseId } from '../../state-machine/index.js';
-import type { Client } from '../call/call.js';
+import type { Client } from '../context/request-context.js';
 import type { Gateway } from '../gateway/gateway.js';
 
 /**

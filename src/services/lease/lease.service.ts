@@ -3,7 +3,7 @@ import type { Deleted, Lease, LeaseDetails, LeasePage, LeaseStatus, ListedLease 
 import { KeyValueStore, leaseLevel, leaseText } from '../../state-machine/index.js';
 import type { Idempotency, Lease as StoredLease, LeaseId } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';
-import type { Call, Client } from '../call/call.js';
+import type { RequestContext, Client } from '../context/request-context.js';
 import { Gateway } from '../gateway/gateway.js';
 import { ReadBarrier } from '../gateway/read-barrier.js';
 import type { Freshness } from '../gateway/read-barrier.js';
@@ -33,7 +33,7 @@ export class LeaseService {
     private readonly access: Access,
   ) {}
 
-  grant(call: Call, ttlMs: number, idempotency: Idempotency | null): Promise<Lease> {
+  grant(call: RequestContext, ttlMs: number, idempotency: Idempotency | null): Promise<Lease> {
     const command = { kind: 'lease', step: 'grant', id: randomLease(), ttlMs } as const;
     return this.gateway.propose(
       call,
@@ -42,7 +42,7 @@ export class LeaseService {
     );
   }
 
-  async keepAlive(call: Call, id: LeaseId): Promise<Lease> {
+  async keepAlive(call: RequestContext, id: LeaseId): Promise<Lease> {
     const ttlMs = await this.gateway.onBehalfOf(call, {
       level: leaseLevel,
       attempt: (client) => this.keepalivesOf(client).renew(id, call.deadline),
@@ -55,7 +55,7 @@ export class LeaseService {
     return { lease: leaseText(id), ttlMs };
   }
 
-  revoke(call: Call, id: LeaseId, idempotency: Idempotency | null): Promise<Deleted> {
+  revoke(call: RequestContext, id: LeaseId, idempotency: Idempotency | null): Promise<Deleted> {
     const command = { kind: 'lease', step: 'revoke', id } as const;
     return this.gateway.propose(
       call,
@@ -64,7 +64,7 @@ export class LeaseService {
     );
   }
 
-  async get(call: Call, id: LeaseId, freshness: Freshness): Promise<LeaseDetails> {
+  async get(call: RequestContext, id: LeaseId, freshness: Freshness): Promise<LeaseDetails> {
     const read = (): LeaseDetails => {
       const { leases, keyspace } = this.store.read();
       const found = leases.find(id);
@@ -82,7 +82,12 @@ export class LeaseService {
   }
 
   /** @param after - The last lease of the previous page; null: the first page. */
-  list(call: Call, after: LeaseId | null, freshness: Freshness, limit = LEASES_PER_PAGE_MAX): Promise<LeasePage> {
+  list(
+    call: RequestContext,
+    after: LeaseId | null,
+    freshness: Freshness,
+    limit = LEASES_PER_PAGE_MAX,
+  ): Promise<LeasePage> {
     return this.barrier.scan(call, freshness, leaseLevel, () => {
       this.access.require(call, [{ access: 'admin' }]);
       const { leases: table, keyspace } = this.store.read();

@@ -1,8 +1,8 @@
 import { Injectable } from '@nestjs/common';
 import type { Lock } from '../../api/answers.js';
 import { KeyValueStore } from '../../state-machine/index.js';
-import type { Call } from '../call/call.js';
-import { Problem } from '../call/problem.js';
+import type { RequestContext } from '../context/request-context.js';
+import { Problem } from '../context/problem.js';
 import { ReadBarrier } from '../gateway/read-barrier.js';
 import type { Allowance } from '../limits/allowance.js';
 import { ClientLimits } from '../limits/client-limits.js';
@@ -25,11 +25,11 @@ export class LockLimits {
   ) {}
 
   /** Calls `acquire` if the limits allow it. @throws Problem TOO_MANY_REQUESTS. */
-  run(call: Call, request: LockRequest, acquire: Acquire): Promise<Lock> {
+  run(call: RequestContext, request: LockRequest, acquire: Acquire): Promise<Lock> {
     return this.limits.isOn ? this.runLimited(call, request, acquire) : acquire(request);
   }
 
-  private async runLimited(call: Call, request: LockRequest, acquire: Acquire): Promise<Lock> {
+  private async runLimited(call: RequestContext, request: LockRequest, acquire: Acquire): Promise<Lock> {
     if (this.store.isBusy) {
       await this.barrier.settle();
     }
@@ -54,7 +54,10 @@ export class LockLimits {
   }
 
   /** What earlier attempts of the request have achieved, at any node. */
-  private standingOf({ client }: Call, { name, lease: given, idempotency }: LockRequest): 'new' | 'waiter' | 'holder' {
+  private standingOf(
+    { client }: RequestContext,
+    { name, lease: given, idempotency }: LockRequest,
+  ): 'new' | 'waiter' | 'holder' {
     const remembered = idempotency && this.store.peek().rememberedResult(idempotency.key, client?.tokenName ?? '');
     const lease = remembered?.kind === 'leased' ? remembered.lease : given;
     if (lease === null) {

@@ -3,7 +3,7 @@ import type { LockPage, LockStatus } from '../../api/answers.js';
 import { KeyValueStore, leaseLevel, leaseText } from '../../state-machine/index.js';
 import type { ListedLock, RangeRequest } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';
-import type { Call } from '../call/call.js';
+import type { RequestContext } from '../context/request-context.js';
 import { ReadBarrier } from '../gateway/read-barrier.js';
 import type { Freshness } from '../gateway/read-barrier.js';
 
@@ -21,7 +21,7 @@ export class LockListService {
 
   /** @param render - The values are JSON texts in views, which the next write invalidates. */
   list<T>(
-    call: Call,
+    call: RequestContext,
     { prefix, after, limit }: RangeRequest,
     freshness: Freshness,
     render: (page: LockPage<Uint8Array>) => T,

@@ -12,8 +12,8 @@ import {
 import type { Command, Fence, Idempotency, Result } from '../../state-machine/index.js';
 import { Access, accessProblem } from '../auth/access.js';
 import { AuditLog } from '../auth/audit-log.js';
-import type { Call } from '../call/call.js';
-import { Problem } from '../call/problem.js';
+import type { RequestContext } from '../context/request-context.js';
+import { Problem } from '../context/problem.js';
 import { Gateway } from '../gateway/gateway.js';
 import type { Proposal } from '../gateway/gateway.js';
 import { ReadBarrier } from '../gateway/read-barrier.js';
@@ -49,12 +49,12 @@ export class LockService {
     return this.waits.requests.size;
   }
 
-  acquire(call: Call, request: LockRequest): Promise<Lock> {
+  acquire(call: RequestContext, request: LockRequest): Promise<Lock> {
     return this.limits.run(call, request, (allowed) => this.acquireNow(call, allowed));
   }
 
   /** The holder of a lock, with its value as JSON text in UTF-8. @throws Problem NOT_LOCKED. */
-  async holder(call: Call, name: string, freshness: Freshness): Promise<Holder<Uint8Array>> {
+  async holder(call: RequestContext, name: string, freshness: Freshness): Promise<Holder<Uint8Array>> {
     await this.barrier.wait(call, freshness, leaseLevel);
     this.access.require(call, [lockPermission(name, 'read')]);
     const holder = this.store.read().locks.holder(name);
@@ -64,7 +64,7 @@ export class LockService {
     return { name, fence: holder.fence, value: new Uint8Array(holder.value) };
   }
 
-  async release(call: Call, fence: Fence, idempotency: Idempotency | null): Promise<Written> {
+  async release(call: RequestContext, fence: Fence, idempotency: Idempotency | null): Promise<Written> {
     const proposal = { ...(await this.releaseOf(call, fence)), idempotency };
     return this.gateway.propose(call, proposal, {
       deleted: ({ revision }) => ({ revision }),
@@ -72,7 +72,7 @@ export class LockService {
     });
   }
 
-  private async acquireNow(call: Call, request: LockRequest): Promise<Lock> {
+  private async acquireNow(call: RequestContext, request: LockRequest): Promise<Lock> {
     const sinceMs = performance.now();
     const { name, lease, ttlMs, value, waitMs, isLast } = request;
     const command = {
@@ -97,7 +97,7 @@ export class LockService {
   }
 
   private async attempt(
-    call: Call,
+    call: RequestContext,
     asked: AcquireCommand,
     { sinceMs, waitMs, idempotency }: LockRequest & { readonly sinceMs: number },
   ): Promise<WaitingOutcome> {
@@ -130,14 +130,14 @@ export class LockService {
     return outcome;
   }
 
-  private hasLostAccess(call: Call, name: string): boolean {
+  private hasLostAccess(call: RequestContext, name: string): boolean {
     return (
       this.store.peek().auth.tokens.required && this.access.refusal(call, [lockPermission(name, 'write')]) !== null
     );
   }
 
   /** @throws Problem LOCKED, or the refusal that ended the wait. */
-  private requireHeld(call: Call, name: string, outcome: WaitingOutcome): HeldSince {
+  private requireHeld(call: RequestContext, name: string, outcome: WaitingOutcome): HeldSince {
     if (outcome === 'over') {
       this.access.require(call, [lockPermission(name, 'write')]);
       const found = this.store.read().locks.holder(name);
@@ -151,7 +151,7 @@ export class LockService {
   }
 
   /** Below `lockReleaseLevel` a release ends its lease unchecked, so the node checks before it proposes one. */
-  private async releaseOf(call: Call, fence: Fence): Promise<Release> {
+  private async releaseOf(call: RequestContext, fence: Fence): Promise<Release> {
     const release = { command: { kind: 'lock', step: 'release', name: fence.lock, fence: fence.fence } } as const;
     if (this.store.level >= lockReleaseLevel) {
       return release;

@@ -1,6 +1,6 @@
 import { lockAttemptsLevel, lockReleaseLevel, waiterKeptMs } from '../../state-machine/index.js';
 import type { CommandResult, Idempotency, KeyValueStore, LeaseId, LockCommand } from '../../state-machine/index.js';
-import type { Caller } from '../call/call.js';
+import type { Caller } from '../context/request-context.js';
 import { WaiterIndex } from './waiter-index.js';
 
 export type AcquireCommand = Extract<LockCommand, { step: 'acquire' }>;

@@ -6,8 +6,8 @@ import { sizeText } from '../../lib/size-text.js';
 import { KeyValueStore, schemaLevel, schemasBytesMax, schemasMax } from '../../state-machine/index.js';
 import type { Idempotency, Schema } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';
-import type { Call, Deadline } from '../call/call.js';
-import { Problem } from '../call/problem.js';
+import type { RequestContext, Deadline } from '../context/request-context.js';
+import { Problem } from '../context/problem.js';
 import { Gateway } from '../gateway/gateway.js';
 import { linearizable, ReadBarrier } from '../gateway/read-barrier.js';
 import type { Freshness } from '../gateway/read-barrier.js';
@@ -34,7 +34,7 @@ export class SchemaService {
   ) {}
 
   /** The present values are checked afterwards, so that no invalid one can arrive unreported. */
-  async attach(call: Call, given: Schema, idempotency: Idempotency | null): Promise<SchemaReport> {
+  async attach(call: RequestContext, given: Schema, idempotency: Idempotency | null): Promise<SchemaReport> {
     const { schema, warnings } = await this.prepare(given, checkDeadline(call, idempotency));
     const command = { kind: 'schema', step: 'attach', schema } as const;
     await this.gateway.propose(
@@ -48,20 +48,20 @@ export class SchemaService {
   }
 
   /** @param after - Empty: from the first key. */
-  async dryRun(call: Call, given: Schema, after: string): Promise<SchemaReport> {
+  async dryRun(call: RequestContext, given: Schema, after: string): Promise<SchemaReport> {
     await this.barrier.wait(call, linearizable, schemaLevel);
     const { schema, warnings } = await this.prepare(given, call.deadline);
     return { ...(await this.stored.run(call, schema, after)), warnings };
   }
 
   /** @returns How many schemas were removed: 0 or 1. */
-  detach(call: Call, scope: SchemaScope, idempotency: Idempotency | null): Promise<number> {
+  detach(call: RequestContext, scope: SchemaScope, idempotency: Idempotency | null): Promise<number> {
     const command = { kind: 'schema', step: 'detach', scope } as const;
     return this.gateway.propose(call, { command, idempotency }, { deleted: ({ deleted }) => deleted });
   }
 
   /** Renders the schemas whose keys the caller may all read. */
-  list<T>(call: Call, freshness: Freshness, render: (schemas: readonly Schema[]) => T): Promise<T> {
+  list<T>(call: RequestContext, freshness: Freshness, render: (schemas: readonly Schema[]) => T): Promise<T> {
     return this.barrier.scan(call, freshness, 0, () => {
       this.access.require(call, []);
       const { schemas, auth } = this.store.peek();

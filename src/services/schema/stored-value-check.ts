@@ -3,7 +3,7 @@ import type { SchemaReport, SchemaScope, SchemaViolation } from '../../api/schem
 import { KeyValueStore } from '../../state-machine/index.js';
 import type { RangeResult, Schema } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';
-import type { Call } from '../call/call.js';
+import type { RequestContext } from '../context/request-context.js';
 import { ReadBarrier } from '../gateway/read-barrier.js';
 import type { Freshness } from '../gateway/read-barrier.js';
 import { groupLimits } from '../validation/schema-queue.js';
@@ -27,7 +27,7 @@ export class StoredValueCheck {
   ) {}
 
   /** Checks some of the keys that follow `after`. @throws Problem OVERLOADED if not even one is checked in time. */
-  async run(call: Call, schema: Schema, after: string): Promise<Omit<SchemaReport, 'warnings'>> {
+  async run(call: RequestContext, schema: Schema, after: string): Promise<Omit<SchemaReport, 'warnings'>> {
     const report = { checked: 0, violations: [] as SchemaViolation[], next: after as string | null };
     const untilMs = performance.now() + Math.min(reportMs, call.deadline.timeoutMs / 2);
     do {

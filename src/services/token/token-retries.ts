@@ -1,7 +1,7 @@
 import { createHmac } from 'node:crypto';
 import type { Idempotency, TokenTable, Token } from '../../state-machine/index.js';
 import { isSecretOf } from '../auth/credentials.js';
-import { Problem } from '../call/problem.js';
+import { Problem } from '../context/problem.js';
 
 /** Recognizes the attempts of one change of tokens by its Idempotency-Key (ADR 23). */
 export class TokenRetries {

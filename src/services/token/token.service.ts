@@ -6,8 +6,8 @@ import { credentialsLevel, KeyValueStore, authLevel, tokensMax } from '../../sta
 import type { Binding, AuthCommand, AuthRefusal, Token } from '../../state-machine/index.js';
 import { Access } from '../auth/access.js';
 import { digestOf } from '../auth/credentials.js';
-import type { Call, Caller } from '../call/call.js';
-import { Problem } from '../call/problem.js';
+import type { RequestContext, Caller } from '../context/request-context.js';
+import { Problem } from '../context/problem.js';
 import { Gateway } from '../gateway/gateway.js';
 import { ReadBarrier } from '../gateway/read-barrier.js';
 import type { Freshness } from '../gateway/read-barrier.js';
@@ -40,7 +40,7 @@ export class TokenService {
   ) {}
 
   async create(
-    call: Call,
+    call: RequestContext,
     { name, rules, ttlMs, binding }: NewToken,
     retries: TokenRetries | null,
   ): Promise<CreatedToken> {
@@ -64,7 +64,7 @@ export class TokenService {
   }
 
   /** Creates a token of a backup again. Its issuer need not be configured yet. */
-  async restore(call: Call, token: Token, retries: TokenRetries | null): Promise<TokenInfo> {
+  async restore(call: RequestContext, token: Token, retries: TokenRetries | null): Promise<TokenInfo> {
     if (!idForm.test(token.id)) {
       throw new Problem('INVALID_PARAMETER', 'The id of a token has 12 letters, digits, hyphens or underscores.');
     }
@@ -72,7 +72,7 @@ export class TokenService {
     return tokenInfo(token);
   }
 
-  async list(call: Call, freshness: Freshness): Promise<TokenList> {
+  async list(call: RequestContext, freshness: Freshness): Promise<TokenList> {
     await this.barrier.wait(call, freshness);
     // The token may have ended during the wait.
     this.access.requireTokenAdmin(call);
@@ -92,7 +92,7 @@ export class TokenService {
 
   /** @returns The whole token, unless it was revoked meanwhile. */
   async changeRules(
-    call: Call,
+    call: RequestContext,
     { id, rules }: Pick<Token, 'id' | 'rules'>,
     retries: TokenRetries | null,
   ): Promise<Pick<TokenInfo, 'id' | 'rules'>> {
@@ -105,12 +105,12 @@ export class TokenService {
     return token === undefined ? { id, rules } : tokenInfo(token);
   }
 
-  revoke(call: Call, id: string, retries: TokenRetries | null): Promise<void> {
+  revoke(call: RequestContext, id: string, retries: TokenRetries | null): Promise<void> {
     return this.change(call, { kind: 'rights', step: 'remove', id }, retries);
   }
 
   /** Sets whether every request needs a token. */
-  async setRequired(call: Call, required: boolean, retries: TokenRetries | null): Promise<void> {
+  async setRequired(call: RequestContext, required: boolean, retries: TokenRetries | null): Promise<void> {
     const isRetry = await this.isRetry(call, retries);
     await this.change(call, { kind: 'rights', step: 'require', required }, retries);
     if (isRetry && this.store.peek().auth.tokens.required !== required) {
@@ -141,7 +141,7 @@ export class TokenService {
   }
 
   /** @returns `token`, or the one that an earlier attempt has created. */
-  private async createOnce(call: Call, token: Token, retries: TokenRetries): Promise<Token> {
+  private async createOnce(call: RequestContext, token: Token, retries: TokenRetries): Promise<Token> {
     // An attempt below `credentialsLevel` left no remembered result. A node at that level has applied all such attempts.
     if (this.store.level < credentialsLevel || retries.created(this.store.peek().auth.tokens, token.name).length > 0) {
       await this.barrier.catchUp(call.deadline);
@@ -161,7 +161,7 @@ export class TokenService {
   }
 
   /** Whether the change took effect before this request. Otherwise the request succeeds, even if a concurrent change follows at once. */
-  private async isRetry({ client, deadline }: Call, retries: TokenRetries | null): Promise<boolean> {
+  private async isRetry({ client, deadline }: RequestContext, retries: TokenRetries | null): Promise<boolean> {
     if (retries === null) {
       return false;
     }
@@ -169,7 +169,7 @@ export class TokenService {
     return this.store.peek().rememberedResult(retries.idempotency.key, client?.tokenName ?? '') !== undefined;
   }
 
-  private async change(call: Call, command: AuthCommand, retries: TokenRetries | null): Promise<void> {
+  private async change(call: RequestContext, command: AuthCommand, retries: TokenRetries | null): Promise<void> {
     // A cluster below this level has no root token either, but the remedy is another.
     await this.barrier.requireLevel(authLevel, call.deadline);
     if (!this.store.peek().auth.tokens.hasRoot) {

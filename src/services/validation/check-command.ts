@@ -2,9 +2,9 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { SchemaViolation } from '../../api/schemas.js';
 import { writtenValues } from '../../state-machine/index.js';
 import type { Command, Idempotency, Schema, SchemaTable, WrittenValue } from '../../state-machine/index.js';
-import { Deadline } from '../call/call.js';
-import type { Call } from '../call/call.js';
-import { Problem } from '../call/problem.js';
+import { Deadline } from '../context/request-context.js';
+import type { RequestContext } from '../context/request-context.js';
+import { Problem } from '../context/problem.js';
 import { groupLimits } from './schema-queue.js';
 import { validationBusy } from './validator.js';
 import type { Validator } from './validator.js';
@@ -16,7 +16,7 @@ export type Violations = ReadonlyMap<number, SchemaViolation>;
 type Part = Map<Schema, WrittenValue[]>;
 
 /** Until when a write may wait for the validator. */
-export function checkDeadline({ deadline }: Call, idempotency: Idempotency | null): Deadline {
+export function checkDeadline({ deadline }: RequestContext, idempotency: Idempotency | null): Deadline {
   return idempotency === null ? deadline : new Deadline(deadline.queueMs);
 }
 

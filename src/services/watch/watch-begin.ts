@@ -1,7 +1,7 @@
 import { Injectable } from '@nestjs/common';
 import { historyLevel, KeyValueStore, leaseLevel } from '../../state-machine/index.js';
-import type { Call } from '../call/call.js';
-import { Problem } from '../call/problem.js';
+import type { RequestContext } from '../context/request-context.js';
+import { Problem } from '../context/problem.js';
 import { linearizable, ReadBarrier } from '../gateway/read-barrier.js';
 import type { Freshness } from '../gateway/read-barrier.js';
 import { revisionGone } from '../gateway/refusals.js';
@@ -34,7 +34,10 @@ export class WatchBegin {
   ) {}
 
   /** Resolves once this node is not behind the place. @throws Problem, ConsensusError. */
-  async find(call: Call, { cursor, isInitial, isGoneAnEvent, lock, freshness }: WatchRequest): Promise<Begin> {
+  async find(
+    call: RequestContext,
+    { cursor, isInitial, isGoneAnEvent, lock, freshness }: WatchRequest,
+  ): Promise<Begin> {
     await this.barrier.wait(call, freshness, lock === null ? historyLevel : leaseLevel);
     if (cursor !== null && cursor > this.store.revision()) {
       // Only the leader knows whether there is such a revision.

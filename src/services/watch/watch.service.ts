@@ -7,9 +7,9 @@ import { Scheduler } from '../../ports/scheduler.port.js';
 import { KeyValueStore, lockPermission } from '../../state-machine/index.js';
 import type { RequiredPermission } from '../../state-machine/index.js';
 import { Access, accessProblem } from '../auth/access.js';
-import { OpenRequests } from '../auth/open-requests.js';
-import type { Call } from '../call/call.js';
-import { Problem } from '../call/problem.js';
+import { RevocationMonitor } from '../auth/revocation-monitor.js';
+import type { RequestContext } from '../context/request-context.js';
+import { Problem } from '../context/problem.js';
 import { LagMonitor } from '../health/lag-monitor.js';
 import { WatchHub } from './hub/hub.js';
 import type { Begin } from './hub/hub.js';
@@ -43,14 +43,14 @@ export class WatchService implements PeriodicTask, OnModuleDestroy {
   private readonly hub: WatchHub;
   private readonly heartbeats = new Set<() => void>();
   /** Requests for one answer. A server does not notice by itself that their clients have gone. */
-  private readonly waiting = new Map<() => void, Call>();
+  private readonly waiting = new Map<() => void, RequestContext>();
 
   constructor(
     private readonly raft: RaftService,
     private readonly store: KeyValueStore,
     private readonly begin: WatchBegin,
     private readonly access: Access,
-    private readonly open: OpenRequests,
+    private readonly open: RevocationMonitor,
     scheduler: Scheduler,
     private readonly lag: LagMonitor,
   ) {
@@ -80,7 +80,7 @@ export class WatchService implements PeriodicTask, OnModuleDestroy {
   }
 
   /** @throws Problem, ConsensusError. */
-  async admit(call: Call, request: WatchRequest): Promise<AdmittedWatch> {
+  async admit(call: RequestContext, request: WatchRequest): Promise<AdmittedWatch> {
     const begin = await this.begin.find(call, request);
     const needs = permissionsOfWatch(request);
     this.access.require(call, needs);

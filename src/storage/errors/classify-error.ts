@@ -1,6 +1,6 @@
 import { InvariantViolation } from '../../lib/assert.js';
 import { MalformedBytesError } from '../../lib/bytes.js';
-import { noSpaceCodes } from './free-room.js';
+import { noSpaceCodes } from './disk-space-probe.js';
 import { serverError } from './server-error.js';
 import type { NativeError } from './server-error.js';
 import { StorageError, corrupt } from './storage.errors.js';

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import type { DataSourceOptions } from 'typeorm';
 import { nativeError } from './classify-error.js';
-import { hasRoom } from './free-room.js';
+import { hasDiskSpace } from './disk-space-probe.js';
 
 /** Codes of SQLite for a file that could not be created or could not grow. */
 const possibleShortage = /^SQLITE_(?:CANTOPEN|IOERR$|IOERR_(?:WRITE|TRUNCATE|SHM))/;
@@ -16,7 +16,7 @@ const possibleShortage = /^SQLITE_(?:CANTOPEN|IOERR$|IOERR_(?:WRITE|TRUNCATE|SHM
  */
 export async function explainShortage({ database }: DataSourceOptions, thrown: unknown): Promise<unknown> {
   const { code, message } = nativeError(thrown);
-  if (!possibleShortage.test(code) || typeof database !== 'string' || (await hasRoom(dirname(database)))) {
+  if (!possibleShortage.test(code) || typeof database !== 'string' || (await hasDiskSpace(dirname(database)))) {
     return thrown;
   }
   return Object.assign(new Error(`${code}: ${message}`, { cause: thrown }), { code: 'ENOSPC' });

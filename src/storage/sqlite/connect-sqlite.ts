@@ -16,7 +16,7 @@ import { finishSettingAside } from './set-files-aside.js';
 import { sqliteAddon } from './sqlite-addon.js';
 import { SqliteSession, prepareSqlite } from './sqlite-session.js';
 import type { SqliteConnection } from './sqlite-connection.js';
-import { markWithoutWal, requireLaterStart, setDamagedWalAside } from './use-mark.js';
+import { markWithoutWal, requireLaterStart, setDamagedWalAside } from './wal-marker.js';
 
 /** A held lock is reported after this many milliseconds: long enough for a process that is just exiting. */
 const lockTimeoutMs = 250;

@@ -1,6 +1,6 @@
 import { statfs } from 'node:fs/promises';
 import { FreeSpace } from '../../ports/free-space.port.js';
-import { hasRoom } from '../errors/free-room.js';
+import { hasDiskSpace } from '../errors/disk-space-probe.js';
 
 /** The free space of the volume that holds a directory, for users without privileges. */
 export class DirectoryFreeSpace extends FreeSpace {
@@ -16,7 +16,7 @@ export class DirectoryFreeSpace extends FreeSpace {
   }
 
   override async bytes(): Promise<number | null> {
-    if (this.isShort && !(await hasRoom(this.directory))) {
+    if (this.isShort && !(await hasDiskSpace(this.directory))) {
       return 0;
     }
     this.isShort = false;

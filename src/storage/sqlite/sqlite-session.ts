@@ -8,7 +8,7 @@ import { SqlSession } from '../sql/sql-session.js';
 import { readValue } from './sqlite-connection.js';
 import type { SqliteConnection, SqliteStatement } from './sqlite-connection.js';
 import { giveBackPages } from './unused-space.js';
-import { checkpointMarked, clearMark } from './use-mark.js';
+import { checkpointMarked, clearMark } from './wal-marker.js';
 
 /** Oldest accepted version of SQLite. Earlier ones can lose a checkpointed page when the WAL starts over. */
 const oldestVersion = [3, 51, 3] as const;

@@ -1,7 +1,7 @@
 import { ROOT_CONTEXT, SpanKind, SpanStatusCode, trace } from '@opentelemetry/api';
 import type { Context, Span, Tracer, TracerProvider } from '@opentelemetry/api';
 import { programVersion } from '../../config/reading/program-version.js';
-import type { Stage } from '../../services/call/timeline.js';
+import type { Stage } from '../../services/context/timeline.js';
 import type { RequestOutcome, RequestTrace } from '../request-record.js';
 
 /** A restore makes thousands of writes in one request. */

@@ -26,8 +26,8 @@ async function start() {
   const [begun, change] = [new Deferred<void>(), new Deferred<string>()];
   node = NodeSupervisor.start({
     settings: { ...settings, shutdownTimeoutMs: 100 },
-    logger: createLogger(settings, { isGuest: true }),
-    isGuest: true,
+    logger: createLogger(settings, { isEmbedded: true }),
+    isEmbedded: true,
     overrides: () => ({ storage: VolatileStorageModule }),
     onCreated: (app) => apps.push(app),
     changeData: () => {

@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { retentionMarginMs } from '../../../src/api/retries.js';
 import { Deferred } from '../../../src/lib/deferred.js';
-import { queueMsMax } from '../../../src/services/call/call.js';
+import { queueMsMax } from '../../../src/services/context/request-context.js';
 import { Admission } from '../../../src/services/gateway/admission.js';
 import { ENGINE } from '../../../src/services/validation/engine.js';
 import type { Engine } from '../../../src/services/validation/engine.js';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { decodeText, encodeText } from '../../../src/lib/bytes.js';
-import { Deadline } from '../../../src/services/call/call.js';
-import type { Call } from '../../../src/services/call/call.js';
+import { Deadline } from '../../../src/services/context/request-context.js';
+import type { RequestContext } from '../../../src/services/context/request-context.js';
 import { Gateway } from '../../../src/services/gateway/gateway.js';
 import { linearizable } from '../../../src/services/gateway/read-barrier.js';
 import { KeyService } from '../../../src/services/kv/key.service.js';
@@ -19,7 +19,7 @@ beforeAll(async () => {
 
 afterAll(() => http.close());
 
-const call = (): Call => ({
+const call = (): RequestContext => ({
   client: null,
   address: '127.0.0.1',
   operation: 'test',

@@ -73,8 +73,8 @@ export class SkippingCluster {
     this.addresses.push(haddr);
     const node = NodeSupervisor.start({
       settings,
-      logger: createLogger(settings, { isGuest: true }),
-      isGuest: true,
+      logger: createLogger(settings, { isEmbedded: true }),
+      isEmbedded: true,
       overrides: () => ({ validationEngine: inlineEngine() }),
       onCreated: (app) => {
         this.apps.push(app);

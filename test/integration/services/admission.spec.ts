@@ -4,7 +4,7 @@ import type { Settings } from '../../../src/config/table/settings.js';
 import { SliceScheduler } from '../../../src/consensus/loop/slice-scheduler.js';
 import type { RaftService } from '../../../src/consensus/raft.service.js';
 import { Deferred } from '../../../src/lib/deferred.js';
-import { Deadline } from '../../../src/services/call/call.js';
+import { Deadline } from '../../../src/services/context/request-context.js';
 import { Admission } from '../../../src/services/gateway/admission.js';
 
 const KIB = 1024;

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { SliceScheduler } from '../../../src/consensus/loop/slice-scheduler.js';
 import type { RaftService } from '../../../src/consensus/raft.service.js';
 import type { KeyValueStore } from '../../../src/state-machine/index.js';
-import { Deadline } from '../../../src/services/call/call.js';
+import { Deadline } from '../../../src/services/context/request-context.js';
 import { linearizable, ReadBarrier } from '../../../src/services/gateway/read-barrier.js';
 
 /** A barrier whose current slice another scan has spent. */

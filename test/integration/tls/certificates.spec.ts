@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { Logger } from '@nestjs/common';
 import { makeCertificates } from '../../../src/commands/make-certificates.js';
-import { notesOf } from '../../../src/tls/certificate-notes.js';
+import { certificateWarnings } from '../../../src/tls/certificate-warnings.js';
 import { readCertificates } from '../../../src/tls/certificates.js';
 import { issueCertificate, makeAuthority } from '../../../src/tls/issue-certificates.js';
 import type { IssuedCertificate } from '../../../src/tls/issue-certificates.js';
@@ -55,7 +55,7 @@ describe('files as they come', () => {
     ['UTF-16', (text) => Buffer.from(`\ufeff${text}`, 'utf16le')],
   ])('are read with %s', async (_what, change) => {
     const found = await read({ cert: change(pair.cert), key: change(pair.key), ca: change(authority.cert) });
-    expect(notesOf(files, found, 'host-01')).toEqual([]);
+    expect(certificateWarnings(files, found, 'host-01')).toEqual([]);
     expect([found.cert, found.key, found.ca].map(String)).toEqual([pair.cert, pair.key, authority.cert]);
   });
 
@@ -102,7 +102,7 @@ describe('a certificate that can be used, and that others refuse', () => {
     ['another name', [-1, 100], 'host-02', /is for .*host-01.*advertises host-02/],
   ])('is reported with %s', async (_what, [from, until], host, note) => {
     const issued = await issueCertificate(authority, ['host-01'], days(from, until));
-    expect(notesOf(files, await read(issued), host)).toEqual([expect.stringMatching(note)]);
+    expect(certificateWarnings(files, await read(issued), host)).toEqual([expect.stringMatching(note)]);
   });
 
   it.each([
@@ -121,7 +121,7 @@ describe('a certificate that can be used, and that others refuse', () => {
 
   it('is reported where its authority is not among those that members trust', async () => {
     const other = await makeAuthority('test', days(-1, 100));
-    expect(notesOf(files, await read({ ca: other.cert }), '127.0.0.1')).toEqual([
+    expect(certificateWarnings(files, await read({ ca: other.cert }), '127.0.0.1')).toEqual([
       expect.stringMatching(/lacks the CA that signed/),
     ]);
   });

@@ -42,7 +42,7 @@ async function answerAfter(turns: number, { withPresent }: { readonly withPresen
     waitMs,
     headers: [],
     whenGone,
-    through: (outlet) => outlet,
+    through: (sink) => sink,
     onStreamed: () => undefined,
   });
   if (!withPresent) {

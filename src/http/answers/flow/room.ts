@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http';
-import type { Deadline } from '../../../services/call/call.js';
-import { Problem } from '../../../services/call/problem.js';
+import type { Deadline } from '../../../services/context/request-context.js';
+import { Problem } from '../../../services/context/problem.js';
 import { joinBody, lengthOf, Postponed } from '../answer.js';
 import type { BodyText } from '../answer.js';
 import { SMALL_BODY_BYTES } from './byte-budget.js';

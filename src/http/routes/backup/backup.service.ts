@@ -5,7 +5,7 @@ import type { Settings } from '../../../config/table/settings.js';
 import { RaftService } from '../../../consensus/raft.service.js';
 import { Access, accessProblem } from '../../../services/auth/access.js';
 import { AuditLog } from '../../../services/auth/audit-log.js';
-import { OpenRequests } from '../../../services/auth/open-requests.js';
+import { RevocationMonitor } from '../../../services/auth/revocation-monitor.js';
 import { backupPieces } from '../../../services/backup/backup-file.js';
 import type { BackupTokens } from '../../../services/backup/backup-file.js';
 import { ReadBarrier } from '../../../services/gateway/read-barrier.js';
@@ -36,7 +36,7 @@ export class BackupService {
     private readonly barrier: ReadBarrier,
     private readonly access: Access,
     private readonly audit: AuditLog,
-    private readonly open: OpenRequests,
+    private readonly open: RevocationMonitor,
     private readonly memory: MemoryGuard,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}

@@ -12,10 +12,10 @@ import { MalformedBytesError } from '../../../lib/bytes.js';
 import { revisionBump, revisionBumpMax } from '../../../lib/revision-bump.js';
 import { sizeText } from '../../../lib/size-text.js';
 import { AuditLog } from '../../../services/auth/audit-log.js';
-import { OpenRequests } from '../../../services/auth/open-requests.js';
+import { RevocationMonitor } from '../../../services/auth/revocation-monitor.js';
 import { leftOutText, refusalTexts, RestoreSteps } from '../../../services/backup/restore-steps.js';
 import type { StagingStep } from '../../../services/backup/restore-steps.js';
-import { withTimeout } from '../../../services/call/call.js';
+import { withTimeout } from '../../../services/context/request-context.js';
 import { Expiries } from '../../../services/gateway/expiries.js';
 import { encodeFor, Gateway } from '../../../services/gateway/gateway.js';
 import type { Handlers, Proposal } from '../../../services/gateway/gateway.js';
@@ -61,7 +61,7 @@ export class RestoreService {
     private readonly raft: RaftService,
     private readonly gateway: Gateway,
     private readonly audit: AuditLog,
-    private readonly open: OpenRequests,
+    private readonly open: RevocationMonitor,
     private readonly quota: QuotaService,
     private readonly expiries: Expiries,
     @Inject(SETTINGS) private readonly settings: Settings,

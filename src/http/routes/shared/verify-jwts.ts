@@ -1,4 +1,4 @@
-import { Problem } from '../../../services/call/problem.js';
+import { Problem } from '../../../services/context/problem.js';
 import type { JwtVerifier } from '../../../services/jwt/jwt-verifier.js';
 import type { RequestCheck } from '../../index.js';
 

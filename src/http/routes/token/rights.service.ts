@@ -4,7 +4,7 @@ import { MemberClient } from '../../../cluster/client/member-client.js';
 import { SETTINGS } from '../../../config/config.module.js';
 import type { Settings } from '../../../config/table/settings.js';
 import { RaftService } from '../../../consensus/raft.service.js';
-import { Visitors } from '../../../services/auth/visitors.js';
+import { UnauthorizedClients } from '../../../services/auth/unauthorized-clients.js';
 import { KeyValueStore } from '../../../state-machine/index.js';
 import { jsonAnswer } from '../../index.js';
 import type { Answer, ApiRequest } from '../../index.js';
@@ -18,7 +18,7 @@ export class RightsService {
   constructor(
     private readonly store: KeyValueStore,
     private readonly raft: RaftService,
-    private readonly visitors: Visitors,
+    private readonly visitors: UnauthorizedClients,
     private readonly members: MemberClient,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}

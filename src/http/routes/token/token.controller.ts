@@ -2,7 +2,7 @@ import { Controller, Delete, Get, HttpCode, Inject, Param, Patch, Post, Put } fr
 import { ApiTags } from '@nestjs/swagger';
 import { SETTINGS } from '../../../config/config.module.js';
 import type { Settings } from '../../../config/table/settings.js';
-import { visitorsSchema } from '../../../cluster/dto/unauthorized-clients.dto.js';
+import { unauthorizedClientsSchema } from '../../../cluster/dto/unauthorized-clients.dto.js';
 import { digestOf, sessionSecretOf } from '../../../services/auth/credentials.js';
 import { jwtSessionSecret } from '../../../services/auth/identify-client.js';
 import { TokenRetries } from '../../../services/token/token-retries.js';
@@ -136,7 +136,7 @@ export class TokenController {
     return jsonAnswer({ required });
   }
 
-  @ApiRightsView({ summary: 'List the unauthorized clients of this node', answer: visitorsSchema })
+  @ApiRightsView({ summary: 'List the unauthorized clients of this node', answer: unauthorizedClientsSchema })
   @Get('rights/visitors')
   @Traits({ access: 'rights' })
   showVisitors(@ParsedRequest() _request: ApiRequest): Answer {

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { visitorsSchema } from '../../../cluster/dto/unauthorized-clients.dto.js';
+import { unauthorizedClientsSchema } from '../../../cluster/dto/unauthorized-clients.dto.js';
 import { rootTokenId, rulesPerTokenMax, validateKey, validatePrefix } from '../../../state-machine/index.js';
 
 const access = z.enum(['read', 'write']).meta({ description: '`write` includes `read`.' });
@@ -144,7 +144,7 @@ export const rightsSchema = z
     nodes: z.array(
       z.object({
         id: z.string(),
-        refused: visitorsSchema.nullable().meta({
+        refused: unauthorizedClientsSchema.nullable().meta({
           description: 'Clients seen since the node started that would be rejected. Null if the node did not respond.',
         }),
       }),

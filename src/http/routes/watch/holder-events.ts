@@ -1,5 +1,5 @@
 import { holderJson } from '../../../services/lock/holder-json.js';
-import type { EventsInfo, Outlet } from '../../../services/watch/hub/reader.js';
+import type { EventsInfo, EventSink } from '../../../services/watch/hub/reader.js';
 import type { Subscription } from '../../../services/watch/hub/subscription.js';
 import type { KeyValueStore } from '../../../state-machine/index.js';
 import { eventFormat } from './event-writer.js';
@@ -22,12 +22,12 @@ export function holderSubscription(lock: string, form: EventForm): Subscription 
  * Tells who holds a lock: the present holder first, then each that a change brings, or null. Holders that followed each other between
  * two events are left out.
  */
-export class HolderEvents implements Outlet {
+export class HolderEvents implements EventSink {
   /** Fence of the holder that was told of; 0: nobody. */
   private toldFence: number | null = null;
 
   constructor(
-    private readonly inner: Outlet,
+    private readonly inner: EventSink,
     private readonly options: HolderEventsOptions,
   ) {}
 

@@ -4,9 +4,9 @@ import { Deferred } from '../../../lib/deferred.js';
 import { Answer, JSON_CONTENT_TYPE, Problem } from '../../index.js';
 import type { HeaderList } from '../../index.js';
 import type { Begin, WatchHub } from '../../../services/watch/hub/hub.js';
-import type { EventsInfo, Outlet, Reader } from '../../../services/watch/hub/reader.js';
+import type { EventsInfo, EventSink, Reader } from '../../../services/watch/hub/reader.js';
 import type { Subscription } from '../../../services/watch/hub/subscription.js';
-import { StreamOutlet } from './outlets.js';
+import { StreamSink } from './outlets.js';
 
 export interface OneAnswerOptions {
   readonly subscription: Subscription;
@@ -17,13 +17,13 @@ export interface OneAnswerOptions {
   /** The refusal of a place that the history does not reach back to. */
   readonly whenGone: () => Problem;
   /** What the events go through first. */
-  readonly through: (outlet: Outlet) => Outlet;
+  readonly through: (sink: EventSink) => EventSink;
   /** Called if the response is so long that it stays open while the client reads it. */
   readonly onStreamed: (response: ServerResponse) => void;
 }
 
 /** One JSON answer for a client that wants no stream: `{"revision": CURSOR, "events": [...]}`, as soon as there is a change. */
-export class OneAnswer implements Outlet {
+export class OneAnswer implements EventSink {
   private readonly answered = new Deferred<Answer>();
   private readonly reader: Reader;
   /** Null if the present keys come first: they are there at once. */
@@ -93,8 +93,8 @@ export class OneAnswer implements Outlet {
 }
 
 /** As {@link OneAnswer}, sent while it is read: so the revision comes last. */
-class LongAnswer implements Outlet {
-  private readonly outlet: StreamOutlet;
+class LongAnswer implements EventSink {
+  private readonly sink: StreamSink;
   private separator = '';
 
   constructor(
@@ -103,8 +103,8 @@ class LongAnswer implements Outlet {
     private readonly response: ServerResponse,
   ) {
     response.write('{"events":[');
-    this.outlet = new StreamOutlet(response);
-    this.outlet.follow(hub, options, this);
+    this.sink = new StreamSink(response);
+    this.sink.follow(hub, options, this);
   }
 
   write(bytes: Uint8Array, { kind, lastId }: EventsInfo): boolean {
@@ -119,7 +119,7 @@ class LongAnswer implements Outlet {
       this.end();
       return false;
     }
-    const hasRoom = this.outlet.send(this.separator + elementsOf(bytes));
+    const hasRoom = this.sink.send(this.separator + elementsOf(bytes));
     this.separator = ',';
     if (lastId !== null) {
       this.response.end(`],"revision":${lastId}}\n`);
@@ -128,7 +128,7 @@ class LongAnswer implements Outlet {
   }
 
   mustWait(): boolean {
-    return this.outlet.mustWait(true);
+    return this.sink.mustWait(true);
   }
 
   /** The node stops: an answer that is cut short cannot be taken for a whole one. */

@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http';
 import type { Begin, WatchHub } from '../../../services/watch/hub/hub.js';
-import type { Outlet, Reader } from '../../../services/watch/hub/reader.js';
+import type { EventSink, Reader } from '../../../services/watch/hub/reader.js';
 import type { Subscription } from '../../../services/watch/hub/subscription.js';
 import { Outflow, reserveRoom } from '../../index.js';
 
@@ -21,7 +21,7 @@ const heldBatches = new Map<Uint8Array, number>();
 const heldBatchesMax = 8;
 
 /** Sends events as they come, for as long as the client reads. */
-export class StreamOutlet implements Outlet {
+export class StreamSink implements EventSink {
   /** Called when the client has read enough to get more. */
   private onRoom: () => void = () => undefined;
   private readonly outflow: Outflow | undefined;
@@ -36,9 +36,9 @@ export class StreamOutlet implements Outlet {
   follow(
     hub: WatchHub,
     { subscription, begin }: { readonly subscription: Subscription; readonly begin: Begin },
-    outlet: Outlet = this,
+    sink: EventSink = this,
   ): Reader {
-    const reader = hub.add(subscription, begin, outlet);
+    const reader = hub.add(subscription, begin, sink);
     this.onRoom = () => {
       hub.resume(reader);
     };

@@ -1,12 +1,12 @@
 import { heartbeatHeader } from '../../../api/failover.js';
-import type { Outlet } from '../../../services/watch/hub/reader.js';
+import type { EventSink } from '../../../services/watch/hub/reader.js';
 import { watchTickMs } from '../../../services/watch/watch.service.js';
 import type { AdmittedWatch } from '../../../services/watch/watch.service.js';
 import { Answer, ResumableAnswer } from '../../index.js';
 import type { HeaderList } from '../../index.js';
 import { HolderEvents } from './holder-events.js';
 import { OneAnswer } from './one-answer.js';
-import { StreamOutlet } from './outlets.js';
+import { StreamSink } from './outlets.js';
 import type { WatchOptions } from './watch-options.js';
 
 /** Proxies must neither keep events back nor store them. */
@@ -19,14 +19,14 @@ export function streamAnswer(watch: AdmittedWatch, options: WatchOptions, header
   const type = form === 'sse' ? 'text/event-stream; charset=utf-8' : 'application/x-ndjson';
   const echo = hasHeartbeats ? [heartbeatHeader, String(watchTickMs)] : [];
   return new Answer(200, ['content-type', type, ...streamHeaders, ...echo, ...headers], (response) => {
-    const outlet = new StreamOutlet(response);
-    const reader = outlet.follow(hub, { subscription, begin }, through(watch, options, outlet));
+    const sink = new StreamSink(response);
+    const reader = sink.follow(hub, { subscription, begin }, through(watch, options, sink));
     const close = watch.onRefused(({ code }) => {
       hub.endOne(reader, code);
     });
     response.once('close', close);
     if (hasHeartbeats) {
-      response.once('close', watch.onHeartbeat(outlet.sendHeartbeat.bind(outlet)));
+      response.once('close', watch.onHeartbeat(sink.sendHeartbeat.bind(sink)));
     }
   });
 }
@@ -43,7 +43,7 @@ export async function pollAnswer(
     waitMs,
     headers,
     whenGone: watch.whenGone,
-    through: (outlet) => through(watch, options, outlet),
+    through: (sink) => through(watch, options, sink),
     onStreamed: (response) => {
       response.once(
         'close',
@@ -65,6 +65,6 @@ export async function pollAnswer(
 }
 
 /** A client that watches a lock gets its holders instead of keys. */
-function through({ holders }: AdmittedWatch, { lock, form, cursor }: WatchOptions, outlet: Outlet): Outlet {
-  return lock === null ? outlet : new HolderEvents(outlet, { store: holders, lock, form, isKnown: cursor !== null });
+function through({ holders }: AdmittedWatch, { lock, form, cursor }: WatchOptions, sink: EventSink): EventSink {
+  return lock === null ? sink : new HolderEvents(sink, { store: holders, lock, form, isKnown: cursor !== null });
 }

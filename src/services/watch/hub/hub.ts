@@ -2,7 +2,7 @@ import { assert } from '../../../lib/assert.js';
 import type { Scheduler } from '../../../ports/scheduler.port.js';
 import { Position } from './position.js';
 import { Reader } from './reader.js';
-import type { Outlet } from './reader.js';
+import type { EventSink } from './reader.js';
 import { Stream } from './stream.js';
 import type { Batch, EventSizes, FollowedStore } from './stream.js';
 import { normalized, signatureOf } from './subscription.js';
@@ -78,10 +78,10 @@ export class WatchHub {
   }
 
   /** Adds a reader. Its first event says where it begins, unless the present keys come first or its place is gone. */
-  add(subscription: Subscription, begin: Begin, outlet: Outlet): Reader {
+  add(subscription: Subscription, begin: Begin, sink: EventSink): Reader {
     const wanted = normalized(subscription);
     const stream = new Stream(wanted, signatureOf(wanted), new Position(begin.revision), this.sizes);
-    const reader = new Reader(outlet);
+    const reader = new Reader(sink);
     stream.readers.add(reader);
     if (begin.withPresent) {
       stream.beginWithPresent();
@@ -188,8 +188,8 @@ export class WatchHub {
     // Readers of lines go on from it.
     const revision = this.reachedBy(reader) ?? reader.lastId;
     last.event('end', null, `{"revision":${revision},"reason":"${reason}"}`);
-    reader.outlet.write(last.take(), { kind: 'end', lastId: null });
-    reader.outlet.end();
+    reader.sink.write(last.take(), { kind: 'end', lastId: null });
+    reader.sink.end();
     this.remove(reader);
   }
 
@@ -331,7 +331,7 @@ export class WatchHub {
       return false;
     }
     for (const reader of stream.readers) {
-      if (reader.outlet.mustWait?.(!this.upToDate.has(stream)) !== true) {
+      if (reader.sink.mustWait?.(!this.upToDate.has(stream)) !== true) {
         return false;
       }
       this.setAside(reader, stream);
@@ -395,7 +395,7 @@ export class WatchHub {
         reader.writtenMs = now;
         reader.writtenMark = mark;
         reader.lastId = batch.info.lastId ?? reader.lastId;
-        const isFull = !reader.outlet.write(batch.bytes, batch.info);
+        const isFull = !reader.sink.write(batch.bytes, batch.info);
         // The outlet may have removed its reader.
         if (isFull && stream.readers.has(reader)) {
           hasRoom = this.setAside(reader, stream);

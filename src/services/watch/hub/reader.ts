@@ -7,7 +7,7 @@ export interface EventsInfo {
 }
 
 /** Where the events of a reader go. */
-export interface Outlet {
+export interface EventSink {
   /**
    * Writes whole events.
    *
@@ -33,5 +33,5 @@ export class Reader {
   /** The last id that was written to it; 0: none. */
   lastId = 0;
 
-  constructor(readonly outlet: Outlet) {}
+  constructor(readonly sink: EventSink) {}
 }

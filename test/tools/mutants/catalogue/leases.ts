@@ -121,7 +121,7 @@ export const leaseMutants: readonly Mutant[] = [
     bug: 'The leader notes the time only when something ends, and the next one begins where nobody knows.',
     edits: [
       {
-        file: 'src/services/lease/time-to-note.ts',
+        file: 'src/services/lease/expiry-schedule.ts',
         before: '(nextExpiryMs <= logMs || logMs - timeMs >= noteMs)',
         after: 'nextExpiryMs <= logMs',
       },

@@ -1,4 +1,4 @@
-import { lookIntervalMs, TimeToNote } from '../../../../src/services/lease/time-to-note.js';
+import { checkIntervalMs, ExpirySchedule } from '../../../../src/services/lease/expiry-schedule.js';
 import { WaitingRequests } from '../../../../src/services/lock/waiting-requests.js';
 import type { WaitingOutcome } from '../../../../src/services/lock/waiting-requests.js';
 import type { AcquireCommand } from '../../../../src/services/lock/waiting-requests.js';
@@ -24,18 +24,18 @@ export interface Held {
 type OnResult = (result: CommandResult | null) => void;
 
 /**
- * Leases and locks at one process: the shipped decisions, and around them what `LeaseClock` and `LockService` do.
+ * Leases and locks at one process: the shipped decisions, and around them what `LeaseReaper` and `LockService` do.
  *
  * Its times are milliseconds of the log, by the clock of the node.
  */
 export class LeaseServer {
-  private readonly time: TimeToNote;
+  private readonly time: ExpirySchedule;
   private readonly requests: WaitingRequests;
   private isLooking = false;
 
   constructor(readonly process: SimProcess) {
     const { store } = process.stateMachine;
-    this.time = new TimeToNote(store, this.nowMs());
+    this.time = new ExpirySchedule(store, this.nowMs());
     this.requests = new WaitingRequests({
       propose: (command, onEnd, { idempotency = null } = {}) => {
         this.propose({ idempotency, command }, stepTimeoutMs, onEnd);
@@ -46,7 +46,7 @@ export class LeaseServer {
     process.onChanged.push(() => {
       this.requests.look();
     });
-    this.repeat(lookIntervalMs, () => {
+    this.repeat(checkIntervalMs, () => {
       this.look();
     });
     this.repeat(renewalMs, () => {
@@ -93,7 +93,7 @@ export class LeaseServer {
     });
   }
 
-  /** As `LeaseClock` does it. */
+  /** As `LeaseReaper` does it. */
   private look(): void {
     if (this.isLooking) {
       return;

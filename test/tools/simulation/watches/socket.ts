@@ -1,10 +1,10 @@
 import { decodeText } from '../../../../src/lib/bytes.js';
 import type { Random } from '../../../../src/lib/random.js';
-import type { Outlet } from '../../../../src/services/watch/hub/reader.js';
+import type { EventSink } from '../../../../src/services/watch/hub/reader.js';
 import { uniform } from '../../../support/draw.js';
 
 /** The connection of a reader to a node, with what was written to it and not read yet. */
-export class Socket implements Outlet {
+export class Socket implements EventSink {
   /** The node has closed it. */
   isEnded = false;
   /** The node waits until the reader has read. */

@@ -19,7 +19,7 @@ const lingerMs = 50;
 
 /** One process of a node. It takes the place of `raftd` around the real application. */
 export class SimulatedHost implements NodeHost {
-  readonly isGuest = true;
+  readonly isEmbedded = true;
   readonly logger: ConsoleLogger;
   readonly process: SimulatedProcess;
   app: NestFastifyApplication | undefined;

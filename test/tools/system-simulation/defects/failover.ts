@@ -44,7 +44,7 @@ export const failoverDefects: readonly Defect[] = [
   {
     name: 'postponed-expiry',
     bug: 'a leader that stalls again and again expires no keys',
-    edits: [{ file: 'src/services/lease/time-to-note.ts', before: '!this.isWaiting && ', after: '' }],
+    edits: [{ file: 'src/services/lease/expiry-schedule.ts', before: '!this.isWaiting && ', after: '' }],
     ...progress,
     faults: ['stallNode'],
   },

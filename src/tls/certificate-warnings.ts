@@ -13,29 +13,33 @@ const reminderMsMax = 14 * 24 * 3_600_000;
  *
  * @param host - The host name that others dial.
  */
-export function notesOf(files: CertificateFiles, certificates: Certificates, host: string): readonly string[] {
+export function certificateWarnings(
+  files: CertificateFiles,
+  certificates: Certificates,
+  host: string,
+): readonly string[] {
   const { own } = certificates;
   return [
-    timeNote(files, certificates),
+    expiryWarning(files, certificates),
     isFor(own, host)
       ? null
       : `${files.cert} is for ${own.subjectAltName ?? 'no name'}, but this node advertises ${host}: issue a certificate with that name`,
-    chainNote(files, certificates),
+    chainWarning(files, certificates),
   ].filter((note) => note !== null);
 }
 
 /** That a certificate is not valid now, or expires soon; null: it lasts. */
-export function timeNote(files: CertificateFiles, certificates: Certificates): string | null {
+export function expiryWarning(files: CertificateFiles, certificates: Certificates): string | null {
   const { validFrom, validTo } = certificates.own;
   const reminderMs = Math.min(reminderMsMax, (Date.parse(validTo) - Date.parse(validFrom)) / 10);
   const expiresSoon = isOver(certificates, Date.now() + reminderMs);
   return (
-    validityNote(files, certificates) ?? (expiresSoon ? `${files.cert} expires soon (${validTo}): renew it` : null)
+    validityWarning(files, certificates) ?? (expiresSoon ? `${files.cert} expires soon (${validTo}): renew it` : null)
   );
 }
 
 /** That a certificate is not valid by the clock of this machine; null: it is. */
-export function validityNote({ cert }: CertificateFiles, { own }: Certificates): string | null {
+export function validityWarning({ cert }: CertificateFiles, { own }: Certificates): string | null {
   if (isOver({ own })) {
     return `${cert} has expired (${own.validTo}): clients and members will reject it. Renew it, unless the clock of the node is wrong`;
   }
@@ -45,7 +49,11 @@ export function validityNote({ cert }: CertificateFiles, { own }: Certificates):
 }
 
 /** Names the extended key usages that a certificate lacks. Members both accept and open connections with theirs. */
-export function usageNote({ cert }: CertificateFiles, { own }: Certificates, by: 'clients' | 'members'): string | null {
+export function usageWarning(
+  { cert }: CertificateFiles,
+  { own }: Certificates,
+  by: 'clients' | 'members',
+): string | null {
   const needed = by === 'members' ? (['serverAuth', 'clientAuth'] as const) : (['serverAuth'] as const);
   const missing = needed.filter((usage) => !allowsUsage(own, tlsUsages[usage]));
   return missing.length === 0
@@ -58,7 +66,7 @@ function isFor(own: X509Certificate, host: string): boolean {
 }
 
 /** Whether the chain leads to a valid CA of the CA file. */
-function chainNote(files: CertificateFiles, { cert, ca, own }: Certificates): string | null {
+function chainWarning(files: CertificateFiles, { cert, ca, own }: Certificates): string | null {
   if (ca === null || files.ca === null) {
     return null;
   }

@@ -1,7 +1,7 @@
 import type { KeyValueStore } from '../../state-machine/index.js';
 
 /** Pause between two looks, in milliseconds. */
-export const lookIntervalMs = 250;
+export const checkIntervalMs = 250;
 
 /** The log has a new time at least this often while something can end, in milliseconds: the next leader goes on from there. */
 const noteMs = 1000;
@@ -15,7 +15,7 @@ const pauseMs = 250;
  * After a pause the leader waits for one look, since keepalives may be in its sockets. It never waits twice in a row, or a leader that
  * stalls again and again would expire nothing.
  */
-export class TimeToNote {
+export class ExpirySchedule {
   private isWaiting = false;
 
   /** @param lookedMs - When the last look ended. */
@@ -31,7 +31,7 @@ export class TimeToNote {
    * @returns Whether anything may expire in this look.
    */
   begin(nowMs: number): boolean {
-    this.isWaiting = !this.isWaiting && nowMs - this.lookedMs > lookIntervalMs + pauseMs;
+    this.isWaiting = !this.isWaiting && nowMs - this.lookedMs > checkIntervalMs + pauseMs;
     this.lookedMs = nowMs;
     return !this.isWaiting;
   }

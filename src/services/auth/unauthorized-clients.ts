@@ -6,7 +6,7 @@ const visitorsMax = 200;
 
 /** Remembers who could not come in any more if tokens were required. */
 @Injectable()
-export class Visitors {
+export class UnauthorizedClients {
   private readonly seen = new Map<string, Visitor>();
 
   get all(): readonly Visitor[] {

@@ -3,7 +3,7 @@ import { settingTable } from '../table/settings.js';
 import { quoteUnlessPlain } from '../values/messages.js';
 
 /** The place of a word that belongs to no flag. */
-export interface WordPlace {
+export interface ArgumentPosition {
   /** Whether it is the first argument, where other programs have their commands. */
   readonly isFirst: boolean;
   /** The flag just before it if that takes true or false. Otherwise null. */
@@ -40,7 +40,7 @@ const dashes = '\u2010-\u2015\u2212\ufe58\ufe63\uff0d';
  *
  * A folder with such a name is given with `./` before it.
  */
-export function strayWord(word: string, { isFirst, behind, isSpare }: WordPlace): string | null {
+export function unexpectedArgument(word: string, { isFirst, behind, isSpare }: ArgumentPosition): string | null {
   const lower = word.toLowerCase();
   if (new RegExp(`^[${dashes}]`).test(word)) {
     const name = word.replace(new RegExp(`^[-${dashes}]+`), '');

@@ -14,7 +14,7 @@ export interface Caller {
 }
 
 /** One request to a service. */
-export interface Call extends Caller {
+export interface RequestContext extends Caller {
   readonly deadline: Deadline;
   /** Undefined unless requests are logged or traced. */
   readonly timeline?: Timeline | undefined;
@@ -73,7 +73,7 @@ export class Deadline {
 }
 
 /** The same call with a new deadline, for one step of a long request. The step expires only if it is given an expiry. */
-export function withTimeout(call: Call, timeoutMs: number, expiry?: Expiry): Call {
+export function withTimeout(call: RequestContext, timeoutMs: number, expiry?: Expiry): RequestContext {
   return {
     get client() {
       return call.client;

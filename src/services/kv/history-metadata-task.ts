@@ -18,7 +18,7 @@ const toleranceMs = 1000;
  */
 @Injectable()
 @Periodic({ stage: 'member' })
-export class HistoryNotes implements PeriodicTask {
+export class HistoryMetadataTask implements PeriodicTask {
   readonly intervalMs = 1000;
   /** The last revision at which the noted time was right. */
   private rightRevision = 0;

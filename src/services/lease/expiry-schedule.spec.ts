@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { KeyValueStore } from '../../state-machine/index.js';
-import { TimeToNote } from './time-to-note.js';
+import { ExpirySchedule } from './expiry-schedule.js';
 
 function mayExpireAt(timesMs: readonly number[]) {
-  const time = new TimeToNote(new KeyValueStore(), 0);
+  const time = new ExpirySchedule(new KeyValueStore(), 0);
   return timesMs.map((nowMs) => time.begin(nowMs));
 }
 

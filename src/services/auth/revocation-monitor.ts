@@ -4,7 +4,7 @@ import { Periodic } from '../../lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 import type { AccessRefusal, RequiredPermission, TokenTable } from '../../state-machine/index.js';
-import type { Caller } from '../call/call.js';
+import type { Caller } from '../context/request-context.js';
 import { Access, accessProblem } from './access.js';
 
 /** How often an idle node checks for expired tokens, in milliseconds. */
@@ -19,7 +19,7 @@ interface OpenRequest {
 /** Ends long-running requests when their credentials no longer permit them. */
 @Injectable()
 @Periodic({ stage: 'listening' })
-export class OpenRequests implements PeriodicTask {
+export class RevocationMonitor implements PeriodicTask {
   readonly intervalMs = intervalMs;
   private readonly checked = new Set<OpenRequest>();
   private readonly unchecked = new Set<OpenRequest>();

@@ -14,7 +14,7 @@ const triedBytes = 1024 * 1024;
  *
  * @returns True also if the trial fails for another reason than a lack of space.
  */
-export async function hasRoom(directory: string): Promise<boolean> {
+export async function hasDiskSpace(directory: string): Promise<boolean> {
   const path = join(directory, `.room-${process.pid}-${performance.now()}`);
   try {
     const file = await open(path, 'wx', 0o600);

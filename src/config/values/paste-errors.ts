@@ -1,5 +1,5 @@
 /** Something that got into a text by accident, from a file, a shell or a word processor. */
-export interface Slip {
+export interface PasteError {
   /** What it is, to follow "it has". */
   readonly cause: string;
   /** The text without it. */
@@ -29,7 +29,7 @@ const kinds: readonly (readonly [cause: string, find: RegExp, replacement: strin
 ];
 
 /** What a text has at its ends by accident. Null if there is nothing. */
-export function slipIn(text: string): Slip | null {
+export function pasteErrorIn(text: string): PasteError | null {
   const causes = new Set<string>();
   let clean = text;
   for (let found = firstKind(clean); found !== undefined; found = firstKind(clean)) {
@@ -44,15 +44,15 @@ function firstKind(text: string): (typeof kinds)[number] | undefined {
   return kinds.find(([, find, replacement]) => text.replace(find, replacement) !== text);
 }
 
-/** Like {@link slipIn}, and also for each folder of the path: scripts put paths together from several texts. */
-export function slipInPath(path: string): Slip | null {
-  const whole = slipIn(path);
+/** Like {@link pasteErrorIn}, and also for each folder of the path: scripts put paths together from several texts. */
+export function pasteErrorInPath(path: string): PasteError | null {
+  const whole = pasteErrorIn(path);
   const parts = (whole?.clean ?? path).split('/');
-  const slips = parts.map((part) => (/^["'].*["']$|\p{Cc}/u.test(part) ? slipIn(part) : null));
+  const slips = parts.map((part) => (/^["'].*["']$|\p{Cc}/u.test(part) ? pasteErrorIn(part) : null));
   const clean = parts.map((part, place) => (slips[place]?.clean ?? part).replace(/\p{Cc}/gu, '')).join('/');
   if (clean === path) {
     return null;
   }
-  const cause = whole?.cause ?? slips.find((slip) => slip !== null)?.cause ?? 'a control character in it';
+  const cause = whole?.cause ?? slips.find((pasteError) => pasteError !== null)?.cause ?? 'a control character in it';
   return { cause, clean };
 }

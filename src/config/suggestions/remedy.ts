@@ -7,7 +7,7 @@ import { faultOfOrigins } from '../values/origins.js';
 import { unresolvedIn } from '../values/path-value.js';
 import { faultOfPostgresUrl } from '../values/postgres-url.js';
 import type { TextForm } from '../values/setting-row.js';
-import { slipIn, slipInPath, unreplaced } from '../values/slip.js';
+import { pasteErrorIn, pasteErrorInPath, unreplaced } from '../values/paste-errors.js';
 import { endsWithLineEnd, readSecretFile } from '../values/text-value.js';
 
 /** Where a node listens, beside the address that others dial. */
@@ -55,21 +55,21 @@ function plainRemedy(setting: Setting, text: string): string {
     return `; it has ${unreplaced}`;
   }
   const cause =
-    slipIn(text)?.cause ?? (setting.kind === 'list' && setting.form === 'origins' ? faultOfOrigins(text) : null);
+    pasteErrorIn(text)?.cause ?? (setting.kind === 'list' && setting.form === 'origins' ? faultOfOrigins(text) : null);
   return `${cause === null ? '' : `; it has ${cause}`}${toWrite(acceptedForm(setting, text))}`;
 }
 
 function issuersRemedy(text: string): string {
-  const slip = slipIn(text);
-  return slip !== null && faultOfIssuers(slip.clean) === null
-    ? `; it has ${slip.cause}`
+  const pasteError = pasteErrorIn(text);
+  return pasteError !== null && faultOfIssuers(pasteError.clean) === null
+    ? `; it has ${pasteError.cause}`
     : `; ${faultOfIssuers(text) ?? ''}`;
 }
 
 function pathRemedy(text: string): string {
-  const slip = slipInPath(text);
-  if (slip !== null) {
-    return `; it has ${slip.cause}${toWrite(slip.clean)}`;
+  const pasteError = pasteErrorInPath(text);
+  if (pasteError !== null) {
+    return `; it has ${pasteError.cause}${toWrite(pasteError.clean)}`;
   }
   const unresolved = unresolvedIn(text);
   return unresolved === null ? '' : `; it has ${unresolved}: write the whole path`;
@@ -86,12 +86,12 @@ function fileRemedy(text: string): string {
 
 /** Earlier releases used the name as it was given. The data in that schema must not be left behind for an empty one. */
 function schemaRemedy(text: string): string {
-  const slip = slipIn(text);
-  if (slip === null || slip.clean === '') {
+  const pasteError = pasteErrorIn(text);
+  if (pasteError === null || pasteError.clean === '') {
     return '';
   }
-  const rename = `ALTER SCHEMA ${sqlName(text)} RENAME TO ${sqlName(slip.clean)}`;
-  return `; it has ${slip.cause}${toWrite(slip.clean)}, and if the node has data under the other name, first run ${rename}`;
+  const rename = `ALTER SCHEMA ${sqlName(text)} RENAME TO ${sqlName(pasteError.clean)}`;
+  return `; it has ${pasteError.cause}${toWrite(pasteError.clean)}, and if the node has data under the other name, first run ${rename}`;
 }
 
 function sqlName(name: string): string {

@@ -4,7 +4,7 @@ import { Periodic } from '../../lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 import { Gateway } from '../gateway/gateway.js';
-import { lookIntervalMs, TimeToNote } from './time-to-note.js';
+import { checkIntervalMs, ExpirySchedule } from './expiry-schedule.js';
 
 const proposalTimeoutMs = 2000;
 
@@ -13,16 +13,16 @@ const expire = { command: { kind: 'lease', step: 'expire' } } as const;
 /** Lets the leader end leases, keys and locks whose time is over. A cluster without them writes nothing. */
 @Injectable()
 @Periodic({ stage: 'member', firstRun: 'immediate' })
-export class LeaseClock implements PeriodicTask {
-  readonly intervalMs = lookIntervalMs;
-  private readonly time: TimeToNote;
+export class LeaseReaper implements PeriodicTask {
+  readonly intervalMs = checkIntervalMs;
+  private readonly time: ExpirySchedule;
 
   constructor(
     private readonly raft: RaftService,
     private readonly gateway: Gateway,
     store: KeyValueStore,
   ) {
-    this.time = new TimeToNote(store, performance.now());
+    this.time = new ExpirySchedule(store, performance.now());
   }
 
   async run(signal: AbortSignal): Promise<void> {
