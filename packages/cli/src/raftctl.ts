@@ -6,7 +6,7 @@ import { exitCodes, failureOf } from './exit-codes.js';
 import { printable } from './output/escape.js';
 import { makeProgram } from './program.js';
 import { redactContents } from './redaction.js';
-import { inOurWords } from './spellings.js';
+import { resolveAliases } from './command-aliases.js';
 
 process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   // The reader has left, such as `head`.
@@ -23,7 +23,7 @@ const { version } = JSON.parse(readFileSync(new URL('../package.json', import.me
   readonly version: string;
 };
 try {
-  await makeProgram(version).parseAsync(inOurWords(process.argv.slice(2)), { from: 'user' });
+  await makeProgram(version).parseAsync(resolveAliases(process.argv.slice(2)), { from: 'user' });
 } catch (error) {
   if (error instanceof CommanderError) {
     // It has said what is wrong.

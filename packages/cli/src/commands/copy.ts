@@ -5,7 +5,7 @@ import { withClient } from '../command.js';
 import type { Context } from '../command.js';
 import { CommandFailure, exitCodes, partialFailure } from '../exit-codes.js';
 import { asFolder } from '../input.js';
-import { CopyWarnings } from '../moving/copy-warnings.js';
+import { CopyWarnings } from '../import-export/copy-warnings.js';
 import { counted } from '../output/output.js';
 import { showProgress } from '../output/progress.js';
 

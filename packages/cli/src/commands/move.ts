@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { withClient } from '../command.js';
 import { documentOption, formats } from '../documents/formats.js';
 import { collect, folderName, isDirectory } from '../input.js';
-import { exportKeys } from '../moving/export.js';
+import { exportKeys } from '../import-export/export.js';
 import type { TreeFlags } from '../trees/import-tree.js';
 
 const importNotes = `
@@ -40,7 +40,7 @@ export function addMoveCommands(program: Command): void {
           const { importTree } = await import('../trees/import-tree.js');
           await importTree(context, file);
         } else {
-          const { importKeys } = await import('../moving/import.js');
+          const { importKeys } = await import('../import-export/import.js');
           await importKeys(context, file);
         }
       }),

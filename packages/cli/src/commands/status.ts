@@ -6,7 +6,7 @@ import { withClient } from '../command.js';
 import type { Context } from '../command.js';
 import { exitCodes } from '../exit-codes.js';
 import { nodeCondition, storageFailure } from '../node-condition.js';
-import { openClusterWarning, tokensRequired } from '../open-cluster.js';
+import { openClusterWarning, tokensRequired } from '../auth-status.js';
 import { counted } from '../output/output.js';
 import type { Style } from '../output/output.js';
 import { tableOf } from '../output/table.js';

@@ -2,7 +2,7 @@ import type { Item } from '../../../client/src/index.js';
 import type { Context } from '../command.js';
 import { DryRun } from '../dry-run.js';
 import { CommandFailure, exitCodes, failureOf } from '../exit-codes.js';
-import { lifetimeOf } from '../moving/expiring-keys.js';
+import { lifetimeOf } from '../import-export/expiring-keys.js';
 import { counted } from '../output/output.js';
 import { changeJson, changeLine, diff, isIdentical } from './diff.js';
 import type { Change, Versions } from './diff.js';

@@ -1,8 +1,8 @@
 import type { Context } from '../command.js';
 import { treeLimits } from '../documents/limits.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
-import { bytesOf } from '../moving/entry.js';
-import type { Entry } from '../moving/entry.js';
+import { bytesOf } from '../import-export/entry.js';
+import type { Entry } from '../import-export/entry.js';
 import { counted } from '../output/output.js';
 import { differenceTo } from '../trees/difference.js';
 import type { Tree } from '../trees/read-tree.js';

@@ -1,8 +1,8 @@
 import { compactJson, rawJson } from '../../../client/src/exact-json.js';
 import type { Item, Page, RaftdbClient } from '../../../client/src/index.js';
-import { foreignText, isRecovery } from '../moving/entry.js';
-import type { Entry, Origin } from '../moving/entry.js';
-import { lifetimeOf } from '../moving/expiring-keys.js';
+import { foreignText, isRecovery } from '../import-export/entry.js';
+import type { Entry, Origin } from '../import-export/entry.js';
+import { lifetimeOf } from '../import-export/expiring-keys.js';
 import type { Tree } from './read-tree.js';
 
 export type KeyRevision = Pick<Item, 'key' | 'modRevision'>;

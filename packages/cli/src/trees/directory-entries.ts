@@ -3,8 +3,8 @@ import { isAbsolute, join, relative, sep } from 'node:path';
 import { valueBytesMax } from '../../../../src/state-machine/commands/values.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { checkedJson, decodeText } from '../input.js';
-import type { Entry, Skipped } from '../moving/entry.js';
-import { fileEntry } from '../moving/read-entries.js';
+import type { Entry, Skipped } from '../import-export/entry.js';
+import { fileEntry } from '../import-export/read-entries.js';
 import { withoutPath } from '../redaction.js';
 import { beyondLimit } from '../documents/limits.js';
 

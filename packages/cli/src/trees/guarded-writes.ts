@@ -1,7 +1,7 @@
 import { transactionOperationsMax } from '../../../../src/state-machine/commands/transactions.js';
 import type { CallOptions, Operation, RaftdbClient, TransactionCondition } from '../../../client/src/index.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
-import type { WriteTarget } from '../moving/batch-writer.js';
+import type { WriteTarget } from '../import-export/batch-writer.js';
 import type { Difference, KeyRevision } from './difference.js';
 
 type Values = readonly (readonly [string, unknown])[];

@@ -1,8 +1,8 @@
 import type { Context } from '../command.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
 import { asFolder } from '../input.js';
-import { guardStoredValues } from '../moving/empty-values.js';
-import { isExport } from '../moving/entry.js';
+import { guardStoredValues } from '../import-export/empty-values.js';
+import { isExport } from '../import-export/entry.js';
 import { deeperFolder } from './deeper-folder.js';
 import { differenceTo } from './difference.js';
 import type { Difference } from './difference.js';

@@ -3,9 +3,9 @@ import { valueDepthMax } from '../../../../src/state-machine/commands/values.js'
 import { compactJson, rawJson } from '../../../client/src/exact-json.js';
 import { canBeFolder, isSegment } from '../../../client/src/values/key-tree.js';
 import { CommandFailure, exitCodes } from '../exit-codes.js';
-import type { Entry } from '../moving/entry.js';
-import type { ImportFile } from '../moving/import-file.js';
-import { jsonMembers } from '../moving/json-members.js';
+import type { Entry } from '../import-export/entry.js';
+import type { ImportFile } from '../import-export/import-file.js';
+import { jsonMembers } from '../import-export/json-members.js';
 import type { Output } from '../output/output.js';
 
 export interface Destination {

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { dirname } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import { describeIf, hasProgram } from '../../../../test/support/optional.js';
-import { importKeys } from '../../src/moving/import.js';
+import { importKeys } from '../../src/import-export/import.js';
 import { importTree } from '../../src/trees/import-tree.js';
 import type { TreeFlags } from '../../src/trees/import-tree.js';
 import { InProcess } from '../support/in-process.js';

@@ -23,7 +23,7 @@ import { inJobs } from '../../../../test/support/in-jobs.js';
 import { describeIf, hasProgram } from '../../../../test/support/optional.js';
 import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
 import { RaftdbClient } from '../../../client/src/index.js';
-import { openClusterWarning } from '../../src/open-cluster.js';
+import { openClusterWarning } from '../../src/auth-status.js';
 import { newAgeKey } from '../support/age-keys.js';
 import { backupOf } from '../support/backup-of.js';
 import { endOf, startIn, withServer } from '../../../../test/support/raftctl.js';

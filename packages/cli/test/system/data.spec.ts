@@ -11,7 +11,7 @@ import { describeIf, hasProgram } from '../../../../test/support/optional.js';
 import { ProcessCluster } from '../../../../test/support/cluster/process-cluster.js';
 import { RaftdbClient } from '../../../client/src/index.js';
 import type { Item } from '../../../client/src/index.js';
-import { classifiedItems } from '../../src/moving/export.js';
+import { classifiedItems } from '../../src/import-export/export.js';
 import { exportOf, keysWithJson } from '../support/json-texts.js';
 import { endOf, program, startIn, withServer } from '../../../../test/support/raftctl.js';
 import type { Environment, Run } from '../../../../test/support/raftctl.js';

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { FetchTransport, RaftdbClient } from '../../../client/src/index.js';
-import { tokensRequired } from '../../src/open-cluster.js';
+import { tokensRequired } from '../../src/auth-status.js';
 import { pastPage } from '../../src/recovery/past-pages.js';
 
 function clientOfNode(status: number, body: object): RaftdbClient {

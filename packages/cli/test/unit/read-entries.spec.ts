@@ -2,10 +2,10 @@ import { gzipSync } from 'node:zlib';
 import { expect, it } from '@jest/globals';
 import fc from 'fast-check';
 import { compactJson, exactJson } from '../../../client/src/exact-json.js';
-import { detectSource } from '../../src/moving/detect-source.js';
-import type { Entry, Skipped } from '../../src/moving/entry.js';
-import { readEntries } from '../../src/moving/read-entries.js';
-import type { ReadOptions } from '../../src/moving/read-entries.js';
+import { detectSource } from '../../src/import-export/detect-source.js';
+import type { Entry, Skipped } from '../../src/import-export/entry.js';
+import { readEntries } from '../../src/import-export/read-entries.js';
+import type { ReadOptions } from '../../src/import-export/read-entries.js';
 import { exportOf, jsonText, keysWithJson } from '../support/json-texts.js';
 
 const header = { cluster_id: 7707243834458844590n.toString(), revision: 1 };

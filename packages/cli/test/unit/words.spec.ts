@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { inOurWords } from '../../src/spellings.js';
+import { resolveAliases } from '../../src/command-aliases.js';
 
 it.each([
   ['etcdctl', 'endpoint status --cluster -w table', 'status --output table'],
@@ -16,5 +16,5 @@ it.each([
   ['nobody: a flag of a job stays', 'lock nightly ./job --cluster', 'lock nightly ./job --cluster'],
   ['nobody: a flag is no missing value', 'put a --print-value-only', 'put a --print-value-only'],
 ])('understands the words of %s: %s', (_program, theirs, ours) => {
-  expect(inOurWords(theirs.split(' '))).toEqual(ours.split(' '));
+  expect(resolveAliases(theirs.split(' '))).toEqual(ours.split(' '));
 });

@@ -2,7 +2,7 @@ import { RaftdbError } from '../errors.js';
 import type { Runtime } from '../runtime.js';
 import { BackgroundLoop } from './background-loop.js';
 import type { BackgroundOptions } from './background-loop.js';
-import { Running } from './running.js';
+import { PendingTasks } from './pending-tasks.js';
 import { Scope } from './scope.js';
 
 /** How long a shutdown waits while no release succeeds, in milliseconds. It outlasts a leader election, but not an outage. */
@@ -16,7 +16,7 @@ export class Lifecycle {
   readonly requests: Scope;
   /** The background work that has a status. */
   readonly loops = new Set<BackgroundLoop>();
-  private readonly running = new Running();
+  private readonly running = new PendingTasks();
   private lastReleaseMs = -Infinity;
 
   /** @param hasChangingToken - See {@link BackgroundOptions}. */

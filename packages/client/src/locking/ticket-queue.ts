@@ -3,7 +3,7 @@ import type { BackgroundLoop } from '../lifetime/background-loop.js';
 import type { Scope } from '../lifetime/scope.js';
 import type { ClientParts } from '../reader.js';
 import type { Requester } from '../requests/requester.js';
-import { KeyCopy } from '../watching/key-copy.js';
+import { WatchCache } from '../watching/watch-cache.js';
 import { watchEvents } from '../watching/watch.js';
 
 /** While the watch is not connected, as at a limit on watches, the tickets are read this often. */
@@ -69,7 +69,7 @@ export class TicketQueue {
 
   private async watch(client: ClientParts, folder: string, loop: BackgroundLoop): Promise<void> {
     const { scope } = this;
-    const copy = new KeyCopy(scope.runtime);
+    const copy = new WatchCache(scope.runtime);
     const options = { prefixes: folder, initial: true, keysOnly: true };
     for await (const event of watchEvents({ ...client, scope, loop }, options)) {
       copy.take(event);

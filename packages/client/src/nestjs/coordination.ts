@@ -1,12 +1,12 @@
 import { Logger } from '@nestjs/common';
 import type { BeforeApplicationShutdown, OnApplicationShutdown } from '@nestjs/common';
 import type { RaftdbClient } from '../client.js';
-import { Running } from '../lifetime/running.js';
+import { PendingTasks } from '../lifetime/pending-tasks.js';
 import { Scope } from '../lifetime/scope.js';
 import { messageOf } from '../message-of.js';
 import { isInterruption, isLocalShutdown } from '../requests/verdict.js';
 import type { Cancel, Runtime } from '../runtime.js';
-import { KeyCopy } from '../watching/key-copy.js';
+import { WatchCache } from '../watching/watch-cache.js';
 import { ScheduledCalls } from './call.js';
 import type { Call } from './call.js';
 import { followKeys, logFailure } from './followed-keys.js';
@@ -60,7 +60,7 @@ export class Coordination implements BeforeApplicationShutdown, OnApplicationShu
   private readonly draining: Scope;
   private cancelGrace: Cancel | undefined;
   private readonly leaderships = new Map<string, Leadership>();
-  private readonly running = new Running();
+  private readonly running = new PendingTasks();
   private readonly outage: Outage;
   readonly scheduled = new ScheduledCalls();
   readonly locks: LockedCalls;
@@ -152,7 +152,7 @@ export class Coordination implements BeforeApplicationShutdown, OnApplicationShu
     }
     let isTold = options.initial === true;
     const scope = this.serving.child();
-    const copy = new KeyCopy(this.runtime);
+    const copy = new WatchCache(this.runtime);
     const tellEach = async (keys: readonly string[]): Promise<void> => {
       for (const key of keys) {
         if (scope.isEnded) {

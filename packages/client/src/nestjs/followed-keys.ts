@@ -4,7 +4,7 @@ import type { BackgroundLoop } from '../lifetime/background-loop.js';
 import type { Scope } from '../lifetime/scope.js';
 import { messageOf } from '../message-of.js';
 import { isInterruption } from '../requests/verdict.js';
-import type { KeyCopy } from '../watching/key-copy.js';
+import type { WatchCache } from '../watching/watch-cache.js';
 import type { Selected } from '../watching/selection.js';
 import type { WatchEvent } from '../watching/watch.js';
 
@@ -21,7 +21,7 @@ interface Following {
 /** Lets a copy follow the selected keys, until the scope ends or the client is closed. Never rejects. */
 export async function followKeys(
   client: RaftdbClient,
-  copy: KeyCopy,
+  copy: WatchCache,
   { selected, scope, loop, onEvent }: Following,
 ): Promise<void> {
   const { signal } = scope;

@@ -2,7 +2,7 @@ import { Logger } from '@nestjs/common';
 import type { RaftdbClient } from '../client.js';
 import { errorTextOf } from '../jobs/error-text.js';
 import type { JobRun } from '../jobs/schedule-options.js';
-import { Running } from '../lifetime/running.js';
+import { PendingTasks } from '../lifetime/pending-tasks.js';
 import type { Scope } from '../lifetime/scope.js';
 import type { HeldLock } from '../locking/lock.js';
 import { CallQueue } from './call-queue.js';
@@ -15,7 +15,7 @@ import { shutdownError } from './shutdown-order.js';
 /** Schedules the methods with `@Job`. */
 export class JobRunner {
   private readonly logger = new Logger('Raftdb');
-  private readonly running = new Running();
+  private readonly running = new PendingTasks();
 
   constructor(
     private readonly client: RaftdbClient,

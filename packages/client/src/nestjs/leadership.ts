@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import type { RaftdbClient } from '../client.js';
-import { Running } from '../lifetime/running.js';
+import { PendingTasks } from '../lifetime/pending-tasks.js';
 import type { Scope } from '../lifetime/scope.js';
 import { untilAborted } from '../lifetime/signals.js';
 import type { HeldLock } from '../locking/lock.js';
@@ -17,7 +17,7 @@ export interface Candidacy {
 /** Takes part in one election for as long as the application runs. */
 export class Leadership {
   private held: HeldLock | null = null;
-  private readonly running = new Running();
+  private readonly running = new PendingTasks();
   private readonly nested: CallQueue;
   private readonly undecided: Scope;
   /** Resolves when the first attempt has won, lost or failed. */

@@ -4,7 +4,7 @@ import type { RaftdbClient } from '../client.js';
 import { durationMs } from '../duration.js';
 import { hasCode } from '../errors.js';
 import { BackgroundLoop, storeFullPauseMs } from '../lifetime/background-loop.js';
-import { Running } from '../lifetime/running.js';
+import { PendingTasks } from '../lifetime/pending-tasks.js';
 import type { Scope } from '../lifetime/scope.js';
 import type { LockOptions } from '../locking/acquire.js';
 import type { HeldLock } from '../locking/lock.js';
@@ -15,7 +15,7 @@ import { runHolding, scopeOfCaller, scopesOfCallers } from './held-lock.js';
 import type { LockScope } from './held-lock.js';
 import { completeLock, lacks, runMocked } from './mock-client.js';
 import type { Outage } from './outage.js';
-import { PeriodMark } from './period-mark.js';
+import { LastRunRecord } from './last-run-record.js';
 import { SharedPeriods } from './shared-periods.js';
 
 export interface WithLockOptions extends Pick<LockOptions, 'ttl' | 'waitMs'> {
@@ -44,7 +44,7 @@ export class LockedCalls {
   /** The value of each lock, by which an operator finds the replica that holds it. */
   private readonly holder = `${hostname()} (pid ${process.pid})`;
   private readonly sharedPeriods = new SharedPeriods(this.logger);
-  private readonly running = new Running();
+  private readonly running = new PendingTasks();
   /** Jobs whose time came while the store was away, and when it last did, by the wall clock. */
   private readonly owed = new Map<string, number>();
 
@@ -175,7 +175,7 @@ export class LockedCalls {
   private async runOnce({ held, nested }: LockScope, oncePer: string, call: Call): Promise<unknown> {
     const { method, work, dueMs, isManual } = call;
     const { runtime } = this.serving;
-    const mark = new PeriodMark(this.client, held, {
+    const mark = new LastRunRecord(this.client, held, {
       method,
       dueMs,
       isManual,
@@ -213,7 +213,7 @@ export class LockedCalls {
   }
 
   /** Warns once if a manual run replaces a scheduled one. Skips after another replica's scheduled run are routine. */
-  private async logSkip(mark: PeriodMark, { method, isManual }: Call): Promise<void> {
+  private async logSkip(mark: LastRunRecord, { method, isManual }: Call): Promise<void> {
     // The call has its outcome, which a read for the log must not change.
     const since = isManual ? undefined : await mark.manualRun().catch(() => undefined);
     if (since !== undefined && this.loggedRuns.get(method) !== since) {

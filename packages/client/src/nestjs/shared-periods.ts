@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Logger } from '@nestjs/common';
 import type { Call } from './call.js';
-import { coveredPart } from './period-mark.js';
+import { coveredPart } from './last-run-record.js';
 
 /** Locks can be named after arguments, so their number has no bound. */
 const rememberedCallsMax = 1000;

@@ -6,7 +6,7 @@ import { messageOf } from '../message-of.js';
 import type { CallOptions } from '../requests/call.js';
 import type { Cancel } from '../runtime.js';
 import type { WatchClient } from './connection.js';
-import { KeyCopy } from './key-copy.js';
+import { WatchCache } from './watch-cache.js';
 import { watchEvents } from './watch.js';
 import type { WatchEvent } from './watch.js';
 
@@ -18,7 +18,7 @@ export interface EventFilter<Value> {
 }
 
 export interface FilterContext<Value> {
-  readonly copy: KeyCopy<Value>;
+  readonly copy: WatchCache<Value>;
   readonly scope: Scope;
   readonly loop: BackgroundLoop;
   /** Gives the copy an event that was held back. */
@@ -26,7 +26,7 @@ export interface FilterContext<Value> {
 }
 
 /** A live copy of some keys, which is read without a request. */
-export class CachedKeys<Value = unknown> extends KeyCopy<Value> {
+export class CachedKeys<Value = unknown> extends WatchCache<Value> {
   private readonly listeners = new Set<(keys: readonly string[]) => void>();
   private events: EventFilter<Value> | undefined;
 

@@ -2,7 +2,7 @@ import { hasCode } from '../../../../client/src/index.js';
 import type { CallOptions, Cluster, RaftdbClient } from '../../../../client/src/index.js';
 import type { Context } from '../../command.js';
 import { CommandFailure, exitCodes } from '../../exit-codes.js';
-import { openClusterWarning, tokensRequired } from '../../open-cluster.js';
+import { openClusterWarning, tokensRequired } from '../../auth-status.js';
 
 const warningTimeoutMs = 5000;
 

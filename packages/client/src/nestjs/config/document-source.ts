@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { RaftdbClient } from '../../client.js';
 import { messageOf } from '../../message-of.js';
-import type { KeyCopy } from '../../watching/key-copy.js';
+import type { WatchCache } from '../../watching/watch-cache.js';
 import type { WatchEvent } from '../../watching/watch.js';
 import type { StoredDocumentOptions } from './config-options.js';
 import type { ConfigSource, ConfigState, StartValues } from './config-source.js';
@@ -10,7 +10,7 @@ import type { Choice, Version } from './document-versions.js';
 
 interface Context {
   readonly client: RaftdbClient;
-  readonly copy: KeyCopy;
+  readonly copy: WatchCache;
   readonly signal: AbortSignal;
 }
 

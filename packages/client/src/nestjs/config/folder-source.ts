@@ -1,5 +1,5 @@
 import { entriesBelow } from '../../values/key-tree.js';
-import type { KeyCopy } from '../../watching/key-copy.js';
+import type { WatchCache } from '../../watching/watch-cache.js';
 import type { WatchEvent } from '../../watching/watch.js';
 import type { StoredConfigOptions } from './config-options.js';
 import type { ConfigSource, ConfigState, StartValues } from './config-source.js';
@@ -27,7 +27,7 @@ export class FolderSource<Values> implements ConfigSource<Values> {
   private start: StartValues<Values> | null;
 
   constructor(
-    private readonly context: { readonly copy: KeyCopy; readonly signal: AbortSignal },
+    private readonly context: { readonly copy: WatchCache; readonly signal: AbortSignal },
     private readonly options: StoredConfigOptions<Values>,
     start: StartValues<Values>,
   ) {

@@ -5,7 +5,7 @@ import { RaftdbClient } from '../../client.js';
 import type { BackgroundLoop, BackgroundStatus } from '../../lifetime/background-loop.js';
 import type { Scope } from '../../lifetime/scope.js';
 import { asSentence } from '../../message-of.js';
-import { KeyCopy } from '../../watching/key-copy.js';
+import { WatchCache } from '../../watching/watch-cache.js';
 import type { WatchEvent } from '../../watching/watch.js';
 import { followKeys, logFailure, namesOf } from '../followed-keys.js';
 import { lacks, lifecycleOf } from '../mock-client.js';
@@ -40,7 +40,7 @@ export class LiveConfig<Values extends object> {
   readonly #options: LiveOptions<Values>;
   readonly #logger = new Logger(this.constructor.name);
   readonly #listeners = new Set<(values: Values) => unknown>();
-  readonly #copy: KeyCopy;
+  readonly #copy: WatchCache;
   readonly #scope: Scope;
   readonly #loop: BackgroundLoop;
   readonly #source: ConfigSource<Values>;
@@ -55,7 +55,7 @@ export class LiveConfig<Values extends object> {
     const name = nameOf(options);
     const lifecycle = lifecycleOf(client);
     const scope = lifecycle.work.child();
-    const copy = new KeyCopy(lifecycle.runtime);
+    const copy = new WatchCache(lifecycle.runtime);
     const context = { client, copy, signal: scope.signal };
     this.#client = client;
     this.#options = options;

@@ -4,7 +4,7 @@ import { itemOf } from './watch.js';
 import type { WatchEvent } from './watch.js';
 
 /** Keys as the events of a watch leave them. */
-export class KeyCopy<Value = unknown> {
+export class WatchCache<Value = unknown> {
   private items = new Map<string, Item<Value>>();
   private confirmedMs = -Infinity;
   private areRevisionsComparable = true;

@@ -35,10 +35,10 @@ const needless: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** @returns The arguments in the words of this program. What follows `--` stays as it is. */
-export function inOurWords(args: readonly string[]): string[] {
+export function resolveAliases(args: readonly string[]): string[] {
   const end = args.includes('--') ? args.indexOf('--') : args.length;
   const renamed = args.slice(0, end).map(renameFlag);
-  const place = placeOfCommand(renamed);
+  const place = commandPosition(renamed);
   const command = renamed.slice(place).filter((arg) => {
     return needless.get(arg.replace(/=true$/, '')) !== (renamed[place] ?? '');
   });
@@ -83,7 +83,7 @@ function renameFlag(arg: string): string {
 }
 
 /** Flags before the command have a value, in the same word or in the next one. */
-function placeOfCommand(args: readonly string[]): number {
+function commandPosition(args: readonly string[]): number {
   let place = 0;
   while (args[place]?.startsWith('-') === true) {
     place += /^(--[a-z-]+|-o)$/.test(args[place] ?? '') ? 2 : 1;

@@ -52,7 +52,7 @@ export interface PeriodicCall {
  * A full store refuses both, but has a reserve for locks. The mark is then the value of a lock under `LOCK/done/METHOD/` that nobody
  * renews, until the next mark replaces this substitute.
  */
-export class PeriodMark {
+export class LastRunRecord {
   private readonly key: string;
   private readonly alias: string;
   private readonly coveredMs: number;

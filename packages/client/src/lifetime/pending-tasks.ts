@@ -1,5 +1,5 @@
 /** Work that is under way. */
-export class Running {
+export class PendingTasks {
   private readonly works = new Set<Promise<unknown>>();
 
   get isIdle(): boolean {

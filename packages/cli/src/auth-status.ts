@@ -5,7 +5,7 @@ export const openClusterWarning =
   'Warning: no token is required, so anybody who reaches the cluster can read and change all keys. Start the nodes with --root-token-file, give each client a token, and run `raftctl token require`.';
 
 /** `/rights` also asks the other members, which may be down. */
-const rightsTimeoutMs = 5000;
+const authStatusTimeoutMs = 5000;
 
 /**
  * Undefined if a node up to 0.5.0, which lacks the field, does not tell.
@@ -19,7 +19,7 @@ export async function tokensRequired(
   try {
     return (
       reported.tokensRequired ??
-      (await client.request<AuthStatus>('GET', '/rights', { timeoutMs: rightsTimeoutMs })).required
+      (await client.request<AuthStatus>('GET', '/rights', { timeoutMs: authStatusTimeoutMs })).required
     );
   } catch (error) {
     // Only an open cluster shows its status to a client that is not an admin.
