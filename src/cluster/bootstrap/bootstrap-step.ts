@@ -41,7 +41,7 @@ export function emptyNodes(reports: readonly PeerReport[]): PeerReport[] {
  *
  * It founds only if every address answered, the answers are of exactly the expected number of distinct nodes, all empty, and each of
  * them has seen exactly these. A node that reports this has stored nothing, and stores another set only after it has reported another
- * set: docs/internals/adr/0008-founding-together.md says why this cannot create two clusters.
+ * set: docs/internals/adr/0008-nodes-bootstrap-a-cluster-together.md says why this cannot create two clusters.
  */
 export function nextStep(view: BootstrapView): BootstrapStep {
   const { own, reports } = view;
