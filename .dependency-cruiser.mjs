@@ -71,7 +71,7 @@ const rooms = {
     'joining',
   ],
   config: ['values', 'table', 'suggestions', 'reading'],
-  http: ['node-internals.ts', 'answers', 'requests', 'limits', 'openapi'],
+  http: ['connections', 'responses', 'requests', 'server', 'openapi'],
   services: [
     ...['context', 'jwt', 'auth', 'limits', 'validation', 'gateway', 'health'],
     ...['kv', 'schema', 'lease', 'lock', 'watch', 'token', 'backup', 'quota'],
@@ -226,7 +226,7 @@ export default {
       from: {
         path: '^src/',
         pathNot: [
-          '^src/(transport/|tls/|dns/|http/limits/secure-port\\.ts$|commands/node-supervisor\\.ts$)',
+          '^src/(transport/|tls/|dns/|http/server/secure-port\\.ts$|commands/node-supervisor\\.ts$)',
           // This only makes the TLS options of the driver.
           '^src/storage/postgres/load-tls-files\\.ts$',
           // These only parse addresses.

@@ -5,21 +5,21 @@ import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest, Route
 import type { Settings } from '../config/table/settings.js';
 import { Problem } from '../services/context/problem.js';
 import { NodeTls } from '../tls/node-tls.js';
-import { Answer } from './answers/answer.js';
-import { ByteBudget } from './answers/flow/byte-budget.js';
-import { problemAnswer } from './answers/problem-answer.js';
-import { AnswerSender } from './answers/send-answer.js';
-import { answerClientError } from './limits/client-errors.js';
-import { expireIdleConnections } from './limits/idle-connections.js';
-import { inBatches } from './limits/in-batches.js';
-import { inTurn } from './limits/in-turn.js';
-import type { RequestHandler } from './limits/in-turn.js';
-import { tooLargeProblem } from './limits/request-bodies.js';
-import { takeTls } from './limits/secure-port.js';
-import { UnreadResponses } from './limits/unread-responses.js';
-import { UnusedConnections } from './limits/unused-connections.js';
+import { HttpResponse } from './responses/http-response.js';
+import { ByteBudget } from './connections/byte-budget.js';
+import { problemResponse } from './responses/problem-response.js';
+import { ResponseSender } from './responses/response-sender.js';
+import { handleClientError } from './server/client-errors.js';
+import { expireIdleConnections } from './server/idle-connections.js';
+import { inBatches } from './server/batching.js';
+import { inTurn } from './server/pipelining.js';
+import type { RequestHandler } from './server/pipelining.js';
+import { tooLargeProblem } from './hooks/body-limits.js';
+import { takeTls } from './server/secure-port.js';
+import { UnreadResponses } from './server/unread-responses.js';
+import { UnusedConnections } from './server/unused-connections.js';
 import { requestId, timeoutMsOf } from './requests/api-request.js';
-import { ReadingSites } from './requests/reading-sites.js';
+import { Cors } from './hooks/cors.js';
 import { WrongMethods } from './requests/wrong-methods.js';
 
 /** Bytes of request line and headers: a key of 1,024 bytes, percent-encoded, takes 3 KiB. */
@@ -39,28 +39,28 @@ type Budgets = Readonly<Record<'request' | 'response', ByteBudget>>;
 type ErrorHandler = Parameters<FastifyAdapter['setErrorHandler']>[0];
 
 /**
- * Fastify as raftdb uses it: routes return an {@link Answer}, and bodies arrive as bytes whatever their content type says.
+ * Fastify as raftdb uses it: routes return an {@link HttpResponse}, and bodies arrive as bytes whatever their content type says.
  */
 export class HttpAdapter extends FastifyAdapter {
-  readonly sender: AnswerSender;
+  readonly sender: ResponseSender;
   /** Bytes in flight, by direction. */
   readonly budgets: Budgets;
   /** Null unless pages of other origins may read. */
-  readonly sites: ReadingSites | null;
+  readonly sites: Cors | null;
   private readonly wrongMethods: WrongMethods;
 
   constructor(
     private readonly limits: Settings,
     tls: NodeTls,
   ) {
-    const sender = new AnswerSender(timeoutMsOf);
+    const sender = new ResponseSender(timeoutMsOf);
     const budgets = {
       request: new ByteBudget(limits.httpRequestBytesMax),
       response: new ByteBudget(limits.httpResponseBytesMax),
     };
-    const sites = limits.corsOrigins.length === 0 ? null : new ReadingSites(limits.corsOrigins);
+    const sites = limits.corsOrigins.length === 0 ? null : new Cors(limits.corsOrigins);
     const refuse = (reply: FastifyReply, problem: Problem): void => {
-      sender.send(reply, problemAnswer(problem, reply.request.id));
+      sender.send(reply, problemResponse(problem, reply.request.id));
     };
     super({
       serverFactory: (proceed: RequestHandler) => limitedServer(proceed, { limits, tls, budgets }),
@@ -72,7 +72,7 @@ export class HttpAdapter extends FastifyAdapter {
         sites?.allowReading(request, reply);
         refuse(reply, badPath(request));
       },
-      clientErrorHandler: answerClientError,
+      clientErrorHandler: handleClientError,
       // There is no middleware, and the hook for it would slow down every request.
       skipMiddie: true,
     });
@@ -104,7 +104,7 @@ export class HttpAdapter extends FastifyAdapter {
   }
 
   override reply(response: FastifyReply, body: unknown, statusCode?: number): FastifyReply {
-    if (body instanceof Answer) {
+    if (body instanceof HttpResponse) {
       this.sender.send(response, body);
       return response;
     }
@@ -119,7 +119,7 @@ export class HttpAdapter extends FastifyAdapter {
 
   /** Turns errors of Fastify into problems before Nest's filters see them. */
   override setErrorHandler(handler: ErrorHandler): FastifyInstance {
-    return super.setErrorHandler(function answerError(error, request, reply) {
+    return super.setErrorHandler(function handleError(error, request, reply) {
       return handler.call(this, bodyProblem(error, request) ?? error, request, reply) as unknown;
     });
   }
@@ -207,7 +207,7 @@ function serverOptions({ httpHeaderTimeoutMs, httpRequestTimeoutMs, httpKeepAliv
   return {
     maxHeaderSize: HEADER_BYTES_MAX,
     headersTimeout: Math.min(httpHeaderTimeoutMs, httpRequestTimeoutMs),
-    // The server's own timeout applies to every route: see `guardBodies` in limits/request-bodies.ts.
+    // The server's own timeout applies to every route: see `guardBodies` in hooks/body-limits.ts.
     requestTimeout: 0,
     keepAliveTimeout: httpKeepAliveMs,
     connectionsCheckingInterval: Math.min(TIMEOUT_CHECK_MS_MAX, Math.ceil(httpHeaderTimeoutMs / 2)),

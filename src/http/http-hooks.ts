@@ -6,12 +6,12 @@ import { ThrottledLogger } from '../lib/throttled-logger.js';
 import { Metrics } from '../metrics/metrics.js';
 import { LagMonitor } from '../services/health/lag-monitor.js';
 import type { Telemetry } from '../telemetry/telemetry.js';
-import { isBodyText } from './answers/answer.js';
-import { whenRoom } from './answers/flow/room.js';
-import type { AnswerSender } from './answers/send-answer.js';
+import { isBodyText } from './responses/http-response.js';
+import { whenCapacity } from './responses/backpressure.js';
+import type { ResponseSender } from './responses/response-sender.js';
 import { HttpAdapter } from './http-adapter.js';
 import { RequestChecks } from './request-checks.js';
-import { RequestObserver } from './request-observer.js';
+import { RequestObserver } from './hooks/telemetry.js';
 
 /** Label for paths without a route. The path itself would create a series for each typing error. */
 const NO_ROUTE = 'none';
@@ -43,7 +43,7 @@ export class HttpHooks {
     // A load balancer picks a node for each connection, so a client that kept its own would be refused for good.
     adapter.sender.closeWhile((status) => (status === 503 || status === 504) && !this.lag.isCurrent);
     observeBudgets(adapter, this.metrics);
-    observeAnswers(adapter.getInstance(), adapter.sender, this.metrics);
+    observeResponses(adapter.getInstance(), adapter.sender, this.metrics);
   }
 }
 
@@ -65,7 +65,7 @@ function observeBudgets({ budgets }: HttpAdapter, metrics: Metrics): void {
   }
 }
 
-function observeAnswers(instance: FastifyInstance, sender: AnswerSender, { http }: Metrics): void {
+function observeResponses(instance: FastifyInstance, sender: ResponseSender, { http }: Metrics): void {
   const observe = (route: string, { request, statusCode, elapsedTime }: FastifyReply): void => {
     http.series(request.method, route, statusCode).observe(elapsedTime / 1000);
   };
@@ -85,8 +85,12 @@ function observeAnswers(instance: FastifyInstance, sender: AnswerSender, { http 
   // Runs only for answers that the framework sends: the explorer and streams.
   instance.addHook('onSend', (_request, reply, payload, done) => {
     sender.complete(reply);
-    whenRoom(reply.raw, isBodyText(payload) ? payload.length : Number(reply.getHeader('content-length') ?? 0), () => {
-      done(null, payload);
-    });
+    whenCapacity(
+      reply.raw,
+      isBodyText(payload) ? payload.length : Number(reply.getHeader('content-length') ?? 0),
+      () => {
+        done(null, payload);
+      },
+    );
   });
 }

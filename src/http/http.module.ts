@@ -2,11 +2,11 @@ import { Module } from '@nestjs/common';
 import { APP_FILTER, APP_GUARD } from '@nestjs/core';
 import { ClusterModule } from '../cluster/cluster.module.js';
 import { ServicesModule } from '../services/services.module.js';
-import { ProblemFilter } from './answers/problem.filter.js';
+import { ProblemFilter } from './responses/problem.filter.js';
 import { HttpHooks } from './http-hooks.js';
 import { FrontPageController } from './openapi/front-page.controller.js';
 import { RequestChecks } from './request-checks.js';
-import { RequestObserver } from './request-observer.js';
+import { RequestObserver } from './hooks/telemetry.js';
 import { LeaderRouting } from './requests/leader-routing.js';
 import { BackupController } from './routes/backup/backup.controller.js';
 import { BackupService } from './routes/backup/backup.service.js';
@@ -28,9 +28,9 @@ import { LeaseController } from './routes/lease/lease.controller.js';
 import { LockListController } from './routes/lock/lock-list.controller.js';
 import { LockController } from './routes/lock/lock.controller.js';
 import { SchemaController } from './routes/schema/schema.controller.js';
-import { HostNames } from './routes/shared/host-names.js';
-import { ClientGate } from './routes/shared/limit-clients.js';
-import { TokenGuard } from './routes/shared/token-guard.js';
+import { AllowedHosts } from './guards/allowed-hosts.js';
+import { RateLimit } from './hooks/rate-limit.js';
+import { TokenGuard } from './guards/token.guard.js';
 import { RightsService } from './routes/token/rights.service.js';
 import { TokenController } from './routes/token/token.controller.js';
 import { WatchController } from './routes/watch/watch.controller.js';
@@ -60,11 +60,11 @@ import { WatchController } from './routes/watch/watch.controller.js';
     HttpHooks,
     RequestObserver,
     RequestChecks,
-    ClientGate,
+    RateLimit,
     BackupService,
     ChangeResponder,
     ConsoleFiles,
-    HostNames,
+    AllowedHosts,
     LeaderRouting,
     ReadHeaders,
     ClusterIdentity,

@@ -5,19 +5,19 @@ import { RaftService } from '../consensus/raft.service.js';
 import { Metrics } from '../metrics/metrics.js';
 import { Scheduler } from '../ports/scheduler.port.js';
 import { JwtVerifier } from '../services/jwt/jwt-verifier.js';
-import { problemAnswer } from './answers/problem-answer.js';
-import type { AnswerSender } from './answers/send-answer.js';
+import { problemResponse } from './responses/problem-response.js';
+import type { ResponseSender } from './responses/response-sender.js';
 import { hideContentType, takeAsStream } from './http-adapter.js';
 import type { HttpAdapter } from './http-adapter.js';
-import { ConnectionLimit } from './limits/connection-limit.js';
-import { connectionsAllowed, readLimits } from './limits/open-files.js';
-import { guardBodies } from './limits/request-bodies.js';
-import { certificateProblem } from './limits/secure-port.js';
-import { refuseWritesWhileFull } from './limits/write-refusals.js';
-import { guardRequest } from './requests/request-guards.js';
-import type { RequestCheck } from './requests/request-guards.js';
-import { ClientGate, resolveAddresses } from './routes/shared/limit-clients.js';
-import { verifyJwts } from './routes/shared/verify-jwts.js';
+import { ConnectionLimit } from './server/connection-limit.js';
+import { connectionsAllowed, readLimits } from './server/open-files.js';
+import { guardBodies } from './hooks/body-limits.js';
+import { certificateProblem } from './server/secure-port.js';
+import { refuseWritesWhileFull } from './hooks/load-shedding.js';
+import { guardRequest } from './hooks/request-headers.js';
+import type { RequestHook } from './hooks/request-headers.js';
+import { RateLimit, resolveAddresses } from './hooks/rate-limit.js';
+import { verifyJwts } from './hooks/jwt.js';
 
 /**
  * Everything that a request must pass between the router and Nest, in its order. A check that is not configured costs nothing.
@@ -31,7 +31,7 @@ export class RequestChecks {
     @Inject(SETTINGS) private readonly settings: Settings,
     private readonly metrics: Metrics,
     private readonly verifier: JwtVerifier,
-    private readonly clients: ClientGate,
+    private readonly clients: RateLimit,
     private readonly raft: RaftService,
     private readonly scheduler: Scheduler,
   ) {}
@@ -67,18 +67,18 @@ export class RequestChecks {
   }
 }
 
-function requireCertificate(sender: AnswerSender): RequestCheck {
+function requireCertificate(sender: ResponseSender): RequestHook {
   return (request, reply, done) => {
     const problem = certificateProblem(request);
     if (problem === null) {
       done();
     } else {
-      sender.send(reply, problemAnswer(problem, request.id));
+      sender.send(reply, problemResponse(problem, request.id));
     }
   };
 }
 
-function limitConnections(limit: ConnectionLimit): RequestCheck {
+function limitConnections(limit: ConnectionLimit): RequestHook {
   return (request, reply, done) => {
     if (limit.isBeyond(request.raw.socket)) {
       reply.header('connection', 'close');
@@ -90,7 +90,7 @@ function limitConnections(limit: ConnectionLimit): RequestCheck {
   };
 }
 
-const checkHeaders: RequestCheck = (request, _reply, done) => {
+const checkHeaders: RequestHook = (request, _reply, done) => {
   guardRequest(request);
   hideContentType(request.raw);
   done();

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connectionsAllowed, readLimits } from '../../../src/http/limits/open-files.js';
+import { connectionsAllowed, readLimits } from '../../../src/http/server/open-files.js';
 import { waiterKeptMs } from '../../../src/state-machine/index.js';
 import { readNames, UsageError } from '../command.js';
 import type { Findings } from '../command.js';

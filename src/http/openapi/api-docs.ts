@@ -2,7 +2,7 @@ import { applyDecorators } from '@nestjs/common';
 import { ApiHeader, ApiResponse } from '@nestjs/swagger';
 import type { z } from 'zod';
 import type { ProblemCode } from '../../api/problems.js';
-import { problemKinds } from '../answers/problem.js';
+import { problemKinds } from '../responses/problem.js';
 import { QueryParameter } from '../requests/query-parameter.decorator.js';
 import type { ParameterSchema } from '../requests/query-parameter.decorator.js';
 import { TIMEOUT_MS_MAX } from '../requests/query-parameters.js';
@@ -56,7 +56,7 @@ export const requestIdHeader = headersOf({
 const retryAfterHeader = headersOf({ 'Retry-After': 'Seconds to wait before retrying.' });
 
 /** Errors of every route that can need a token. Verifying an unknown token needs the leader, or its issuer. */
-const rightsProblems: readonly ProblemCode[] = [
+const authProblems: readonly ProblemCode[] = [
   'UNAUTHENTICATED',
   'FORBIDDEN',
   'TOO_MANY_REQUESTS',
@@ -91,11 +91,11 @@ export function ApiJsonResponse(
  * @param headers - Further headers by code.
  */
 export function ApiProblems(codes: readonly ProblemCode[], headers: HeadersByCode = {}): MethodDecorator {
-  return ApiOpenProblems([...codes, ...rightsProblems], headers);
+  return ApiPublicProblems([...codes, ...authProblems], headers);
 }
 
 /** As {@link ApiProblems}, for a route that never needs a token. */
-export function ApiOpenProblems(codes: readonly ProblemCode[], headers: HeadersByCode = {}): MethodDecorator {
+export function ApiPublicProblems(codes: readonly ProblemCode[], headers: HeadersByCode = {}): MethodDecorator {
   const all = [...new Set<ProblemCode>([...codes, 'INVALID_PARAMETER', 'BAD_REQUEST', 'INTERNAL'])];
   const statuses = [...new Set(all.map((code) => problemKinds[code].status))].sort((a, b) => a - b);
   return applyDecorators(

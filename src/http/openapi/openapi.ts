@@ -5,9 +5,9 @@ import type { ProblemCode } from '../../api/problems.js';
 import type { Settings } from '../../config/table/settings.js';
 import { programVersion } from '../../config/reading/program-version.js';
 import { Problem } from '../../services/context/problem.js';
-import { consensusDetails, problemBody } from '../answers/problem-answer.js';
-import { problemKinds } from '../answers/problem.js';
-import { indentJson } from '../answers/readable-answer.js';
+import { consensusDetails, problemBody } from '../responses/problem-response.js';
+import { problemKinds } from '../responses/problem.js';
+import { indentJson } from '../responses/pretty-json.js';
 import { resolveOnePath, showBodiesAsSent } from './explorer-plugin.js';
 import { namedSchemas } from './named-schemas.js';
 
@@ -74,7 +74,7 @@ function exampleOf(code: ProblemCode): unknown {
 }
 
 /** The order in which people fill them in. */
-const parameterPlaces = ['path', 'query', 'header'];
+const parameterLocations = ['path', 'query', 'header'];
 
 function completeOperations(path: OpenAPIObject['paths'][string]): void {
   for (const operation of [path.get, path.head, path.put, path.post, path.patch, path.delete]) {
@@ -86,7 +86,7 @@ function completeOperations(path: OpenAPIObject['paths'][string]): void {
 }
 
 function placeOf(parameter: object): number {
-  return 'in' in parameter ? parameterPlaces.indexOf(String(parameter.in)) : -1;
+  return 'in' in parameter ? parameterLocations.indexOf(String(parameter.in)) : -1;
 }
 
 /** A script, because the explorer's path can have a proxy's prefix and a trailing slash. */

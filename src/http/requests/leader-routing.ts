@@ -3,7 +3,7 @@ import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import type { Freshness } from '../../services/gateway/read-barrier.js';
-import { Answer } from '../answers/answer.js';
+import { HttpResponse } from '../responses/http-response.js';
 import type { ApiRequest } from './api-request.js';
 
 /** Redirects clients to the leader, if the request or a setting asks for that. */
@@ -19,23 +19,27 @@ export class LeaderRouting {
    *
    * @throws NoLeaderError, StartingError.
    */
-  redirect(request: ApiRequest): Promise<Answer | null> | null {
+  redirect(request: ApiRequest): Promise<HttpResponse | null> | null {
     const isWanted = request.query.optionalFlag('redirect') ?? this.settings.routing === 'redirect';
     return isWanted ? this.toLeader(request) : null;
   }
 
   /** The redirect, or else the response of this node. */
-  serve(request: ApiRequest, respond: () => Promise<Answer>): Promise<Answer> {
+  serve(request: ApiRequest, respond: () => Promise<HttpResponse>): Promise<HttpResponse> {
     return this.redirect(request)?.then((redirect) => redirect ?? respond()) ?? respond();
   }
 
   /** As {@link serve}, but any node serves a stale read. */
-  serveRead(request: ApiRequest, { consistency }: Freshness, respond: () => Promise<Answer>): Promise<Answer> {
+  serveRead(
+    request: ApiRequest,
+    { consistency }: Freshness,
+    respond: () => Promise<HttpResponse>,
+  ): Promise<HttpResponse> {
     return consistency === 'stale' ? respond() : this.serve(request, respond);
   }
 
   /** The address is the one that the leader was admitted with, never one that the client named. */
-  private async toLeader(request: ApiRequest): Promise<Answer | null> {
+  private async toLeader(request: ApiRequest): Promise<HttpResponse | null> {
     const leaderId = await this.raft.waitForLeader(request.deadline);
     const { nodeId, configuration } = this.raft.status();
     const leader = leaderId === nodeId ? undefined : configuration.member(leaderId);
@@ -43,7 +47,7 @@ export class LeaderRouting {
       return null;
     }
     const location = `${request.scheme}://${leader.httpAddr}${originForm(request.target)}`;
-    return new Answer(307, ['location', location, 'raftdb-known-leader', leader.id], null);
+    return new HttpResponse(307, ['location', location, 'raftdb-known-leader', leader.id], null);
   }
 }
 

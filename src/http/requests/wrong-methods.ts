@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify';
 import type { Problem } from '../../services/context/problem.js';
-import { HttpProblem } from '../answers/problem.js';
+import { HttpProblem } from '../responses/problem.js';
 
 /** Answers 405 with `Allow` to methods that a path does not support. */
 export class WrongMethods {

@@ -3,8 +3,8 @@ import { createServer } from 'node:http';
 import { connect } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { expect, jest, test } from '@jest/globals';
-import { ByteBudget } from '../../../src/http/answers/flow/byte-budget.js';
-import { inTurn } from '../../../src/http/limits/in-turn.js';
+import { ByteBudget } from '../../../src/http/connections/byte-budget.js';
+import { inTurn } from '../../../src/http/server/pipelining.js';
 
 test('parses no further requests of a connection that it closes', async () => {
   const handle = jest.fn(inTurn(() => undefined, new ByteBudget(4096)));

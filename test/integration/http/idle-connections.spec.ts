@@ -4,7 +4,7 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import { connect } from 'node:net';
 import type { AddressInfo, Socket } from 'node:net';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { expireIdleConnections } from '../../../src/http/limits/idle-connections.js';
+import { expireIdleConnections } from '../../../src/http/server/idle-connections.js';
 
 const TIMEOUT_MS = 60_000;
 /** Node adds a second to the timeout that it announces, and two sweeps may pass. */

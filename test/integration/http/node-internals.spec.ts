@@ -15,7 +15,7 @@ import {
   pendingResponseOf,
   serverOf,
   tcpSocketOf,
-} from '../../../src/http/node-internals.js';
+} from '../../../src/http/connections/node-internals.js';
 import { issueCertificate, makeAuthority } from '../../../src/tls/issue-certificates.js';
 
 const request = 'GET / HTTP/1.1\r\nhost: localhost\r\n\r\n';

@@ -1,6 +1,6 @@
 import { PassThrough } from 'node:stream';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { Outflow } from '../../../src/http/answers/flow/outflow.js';
+import { ResponseBuffer } from '../../../src/http/connections/response-buffer.js';
 import type { HttpAdapter } from '../../../src/http/http-adapter.js';
 import { Scheduler } from '../../../src/ports/scheduler.port.js';
 import { startHttp } from '../../support/http/http-harness.js';
@@ -72,8 +72,8 @@ test('the wait for parsing counts towards the timeout, and the transfer with its
 test('a read waits for room for its response as long as its own timeout', async () => {
   await http.app.inject({ method: 'PUT', url: '/key/a?timeout=1m', payload: body });
   const port = await listenOnLoopback(http.app);
-  jest.spyOn(Outflow.prototype, 'tryReserve').mockReturnValue(false);
-  const wait = jest.spyOn(Outflow.prototype, 'waitAtMost').mockResolvedValue(false);
+  jest.spyOn(ResponseBuffer.prototype, 'tryReserve').mockReturnValue(false);
+  const wait = jest.spyOn(ResponseBuffer.prototype, 'waitAtMost').mockResolvedValue(false);
   const response = await fetch(`http://127.0.0.1:${port}/key/a?timeout=1m`);
   expect(await response.json()).toMatchObject({ code: 'OVERLOADED' });
   expect(wait).toHaveBeenCalledWith(expect.any(Number), 60_000);

@@ -1,5 +1,5 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { sessionCookie } from '../../../src/http/routes/shared/request-credentials.js';
+import { sessionCookie } from '../../../src/http/requests/credentials.js';
 import { AuditLog } from '../../../src/services/auth/audit-log.js';
 import { digestOf } from '../../../src/services/auth/credentials.js';
 import { bearer, TokenNode } from '../../support/http/token-node.js';

@@ -8,7 +8,7 @@ import { connect as connectTls } from 'node:tls';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { eventually } from '../../support/eventually.js';
 import type { Settings } from '../../../src/config/table/settings.js';
-import type { ByteBudget } from '../../../src/http/answers/flow/byte-budget.js';
+import type { ByteBudget } from '../../../src/http/connections/byte-budget.js';
 import type { HttpAdapter } from '../../../src/http/http-adapter.js';
 import { Deferred } from '../../../src/lib/deferred.js';
 import { issueCertificate, makeAuthority } from '../../../src/tls/issue-certificates.js';

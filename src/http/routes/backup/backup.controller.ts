@@ -2,8 +2,8 @@ import { Readable } from 'node:stream';
 import { Controller, Get, Post, Req } from '@nestjs/common';
 import { ApiTags } from '@nestjs/swagger';
 import type { FastifyRequest } from 'fastify';
-import { ApiRequestId, ParsedRequest, Traits } from '../../index.js';
-import type { Answer, ApiRequest } from '../../index.js';
+import { ApiRequestId, ParsedRequest, RoutePolicy } from '../../index.js';
+import type { HttpResponse, ApiRequest } from '../../index.js';
 import { ApiBackup, ApiRestore } from './backup.api-docs.js';
 import { BackupService } from './backup.service.js';
 import { RestoreService } from './restore.service.js';
@@ -20,14 +20,14 @@ export class BackupController {
 
   @ApiBackup()
   @Get('backup')
-  backup(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+  backup(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     return this.backups.backup(request);
   }
 
   @ApiRestore()
   @Post('restore')
-  @Traits({ body: 'stream' })
-  restore(@ParsedRequest() request: ApiRequest, @Req() { body }: FastifyRequest): Promise<Answer> {
+  @RoutePolicy({ body: 'stream' })
+  restore(@ParsedRequest() request: ApiRequest, @Req() { body }: FastifyRequest): Promise<HttpResponse> {
     return this.restores.restore(request, body instanceof Readable ? body : Readable.from([]));
   }
 }

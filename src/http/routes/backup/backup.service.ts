@@ -13,10 +13,10 @@ import type { Freshness } from '../../../services/gateway/read-barrier.js';
 import { upgradePending } from '../../../services/gateway/refusals.js';
 import { MemoryGuard } from '../../../services/quota/memory-guard.js';
 import { KeyValueStore, rootTokenId, tokenBackupLevel } from '../../../state-machine/index.js';
-import { Answer, LeaderRouting, Problem } from '../../index.js';
+import { HttpResponse, LeaderRouting, Problem } from '../../index.js';
 import type { ApiRequest } from '../../index.js';
 import { freshnessOf } from '../shared/read-options.js';
-import { credentialsOf } from '../shared/request-credentials.js';
+import { credentialsOf } from '../../requests/credentials.js';
 
 /** Each backup keeps the state of its revision in memory. */
 const backupsMax = 2;
@@ -42,12 +42,12 @@ export class BackupService {
   ) {}
 
   /** All keys, linearizable unless another level is asked for. @throws Problem, ConsensusError. */
-  backup(request: ApiRequest): Promise<Answer> {
+  backup(request: ApiRequest): Promise<HttpResponse> {
     const freshness = freshnessOf(request.query, 'consistent');
     return this.routing.serveRead(request, freshness, () => this.respond(request, freshness));
   }
 
-  private async respond(request: ApiRequest, freshness: Freshness): Promise<Answer> {
+  private async respond(request: ApiRequest, freshness: Freshness): Promise<HttpResponse> {
     const hasTokens = request.query.flag('tokens');
     await this.barrier.wait(request, freshness);
     this.access.require(request, [{ access: 'admin' }]);
@@ -73,7 +73,7 @@ export class BackupService {
     ];
     if (request.method === 'HEAD') {
       contents.release();
-      return new Answer(200, headers, null);
+      return new HttpResponse(200, headers, null);
     }
     const body = this.stream(backupPieces({ clusterId, createdMs: Date.now() }, contents, tokens));
     const close = this.open.add(request, [{ access: 'admin' }], (refusal) =>
@@ -85,7 +85,7 @@ export class BackupService {
       unsupervise();
       contents.release();
     });
-    return new Answer(200, headers, body);
+    return new HttpResponse(200, headers, body);
   }
 
   /** A digest yields the session cookie of its token, so one cookie must not be enough to get all the others. */

@@ -22,8 +22,8 @@ import type { Handlers, Proposal } from '../../../services/gateway/gateway.js';
 import { refuseWith } from '../../../services/gateway/refusals.js';
 import { QuotaService } from '../../../services/quota/quota.service.js';
 import type { Idempotency, RestoreCommand, Result } from '../../../state-machine/index.js';
-import { jsonAnswer, Problem } from '../../index.js';
-import type { Answer, ApiRequest } from '../../index.js';
+import { jsonResponse, Problem } from '../../index.js';
+import type { HttpResponse, ApiRequest } from '../../index.js';
 import { idempotencyOf } from '../shared/idempotency.js';
 
 /** A step is tried again while the cluster has no leader, for so long, in milliseconds. */
@@ -36,7 +36,7 @@ const pauseMs = 200;
 const progressMs = 5000;
 
 /** Errors of consensus after which the same step is sent again: none of them takes effect twice. */
-const passingCodes = ['NO_LEADER', 'OVERLOADED', 'OUTCOME_UNKNOWN', 'STARTING'];
+const transientCodes = ['NO_LEADER', 'OVERLOADED', 'OUTCOME_UNKNOWN', 'STARTING'];
 
 /** Stands for the digest of a backup that has not been read yet. No record has its fingerprint. */
 const placeholderDigest = new Uint8Array(1);
@@ -73,7 +73,7 @@ export class RestoreService {
    *
    * @throws Problem, ConsensusError.
    */
-  async restore(request: ApiRequest, body: Readable): Promise<Answer> {
+  async restore(request: ApiRequest, body: Readable): Promise<HttpResponse> {
     const bump = request.query.integer('bump-revision', { min: 1, max: revisionBumpMax }) ?? revisionBump;
     const expiry = await this.expiries.admit(request);
     if (this.isBusy) {
@@ -89,7 +89,7 @@ export class RestoreService {
       const did = { action: 'restore', on: {} };
       const revision = await this.audit.during(request, did, () => this.run(request, steps, upload));
       this.logger.log(`${steps.keyCount} keys were restored, the revision is ${revision}${leftOutText(steps.leftOut)}`);
-      return jsonAnswer({ revision, keys: steps.keyCount, leftOut: steps.leftOut } satisfies Restored);
+      return jsonResponse({ revision, keys: steps.keyCount, leftOut: steps.leftOut } satisfies Restored);
     } catch (error) {
       if (steps.hasBegun) {
         await this.giveUp(request, id);
@@ -228,7 +228,7 @@ export class RestoreService {
 
   /** For how long a step is retried after this error. */
   private patienceMs(request: ApiRequest, error: unknown): number {
-    if (!(error instanceof ConsensusError) || !passingCodes.includes(error.code)) {
+    if (!(error instanceof ConsensusError) || !transientCodes.includes(error.code)) {
       return 0;
     }
     return this.raft.leaderId === null || request.isGone() ? leaderlessMsMax : overloadedMsMax;

@@ -29,16 +29,16 @@ import {
   ApiRequestId,
   ApiTimeout,
   bodyProblems,
-  jsonAnswer,
+  jsonResponse,
   LeaderRouting,
   ParsedRequest,
   Problem,
   readJsonBody,
   schemaRef,
-  Traits,
+  RoutePolicy,
   waitingProblems,
 } from '../../index.js';
-import type { Answer, ApiRequest, ProblemCode } from '../../index.js';
+import type { HttpResponse, ApiRequest, ProblemCode } from '../../index.js';
 import { ChangeResponder } from './change-responder.js';
 
 /** What every change of the members and the leader can answer. */
@@ -68,9 +68,9 @@ export class ClusterController {
   @ApiJsonResponse('The cluster.', clusterSchema)
   @ApiProblems([])
   @Get('cluster')
-  @Traits({ access: 'member' })
-  async showCluster(@ParsedRequest() _request: ApiRequest): Promise<Answer> {
-    return jsonAnswer((await this.cluster.cluster()) satisfies Cluster);
+  @RoutePolicy({ access: 'member' })
+  async showCluster(@ParsedRequest() _request: ApiRequest): Promise<HttpResponse> {
+    return jsonResponse((await this.cluster.cluster()) satisfies Cluster);
   }
 
   @ApiOperation({
@@ -81,8 +81,8 @@ export class ClusterController {
   @ApiJsonResponse('The warnings.', clusterWarningsSchema)
   @ApiProblems([])
   @Get('cluster/warnings')
-  async showWarnings(@ParsedRequest() _request: ApiRequest): Promise<Answer> {
-    return jsonAnswer(await this.warnings.ofCluster());
+  async showWarnings(@ParsedRequest() _request: ApiRequest): Promise<HttpResponse> {
+    return jsonResponse(await this.warnings.ofCluster());
   }
 
   @ApiOperation({
@@ -104,8 +104,8 @@ export class ClusterController {
     'OUTCOME_UNKNOWN',
   ])
   @Post('join')
-  @Traits({ access: 'member' })
-  join(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'member' })
+  join(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     const hint = 'with id, httpAddr, raftAddr and optionally instanceId, learner and replace';
     const node = readJsonBody(request.body, { schema: joinSchema, hint });
     this.membership.requireCompatible(node, Number(request.headers[levelHeader] ?? 0));
@@ -119,9 +119,9 @@ export class ClusterController {
   @ApiJsonResponse('The node.', statusSchema)
   @ApiProblems([])
   @Get('status')
-  @Traits({ access: 'member' })
-  async showStatus(@ParsedRequest() _request: ApiRequest): Promise<Answer> {
-    return jsonAnswer((await this.cluster.status()) satisfies NodeStatus);
+  @RoutePolicy({ access: 'member' })
+  async showStatus(@ParsedRequest() _request: ApiRequest): Promise<HttpResponse> {
+    return jsonResponse((await this.cluster.status()) satisfies NodeStatus);
   }
 
   @ApiOperation({
@@ -136,7 +136,7 @@ export class ClusterController {
   @ApiJsonResponse('The member was removed. The response lists the remaining members.', joinedSchema)
   @ApiProblems([...changeProblems, 'NOT_FOUND', 'CHANGE_IN_PROGRESS', 'EXPIRY_REJECTED', 'OUTCOME_UNKNOWN', 'TIMEOUT'])
   @Delete('cluster/members/:id')
-  remove(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<Answer> {
+  remove(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     if (!nodeIdSchema.safeParse(id).success) {
       throw new Problem('INVALID_PARAMETER', 'An id is 1 to 64 letters, digits, dots, underscores and hyphens.');
     }
@@ -159,12 +159,12 @@ export class ClusterController {
   @ApiProblems([...changeProblems, ...bodyProblems, 'NOT_FOUND', 'EXPIRY_REJECTED', 'TIMEOUT'])
   @Post('cluster/leader')
   // Programs that were made from the API document call it by this name.
-  handOver(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+  handOver(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     const { id: target = null } =
       request.body.length === 0
         ? {}
         : readJsonBody(request.body, { schema: transferSchema, hint: 'with the id of a voter or none' });
-    return this.routing.serve(request, async () => jsonAnswer(await this.admin.transferLeadership(request, target)));
+    return this.routing.serve(request, async () => jsonResponse(await this.admin.transferLeadership(request, target)));
   }
 
   @ApiOperation({
@@ -177,8 +177,8 @@ export class ClusterController {
   @ApiJsonResponse('The feature level of the cluster.', levelSchema)
   @ApiProblems([...changeProblems, 'UPGRADE_PENDING', 'OUTCOME_UNKNOWN'])
   @Post('cluster/level')
-  raiseLevel(@ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return this.routing.serve(request, async () => jsonAnswer({ level: await this.admin.raiseLevel(request) }));
+  raiseLevel(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
+    return this.routing.serve(request, async () => jsonResponse({ level: await this.admin.raiseLevel(request) }));
   }
 
   @ApiOperation({
@@ -189,9 +189,9 @@ export class ClusterController {
   @ApiJsonResponse('The node, its cluster, and the empty nodes that it sees.', peerReportSchema)
   @ApiProblems(['STARTING'])
   @Get('cluster/founding')
-  @Traits({ access: 'member' })
-  showFounding(@ParsedRequest() _request: ApiRequest): Answer {
-    return jsonAnswer(this.bootstrap.report() satisfies BootstrapReport);
+  @RoutePolicy({ access: 'member' })
+  showFounding(@ParsedRequest() _request: ApiRequest): HttpResponse {
+    return jsonResponse(this.bootstrap.report() satisfies BootstrapReport);
   }
 
   @ApiOperation({
@@ -202,7 +202,7 @@ export class ClusterController {
   @ApiJsonResponse('The remaining members, and what to do.', recoverySchema)
   @ApiProblems(['STARTING'])
   @Get('cluster/recovery')
-  async showRecovery(@ParsedRequest() _request: ApiRequest): Promise<Answer> {
-    return jsonAnswer((await this.recovery.view()) satisfies Recovery);
+  async showRecovery(@ParsedRequest() _request: ApiRequest): Promise<HttpResponse> {
+    return jsonResponse((await this.recovery.view()) satisfies Recovery);
   }
 }

@@ -14,12 +14,12 @@ import {
   ApiTimeout,
   ParsedRequest,
   bodyProblems,
-  jsonAnswer,
+  jsonResponse,
   readJsonBody,
   schemaRef,
   waitingProblems,
 } from '../../index.js';
-import type { Answer, ApiRequest, HttpAdapter } from '../../index.js';
+import type { HttpResponse, ApiRequest, HttpAdapter } from '../../index.js';
 
 const sizeSchema = z
   .strictObject({
@@ -58,9 +58,9 @@ export class SizeController implements OnModuleInit {
   @ApiJsonResponse('The announced size.', sizeSchema)
   @ApiProblems(['CROSS_SITE', 'CONFLICT', 'EXPIRY_REJECTED', ...waitingProblems, ...bodyProblems, 'TIMEOUT'])
   @Put('cluster/size')
-  async announceSize(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+  async announceSize(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     const size = readJsonBody(request.body, { schema: sizeSchema, hint: 'with members and drainOnly' });
     await this.admin.announceSize(request, size);
-    return jsonAnswer(size);
+    return jsonResponse(size);
   }
 }

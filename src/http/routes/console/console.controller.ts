@@ -7,7 +7,7 @@ import { SETTINGS } from '../../../config/config.module.js';
 import type { Settings } from '../../../config/table/settings.js';
 import type { Issuer } from '../../../services/jwt/issuer.js';
 import { JwtVerifier } from '../../../services/jwt/jwt-verifier.js';
-import { Answer, jsonAnswer, Problem, Traits } from '../../index.js';
+import { HttpResponse, jsonResponse, Problem, RoutePolicy } from '../../index.js';
 import type { HeaderList } from '../../index.js';
 import { textHeaders } from '../shared/content-headers.js';
 import { ConsoleFiles } from './console-files.js';
@@ -52,24 +52,24 @@ export class ConsoleController {
 
   /** The page's relative URLs need the slash. A relative location keeps the path prefix of a proxy. */
   @Get()
-  @Traits({ isOpen: true })
-  addSlash(): Answer {
+  @RoutePolicy({ isPublic: true })
+  addSlash(): HttpResponse {
     this.requireEnabled();
-    return new Answer(302, ['location', 'ui/', ...textHeaders], 'The console is at /ui/.\n');
+    return new HttpResponse(302, ['location', 'ui/', ...textHeaders], 'The console is at /ui/.\n');
   }
 
   @Get('providers')
-  @Traits({ isOpen: true })
-  async listProviders(): Promise<Answer> {
+  @RoutePolicy({ isPublic: true })
+  async listProviders(): Promise<HttpResponse> {
     this.requireEnabled();
     const { providers } = this;
     await Promise.all(providers.filter(({ keys }) => keys === null).map((issuer) => issuer.refresh()));
-    return jsonAnswer(providers.map(providerOf));
+    return jsonResponse(providers.map(providerOf));
   }
 
   @Get('*')
-  @Traits({ isOpen: true })
-  async sendFile(@Param('*') path: string, @Headers('accept-encoding') accepted?: string): Promise<Answer> {
+  @RoutePolicy({ isPublic: true })
+  async sendFile(@Param('*') path: string, @Headers('accept-encoding') accepted?: string): Promise<HttpResponse> {
     this.requireEnabled();
     const files = await this.files.all();
     if (!files.has(PAGE)) {
@@ -83,7 +83,7 @@ export class ConsoleController {
     if (body === undefined || type === undefined) {
       throw new Problem('NOT_FOUND', 'The console has no such file. Open /ui/, or reload it after an upgrade.');
     }
-    return new Answer(200, ['content-type', type, ...fileHeaders(name, encoding, this.providers)], body);
+    return new HttpResponse(200, ['content-type', type, ...fileHeaders(name, encoding, this.providers)], body);
   }
 
   /** The issuers at which people can sign in. */

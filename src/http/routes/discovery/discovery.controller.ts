@@ -4,19 +4,19 @@ import { z } from 'zod';
 import { KeyService } from '../../../services/kv/key.service.js';
 import type { RangeResult } from '../../../state-machine/index.js';
 import {
-  Answer,
+  HttpResponse,
   ApiJsonResponse,
   ApiProblems,
   ApiReadLevel,
   ApiRequestId,
   headersOf,
-  joinIfRoom,
+  joinIfCapacity,
   lengthOf,
   ParsedRequest,
   Problem,
   QueryParameter,
   requestIdHeader,
-  Traits,
+  RoutePolicy,
   waitingProblems,
 } from '../../index.js';
 import type { ApiRequest, HeaderList } from '../../index.js';
@@ -84,8 +84,8 @@ export class DiscoveryController {
   })
   @ApiProblems([...waitingProblems, 'INVALID_KEY', 'INVALID_LEVEL', 'RESULT_TOO_LARGE', 'TIMEOUT'])
   @Get('prometheus')
-  @Traits({ access: 'token' })
-  listPrometheusTargets(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'token' })
+  listPrometheusTargets(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     const { query, socket } = request;
     const service = (query.text('service') ?? '').replace(/\/$/, '');
     if (service === '') {
@@ -96,7 +96,7 @@ export class DiscoveryController {
     return this.keys.list(request, range, { freshness: freshnessOf(query), revision: null }, (page) => {
       const { groups, skipped } = instancesOf(service, page);
       const headers = [...contentHeaders, ...this.reportSkipped(skipped)];
-      return new Answer(200, headers, joinIfRoom(socket, [`${JSON.stringify(groups)}\n`]));
+      return new HttpResponse(200, headers, joinIfCapacity(socket, [`${JSON.stringify(groups)}\n`]));
     });
   }
 

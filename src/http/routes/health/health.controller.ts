@@ -2,18 +2,18 @@ import { Controller, Get } from '@nestjs/common';
 import { ApiOperation, ApiResponse, ApiTags } from '@nestjs/swagger';
 import { z } from 'zod';
 import {
-  Answer,
+  HttpResponse,
   ApiJsonResponse,
-  ApiOpenProblems,
+  ApiPublicProblems,
   ApiOption,
   ApiProblems,
   ApiRequestId,
-  jsonAnswer,
+  jsonResponse,
   ParsedRequest,
   Problem,
   requestIdHeader,
   schemaRef,
-  Traits,
+  RoutePolicy,
 } from '../../index.js';
 import type { ApiRequest } from '../../index.js';
 import { Metrics } from '../../../metrics/metrics.js';
@@ -50,11 +50,11 @@ export class HealthController {
     description: 'Depends only on this process and never on the quorum: restart it if this fails.',
   })
   @ApiJsonResponse('The process is alive.', livenessSchema)
-  @ApiOpenProblems([])
+  @ApiPublicProblems([])
   @Get('livez')
-  @Traits({ isOpen: true, isForProbes: true })
-  isAlive(): Answer {
-    return jsonAnswer({ status: 'alive' });
+  @RoutePolicy({ isPublic: true, isForProbes: true })
+  isAlive(): HttpResponse {
+    return jsonResponse({ status: 'alive' });
   }
 
   @ApiOperation({
@@ -64,10 +64,10 @@ export class HealthController {
   })
   @ApiOption('verbose', 'Lists the individual checks.')
   @ApiJsonResponse('The node is ready.', readinessSchema)
-  @ApiOpenProblems(['NOT_READY'])
+  @ApiPublicProblems(['NOT_READY'])
   @Get('readyz')
-  @Traits({ isOpen: true, isForProbes: true })
-  async isReady(@ParsedRequest() { query }: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ isPublic: true, isForProbes: true })
+  async isReady(@ParsedRequest() { query }: ApiRequest): Promise<HttpResponse> {
     const isVerbose = query.flag('verbose');
     const checks = await this.readiness.checks();
     const shown = isVerbose ? { checks } : {};
@@ -77,7 +77,7 @@ export class HealthController {
         members: shown,
       });
     }
-    return jsonAnswer({ status: 'ready', ...shown });
+    return jsonResponse({ status: 'ready', ...shown });
   }
 
   @ApiOperation({
@@ -86,11 +86,11 @@ export class HealthController {
       'Responds once this node has completed a consistent read, which waits for an election. The client sends it when a response is overdue, to tell a failed node from a slow one.',
   })
   @ApiJsonResponse('The node serves requests.', probeSchema)
-  @ApiOpenProblems(['STARTING', 'NO_LEADER', 'NO_MEMBER', 'SHUTTING_DOWN', 'UPGRADE_PENDING', 'TIMEOUT'])
+  @ApiPublicProblems(['STARTING', 'NO_LEADER', 'NO_MEMBER', 'SHUTTING_DOWN', 'UPGRADE_PENDING', 'TIMEOUT'])
   @Get('probe')
-  @Traits({ isOpen: true, isForProbes: true })
-  async probe(@ParsedRequest() _request: ApiRequest): Promise<Answer> {
-    return jsonAnswer(await this.probes.probe());
+  @RoutePolicy({ isPublic: true, isForProbes: true })
+  async probe(@ParsedRequest() _request: ApiRequest): Promise<HttpResponse> {
+    return jsonResponse(await this.probes.probe());
   }
 
   @ApiOperation({
@@ -105,8 +105,8 @@ export class HealthController {
   })
   @ApiProblems([])
   @Get('metrics')
-  @Traits({ access: 'metrics', isForProbes: true })
-  async show(@ParsedRequest() _request: ApiRequest): Promise<Answer> {
-    return new Answer(200, ['content-type', this.metrics.contentType], await this.metrics.render());
+  @RoutePolicy({ access: 'metrics', isForProbes: true })
+  async show(@ParsedRequest() _request: ApiRequest): Promise<HttpResponse> {
+    return new HttpResponse(200, ['content-type', this.metrics.contentType], await this.metrics.render());
   }
 }

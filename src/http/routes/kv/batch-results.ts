@@ -3,12 +3,12 @@ import type { WriteOutcome } from '../../../services/kv/batch.service.js';
 import type { ReadOutcome } from '../../../services/kv/key.service.js';
 import { itemJson, jsonLength } from '../../../state-machine/index.js';
 import type { BatchWrite } from '../../../state-machine/index.js';
-import { Answer, joinBody, lengthOf, Problem } from '../../index.js';
+import { HttpResponse, joinBody, lengthOf, Problem } from '../../index.js';
 import type { BodyText } from '../../index.js';
 import { contentHeaders } from '../shared/content-headers.js';
 import type { Batch } from './batch-body.js';
 import { conditionFailure } from './conditions.js';
-import { keyNotFoundText, leftJson } from './key-answers.js';
+import { keyNotFoundText, leftJson } from './key-responses.js';
 
 /** Most bytes of values that the reads of a batch return. The first one is returned even if it is larger. */
 export const batchReadBytesMax = 1024 * 1024;
@@ -55,13 +55,13 @@ export class BatchResults {
     }
   }
 
-  answer(): Answer {
+  answer(): HttpResponse {
     const parts: BodyText[] = ['{"results":['];
     for (const [position, result] of this.results.entries()) {
       parts.push(position === 0 ? '' : ',', ...result);
     }
     parts.push(']}\n');
-    return new Answer(200, contentHeaders, joinBody(parts));
+    return new HttpResponse(200, contentHeaders, joinBody(parts));
   }
 }
 

@@ -11,11 +11,11 @@ import {
   expectedProblem,
   LeaderRouting,
   ParsedRequest,
-  reserveRoom,
-  Traits,
-  withRoom,
+  reserveCapacity,
+  RoutePolicy,
+  withCapacity,
 } from '../../index.js';
-import type { Answer, ApiRequest } from '../../index.js';
+import type { HttpResponse, ApiRequest } from '../../index.js';
 import { ClusterIdentity } from '../shared/cluster-identity.js';
 import { idempotencyOf } from '../shared/idempotency.js';
 import { freshnessOf } from '../shared/read-options.js';
@@ -41,20 +41,20 @@ export class BatchController {
 
   @ApiRunBatch()
   @Post()
-  @Traits({ access: 'token' })
-  runBatch(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'token' })
+  runBatch(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     refuseCondition(request, 'give each write its own ifRevision');
     return this.admission.admitBody(request, 'batch', () => {
       const batch = batchOf(request, this.settings.valueBytesMax);
       const freshness = freshnessOf(request.query);
-      const respond = (): Promise<Answer> => this.run(request, batch, freshness);
+      const respond = (): Promise<HttpResponse> => this.run(request, batch, freshness);
       return hasWrites(batch)
         ? this.routing.serve(request, respond)
         : this.routing.serveRead(request, freshness, respond);
     });
   }
 
-  private async run(request: ApiRequest, batch: Batch, freshness: Freshness): Promise<Answer> {
+  private async run(request: ApiRequest, batch: Batch, freshness: Freshness): Promise<HttpResponse> {
     const { reads, writes, invalid } = batch;
     const idempotency = idempotencyOf(request, {
       resource: '/batch',
@@ -85,14 +85,14 @@ export class BatchController {
   }
 
   /** Copies no value while there is no room for the response, and reads again once there is. */
-  private async read(request: ApiRequest, { reads, freshness, results }: Reading): Promise<Answer> {
+  private async read(request: ApiRequest, { reads, freshness, results }: Reading): Promise<HttpResponse> {
     const answer = await this.keys.getEach(request, reads, freshness, (outcomes) => {
       results.addReads(outcomes);
-      return reserveRoom(request.socket, results.length) ? results.answer() : null;
+      return reserveCapacity(request.socket, results.length) ? results.answer() : null;
     });
     return (
       answer ??
-      withRoom(request, results.length, () =>
+      withCapacity(request, results.length, () =>
         this.keys.getEach(request, reads, freshness, (outcomes) => {
           results.addReads(outcomes);
           return results.answer();

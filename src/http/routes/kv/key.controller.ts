@@ -7,8 +7,8 @@ import { Admission } from '../../../services/gateway/admission.js';
 import { KeyService } from '../../../services/kv/key.service.js';
 import type { KeyWriteOptions, ReadAt, WriteResult } from '../../../services/kv/key.service.js';
 import type { Value } from '../../../state-machine/index.js';
-import { ApiRequestId, HttpProblem, LeaderRouting, ParsedRequest, Problem, Traits } from '../../index.js';
-import type { Answer, ApiRequest, QueryParameters } from '../../index.js';
+import { ApiRequestId, HttpProblem, LeaderRouting, ParsedRequest, Problem, RoutePolicy } from '../../index.js';
+import type { HttpResponse, ApiRequest, QueryParameters } from '../../index.js';
 import { ClusterIdentity } from '../shared/cluster-identity.js';
 import { fenceOf } from '../shared/fence.js';
 import { idempotencyOf } from '../shared/idempotency.js';
@@ -26,8 +26,14 @@ import {
 } from '../shared/read-options.js';
 import type { HistoryOptions } from '../shared/read-options.js';
 import { Preconditions, refuseCondition } from './conditions.js';
-import { historyAnswer } from './history-answer.js';
-import { conditionalAnswer, keyNotFoundText, rangeAnswer, resultAnswer, summaryAnswer } from './key-answers.js';
+import { historyResponse } from './history-response.js';
+import {
+  conditionalResponse,
+  keyNotFoundText,
+  rangeResponse,
+  resultResponse,
+  summaryResponse,
+} from './key-responses.js';
 import {
   ApiDeleteKey,
   ApiDeletePrefix,
@@ -56,8 +62,8 @@ export class KeyController {
 
   @ApiWriteKeys()
   @Post()
-  @Traits({ access: 'token', isWrite: true })
-  writeKeys(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'token', isWrite: true })
+  writeKeys(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     refuseCondition(request);
     return this.admission.admitBody(request, 'keys', () => {
       const put = { entries: membersOf(request.body, this.settings.valueBytesMax), lifetime: lifetimeOf(request) };
@@ -67,31 +73,31 @@ export class KeyController {
 
   @ApiListKeys()
   @Get()
-  @Traits({ access: 'token' })
-  listKeys(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'token' })
+  listKeys(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     const range = listOptions(request.query);
     const at = readAt(request.query);
     return this.routing.serveRead(request, at.freshness, async () => {
       if (range.countOnly) {
         const count = await this.keys.count(request, range.prefix, at);
-        return summaryAnswer(count, this.readHeaders.of(at.freshness, count.revision));
+        return summaryResponse(count, this.readHeaders.of(at.freshness, count.revision));
       }
       if (range.deleted) {
         const page = await this.keys.deletions(request, range, at.freshness);
-        return summaryAnswer(page, this.readHeaders.of(at.freshness, page.revision));
+        return summaryResponse(page, this.readHeaders.of(at.freshness, page.revision));
       }
       return this.keys.list(request, range, at, (page, view) => {
         const headers = this.readHeaders.of(at.freshness, view.revision);
         const { keysOnly, markExpiring } = range;
-        return rangeAnswer({ ...view, range: page, keysOnly, markExpiring, headers, socket: request.socket });
+        return rangeResponse({ ...view, range: page, keysOnly, markExpiring, headers, socket: request.socket });
       });
     });
   }
 
   @ApiDeletePrefix()
   @Delete()
-  @Traits({ access: 'token', isWrite: true })
-  deletePrefix(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'token', isWrite: true })
+  deletePrefix(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     refuseCondition(request);
     const prefix = checkedPrefix(request.query.text('prefix') ?? '');
     if (prefix === '') {
@@ -102,15 +108,15 @@ export class KeyController {
 
   @ApiHeadKey()
   @Head('*')
-  @Traits({ access: 'token' })
-  headKey(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'token' })
+  headKey(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     return this.readKey(request);
   }
 
   @ApiReadKey()
   @Get('*')
-  @Traits({ access: 'token' })
-  readKey(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'token' })
+  readKey(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     const key = keyToRead(request.rest, request.query);
     const form = keyForm(request.query);
     const history = historyOptions(request.query);
@@ -126,15 +132,15 @@ export class KeyController {
           throw new HttpProblem('KEY_NOT_FOUND', keyNotFoundText(at.revision), headers);
         }
         const lifetime = form === 'meta' ? view.lifetimeOf(key) : null;
-        return conditionalAnswer(conditions, { key, stored, lifetime, form, headers, socket: request.socket });
+        return conditionalResponse(conditions, { key, stored, lifetime, form, headers, socket: request.socket });
       }),
     );
   }
 
   @ApiPutKey()
   @Put('*')
-  @Traits({ access: 'token', body: 'value', isWrite: true })
-  putKey(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'token', body: 'value', isWrite: true })
+  putKey(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     const { key, preconditions } = oneKey(request);
     const raw = request.query.flag('raw') ? rawBodyOf(request) : undefined;
     return this.admission.admitBody(request, 'value', () => {
@@ -149,8 +155,8 @@ export class KeyController {
 
   @ApiDeleteKey()
   @Delete('*')
-  @Traits({ access: 'token', isWrite: true })
-  deleteKey(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'token', isWrite: true })
+  deleteKey(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     const target = oneKey(request);
     return this.write(request, target, (options) => this.keys.delete(request, target.key, options));
   }
@@ -159,14 +165,14 @@ export class KeyController {
     request: ApiRequest,
     query: HistoryOptions & { readonly key: string },
     freshness: Freshness,
-  ): Promise<Answer> {
+  ): Promise<HttpResponse> {
     return this.routing.serveRead(request, freshness, () =>
       this.keys.history(request, query, freshness, (changes, { revision }) => {
         const headers = this.readHeaders.of(freshness, revision);
         if (changes.changes.length === 0) {
           throw new HttpProblem('KEY_NOT_FOUND', 'No change of this key is known.', headers);
         }
-        return historyAnswer({ key: query.key, changes, revision, headers, socket: request.socket });
+        return historyResponse({ key: query.key, changes, revision, headers, socket: request.socket });
       }),
     );
   }
@@ -176,7 +182,7 @@ export class KeyController {
     request: ApiRequest,
     { key, preconditions, raw }: WriteTarget,
     apply: (options: KeyWriteOptions) => Promise<WriteResult>,
-  ): Promise<Answer> {
+  ): Promise<HttpResponse> {
     const idempotency = idempotencyOf(request, {
       resource: key === null ? '/key' : `/key/${key}`,
       condition: preconditions?.asCondition ?? preconditions,
@@ -186,7 +192,7 @@ export class KeyController {
     this.cluster.checkFence(request);
     const options = { idempotency, fence: fenceOf(request), precondition: preconditions };
     return this.routing.serve(request, async () =>
-      resultAnswer(await apply(options), { isOneKey: key !== null, preconditions }),
+      resultResponse(await apply(options), { isOneKey: key !== null, preconditions }),
     );
   }
 }

@@ -1,8 +1,8 @@
 import { isUtf8 } from 'node:buffer';
 import { decodeText, encodeText } from '../../../lib/bytes.js';
 import type { Value } from '../../../state-machine/index.js';
-import { copyIfRoom, joinIfRoom } from '../../index.js';
-import type { Answer, ApiRequest, HeaderList, Socket } from '../../index.js';
+import { copyIfCapacity, joinIfCapacity } from '../../index.js';
+import type { HttpResponse, ApiRequest, HeaderList, Socket } from '../../index.js';
 import { contentHeaders, noSniff, textHeaders } from '../shared/content-headers.js';
 import type { RawBody } from '../shared/idempotency.js';
 import { fitsLimit, requireSize } from '../shared/key-body.js';
@@ -42,15 +42,15 @@ export function rawValueOf({ bytes, isBinary }: RawBody, valueBytesMax: number):
 }
 
 /** Bytes as they are, a string without its quotes and escapes, and other JSON as its text. */
-export function rawContent({ value, isBytes }: Value, socket: Socket): Pick<Answer, 'headers' | 'body'> {
+export function rawContent({ value, isBytes }: Value, socket: Socket): Pick<HttpResponse, 'headers' | 'body'> {
   if (isBytes === true) {
-    return { headers: rawHeaders.bytes, body: copyIfRoom(socket, value) };
+    return { headers: rawHeaders.bytes, body: copyIfCapacity(socket, value) };
   }
   if (value[0] !== quote) {
-    return { headers: rawHeaders.json, body: joinIfRoom(socket, [value]) };
+    return { headers: rawHeaders.json, body: joinIfCapacity(socket, [value]) };
   }
   const text = value.includes(backslash) ? (JSON.parse(decodeText(value)) as string) : value.subarray(1, -1);
-  return { headers: rawHeaders.text, body: joinIfRoom(socket, [text]) };
+  return { headers: rawHeaders.text, body: joinIfCapacity(socket, [text]) };
 }
 
 /** The bytes of a UTF-8 text as a JSON string, which can be six times as many. */

@@ -5,7 +5,15 @@ import type { Settings } from '../../../config/table/settings.js';
 import { Admission } from '../../../services/gateway/admission.js';
 import { TxnService } from '../../../services/kv/txn.service.js';
 import type { Result } from '../../../state-machine/index.js';
-import { Answer, ApiRequestId, joinBody, LeaderRouting, ParsedRequest, Traits, withRoom } from '../../index.js';
+import {
+  HttpResponse,
+  ApiRequestId,
+  joinBody,
+  LeaderRouting,
+  ParsedRequest,
+  RoutePolicy,
+  withCapacity,
+} from '../../index.js';
 import type { ApiRequest } from '../../index.js';
 import { ClusterIdentity } from '../shared/cluster-identity.js';
 import { contentHeaders } from '../shared/content-headers.js';
@@ -30,26 +38,26 @@ export class TxnController {
 
   @ApiRunTransaction()
   @Post()
-  @Traits({ access: 'token', isWrite: true })
-  runTransaction(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'token', isWrite: true })
+  runTransaction(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     refuseCondition(request, 'name the conditions of a transaction in its `if`');
     return this.admission.admitBody(request, 'keys', () => this.parseAndRun(request));
   }
 
-  private parseAndRun(request: ApiRequest): Promise<Answer> {
+  private parseAndRun(request: ApiRequest): Promise<HttpResponse> {
     const { valueBytesMax, idempotencyRetentionMs: retentionMs } = this.settings;
     const transaction = transactionOf(request.body, valueBytesMax);
     this.cluster.checkFence(request);
     const options = { idempotency: idempotencyOf(request, { resource: '/txn', retentionMs }), fence: fenceOf(request) };
     return this.routing.serve(request, () =>
-      withRoom(request, this.transactions.expectedBytes(transaction), async () =>
-        resultAnswer(await this.transactions.run(request, transaction, options)),
+      withCapacity(request, this.transactions.expectedBytes(transaction), async () =>
+        resultResponse(await this.transactions.run(request, transaction, options)),
       ),
     );
   }
 }
 
-function resultAnswer({ succeeded, revision, results }: Result<'transaction'>): Answer {
+function resultResponse({ succeeded, revision, results }: Result<'transaction'>): HttpResponse {
   const head = `{"succeeded":${succeeded},"revision":${revision},"results":`;
-  return new Answer(200, contentHeaders, joinBody([head, results ?? 'null', '}\n']));
+  return new HttpResponse(200, contentHeaders, joinBody([head, results ?? 'null', '}\n']));
 }

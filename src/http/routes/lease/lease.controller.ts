@@ -4,8 +4,8 @@ import { SETTINGS } from '../../../config/config.module.js';
 import type { Settings } from '../../../config/table/settings.js';
 import { LEASES_PER_PAGE_MAX, LeaseService } from '../../../services/lease/lease.service.js';
 import type { Idempotency } from '../../../state-machine/index.js';
-import { ApiRequestId, jsonAnswer, ParsedRequest, readJsonBody, Traits } from '../../index.js';
-import type { Answer, ApiRequest } from '../../index.js';
+import { ApiRequestId, jsonResponse, ParsedRequest, readJsonBody, RoutePolicy } from '../../index.js';
+import type { HttpResponse, ApiRequest } from '../../index.js';
 import { idempotencyOf } from '../shared/idempotency.js';
 import { parseLease, parseTtl } from '../shared/lifetime.js';
 import { freshnessOf } from '../shared/read-options.js';
@@ -24,47 +24,47 @@ export class LeaseController {
 
   @ApiGrantLease()
   @Post()
-  @Traits({ access: 'token' })
-  async grantLease(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'token' })
+  async grantLease(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     const { ttl } = readJsonBody(request.body, { schema: leaseBodySchema, hint: 'such as {"ttl": "30s"}' });
-    return jsonAnswer(await this.leases.grant(request, parseTtl(ttl), this.idempotencyOf(request, '/lease')));
+    return jsonResponse(await this.leases.grant(request, parseTtl(ttl), this.idempotencyOf(request, '/lease')));
   }
 
   @ApiListLeases()
   @Get()
-  @Traits({ access: 'token' })
-  async listLeases(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'token' })
+  async listLeases(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     const after = request.query.text('after');
     const limit = request.query.integer('limit', { min: 1, max: LEASES_PER_PAGE_MAX }) ?? undefined;
-    return jsonAnswer(
+    return jsonResponse(
       await this.leases.list(request, after === null ? null : parseLease(after), freshnessOf(request.query), limit),
     );
   }
 
   @ApiKeepAlive()
   @Post(':id/keepalive')
-  @Traits({ access: 'token', clientLimit: 'none' })
-  async keepAlive(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'token', clientLimit: 'none' })
+  async keepAlive(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     const lease = parseLease(id);
     if (request.body.length > 0) {
       readJsonBody(request.body, { schema: noBodySchema, hint: 'without fields: a lease keeps its ttl' });
     }
-    return jsonAnswer(await this.leases.keepAlive(request, lease));
+    return jsonResponse(await this.leases.keepAlive(request, lease));
   }
 
   @ApiShowLease()
   @Get(':id')
-  @Traits({ access: 'token', clientLimit: 'reserve' })
-  async showLease(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return jsonAnswer(await this.leases.get(request, parseLease(id), freshnessOf(request.query)));
+  @RoutePolicy({ access: 'token', clientLimit: 'reserve' })
+  async showLease(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
+    return jsonResponse(await this.leases.get(request, parseLease(id), freshnessOf(request.query)));
   }
 
   @ApiRevokeLease()
   @Delete(':id')
-  @Traits({ access: 'token', clientLimit: 'none' })
-  async revokeLease(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'token', clientLimit: 'none' })
+  async revokeLease(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     const lease = parseLease(id);
-    return jsonAnswer(await this.leases.revoke(request, lease, this.idempotencyOf(request, `/lease/${lease}`)));
+    return jsonResponse(await this.leases.revoke(request, lease, this.idempotencyOf(request, `/lease/${lease}`)));
   }
 
   private idempotencyOf(request: ApiRequest, resource: string): Idempotency | null {

@@ -4,15 +4,15 @@ import { z } from 'zod';
 import type { LockPage } from '../../../api/answers.js';
 import { LockListService } from '../../../services/lock/lock-list.service.js';
 import {
-  Answer,
+  HttpResponse,
   ApiJsonResponse,
   ApiOption,
   ApiProblems,
   ApiReadLevel,
   ApiRequestId,
-  joinIfRoom,
+  joinIfCapacity,
   ParsedRequest,
-  Traits,
+  RoutePolicy,
   waitingProblems,
 } from '../../index.js';
 import type { ApiRequest, BodyText } from '../../index.js';
@@ -66,14 +66,14 @@ export class LockListController {
   @ApiJsonResponse('A page of locks.', lockPageSchema)
   @ApiProblems([...waitingProblems, 'UPGRADE_PENDING', 'INVALID_KEY', 'INVALID_LEVEL', 'TIMEOUT'])
   @Get()
-  @Traits({ access: 'token' })
-  listLocks(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'token' })
+  listLocks(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     const { query, socket } = request;
     return this.locks.list(
       request,
       listOptions(query),
       freshnessOf(query),
-      (page) => new Answer(200, contentHeaders, joinIfRoom(socket, pageJson(page))),
+      (page) => new HttpResponse(200, contentHeaders, joinIfCapacity(socket, pageJson(page))),
     );
   }
 }

@@ -5,7 +5,7 @@ import type { Settings } from '../../../config/table/settings.js';
 import { holderJson } from '../../../services/lock/holder-json.js';
 import { LockService } from '../../../services/lock/lock.service.js';
 import type { Idempotency } from '../../../state-machine/index.js';
-import { Answer, ApiRequestId, jsonAnswer, ParsedRequest, Problem, Traits } from '../../index.js';
+import { HttpResponse, ApiRequestId, jsonResponse, ParsedRequest, Problem, RoutePolicy } from '../../index.js';
 import type { ApiRequest } from '../../index.js';
 import { ClusterIdentity } from '../shared/cluster-identity.js';
 import { contentHeaders } from '../shared/content-headers.js';
@@ -31,8 +31,8 @@ export class LockController {
 
   @ApiAcquireLock()
   @Post('*')
-  @Traits({ access: 'token', clientLimit: 'service' })
-  async acquireLock(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'token', clientLimit: 'service' })
+  async acquireLock(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     const name = checkedLockName(request.rest);
     const body = lockBodyOf(request.body);
     const waitMs = request.query.waitMs() ?? 0;
@@ -45,28 +45,28 @@ export class LockController {
     const isLast = isLastAttempt(request, waitMs);
     const idempotency = this.idempotencyOf(request, name);
     const lock = await this.locks.acquire(request, { ...body, name, waitMs, isLast, idempotency });
-    return new Answer(200, [...contentHeaders, ...this.cluster.headers()], `${JSON.stringify(lock)}\n`);
+    return new HttpResponse(200, [...contentHeaders, ...this.cluster.headers()], `${JSON.stringify(lock)}\n`);
   }
 
   @ApiShowLock()
   @Get('*')
-  @Traits({ access: 'token', clientLimit: 'none' })
-  async showLock(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'token', clientLimit: 'none' })
+  async showLock(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     const holder = await this.locks.holder(request, checkedLockName(request.rest), freshnessOf(request.query));
-    return new Answer(200, contentHeaders, `${holderJson(holder.name, holder)}\n`);
+    return new HttpResponse(200, contentHeaders, `${holderJson(holder.name, holder)}\n`);
   }
 
   @ApiReleaseLock()
   @Delete('*')
-  @Traits({ access: 'token', clientLimit: 'none' })
-  async releaseLock(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'token', clientLimit: 'none' })
+  async releaseLock(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     const lock = checkedLockName(request.rest);
     const fence = request.query.revision('fence');
     if (fence === null) {
       throw new Problem('INVALID_PARAMETER', 'Specify the fence that was returned with the lock.');
     }
     this.cluster.checkFence(request);
-    return jsonAnswer(await this.locks.release(request, { lock, fence }, this.idempotencyOf(request, lock)));
+    return jsonResponse(await this.locks.release(request, { lock, fence }, this.idempotencyOf(request, lock)));
   }
 
   private idempotencyOf(request: ApiRequest, name: string): Idempotency | null {

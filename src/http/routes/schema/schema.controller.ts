@@ -4,7 +4,15 @@ import { SETTINGS } from '../../../config/config.module.js';
 import type { Settings } from '../../../config/table/settings.js';
 import { SchemaService } from '../../../services/schema/schema.service.js';
 import type { Idempotency, Schema } from '../../../state-machine/index.js';
-import { Answer, ApiRequestId, joinIfRoom, jsonAnswer, ParsedRequest, Problem, Traits } from '../../index.js';
+import {
+  HttpResponse,
+  ApiRequestId,
+  joinIfCapacity,
+  jsonResponse,
+  ParsedRequest,
+  Problem,
+  RoutePolicy,
+} from '../../index.js';
 import type { ApiRequest } from '../../index.js';
 import { contentHeaders } from '../shared/content-headers.js';
 import { idempotencyOf } from '../shared/idempotency.js';
@@ -24,32 +32,32 @@ export class SchemaController {
 
   @ApiPutSchema()
   @Put()
-  async putSchema(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+  async putSchema(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     const { query } = request;
     const schema = schemaOf(request);
     if (query.flag('dry-run')) {
-      return jsonAnswer(await this.schemas.dryRun(request, schema, checkedPrefix(query.text('after') ?? '')));
+      return jsonResponse(await this.schemas.dryRun(request, schema, checkedPrefix(query.text('after') ?? '')));
     }
     if (query.has('after')) {
       throw new Problem('INVALID_PARAMETER', 'after requires dry-run=true.');
     }
-    return jsonAnswer(await this.schemas.attach(request, schema, this.idempotencyOf(request)));
+    return jsonResponse(await this.schemas.attach(request, schema, this.idempotencyOf(request)));
   }
 
   @ApiListSchemas()
   @Get()
-  @Traits({ access: 'token' })
-  listSchemas(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'token' })
+  listSchemas(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     return this.schemas.list(request, freshnessOf(request.query), (schemas) => {
       const parts = ['{"schemas":[', schemas.map(schemaJson).join(), ']}\n'];
-      return new Answer(200, contentHeaders, joinIfRoom(request.socket, parts));
+      return new HttpResponse(200, contentHeaders, joinIfCapacity(request.socket, parts));
     });
   }
 
   @ApiDeleteSchema()
   @Delete()
-  async deleteSchema(@ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return jsonAnswer({
+  async deleteSchema(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
+    return jsonResponse({
       deleted: await this.schemas.detach(request, scopeOf(request.query), this.idempotencyOf(request)),
     });
   }

@@ -60,7 +60,7 @@ export class Fields {
   requireOnly(names: readonly string[]): void {
     for (const name of this.members.keys()) {
       if (!names.includes(name)) {
-        throw problemAt(placeIn(this.place, name), `Unknown field. Valid fields: ${names.join(', ')}.`);
+        throw problemAt(pathIn(this.place, name), `Unknown field. Valid fields: ${names.join(', ')}.`);
       }
     }
   }
@@ -69,9 +69,9 @@ export class Fields {
   required<Value>(name: string, read: (part: Part) => Value): Value {
     const part = this.members.get(name);
     if (part === undefined) {
-      throw problemAt(placeIn(this.place, name), 'This required field is missing.');
+      throw problemAt(pathIn(this.place, name), 'This required field is missing.');
     }
-    return read({ place: memberPlace(this.place, name), part });
+    return read({ place: memberPath(this.place, name), part });
   }
 
   /** @returns `absent` if there is no such member. */
@@ -85,7 +85,7 @@ export function elementsOf({ place, part }: Part): readonly Part[] {
   if (part.kind !== 'list') {
     throw problemAt(place, 'Send an array: [...].');
   }
-  return part.elements.map((element, index) => ({ place: placeIn(place, index), part: element }));
+  return part.elements.map((element, index) => ({ place: pathIn(place, index), part: element }));
 }
 
 /** A value of any kind, exactly as it was given. Empty if the part was looked into: then it stands for no value. */
@@ -172,15 +172,15 @@ export function checkedAt<Value>(place: string, check: () => Value): Value {
 
 /** A path as JavaScript writes it. */
 function placeOf(path: JsonPath): string {
-  return path.reduce<string>(placeIn, '');
+  return path.reduce<string>(pathIn, '');
 }
 
-function placeIn(place: string, step: string | number): string {
-  return typeof step === 'number' ? `${place}[${step}]` : memberPlace(place, oneLine(step, SHOWN_NAME_MAX));
+function pathIn(place: string, step: string | number): string {
+  return typeof step === 'number' ? `${place}[${step}]` : memberPath(place, oneLine(step, SHOWN_NAME_MAX));
 }
 
 /** @param name - Must be safe to show. */
-function memberPlace(place: string, name: string): string {
+function memberPath(place: string, name: string): string {
   return place === '' ? name : `${place}.${name}`;
 }
 

@@ -33,7 +33,7 @@ export function describeFault(body: Uint8Array, offset: number): string {
     return 'The body is percent-encoded. Send it as it is: curl takes -d or --data-binary, not --data-urlencode.';
   }
   const before = decodeText(body.subarray(0, startOfCharacter(body, offset)));
-  const place = placeAfter(before);
+  const place = positionAfter(before);
   if (offset >= body.length) {
     return `The body ends too early, ${place}: a closing quote or bracket is missing.`;
   }
@@ -53,7 +53,7 @@ function isSpace(byte: number): boolean {
 }
 
 /** As editors count: lines and characters from 1. */
-function placeAfter(text: string): string {
+function positionAfter(text: string): string {
   const lines = text.split('\n');
   return `at line ${lines.length}, character ${(lines.at(-1) ?? '').length + 1}`;
 }

@@ -2,7 +2,7 @@ import { digestOf } from '../../../services/auth/credentials.js';
 import { TokenRetries } from '../../../services/token/token-retries.js';
 import type { ApiRequest } from '../../index.js';
 import { idempotencyOf } from '../shared/idempotency.js';
-import { credentialsOf } from '../shared/request-credentials.js';
+import { credentialsOf } from '../../requests/credentials.js';
 
 /**
  * Null if the request has no Idempotency-Key. Any key is accepted, and different requests may share one: older nodes ignore the

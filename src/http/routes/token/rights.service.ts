@@ -6,8 +6,8 @@ import type { Settings } from '../../../config/table/settings.js';
 import { RaftService } from '../../../consensus/raft.service.js';
 import { UnauthorizedClients } from '../../../services/auth/unauthorized-clients.js';
 import { KeyValueStore } from '../../../state-machine/index.js';
-import { jsonAnswer } from '../../index.js';
-import type { Answer, ApiRequest } from '../../index.js';
+import { jsonResponse } from '../../index.js';
+import type { HttpResponse, ApiRequest } from '../../index.js';
 
 /** Limits the wait for each other member. */
 const timeoutMs = 2000;
@@ -23,7 +23,7 @@ export class RightsService {
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
-  async show(request: ApiRequest): Promise<Answer> {
+  async show(request: ApiRequest): Promise<HttpResponse> {
     const { required, hasRoot } = this.store.peek().auth.tokens;
     const { configuration } = this.raft.status();
     const options = { timeoutMs, authorization: request.headers.authorization };
@@ -31,10 +31,10 @@ export class RightsService {
       id,
       refused: id === this.settings.id ? this.visitors.all : await this.members.unauthorizedClients(httpAddr, options),
     }));
-    return jsonAnswer({ required, hasRootToken: hasRoot, nodes: await Promise.all(nodes) } satisfies AuthStatus);
+    return jsonResponse({ required, hasRootToken: hasRoot, nodes: await Promise.all(nodes) } satisfies AuthStatus);
   }
 
-  showVisitors(): Answer {
-    return jsonAnswer(this.visitors.all);
+  showVisitors(): HttpResponse {
+    return jsonResponse(this.visitors.all);
   }
 }

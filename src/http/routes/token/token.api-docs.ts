@@ -4,7 +4,7 @@ import type { z } from 'zod';
 import {
   ApiIdempotency,
   ApiJsonResponse,
-  ApiOpenProblems,
+  ApiPublicProblems,
   ApiProblems,
   ApiReadLevel,
   ApiTimeout,
@@ -34,7 +34,7 @@ interface RouteText {
 }
 
 /** A request that changes tokens or rights. @param body - Missing: it has none. */
-export function ApiRightsChange(
+export function ApiAuthChange(
   { answer, problems = [], ...text }: RouteText & { readonly problems?: readonly ProblemCode[] },
   body?: z.ZodType,
 ): MethodDecorator {
@@ -50,7 +50,7 @@ export function ApiRightsChange(
 }
 
 /** A request that shows tokens or rights. */
-export function ApiRightsView({ answer, ...text }: RouteText, hasLevel = false): MethodDecorator {
+export function ApiAuthView({ answer, ...text }: RouteText, hasLevel = false): MethodDecorator {
   return applyDecorators(
     ApiOperation(text),
     ...(hasLevel ? [ApiReadLevel()] : []),
@@ -60,11 +60,11 @@ export function ApiRightsView({ answer, ...text }: RouteText, hasLevel = false):
 }
 
 /** A request about the cookie of a browser. */
-export function ApiSession(summary: string, description: string, { isOpen = false } = {}): MethodDecorator {
+export function ApiSession(summary: string, description: string, { isPublic = false } = {}): MethodDecorator {
   return applyDecorators(
     ApiOperation({ summary, description }),
     ApiResponse({ status: 204, description: 'Done.', headers: requestIdHeader }),
-    isOpen ? ApiOpenProblems(['CROSS_SITE', 'OVERLOADED', 'SHUTTING_DOWN']) : ApiProblems(['CROSS_SITE']),
+    isPublic ? ApiPublicProblems(['CROSS_SITE', 'OVERLOADED', 'SHUTTING_DOWN']) : ApiProblems(['CROSS_SITE']),
   );
 }
 

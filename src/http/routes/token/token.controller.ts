@@ -8,13 +8,13 @@ import { jwtSessionSecret } from '../../../services/auth/identify-client.js';
 import { TokenRetries } from '../../../services/token/token-retries.js';
 import { TokenService } from '../../../services/token/token.service.js';
 import { retriesOf } from './retries.js';
-import { Answer, ApiRequestId, jsonAnswer, ParsedRequest, readJsonBody, Traits } from '../../index.js';
+import { HttpResponse, ApiRequestId, jsonResponse, ParsedRequest, readJsonBody, RoutePolicy } from '../../index.js';
 import type { ApiRequest } from '../../index.js';
 import { parseTtl } from '../shared/lifetime.js';
 import { freshnessOf } from '../shared/read-options.js';
-import { credentialsOf, sessionCookie } from '../shared/request-credentials.js';
+import { credentialsOf, sessionCookie } from '../../requests/credentials.js';
 import { RightsService } from './rights.service.js';
-import { ApiRightsChange, ApiRightsView, ApiSession, ApiTokenId } from './token.api-docs.js';
+import { ApiAuthChange, ApiAuthView, ApiSession, ApiTokenId } from './token.api-docs.js';
 import {
   changedTokenSchema,
   createdTokenSchema,
@@ -22,7 +22,7 @@ import {
   requiredSchema,
   restoredTokenSchema,
   revokedTokenSchema,
-  rightsSchema,
+  authStatusSchema,
   tokenSchema,
   tokensSchema,
 } from './token.dto.js';
@@ -38,7 +38,7 @@ export class TokenController {
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
-  @ApiRightsChange(
+  @ApiAuthChange(
     {
       summary: 'Create a token',
       description:
@@ -48,29 +48,29 @@ export class TokenController {
     newTokenSchema,
   )
   @Post('token')
-  @Traits({ access: 'rights' })
-  async createToken(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'rights' })
+  async createToken(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     const hint = 'with name, rules and optionally ttl and binding';
     const { name, rules, ttl, binding } = readJsonBody(request.body, { schema: newTokenSchema, hint });
     const token = { name, rules, binding, ttlMs: ttl === undefined ? null : parseTtl(ttl) };
-    return jsonAnswer(await this.tokens.create(request, token, this.retriesOf(request, '/token')));
+    return jsonResponse(await this.tokens.create(request, token, this.retriesOf(request, '/token')));
   }
 
-  @ApiRightsView({ summary: 'List tokens', answer: tokensSchema }, true)
+  @ApiAuthView({ summary: 'List tokens', answer: tokensSchema }, true)
   @Get('token')
-  @Traits({ access: 'rights' })
-  async listTokens(@ParsedRequest() request: ApiRequest): Promise<Answer> {
-    return jsonAnswer(await this.tokens.list(request, freshnessOf(request.query)));
+  @RoutePolicy({ access: 'rights' })
+  async listTokens(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
+    return jsonResponse(await this.tokens.list(request, freshnessOf(request.query)));
   }
 
-  @ApiRightsView({ summary: 'Show the token of this request', answer: tokenSchema })
+  @ApiAuthView({ summary: 'Show the token of this request', answer: tokenSchema })
   @Get('token/self')
-  @Traits({ access: 'self' })
-  showOwnToken(@ParsedRequest() request: ApiRequest): Answer {
-    return jsonAnswer(this.tokens.self(request));
+  @RoutePolicy({ access: 'self' })
+  showOwnToken(@ParsedRequest() request: ApiRequest): HttpResponse {
+    return jsonResponse(this.tokens.self(request));
   }
 
-  @ApiRightsChange(
+  @ApiAuthChange(
     {
       summary: 'Change the permissions of a token',
       description: 'Closes the watches that the token no longer permits.',
@@ -80,14 +80,14 @@ export class TokenController {
   )
   @ApiTokenId()
   @Patch('token/:id')
-  @Traits({ access: 'rights' })
-  async changeToken(@Param('id') given: string, @ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'rights' })
+  async changeToken(@Param('id') given: string, @ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     const { rules } = readJsonBody(request.body, { schema: changedTokenSchema, hint: 'with rules' });
     const id = this.tokens.idOf(given);
-    return jsonAnswer(await this.tokens.changeRules(request, { id, rules }, this.retriesOf(request, `/token/${id}`)));
+    return jsonResponse(await this.tokens.changeRules(request, { id, rules }, this.retriesOf(request, `/token/${id}`)));
   }
 
-  @ApiRightsChange(
+  @ApiAuthChange(
     {
       summary: 'Restore a token',
       description: 'Creates a token of a backup again, so that its secret works. It never replaces a token.',
@@ -98,48 +98,48 @@ export class TokenController {
   )
   @ApiTokenId()
   @Put('token/:id')
-  @Traits({ access: 'rights' })
-  async restoreToken(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'rights' })
+  async restoreToken(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     const hint = 'with name, rules, ends, digest and optionally binding';
     const { ends, ...given } = readJsonBody(request.body, { schema: restoredTokenSchema, hint });
     const token = { ...given, id, endsMs: ends === null ? null : Date.parse(ends) };
-    return jsonAnswer(await this.tokens.restore(request, token, this.retriesOf(request, `/token/${id}`)));
+    return jsonResponse(await this.tokens.restore(request, token, this.retriesOf(request, `/token/${id}`)));
   }
 
-  @ApiRightsChange({ summary: 'Revoke a token', answer: revokedTokenSchema })
+  @ApiAuthChange({ summary: 'Revoke a token', answer: revokedTokenSchema })
   @ApiTokenId()
   @Delete('token/:id')
-  @Traits({ access: 'rights' })
-  async revokeToken(@Param('id') given: string, @ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'rights' })
+  async revokeToken(@Param('id') given: string, @ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     const id = this.tokens.idOf(given);
     await this.tokens.revoke(request, id, this.retriesOf(request, `/token/${id}`));
-    return jsonAnswer({ id });
+    return jsonResponse({ id });
   }
 
-  @ApiRightsView({
+  @ApiAuthView({
     summary: 'Show whether tokens are required',
     description: 'Also lists, for each node, the clients that would be rejected if they were.',
-    answer: rightsSchema,
+    answer: authStatusSchema,
   })
   @Get('rights')
-  @Traits({ access: 'rights' })
-  showRights(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'rights' })
+  showRights(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     return this.rights.show(request);
   }
 
-  @ApiRightsChange({ summary: 'Enable or disable authentication', answer: requiredSchema }, requiredSchema)
+  @ApiAuthChange({ summary: 'Enable or disable authentication', answer: requiredSchema }, requiredSchema)
   @Put('rights')
-  @Traits({ access: 'rights' })
-  async requireTokens(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'rights' })
+  async requireTokens(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     const { required } = readJsonBody(request.body, { schema: requiredSchema, hint: 'with required' });
     await this.tokens.setRequired(request, required, this.retriesOf(request, '/rights'));
-    return jsonAnswer({ required });
+    return jsonResponse({ required });
   }
 
-  @ApiRightsView({ summary: 'List the unauthorized clients of this node', answer: unauthorizedClientsSchema })
+  @ApiAuthView({ summary: 'List the unauthorized clients of this node', answer: unauthorizedClientsSchema })
   @Get('rights/visitors')
-  @Traits({ access: 'rights' })
-  showVisitors(@ParsedRequest() _request: ApiRequest): Answer {
+  @RoutePolicy({ access: 'rights' })
+  showVisitors(@ParsedRequest() _request: ApiRequest): HttpResponse {
     return this.rights.showVisitors();
   }
 
@@ -149,17 +149,17 @@ export class TokenController {
   )
   @Post('session')
   @HttpCode(204)
-  @Traits({ access: 'self' })
-  openSession(@ParsedRequest() request: ApiRequest): Answer {
-    return new Answer(204, ['set-cookie', cookie(sessionOf(request), request.scheme)], null);
+  @RoutePolicy({ access: 'self' })
+  openSession(@ParsedRequest() request: ApiRequest): HttpResponse {
+    return new HttpResponse(204, ['set-cookie', cookie(sessionOf(request), request.scheme)], null);
   }
 
-  @ApiSession('End a browser session', 'Deletes the session cookie.', { isOpen: true })
+  @ApiSession('End a browser session', 'Deletes the session cookie.', { isPublic: true })
   @Delete('session')
   @HttpCode(204)
-  @Traits({ isOpen: true })
-  closeSession(@ParsedRequest() request: ApiRequest): Answer {
-    return new Answer(204, ['set-cookie', `${cookie('', request.scheme)}; Max-Age=0`], null);
+  @RoutePolicy({ isPublic: true })
+  closeSession(@ParsedRequest() request: ApiRequest): HttpResponse {
+    return new HttpResponse(204, ['set-cookie', `${cookie('', request.scheme)}; Max-Age=0`], null);
   }
 
   private retriesOf(request: ApiRequest, resource: string): TokenRetries | null {

@@ -137,7 +137,7 @@ export const revokedTokenSchema = z.object({ id: z.string() }).meta({ id: 'Revok
 
 export const tokensSchema = z.object({ tokens: z.array(tokenSchema) }).meta({ id: 'TokenList' });
 
-export const rightsSchema = z
+export const authStatusSchema = z
   .object({
     required: z.boolean(),
     hasRootToken: z.boolean(),

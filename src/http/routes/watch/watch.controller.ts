@@ -1,10 +1,10 @@
 import { Controller, Get } from '@nestjs/common';
 import { ApiTags } from '@nestjs/swagger';
 import { WatchService } from '../../../services/watch/watch.service.js';
-import { ApiRequestId, ParsedRequest, Traits } from '../../index.js';
-import type { Answer, ApiRequest } from '../../index.js';
+import { ApiRequestId, ParsedRequest, RoutePolicy } from '../../index.js';
+import type { HttpResponse, ApiRequest } from '../../index.js';
 import { ClusterIdentity } from '../shared/cluster-identity.js';
-import { pollAnswer, streamAnswer } from './watch-answers.js';
+import { pollResponse, streamResponse } from './watch-responses.js';
 import { watchOptions } from './watch-options.js';
 import { ApiWatch } from './watch.api-docs.js';
 
@@ -20,15 +20,15 @@ export class WatchController {
 
   @ApiWatch()
   @Get()
-  @Traits({ access: 'token', clientLimit: 'watch' })
-  async watch(@ParsedRequest() request: ApiRequest): Promise<Answer> {
+  @RoutePolicy({ access: 'token', clientLimit: 'watch' })
+  async watch(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     const options = watchOptions(request);
     const watch = await this.watches.admit(request, options);
     const headers = [...this.cluster.headers(), 'raftdb-revision', String(watch.holders.revision())];
     // When the node ends a stream, a load balancer must get to choose another node.
     const closing = request.method === 'HEAD' ? [] : ['connection', 'close'];
     return options.waitMs === null
-      ? streamAnswer(watch, options, [...headers, ...closing])
-      : pollAnswer(watch, options, { waitMs: options.waitMs, headers });
+      ? streamResponse(watch, options, [...headers, ...closing])
+      : pollResponse(watch, options, { waitMs: options.waitMs, headers });
   }
 }

@@ -1,0 +1,81 @@
+import type { IncomingHttpHeaders } from 'node:http';
+import { hostname } from 'node:os';
+import { Inject, Injectable } from '@nestjs/common';
+import { SETTINGS } from '../../config/config.module.js';
+import type { Settings } from '../../config/table/settings.js';
+import { RaftService } from '../../consensus/raft.service.js';
+import { bindAddress, parseBind } from '../../lib/address.js';
+import { Problem } from '../index.js';
+
+/** Most host names that are remembered as known. */
+const knownMax = 1000;
+
+/** Ends of names that nobody can buy, so that no foreign page has one of its own (RFC 6761, 6762, 8375, and those in use at home). */
+const privateNames = /\.(?:localhost|local|localdomain|internal|intranet|lan|home|corp|private|home\.arpa|svc|test)$/;
+
+/**
+ * Refuses requests of pages that reach the node by DNS rebinding: the page is at a name of its own, which later points at the node. So
+ * the browser takes both for one site, and only the name in `Host` shows the difference.
+ *
+ * Names are refused that could belong to anybody, from browsers, and from everybody where the node listens on its own machine alone.
+ */
+@Injectable()
+export class AllowedHosts {
+  private readonly known = new Set<string>();
+  private readonly isLocal: boolean;
+
+  constructor(
+    private readonly raft: RaftService,
+    @Inject(SETTINGS) private readonly settings: Settings,
+  ) {
+    this.isLocal = /^(?:localhost|127\..*|::1)$/i.test(bindAddress(settings.httpBind, settings.haddr).host);
+  }
+
+  /** @throws Problem MISDIRECTED. */
+  require(headers: IncomingHttpHeaders): void {
+    const { host = '' } = headers;
+    if (this.known.has(host)) {
+      return;
+    }
+    const name = (parseBind(host)?.host ?? host).toLowerCase().replace(/\.$/, '');
+    if (this.isExpected(name)) {
+      if (this.known.size < knownMax) {
+        this.known.add(host);
+      }
+    } else if (this.isLocal || isFromBrowser(headers)) {
+      throw new Problem(
+        'MISDIRECTED',
+        'The Host header matches no member, which may indicate DNS rebinding. Use the address of the node, or add the host to --http-hosts. Nothing was changed.',
+      );
+    }
+  }
+
+  private isExpected(name: string): boolean {
+    const isPrivate = !name.includes('.') || name.includes(':') || /^[\d.]+$/.test(name) || privateNames.test(name);
+    if (isPrivate || name === hostname().toLowerCase()) {
+      return true;
+    }
+    const { httpHosts, haddr } = this.settings;
+    const members = this.raft.status().configuration.members.map(({ httpAddr }) => httpAddr);
+    const names = [haddr, ...members].map((address) => (parseBind(address)?.host ?? '').toLowerCase());
+    // Whoever can name a host beside a member can also name a member.
+    const siblings = names.filter((each) => each.split('.').length > 2).map(parentOf);
+    return (
+      names.includes(name) ||
+      siblings.some((parent) => name.endsWith(parent)) ||
+      httpHosts.includes(name) ||
+      httpHosts.includes(`*${parentOf(name)}`)
+    );
+  }
+}
+
+/** What follows the first label, with its dot. */
+function parentOf(name: string): string {
+  return name.slice(name.indexOf('.'));
+}
+
+/** A page can choose most headers of its requests, but not that they have none of these. */
+function isFromBrowser({ 'user-agent': agent, 'accept-language': language, ...headers }: IncomingHttpHeaders): boolean {
+  const hasLanguage = language !== undefined && language !== '*';
+  return hasLanguage || agent?.startsWith('Mozilla/') === true || headers.origin !== undefined;
+}

@@ -1,0 +1,171 @@
+import type { IncomingMessage } from 'node:http';
+import { Readable } from 'node:stream';
+import type { Scheduler } from '../../ports/scheduler.port.js';
+import { Problem } from '../../services/context/problem.js';
+import { PROVEN_BYTES, ranks, SMALL_BODY_BYTES } from '../connections/byte-budget.js';
+import type { ByteBudget, Transfer, Waiter } from '../connections/byte-budget.js';
+
+/** What a paused connection holds in this process and in the kernel, in bytes. */
+const PAUSED_CONNECTION_BYTES = 256 * 1024;
+const WAITING_BODIES_MIN = 64;
+
+/** So many pieces are joined: each takes hundreds of bytes, however short it is. */
+const LOOSE_PIECES_MAX = 64;
+
+const tooSlow = new Problem(
+  'OVERLOADED',
+  'The body arrived too slowly while others waited for http-request-bytes-max; nothing was changed. Retry.',
+);
+const noCapacity = new Problem(
+  'OVERLOADED',
+  'The bodies of other requests fill http-request-bytes-max; nothing was changed. Retry, or use another node.',
+);
+const tooBusy = new Problem(
+  'OVERLOADED',
+  'Large requests arrive faster than this node parses them; nothing was changed. Retry, or use a longer timeout.',
+);
+
+/** What the bodies of a server share. */
+export interface BodyLimits {
+  readonly budget: ByteBudget;
+  /** Oldest first. */
+  readonly waiting: Set<ArrivingBody>;
+  readonly scheduler: Scheduler;
+  readonly timeoutMs: number;
+  readonly lateProblem: Problem;
+}
+
+interface BodyOrder {
+  /** Its declared length, or the limit of the route if it comes in chunks. */
+  readonly bytesMax: number;
+  /** How long the request may wait in all queues together, as `Deadline.queueMs`. */
+  readonly queueMs: number;
+  readonly tooLarge: () => Problem;
+  /** At most one of the two is called. */
+  readonly onComplete: (body: Readable, queuedMs: number) => void;
+  readonly onRefused: (problem: Problem) => void;
+}
+
+/**
+ * Reads a body that may be large. Once more than a small body has arrived, it pauses until there is room for all of it. Bodies that got
+ * room piece by piece could all be incomplete when none is left.
+ */
+export class ArrivingBody implements Transfer, Waiter {
+  rank: number = ranks.request;
+  blockedBytes = 0;
+  movedBytes = 0;
+  private pieces: Buffer[] = [];
+  private loosePieces = 0;
+  private readonly timer: NodeJS.Timeout;
+  private parseTimer: NodeJS.Timeout | undefined;
+  private completedMs = 0;
+
+  constructor(
+    private readonly request: IncomingMessage,
+    private readonly limits: BodyLimits,
+    private readonly order: BodyOrder,
+  ) {
+    this.timer = setTimeout(() => {
+      this.refuse(limits.waiting.has(this) ? noCapacity : limits.lateProblem);
+    }, limits.timeoutMs).unref();
+    request.on('data', this.take).on('end', this.complete);
+  }
+
+  admit(): void {
+    this.limits.waiting.delete(this);
+    this.limits.budget.transfers.add(this);
+    this.hold(this.order.bytesMax);
+    this.request.resume();
+  }
+
+  cutOff(): void {
+    this.refuse(tooSlow);
+  }
+
+  /** Frees the room. Call it when the response is over. */
+  release(): void {
+    this.stopReading();
+    this.limits.scheduler.cancel('parse', this.deliver);
+    this.pieces = [];
+    this.hold(0);
+  }
+
+  private readonly take = (piece: Buffer): void => {
+    const wasSmall = this.movedBytes <= SMALL_BODY_BYTES;
+    this.movedBytes += piece.length;
+    if (this.movedBytes > this.order.bytesMax) {
+      this.refuse(this.order.tooLarge());
+      return;
+    }
+    this.pieces.push(piece);
+    this.loosePieces = (this.loosePieces + 1) % LOOSE_PIECES_MAX;
+    if (this.loosePieces === 0) {
+      this.pieces.push(Buffer.concat(this.pieces.splice(-LOOSE_PIECES_MAX)));
+    }
+    // To wait saves nothing once the whole body is here.
+    if (wasSmall && this.movedBytes > SMALL_BODY_BYTES && this.movedBytes < this.order.bytesMax) {
+      this.requestCapacity();
+    }
+  };
+
+  private readonly complete = (): void => {
+    const { budget, scheduler } = this.limits;
+    this.stopReading();
+    if (this.movedBytes <= SMALL_BODY_BYTES) {
+      this.deliver();
+    } else if (this.blockedBytes === 0 && budget.isFull && scheduler.queuedCount('parse') >= WAITING_BODIES_MIN) {
+      // It came in one piece, without asking for room.
+      this.refuse(noCapacity);
+    } else {
+      this.hold(this.movedBytes);
+      this.completedMs = performance.now();
+      // Half of the time is kept for the write, whose outcome would otherwise be unknown.
+      this.parseTimer = setTimeout(this.refuse.bind(this, tooBusy), this.order.queueMs / 2).unref();
+      scheduler.enqueue('parse', this.deliver);
+    }
+  };
+
+  private readonly deliver = (): void => {
+    clearTimeout(this.parseTimer);
+    const body = new Readable();
+    [...this.pieces.splice(0), null].forEach((piece) => body.push(piece));
+    this.order.onComplete(body, performance.now() - this.completedMs);
+  };
+
+  private requestCapacity(): void {
+    const { budget, waiting } = this.limits;
+    if (!budget.isFull) {
+      this.admit();
+      return;
+    }
+    this.request.pause();
+    this.rank = this.request.socket.bytesRead > PROVEN_BYTES ? ranks.proven : ranks.request;
+    budget.enqueue(this);
+    const [oldest] = waiting.add(this);
+    if (waiting.size > Math.max(WAITING_BODIES_MIN, budget.limitBytes / PAUSED_CONNECTION_BYTES)) {
+      oldest?.refuse(noCapacity);
+    }
+  }
+
+  private refuse(problem: Problem): void {
+    this.release();
+    this.request.resume();
+    this.order.onRefused(problem);
+  }
+
+  private stopReading(): void {
+    const { budget, waiting } = this.limits;
+    clearTimeout(this.timer);
+    clearTimeout(this.parseTimer);
+    this.request.off('data', this.take).off('end', this.complete);
+    budget.transfers.delete(this);
+    if (waiting.delete(this)) {
+      budget.dequeue(this);
+    }
+  }
+
+  private hold(bytes: number): void {
+    this.limits.budget.add(bytes - this.blockedBytes);
+    this.blockedBytes = bytes;
+  }
+}

@@ -1,0 +1,85 @@
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { EVERY_SITE } from '../../config/values/origins.js';
+import { HttpResponse } from '../responses/http-response.js';
+import type { HeaderList } from '../responses/http-response.js';
+import type { ResponseSender } from '../responses/response-sender.js';
+import { isWrite, refuseCrossSiteWrite } from './request-headers.js';
+import type { RequestHook } from './request-headers.js';
+
+const READS = ['GET', 'HEAD'];
+
+/** A login only sets a cookie. A browser drops it for another origin, because no preflight allows credentials. */
+const LOGIN = /^\/session(?:\?|$)/;
+
+/** What a read can have besides the headers that a browser sends without asking. */
+const preflightHeaders: HeaderList = [
+  'access-control-allow-methods',
+  READS.join(', '),
+  'access-control-allow-headers',
+  'Authorization, Cache-Control, If-Match, If-None-Match, Last-Event-ID, X-Request-Id',
+  'access-control-max-age',
+  '600',
+];
+
+/**
+ * Lets the pages of other sites read in a browser, by the headers of the CORS protocol (Fetch standard, section 3.3).
+ *
+ * A browser sends some writes without asking first. So they are refused here, and not by the lack of a header.
+ */
+export class Cors {
+  private readonly isEverySite: boolean;
+
+  /** @param origins - As browsers send them, or `*` alone for all sites. */
+  constructor(private readonly origins: readonly string[]) {
+    this.isEverySite = origins.includes(EVERY_SITE);
+  }
+
+  /** It must be the first check, so that pages can read the errors of the others. */
+  check(sender: ResponseSender): RequestHook {
+    return (request, reply, done) => {
+      this.refuseWrite(request);
+      this.allowReading(request, reply);
+      if (this.isPreflightOfRead(request)) {
+        sender.send(reply, new HttpResponse(200, preflightHeaders, null));
+      } else {
+        done();
+      }
+    };
+  }
+
+  /** Sets the headers by which the browser shows the answer to the page. */
+  allowReading(request: FastifyRequest, reply: FastifyReply): void {
+    if (!READS.includes(request.method) && !this.isPreflightOfRead(request)) {
+      return;
+    }
+    const { origin } = request.headers;
+    if (!this.isEverySite) {
+      // A cache must not give the answer for one site to another.
+      reply.header('vary', 'Origin');
+    }
+    if (this.isNamed(origin)) {
+      reply.header('access-control-allow-origin', this.isEverySite ? '*' : origin);
+      reply.header('access-control-expose-headers', '*');
+    }
+  }
+
+  /** Whether a browser asks if a page may send a read. For other methods it gets the answer of every node: 405. */
+  private isPreflightOfRead({ method, headers }: FastifyRequest): boolean {
+    return (
+      method === 'OPTIONS' &&
+      READS.includes(headers['access-control-request-method'] ?? '') &&
+      this.isNamed(headers.origin)
+    );
+  }
+
+  /** A browser reuses the preflight of a read for a POST to the same URL, so `Authorization` does not prove the origin of these pages. */
+  private refuseWrite({ method, url, headers }: FastifyRequest): void {
+    if (isWrite(method) && headers.origin !== undefined && this.isNamed(headers.origin) && !LOGIN.test(url)) {
+      refuseCrossSiteWrite({ method, url, headers: { ...headers, authorization: undefined } });
+    }
+  }
+
+  private isNamed(origin: string | undefined): boolean {
+    return this.isEverySite || (origin !== undefined && this.origins.includes(origin));
+  }
+}

@@ -1,0 +1,31 @@
+import { Problem } from '../../services/context/problem.js';
+import type { JwtVerifier } from '../../services/jwt/jwt-verifier.js';
+import type { RequestHook } from '../index.js';
+
+/** The header of a JWT is longer than the id of any token. */
+const jwtStart = /^bearer +(?=[\w-]{20})/i;
+
+/** Notes on a request whom its JWT stands for, or why it is invalid. `TokenGuard` decides. Null if no issuer is configured. */
+export function verifyJwts(verifier: JwtVerifier): RequestHook | null {
+  if (verifier.issuers.length === 0) {
+    return null;
+  }
+  return (request, reply, done) => {
+    const { authorization = '' } = request.headers;
+    const [scheme] = jwtStart.exec(authorization) ?? [];
+    const jwt = scheme === undefined ? null : authorization.slice(scheme.length);
+    request.jwt = jwt === null ? null : (verifier.known(jwt) ?? null);
+    if (jwt === null || request.jwt !== null) {
+      done();
+      return;
+    }
+    verifier.verify(jwt).then((outcome) => {
+      request.jwt = outcome;
+      if (outcome instanceof Problem && outcome.code === 'NOT_READY') {
+        // A load balancer picks a node for each connection, and another node may have the key.
+        reply.header('connection', 'close');
+      }
+      done();
+    }, done);
+  };
+}

@@ -1,0 +1,29 @@
+import type { IncomingHttpHeaders } from 'node:http';
+import type { Credentials } from '../../services/auth/credentials.js';
+
+/** Where a browser keeps its session: an `EventSource` sends no headers of its own. */
+export const sessionCookie = 'raftdb-session';
+
+const bearer = /^bearer +([^ .]+)\.([^ ]+)$/i;
+const inCookie = new RegExp(`(?:^|; *)${sessionCookie}=([^;.]+)\\.([^;]+)`);
+const readingMethods = ['GET', 'HEAD'];
+
+/** The credentials of a request; null if it shows none that can be read. The cookie counts for reads alone. */
+export function credentialsOf(request: {
+  readonly method: string;
+  readonly headers: IncomingHttpHeaders;
+  readonly jwt?: Credentials['jwt'];
+}): Credentials | null {
+  const { authorization, cookie } = request.headers;
+  if (request.jwt) {
+    return { id: '', secret: String(authorization), isCookie: false, jwt: request.jwt };
+  }
+  if (authorization === undefined && (cookie === undefined || !readingMethods.includes(request.method))) {
+    return null;
+  }
+  const found = authorization === undefined ? inCookie.exec(cookie ?? '') : bearer.exec(authorization.trim());
+  const [, id, secret] = found ?? [];
+  return id === undefined || secret === undefined
+    ? null
+    : { id, secret, isCookie: authorization === undefined, jwt: null };
+}

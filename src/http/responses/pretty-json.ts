@@ -1,0 +1,61 @@
+import type { FastifyRequest } from 'fastify';
+import { decodeText } from '../../lib/bytes.js';
+import { HttpResponse, isBodyText } from './http-response.js';
+
+/** Longer answers, in characters or bytes, are not indented: that would delay all other requests. */
+const READABLE_LENGTH_MAX = 1024 * 1024;
+
+const JSON_TYPE = /^application\/(?:problem\+)?json/;
+
+/** `pretty` in a query, unless it says no. */
+const PRETTY = /[?&]pretty(?:=(?:true)?)?(?:[&#]|$)/i;
+
+/** Indents the JSON of an answer for a person: with `?pretty`, or if a browser opens the address as a page. */
+export function prettyResponse(request: FastifyRequest, answer: HttpResponse): HttpResponse {
+  const { headers, body } = answer;
+  if (
+    !isForPerson(request) ||
+    !headers.some((value) => JSON_TYPE.test(value)) ||
+    !isBodyText(body) ||
+    body.length > READABLE_LENGTH_MAX
+  ) {
+    return answer;
+  }
+  const text = typeof body === 'string' ? body : decodeText(body);
+  return new HttpResponse(answer.status, headers, `${indentJson(text).trimEnd()}\n`);
+}
+
+function isForPerson({ url, headers }: FastifyRequest): boolean {
+  return headers.accept?.startsWith('text/html') === true || (url.includes('retty') && PRETTY.test(url));
+}
+
+/**
+ * JSON text with a line for each member and element. Everything but the white space between tokens stays as it was: a number of any
+ * length keeps its digits. A text that would get too many lines, or mostly indentation, stays as it is.
+ *
+ * The explorer runs the text of this function in the browser, so it uses nothing from outside of itself and gives no name to a function.
+ */
+export function indentJson(text: string): string {
+  const linesMax = 100_000;
+  const lengthMax = text.length + Math.min(8 * text.length + 4096, 1024 * 1024);
+  let [indented, depth, lines] = ['', 0, 0];
+  for (const [token] of text.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"|[{[]\s*[}\]]|[{}[\]:,]|[^\s"{}[\]:,]+/g)) {
+    if (token === '}' || token === ']') {
+      depth -= 1;
+      indented += `\n${'  '.repeat(depth)}${token}`;
+    } else if (token.length === 1 && '{[,'.includes(token)) {
+      depth += Number(token !== ',');
+      lines += 1;
+      indented += `${token}\n${'  '.repeat(depth)}`;
+    } else if (token === ':') {
+      indented += ': ';
+    } else {
+      // Only an empty array or object can hold white space outside of a string.
+      indented += token.startsWith('"') ? token : token.replace(/\s+/, '');
+    }
+    if (lines > linesMax || indented.length > lengthMax) {
+      return text;
+    }
+  }
+  return indented;
+}

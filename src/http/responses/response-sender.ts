@@ -1,0 +1,228 @@
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { Readable } from 'node:stream';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { isBodyText, Postponed, ResumableResponse } from './http-response.js';
+import type { HttpResponse, BodyText, BodyWriter, HeaderList } from './http-response.js';
+import { endResponse } from './end-response.js';
+import { eventSourceResponse } from './event-source-response.js';
+import { SMALL_BODY_BYTES } from '../connections/byte-budget.js';
+import { ResponseBuffer } from '../connections/response-buffer.js';
+import { noCapacityProblem, reserveCapacity } from './backpressure.js';
+import { problemResponse } from './problem-response.js';
+import { prettyResponse } from './pretty-json.js';
+
+/** How long the rest of a refused body is still read, in milliseconds. */
+const LINGER_MS = 5000;
+
+/**
+ * Sends answers directly through Node: the framework checks each header several times and runs hooks for each answer, which costs as much
+ * as the rest of a read.
+ */
+export class ResponseSender {
+  /** Sees each answer before it is sent. */
+  onResponse: ((reply: FastifyReply, answer: HttpResponse) => void) | null = null;
+  private isDraining = false;
+  private readonly closeConditions: ((status: number) => boolean)[] = [];
+
+  /** @param capacityTimeoutMsOf - How long a read waits for room for its response. */
+  constructor(private readonly capacityTimeoutMsOf: (request: FastifyRequest) => number) {}
+
+  /** Makes a response close its connection whenever `condition` holds for its status, so that clients move to other nodes. */
+  closeWhile(condition: (status: number) => boolean): void {
+    this.closeConditions.push(condition);
+  }
+
+  /** Makes each answer close its connection from now on, so that the server can close after the last one. */
+  drain(): void {
+    this.isDraining = true;
+  }
+
+  /** Sends an answer, unless the request has one already or its client has gone. */
+  send(reply: FastifyReply, made: HttpResponse): void {
+    const { raw, request } = reply;
+    if (raw.headersSent || raw.destroyed) {
+      discard(made);
+      return;
+    }
+    this.onResponse?.(reply, made);
+    const answer = prettyResponse(request, eventSourceResponse(request, made));
+    const { body } = answer;
+    const isLast = this.closesAfter(made.status);
+    if (body instanceof Readable) {
+      sendStream(reply, answer, body);
+    } else if (typeof body === 'function') {
+      raw.writeHead(answer.status, this.headersOf(reply, answer, { body: undefined, isLast }));
+      beginEndless(raw, body);
+    } else if (body instanceof Postponed) {
+      void this.repeatWithCapacity(reply, made, body.bytes);
+    } else if (body !== null && mustWait(request, answer.status, body)) {
+      void this.repeatWithCapacity(reply, made, body.length);
+    } else {
+      this.sendWhole(reply, answer, { body, isLast });
+      countIfLarge(request, made, answer);
+    }
+  }
+
+  /** Completes the headers of an answer that the framework sends. */
+  complete(reply: FastifyReply): void {
+    reply.header('x-request-id', reply.request.id);
+    if (!reply.hasHeader('cache-control')) {
+      reply.header('cache-control', 'no-store');
+    }
+    if (this.closesAfter(reply.statusCode)) {
+      reply.header('connection', 'close');
+    }
+  }
+
+  /** Runs a read again, guards included. To keep its body until there is room would take the memory that is lacking. */
+  private async repeatWithCapacity(reply: FastifyReply, made: HttpResponse, bytes: number): Promise<void> {
+    // Otherwise the framework would send an empty response when the handler returns.
+    const { request } = reply.hijack();
+    if (made instanceof ResumableResponse) {
+      request.headers['last-event-id'] = String(made.lastEventId);
+    }
+    const buffer = ResponseBuffer.of(request.raw.socket);
+    if (buffer === undefined || !(await buffer.waitAtMost(bytes, this.capacityTimeoutMsOf(request)))) {
+      this.send(reply, problemResponse(noCapacityProblem, request.id));
+      return;
+    }
+    reply.raw.once('close', buffer.settle.bind(buffer));
+    await request.routeOptions.handler.call(request.server, request, reply);
+  }
+
+  private sendWhole(
+    reply: FastifyReply,
+    answer: HttpResponse,
+    { body, isLast }: { readonly body: BodyText | null; readonly isLast: boolean },
+  ): void {
+    const { raw, request } = reply;
+    const isArriving = isBodyArriving(request.raw);
+    raw.writeHead(answer.status, this.headersOf(reply, answer, { body, isLast: isLast || isArriving }));
+    // The framework must neither wait for the end of this response nor pass the rest of the body to a handler.
+    reply.hijack();
+    if (!isArriving) {
+      endResponse(raw, body);
+      return;
+    }
+    if (body === null) {
+      raw.flushHeaders();
+    } else {
+      raw.write(body);
+    }
+    endBehindBody(request.raw, raw);
+  }
+
+  private closesAfter(status: number): boolean {
+    for (const condition of this.closeConditions) {
+      if (condition(status)) {
+        return true;
+      }
+    }
+    return this.isDraining;
+  }
+
+  /** @param sent - `body`: undefined if its length is not known; `isLast`: whether the connection closes after it. */
+  private headersOf(
+    reply: FastifyReply,
+    { status, headers }: HttpResponse,
+    { body, isLast }: { readonly body: BodyText | null | undefined; readonly isLast: boolean },
+  ): string[] {
+    const all = ['x-request-id', reply.request.id, ...headers];
+    // Set by guards, interceptors and hooks.
+    const others = reply.getHeaders();
+    for (const name in others) {
+      if (!hasHeader(all, name)) {
+        all.push(name, String(others[name]));
+      }
+    }
+    if (!hasHeader(all, 'cache-control')) {
+      all.push('cache-control', 'no-store');
+    }
+    if (isBodyText(body)) {
+      all.push('content-length', String(Buffer.byteLength(body)));
+    } else if (body === null && status !== 304 && reply.request.method !== 'HEAD') {
+      all.push('content-length', '0');
+    }
+    if (isLast && !hasHeader(all, 'connection')) {
+      all.push('connection', 'close');
+    }
+    return all;
+  }
+}
+
+function hasHeader(headers: HeaderList, name: string): boolean {
+  for (let at = 0; at < headers.length; at += 2) {
+    if (headers[at] === name) {
+      return true;
+    }
+  }
+  return false;
+}
+
+/** Only a successful read can be repeated: the response to a write is always sent. */
+function mustWait(request: FastifyRequest, status: number, { length }: BodyText): boolean {
+  return (
+    length > SMALL_BODY_BYTES &&
+    status === 200 &&
+    request.method === 'GET' &&
+    request.routeOptions.config.isForProbes !== true &&
+    !reserveCapacity(request.raw.socket, length)
+  );
+}
+
+/** Room may have been reserved for either form of the answer. */
+function countIfLarge(request: FastifyRequest, made: HttpResponse, sent: HttpResponse): void {
+  if (isLarge(made) || isLarge(sent)) {
+    ResponseBuffer.of(request.raw.socket)?.settle();
+  }
+}
+
+function isLarge({ body }: HttpResponse): boolean {
+  return isBodyText(body) && body.length > SMALL_BODY_BYTES;
+}
+
+function beginEndless(response: ServerResponse, write: BodyWriter): void {
+  if (response.req.method === 'HEAD') {
+    // Nothing else would end it, and the next request on the connection would wait for that.
+    response.end();
+    return;
+  }
+  response.flushHeaders();
+  write(response);
+}
+
+function sendStream(reply: FastifyReply, { status, headers }: HttpResponse, body: Readable): void {
+  for (let at = 0; at < headers.length; at += 2) {
+    reply.header(headers[at] ?? '', headers[at + 1]);
+  }
+  reply.code(status).send(body);
+}
+
+/** Whether a part of the body has yet to arrive. */
+function isBodyArriving({ complete, readableEnded, headers }: IncomingMessage): boolean {
+  return (
+    !complete &&
+    !readableEnded &&
+    (headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0)
+  );
+}
+
+/**
+ * Ends the answer once the rest of the body was read and dropped. If more bytes arrived after a close, the connection would be reset and the
+ * client might lose the answer.
+ */
+function endBehindBody(request: IncomingMessage, response: ServerResponse): void {
+  const timer = setTimeout(end, LINGER_MS);
+  function end(): void {
+    clearTimeout(timer);
+    response.end();
+  }
+  request.once('end', end).once('close', end).resume();
+}
+
+/** A stream that nobody reads would keep what it holds. */
+function discard({ body }: HttpResponse): void {
+  if (body instanceof Readable) {
+    body.destroy();
+  }
+}

@@ -1,0 +1,145 @@
+import type { ServerResponse } from 'node:http';
+import { decodeText } from '../../../lib/bytes.js';
+import { Deferred } from '../../../lib/deferred.js';
+import { HttpResponse, JSON_CONTENT_TYPE, Problem } from '../../index.js';
+import type { HeaderList } from '../../index.js';
+import type { Begin, WatchHub } from '../../../services/watch/hub/hub.js';
+import type { EventsInfo, EventSink, Reader } from '../../../services/watch/hub/reader.js';
+import type { Subscription } from '../../../services/watch/hub/subscription.js';
+import { StreamSink } from './stream-sink.js';
+
+export interface LongPollOptions {
+  readonly subscription: Subscription;
+  readonly begin: Begin;
+  /** How long to wait for a change, in milliseconds. */
+  readonly waitMs: number;
+  readonly headers: HeaderList;
+  /** The refusal of a place that the history does not reach back to. */
+  readonly whenGone: () => Problem;
+  /** What the events go through first. */
+  readonly through: (sink: EventSink) => EventSink;
+  /** Called if the response is so long that it stays open while the client reads it. */
+  readonly onStreamed: (response: ServerResponse) => void;
+}
+
+/** One JSON answer for a client that wants no stream: `{"revision": CURSOR, "events": [...]}`, as soon as there is a change. */
+export class LongPoll implements EventSink {
+  private readonly answered = new Deferred<HttpResponse>();
+  private readonly reader: Reader;
+  /** Null if the present keys come first: they are there at once. */
+  private readonly timer: NodeJS.Timeout | null;
+
+  constructor(
+    private readonly hub: WatchHub,
+    private readonly options: LongPollOptions,
+  ) {
+    this.reader = hub.add(options.subscription, options.begin, options.through(this));
+    this.timer = options.begin.withPresent
+      ? null
+      : setTimeout(() => {
+          this.end();
+        }, options.waitMs);
+  }
+
+  /** @throws Problem REVISION_GONE. */
+  get answer(): Promise<HttpResponse> {
+    return this.answered.promise;
+  }
+
+  write(bytes: Uint8Array, { kind, lastId }: EventsInfo): boolean {
+    if (kind === 'progress' || kind === 'end') {
+      return true;
+    }
+    if (kind === 'gone') {
+      this.answered.reject(this.options.whenGone());
+    } else if (lastId === null) {
+      // More than one batch: it is read again and sent as the client reads, so that memory stays bounded.
+      this.resolve((response) => {
+        this.options.onStreamed(response);
+        new ChunkedBody(this.hub, this.options, response);
+      });
+    } else {
+      this.resolve(`{"revision":${lastId},"events":[${elementsOf(bytes)}]}\n`);
+    }
+    this.close();
+    return false;
+  }
+
+  /** Answers without a change. One that is on its way comes after the revision of the answer. */
+  end(): void {
+    const { revision, withPresent } = this.options.begin;
+    if (withPresent) {
+      this.answered.reject(new Problem('NO_LEADER', 'The node closed the watch. Retry on any node.'));
+    } else {
+      this.resolve(`{"revision":${this.hub.reachedBy(this.reader) ?? revision},"events":[]}\n`);
+    }
+    this.close();
+  }
+
+  /** The client may not read this any more. */
+  refuse(problem: Problem): void {
+    this.answered.reject(problem);
+    this.close();
+  }
+
+  private close(): void {
+    clearTimeout(this.timer ?? undefined);
+    this.hub.remove(this.reader);
+  }
+
+  private resolve(body: HttpResponse['body']): void {
+    this.answered.resolve(new HttpResponse(200, ['content-type', JSON_CONTENT_TYPE, ...this.options.headers], body));
+  }
+}
+
+/** As {@link LongPoll}, sent while it is read: so the revision comes last. */
+class ChunkedBody implements EventSink {
+  private readonly sink: StreamSink;
+  private separator = '';
+
+  constructor(
+    hub: WatchHub,
+    options: LongPollOptions,
+    private readonly response: ServerResponse,
+  ) {
+    response.write('{"events":[');
+    this.sink = new StreamSink(response);
+    this.sink.follow(hub, options, this);
+  }
+
+  write(bytes: Uint8Array, { kind, lastId }: EventsInfo): boolean {
+    if (kind === 'progress' || kind === 'end') {
+      return true;
+    }
+    if (this.response.writableEnded) {
+      return false;
+    }
+    if (kind === 'gone') {
+      // The status is sent already. The client asks again, and is then told.
+      this.end();
+      return false;
+    }
+    const hasRoom = this.sink.send(this.separator + elementsOf(bytes));
+    this.separator = ',';
+    if (lastId !== null) {
+      this.response.end(`],"revision":${lastId}}\n`);
+    }
+    return hasRoom;
+  }
+
+  mustWait(): boolean {
+    return this.sink.mustWait(true);
+  }
+
+  /** The node stops: an answer that is cut short cannot be taken for a whole one. */
+  end(): void {
+    if (!this.response.writableEnded) {
+      this.response.destroy();
+    }
+  }
+}
+
+/** Events, one a line, as the elements of a JSON array. */
+function elementsOf(lines: Uint8Array): string {
+  return decodeText(lines).trimEnd().replaceAll('\n', ',');
+}

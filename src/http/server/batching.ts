@@ -1,0 +1,34 @@
+import type { RequestHandler } from './pipelining.js';
+
+/** Bounds the unread bodies that a batch holds, and the time that it takes. */
+export const BATCH_REQUESTS_MAX = 64;
+
+/**
+ * Starts the requests of one turn of the event loop together. They then pass each step of the framework in a row, while its code is in
+ * the processor's caches. The first request of a turn starts at once, since it is often the only one.
+ */
+export function inBatches(proceed: RequestHandler): RequestHandler {
+  const batch: Parameters<RequestHandler>[] = [];
+  let isCollecting = false;
+  const startBatch = (): void => {
+    for (const [request, response] of batch.splice(0)) {
+      // Hooks rely on a later `close` event.
+      if (!response.destroyed) {
+        proceed(request, response);
+      }
+    }
+  };
+  const endTurn = (): void => {
+    isCollecting = false;
+    startBatch();
+  };
+  return (request, response) => {
+    if (!isCollecting) {
+      isCollecting = true;
+      setImmediate(endTurn);
+      proceed(request, response);
+    } else if (batch.push([request, response]) >= BATCH_REQUESTS_MAX) {
+      startBatch();
+    }
+  };
+}
