@@ -255,7 +255,7 @@ export class RaftNode implements LoopEffects {
     });
   }
 
-  noteApplied(): void {
+  recordApplied(): void {
     this.parts.transport.requireLevel(this.parts.stateMachine.level);
     this.parts.onApplied();
   }
@@ -268,7 +268,7 @@ export class RaftNode implements LoopEffects {
     this.logger.log(`the state of ${members.join(', ')} matches the other members again`);
   }
 
-  noteStatus(change: StatusChange): void {
+  recordStatus(change: StatusChange): void {
     const { last } = this;
     this.last = change;
     countChange(this.parts.metrics, last, change);

@@ -113,8 +113,8 @@ export class RaftService {
   }
 
   /** Counts a write that a caller refused because of {@link isFull}. */
-  noteRefusal(operations = 1): void {
-    this.meter.noteOverload(operations);
+  recordRefusal(operations = 1): void {
+    this.meter.recordOverload(operations);
   }
 
   /**
@@ -153,7 +153,7 @@ export class RaftService {
   }
 
   /** Says whether clients wait for changes on this node, and for which: it learns of each commit at once while any do. */
-  noteWatched(what: Watched, isWatched: boolean): void {
+  recordWatched(what: Watched, isWatched: boolean): void {
     if (isWatched) {
       this.watched.add(what);
     } else {
@@ -185,17 +185,17 @@ export class RaftService {
   }
 
   /** Adds to {@link events}. */
-  noteEvent(text: string): void {
+  recordEvent(text: string): void {
     this.eventLog.note(text);
   }
 
   /** Adds a warning to {@link events}. */
-  noteWarning(text: string): void {
+  recordWarning(text: string): void {
     this.eventLog.warn(text);
   }
 
   /** The cluster is known to have removed or replaced this node; null: it is a member after all. */
-  noteExclusion(exclusion: Exclusion | null): void {
+  recordExclusion(exclusion: Exclusion | null): void {
     this.replica.exclusion = exclusion;
     const { id } = this.settings;
     this.eventLog.note(exclusion === null ? `${id} is a member again` : `${id} was ${exclusionWords[exclusion]}`);

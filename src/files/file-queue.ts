@@ -14,7 +14,7 @@ export class HungFileError extends Error {
 
 interface Caller {
   readonly start: () => void;
-  readonly noteHang: HangListener;
+  readonly recordHang: HangListener;
 }
 
 /**
@@ -56,7 +56,7 @@ export class FileQueue {
         start: () => {
           this.execute(path, operation, caller).then(resolve, reject);
         },
-        noteHang: (error) => {
+        recordHang: (error) => {
           if (onHang === undefined) {
             this.waiting.delete(caller);
             reject(error);
@@ -70,7 +70,7 @@ export class FileQueue {
       if (this.running === null) {
         caller.start();
       } else if (this.running.seconds >= hungSeconds) {
-        caller.noteHang(new HungFileError(this.running.path));
+        caller.recordHang(new HungFileError(this.running.path));
       }
     });
   }
@@ -82,8 +82,8 @@ export class FileQueue {
     const timer = setInterval(() => {
       running.seconds += 1;
       if (running.seconds === hungSeconds) {
-        for (const { noteHang } of this.waiting) {
-          noteHang(new HungFileError(path));
+        for (const { recordHang } of this.waiting) {
+          recordHang(new HungFileError(path));
         }
       }
     }, 1000);

@@ -16,7 +16,7 @@ import { readIndex } from './replication/serve-reads.js';
 import type { Ready, StatusChange } from './state/ready.js';
 import { handleChunkStored, handleSnapshotInstalled, handleSnapshotRejected } from './replication/install-snapshot.js';
 import { askForCommits } from './replication/append-entries.js';
-import { logTime, noteCommitted, skipSilence } from './replication/leader-log.js';
+import { logTime, recordCommitted, skipSilence } from './replication/leader-log.js';
 import { proposeChange } from './membership/propose-change.js';
 import { propose } from './replication/propose.js';
 import type { ReadChunk } from './replication/send-snapshot.js';
@@ -128,12 +128,12 @@ export class RaftCore {
   }
 
   /** Free storage fell below the reserve, or rose above it: decides which proposals this node accepts as leader. */
-  noteStorage(isFull: boolean): void {
+  recordStorage(isFull: boolean): void {
     this.state.isStorageFull = isFull;
   }
 
   /** Clients follow the changes on this node, or the last one has left. */
-  noteWatched(isWatched: boolean): void {
+  recordWatched(isWatched: boolean): void {
     this.state.isWatched = isWatched;
     askForCommits(this.state);
   }
@@ -150,7 +150,7 @@ export class RaftCore {
     if (state.ownVoteWrite !== null && sequence >= state.ownVoteWrite) {
       countOwnVote(state);
     } else if (state.isLeader) {
-      noteCommitted(state);
+      recordCommitted(state);
     }
   }
 
@@ -187,7 +187,7 @@ export class RaftCore {
   /** A snapshot of this node's own state is durable: the log may be compacted up to it. */
   snapshotTaken(metadata: SnapshotMetadata): void {
     if (metadata.lastIncludedIndex > this.state.log.snapshotIndex) {
-      this.state.log.noteSnapshot(metadata);
+      this.state.log.recordSnapshot(metadata);
     }
   }
 

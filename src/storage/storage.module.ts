@@ -81,7 +81,7 @@ async function backendOf(options: StorageOptions, events: StorageEvents): Promis
   const { dataDir } = options;
   const freeSpace = new DirectoryFreeSpace(dataDir);
   const onShortage = (): void => {
-    freeSpace.noteShortage();
+    freeSpace.recordShortage();
   };
   const storedSize = new DirectoryStoredSize(dataDir, [logFile, snapshotFile]);
   const queue = new FileQueue();

@@ -31,7 +31,7 @@ export class Telemetry {
   }
 
   /** Logs the refusal of bytes that never became a request. */
-  noteUnparsed(outcome: RequestOutcome): void {
+  recordUnparsed(outcome: RequestOutcome): void {
     this.end(new RequestRecord(null, null), outcome);
   }
 

@@ -77,7 +77,7 @@ export class RenewedCertificates {
         this.takeOver(found);
       }
     } catch (error) {
-      this.noteFault(error instanceof Error ? error.message : String(error));
+      this.recordFault(error instanceof Error ? error.message : String(error));
     }
     this.remind();
   }
@@ -130,7 +130,7 @@ export class RenewedCertificates {
     this.loggedExpiryWarning = note;
   }
 
-  private noteFault(text: string): void {
+  private recordFault(text: string): void {
     const { ca } = this.files;
     const isSaidElsewhere = this.use.isShared === true && (ca === null || !text.includes(ca));
     if (this.fault !== null && !this.isFaultLogged && !isSaidElsewhere) {

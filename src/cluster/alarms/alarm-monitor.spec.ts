@@ -56,8 +56,8 @@ beforeEach(() => {
     status: () => status,
     readableLevel: (id: string) => (older.includes(id) ? 0 : null),
     memberProgress: () => Promise.resolve(progress()),
-    noteEvent: (text: string) => said.push(text),
-    noteWarning: (text: string) => said.push(`warn ${text}`),
+    recordEvent: (text: string) => said.push(text),
+    recordWarning: (text: string) => said.push(`warn ${text}`),
   };
   monitor = new AlarmMonitor(
     raft as unknown as RaftService,

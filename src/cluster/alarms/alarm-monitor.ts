@@ -113,11 +113,11 @@ export class AlarmMonitor implements PeriodicTask {
     const { reported } = this;
     this.reported = alarm;
     if (alarm !== null && alarm.detail !== reported?.detail) {
-      this.raft.noteWarning(alarm.detail);
+      this.raft.recordWarning(alarm.detail);
     } else if (alarm === null && reported?.code === 'MEMBER_MISSING' && leaderId === nodeId) {
-      this.raft.noteEvent('no member is missing any more');
+      this.raft.recordEvent('no member is missing any more');
     } else if (alarm === null && reported !== null && reported.code !== 'MEMBER_MISSING') {
-      this.raft.noteEvent(`${leaderId ?? 'another node'} is the leader: reads and writes continue`);
+      this.raft.recordEvent(`${leaderId ?? 'another node'} is the leader: reads and writes continue`);
     }
   }
 }

@@ -37,7 +37,7 @@ export class CapacityMonitor implements PeriodicTask {
       const { code, detail } = state;
       if (!before.has(code) && nowMs - (this.warnedAtMs.get(code) ?? -Infinity) >= warningIntervalMs) {
         this.warnedAtMs.set(code, nowMs);
-        this.raft.noteWarning(detail);
+        this.raft.recordWarning(detail);
       }
       const raisedAtMs = before.get(code) ?? nowMs;
       this.raisedAtMs.set(code, raisedAtMs);

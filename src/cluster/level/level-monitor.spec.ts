@@ -44,7 +44,7 @@ beforeEach(() => {
       await Promise.resolve();
       status = { ...status, leaderId: 'a' };
     },
-    noteEvent: () => undefined,
+    recordEvent: () => undefined,
   };
   const enrollment = {
     get bootstrappedAtMs() {

@@ -61,7 +61,7 @@ export class LevelMonitor implements PeriodicTask {
     const level: number = await this.gateway.proposeOwn({ command }, options, {
       levelRaised: (raised) => raised.level,
     });
-    this.raft.noteEvent(`the cluster is at level ${level}`);
+    this.raft.recordEvent(`the cluster is at level ${level}`);
     return level;
   }
 

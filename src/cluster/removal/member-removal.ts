@@ -37,7 +37,7 @@ export class MemberRemoval implements PeriodicTask {
     const { removeDeadAfterMs: afterMs, removeDeadVotersMin: votersMin, electionTimeoutMs: silentMs } = settings;
     this.deadMembers = new DeadMembers({ afterMs, silentMs, votersMin });
     const note = (line: string): void => {
-      raft.noteEvent(line);
+      raft.recordEvent(line);
     };
     this.events = new ThrottledLogger({ log: note, warn: note }, performance);
   }

@@ -116,7 +116,7 @@ export class MembershipMonitor implements PeriodicTask {
     if (before.exclusion === exclusion) {
       return;
     }
-    this.raft.noteExclusion(exclusion);
+    this.raft.recordExclusion(exclusion);
     if (exclusion !== null && !this.maybeRejoin(this.raft.status())) {
       const text = this.isKeptOut(before) ? keptOutText : exclusionTexts[exclusion];
       this.logger.warn(`${text(before.nodeId)} Reads with level=stale still work.`);

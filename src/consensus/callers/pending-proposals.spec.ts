@@ -56,7 +56,7 @@ describe('PendingProposals', () => {
     const callers = [ask(2999), ask(3000)];
     pending.expire(1000);
     for (const { id } of pending.takeBatch().proposals) {
-      pending.noteOutcome({ kind: 'refused', sequence: id.sequence, reason: 'notReady' });
+      pending.recordOutcome({ kind: 'refused', sequence: id.sequence, reason: 'notReady' });
     }
     expect(callers.map(({ code }) => code)).toEqual(['OVERLOADED', null]);
     expect(pending.takeBatch().proposals).toHaveLength(1);
@@ -69,7 +69,7 @@ describe('PendingProposals', () => {
     while (caller.code === null && nowMs < 600_000) {
       const { proposals } = pending.takeBatch();
       pending.expire((nowMs += 1000));
-      pending.noteOutcome({ kind: 'refused', sequence: proposals[0]?.id.sequence ?? 0, reason: 'notReady' });
+      pending.recordOutcome({ kind: 'refused', sequence: proposals[0]?.id.sequence ?? 0, reason: 'notReady' });
     }
     expect([caller.code, nowMs]).toEqual(['OVERLOADED', 10_000]);
   });
@@ -101,7 +101,7 @@ describe('PendingProposals', () => {
     const { pending, ask } = newPending();
     const settled = ask();
     const { proposals } = pending.takeBatch();
-    pending.noteOutcome({ kind: 'accepted', sequence: 1, index: 5, term: 2 });
+    pending.recordOutcome({ kind: 'accepted', sequence: 1, index: 5, term: 2 });
     pending.settle(entry(4, 2, 1, 'me.0'), 'of an earlier start');
     expect(settled.value).toBeUndefined();
     pending.settle(entry(5, 2, proposals[0]?.id.sequence ?? 0), 'mine');
@@ -114,10 +114,10 @@ describe('PendingProposals', () => {
     ask();
     ask();
     pending.takeBatch();
-    pending.noteOutcome({ kind: 'forwarded', sequence: 1, term: 2 });
-    pending.noteOutcome({ kind: 'refused', sequence: 1, reason: 'notLeader' });
-    pending.noteOutcome({ kind: 'accepted', sequence: 2, index: 3, term: 2 });
-    pending.noteOutcome({ kind: 'refused', sequence: 2, reason: 'notLeader' });
+    pending.recordOutcome({ kind: 'forwarded', sequence: 1, term: 2 });
+    pending.recordOutcome({ kind: 'refused', sequence: 1, reason: 'notLeader' });
+    pending.recordOutcome({ kind: 'accepted', sequence: 2, index: 3, term: 2 });
+    pending.recordOutcome({ kind: 'refused', sequence: 2, reason: 'notLeader' });
     expect(pending.takeBatch().proposals.map(({ id }) => id.sequence)).toEqual([3]);
   });
 
@@ -125,16 +125,16 @@ describe('PendingProposals', () => {
     const { pending, ask } = newPending();
     const [applied, forwarded, accepted, later] = [ask(), ask(), ask(), ask()];
     pending.takeBatch();
-    pending.noteOutcome({ kind: 'forwarded', sequence: 1, term: 2 });
-    pending.noteOutcome({ kind: 'forwarded', sequence: 2, term: 2 });
-    pending.noteOutcome({ kind: 'accepted', sequence: 3, index: 9, term: 2 });
-    pending.noteOutcome({ kind: 'forwarded', sequence: 4, term: 3 });
+    pending.recordOutcome({ kind: 'forwarded', sequence: 1, term: 2 });
+    pending.recordOutcome({ kind: 'forwarded', sequence: 2, term: 2 });
+    pending.recordOutcome({ kind: 'accepted', sequence: 3, index: 9, term: 2 });
+    pending.recordOutcome({ kind: 'forwarded', sequence: 4, term: 3 });
     pending.settle(entry(8, 2, 1), 'in time');
     pending.settle(entry(9, 3, null), null);
     expect(applied.value).toBe('in time');
     expect(pending.takeBatch().proposals.map(({ id }) => id.sequence)).toEqual([5, 6]);
     // A late word about the former numbers says nothing about the new ones.
-    pending.noteOutcome({ kind: 'refused', sequence: 2, reason: 'overloaded' });
+    pending.recordOutcome({ kind: 'refused', sequence: 2, reason: 'overloaded' });
     pending.settle(entry(10, 3, 5), 'again');
     pending.settle(entry(11, 3, 6), 'again');
     pending.settle(entry(12, 3, 4), 'once');
@@ -146,9 +146,9 @@ describe('PendingProposals', () => {
     const within = ask();
     const after = ask();
     pending.takeBatch();
-    pending.noteOutcome({ kind: 'forwarded', sequence: 1, term: 2 });
-    pending.noteOutcome({ kind: 'accepted', sequence: 2, index: 30, term: 2 });
-    pending.noteSnapshot({
+    pending.recordOutcome({ kind: 'forwarded', sequence: 1, term: 2 });
+    pending.recordOutcome({ kind: 'accepted', sequence: 2, index: 30, term: 2 });
+    pending.recordSnapshot({
       lastIncludedIndex: 20,
       lastIncludedTerm: 2,
       lastIncludedTimeMs: 0,
@@ -164,7 +164,7 @@ describe('PendingProposals', () => {
     const { pending, ask } = newPending();
     const sent = ask();
     pending.takeBatch();
-    pending.noteOutcome({ kind: 'forwarded', sequence: 1, term: 2 });
+    pending.recordOutcome({ kind: 'forwarded', sequence: 1, term: 2 });
     const waiting = ask();
     const patient = ask(500);
     pending.expire(100);
@@ -175,7 +175,7 @@ describe('PendingProposals', () => {
     const { pending, ask } = newPending();
     const [wide, behind] = [ask(), ask()];
     pending.takeBatch();
-    pending.noteCommitted([entry(1, 1, 1), entry(2, 1, 2)]);
+    pending.recordCommitted([entry(1, 1, 1), entry(2, 1, 2)]);
     pending.expire(100);
     pending.settle(entry(1, 1, 1), 'done');
     expect([wide, behind.code]).toEqual([{ value: 'done', code: null }, 'OUTCOME_UNKNOWN']);

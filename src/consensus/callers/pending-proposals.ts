@@ -45,7 +45,7 @@ interface Waiting {
 }
 
 /** Urgent commands may wait beside as many others as the limits allow: so many callers and bytes. */
-const urgentRoom = { count: 1000, bytes: 1024 * 1024 } as const;
+const urgentCapacity = { count: 1000, bytes: 1024 * 1024 } as const;
 
 export interface ProposalLimits {
   /** Callers and bytes of commands that may wait at a time. */
@@ -95,7 +95,7 @@ export class PendingProposals {
       return;
     }
     const bytes = content.kind === 'command' ? content.data.length : 0;
-    if (content.kind === 'command' && !this.hasRoomFor(bytes) && !this.mayPass(content.data)) {
+    if (content.kind === 'command' && !this.hasCapacityFor(bytes) && !this.mayPass(content.data)) {
       caller.reject(new OverloadedError('too many writes are pending on this node'));
       return;
     }
@@ -107,7 +107,7 @@ export class PendingProposals {
 
   /** Whether a further command would be refused, however short it is. */
   get isFull(): boolean {
-    return !this.hasRoomFor(1);
+    return !this.hasCapacityFor(1);
   }
 
   get size(): number {
@@ -138,7 +138,7 @@ export class PendingProposals {
   }
 
   /** The core decided about a proposal. */
-  noteOutcome(outcome: ProposalOutcome): void {
+  recordOutcome(outcome: ProposalOutcome): void {
     const waiting = this.sent.get(outcome.sequence);
     if (waiting === undefined) {
       return;
@@ -160,7 +160,7 @@ export class PendingProposals {
   }
 
   /** These entries are the next to be applied, and the first begins or continues now. */
-  noteCommitted(entries: readonly Entry[]): void {
+  recordCommitted(entries: readonly Entry[]): void {
     this.applying = entries[0]?.proposal ?? null;
     if (!this.isObserved) {
       return;
@@ -194,7 +194,7 @@ export class PendingProposals {
   }
 
   /** A snapshot replaced the state: whether it contains the entries of waiting callers cannot be known. */
-  noteSnapshot(metadata: SnapshotMetadata): void {
+  recordSnapshot(metadata: SnapshotMetadata): void {
     this.highestAppliedTerm = Math.max(this.highestAppliedTerm, metadata.lastIncludedTerm);
     this.failSent(
       (waiting) =>
@@ -231,13 +231,13 @@ export class PendingProposals {
   }
 
   /** @param extra - Room beside the limits. */
-  private hasRoomFor(bytes: number, extra = { count: 0, bytes: 0 }): boolean {
+  private hasCapacityFor(bytes: number, extra = { count: 0, bytes: 0 }): boolean {
     const { countMax, bytesMax } = this.limits;
     return this.size < countMax + extra.count && this.bytesWaiting + bytes <= bytesMax + extra.bytes;
   }
 
   private mayPass(command: Uint8Array): boolean {
-    return this.hasRoomFor(command.length, urgentRoom) && this.limits.isUrgent(command);
+    return this.hasCapacityFor(command.length, urgentCapacity) && this.limits.isUrgent(command);
   }
 
   private refuse(waiting: Waiting, reason: ProposalRefusal): void {

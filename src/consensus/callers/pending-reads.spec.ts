@@ -38,18 +38,18 @@ describe('PendingReads', () => {
     const early = ask();
     const group = reads.takeGroup('quorum') ?? 0;
     const late = ask();
-    reads.noteOutcome({ ids: [group], readIndex: 6 });
+    reads.recordOutcome({ ids: [group], readIndex: 6 });
     expect(early.isReady).toBe(false);
-    reads.noteApplied(6, 3);
+    reads.recordApplied(6, 3);
     expect([early.isReady, late.isReady]).toEqual([true, false]);
   });
 
   it('asks again when the leader was lost', () => {
     const { reads, ask } = newReads();
     const settled = ask();
-    reads.noteOutcome({ ids: [reads.takeGroup('quorum') ?? 0], readIndex: null });
+    reads.recordOutcome({ ids: [reads.takeGroup('quorum') ?? 0], readIndex: null });
     expect(settled).toEqual({ isReady: false, code: null });
-    reads.noteOutcome({ ids: [reads.takeGroup('quorum') ?? 0], readIndex: 5 });
+    reads.recordOutcome({ ids: [reads.takeGroup('quorum') ?? 0], readIndex: 5 });
     expect(settled.isReady).toBe(true);
   });
 
@@ -66,13 +66,13 @@ describe('PendingReads', () => {
     const group = reads.takeGroup('quorum') ?? 0;
     const queued = ask();
     reads.expire(100);
-    reads.noteOutcome({ ids: [group], readIndex: 1 });
+    reads.recordOutcome({ ids: [group], readIndex: 1 });
     expect([asked, queued]).toEqual([
       { isReady: false, code: 'NO_LEADER' },
       { isReady: false, code: 'NO_LEADER' },
     ]);
     const unapplied = ask();
-    reads.noteOutcome({ ids: [reads.takeGroup('quorum') ?? 0], readIndex: 9 });
+    reads.recordOutcome({ ids: [reads.takeGroup('quorum') ?? 0], readIndex: 9 });
     reads.expire(100);
     expect(unapplied.code).toBe('TIMEOUT');
   });
@@ -81,9 +81,9 @@ describe('PendingReads', () => {
     const { reads } = newReads();
     const { settled, caller } = newCaller();
     reads.addRevision(3, caller, 100);
-    reads.noteApplied(6, 2);
+    reads.recordApplied(6, 2);
     expect(settled.isReady).toBe(false);
-    reads.noteApplied(7, 3);
+    reads.recordApplied(7, 3);
     expect(settled.isReady).toBe(true);
   });
 

@@ -91,7 +91,7 @@ export class PendingReads {
   }
 
   /** The core gave a read index to groups, or lost the leader. */
-  noteOutcome(outcome: ReadOutcome): void {
+  recordOutcome(outcome: ReadOutcome): void {
     for (const group of outcome.ids) {
       const readers = this.asked.take(group)?.readers ?? [];
       this.askedCount -= readers.length;
@@ -102,7 +102,7 @@ export class PendingReads {
   }
 
   /** Entries were applied: resolves the readers that waited for them. */
-  noteApplied(index: LogIndex, revision: number): void {
+  recordApplied(index: LogIndex, revision: number): void {
     this.applied = { index, revision };
     if (this.applyWaits.length > 0) {
       const ready = this.applyWaits.filter((wait) => wait.readIndex <= index);

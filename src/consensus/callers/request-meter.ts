@@ -22,7 +22,7 @@ export class RequestMeter {
   }
 
   /** A write was refused before it became a proposal. */
-  noteOverload(operations: number): void {
+  recordOverload(operations: number): void {
     this.metrics.requestsRefused.inc({ reason: 'overloaded' }, operations);
   }
 

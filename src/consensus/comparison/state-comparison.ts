@@ -76,17 +76,17 @@ export class StateComparison {
     switch (message.type) {
       case 'compareState':
         if (messenger.isFromLeader(message)) {
-          this.noteQuestion(message);
+          this.recordQuestion(message);
         }
         return;
       case 'compareStateResponse':
         if (messenger.isToLeader(message)) {
-          this.noteAnswer(message);
+          this.recordAnswer(message);
         }
         return;
       case 'stateDiverged':
         if (messenger.isFromLeader(message)) {
-          this.noteDivergence(message);
+          this.recordDivergence(message);
         }
     }
   }
@@ -106,7 +106,7 @@ export class StateComparison {
     this.maybeStart();
   }
 
-  private noteQuestion(question: CompareState): void {
+  private recordQuestion(question: CompareState): void {
     const last = this.question;
     if (last !== null && last.term === question.term && last.round >= question.round) {
       // A duplicate, or one that a later question overtook.
@@ -122,7 +122,7 @@ export class StateComparison {
     });
   }
 
-  private noteAnswer({ from, fromInstance: instanceId, round: number, index, checksum }: CompareStateResponse): void {
+  private recordAnswer({ from, fromInstance: instanceId, round: number, index, checksum }: CompareStateResponse): void {
     const { round } = this;
     if (round?.number === number && round.index === index) {
       take(round, from, { instanceId, checksum });
@@ -130,7 +130,7 @@ export class StateComparison {
   }
 
   /** The leader found that states differ: this node checks whether its own state is the different one. */
-  private noteDivergence({ term, round, divergence }: StateDiverged): void {
+  private recordDivergence({ term, round, divergence }: StateDiverged): void {
     const { question, captured } = this;
     const { index, majorityChecksum } = divergence;
     this.alarms.raise(divergence);

@@ -75,7 +75,7 @@ export class Applier {
    * @param mustPause - Asked after each entry and each step of one; true leaves the rest to a later call.
    */
   apply(entries: readonly Entry[], mustPause?: () => boolean): void {
-    this.waiting.proposals.noteCommitted(entries);
+    this.waiting.proposals.recordCommitted(entries);
     for (const entry of entries) {
       // After an entry that took several turns, the reads that waited for it come first.
       const isResumed = this.isWithinEntry;
@@ -83,7 +83,7 @@ export class Applier {
         break;
       }
     }
-    this.waiting.reads.noteApplied(this.appliedIndex, this.stateMachine.revision());
+    this.waiting.reads.recordApplied(this.appliedIndex, this.stateMachine.revision());
   }
 
   /** Installs a received snapshot. @throws MalformedBytesError when it is not valid; the state is unchanged then. */
@@ -93,8 +93,8 @@ export class Applier {
     this.appliedIndex = metadata.lastIncludedIndex;
     this.bytesSinceSnapshot = 0;
     this.maybeCapture();
-    this.waiting.proposals.noteSnapshot(metadata);
-    this.waiting.reads.noteApplied(this.appliedIndex, this.stateMachine.revision());
+    this.waiting.proposals.recordSnapshot(metadata);
+    this.waiting.reads.recordApplied(this.appliedIndex, this.stateMachine.revision());
   }
 
   /**
@@ -109,13 +109,13 @@ export class Applier {
   }
 
   /** A snapshot of the state is being taken: counts from 0 again. */
-  noteSnapshotStarted(): void {
+  recordSnapshotStarted(): void {
     this.bytesInSnapshot = this.bytesSinceSnapshot;
     this.bytesSinceSnapshot = 0;
   }
 
   /** The snapshot failed: its bytes count again. */
-  noteSnapshotFailed(): void {
+  recordSnapshotFailed(): void {
     this.bytesSinceSnapshot += this.bytesInSnapshot;
   }
 

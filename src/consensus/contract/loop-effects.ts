@@ -46,10 +46,10 @@ export interface LoopEffects {
   applyMoreSoon(index: LogIndex): void;
 
   /** The state of this node has changed by entries or a snapshot. */
-  noteApplied(): void;
+  recordApplied(): void;
 
   /** Role, term, leader or configuration changed. */
-  noteStatus(change: StatusChange): void;
+  recordStatus(change: StatusChange): void;
 
   /** The states of members differ: an operator must know. */
   raiseAlarm(divergence: Divergence): void;

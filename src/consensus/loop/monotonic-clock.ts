@@ -60,12 +60,12 @@ export class WakingTime extends Clock {
     const calendarLeadMs = this.readings.calendarMs() - processMs;
     if (Math.abs(calendarLeadMs - this.calendarLeadMs) >= calendarJumpMs) {
       this.calendarLeadMs = calendarLeadMs;
-      this.noteSuspension(processMs);
+      this.recordSuspension(processMs);
     }
     return processMs + this.suspendedMs;
   }
 
-  private noteSuspension(processMs: number): void {
+  private recordSuspension(processMs: number): void {
     const suspendedMs = this.readings.machineMs() - processMs - this.machineLeadMs;
     if (suspendedMs - this.suspendedMs >= machineErrorMs) {
       this.suspendedMs = suspendedMs;

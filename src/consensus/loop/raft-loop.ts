@@ -197,10 +197,10 @@ export class RaftLoop {
         core.removeSilent(input);
         return;
       case 'watched':
-        core.noteWatched(input.isWatched);
+        core.recordWatched(input.isWatched);
         return;
       case 'storage':
-        this.snapshotter.noteDisk(input.isFull);
+        this.snapshotter.recordDisk(input.isFull);
         return;
       case 'persisted':
         this.completeWrite();
@@ -248,19 +248,19 @@ export class RaftLoop {
         return;
       case 'snapshotReceived':
         this.applier.install(input.metadata, input.restore);
-        this.parts.effects.noteApplied();
+        this.parts.effects.recordApplied();
         core.snapshotInstalled(input.metadata);
-        this.snapshotter.noteInstalled();
+        this.snapshotter.recordInstalled();
         return;
       case 'snapshotRejected':
         core.snapshotRejected();
         return;
       case 'snapshotTaken':
         core.snapshotTaken(input.metadata);
-        this.snapshotter.noteTaken();
+        this.snapshotter.recordTaken();
         return;
       case 'snapshotFailed':
-        this.snapshotter.noteFailed();
+        this.snapshotter.recordFailed();
     }
   }
 

@@ -34,16 +34,16 @@ export class ReadyHandler {
     this.send(ready.messages);
     this.apply(ready);
     for (const outcome of ready.proposals) {
-      this.parts.proposals.noteOutcome(outcome);
+      this.parts.proposals.recordOutcome(outcome);
     }
     for (const outcome of ready.reads) {
-      this.parts.reads.noteOutcome(outcome);
+      this.parts.reads.recordOutcome(outcome);
     }
     for (const task of ready.snapshotTasks) {
       this.parts.effects.runSnapshotTask(task);
     }
     if (ready.change !== null) {
-      this.parts.effects.noteStatus(ready.change);
+      this.parts.effects.recordStatus(ready.change);
     }
     return persisted;
   }
@@ -91,7 +91,7 @@ export class ReadyHandler {
     this.isPaused = isOutOfTime || isResumed || applier.isWithinEntry;
     const index = applier.lastApplied;
     core.endSliceAt(index);
-    effects.noteApplied();
+    effects.recordApplied();
     if (this.isPaused || ready.committed.length >= this.applySliceMax) {
       effects.applyMoreSoon(index);
     } else {

@@ -3,7 +3,7 @@ import type { TransientError } from '../../ports/outage.js';
 import type { SnapshotStore } from '../../ports/snapshot-store.port.js';
 
 /** Chunks of a snapshot between two checks of the free space. */
-const chunksPerLook = 16;
+const chunksPerCheck = 16;
 
 /** The part of the reserve that snapshots leave to the log. */
 const logPart = 1 / 4;
@@ -31,7 +31,7 @@ export class SnapshotDiskSpace {
    * @throws SnapshotCapacityError.
    */
   async require(chunk: number, bytesMax: number): Promise<void> {
-    if (chunk % chunksPerLook !== 0 || this.fits(await this.freeBytes(), bytesMax)) {
+    if (chunk % chunksPerCheck !== 0 || this.fits(await this.freeBytes(), bytesMax)) {
       return;
     }
     await this.store.dropPrevious();

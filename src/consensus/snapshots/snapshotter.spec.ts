@@ -48,7 +48,7 @@ function applyUpTo(index: number, text = ''): void {
 /** The snapshot under way is durable. */
 function finish(): void {
   node.takeSnapshot();
-  snapshotter.noteTaken();
+  snapshotter.recordTaken();
 }
 
 /** Lets election timeouts pass. @returns The snapshots that were begun meanwhile. */
@@ -127,7 +127,7 @@ describe('a snapshot that found no space', () => {
     applyUpTo(4, 'y'.repeat(400));
     expect(pass(0)).toEqual([4]);
     for (const timeouts of [10, 20, 40, 80, 160, 160]) {
-      snapshotter.noteFailed();
+      snapshotter.recordFailed();
       expect([pass(timeouts - 1), pass(1)]).toEqual([[], [4]]);
     }
     expect(compacted).toEqual([]);
@@ -139,7 +139,7 @@ describe('a snapshot that found no space', () => {
     finish();
     applyUpTo(20);
     expect(pass(0)).toEqual([20]);
-    snapshotter.noteFailed();
+    snapshotter.recordFailed();
     compacted.splice(0);
     applyUpTo(30, 'z'.repeat(6000));
     expect(pass(0)).toEqual([]);
@@ -150,7 +150,7 @@ describe('a snapshot that found no space', () => {
     stateMachine.size = () => ({ records: 1, bytes: 800, historyBytes: 0 });
     applyUpTo(10);
     pass(0);
-    snapshotter.noteFailed();
+    snapshotter.recordFailed();
     expect(pass(1)).toEqual([]);
     stateMachine.size = () => ({ records: 1, bytes: 600, historyBytes: 0 });
     expect(pass(0)).toEqual([10]);
@@ -159,13 +159,13 @@ describe('a snapshot that found no space', () => {
   it('makes the storage count as full once half of the log is used, until one succeeds', () => {
     applyUpTo(10);
     pass(0);
-    snapshotter.noteFailed();
+    snapshotter.recordFailed();
     pass(0);
     expect(node.state.isStorageFull).toBe(false);
     applyUpTo(20, 'z'.repeat(6000));
     expect([pass(10), node.state.isStorageFull]).toEqual([[20], true]);
     for (const timeouts of [20, 30, 30]) {
-      snapshotter.noteFailed();
+      snapshotter.recordFailed();
       expect([pass(timeouts - 1), pass(1)]).toEqual([[], [20]]);
     }
     finish();
@@ -176,8 +176,8 @@ describe('a snapshot that found no space', () => {
   it('is tried again once there is room', () => {
     applyUpTo(10);
     pass(0);
-    snapshotter.noteFailed();
-    snapshotter.noteDisk(false);
+    snapshotter.recordFailed();
+    snapshotter.recordDisk(false);
     expect(pass(0)).toEqual([10]);
   });
 });
@@ -187,7 +187,7 @@ describe('while the storage is full', () => {
     applyUpTo(10);
     pass(0);
     finish();
-    snapshotter.noteDisk(true);
+    snapshotter.recordDisk(true);
     expect(pass(60)).toEqual([]);
     applyUpTo(11);
     expect(pass(0)).toEqual([11]);

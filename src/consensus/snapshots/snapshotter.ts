@@ -101,7 +101,7 @@ export class Snapshotter {
     this.wasShrunk = this.isShrunk(bytes);
     this.peakBytes = bytes;
     this.startedLevel = this.parts.stateMachine.level;
-    this.applier.noteSnapshotStarted();
+    this.applier.recordSnapshotStarted();
     this.parts.effects.takeSnapshot({
       position: {
         lastIncludedIndex: index,
@@ -116,32 +116,32 @@ export class Snapshotter {
   }
 
   /** The snapshot is durable: compacts the log. */
-  noteTaken(): void {
+  recordTaken(): void {
     this.takenLevel = this.startedLevel;
-    this.noteEnd(0);
+    this.recordEnd(0);
     this.compact();
   }
 
   /** There was no space for the snapshot. */
-  noteFailed(): void {
-    this.applier.noteSnapshotFailed();
-    this.noteEnd(Math.min(retryTimeouts.longest, Math.max(retryTimeouts.first, 2 * this.waitTimeouts)));
+  recordFailed(): void {
+    this.applier.recordSnapshotFailed();
+    this.recordEnd(Math.min(retryTimeouts.longest, Math.max(retryTimeouts.first, 2 * this.waitTimeouts)));
   }
 
   /** The leader's snapshot has replaced the state, so none is overdue. */
-  noteInstalled(): void {
+  recordInstalled(): void {
     this.hasFailed = false;
   }
 
   /** Less than the reserve is free, or no longer: a failed snapshot is then tried at once. */
-  noteDisk(isFull: boolean): void {
+  recordDisk(isFull: boolean): void {
     this.isDiskFull = isFull;
     this.waitTimeouts = isFull ? this.waitTimeouts : 0;
     this.reportStorage();
   }
 
   private reportStorage(): void {
-    this.core.noteStorage(this.isDiskFull || (this.hasFailed && this.isCrowded));
+    this.core.recordStorage(this.isDiskFull || (this.hasFailed && this.isCrowded));
   }
 
   /** Election timeouts between the last snapshot and the next. */
@@ -156,7 +156,7 @@ export class Snapshotter {
     return this.core.state.isStorageFull ? Math.min(this.waitTimeouts, fullStorageTimeouts) : this.waitTimeouts;
   }
 
-  private noteEnd(waitTimeouts: number): void {
+  private recordEnd(waitTimeouts: number): void {
     this.isTaking = false;
     this.hasFailed = waitTimeouts > 0;
     this.endTick = this.core.state.now;

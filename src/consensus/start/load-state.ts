@@ -27,23 +27,23 @@ export interface LoadedState {
 /**
  * Reads log, hard state and snapshot, and installs the snapshot in the state machine.
  *
- * @param makeRoom - Called before a snapshot is read into memory.
+ * @param freeCapacity - Called before a snapshot is read into memory.
  * @throws StorageError, NewerFormatError or CorruptStateError if the data cannot be used; nothing was changed then.
  */
 export async function loadState(
   stores: Stores,
   stateMachine: StateMachine,
   nodeId: NodeId,
-  makeRoom: () => Promise<void> = () => Promise.resolve(),
+  freeCapacity: () => Promise<void> = () => Promise.resolve(),
 ): Promise<LoadedState> {
   const ahead = new RestoreAhead(stateMachine);
   stores.snapshots.onVerification = (step) => {
     ahead.note(step);
     // Node handles the messages of a worker for as long as they keep coming. Without a pause, probes would wait for the whole snapshot.
-    return step.kind === 'begin' ? makeRoom() : nextTurn();
+    return step.kind === 'begin' ? freeCapacity() : nextTurn();
   };
   try {
-    return await loadWith(stores, { stateMachine, ahead, makeRoom }, nodeId);
+    return await loadWith(stores, { stateMachine, ahead, freeCapacity }, nodeId);
   } finally {
     stores.snapshots.onVerification = ignoreVerification;
   }
@@ -53,7 +53,7 @@ export async function loadState(
 interface Target {
   readonly stateMachine: StateMachine;
   readonly ahead: RestoreAhead;
-  readonly makeRoom: () => Promise<void>;
+  readonly freeCapacity: () => Promise<void>;
 }
 
 async function loadWith(stores: Stores, target: Target, nodeId: NodeId): Promise<LoadedState> {
@@ -77,7 +77,7 @@ async function loadWith(stores: Stores, target: Target, nodeId: NodeId): Promise
  */
 async function installNewest(
   snapshots: SnapshotStore,
-  { stateMachine, ahead, makeRoom }: Target,
+  { stateMachine, ahead, freeCapacity }: Target,
   firstIndex: LogIndex | null,
 ): Promise<SnapshotMetadata | null> {
   let snapshot = await snapshots.latest();
@@ -89,7 +89,7 @@ async function installNewest(
     }
     try {
       if (!ahead.finish(snapshot)) {
-        await makeRoom();
+        await freeCapacity();
         await installSnapshot(snapshots, stateMachine, snapshot);
       }
       return snapshot;

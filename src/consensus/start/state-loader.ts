@@ -24,7 +24,7 @@ const startPauseMs = 200;
 const outagePauses = { firstMs: 50, maxMs: 2000 };
 
 /** Free space that a storage needs before it is opened again after a write found none: one full batch of entries fits in. */
-const roomBytesMin = 4 * 2 ** 20;
+const capacityBytesMin = 4 * 2 ** 20;
 
 /** Loads the stored data into the state machine, and waits while the storage is unavailable. It gives up when the node stops. */
 @Injectable()
@@ -83,7 +83,7 @@ export class StateLoader {
         subject: 'outage',
       });
       await sleep(backoff.nextMs(), undefined, { ref: false, signal: this.signal });
-      if (!result.isFull || (await this.hasRoom())) {
+      if (!result.isFull || (await this.hasCapacity())) {
         result = await this.tryLoad();
       }
     }
@@ -97,7 +97,7 @@ export class StateLoader {
     this.signal.throwIfAborted();
     const stores = { log: this.log, snapshots: this.snapshots };
     try {
-      return await loadState(stores, this.stateMachine, this.settings.id, () => this.makeRoom());
+      return await loadState(stores, this.stateMachine, this.settings.id, () => this.freeCapacity());
     } catch (error) {
       if (isOutage(error)) {
         return error;
@@ -116,13 +116,13 @@ export class StateLoader {
    * Whether the storage has room for the next write. A node that loaded its data without it would fail again at once, and serve no
    * stale reads meanwhile: its state begins at the last snapshot.
    */
-  private async hasRoom(): Promise<boolean> {
+  private async hasCapacity(): Promise<boolean> {
     const freeBytes = await this.freeSpace.bytes();
-    return freeBytes === null || freeBytes >= Math.min(this.settings.storageReserveBytes, roomBytesMin);
+    return freeBytes === null || freeBytes >= Math.min(this.settings.storageReserveBytes, capacityBytesMin);
   }
 
   /** Drops a state that is too large to be loaded a second time. */
-  private async makeRoom(): Promise<void> {
+  private async freeCapacity(): Promise<void> {
     const size = this.stateMachine.size();
     if (!fitsBeside(size, { snapshotBytes: size.bytes, memoryBytes: this.settings.memoryBytes })) {
       await this.unload();

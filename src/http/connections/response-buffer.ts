@@ -12,7 +12,7 @@ const buffers = new WeakMap<Socket, ResponseBuffer>();
 export interface ResponseBufferOwner {
   readonly budget: ByteBudget;
   /** Bytes were written, which count until a measurement shows that they were delivered. */
-  noteWritten(bytes: number): void;
+  recordWritten(bytes: number): void;
   measureSoon(): void;
 }
 
@@ -53,7 +53,7 @@ export class ResponseBuffer implements Transfer, Waiter {
   }
 
   /** Whether a large body may be written now. */
-  get hasRoom(): boolean {
+  get hasCapacity(): boolean {
     return this.reservedBytes > 0 || !this.owner.budget.isFull;
   }
 
@@ -76,11 +76,11 @@ export class ResponseBuffer implements Transfer, Waiter {
 
   /** Reserves bytes until {@link settle}, if there is room. @returns Whether there was. */
   tryReserve(bytes: number): boolean {
-    const { hasRoom } = this;
-    if (hasRoom) {
+    const { hasCapacity } = this;
+    if (hasCapacity) {
       this.hold(this.heldBytes, bytes);
     }
-    return hasRoom;
+    return hasCapacity;
   }
 
   /** Reserves bytes once there is room, and then calls `proceed`; never if the connection closes first. Replaces an earlier wait. */
@@ -132,7 +132,7 @@ export class ResponseBuffer implements Transfer, Waiter {
     const written = Math.max(0, this.socket.bytesWritten - this.countedUpTo);
     this.countedUpTo += written;
     this.hold(this.heldBytes + written, reservedBytes);
-    this.owner.noteWritten(written);
+    this.owner.recordWritten(written);
   }
 
   /** Call it before the queues of the kernel are read. */

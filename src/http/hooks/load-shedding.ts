@@ -10,7 +10,7 @@ export interface WriteGate {
   /** Whether too many writes wait. */
   readonly isFull: boolean;
   /** Counts a write that was refused and has no effect. */
-  noteRefusal(): void;
+  recordRefusal(): void;
 }
 
 /** Created once: a new error for each refusal would cost as much as the rest of it. */
@@ -42,7 +42,7 @@ export function refuseWritesWhileFull(sender: ResponseSender, gate: WriteGate): 
         done();
         return;
       }
-      gate.noteRefusal();
+      gate.recordRefusal();
       // Drops the body.
       request.raw.resume();
       pace.schedule(request, () => {

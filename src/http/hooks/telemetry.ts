@@ -61,7 +61,7 @@ export class RequestObserver {
       done();
     });
     adapter.sender.onResponse = recorder.recordResponse.bind(recorder);
-    instance.server.on(REFUSED, recorder.noteRefusedBytes.bind(recorder));
+    instance.server.on(REFUSED, recorder.recordRefusedBytes.bind(recorder));
     instance.addHook('onClose', async () => {
       // A server closes before its last sockets do, which is at the end of this turn.
       await nextTurn();
@@ -126,12 +126,12 @@ class RequestRecorder {
     }
   }
 
-  noteRefusedBytes(socket: Socket, { code }: Problem, id: string): void {
+  recordRefusedBytes(socket: Socket, { code }: Problem, id: string): void {
     const { status } = problemKinds[code];
     const pending = pendingResponseOf(socket);
     if (pending === null) {
       const from = { scheme: schemeOf(socket), tokenName: null, address: peerOf(socket) };
-      this.telemetry.noteUnparsed({ id, method: null, route: null, status, code, ...from });
+      this.telemetry.recordUnparsed({ id, method: null, route: null, status, code, ...from });
     } else if (!socket.readableEnded) {
       // The bytes belong to a request that gets a line anyway. If its client has closed the connection, that says so.
       this.refusals.set(pending, { id, status, code });

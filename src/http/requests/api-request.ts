@@ -144,7 +144,7 @@ export class ApiRequest extends HttpCaller implements RequestContext {
     return text === undefined ? undefined : (this.parsedExpiry ??= parseExpiry(String(text)));
   }
 
-  noteLogTime(time: LogTime): void {
+  recordLogTime(time: LogTime): void {
     if (this.headers[expiryHeader] !== undefined) {
       this.reply.header(logTimeHeader, logTimeText(time));
     }

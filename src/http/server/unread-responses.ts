@@ -49,7 +49,7 @@ export class UnreadResponses implements ResponseBufferOwner {
     };
   }
 
-  noteWritten(bytes: number): void {
+  recordWritten(bytes: number): void {
     this.unmeasuredBytes += bytes;
     if (bytes > 0 && (this.budget.isFull || this.unmeasuredBytes >= this.budget.limitBytes / 2)) {
       this.measureSoon();

@@ -2,7 +2,7 @@ import type { TimeoutNow } from '../state/messages.js';
 import type { RaftState } from '../state/raft-state.js';
 import { logTime } from '../replication/leader-log.js';
 import { progressOf, replicateTo } from '../replication/replicate.js';
-import { memberHasRoom } from '../replication/storage-capacity.js';
+import { memberHasCapacity } from '../replication/storage-capacity.js';
 import type { NodeId } from '../state/types.js';
 import { startElection } from './campaign.js';
 import { stepDown } from './transitions.js';
@@ -75,9 +75,9 @@ export function handleTimeoutNow(state: RaftState, message: TimeoutNow): void {
 export function transferFromBadStorage(state: RaftState): void {
   if (state.isStorageStalled && state.commitIndex > state.log.writes.durableIndex) {
     transferFromStalledStorage(state);
-  } else if (state.isStorageFull && isRetryDue(state) && othersHaveRoom(state)) {
+  } else if (state.isStorageFull && isRetryDue(state) && othersHaveCapacity(state)) {
     const successor = mostAdvancedVoter(state);
-    if (successor !== null && memberHasRoom(state, successor)) {
+    if (successor !== null && memberHasCapacity(state, successor)) {
       startStorageTransfer(state);
     }
   }
@@ -112,15 +112,18 @@ function isRetryDue({ storageTransferTick, leadershipTransfer, now, config }: Ra
 }
 
 /** Whether enough voters for a quorum have free storage: this node is none of them. */
-function othersHaveRoom(state: RaftState): boolean {
+function othersHaveCapacity(state: RaftState): boolean {
   const { voterIds, quorumSize } = state.configuration;
-  return voterIds.filter((id) => memberHasRoom(state, id)).length >= quorumSize;
+  return voterIds.filter((id) => memberHasCapacity(state, id)).length >= quorumSize;
 }
 
 /** Of the healthy other voters one with free storage, then the one that stores most; null where there is none. */
 function mostAdvancedVoter(state: RaftState): NodeId | null {
   const reachable = state.configuration.voterIds.filter((id) => id !== state.config.nodeId && state.isHealthy(id));
-  const rank = (id: NodeId): [number, number] => [Number(memberHasRoom(state, id)), progressOf(state, id).matchIndex];
+  const rank = (id: NodeId): [number, number] => [
+    Number(memberHasCapacity(state, id)),
+    progressOf(state, id).matchIndex,
+  ];
   const bestFirst = reachable.sort((left, right) => {
     const [ours, theirs] = [rank(left), rank(right)];
     return theirs[0] - ours[0] || theirs[1] - ours[1];

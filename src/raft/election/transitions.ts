@@ -1,7 +1,7 @@
 import { assert } from '../../lib/assert.js';
 import type { RaftState } from '../state/raft-state.js';
 import { abandonForwardedReads, abandonLeaderReads } from '../replication/serve-reads.js';
-import { appendNoop, noteCommitted } from '../replication/leader-log.js';
+import { appendNoop, recordCommitted } from '../replication/leader-log.js';
 import { abandonHeld } from '../replication/propose.js';
 import { broadcastHeartbeat, syncProgress } from '../replication/replicate.js';
 import type { NodeId, RoleReason, Term } from '../state/types.js';
@@ -58,7 +58,7 @@ export function becomeLeader(state: RaftState): void {
   state.forwardLedger.open(state.currentTerm);
   syncProgress(state);
   appendNoop(state);
-  noteCommitted(state);
+  recordCommitted(state);
   broadcastHeartbeat(state);
 }
 

@@ -18,7 +18,7 @@ export function promoteLearners(state: RaftState): void {
 }
 
 /** The member answered: ends its round of catching up when it reached the round's target, and starts the next. */
-export function noteCatchUp(state: RaftState, progress: Progress): void {
+export function recordCatchUp(state: RaftState, progress: Progress): void {
   if (progress.matchIndex < progress.catchUp.target) {
     return;
   }

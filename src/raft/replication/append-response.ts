@@ -3,7 +3,7 @@ import type { AppendEntriesResponse, HeartbeatResponse } from '../state/messages
 import { answerLeaderReads } from './serve-reads.js';
 import type { RaftState } from '../state/raft-state.js';
 import type { NodeId } from '../state/types.js';
-import { noteCommitted } from './leader-log.js';
+import { recordCommitted } from './leader-log.js';
 import type { Progress } from '../state/progress.js';
 import { ackedRoundOf, progressOf, replicateTo, sendProbe } from './replicate.js';
 
@@ -21,7 +21,7 @@ export function handleAppendEntriesResponse(state: RaftState, message: AppendEnt
     progress.becomeReplicate();
   }
   if (moved) {
-    noteCommitted(state);
+    recordCommitted(state);
   }
   replicateTo(state, message.from);
 }

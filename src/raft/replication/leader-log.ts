@@ -40,7 +40,7 @@ export function appendConfiguration(
 }
 
 /** Commits what a quorum stores, and lets the reads go on that waited for the first commit of the term. */
-export function noteCommitted(state: RaftState): void {
+export function recordCommitted(state: RaftState): void {
   if (state.commitIndex < state.log.lastIndex && advanceCommitIndex(state)) {
     releaseEarlyReads(state);
   }

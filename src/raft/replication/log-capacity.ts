@@ -22,24 +22,24 @@ export function logPart({ log, config }: RaftState): number {
 }
 
 /** Whether the logs of this leader and of a majority have room for a command. No kind can use up the room of those after it. */
-export function hasLogRoom(state: RaftState, command: Uint8Array, hasStorageRoom: boolean): boolean {
+export function hasLogCapacity(state: RaftState, command: Uint8Array, hasStorageCapacity: boolean): boolean {
   const { config } = state;
   const ownPart = logPart(state) + command.length / config.logBytesMax;
-  const part = hasStorageRoom || !isMajorityExhausted(state) ? ownPart : Math.max(ownPart, logLimits.purge);
+  const part = hasStorageCapacity || !isMajorityExhausted(state) ? ownPart : Math.max(ownPart, logLimits.purge);
   if (part <= logLimits.ordinary || (part <= logLimits.urgent && config.isUrgent(command))) {
     return true;
   }
   const remedy = config.remedyOf(command);
-  return remedy !== null && part <= logLimits[remedy] && (remedy === 'revocation' || !hasStorageRoom);
+  return remedy !== null && part <= logLimits[remedy] && (remedy === 'revocation' || !hasStorageCapacity);
 }
 
 /** A follower with a full disk asks for a pause once only remedies fit into its log, which the leader's snapshots do not shorten. */
 function isMajorityExhausted(state: RaftState): boolean {
-  const hasRoom = (id: NodeId): boolean => {
+  const hasCapacity = (id: NodeId): boolean => {
     const progress = state.progress.get(id);
     return progress?.isStorageFull !== true || progress.busySinceTick === null;
   };
-  const isCounted = (id: NodeId): number => Number(hasRoom(id) && state.isRecentlyActive(id));
+  const isCounted = (id: NodeId): number => Number(hasCapacity(id) && state.isRecentlyActive(id));
   const { voterIds } = state.configuration;
-  return !voterIds.every(hasRoom) && majorityValue(voterIds, isCounted) === 0;
+  return !voterIds.every(hasCapacity) && majorityValue(voterIds, isCounted) === 0;
 }

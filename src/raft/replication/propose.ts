@@ -5,17 +5,17 @@ import type { RaftState } from '../state/raft-state.js';
 import type { LogIndex } from '../state/types.js';
 import { bulkAllowance } from './window.js';
 import { appendAsLeader } from './leader-log.js';
-import { hasLogRoom } from './log-capacity.js';
-import { noteAwaited } from './replicate.js';
-import { hasStorageRoom } from './storage-capacity.js';
+import { hasLogCapacity } from './log-capacity.js';
+import { recordAwaited } from './replicate.js';
+import { hasStorageCapacity } from './storage-capacity.js';
 
 /** Appends proposals of this node's callers, or forwards them to the leader. Each has an outcome in the next Ready, unless it is held. */
 export function propose(state: RaftState, proposals: readonly Proposal[]): void {
   if (state.isLeader) {
-    const hasRoom = hasStorageRoom(state);
+    const hasCapacity = hasStorageCapacity(state);
     for (const proposal of proposals) {
-      if (!hasRoom || !holdIfBulk(state, proposal, null)) {
-        reportOwn(state, proposal, appendProposal(state, proposal, hasRoom));
+      if (!hasCapacity || !holdIfBulk(state, proposal, null)) {
+        reportOwn(state, proposal, appendProposal(state, proposal, hasCapacity));
       }
     }
     return;
@@ -45,17 +45,17 @@ export function handlePropose(state: RaftState, message: Propose): void {
     return;
   }
   const leadsTerm = state.isLeader && message.term === state.currentTerm;
-  const hasRoom = leadsTerm && hasStorageRoom(state);
+  const hasCapacity = leadsTerm && hasStorageCapacity(state);
   const sender = { from: message.from, term: message.term };
   const accepted: { sequence: number; index: LogIndex }[] = [];
   const refused: { sequence: number; reason: ProposalRefusal }[] = [];
   for (const proposal of message.proposals) {
     const { origin, sequence } = proposal.id;
-    if (state.forwardLedger.note(origin, sequence) === 'seen' || (hasRoom && holdIfBulk(state, proposal, sender))) {
+    if (state.forwardLedger.note(origin, sequence) === 'seen' || (hasCapacity && holdIfBulk(state, proposal, sender))) {
       continue;
     }
     const decided: Decided = leadsTerm
-      ? appendProposal(state, proposal, hasRoom)
+      ? appendProposal(state, proposal, hasCapacity)
       : { kind: 'refused', reason: 'notLeader' };
     if (decided.kind === 'accepted') {
       accepted.push({ sequence, index: decided.index });
@@ -75,18 +75,19 @@ export function appendHeld(state: RaftState): void {
   if (bulk.held.size === 0) {
     return;
   }
-  const hasRoom = hasStorageRoom(state);
-  const currentAllowance = (): number => (hasRoom ? bulkAllowance(state) : Infinity);
+  const hasCapacity = hasStorageCapacity(state);
+  const currentAllowance = (): number => (hasCapacity ? bulkAllowance(state) : Infinity);
   let allowance = currentAllowance();
   for (const held of bulk.held) {
-    const decided = held.cost <= allowance ? appendProposal(state, held.proposal, hasRoom) : refusalToHold(state, held);
+    const decided =
+      held.cost <= allowance ? appendProposal(state, held.proposal, hasCapacity) : refusalToHold(state, held);
     if (decided === null) {
       continue;
     }
     bulk.take(held);
     reportHeld(state, held, decided);
     if (decided.kind === 'accepted') {
-      bulk.noteAppended(decided.index, held.cost, state.now);
+      bulk.recordAppended(decided.index, held.cost, state.now);
       allowance = currentAllowance();
     }
   }
@@ -116,15 +117,15 @@ type Decided =
   | { readonly kind: 'accepted'; readonly index: LogIndex }
   | { readonly kind: 'refused'; readonly reason: ProposalRefusal };
 
-/** @param hasRoom - As {@link hasStorageRoom} says: it is the same for all proposals of one input. */
-function appendProposal(state: RaftState, proposal: Proposal, hasRoom: boolean): Decided {
+/** @param hasCapacity - As {@link hasStorageCapacity} says: it is the same for all proposals of one input. */
+function appendProposal(state: RaftState, proposal: Proposal, hasCapacity: boolean): Decided {
   if (state.leadershipTransfer !== null) {
     return { kind: 'refused', reason: 'transferring' };
   }
-  if (!hasRoom && !state.config.mayUseReserve(proposal.data)) {
+  if (!hasCapacity && !state.config.mayUseReserve(proposal.data)) {
     return { kind: 'refused', reason: 'storageFull' };
   }
-  if (!hasLogRoom(state, proposal.data, hasRoom)) {
+  if (!hasLogCapacity(state, proposal.data, hasCapacity)) {
     return { kind: 'refused', reason: 'overloaded' };
   }
   return {
@@ -192,7 +193,7 @@ export function respond(
   request: Pick<Propose, 'from' | 'term'>,
   outcome: Pick<ProposeResponse, 'origin' | 'accepted' | 'refused'>,
 ): void {
-  noteAwaited(state, request.from, outcome.accepted.at(-1)?.index ?? 0);
+  recordAwaited(state, request.from, outcome.accepted.at(-1)?.index ?? 0);
   if (outcome.accepted.length > 0 || outcome.refused.length > 0) {
     state.send({ type: 'proposeResponse', to: request.from, proposedTerm: request.term, ...outcome });
   }

@@ -40,7 +40,7 @@ export function sendProbe(state: RaftState, id: NodeId): void {
 export function broadcastHeartbeat(state: RaftState): void {
   state.round += 1;
   state.heartbeatTick = state.now;
-  noteRound(state);
+  recordRound(state);
   for (const id of state.otherMembers) {
     sendHeartbeat(state, id, state.round);
   }
@@ -95,7 +95,7 @@ function sendAppend(state: RaftState, id: NodeId, last: LogIndex): void {
       ? []
       : state.log.slice(progress.nextIndex, { last, bytesMax: state.config.appendBytesMax });
   state.send({ type: 'appendEntries', to: id, leaderCommit: state.commitIndex, prevLogIndex, prevLogTerm, entries });
-  progress.noteSent(prevLogIndex + entries.length);
+  progress.recordSent(prevLogIndex + entries.length);
   progress.announcedCommit = Math.max(
     progress.announcedCommit,
     Math.min(state.commitIndex, prevLogIndex + entries.length),
@@ -103,7 +103,7 @@ function sendAppend(state: RaftState, id: NodeId, last: LogIndex): void {
 }
 
 /** Callers on the member wait until it has applied `index`: it learns at once that this is committed. */
-export function noteAwaited(state: RaftState, id: NodeId, index: LogIndex): void {
+export function recordAwaited(state: RaftState, id: NodeId, index: LogIndex): void {
   const progress = state.progress.get(id);
   if (progress !== undefined) {
     progress.awaitedIndex = Math.max(progress.awaitedIndex, index);
@@ -147,7 +147,7 @@ function startSnapshot(state: RaftState, id: NodeId, progress: Progress): void {
 }
 
 /** Remembers when the round was sent, as long as an answer can still prove a recent contact. */
-function noteRound(state: RaftState): void {
+function recordRound(state: RaftState): void {
   state.roundTicks.set(state.round, state.now);
   for (const [round, tick] of state.roundTicks) {
     if (state.now - tick <= state.config.electionTimeoutTicks) {

@@ -1,7 +1,7 @@
 import type { InstallSnapshotResponse } from '../state/messages.js';
 import type { RaftState } from '../state/raft-state.js';
 import type { LogIndex, NodeId } from '../state/types.js';
-import { noteCommitted } from './leader-log.js';
+import { recordCommitted } from './leader-log.js';
 import type { Progress, SnapshotTransfer } from '../state/progress.js';
 import { progressOf, replicateTo } from './replicate.js';
 
@@ -132,7 +132,7 @@ function finish(state: RaftState, message: InstallSnapshotResponse, progress: Pr
     progress.becomeProbe();
   }
   if (moved) {
-    noteCommitted(state);
+    recordCommitted(state);
   }
   replicateTo(state, message.from);
 }

@@ -1,7 +1,7 @@
 import { majorityValue } from '../state/majority-quorum.js';
 import type { ReadConfirmation, ReadIndexRequest, ReadIndexResponse } from '../state/messages.js';
 import type { RaftState } from '../state/raft-state.js';
-import { ackedRoundOf, noteAwaited } from './replicate.js';
+import { ackedRoundOf, recordAwaited } from './replicate.js';
 import type { LogIndex } from '../state/types.js';
 import type { ReadOrigin } from '../state/read-index.js';
 
@@ -132,7 +132,7 @@ function answer(state: RaftState, origin: ReadOrigin, index: LogIndex | null): v
   if (origin.kind === 'local') {
     state.readOutcomes.push({ ids: origin.ids, readIndex: index });
   } else {
-    noteAwaited(state, origin.from, index ?? 0);
+    recordAwaited(state, origin.from, index ?? 0);
     state.send({ type: 'readIndexResponse', to: origin.from, batch: origin.batch, readIndex: index });
   }
 }

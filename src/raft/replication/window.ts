@@ -23,8 +23,8 @@ export function bulkAllowance(state: RaftState): number {
     return Infinity;
   }
   const timeouts = (state.now - bulk.appendedTick) / config.electionTimeoutTicks;
-  const roomPart = logLimits.trickle - logPart(state);
-  return Math.min(timeouts * tricklePart, roomPart) * config.logBytesMax;
+  const capacityPart = logLimits.trickle - logPart(state);
+  return Math.min(timeouts * tricklePart, capacityPart) * config.logBytesMax;
 }
 
 /**

@@ -1,6 +1,6 @@
 import { checkQuorum } from '../election/check-quorum.js';
 import { continueTransfer, expireTransfer, transferFromBadStorage } from '../election/leadership-transfer.js';
-import { noteCatchUp, promoteLearners } from '../membership/promotion.js';
+import { recordCatchUp, promoteLearners } from '../membership/promotion.js';
 import type {
   AppendEntriesResponse,
   HeartbeatResponse,
@@ -62,7 +62,7 @@ export function stepLeader(state: RaftState, message: Message): void {
     case 'watchCommits':
       progress.watchedUntilTick = state.now + state.config.electionTimeoutTicks;
   }
-  noteCatchUp(state, progress);
+  recordCatchUp(state, progress);
   continueTransfer(state);
 }
 

@@ -40,7 +40,7 @@ export class BulkWindow {
     this.heldBytes -= held.proposal.data.length;
   }
 
-  noteAppended(index: LogIndex, cost: number, tick: number): void {
+  recordAppended(index: LogIndex, cost: number, tick: number): void {
     this.appendedTick = tick;
     this.appended.push({ index, cost, tick });
     this.appendedCost += cost;

@@ -27,15 +27,15 @@ describe('Progress', () => {
   it('begins by probing at the end of the leader’s log, one batch at a time', () => {
     const progress = probing();
     expect(progress).toMatchObject({ state: 'probe', nextIndex: 11, matchIndex: 0, isPaused: false });
-    progress.noteSent(10);
+    progress.recordSent(10);
     expect(progress).toMatchObject({ nextIndex: 11, isPaused: true });
   });
 
   it('replicates ahead of the answers until the window is full, and goes on as it empties', () => {
     const progress = replicating(4);
     expect(progress.nextIndex).toBe(5);
-    progress.noteSent(6);
-    progress.noteSent(9);
+    progress.recordSent(6);
+    progress.recordSent(9);
     expect(progress).toMatchObject({ nextIndex: 10, isPaused: true });
     expect(progress.maybeAdvance(6, 2)).toBe(true);
     expect(progress).toMatchObject({ matchIndex: 6, nextIndex: 10, isPaused: false });
@@ -54,14 +54,14 @@ describe('Progress', () => {
     { refused: 10, possible: 0, next: 1 },
   ])('a probe refused at $refused that can match at $possible goes on at $next', ({ refused, possible, next }) => {
     const progress = probing();
-    progress.noteSent(10);
+    progress.recordSent(10);
     expect(progress.maybeStepBack(refused, possible)).toBe(true);
     expect(progress).toMatchObject({ nextIndex: next, isPaused: false });
   });
 
   it('never steps back to or below what is known to match', () => {
     const progress = replicating(4);
-    progress.noteSent(9);
+    progress.recordSent(9);
     expect(progress.maybeStepBack(9, 1)).toBe(true);
     expect(progress).toMatchObject({ state: 'probe', nextIndex: 5 });
     expect(progress.inflights.isEmpty).toBe(true);
@@ -80,7 +80,7 @@ describe('Progress', () => {
     progress.becomeSnapshot(snapshot, 3);
     expect(progress).toMatchObject({ isPaused: true, snapshot: { nextChunk: 0, sentTick: 3 } });
     expect(() => {
-      progress.noteSent(9);
+      progress.recordSent(9);
     }).toThrow('entries go out while probing or replicating');
     progress.maybeAdvance(8, 1);
     progress.becomeProbe();

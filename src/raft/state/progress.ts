@@ -118,7 +118,7 @@ export class Progress {
   }
 
   /** A batch up to `lastIndex` went out. */
-  noteSent(lastIndex: LogIndex): void {
+  recordSent(lastIndex: LogIndex): void {
     if (this.state === 'probe') {
       this.probeSent = true;
       return;

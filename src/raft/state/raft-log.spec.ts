@@ -70,14 +70,14 @@ describe('RaftLog', () => {
     log.append(entry(3, 1));
     log.truncate(3);
     expect(log.bytes).toBe(two);
-    log.noteSnapshot(snapshot(1, 1));
+    log.recordSnapshot(snapshot(1, 1));
     expect(log.compact(1)).toBe(true);
     expect(log.bytes).toBe(two / 2);
     expect(log.compact(1)).toBe(false);
     log.append(entry(3, 1));
     log.truncate(3);
     expect(log.bytes).toBe(two / 2);
-    log.noteSnapshot(snapshot(2, 1));
+    log.recordSnapshot(snapshot(2, 1));
     log.compact(2);
     expect(log.bytes).toBe(0);
     log.append(entry(3, 1));

@@ -31,7 +31,7 @@ export class RaftLog {
     this.history = new ConfigurationHistory(anchor.index, snapshot?.configuration ?? Configuration.empty);
     for (const entry of usable.filter((candidate) => candidate.index > this.memory.baseIndex)) {
       this.memory.append(entry);
-      this.noteConfiguration(entry, anchor.index);
+      this.recordConfiguration(entry, anchor.index);
     }
     this.writes = new WriteTracker(this.lastIndex);
     // Also where nothing is stored: the process may have crashed before it stored where the snapshot ends.
@@ -112,7 +112,7 @@ export class RaftLog {
 
   append(entry: Entry): void {
     this.memory.append(entry);
-    this.noteConfiguration(entry, this.history.latestIndex);
+    this.recordConfiguration(entry, this.history.latestIndex);
   }
 
   /** Removes the entries at `from` and above, with the configurations that they brought. */
@@ -123,7 +123,7 @@ export class RaftLog {
   }
 
   /** A snapshot of this node's own state is durable. */
-  noteSnapshot(metadata: SnapshotMetadata): void {
+  recordSnapshot(metadata: SnapshotMetadata): void {
     assert(metadata.lastIncludedIndex >= this.snapshotIndex, 'snapshots do not go back');
     this.latestSnapshot = metadata;
   }
@@ -164,7 +164,7 @@ export class RaftLog {
     return { reset, entries };
   }
 
-  private noteConfiguration(entry: Entry, after: LogIndex): void {
+  private recordConfiguration(entry: Entry, after: LogIndex): void {
     if (entry.kind === 'configuration' && entry.index > after) {
       this.history.append(entry.index, decodeConfiguration(entry.data));
     }

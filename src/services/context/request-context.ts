@@ -21,7 +21,7 @@ export interface RequestContext extends Caller {
   /** Undefined if the request never expires. */
   readonly expiry?: Expiry | undefined;
   /** Passes the time of its log entry on to the client, for the expiry of later requests. */
-  noteLogTime?(time: LogTime): void;
+  recordLogTime?(time: LogTime): void;
   /** Whether the client has disconnected. */
   isGone(): boolean;
 }

@@ -74,10 +74,10 @@ export class Admission {
   }
 
   private async admit<T>(call: WaitingCall, writes: WriteClass, cost: number, write: () => Promise<T>): Promise<T> {
-    if (hasRoom(writes)) {
+    if (hasCapacity(writes)) {
       occupy(writes, cost);
     } else {
-      await this.waitForRoom(call, writes, cost);
+      await this.waitForCapacity(call, writes, cost);
     }
     try {
       return await write();
@@ -87,10 +87,10 @@ export class Admission {
   }
 
   /** Resolves in a step of the scheduler, with the room occupied. */
-  private waitForRoom(call: WaitingCall, writes: WriteClass, cost: number): Promise<void> {
+  private waitForCapacity(call: WaitingCall, writes: WriteClass, cost: number): Promise<void> {
     return new Promise((resolve, reject) => {
       const refuse = (): void => {
-        this.raft.noteRefusal(writes === this.batched ? cost : 1);
+        this.raft.recordRefusal(writes === this.batched ? cost : 1);
         reject(overloaded);
       };
       if (writes.waiters.size >= this.settings.proposalsPendingMax) {
@@ -118,7 +118,7 @@ export class Admission {
 }
 
 /** A class with room has no waiters. */
-function hasRoom({ left }: WriteClass): boolean {
+function hasCapacity({ left }: WriteClass): boolean {
   return left.cost > 0 && left.count > 0;
 }
 
@@ -131,7 +131,7 @@ function occupy({ left }: WriteClass, cost: number): void {
 function release(writes: WriteClass, cost: number): void {
   writes.left.cost += cost;
   writes.left.count += 1;
-  while (hasRoom(writes) && writes.waiters.size > 0) {
+  while (hasCapacity(writes) && writes.waiters.size > 0) {
     const [oldest, ...others] = [...writes.waiters] as [Waiter, ...Waiter[]];
     const cheapest = others.reduce((best, other) => (other.cost < best.cost ? other : best), oldest);
     oldest.overtakenCost += cheapest.cost;

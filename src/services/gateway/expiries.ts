@@ -88,7 +88,7 @@ export class Expiries {
   /** Call it when an entry of the call has just been applied. At other moments the time of this node can be hours old. */
   reportTime(call: RequestContext): void {
     if (this.isEnforced()) {
-      call.noteLogTime?.(this.logTime(this.store.peek().timeMs));
+      call.recordLogTime?.(this.logTime(this.store.peek().timeMs));
     }
   }
 

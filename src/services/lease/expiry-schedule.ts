@@ -18,10 +18,10 @@ const pauseMs = 250;
 export class ExpirySchedule {
   private isWaiting = false;
 
-  /** @param lookedMs - When the last look ended. */
+  /** @param checkedMs - When the last look ended. */
   constructor(
     private readonly store: Pick<KeyValueStore, 'peek'>,
-    private lookedMs: number,
+    private checkedMs: number,
   ) {}
 
   /**
@@ -31,13 +31,13 @@ export class ExpirySchedule {
    * @returns Whether anything may expire in this look.
    */
   begin(nowMs: number): boolean {
-    this.isWaiting = !this.isWaiting && nowMs - this.lookedMs > checkIntervalMs + pauseMs;
-    this.lookedMs = nowMs;
+    this.isWaiting = !this.isWaiting && nowMs - this.checkedMs > checkIntervalMs + pauseMs;
+    this.checkedMs = nowMs;
     return !this.isWaiting;
   }
 
   end(nowMs: number): void {
-    this.lookedMs = nowMs;
+    this.checkedMs = nowMs;
   }
 
   /** @param logMs - The time of the log now; null if this node does not lead. */

@@ -24,7 +24,7 @@ export class LockWaits implements PeriodicTask, OnModuleDestroy {
   readonly intervalMs = RENEWAL_MS;
   readonly requests: WaitingRequests;
   /** Whether consensus was told that requests wait. */
-  private isWaitingNoted = false;
+  private isWaitingRecorded = false;
   private isStopping = false;
   /** How often all waits were ended because the node was behind. */
   private interruptions = 0;
@@ -60,7 +60,7 @@ export class LockWaits implements PeriodicTask, OnModuleDestroy {
 
   run(): void {
     this.requests.renew();
-    this.noteWaiting();
+    this.recordWaiting();
   }
 
   /** An open request would keep the server from closing. */
@@ -75,8 +75,8 @@ export class LockWaits implements PeriodicTask, OnModuleDestroy {
     let timer: NodeJS.Timeout | undefined;
     const outcome = await new Promise<WaitingOutcome>((onEnd) => {
       timer = setTimeout(this.requests.add({ ...request, onEnd }), this.isStopping ? 0 : waitMs);
-      if (!this.isWaitingNoted) {
-        this.noteWaiting();
+      if (!this.isWaitingRecorded) {
+        this.recordWaiting();
       }
     });
     clearTimeout(timer);
@@ -90,12 +90,12 @@ export class LockWaits implements PeriodicTask, OnModuleDestroy {
   }
 
   /** A lock that is freed at another node is passed on at once. Repeated, since a node that loaded its data again has forgotten it. */
-  private noteWaiting(): void {
+  private recordWaiting(): void {
     const isWaiting = this.requests.size > 0;
-    if (isWaiting || this.isWaitingNoted) {
-      this.raft.noteWatched('locks', isWaiting);
+    if (isWaiting || this.isWaitingRecorded) {
+      this.raft.recordWatched('locks', isWaiting);
     }
-    this.isWaitingNoted = isWaiting;
+    this.isWaitingRecorded = isWaiting;
   }
 
   /** @returns Null if it is not known to be applied. */

@@ -2,8 +2,8 @@ import type { QueueEntryId } from '../../state-machine/index.js';
 
 /** The waiters of a node, in order of arrival and by place, and those of them that are due for a check. */
 export class WaiterIndex<Waiter> {
-  private readonly entries = new Map<Waiter, { readonly arrival: number; readonly placeKey: string }>();
-  private readonly byPlace = new Map<string, Set<Waiter>>();
+  private readonly entries = new Map<Waiter, { readonly arrival: number; readonly queueEntryKey: string }>();
+  private readonly byQueueEntry = new Map<string, Set<Waiter>>();
   private readonly due = new Set<Waiter>();
   private arrivals = 0;
 
@@ -21,15 +21,15 @@ export class WaiterIndex<Waiter> {
 
   /** Adds a waiter, or moves it to another place. */
   set(waiter: Waiter, place: QueueEntryId): void {
-    const placeKey = keyOf(place);
-    this.leavePlace(waiter);
+    const queueEntryKey = keyOf(place);
+    this.leaveQueueEntry(waiter);
     this.arrivals += 1;
-    this.entries.set(waiter, { arrival: this.arrivalOf(waiter), placeKey });
-    this.byPlace.set(placeKey, (this.byPlace.get(placeKey) ?? new Set<Waiter>()).add(waiter));
+    this.entries.set(waiter, { arrival: this.arrivalOf(waiter), queueEntryKey });
+    this.byQueueEntry.set(queueEntryKey, (this.byQueueEntry.get(queueEntryKey) ?? new Set<Waiter>()).add(waiter));
   }
 
   delete(waiter: Waiter): void {
-    this.leavePlace(waiter);
+    this.leaveQueueEntry(waiter);
     this.entries.delete(waiter);
     this.due.delete(waiter);
   }
@@ -45,7 +45,7 @@ export class WaiterIndex<Waiter> {
       return [];
     }
     for (const place of changed ?? []) {
-      this.byPlace.get(keyOf(place))?.forEach((waiter) => this.due.add(waiter));
+      this.byQueueEntry.get(keyOf(place))?.forEach((waiter) => this.due.add(waiter));
     }
     const due = [...(changed === null ? this : this.due)];
     this.due.clear();
@@ -56,11 +56,11 @@ export class WaiterIndex<Waiter> {
     return this.entries.get(waiter)?.arrival ?? this.arrivals;
   }
 
-  private leavePlace(waiter: Waiter): void {
-    const placeKey = this.entries.get(waiter)?.placeKey ?? '';
-    const waiters = this.byPlace.get(placeKey);
+  private leaveQueueEntry(waiter: Waiter): void {
+    const queueEntryKey = this.entries.get(waiter)?.queueEntryKey ?? '';
+    const waiters = this.byQueueEntry.get(queueEntryKey);
     if (waiters?.delete(waiter) === true && waiters.size === 0) {
-      this.byPlace.delete(placeKey);
+      this.byQueueEntry.delete(queueEntryKey);
     }
   }
 }

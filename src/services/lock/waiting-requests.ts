@@ -51,7 +51,7 @@ interface Waiting extends WaitingRequest {
 }
 
 /** Most places that one entry renews. */
-const renewedPlacesMax = 1000;
+const renewedEntriesMax = 1000;
 
 /**
  * A request that can have got its lock so long ago asks once more, which begins the time of its lease anew: as a part of that time.
@@ -155,8 +155,8 @@ export class WaitingRequests {
       }
     }
     const all = [...this.waiting];
-    for (let from = 0; from < all.length; from += renewedPlacesMax) {
-      this.renewPlaces(all.slice(from, from + renewedPlacesMax));
+    for (let from = 0; from < all.length; from += renewedEntriesMax) {
+      this.renewQueueEntries(all.slice(from, from + renewedEntriesMax));
     }
   }
 
@@ -165,11 +165,11 @@ export class WaitingRequests {
       // Reading the holder would stall the node. `look` follows when the command is complete.
       this.waiting.markDue(waiting);
     } else {
-      this.checkPlace(waiting);
+      this.checkQueueEntry(waiting);
     }
   }
 
-  private checkPlace(waiting: Waiting): void {
+  private checkQueueEntry(waiting: Waiting): void {
     const { store, nowMs } = this.options;
     const { lockedAfterMs: sinceMs, command } = waiting;
     const place = store.peek().locks.waiter(command);
@@ -191,7 +191,7 @@ export class WaitingRequests {
     }
   }
 
-  private renewPlaces(renewed: readonly Waiting[]): void {
+  private renewQueueEntries(renewed: readonly Waiting[]): void {
     const { store, nowMs, propose } = this.options;
     const sinceMs = nowMs();
     const places = renewed.map(({ command: { name, lease } }) => ({ name, lease }));

@@ -87,7 +87,7 @@ export class MemoryGuard implements OnApplicationBootstrap, OnApplicationShutdow
     for (const backup of this.backups) {
       if (backup.revision !== this.store.revision()) {
         this.backups.delete(backup);
-        this.raft.noteWarning(
+        this.raft.recordWarning(
           'a backup was aborted, because the values that were replaced meanwhile left no memory: read it faster, or while less is written',
         );
         backup.abort();

@@ -107,10 +107,10 @@ export class QuotaService implements PeriodicTask {
     const alarm = this.alarm(usage);
     if (alarm !== null && this.warnedAtMs === null) {
       this.warnedAtMs = performance.now();
-      this.raft.noteWarning(alarm.detail);
+      this.raft.recordWarning(alarm.detail);
     } else if (this.warnedAtMs !== null && usedBytes < limitBytes * alarmParts.rearmed) {
       this.warnedAtMs = null;
-      this.raft.noteEvent(`the store has room again: it uses ${sizeText(usedBytes)} of ${sizeText(limitBytes)}`);
+      this.raft.recordEvent(`the store has room again: it uses ${sizeText(usedBytes)} of ${sizeText(limitBytes)}`);
     }
   }
 }

@@ -3,7 +3,7 @@ import { isObject, SchemaDocument, subschemasOf } from './schema-document.js';
 import type { Keywords } from './schema-document.js';
 
 const warningsMax = 5;
-const placeLengthMax = 100;
+const pathLengthMax = 100;
 
 /** Keywords with subschemas for the same object, and for its members. An item of an array cannot be a folder. */
 const sameObjectKeywords = ['allOf', 'anyOf', 'oneOf', 'then', 'else', 'dependentSchemas', 'dependencies'];
@@ -31,7 +31,7 @@ function possibleFolders(root: Keywords): Map<Keywords, string> {
   const places = new Map([[root, '']]);
   const add = (schema: unknown, place: string): void => {
     if (isObject(schema) && !places.has(schema)) {
-      places.set(schema, oneLine(place, placeLengthMax));
+      places.set(schema, oneLine(place, pathLengthMax));
     }
   };
   for (const [schema, place] of places) {

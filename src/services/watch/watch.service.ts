@@ -59,7 +59,7 @@ export class WatchService implements PeriodicTask, OnModuleDestroy {
       nowMs: () => performance.now(),
       scheduler,
       onWatched: (isWatched) => {
-        raft.noteWatched('keys', isWatched);
+        raft.recordWatched('keys', isWatched);
       },
     });
     raft.onApplied(() => {
@@ -119,7 +119,7 @@ export class WatchService implements PeriodicTask, OnModuleDestroy {
     });
     if (this.hub.readerCount > 0) {
       // A node that loaded its data again has forgotten it.
-      this.raft.noteWatched('keys', true);
+      this.raft.recordWatched('keys', true);
     }
   }
 }

@@ -37,7 +37,7 @@ export function deduplicate(state: State, mutation: Mutation, envelope: CommandE
   if (known === undefined) {
     return (
       expiryRefusal(expiresMs, timeMs) ??
-      roomRefusal(state, mutation, { command, fingerprint: idempotency.fingerprint })
+      capacityRefusal(state, mutation, { command, fingerprint: idempotency.fingerprint })
     );
   }
   if (expiresMs !== undefined) {
@@ -74,18 +74,18 @@ export function remember(
   }
   const untilMs = Math.min(mutation.timeMs + idempotency.retentionMs, Number.MAX_SAFE_INTEGER);
   const entry = { key: mutation.requestKey, fingerprint: idempotency.fingerprint, untilMs, result: remembered };
-  if (!isRelease(command) || hasRoomForRelease(state, entry)) {
+  if (!isRelease(command) || hasCapacityForRelease(state, entry)) {
     state.idempotency.remember(entry);
   }
 }
 
 /** A release is executed even without room for its result. Its retry then gets the refusal for a lock, lease or token that is gone. */
-function hasRoomForRelease(state: State, entry: IdempotencyEntry): boolean {
+function hasCapacityForRelease(state: State, entry: IdempotencyEntry): boolean {
   const { limits } = state.quota;
   if (limits === null || state.level < boundedReleasesLevel) {
     return true;
   }
-  return entryMemoryBytes(entry, 0) <= roomForResults(state, limits) + limits.idempotencyBytes * overdraftPart;
+  return entryMemoryBytes(entry, 0) <= capacityForResults(state, limits) + limits.idempotencyBytes * overdraftPart;
 }
 
 function expiryRefusal(expiresMs: number | undefined, timeMs: number): Result<'expiryRejected'> | null {
@@ -109,7 +109,7 @@ function findEntry(
 /**
  * Returns why the result of a command cannot be remembered, or null. Commands that make room may exceed the room for results.
  */
-function roomRefusal(
+function capacityRefusal(
   state: State,
   mutation: Mutation,
   { command, fingerprint }: { readonly command: Command; readonly fingerprint: string },
@@ -119,11 +119,11 @@ function roomRefusal(
   const entry = { key: mutation.requestKey, fingerprint };
   const resultBytes = resultBytesMax(command);
   if (limits === null) {
-    return table.hasRoomFor(entry, resultBytes) ? null : { kind: 'idempotencyTableFull' };
+    return table.hasCapacityFor(entry, resultBytes) ? null : { kind: 'idempotencyTableFull' };
   }
   const needed = entryMemoryBytes(entry, resultBytes);
-  const room = roomForResults(state, limits);
-  if (needed <= room && table.hasRoomFor(entry, resultBytes)) {
+  const room = capacityForResults(state, limits);
+  if (needed <= room && table.hasCapacityFor(entry, resultBytes)) {
     return null;
   }
   const growth = growthOf(state, command, mutation);
@@ -145,7 +145,7 @@ function resultBytesMax(command: Command): number {
 }
 
 /** What is left of the reserve for results, and of what the data leave of the quota. Negative after an overdraft. */
-function roomForResults({ idempotency, quota }: State, limits: QuotaLimits): number {
+function capacityForResults({ idempotency, quota }: State, limits: QuotaLimits): number {
   return limits.idempotencyBytes + Math.max(0, limits.storeBytes - quota.dataBytes) - idempotency.memoryBytes;
 }
 

@@ -65,17 +65,17 @@ describe('time', () => {
 describe('bounds', () => {
   test('entries', () => {
     const table = new IdempotencyTable(limits({ entriesMax: 1 }));
-    expect(table.hasRoomFor({ key: 'a', fingerprint: 'f' })).toBe(true);
+    expect(table.hasCapacityFor({ key: 'a', fingerprint: 'f' })).toBe(true);
     table.remember(entry('a', 0));
-    expect(table.hasRoomFor({ key: 'b', fingerprint: 'f' })).toBe(false);
+    expect(table.hasCapacityFor({ key: 'b', fingerprint: 'f' })).toBe(false);
   });
 
   test('bytes, to the last one', () => {
     const table = new IdempotencyTable(limits({ bytesMax: 2 * idempotencyOverheadBytes + 5 }));
     table.remember(entry('a', 0));
     expect(table.bytes).toBe(idempotencyOverheadBytes + 2);
-    expect(table.hasRoomFor({ key: 'bb', fingerprint: 'f' })).toBe(true);
-    expect(table.hasRoomFor({ key: 'bbb', fingerprint: 'f' })).toBe(false);
+    expect(table.hasCapacityFor({ key: 'bb', fingerprint: 'f' })).toBe(true);
+    expect(table.hasCapacityFor({ key: 'bbb', fingerprint: 'f' })).toBe(false);
     table.expire(retentionMs);
     expect(table.bytes).toBe(0);
   });

@@ -109,7 +109,7 @@ export class IdempotencyTable {
   }
 
   /** @param resultBytes - Most bytes that the result takes besides its numbers. */
-  hasRoomFor(idempotency: Pick<Idempotency, 'key' | 'fingerprint'>, resultBytes = 0): boolean {
+  hasCapacityFor(idempotency: Pick<Idempotency, 'key' | 'fingerprint'>, resultBytes = 0): boolean {
     const { entriesMax, bytesMax } = this.limits;
     const bytes = idempotencyOverheadBytes + textLength(idempotency) + resultBytes;
     return this.byKey.size < entriesMax && this.bytes + bytes <= bytesMax;

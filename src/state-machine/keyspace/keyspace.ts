@@ -152,7 +152,7 @@ export class Keyspace {
   }
 
   /** Which key holds which lock. */
-  get holders(): Omit<LockHolders, 'add' | 'delete' | 'noteGranted'> {
+  get holders(): Omit<LockHolders, 'add' | 'delete' | 'recordGranted'> {
     return this.parts.records.holders;
   }
 
@@ -186,8 +186,8 @@ export class Keyspace {
   }
 
   /** Whether a lease stays within `keysPerLeaseMax` if these distinct keys are attached to it. */
-  hasLeaseRoom(lease: LeaseId, keys: readonly string[]): boolean {
-    return this.parts.records.lifetimes.hasRoomFor(lease, keys.map(toOrderedForm));
+  hasLeaseCapacity(lease: LeaseId, keys: readonly string[]): boolean {
+    return this.parts.records.lifetimes.hasCapacityFor(lease, keys.map(toOrderedForm));
   }
 
   /** Begins the changes of a command. Those of the previous one must be finished. */

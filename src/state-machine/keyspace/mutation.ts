@@ -83,7 +83,7 @@ export class Mutation implements CommandOrigin {
   put(write: KeyWrite): void {
     this.parts.records.write({ key: write.key, value: write.value, extra: this.extraOf(write) }, this.revision);
     this.recordWrite(write.key);
-    this.noteChanged(1);
+    this.recordChanged(1);
   }
 
   /** Defers the writes if they are more than one step takes. */
@@ -95,7 +95,7 @@ export class Mutation implements CommandOrigin {
     } else {
       this.parts.deferred.add(this.writeInSteps(entries, extra));
     }
-    this.noteChanged(entries.length);
+    this.recordChanged(entries.length);
   }
 
   /** Writes the key that holds a lock. It always counts as created, because its create revision is the fencing token. */
@@ -106,26 +106,26 @@ export class Mutation implements CommandOrigin {
       this.revision,
       true,
     );
-    records.holders.noteGranted(key, this.timeMs);
+    records.holders.recordGranted(key, this.timeMs);
     this.recordWrite(key);
-    this.noteChanged(1);
+    this.recordChanged(1);
   }
 
   /** @returns The number of deleted keys, as do the other deletions. */
   delete(key: string): number {
     this.recordDeletion(key);
-    return this.noteChanged(Number(this.parts.records.delete(key)));
+    return this.recordChanged(Number(this.parts.records.delete(key)));
   }
 
   /** Always deferred. */
   deletePrefix(prefix: string): number {
     const { records, deferred } = this.parts;
     deferred.add(this.deletePrefixInSteps(prefix));
-    return this.noteChanged(records.count(prefix));
+    return this.recordChanged(records.count(prefix));
   }
 
   deleteKeys({ forms }: LeasedKeys): number {
-    return this.noteChanged(this.deleteForms(forms));
+    return this.recordChanged(this.deleteForms(forms));
   }
 
   /** Deferred if there are more than {@link directDeletionsMax} keys. */
@@ -135,12 +135,12 @@ export class Mutation implements CommandOrigin {
       return this.deleteKeys(keys);
     }
     this.parts.deferred.add(inBatches(forms, (batch) => this.deleteForms(batch)));
-    return this.noteChanged(forms.length);
+    return this.recordChanged(forms.length);
   }
 
   /** Deletes keys whose time to live is over, the earliest first. */
   deleteExpired(countMax: number): number {
-    return this.noteChanged(this.deleteForms(this.parts.records.expiredForms(this.timeMs, countMax)));
+    return this.recordChanged(this.deleteForms(this.parts.records.expiredForms(this.timeMs, countMax)));
   }
 
   /** Runs `work` after the changes that were deferred so far; at once if there are none. */
@@ -220,7 +220,7 @@ export class Mutation implements CommandOrigin {
    * It must assign, not take the maximum. Below `chainedGrantsLevel`, a grant that is pending when a level command bumps the revision
    * sets it back, and stored logs must replay unchanged.
    */
-  private noteChanged(count: number): number {
+  private recordChanged(count: number): number {
     if (count > 0) {
       this.parts.revision = this.revision;
     }

@@ -75,7 +75,7 @@ export class Leases {
     if (this.find(id) === undefined) {
       return { kind: 'leaseNotFound' };
     }
-    return this.keyspace.hasLeaseRoom(id, keys) ? null : { kind: 'leaseFull' };
+    return this.keyspace.hasLeaseCapacity(id, keys) ? null : { kind: 'leaseFull' };
   }
 
   grant(mutation: Mutation, { id, ttlMs }: Step<'grant'>, rulesHash: number): GrowthResultOf<Step<'grant'>> {

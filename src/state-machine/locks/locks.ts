@@ -168,7 +168,7 @@ export class Locks {
     waiters.grantNext(mutation, name);
     if (holders.find(name) === null) {
       holders.grant(mutation, { ...command, owner: mutation.tokenName });
-      waiters.noteGranted(mutation, command);
+      waiters.recordGranted(mutation, command);
     }
     const holder = holders.find(name);
     if (holder?.lease !== lease) {

@@ -124,7 +124,7 @@ export class WaitQueue {
     this.setCandidate(entry, waiter.phase === 'waiting');
     this.oldestMs = Math.min(this.oldestMs, waiter.renewedMs);
     if (waiter.phase !== 'waiting') {
-      this.noteChanged(waiter);
+      this.recordChanged(waiter);
     }
   }
 
@@ -137,7 +137,7 @@ export class WaitQueue {
     entries.delete(lease);
     this.account(entry, -1);
     this.setCandidate(entry, false);
-    this.noteChanged(entry.waiter);
+    this.recordChanged(entry.waiter);
     if (entries.size === 0) {
       this.byName.delete(name);
     }
@@ -232,7 +232,7 @@ export class WaitQueue {
     entry.isCandidate = isCandidate;
   }
 
-  private noteChanged({ name, lease }: QueueEntryId): void {
+  private recordChanged({ name, lease }: QueueEntryId): void {
     if (this.changed !== null && this.changed.push({ name, lease }) > changedWaitersMax) {
       this.changed = null;
     }

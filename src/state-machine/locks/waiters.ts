@@ -52,15 +52,15 @@ export class Waiters {
     if (queue.find(command) !== undefined) {
       return true;
     }
-    const hasRoom = (this.hasAttempts ? queue.queuedCount : queue.size) < waitersMax;
-    if (hasRoom) {
+    const hasCapacity = (this.hasAttempts ? queue.queuedCount : queue.size) < waitersMax;
+    if (hasCapacity) {
       this.add(mutation, command, 'waiting');
     }
-    return hasRoom;
+    return hasCapacity;
   }
 
   /** Records a grant without a wait, so that the node can withdraw it if its client has disconnected. */
-  noteGranted(mutation: Mutation, command: Acquire): void {
+  recordGranted(mutation: Mutation, command: Acquire): void {
     if (this.hasAttempts && this.queue.size < waitersMax) {
       this.add(mutation, command, 'granted');
     }

@@ -98,7 +98,7 @@ export class PostgresClient extends StorageClient {
     this.tables = tables;
     for (const { connection } of [sessions.log, sessions.snapshots]) {
       connection.once('end', () => {
-        this.noteEnd(tables);
+        this.recordEnd(tables);
       });
     }
     tables.snapshots.onVerification = (step) => this.onVerification(step);
@@ -171,7 +171,7 @@ export class PostgresClient extends StorageClient {
   }
 
   /** Notes that a session has ended. The calls that wait for it fail by themselves. */
-  private noteEnd(tables: NodeTables): void {
+  private recordEnd(tables: NodeTables): void {
     if (this.tables === tables && this.refusal === null) {
       this.refusal = new StorageError('DISCONNECTED', 'the Postgres server cannot be reached (it ended a session)');
       this.onOutage(this.refusal);

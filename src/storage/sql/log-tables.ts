@@ -84,7 +84,7 @@ export class LogTables {
       }
       await approve({ instanceId: found?.instanceId ?? null, base: position.base });
       const identity = await this.countStart(found, nodeId);
-      await this.session.noteStart(identity.bootNumber);
+      await this.session.recordStart(identity.bootNumber);
       this.position = position;
       this.doubtful = null;
       this.identity = identity;

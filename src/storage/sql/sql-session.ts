@@ -58,7 +58,7 @@ export abstract class SqlSession<Connection = unknown> {
   abstract insert(batch: EntryBatch | null, hardState: HardState | null): Promise<void>;
 
   /** Called once the number of a start is stored, before any later write. */
-  noteStart(_bootNumber: number): Promise<void> {
+  recordStart(_bootNumber: number): Promise<void> {
     return Promise.resolve();
   }
 
@@ -96,13 +96,13 @@ export abstract class SqlSession<Connection = unknown> {
       await this.runner.query('ROLLBACK').catch(() => undefined);
       throw error;
     }
-    this.noteWritten(bytes);
+    this.recordWritten(bytes);
   }
 
   /** Like {@link insert}, as a transaction within a task. */
   async append(batch: EntryBatch | null, hardState: HardState | null): Promise<void> {
     await this.insert(batch, hardState);
-    this.noteWritten(batch?.payload.length ?? 0);
+    this.recordWritten(batch?.payload.length ?? 0);
   }
 
   /**
@@ -176,7 +176,7 @@ export abstract class SqlSession<Connection = unknown> {
     }
   }
 
-  private noteWritten(bytes: number): void {
+  private recordWritten(bytes: number): void {
     this.uncheckpointedBytes += bytes + transactionOverheadBytes;
     if (this.uncheckpointedBytes >= this.checkpointBytes && this.closing === null) {
       this.uncheckpointedBytes = 0;

@@ -62,7 +62,7 @@ export abstract class StorageClient {
       this.refusal = null;
       return result;
     } catch (error) {
-      this.noteShortage(error);
+      this.recordShortage(error);
       throw error;
     }
   }
@@ -84,7 +84,7 @@ export abstract class StorageClient {
     try {
       return await this.ask(name, values, moved);
     } catch (error) {
-      this.noteShortage(error);
+      this.recordShortage(error);
       const isLasting = error instanceof StorageError && !error.isOutage && error.code !== 'CLOSED';
       if (isLasting && !readingCalls.includes(name)) {
         this.fail(error);
@@ -106,7 +106,7 @@ export abstract class StorageClient {
     }
   }
 
-  private noteShortage(error: unknown): void {
+  private recordShortage(error: unknown): void {
     if (isFull(error)) {
       this.events.onShortage?.();
     }

@@ -25,7 +25,7 @@ describe('DirectoryFreeSpace', () => {
 
   it('is what the volume says again once there is room after a shortage, and leaves nothing behind', async () => {
     const freeSpace = new DirectoryFreeSpace(directory);
-    freeSpace.noteShortage();
+    freeSpace.recordShortage();
 
     expect(await freeSpace.bytes()).toBeGreaterThan(0);
     expect(readdirSync(directory)).toEqual([]);

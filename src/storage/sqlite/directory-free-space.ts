@@ -11,7 +11,7 @@ export class DirectoryFreeSpace extends FreeSpace {
   }
 
   /** Notes that a write found no space. {@link bytes} returns 0 until there is some, since a quota may be full. */
-  noteShortage(): void {
+  recordShortage(): void {
     this.isShort = true;
   }
 

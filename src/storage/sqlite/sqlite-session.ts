@@ -89,7 +89,7 @@ export class SqliteSession extends SqlSession<SqliteConnection> {
   }
 
   /** Marks the file from now on, see {@link checkpointMarked}. On a full disk a later checkpoint does so. */
-  override async noteStart(bootNumber: number): Promise<void> {
+  override async recordStart(bootNumber: number): Promise<void> {
     this.bootNumber = bootNumber;
     try {
       await this.checkpoint();

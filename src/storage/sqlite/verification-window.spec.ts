@@ -13,9 +13,9 @@ test('a verification goes a few steps ahead, and on as far as steps are handled'
   const done = verify(3 * stepsPerReport);
   await new Promise(setImmediate);
   expect(entered).toBe(2 * stepsPerReport - 1);
-  window.noteHandled(stepsPerReport);
+  window.recordHandled(stepsPerReport);
   await new Promise(setImmediate);
   expect(entered).toBe(3 * stepsPerReport - 1);
-  window.noteHandled(stepsPerReport);
+  window.recordHandled(stepsPerReport);
   await done;
 });

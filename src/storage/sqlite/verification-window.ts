@@ -20,7 +20,7 @@ export class VerificationWindow {
   }
 
   /** Notes that the receiver has handled `steps` more steps. */
-  noteHandled(steps: number): void {
+  recordHandled(steps: number): void {
     this.ahead -= steps;
     this.open();
   }

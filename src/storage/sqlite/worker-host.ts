@@ -43,7 +43,7 @@ function answer(request: WorkerRequest): Promise<unknown> | null {
     return open(request.id, ...request.values);
   }
   if (request.name === 'stepsHandled') {
-    window.noteHandled(...request.values);
+    window.recordHandled(...request.values);
     return null;
   }
   if (tables === null) {

@@ -81,7 +81,7 @@ beforeEach(async () => {
     confirmMembership: () => {
       isMembershipConfirmed = true;
     },
-    noteExclusion: (exclusion: Exclusion | null) => {
+    recordExclusion: (exclusion: Exclusion | null) => {
       status.exclusion = exclusion;
       onNote(exclusion);
     },

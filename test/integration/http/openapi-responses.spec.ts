@@ -31,7 +31,7 @@ beforeAll(async () => {
   node = await TokenNode.start({ membersFile: '/dev/null', storeBytesMax: 50_000 });
   // The harness lacks what only the bootstrap report and the feature level need.
   Object.assign(node.http.app.get(Replica), { identity: { nodeId: 'node01', instanceId: 'instance-1' } });
-  Object.assign(node.http.raft, { noteEvent: () => undefined });
+  Object.assign(node.http.raft, { recordEvent: () => undefined });
   contract = new Contract((await node.http.app.inject('/docs/openapi.json')).body);
   routes = operations(node.http).map((parts) => parts.join(' '));
 });

@@ -118,7 +118,7 @@ it('a node without memory aborts only the backups that keep replaced values', as
   const guard = http.app.get(MemoryGuard);
   const warned = new Deferred<string>();
   Object.assign(http.raft, {
-    noteWarning: (text: string) => {
+    recordWarning: (text: string) => {
       warned.resolve(text);
     },
   });

@@ -53,7 +53,7 @@ type RoleCheck = (headers: Headers, roleOf: (method: string) => Role, required: 
 
 export function roleCheckOf(node: TokenNode): RoleCheck {
   // What two operations need beyond the harness.
-  Object.assign(node.http.raft, { noteEvent: () => undefined });
+  Object.assign(node.http.raft, { recordEvent: () => undefined });
   Object.assign(node.http.app.get(Bootstrap), { report: () => ({}) });
   return expectRole.bind(null, node, operations(node.http));
 }

@@ -11,7 +11,7 @@ const KIB = 1024;
 
 function setUp(proposalsPendingMax = 384, scheduler = new SliceScheduler({ nowMs: () => 0 })) {
   const settings = { proposalsPendingMax, proposalsPendingBytesMax: 2048 * KIB } as Settings;
-  const raft = { noteRefusal: () => undefined };
+  const raft = { recordRefusal: () => undefined };
   const admission = new Admission(raft as unknown as RaftService, scheduler, settings);
   const running = new Map<string, Deferred<void>>();
   const send = (name: string, body: Uint8Array, { timeoutMs = 60_000, isGone = false } = {}) =>

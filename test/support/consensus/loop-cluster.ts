@@ -63,11 +63,11 @@ class InstantEffects implements LoopEffects {
     assert(false, 'no snapshot is due');
   }
 
-  noteStatus(): void {
+  recordStatus(): void {
     // Nobody looks.
   }
 
-  noteApplied(): void {
+  recordApplied(): void {
     // Nobody follows the changes.
   }
 }

@@ -32,7 +32,7 @@ export class SingleNodeRaft implements Pick<
   | 'clusterId'
   | 'isConnectedTo'
   | 'isFull'
-  | 'noteRefusal'
+  | 'recordRefusal'
   | 'read'
   | 'waitForRevision'
   | 'changeMembership'
@@ -49,7 +49,7 @@ export class SingleNodeRaft implements Pick<
   | 'configuration'
   | 'isInConfiguration'
   | 'onApplied'
-  | 'noteWatched'
+  | 'recordWatched'
 > {
   /** Settable: what `status()` says. */
   phase: NodePhase = 'running';
@@ -113,11 +113,11 @@ export class SingleNodeRaft implements Pick<
     this.applied.push(listener);
   }
 
-  noteWatched(_what: Watched, isWatched: boolean): void {
+  recordWatched(_what: Watched, isWatched: boolean): void {
     this.isWatched = isWatched;
   }
 
-  noteRefusal(): void {
+  recordRefusal(): void {
     this.refusals += 1;
   }
 

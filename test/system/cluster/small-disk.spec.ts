@@ -78,8 +78,8 @@ describeWhereAllowed('nodes on small disks', () => {
     }
     await Promise.all(cluster.nodes.map((node) => disks.free(node.dataDir)));
     // Two nodes with room are enough for a write; what comes next fills one of them.
-    const hasRoom = (node: NodeProcess) => async () => !(await isFull(node));
-    await Promise.all(cluster.nodes.map((node) => node.until(hasRoom(node), 'aware of its room')));
+    const hasCapacity = (node: NodeProcess) => async () => !(await isFull(node));
+    await Promise.all(cluster.nodes.map((node) => node.until(hasCapacity(node), 'aware of its room')));
     await first.until(async () => (await put(first, 'd')) === 200, 'back to writes');
     expect(new Set(await cluster.settledChecksums()).size).toBe(1);
   });

@@ -76,7 +76,7 @@ export class ChaosStage {
       onEnd: (node, end, isExpected) => {
         this.ends.emit('end', end);
         if (!isExpected) {
-          this.noteEnd(node, end);
+          this.recordEnd(node, end);
         }
       },
     });
@@ -150,7 +150,7 @@ export class ChaosStage {
     this.print(`${lines.length} findings; history, logs and data are in ${this.folder}`);
   }
 
-  private noteEnd(node: ChaosNode, { code, signal }: ProcessEnd): void {
+  private recordEnd(node: ChaosNode, { code, signal }: ProcessEnd): void {
     const lines = node.lastLines(3);
     const how = signal ?? `exit code ${code ?? ''}`;
     this.recorder.find({ check: 'processes', text: `${node.id} ended by itself (${how}): ${lines.join(' / ')}` });

@@ -72,7 +72,7 @@ export class Session {
   private async start(): Promise<void> {
     this.node.app.useLogger(new ConsoleLogger({ logLevels: ['error'] }));
     // Two cluster routes use parts that the harness lacks.
-    Object.assign(this.node.raft, { noteEvent: (): void => undefined });
+    Object.assign(this.node.raft, { recordEvent: (): void => undefined });
     Object.assign(this.node.app.get(Replica), { identity: { nodeId: 'node01', instanceId: 'instance-1' } });
     // Whether a list has to queue, and so can time out, depends on the clock.
     for (const { app } of [this.node, this.reloaded]) {

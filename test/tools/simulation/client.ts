@@ -121,7 +121,7 @@ export class Client {
           if ((result as CommandResult).kind === 'expiryRejected') {
             end('refused');
           } else if (end('done')) {
-            this.noteResult(write, record, { process, result: result as CommandResult });
+            this.recordResult(write, record, { process, result: result as CommandResult });
           }
         };
         const reject = (error: ConsensusError): void => {
@@ -225,7 +225,7 @@ export class Client {
     }
   }
 
-  private noteResult(
+  private recordResult(
     write: Write,
     record: WriteRecord,
     answer: { readonly process: SimProcess; readonly result: CommandResult },

@@ -28,8 +28,8 @@ export interface EffectParts {
   /** Wraps what follows a finished operation: it waits while the process is paused. */
   readonly whenRunning: (run: () => void) => void;
   readonly submit: (input: RaftInput) => void;
-  readonly noteStatus: (change: StatusChange) => void;
-  readonly noteApplied: () => void;
+  readonly recordStatus: (change: StatusChange) => void;
+  readonly recordApplied: () => void;
 }
 
 /** What the loop sets in motion, in virtual time. */
@@ -57,7 +57,7 @@ export class SimEffects implements LoopEffects {
   send(message: PeerMessage): void {
     const { world, beforeEffect, watch } = this.parts;
     beforeEffect();
-    watch().noteSent(message);
+    watch().recordSent(message);
     const { coverage } = world;
     if (message.type === 'requestVoteResponse' && !message.granted) {
       coverage.add(message.preVote ? 'preVoteRefused' : 'voteRefused');
@@ -104,12 +104,12 @@ export class SimEffects implements LoopEffects {
     this.parts.submitSoon({ type: 'applied', index });
   }
 
-  noteApplied(): void {
-    this.parts.noteApplied();
+  recordApplied(): void {
+    this.parts.recordApplied();
   }
 
-  noteStatus(change: StatusChange): void {
-    this.parts.noteStatus(change);
+  recordStatus(change: StatusChange): void {
+    this.parts.recordStatus(change);
   }
 
   /** Nothing in a run makes states unequal: whatever is found so is a wrong alarm, or a bug. */

@@ -97,7 +97,7 @@ export class SimProcess {
       this.watch.checkInstalled(metadata);
     };
     this.stateMachine.onApplied = (command) => {
-      this.watch.noteApplied(command);
+      this.watch.recordApplied(command);
     };
     this.loop = this.makeLoop(proposalOrigin(config));
     this.submit({ type: 'tick' });
@@ -274,7 +274,7 @@ export class SimProcess {
     }
   }
 
-  private noteStatus(change: StatusChange): void {
+  private recordStatus(change: StatusChange): void {
     if (change.role !== this.lastRole) {
       this.lastRole = change.role;
       this.note(`is ${change.role}`, change.term);
@@ -388,10 +388,10 @@ export class SimProcess {
       },
       whenRunning,
       submit,
-      noteStatus: (change) => {
-        this.noteStatus(change);
+      recordStatus: (change) => {
+        this.recordStatus(change);
       },
-      noteApplied: () => {
+      recordApplied: () => {
         for (const listener of this.onChanged) {
           listener();
         }

@@ -175,7 +175,7 @@ describe('a leader', () => {
     const node = leader();
     node.propose('bulk', 'bulk', 'bulk');
     node.input((core) => {
-      core.noteStorage(true);
+      core.recordStorage(true);
     });
     expect(outcomes(node).at(-1)).toBe('3 storageFull');
   });
@@ -214,7 +214,7 @@ describe('a follower asks for a pause', () => {
     node.settle();
     expect(asks(node)).toBe(true);
     node.input((core) => {
-      core.noteStorage(true);
+      core.recordStorage(true);
     });
     expect(asks(node)).toBe(false);
   });
@@ -222,7 +222,7 @@ describe('a follower asks for a pause', () => {
   it('with a full disk, once only remedies fit into its log', () => {
     const node = follower('bulk'.padEnd(4300));
     node.input((core) => {
-      core.noteStorage(true);
+      core.recordStorage(true);
     });
     expect(asks(node)).toBe(true);
   });

@@ -386,13 +386,13 @@ describe('proposals', () => {
     node.step(message('a->b', 1, 'heartbeat'));
     expect(node.says()).toHaveLength(1);
     node.input((core) => {
-      core.noteWatched(true);
+      core.recordWatched(true);
     });
     expect(node.says()).toEqual(['b->a WatchCommits term=1']);
     node.step(message('a->b', 1, 'heartbeat'));
     expect(node.says()).toContain('b->a WatchCommits term=1');
     node.input((core) => {
-      core.noteWatched(false);
+      core.recordWatched(false);
     });
     node.step(message('a->b', 1, 'heartbeat'));
     expect(node.says()).not.toContain('b->a WatchCommits term=1');

@@ -19,18 +19,18 @@ function outcomes(node: TestNode, ...texts: readonly string[]): string[] {
   return node.proposalOutcomes.splice(0).map((outcome) => (outcome.kind === 'refused' ? outcome.reason : outcome.kind));
 }
 
-function noteStorage(node: TestNode, isFull: boolean): void {
+function recordStorage(node: TestNode, isFull: boolean): void {
   node.input((core) => {
-    core.noteStorage(isFull);
+    core.recordStorage(isFull);
   });
 }
 
 describe('with little storage free', () => {
   it('a leader takes what frees space and refuses the rest, until there is room again', () => {
     const node = leader();
-    noteStorage(node, true);
+    recordStorage(node, true);
     expect(outcomes(node, 'put', 'delete', 'put')).toEqual(['storageFull', 'accepted', 'storageFull']);
-    noteStorage(node, false);
+    recordStorage(node, false);
     expect(outcomes(node, 'put')).toEqual(['accepted']);
   });
 
@@ -46,7 +46,7 @@ describe('with little storage free', () => {
 
   it('a leader still changes the members', () => {
     const node = leader();
-    noteStorage(node, true);
+    recordStorage(node, true);
     node.change({ kind: 'remove', id: 'c' });
     expect(node.proposalOutcomes).toMatchObject([{ kind: 'accepted' }]);
   });
@@ -55,14 +55,14 @@ describe('with little storage free', () => {
     const node = leader();
     node.step(message('b->a', 2, 'heartbeat', { round: 1 }));
     node.takeMessages();
-    noteStorage(node, true);
+    recordStorage(node, true);
     node.step(message('b->a', 2, 'heartbeat', { round: 2 }));
     expect(node.says()).toEqual(['a->b HeartbeatResponse term=2 round=2 durable=1 storageFull']);
   });
 
   it('the node that forwarded a proposal gets the refusal', () => {
     const node = leader();
-    noteStorage(node, true);
+    recordStorage(node, true);
     node.step(
       message('b->a', 1, 'propose', { proposals: [{ id: { origin: 'b1.1', sequence: 1 }, data: new Uint8Array() }] }),
     );
@@ -101,7 +101,7 @@ describe('with a full log', () => {
     const exhaust = (text: string): boolean =>
       outcomes(node, ...Array.from({ length: 500 }, () => text))[0] === 'accepted';
     expect(['put', 'purge', 'renew'].map(exhaust)).toEqual([true, false, true]);
-    noteStorage(node, true);
+    recordStorage(node, true);
     expect(outcomes(node, 'put', 'renew', 'delete')).toEqual(['storageFull', 'overloaded', 'overloaded']);
     expect(['purge', 'purge', 'revocation', 'revocation'].map(exhaust)).toEqual([true, false, true, false]);
     expect(node.state.log.bytes).toBeLessThan((16_000 * 9) / 8 + 100);

@@ -122,7 +122,7 @@ describe('a node whose storage stalls', () => {
 describe('a leader whose storage is full', () => {
   function noteFull(node: TestNode): void {
     node.input((core) => {
-      core.noteStorage(true);
+      core.recordStorage(true);
     });
   }
 

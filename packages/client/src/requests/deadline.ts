@@ -100,12 +100,12 @@ export class Deadline {
   }
 
   /** An attempt that was sent at `sentMs` may have taken effect. */
-  noteUncertain(sentMs: number): void {
+  recordUncertain(sentMs: number): void {
     this.uncertainSinceMs ??= sentMs;
   }
 
   /** The call is still queued. @param queue - When a call ahead last backed off at a limit, also on behalf of this one, and was last served. */
-  noteQueued(nowMs: number, queue: { readonly limitedMs: number; readonly servedMs: number }): void {
+  recordQueued(nowMs: number, queue: { readonly limitedMs: number; readonly servedMs: number }): void {
     const { limits, queuedUntilMs } = this;
     if (
       (limits.waitsWhenLimited && queue.limitedMs > queuedUntilMs) ||
@@ -117,7 +117,7 @@ export class Deadline {
   }
 
   /** The call backs off at a per-client limit for `ms`. @returns Whether that is left out of its time. */
-  noteLimited(ms: number): boolean {
+  recordLimited(ms: number): boolean {
     // Not once a write may have happened: its record lasts only as long as the timeout.
     const isFree = this.limits.waitsWhenLimited && this.uncertainSinceMs === null;
     if (isFree) {
@@ -127,7 +127,7 @@ export class Deadline {
   }
 
   /** An attempt has taken `ms`, which count towards `waitMs` first. */
-  noteAttempt(ms: number): void {
+  recordAttempt(ms: number): void {
     this.startByMs = Math.min(this.finishByMs, this.startByMs + ms);
   }
 

@@ -37,7 +37,7 @@ export type Lane = keyof typeof laneSizes;
 /** A search for overdue calls visits the whole queue, so searches are one millisecond apart for every so many calls. */
 const callsPerSweepMs = 1000;
 
-type QueueLimit = Pick<Deadline, 'leaveQueueByMs'> & Partial<Pick<Deadline, 'noteQueued'>>;
+type QueueLimit = Pick<Deadline, 'leaveQueueByMs'> & Partial<Pick<Deadline, 'recordQueued'>>;
 
 /** Small, and without a timer of its own: a program may queue 100,000 calls while the event loop waits, and with it the renewal of locks. */
 interface Waiter extends Linked<Waiter> {
@@ -127,7 +127,7 @@ export class Pool {
 
   /** @returns False if the call was dismissed. */
   private keepIfInTime(waiter: Waiter, nowMs: number): boolean {
-    waiter.deadline.noteQueued?.(nowMs, this);
+    waiter.deadline.recordQueued?.(nowMs, this);
     if (nowMs < waiter.deadline.leaveQueueByMs) {
       return true;
     }

@@ -100,7 +100,7 @@ export class Requester {
       sender: new Sender(this.scope, options, clock),
       failover: options.failsOverEarly ? new Failover(this.scope, options) : null,
       guessedRaces: new Pool(this.scope, guessedRacesMax),
-      onResult: this.noteResult.bind(this),
+      onResult: this.recordResult.bind(this),
       onAttempt: options.onAttempt,
     };
     const channel: Channel = {
@@ -236,7 +236,7 @@ export class Requester {
   }
 
   /** Keeps what an attempt has shown for the calls that wait. */
-  private noteResult(call: Call, result: Result): void {
+  private recordResult(call: Call, result: Result): void {
     const failed = 'error' in result ? result : null;
     if (failed !== null && !isFromNode(failed.error)) {
       this.obstacle = call.signal?.aborted === true ? this.obstacle : failed.error;

@@ -29,7 +29,7 @@ export class AddressOrder {
   }
 
   /** Takes the first response on a connection, and every 401. A node that is cut off responds with 503. */
-  noteResponse(address: string | undefined, status: number): void {
+  recordResponse(address: string | undefined, status: number): void {
     if (status === 401) {
       this.avoided = { address, untilMs: systemRuntime.nowMs() + avoidedMs };
     } else if (status < 500) {

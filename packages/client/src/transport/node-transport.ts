@@ -38,7 +38,7 @@ export class NodeTransport implements ScopedTransport {
         this.pending.delete(abandon);
         patience.renew();
         if (!request.reusedSocket || response.statusCode === 401) {
-          this.endpoints.get(base)?.order.noteResponse(response.socket.remoteAddress, response.statusCode ?? 0);
+          this.endpoints.get(base)?.order.recordResponse(response.socket.remoteAddress, response.statusCode ?? 0);
           this.stopPrefetch ??= nameResolver.prefetch(this.options.hostNames ?? []);
         }
         // `closeIdle` would spare this connection, although it may lead to a node with a wrong clock.

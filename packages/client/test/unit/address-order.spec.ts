@@ -23,7 +23,7 @@ it.each([
 ])('after status %d from the first address, the order is %s', (status, expected) => {
   const order = new AddressOrder();
   next(order, 'abc');
-  order.noteResponse('a', status);
+  order.recordResponse('a', status);
   expect(next(order, 'abc')).toBe(expected);
 });
 
@@ -31,7 +31,7 @@ it('leaves an address out of a burst for ten seconds after a 401', () => {
   jest.useFakeTimers();
   const order = new AddressOrder();
   const burst = () => Array.from({ length: 4 }, () => next(order, 'abc')[0]).join('');
-  order.noteResponse('a', 401);
+  order.recordResponse('a', 401);
   expect(burst()).toBe('bcbc');
   jest.advanceTimersByTime(10_000);
   expect(burst()).toContain('a');

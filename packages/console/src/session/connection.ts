@@ -61,14 +61,14 @@ export class Connection {
       transport: new FetchTransport(noting),
       onAttempt: ({ code }) => {
         if (code === 'UNAUTHENTICATED') {
-          void this.noteRefusal(refused);
+          void this.recordRefusal(refused);
         }
       },
     });
   }
 
   /** A hidden tab can miss the time to renew its token. The client then repeats the request with the next one. */
-  private async noteRefusal(authorization: string | null): Promise<void> {
+  private async recordRefusal(authorization: string | null): Promise<void> {
     if (typeof this.token !== 'function' || authorization === `Bearer ${await this.token()}`) {
       this.onRejected(this);
     }

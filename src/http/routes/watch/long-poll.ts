@@ -119,12 +119,12 @@ class ChunkedBody implements EventSink {
       this.end();
       return false;
     }
-    const hasRoom = this.sink.send(this.separator + elementsOf(bytes));
+    const hasCapacity = this.sink.send(this.separator + elementsOf(bytes));
     this.separator = ',';
     if (lastId !== null) {
       this.response.end(`],"revision":${lastId}}\n`);
     }
-    return hasRoom;
+    return hasCapacity;
   }
 
   mustWait(): boolean {

@@ -54,7 +54,7 @@ export class StreamSink implements EventSink {
   mustWait(isBehind: boolean): boolean {
     const { buffer } = this;
     // A reader that is up to date mostly gets small batches, which need no room.
-    if (buffer === undefined || buffer.hasRoom || (!isBehind && heldBatches.size < heldBatchesMax)) {
+    if (buffer === undefined || buffer.hasCapacity || (!isBehind && heldBatches.size < heldBatchesMax)) {
       return false;
     }
     buffer.wait(nextBatch.bytes, () => {

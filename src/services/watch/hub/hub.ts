@@ -13,8 +13,8 @@ import { UpToDateStreams } from './up-to-date-streams.js';
 const pieceMs = 5;
 
 /** Changes that are looked at, and readers that are written to, between two looks at the clock. */
-const changesPerLook = 256;
-const readersPerLook = 16;
+const changesPerCheck = 256;
+const readersPerCheck = 16;
 /** With many subscriptions one change takes thousands of steps. After this many, the clock is read for every change. */
 const cheapStepsMax = 4096;
 
@@ -140,7 +140,7 @@ export class WatchHub {
     if (this.streams.size === 0 || this.isScheduled || this.parts.store.isBusy) {
       return;
     }
-    this.lookForChanges(() => true);
+    this.checkForChanges(() => true);
     if (this.busy.size > 0 || this.front.revision !== this.parts.store.revision()) {
       this.schedule();
     }
@@ -215,7 +215,7 @@ export class WatchHub {
     const sinceMs = nowMs();
     const isOver = (): boolean => nowMs() - sinceMs >= pieceMs;
     // If the store is busy, `wake` follows when its command is complete.
-    const doNext = (): boolean => !store.isBusy && (this.lookForChanges(isOver) || this.serveNext(isOver));
+    const doNext = (): boolean => !store.isBusy && (this.checkForChanges(isOver) || this.serveNext(isOver));
     const hasWorked = doNext();
     for (let hasMore = hasWorked; hasMore && !isOver();) {
       hasMore = doNext();
@@ -227,7 +227,7 @@ export class WatchHub {
   }
 
   /** Finds the streams that want the changes since the last look. @returns Whether there were any changes. */
-  private lookForChanges(isOver: () => boolean): boolean {
+  private checkForChanges(isOver: () => boolean): boolean {
     const { front } = this;
     const { store } = this.parts;
     const revision = store.revision();
@@ -262,7 +262,7 @@ export class WatchHub {
         this.fallBehind(stream, change.revision - 1);
       });
       count += 1;
-      if ((count % changesPerLook === 0 || steps > cheapStepsMax) && isOver()) {
+      if ((count % changesPerCheck === 0 || steps > cheapStepsMax) && isOver()) {
         return true;
       }
     }
@@ -355,7 +355,7 @@ export class WatchHub {
     if (guide !== null) {
       return 'again';
     }
-    this.noteUpToDate(stream);
+    this.recordUpToDate(stream);
     return 'waits';
   }
 
@@ -370,7 +370,7 @@ export class WatchHub {
 
   /** Joins the guide where both are at the same place, or waits until the guide has read on. */
   private follow(stream: Stream, guide: Stream): Next {
-    if (stream.isAtPlaceOf(guide)) {
+    if (stream.isAtCursorOf(guide)) {
       this.join(stream, guide);
     } else {
       this.upToDate.addFollower(stream);
@@ -388,7 +388,7 @@ export class WatchHub {
   private send(stream: Stream, batch: Batch, isOver: () => boolean): Next {
     const { store, nowMs } = this.parts;
     const [now, mark] = [nowMs(), store.peek().keyspace.history.written];
-    let hasRoom = true;
+    let hasCapacity = true;
     for (let count = 1; batch.waiting.length > 0; count += 1) {
       const reader = batch.waiting.pop();
       if (reader !== undefined && stream.readers.has(reader)) {
@@ -398,10 +398,10 @@ export class WatchHub {
         const isFull = !reader.sink.write(batch.bytes, batch.info);
         // The outlet may have removed its reader.
         if (isFull && stream.readers.has(reader)) {
-          hasRoom = this.setAside(reader, stream);
+          hasCapacity = this.setAside(reader, stream);
         }
       }
-      if (count % readersPerLook === 0 && isOver()) {
+      if (count % readersPerCheck === 0 && isOver()) {
         break;
       }
     }
@@ -409,7 +409,7 @@ export class WatchHub {
       return 'halfSent';
     }
     stream.batch = null;
-    return hasRoom && stream.readers.size > 0 ? 'again' : 'waits';
+    return hasCapacity && stream.readers.size > 0 ? 'again' : 'waits';
   }
 
   /**
@@ -427,7 +427,7 @@ export class WatchHub {
   }
 
   /** The stream has read everything: it joins the one with the same subscription, or waits for changes itself. */
-  private noteUpToDate(stream: Stream): void {
+  private recordUpToDate(stream: Stream): void {
     const other = this.upToDate.like(stream);
     if (other === undefined) {
       this.upToDate.add(stream);

@@ -17,7 +17,7 @@ export interface EventSizes {
 }
 
 /** Changes between two looks at the clock. */
-const changesPerLook = 64;
+const changesPerCheck = 64;
 
 /** Largest number of present keys that are read at a time. */
 const keysPerPage = 500;
@@ -80,7 +80,7 @@ export class Stream {
   }
 
   /** Whether readers that have everything of this stream go on like those of another one with the same subscription. */
-  isAtPlaceOf(other: Stream): boolean {
+  isAtCursorOf(other: Stream): boolean {
     return (
       this.batch === null &&
       this.isIdle &&
@@ -179,7 +179,7 @@ export class Stream {
         return false;
       }
       count += 1;
-      if (fill === 'full' || (count % changesPerLook === 0 && isOver())) {
+      if (fill === 'full' || (count % changesPerCheck === 0 && isOver())) {
         this.unread = new WeakRef(unread);
         return false;
       }

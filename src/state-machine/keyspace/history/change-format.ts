@@ -147,10 +147,10 @@ export function readChange(
   offset: number,
   store: { readonly revision: number; readonly level: number },
 ): Change {
-  requireRoom(bytes, offset + nameOffset + 1);
+  requireCapacity(bytes, offset + nameOffset + 1);
   const kind = kindAt(bytes, offset);
   const recordStart = recordStartOf(bytes, offset);
-  requireRoom(bytes, recordStart + lengthBytes);
+  requireCapacity(bytes, recordStart + lengthBytes);
   const revision = revisionAt(view, offset);
   const timeMs = readU53(view, offset + timeOffset);
   const nameStart = offset + nameOffset + 1;
@@ -160,7 +160,7 @@ export function readChange(
   }
   if (kind === changeKinds.created) {
     const end = recordStart + lengthBytes + view.getUint32(recordStart);
-    requireRoom(bytes, end);
+    requireCapacity(bytes, end);
     const key = requireValid(decodeTextAt(bytes, { from: recordStart + lengthBytes, until: end }), validateKey);
     return { revision, timeMs, tokenName, kind, key, former: null, recordStart, end };
   }
@@ -187,7 +187,7 @@ function recordStartOf(bytes: Uint8Array, offset: number): number {
   return offset + nameOffset + 1 + (bytes[offset + nameOffset] ?? 0);
 }
 
-function requireRoom(bytes: Uint8Array, end: number): void {
+function requireCapacity(bytes: Uint8Array, end: number): void {
   if (end > bytes.length) {
     throw new MalformedBytesError(`a change ends at byte ${end} of ${bytes.length}`);
   }

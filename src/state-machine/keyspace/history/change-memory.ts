@@ -107,7 +107,7 @@ export class ChangeMemory {
     hash: Hash64,
   ): Place & { readonly address: ChangeAddress } {
     const taken = aligned(headBytes + length);
-    const slab = this.slabWithRoom(taken);
+    const slab = this.slabWithCapacity(taken);
     const { bytes, view, words, doubles, used: start } = slab;
     slab.used += taken;
     if (slab.count % markDistance === 0) {
@@ -254,7 +254,7 @@ export class ChangeMemory {
   }
 
   /** The newest slab if it has room, otherwise a new one. */
-  private slabWithRoom(bytes: number): Slab {
+  private slabWithCapacity(bytes: number): Slab {
     const newest = this.slabs.at(-1);
     if (newest !== undefined && newest.used + bytes <= newest.bytes.length) {
       return newest;

@@ -92,19 +92,19 @@ export class History implements ChangeObserver {
     this.head = context;
   }
 
-  noteCreated(slot: Slot, key: string, form: string): void {
+  onCreated(slot: Slot, key: string, form: string): void {
     const links = this.linksAfterDeletion(this.deletions.take(form));
     this.newest.set(slot, this.append(changeKinds.created, key, links), links);
     this.trim();
   }
 
-  noteReplaced(slot: Slot, record: FormerRecord): void {
+  onReplaced(slot: Slot, record: FormerRecord): void {
     const links = this.linksAfterNewest(slot);
     this.newest.set(slot, this.append(changeKinds.replaced, record, links), links);
     this.trim();
   }
 
-  noteDeleted(slot: Slot, record: FormerRecord, form: string): void {
+  onDeleted(slot: Slot, record: FormerRecord, form: string): void {
     const address = this.append(this.head.deletionKind, record, this.linksAfterNewest(slot));
     this.newest.set(slot, none, noLinks);
     if (address !== none) {

@@ -7,11 +7,11 @@ export type FormerRecord = Pick<HeldRecord, 'encoded' | 'hash'>;
 /** Is told of each change of a map, before the record of the key changes. */
 export interface ChangeObserver {
   /** @param form - That of the key, see key-order.ts. */
-  noteCreated(slot: Slot, key: string, form: string): void;
-  noteReplaced(slot: Slot, record: FormerRecord): void;
+  onCreated(slot: Slot, key: string, form: string): void;
+  onReplaced(slot: Slot, record: FormerRecord): void;
   /** The slot can belong to another key afterwards. */
-  noteDeleted(slot: Slot, record: FormerRecord, form: string): void;
-  /** Announces the deletion of a prefix. @returns Whether {@link noteDeleted} is to be called for its keys. */
+  onDeleted(slot: Slot, record: FormerRecord, form: string): void;
+  /** Announces the deletion of a prefix. @returns Whether {@link onDeleted} is to be called for its keys. */
   admitDeletions(totals: Pick<KeyTotals, 'count' | 'bytes'>): boolean;
   /** Announces a put of distinct keys, each of which is still reported. */
   expectWrites(count: number, keyBytes: number): void;

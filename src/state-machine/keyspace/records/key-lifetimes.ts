@@ -63,7 +63,7 @@ export class KeyLifetimes {
   }
 
   /** Whether a lease stays within {@link keysPerLeaseMax} with these distinct forms added. */
-  hasRoomFor(lease: LeaseId, added: readonly string[]): boolean {
+  hasCapacityFor(lease: LeaseId, added: readonly string[]): boolean {
     if (added.length > keysPerLeaseMax) {
       return false;
     }

@@ -105,7 +105,7 @@ export class RecordReader implements KeyRecord {
     this.valueStart = keyEnd + lengthBytes;
     this.valueEnd = this.valueStart + this.lengthAt(keyEnd);
     this.end = this.valueEnd + 3 * numberBytes + extraBytesOf(keyHead);
-    this.requireRoom(this.end);
+    this.requireCapacity(this.end);
     this.key = requireValid(decodeTextAt(this.bytes, { from: keyStart, until: keyEnd }), validateKey);
     this.extra = readExtra(this.view, keyHead, this.valueEnd + 3 * numberBytes);
     requireValueLength(this.valueEnd - this.valueStart, this.extra?.isBytes);
@@ -121,7 +121,7 @@ export class RecordReader implements KeyRecord {
   }
 
   private lengthAt(offset: number): number {
-    this.requireRoom(offset + lengthBytes);
+    this.requireCapacity(offset + lengthBytes);
     return this.view.getUint32(offset);
   }
 
@@ -133,7 +133,7 @@ export class RecordReader implements KeyRecord {
     return value;
   }
 
-  private requireRoom(end: number): void {
+  private requireCapacity(end: number): void {
     if (end > this.bytes.length) {
       throw new MalformedBytesError(`a record ends at byte ${end} of ${this.bytes.length}`);
     }

@@ -48,7 +48,7 @@ export class LockHolders {
   }
 
   /** @param key - Of the new holder. */
-  noteGranted(key: string, timeMs: number): void {
+  recordGranted(key: string, timeMs: number): void {
     const holder = this.byName.get(nameOf(toOrderedForm(key)));
     if (holder !== undefined) {
       holder.grantedMs = timeMs;

@@ -40,7 +40,7 @@ export class RecordCollector {
    * @param bytes - What the change wrote or freed.
    * @param revision - Of a write. The writes of one revision share their steps, or a wide one would pay off all that is owed.
    */
-  noteChange(bytes: number, revision?: number): void {
+  trackChange(bytes: number, revision?: number): void {
     this.owedBytes += bytes * checkedPerByte;
     this.changedBytes += bytes;
     if (revision === undefined || revision !== this.revision || this.changedBytes * checkedPerByte >= stepBytes) {

@@ -264,7 +264,7 @@ export class RecordMemory {
   /** Reserves room for a record of `length` bytes. */
   private reserve(length: number): { place: Place; offset: number; address: RecordAddress } {
     const taken = aligned(length);
-    const number = taken > sharingBytesMax ? this.addSlab(taken) : this.numberWithRoom(taken);
+    const number = taken > sharingBytesMax ? this.addSlab(taken) : this.numberWithCapacity(taken);
     const place = this.placeAt(number);
     const offset = place.used;
     place.used += taken;
@@ -275,7 +275,7 @@ export class RecordMemory {
   }
 
   /** The number of the open slab. Opens another slab if that one has no room. */
-  private numberWithRoom(bytes: number): number {
+  private numberWithCapacity(bytes: number): number {
     const { open } = this;
     if (open !== null && open.used + bytes <= open.slab.length) {
       return this.openNumber;

@@ -144,19 +144,19 @@ export class VersionedMap {
     const { form, slot } = cursor;
     if (slot === undefined) {
       this.add(cursor, { key, value, extra, createRevision: revision, modRevision: revision, version: 1 });
-      this.garbage.noteChange(key.length + value.length, revision);
+      this.garbage.trackChange(key.length + value.length, revision);
       return;
     }
     const old = this.slots.get(slot);
     const before = this.memory.held(old);
-    this.observer?.noteReplaced(slot, before);
+    this.observer?.onReplaced(slot, before);
     const createRevision = isNew ? revision : before.createRevision;
     const version = isNew ? 1 : before.version + 1;
     this.forgetExtra(form, slot, before.extra);
     const record = { key, value, extra, createRevision, modRevision: revision, version };
     const after = this.store(form, record, { slot, hash: hashRecord(form, record), replaced: old });
     this.index.replace(cursor, { before, after });
-    this.garbage.noteChange(before.bytes + value.length, revision);
+    this.garbage.trackChange(before.bytes + value.length, revision);
   }
 
   /**
@@ -182,7 +182,7 @@ export class VersionedMap {
     }
     const hash = hashReadRecord(form, record);
     const slot = this.slots.add();
-    this.noteExtra(form, slot, record.extra);
+    this.trackExtra(form, slot, record.extra);
     this.slots.set(slot, this.memory.addRead(record, { slot, hash }));
     this.index.insert(cursor, slot, this.memory.summary(this.slots.get(slot)));
     return true;
@@ -201,7 +201,7 @@ export class VersionedMap {
       if (cursor.slot !== undefined) {
         const address = this.slots.get(cursor.slot);
         const record = this.memory.held(address);
-        this.observer?.noteDeleted(cursor.slot, record, form);
+        this.observer?.onDeleted(cursor.slot, record, form);
         this.forgetExtra(form, cursor.slot, record.extra);
         this.index.remove(cursor, record);
         this.memory.remove(address);
@@ -209,7 +209,7 @@ export class VersionedMap {
       }
     }
     if (this.keyCount < count) {
-      this.garbage.noteChange(bytes - this.index.totals.bytes);
+      this.garbage.trackChange(bytes - this.index.totals.bytes);
     }
     return count - this.keyCount;
   }
@@ -236,7 +236,7 @@ export class VersionedMap {
       }
       this.garbage.addUnlinked(leaf);
     }
-    this.garbage.noteChange(deleted.bytes);
+    this.garbage.trackChange(deleted.bytes);
   }
 
   /** Takes one short step in returning the memory of deleted keys. Invalidates views. @returns Whether there is more to do. */
@@ -292,11 +292,11 @@ export class VersionedMap {
     const { form } = cursor;
     const hash = hashRecord(form, record);
     const slot = this.slots.add();
-    this.observer?.noteCreated(slot, record.key, form);
+    this.observer?.onCreated(slot, record.key, form);
     this.index.insert(cursor, slot, this.store(form, record, { slot, hash }));
   }
 
-  private noteExtra(form: string, slot: Slot, extra: RecordExtra | null): void {
+  private trackExtra(form: string, slot: Slot, extra: RecordExtra | null): void {
     if (extra !== null) {
       this.lifetimes.add(slot, form, extra);
       this.holders.add(form, extra);
@@ -311,7 +311,7 @@ export class VersionedMap {
   ): RecordSummary {
     const { key, extra } = record;
     const keyBytes = textBytes(key);
-    this.noteExtra(form, slot, extra);
+    this.trackExtra(form, slot, extra);
     const head = { keyBytes, slot, hash };
     const address =
       replaced === undefined ? this.memory.add(record, head) : this.memory.replace(replaced, record, head);
@@ -327,7 +327,7 @@ export class VersionedMap {
       const address = this.slots.get(slot);
       const form = this.memory.form(address);
       const record = this.memory.held(address);
-      observer?.noteDeleted(slot, record, form);
+      observer?.onDeleted(slot, record, form);
       if (record.extra !== null) {
         this.holders.delete(form, record.extra);
       }

@@ -97,7 +97,7 @@ export const leaseMutants: readonly Mutant[] = [
       {
         file: 'src/state-machine/keyspace/records/versioned-map.ts',
         before:
-          '    this.noteExtra(form, slot, record.extra);\n' +
+          '    this.trackExtra(form, slot, record.extra);\n' +
           '    this.slots.set(slot, this.memory.addRead(record, { slot, hash }));\n',
         after: '    this.slots.set(slot, this.memory.addRead(record, { slot, hash }));\n',
       },

@@ -13,7 +13,7 @@ export class CommitSafety {
       if (state.role === 'leader') {
         this.checkLeader(step);
       }
-      this.noteCommitted(step);
+      this.recordCommitted(step);
     }
     this.checkHandedOut(step);
   }
@@ -42,7 +42,7 @@ export class CommitSafety {
     return voters.filter((voter) => this.witness.diskOf(voter.instanceId)?.holds(index, term) === true).length;
   }
 
-  private noteCommitted({ state, before, mirror, nodeId }: Step): void {
+  private recordCommitted({ state, before, mirror, nodeId }: Step): void {
     const { committed } = this.witness;
     for (let index = Math.max(before.commitIndex, mirror.baseIndex) + 1; index <= state.commitIndex; index += 1) {
       const entry = state.log.entry(index);

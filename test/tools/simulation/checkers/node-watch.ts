@@ -50,12 +50,12 @@ export class NodeWatch {
     }
   }
 
-  noteSent(message: PeerMessage): void {
+  recordSent(message: PeerMessage): void {
     checkSent(message, this.disk, this.promisedTerms.get(message) ?? 0);
   }
 
   /** I18: the state after each command is the one that every node has there. */
-  noteApplied({ index }: AppliedCommand): void {
+  recordApplied({ index }: AppliedCommand): void {
     this.checkState(index, 'I18');
   }
 

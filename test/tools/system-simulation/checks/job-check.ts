@@ -67,11 +67,11 @@ export class JobCheck {
       report.violate('job', `${name} ${fault}`);
     }
     if (record.run !== null) {
-      this.noteOutcome(name, record.run);
+      this.recordOutcome(name, record.run);
     }
   }
 
-  private noteOutcome(name: string, { status, host, dueAt }: RecordedRun): void {
+  private recordOutcome(name: string, { status, host, dueAt }: RecordedRun): void {
     const attempt = this.attempts.findLast(({ held }) => held.name === name);
     if (status !== 'running' && attempt?.program.name === host && attempt.dueAt === dueAt) {
       attempt.recorded ??= status;

@@ -33,7 +33,7 @@ export class AttemptLoop {
     private readonly context: LoopContext,
   ) {
     this.retries = new Retries(call, deadline, context);
-    this.race = new Race(context, this.retries.noteLate.bind(this.retries));
+    this.race = new Race(context, this.retries.recordLate.bind(this.retries));
   }
 
   /** @throws RaftdbError, the reason of the call's signal, or what `onAttempt` throws. */
@@ -72,7 +72,7 @@ export class AttemptLoop {
     const { scope, outage } = this.context;
     const { verdicts } = this.retries;
     // A stalled attempt or one that has got the log time shows that a node responds.
-    const takesTurns = failed === verdicts.at(-1) && failed.isStalled !== true && outage.noteFailure(verdicts);
+    const takesTurns = failed === verdicts.at(-1) && failed.isStalled !== true && outage.recordFailure(verdicts);
     if (!deadline.allows(ms) || race.isDecided) {
       return false;
     }

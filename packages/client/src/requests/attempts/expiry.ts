@@ -30,7 +30,7 @@ export class LogClock {
     return nowMs - this.withheldMs < retentionMarginMs;
   }
 
-  noteWithheld(sentMs: number): void {
+  recordWithheld(sentMs: number): void {
     this.withheldMs = sentMs;
   }
 
@@ -40,7 +40,7 @@ export class LogClock {
     }
   }
 
-  noteHeader(text: string | null, sentMs: number): void {
+  recordHeader(text: string | null, sentMs: number): void {
     const time = parseLogTime(text);
     if (time !== null) {
       this.note({ time, sentMs });
@@ -79,14 +79,14 @@ export class Expiry {
   }
 
   /** Takes the verdict of the latest attempt. */
-  noteFailure({ error, happened }: Verdict, sentMs: number): void {
+  recordFailure({ error, happened }: Verdict, sentMs: number): void {
     // An attempt that asks for the time can take effect only in a cluster that ignores expiries.
     this.isFixed ||= happened !== 'no' && this.text !== unknownExpiry;
-    this.noteTime(error, sentMs);
+    this.recordTime(error, sentMs);
   }
 
   /** Takes the log time from a rejection. */
-  noteTime({ details }: Verdict['error'], sentMs: number): void {
+  recordTime({ details }: Verdict['error'], sentMs: number): void {
     const time = logTimeIn(details);
     if (time !== null) {
       this.offered = { time, sentMs };

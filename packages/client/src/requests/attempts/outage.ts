@@ -36,7 +36,7 @@ export class Outage {
   ) {}
 
   /** Takes the verdicts of a call that will be retried. @returns Whether it must wait for its turn. */
-  noteFailure(verdicts: readonly Verdict[]): boolean {
+  recordFailure(verdicts: readonly Verdict[]): boolean {
     const round = verdicts.slice(-this.endpointCount);
     if (!round.every(isUnavailable)) {
       return false;

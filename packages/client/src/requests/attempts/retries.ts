@@ -85,10 +85,10 @@ export class Retries {
     const { attempt, error } = failed;
     const spentMs = runtime.nowMs() - attempt.sentMs;
     this.isPrepared = this.isPreparatory(failed);
-    this.expiry?.noteFailure(failed, attempt.sentMs);
+    this.expiry?.recordFailure(failed, attempt.sentMs);
     if (this.isPrepared) {
       if (error.code !== 'EXPIRY_REJECTED') {
-        clock.noteWithheld(attempt.sentMs);
+        clock.recordWithheld(attempt.sentMs);
       }
       this.charge(spentMs, 0, failed);
       return 0;
@@ -99,18 +99,18 @@ export class Retries {
       this.tokenChanges = 0;
     }
     if (failed.happened !== 'no') {
-      this.deadline.noteUncertain(failed.effectiveFromMs);
+      this.deadline.recordUncertain(failed.effectiveFromMs);
     }
     if (this.retriesAtOnce(failed, spentMs)) {
-      this.deadline.noteAttempt(spentMs);
+      this.deadline.recordAttempt(spentMs);
       return 0;
     }
     return this.isFinal(failed) ? null : this.pauseAfter(failed, spentMs);
   }
 
   /** Takes the failure of an attempt that has stalled before. In a slow cluster, only such an attempt may bring the log time. */
-  noteLate({ error, attempt }: Failed): void {
-    this.expiry?.noteTime(error, attempt.sentMs);
+  recordLate({ error, attempt }: Failed): void {
+    this.expiry?.recordTime(error, attempt.sentMs);
   }
 
   private needsTimeRequest({ call, number, sentMs }: Attempt): boolean {
@@ -202,14 +202,14 @@ export class Retries {
 
   private charge(spentMs: number, pauseMs: number, { error, aliveMs }: Failed): void {
     const { deadline } = this;
-    if (limitOf(error) !== null && deadline.noteLimited(spentMs + pauseMs)) {
+    if (limitOf(error) !== null && deadline.recordLimited(spentMs + pauseMs)) {
       return;
     }
     if (aliveMs >= longUploadMs && this.longUploads < longUploadsMax) {
       this.longUploads += 1;
       deadline.extend(aliveMs);
     } else {
-      deadline.noteAttempt(spentMs);
+      deadline.recordAttempt(spentMs);
     }
   }
 

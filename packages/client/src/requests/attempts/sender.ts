@@ -71,7 +71,7 @@ export class Sender {
       response = await transport.send(upload === null ? request : { ...request, ...upload.request });
       tracked?.settle(response.status < 500);
       if (attempt.expiry !== undefined) {
-        this.clock.noteHeader(response.header(logTimeHeader), attempt.sentMs);
+        this.clock.recordHeader(response.header(logTimeHeader), attempt.sentMs);
       }
       const text = parser === null && response.status < 300 ? '' : await response.text();
       const result = resultOf(attempt, response, text, json);

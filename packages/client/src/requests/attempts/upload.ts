@@ -64,7 +64,7 @@ export class Upload {
     try {
       for await (const chunk of this.options.open()) {
         isReading = false;
-        this.noteProgress();
+        this.recordProgress();
         yield chunk;
         isReading = true;
       }
@@ -72,12 +72,12 @@ export class Upload {
       this.sourceFailure = isReading ? { kind: 'source', thrown } : null;
       throw thrown;
     }
-    this.noteProgress();
+    this.recordProgress();
     this.completedMs = this.progressMs;
   }
 
   /** @throws If this attempt could repeat the effect of an earlier one. Its body is then incomplete. */
-  private noteProgress(): void {
+  private recordProgress(): void {
     if (this.options.deadline.isRecordStale) {
       this.scope.end(new TimeoutError('the upload outlasted the idempotency record of an earlier attempt'));
     }

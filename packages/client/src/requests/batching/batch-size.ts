@@ -26,7 +26,7 @@ export class QueuedBatchSize {
   }
 
   /** The time of a short body is mostly latency, so only a slow batch lowers the limit. */
-  noteEnded({ bytes, startedMs }: Record<'bytes' | 'startedMs', number>): void {
+  recordEnded({ bytes, startedMs }: Record<'bytes' | 'startedMs', number>): void {
     const { scope, attemptMs } = this.client;
     const nowMs = scope.runtime.nowMs();
     const factor = Math.min(largeBatchMs, attemptMs / 3) / Math.max(1, nowMs - startedMs);
@@ -34,7 +34,7 @@ export class QueuedBatchSize {
   }
 
   /** A node or a proxy has a lower body limit. */
-  noteTooLarge(bytes: number): void {
+  recordTooLarge(bytes: number): void {
     this.acceptedBytes = Math.min(this.acceptedBytes, bytes / 2);
   }
 }

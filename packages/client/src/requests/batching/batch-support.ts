@@ -42,14 +42,14 @@ export class BatchSupport {
   }
 
   /** The route is refused, or the client is at its rate limit or a full store, where batches gain nothing. Concurrent refusals count once. */
-  noteRefusal(): void {
+  recordRefusal(): void {
     if (this.isConfirmed) {
       this.pause();
     }
   }
 
   /** No node has responded to a batch. A proxy may drop only long bodies, so a probe of its size must pass before the next one. */
-  noteDropped(body: string): void {
+  recordDropped(body: string): void {
     this.probeBytes = Math.max(this.probeBytes, utf8Length(body));
     this.isConfirmed = false;
   }

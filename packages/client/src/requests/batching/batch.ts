@@ -72,7 +72,7 @@ export class Batch {
     return this.calls.at(-1)?.result;
   }
 
-  hasRoomFor({ bytes }: CallParts, bytesMax: number): boolean {
+  hasCapacityFor({ bytes }: CallParts, bytesMax: number): boolean {
     return (
       this.isOpen &&
       this.calls.length < batchOperationsMax &&
@@ -85,7 +85,7 @@ export class Batch {
     const call = new BatchedCall(parts);
     this.calls.push(call);
     this.bytes += parts.bytes + 1;
-    call.followSignal(() => this.noteAborted());
+    call.followSignal(() => this.recordAborted());
     return call.result;
   }
 
@@ -109,7 +109,7 @@ export class Batch {
     const request = this.request();
     let outcome = await this.perform(request);
     if ('error' in outcome && isAtLimit(outcome.error)) {
-      support.noteRefusal();
+      support.recordRefusal();
       outcome = this.options.level === null && isFromNode(outcome.error) ? await this.withdraw(request) : outcome;
     }
     this.end();
@@ -139,7 +139,7 @@ export class Batch {
   private end(): void {
     const { size, onEnd } = this.options;
     this.isOpen = false;
-    size?.noteEnded({ bytes: this.bytes, startedMs: this.startedMs });
+    size?.recordEnded({ bytes: this.bytes, startedMs: this.startedMs });
     onEnd(this.calls.length);
   }
 
@@ -206,7 +206,7 @@ export class Batch {
   }
 
   /** @returns Whether the aborted call may have taken effect. */
-  private noteAborted(): boolean {
+  private recordAborted(): boolean {
     const mayHaveHappened =
       this.options.level === null && (this.isInFlight || this.failures.some((error) => error.mayHaveHappened));
     this.abortedCount += 1;
@@ -240,7 +240,7 @@ export class Batch {
 
   private fail(error: unknown): void {
     const { channel, first } = this.options;
-    this.noteFailure(error);
+    this.recordFailure(error);
     const isRefused = error instanceof RaftdbError && this.mayGoAloneAfter(error);
     const hasTime = channel.scope.runtime.nowMs() - this.startedMs < (first.timeoutMs ?? channel.timeoutMs);
     for (const call of this.calls) {
@@ -252,17 +252,17 @@ export class Batch {
     }
   }
 
-  private noteFailure(error: unknown): void {
+  private recordFailure(error: unknown): void {
     const { support, size } = this.options;
     if (error instanceof RaftdbError && error.status === 413 && this.bytes > smallBatchBytesMax) {
-      size?.noteTooLarge(this.bytes);
+      size?.recordTooLarge(this.bytes);
       return;
     }
     if (isWrongSite(error) || isObstructed(this.failures) || hasCode(error, 'NOT_FOUND', 'UPGRADE_PENDING')) {
-      support.noteRefusal();
+      support.recordRefusal();
     }
     if (this.body !== null && hasCode(error, 'UNREACHABLE', 'UNEXPECTED_ANSWER')) {
-      support.noteDropped(this.body);
+      support.recordDropped(this.body);
     }
   }
 

@@ -54,7 +54,7 @@ export class Combiner implements Outlet {
     if (parts === null) {
       return this.runAlone(group, call, parser);
     }
-    if (group.open?.hasRoomFor(parts, smallBatchBytesMax) !== true) {
+    if (group.open?.hasCapacityFor(parts, smallBatchBytesMax) !== true) {
       group.open = this.openBatch(group, call, operation);
     }
     return group.open.add(parts);
@@ -66,7 +66,7 @@ export class Combiner implements Outlet {
       return null;
     }
     const parts = partsOf(call, parser);
-    return parts !== null && batch.hasRoomFor(parts, this.size.bytesMax) ? batch.add(parts) : null;
+    return parts !== null && batch.hasCapacityFor(parts, this.size.bytesMax) ? batch.add(parts) : null;
   }
 
   private groupOf(key: string): Group {

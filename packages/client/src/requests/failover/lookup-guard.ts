@@ -18,12 +18,12 @@ export class LookupGuard {
     return this.silentSinceMs.length < silent.countMax && nowMs >= this.pausedUntilMs;
   }
 
-  noteSent(sentMs: number): void {
+  recordSent(sentMs: number): void {
     this.silentSinceMs = [...this.silentSinceMs, sentMs];
   }
 
   /** A probe has got a response or an error of the network, so its lookup is over. */
-  noteSettled({ sentMs, nowMs }: { readonly sentMs: number; readonly nowMs: number }): void {
+  recordSettled({ sentMs, nowMs }: { readonly sentMs: number; readonly nowMs: number }): void {
     this.silentSinceMs = this.silentSinceMs.filter((otherMs) => otherMs > sentMs);
     if (nowMs - sentMs >= slow.thresholdMs) {
       this.pausedUntilMs = nowMs + slow.pauseMs;

@@ -55,7 +55,7 @@ export class Prober {
     signal.setTimer(signal.end.bind(signal), attemptMs);
     const limits = { signal, patienceMs: 2 * attemptMs, wholeMs: 2 * attemptMs };
     const sentMs = signal.runtime.nowMs();
-    this.guard?.noteSent(sentMs);
+    this.guard?.recordSent(sentMs);
     this.open.set(signal, base);
     try {
       const response = await transport.send({ method: 'GET', base, path: '/probe', headers, body: null, ...limits });
@@ -64,7 +64,7 @@ export class Prober {
       return 'failed';
     } finally {
       if (!signal.isEnded) {
-        this.guard?.noteSettled({ sentMs, nowMs: signal.runtime.nowMs() });
+        this.guard?.recordSettled({ sentMs, nowMs: signal.runtime.nowMs() });
       }
       this.open.delete(signal);
       signal.end();

@@ -37,7 +37,7 @@ export class WaitLimit {
   }
 
   /** If the wait does not count, the write is left to the timeout of its request. */
-  noteSent(): void {
+  recordSent(): void {
     this.isSent = true;
     this.endMs = this.mayWaitLonger() ? Infinity : this.endMs;
   }

@@ -118,7 +118,7 @@ export class WriteOrder {
       if (result === null) {
         return;
       }
-      limit.noteSent();
+      limit.recordSent();
       resolve(result);
       // Sending reads the signal, which can abort by the clock and end the wait first.
       result.catch(() => undefined);
