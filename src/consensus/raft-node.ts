@@ -280,7 +280,7 @@ export class RaftNode implements LoopEffects {
       if (isRoutine(last, change)) {
         events.mention(line);
       } else {
-        events.note(line);
+        events.record(line);
       }
     }
     this.wakeWatchers();

@@ -186,7 +186,7 @@ export class RaftService {
 
   /** Adds to {@link events}. */
   recordEvent(text: string): void {
-    this.eventLog.note(text);
+    this.eventLog.record(text);
   }
 
   /** Adds a warning to {@link events}. */
@@ -198,7 +198,7 @@ export class RaftService {
   recordExclusion(exclusion: Exclusion | null): void {
     this.replica.exclusion = exclusion;
     const { id } = this.settings;
-    this.eventLog.note(exclusion === null ? `${id} is a member again` : `${id} was ${exclusionWords[exclusion]}`);
+    this.eventLog.record(exclusion === null ? `${id} is a member again` : `${id} was ${exclusionWords[exclusion]}`);
   }
 
   /** The leader has said that this instance is a member. */

@@ -65,7 +65,7 @@ export class BatchedLines {
       process.stdout.write(bytes, (error) => {
         if (error instanceof Error) {
           // After the stream's error event, which counts one line and warns if that is the first.
-          setImmediate(() => lostLines.stdout.note(count - 1));
+          setImmediate(() => lostLines.stdout.record(count - 1));
         }
         resolve();
       });

@@ -69,8 +69,8 @@ describe('a log that could not be written', () => {
 
   it('says once how many lines are missing', async () => {
     const log = logger('pretty');
-    lostLines.stdout.note();
-    lostLines.stdout.note();
+    lostLines.stdout.record();
+    lostLines.stdout.record();
     log.log('first');
     log.log('second');
     await setImmediate();
@@ -82,11 +82,11 @@ describe('a log that could not be written', () => {
 
   it('says so only when it can be written again', async () => {
     const log = logger('pretty');
-    lostLines.stdout.note();
+    lostLines.stdout.record();
     log.log('first');
     // Neither the sentence nor the line behind it found a reader.
-    lostLines.stdout.note();
-    lostLines.stdout.note();
+    lostLines.stdout.record();
+    lostLines.stdout.record();
     await setImmediate();
     printed = '';
     log.log('second');

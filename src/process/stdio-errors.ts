@@ -20,7 +20,7 @@ class LostLines {
   constructor(private readonly output: OutputName) {}
 
   /** @returns Whether these are the first lost lines in a row. */
-  note(lines = 1): boolean {
+  record(lines = 1): boolean {
     this.total += lines;
     this.count += lines;
     return this.count === lines;
@@ -80,7 +80,7 @@ let listener: LossListener | null = null;
 export function outliveReaders(): void {
   for (const output of ['stdout', 'stderr'] as const) {
     process[output].on('error', (error: Error) => {
-      if (lostLines[output].note()) {
+      if (lostLines[output].record()) {
         listener?.(output, error);
       }
     });

@@ -33,7 +33,7 @@ export class RequestLog {
   }
 
   /** @param record - Has ended. */
-  note(record: RequestRecord, outcome: RequestOutcome): void {
+  record(record: RequestRecord, outcome: RequestOutcome): void {
     const { logRequests, logSlowMs } = this.settings;
     const isSlow = record.durationMs - record.spentMs('idle') >= logSlowMs;
     if (logRequests !== 'all' && !(logRequests === 'slow' ? isSlow : hasFailed(record, outcome))) {

@@ -27,7 +27,7 @@ export class Telemetry {
 
   end(record: RequestRecord, outcome: RequestOutcome): void {
     record.end(outcome);
-    this.log?.note(record, outcome);
+    this.log?.record(record, outcome);
   }
 
   /** Logs the refusal of bytes that never became a request. */

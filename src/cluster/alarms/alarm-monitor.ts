@@ -46,7 +46,7 @@ export class AlarmMonitor implements PeriodicTask {
    * @param progress - What the leader knows of the members; null if it does not answer.
    */
   alarms(status: RaftStatus, progress: readonly MemberProgress[] | null): ClusterView['alarms'] {
-    const nowMs = this.note(status);
+    const nowMs = this.record(status);
     const index = status.commitIndex;
     if (this.leaderlessSinceMs !== null) {
       const sinceMs = Math.round(nowMs - this.leaderlessSinceMs);
@@ -60,7 +60,7 @@ export class AlarmMonitor implements PeriodicTask {
 
   async run(signal: AbortSignal): Promise<void> {
     const status = this.raft.status();
-    const nowMs = this.note(status);
+    const nowMs = this.record(status);
     if (status.leaderId !== null) {
       await this.checkMembers(status);
     } else if (takesPart(status) && this.hasNoLeaderFor(nowMs)) {
@@ -69,9 +69,9 @@ export class AlarmMonitor implements PeriodicTask {
   }
 
   /** @returns The time of the status. */
-  private note(status: RaftStatus): number {
+  private record(status: RaftStatus): number {
     const nowMs = performance.now();
-    this.members.note(nowMs, status);
+    this.members.record(nowMs, status);
     this.leaderlessSinceMs = status.leaderId === null ? (this.leaderlessSinceMs ?? nowMs) : null;
     if (status.leaderId !== null) {
       this.leaderless = null;

@@ -35,11 +35,11 @@ test('a member that was heard and is silent is missing at once, with its rank an
 test('one that was never heard is given time, anew under each leader; a place kept for a node is not missing', () => {
   const members = new MissingMembers(electionTimeoutMs);
   const progress = [heard('a', 0, true), heard('b', null), heard('d', null)];
-  members.note(0, status);
+  members.record(0, status);
   expect(members.find({ nowMs: 2999, status, progress })).toEqual([]);
   expect(members.find({ nowMs: 3000, status, progress })).toMatchObject([{ id: 'b', silentMs: 3000 }]);
   const next = { ...status, term: 2 };
-  members.note(3000, next);
+  members.record(3000, next);
   expect(members.find({ nowMs: 3000, status: next, progress })).toEqual([]);
 });
 

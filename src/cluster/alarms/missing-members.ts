@@ -41,7 +41,7 @@ export class MissingMembers {
   constructor(private readonly electionTimeoutMs: number) {}
 
   /** Call it from time to time on every node. */
-  note(nowMs: number, status: Status): void {
+  record(nowMs: number, status: Status): void {
     const keys = status.configuration.members.map(({ instanceId }) => keyOf(status, instanceId));
     this.sinceMs = new Map(keys.map((key) => [key, this.sinceMs.get(key) ?? nowMs]));
   }

@@ -36,24 +36,24 @@ export class ClusterAdminService {
    *
    * @throws Problem UNAUTHENTICATED, FORBIDDEN; ConsensusError.
    */
-  async requireAdmin(call: RequestContext): Promise<void> {
-    await this.barrier.wait(call, linearizable);
-    this.access.require(call, [{ access: 'admin' }]);
+  async requireAdmin(context: RequestContext): Promise<void> {
+    await this.barrier.wait(context, linearizable);
+    this.access.require(context, [{ access: 'admin' }]);
   }
 
   /**
    * @param target - Null: the voter with the longest log.
    * @throws Problem NOT_FOUND, CONFLICT; ConsensusError.
    */
-  async transferLeadership(call: RequestContext, target: string | null): Promise<Leader> {
-    await this.requireAdmin(call);
+  async transferLeadership(context: RequestContext, target: string | null): Promise<Leader> {
+    await this.requireAdmin(context);
     await this.requireCandidate(target);
     try {
       const audited = { action: 'leader transfer', on: { to: target } };
-      const leaderId = await this.expiries.guard(call, 'term', async (expiry) => {
-        await this.expiries.requireUnexpired(call, expiry);
-        return this.audit.during(call, audited, () =>
-          this.raft.transferLeadership(target, call.deadline, expiry?.version),
+      const leaderId = await this.expiries.guard(context, 'term', async (expiry) => {
+        await this.expiries.requireUnexpired(context, expiry);
+        return this.audit.during(context, audited, () =>
+          this.raft.transferLeadership(target, context.deadline, expiry?.version),
         );
       });
       return { leaderId, term: this.raft.status().term };
@@ -67,11 +67,11 @@ export class ClusterAdminService {
    *
    * @throws Problem UPGRADE_PENDING; ConsensusError.
    */
-  async raiseLevel(call: RequestContext): Promise<number> {
-    await this.requireAdmin(call);
+  async raiseLevel(context: RequestContext): Promise<number> {
+    await this.requireAdmin(context);
     const next = this.level.nextLevel();
     if (next !== null) {
-      return this.level.raise(next, call.deadline);
+      return this.level.raise(next, context.deadline);
     }
     const older = this.level.heldBackBy();
     if (older.length > 0) {
@@ -82,20 +82,20 @@ export class ClusterAdminService {
   }
 
   /** Overrides the members file of this node. @throws Problem CONFLICT; ConsensusError. */
-  async announceSize(call: RequestContext, size: AnnouncedSize): Promise<void> {
-    await this.requireAdmin(call);
+  async announceSize(context: RequestContext, size: AnnouncedSize): Promise<void> {
+    await this.requireAdmin(context);
     if (!this.membersFile.isGiven) {
       throw new Problem('CONFLICT', 'This node runs without --members-file. Add and remove members one by one.');
     }
-    await this.expiries.guard(call, 'appliedIndex', async (expiry) => {
-      await this.expiries.requireUnexpired(call, expiry);
+    await this.expiries.guard(context, 'appliedIndex', async (expiry) => {
+      await this.expiries.requireUnexpired(context, expiry);
       if (expiry !== undefined && expiry.version < this.announcedIndex) {
         throw new OutdatedChangeError('a size has been announced since');
       }
       this.announcedIndex = this.raft.status().appliedIndex;
       this.membersFile.announce(size);
     });
-    this.audit.note(call, { action: 'cluster size', on: { ...size }, outcome: 'done' });
+    this.audit.record(context, { action: 'cluster size', on: { ...size }, outcome: 'done' });
   }
 
   private async requireCandidate(target: string | null): Promise<void> {

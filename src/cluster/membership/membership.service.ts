@@ -62,7 +62,7 @@ export class MembershipService {
    *
    * @throws Problem CONFLICT, NOT_WANTED; ConsensusError.
    */
-  async join(call: RequestContext & { readonly isMember: boolean }, node: JoinBody): Promise<ChangeResult> {
+  async join(context: RequestContext & { readonly isMember: boolean }, node: JoinBody): Promise<ChangeResult> {
     const { id, instanceId, httpAddr, raftAddr, learner, replace } = node;
     if (this.membersFile.hasNoPlaceFor(id) && !this.raft.status().configuration.knows(id, instanceId ?? '')) {
       throw new Problem(
@@ -70,11 +70,11 @@ export class MembershipService {
         `The configured cluster size is ${this.membersFile.count ?? 0}; nothing was changed.`,
       );
     }
-    if (!call.isMember) {
-      await this.admin.requireAdmin(call);
+    if (!context.isMember) {
+      await this.admin.requireAdmin(context);
     }
     try {
-      return await this.propose(call, {
+      return await this.propose(context, {
         change: { kind: 'join', member: { id, instanceId, httpAddr, raftAddr, promote: !learner }, replace },
         // A node that joins names its instance, and takes the place of one whose data are lost.
         excludedId: replace && instanceId === null ? id : null,
@@ -86,21 +86,21 @@ export class MembershipService {
   }
 
   /** A leader that is to be removed transfers leadership first. @throws Problem NOT_FOUND, CONFLICT; ConsensusError. */
-  async remove(call: RequestContext, id: string): Promise<ChangeResult> {
+  async remove(context: RequestContext, id: string): Promise<ChangeResult> {
     // This also proves that the leader is alive before the request is forwarded to it.
-    await this.admin.requireAdmin(call);
+    await this.admin.requireAdmin(context);
     try {
       const audited = { action: 'member remove', on: { id } };
-      return await this.propose(call, { change: { kind: 'remove', id }, excludedId: id, audited });
+      return await this.propose(context, { change: { kind: 'remove', id }, excludedId: id, audited });
     } catch (error) {
       throw removalProblem(error);
     }
   }
 
-  private propose(call: RequestContext, requested: RequestedChange): Promise<ChangeResult> {
+  private propose(context: RequestContext, requested: RequestedChange): Promise<ChangeResult> {
     const { excludedId, audited } = requested;
-    const { deadline } = call;
-    return this.expiries.guard(call, 'appliedIndex', async (expiry): Promise<ChangeResult> => {
+    const { deadline } = context;
+    return this.expiries.guard(context, 'appliedIndex', async (expiry): Promise<ChangeResult> => {
       const condition = expiry && { unchangedSince: expiry.version, expiresMs: expiry.expiresMs };
       const change = { ...requested.change, condition };
       if (excludedId !== null) {
@@ -110,7 +110,7 @@ export class MembershipService {
           return { kind: 'forward', leaderAddress };
         }
       }
-      const outcome = await this.audit.during(call, audited, () => this.raft.changeMembership(change, deadline));
+      const outcome = await this.audit.during(context, audited, () => this.raft.changeMembership(change, deadline));
       return { kind: 'committed', outcome };
     });
   }

@@ -79,7 +79,7 @@ export class MemberRemoval implements PeriodicTask {
     } catch (error) {
       const reason = removalProblem(error);
       const text = reason instanceof Error ? reason.message : String(reason);
-      this.note(`a member that is to be removed stays for now: ${oneLine(text, shownTextMax)}`);
+      this.record(`a member that is to be removed stays for now: ${oneLine(text, shownTextMax)}`);
     }
   }
 
@@ -91,19 +91,19 @@ export class MemberRemoval implements PeriodicTask {
         this.events.forget('surplus');
         return;
       case 'wait':
-        this.note(`${wanted}; a member that is to be removed stays for now: ${step.reason}`);
+        this.record(`${wanted}; a member that is to be removed stays for now: ${step.reason}`);
         return;
       case 'remove':
-        this.note(`${wanted}: the leader removes ${step.id}`);
+        this.record(`${wanted}: the leader removes ${step.id}`);
         await this.raft.changeMembership({ kind: 'remove', id: step.id }, options);
         return;
       case 'transferLeadership':
-        this.note(`${wanted}: the leader is to be removed and transfers leadership to ${step.to}`);
+        this.record(`${wanted}: the leader is to be removed and transfers leadership to ${step.to}`);
         await this.raft.transferLeadership(step.to, options);
     }
   }
 
-  private note(line: string): void {
+  private record(line: string): void {
     this.events.onChange('log', line, { subject: 'surplus' });
   }
 }

@@ -56,7 +56,7 @@ export class MembershipMonitor implements PeriodicTask {
     this.wasMember ||= hasLeader;
     this.maybeRejoin(status);
     if (hasLeader && status.leaderId === status.nodeId) {
-      this.note(null, status);
+      this.record(null, status);
       return;
     }
     this.provenRuns = hasLeader && status.isMembershipConfirmed ? this.provenRuns - 1 : 0;
@@ -73,7 +73,7 @@ export class MembershipMonitor implements PeriodicTask {
         this.raft.confirmMembership();
       }
       this.provenRuns = found === 'member' ? provenRunsMax : 0;
-      this.note(found === 'member' ? null : found, this.raft.status());
+      this.record(found === 'member' ? null : found, this.raft.status());
     }
   }
 
@@ -112,7 +112,7 @@ export class MembershipMonitor implements PeriodicTask {
     return this.client.membershipView(target, { timeoutMs: this.settings.electionTimeoutMs, signal });
   }
 
-  private note(exclusion: Exclusion | null, before: RaftStatus): void {
+  private record(exclusion: Exclusion | null, before: RaftStatus): void {
     if (before.exclusion === exclusion) {
       return;
     }

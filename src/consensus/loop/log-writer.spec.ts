@@ -7,7 +7,7 @@ function entry(index: number, term = 1): Entry {
   return { index, term, kind: 'command', timeMs: 0, proposal: null, data: new Uint8Array(10) };
 }
 
-function note(round: number): Message {
+function record(round: number): Message {
   return { type: 'heartbeat', from: 'a', fromInstance: 'i', to: 'b', term: 1, leaderCommit: 0, round };
 }
 
@@ -35,16 +35,16 @@ describe('LogWriter', () => {
 
   it('lets messages wait for the writes before them, in order', () => {
     const { writer } = newWriter();
-    writer.add(write(1, { entries: [entry(1)], messagesAfter: [note(1)] }));
-    expect(writer.add(write(2, { messagesAfter: [note(2)] }))).toBeNull();
+    writer.add(write(1, { entries: [entry(1)], messagesAfter: [record(1)] }));
+    expect(writer.add(write(2, { messagesAfter: [record(2)] }))).toBeNull();
     const completed = writer.complete();
-    expect(completed.messages).toEqual([note(1), note(2)]);
+    expect(completed.messages).toEqual([record(1), record(2)]);
     expect(completed.sequence).toBe(2);
   });
 
   it('sends messages at once where nothing is before them', () => {
     const { writer, started } = newWriter();
-    expect(writer.add(write(1, { messagesAfter: [note(1)] }))).toEqual({ sequence: 1, messages: [note(1)] });
+    expect(writer.add(write(1, { messagesAfter: [record(1)] }))).toEqual({ sequence: 1, messages: [record(1)] });
     expect(started).toEqual([]);
   });
 
@@ -52,9 +52,9 @@ describe('LogWriter', () => {
     const { writer } = newWriter();
     writer.add(write(1, { entries: [entry(1)] }));
     writer.add(write(2, { entries: [entry(2)] }));
-    writer.add(write(3, { messagesAfter: [note(3)] }));
+    writer.add(write(3, { messagesAfter: [record(3)] }));
     expect(writer.complete().messages).toEqual([]);
-    expect(writer.complete().messages).toEqual([note(3)]);
+    expect(writer.complete().messages).toEqual([record(3)]);
   });
 
   it('puts what replaces the tail in its place, and keeps the last hard state', () => {

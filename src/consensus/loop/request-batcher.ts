@@ -41,11 +41,11 @@ export class RequestBatcher {
     this.isGrowing = false;
     this.waitingBefore = this.parts.waiting();
     this.parts.nextTurn(() => {
-      this.look();
+      this.check();
     });
   }
 
-  private look(): void {
+  private check(): void {
     const { nowMs, waiting, flush } = this.parts;
     const isBusy = this.isGrowing || waiting() < this.waitingBefore;
     if (isBusy && nowMs() - this.sinceMs < waitMsMax) {

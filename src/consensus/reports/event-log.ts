@@ -26,7 +26,7 @@ export class EventLog {
     this.logger.log(text);
   }
 
-  note(text: string): void {
+  record(text: string): void {
     this.mention(text);
     this.keep(text);
   }

@@ -22,7 +22,7 @@ export class RestoreAhead {
 
   constructor(private readonly stateMachine: StateMachine) {}
 
-  note(step: VerificationStep): void {
+  record(step: VerificationStep): void {
     switch (step.kind) {
       case 'begin':
         this.restored = {

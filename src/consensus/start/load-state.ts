@@ -38,7 +38,7 @@ export async function loadState(
 ): Promise<LoadedState> {
   const ahead = new RestoreAhead(stateMachine);
   stores.snapshots.onVerification = (step) => {
-    ahead.note(step);
+    ahead.record(step);
     // Node handles the messages of a worker for as long as they keep coming. Without a pause, probes would wait for the whole snapshot.
     return step.kind === 'begin' ? freeCapacity() : nextTurn();
   };

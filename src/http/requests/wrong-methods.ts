@@ -11,7 +11,7 @@ export class WrongMethods {
     private readonly refuse: (reply: FastifyReply, problem: Problem) => void,
   ) {
     instance.addHook('onRoute', (route) => {
-      this.note(route);
+      this.record(route);
     });
   }
 
@@ -29,7 +29,7 @@ export class WrongMethods {
     }
   }
 
-  private note({ url, method }: RouteOptions): void {
+  private record({ url, method }: RouteOptions): void {
     const known = this.methodsOf.get(url) ?? new Set<string>();
     [method].flat().forEach((name) => known.add(name));
     this.methodsOf.set(url, known);

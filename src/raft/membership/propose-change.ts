@@ -25,7 +25,7 @@ export function proposeChange(state: RaftState, id: ProposalId, change: Membersh
 /** Another node forwards a change of the members. */
 export function handleChangeMembership(state: RaftState, message: ChangeMembership): void {
   const { origin, sequence } = message.id;
-  if (!state.forwardLedger.answersFor(message.term) || state.forwardLedger.note(origin, sequence) === 'seen') {
+  if (!state.forwardLedger.answersFor(message.term) || state.forwardLedger.record(origin, sequence) === 'seen') {
     return;
   }
   const leadsTerm = state.isLeader && message.term === state.currentTerm;

@@ -51,7 +51,10 @@ export function handlePropose(state: RaftState, message: Propose): void {
   const refused: { sequence: number; reason: ProposalRefusal }[] = [];
   for (const proposal of message.proposals) {
     const { origin, sequence } = proposal.id;
-    if (state.forwardLedger.note(origin, sequence) === 'seen' || (hasCapacity && holdIfBulk(state, proposal, sender))) {
+    if (
+      state.forwardLedger.record(origin, sequence) === 'seen' ||
+      (hasCapacity && holdIfBulk(state, proposal, sender))
+    ) {
       continue;
     }
     const decided: Decided = leadsTerm

@@ -28,7 +28,7 @@ export class ForwardLedger {
   }
 
   /** Decides on `sequence`: from now on it is `seen`. */
-  note(origin: string, sequence: number): ForwardVerdict {
+  record(origin: string, sequence: number): ForwardVerdict {
     if (sequence <= (this.highestByOrigin.get(origin) ?? 0)) {
       return 'seen';
     }

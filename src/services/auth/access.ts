@@ -54,7 +54,11 @@ export class Access {
     }
     const refusal = this.strictRefusal(caller, needs);
     if (refusal !== null && !tokens.required) {
-      this.visitors.note({ from: caller.address, request: caller.operation, token: caller.client?.tokenName ?? null });
+      this.visitors.record({
+        from: caller.address,
+        request: caller.operation,
+        token: caller.client?.tokenName ?? null,
+      });
     }
     return tokens.required ? refusal : null;
   }

@@ -58,7 +58,7 @@ export class AuditLog implements PeriodicTask, OnApplicationShutdown {
     await this.file?.flush();
   }
 
-  note({ client, address }: Caller, entry: AuditEntry): void {
+  record({ client, address }: Caller, entry: AuditEntry): void {
     if (this.file === null) {
       return;
     }
@@ -74,10 +74,10 @@ export class AuditLog implements PeriodicTask, OnApplicationShutdown {
   ): Promise<T> {
     try {
       const result = await work();
-      this.note(request, { ...did, ...endOf(result) });
+      this.record(request, { ...did, ...endOf(result) });
       return result;
     } catch (error) {
-      this.note(request, { ...did, outcome: codeOf(error) });
+      this.record(request, { ...did, outcome: codeOf(error) });
       throw error;
     }
   }

@@ -156,7 +156,7 @@ export class Authenticator {
       return;
     }
     if (isWrite) {
-      this.audit.note(caller, { action: caller.operation, on: {}, outcome: refusal.kind.toUpperCase() });
+      this.audit.record(caller, { action: caller.operation, on: {}, outcome: refusal.kind.toUpperCase() });
     }
     const { client } = caller;
     throw (client === null ? jwtProblem(credentials) : this.expiryProblem(client)) ?? accessProblem(refusal, client);
@@ -169,7 +169,7 @@ export class Authenticator {
 
   /** @throws Problem TOO_MANY_REQUESTS; ConsensusError. */
   private async askLeader(address: string): Promise<void> {
-    if (this.failed.note(address)) {
+    if (this.failed.record(address)) {
       throw new Problem('TOO_MANY_REQUESTS', 'Too many invalid tokens came from this address. Check the token.', {
         retryAfterSeconds: 10,
       });

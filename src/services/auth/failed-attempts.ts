@@ -15,7 +15,7 @@ export class FailedAttempts {
   constructor(private readonly nowMs: () => number = () => performance.now()) {}
 
   /** Counts an attempt. @returns Whether the address has made too many of them. */
-  note(address: string): boolean {
+  record(address: string): boolean {
     const nowMs = this.nowMs();
     if (nowMs - this.sinceMs >= windowMs) {
       this.counts.clear();

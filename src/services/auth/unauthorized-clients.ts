@@ -13,7 +13,7 @@ export class UnauthorizedClients {
     return [...this.seen.values()];
   }
 
-  note(visitor: Pick<Visitor, 'from' | 'request' | 'token'>): void {
+  record(visitor: Pick<Visitor, 'from' | 'request' | 'token'>): void {
     const key = JSON.stringify([visitor.from, visitor.token]);
     const count = (this.seen.get(key)?.count ?? 0) + 1;
     // The entry moves to the end, so that the first one is the oldest.

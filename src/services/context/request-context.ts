@@ -73,16 +73,16 @@ export class Deadline {
 }
 
 /** The same call with a new deadline, for one step of a long request. The step expires only if it is given an expiry. */
-export function withTimeout(call: RequestContext, timeoutMs: number, expiry?: Expiry): RequestContext {
+export function withTimeout(context: RequestContext, timeoutMs: number, expiry?: Expiry): RequestContext {
   return {
     get client() {
-      return call.client;
+      return context.client;
     },
-    address: call.address,
-    operation: call.operation,
+    address: context.address,
+    operation: context.operation,
     deadline: new Deadline(timeoutMs),
     expiry,
-    timeline: call.timeline,
-    isGone: () => call.isGone(),
+    timeline: context.timeline,
+    isGone: () => context.isGone(),
   };
 }

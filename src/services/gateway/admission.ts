@@ -17,7 +17,7 @@ const overloaded = new Problem(
   'Large or batched writes arrive faster than the cluster stores them; nothing was changed. Retry, or use a longer timeout.',
 );
 
-type WaitingCall = Pick<RequestContext, 'deadline' | 'timeline' | 'isGone'>;
+type WaitingContext = Pick<RequestContext, 'deadline' | 'timeline' | 'isGone'>;
 
 /** Writes that share a limit. One starts while both `cost` and `count` are left, and may overdraw the cost. */
 interface WriteClass {
@@ -56,28 +56,33 @@ export class Admission {
 
   /** Admits a request before `write` parses it, because parsed keys take many times the memory of their text. */
   admitBody<T>(
-    call: WaitingCall & { readonly body: Uint8Array },
+    context: WaitingContext & { readonly body: Uint8Array },
     content: keyof typeof smallBytesMax,
     write: () => Promise<T>,
   ): Promise<T> {
-    const { body } = call;
+    const { body } = context;
     if (body.length <= smallBytesMax[content]) {
       return write();
     }
     const cost = writeCost({ bytes: body.length, keys: content === 'value' ? 1 : estimateKeys(body) });
-    return this.admit(call, this.bulk, cost, write);
+    return this.admit(context, this.bulk, cost, write);
   }
 
   /** Admits the writes of a batch, so that a few batches do not crowd out the writes and locks of other clients. */
-  admitBatch<T>(call: WaitingCall, writeCount: number, write: () => Promise<T>): Promise<T> {
-    return this.admit(call, this.batched, writeCount, write);
+  admitBatch<T>(context: WaitingContext, writeCount: number, write: () => Promise<T>): Promise<T> {
+    return this.admit(context, this.batched, writeCount, write);
   }
 
-  private async admit<T>(call: WaitingCall, writes: WriteClass, cost: number, write: () => Promise<T>): Promise<T> {
+  private async admit<T>(
+    context: WaitingContext,
+    writes: WriteClass,
+    cost: number,
+    write: () => Promise<T>,
+  ): Promise<T> {
     if (hasCapacity(writes)) {
       occupy(writes, cost);
     } else {
-      await this.waitForCapacity(call, writes, cost);
+      await this.waitForCapacity(context, writes, cost);
     }
     try {
       return await write();
@@ -87,7 +92,7 @@ export class Admission {
   }
 
   /** Resolves in a step of the scheduler, with the room occupied. */
-  private waitForCapacity(call: WaitingCall, writes: WriteClass, cost: number): Promise<void> {
+  private waitForCapacity(context: WaitingContext, writes: WriteClass, cost: number): Promise<void> {
     return new Promise((resolve, reject) => {
       const refuse = (): void => {
         this.raft.recordRefusal(writes === this.batched ? cost : 1);
@@ -105,13 +110,13 @@ export class Admission {
         }
         refuse();
       };
-      const timer = setTimeout(giveUp, call.deadline.queueMs / 2);
+      const timer = setTimeout(giveUp, context.deadline.queueMs / 2);
       const start = (): void => {
         clearTimeout(timer);
-        (call.isGone() ? giveUp : resolve)();
+        (context.isGone() ? giveUp : resolve)();
       };
       const waiter = { cost, overtakenCost: 0, admit: this.scheduler.enqueue.bind(this.scheduler, 'parse', start) };
-      call.timeline?.enter('wait');
+      context.timeline?.enter('wait');
       writes.waiters.add(waiter);
     });
   }

@@ -43,18 +43,18 @@ export class Expiries {
    * @returns The expiry to enforce; undefined if the call has none, or the cluster is below `expiryLevel`.
    * @throws Problem EXPIRY_REJECTED if the call asks for the time, or is meant for another cluster or epoch.
    */
-  async admit(call: RequestContext, source?: VersionSource): Promise<Expiry | undefined> {
-    const { expiry } = call;
+  async admit(context: RequestContext, source?: VersionSource): Promise<Expiry | undefined> {
+    const { expiry } = context;
     if (expiry === undefined) {
       return undefined;
     }
     if (!this.isEnforced() && !this.caughtUpFor.has(expiry)) {
       // A node that lags or replays its log must not drop the expiry.
-      await this.barrier.catchUp(call.deadline);
+      await this.barrier.catchUp(context.deadline);
       this.caughtUpFor.add(expiry);
     }
     if (expiry.clusterId === null ? this.isEnforced() : expiry.clusterId !== this.raft.clusterId) {
-      throw this.rejection(await this.nowMs(call), source);
+      throw this.rejection(await this.nowMs(context), source);
     }
     return this.isEnforced() ? expiry : undefined;
   }
@@ -66,29 +66,29 @@ export class Expiries {
    * @throws Problem EXPIRY_REJECTED.
    */
   async guard<T>(
-    call: RequestContext,
+    context: RequestContext,
     source: VersionSource,
     change: (expiry: Expiry | undefined) => Promise<T>,
   ): Promise<T> {
-    const expiry = await this.admit(call, source);
+    const expiry = await this.admit(context, source);
     try {
       return await change(expiry);
     } catch (error) {
-      throw error instanceof OutdatedChangeError ? this.rejection(await this.nowMs(call), source) : error;
+      throw error instanceof OutdatedChangeError ? this.rejection(await this.nowMs(context), source) : error;
     }
   }
 
   /** For a guarded change that has no log entry of its own. @throws OutdatedChangeError. */
-  async requireUnexpired(call: RequestContext, expiry: Expiry | undefined): Promise<void> {
-    if (expiry !== undefined && (await this.nowMs(call)) >= expiry.expiresMs) {
+  async requireUnexpired(context: RequestContext, expiry: Expiry | undefined): Promise<void> {
+    if (expiry !== undefined && (await this.nowMs(context)) >= expiry.expiresMs) {
       throw new OutdatedChangeError('the change has expired');
     }
   }
 
   /** Call it when an entry of the call has just been applied. At other moments the time of this node can be hours old. */
-  reportTime(call: RequestContext): void {
+  reportTime(context: RequestContext): void {
     if (this.isEnforced()) {
-      call.recordLogTime?.(this.logTime(this.store.peek().timeMs));
+      context.recordLogTime?.(this.logTime(this.store.peek().timeMs));
     }
   }
 

@@ -97,25 +97,25 @@ export class Gateway {
    * @throws Problem UPGRADE_PENDING, SCHEMA_VIOLATION, EXPIRY_REJECTED, or a shared refusal.
    */
   async propose<C extends Command, T>(
-    call: RequestContext,
+    context: RequestContext,
     proposal: Proposal<C>,
     handlers: Handlers<C, T>,
   ): Promise<T> {
-    const expiry = call.expiry && (await this.expiries.admit(call));
+    const expiry = context.expiry && (await this.expiries.admit(context));
     const admitted = expiry === undefined ? proposal : { expiresMs: expiry.expiresMs, ...proposal };
-    const result = await this.onBehalfOf(call, {
+    const result = await this.onBehalfOf(context, {
       level: requiredLevel(proposal),
-      attempt: (client) => this.replicate(call, client ?? nameOnly(call.client), admitted),
+      attempt: (client) => this.replicate(context, client ?? nameOnly(context.client), admitted),
       isRefused: isUnauthenticated,
     });
     if (this.access.isAnnounced && !isUnauthenticated(result) && result.kind !== 'forbidden') {
-      this.access.refusal(call, requiredPermissions(proposal) ?? []);
+      this.access.refusal(context, requiredPermissions(proposal) ?? []);
     }
     if (result.kind === 'expiryRejected') {
       throw this.expiries.rejection(this.store.peek().timeMs);
     }
     if (isSharedRefusal(result)) {
-      throw refusalProblem(result, call.client);
+      throw refusalProblem(result, context.client);
     }
     return handleResult(result, handlers);
   }
@@ -141,35 +141,35 @@ export class Gateway {
   }
 
   /** The checks of {@link propose} around work that reaches the log in a batch. @throws Problem UPGRADE_PENDING. */
-  async onBehalfOf<R>(call: RequestContext, { level, attempt, isRefused }: ClientWork<R>): Promise<R> {
-    const { deadline, timeline } = call;
+  async onBehalfOf<R>(context: RequestContext, { level, attempt, isRefused }: ClientWork<R>): Promise<R> {
+    const { deadline, timeline } = context;
     timeline?.enter('wait');
     if (this.raft.level < level) {
       await this.barrier.requireLevel(level, deadline);
     }
-    if (call.client?.actorId === rootTokenId) {
+    if (context.client?.actorId === rootTokenId) {
       // Below `credentialsLevel` the state machine cannot tell a replaced root token from the current one, and this node may lag.
       await this.barrier.catchUp(deadline);
     }
-    const client = this.access.validClient(call);
+    const client = this.access.validClient(context);
     const result = await attempt(client);
     timeline?.enter('handle');
-    this.expiries.reportTime(call);
+    this.expiries.reportTime(context);
     // This node has caught up by applying the refusal, and may know the token now, or another one for the same JWT.
-    const learned = isRefused(result) ? this.access.validClient(call) : null;
+    const learned = isRefused(result) ? this.access.validClient(context) : null;
     return learned === null || learned.tokenId === client?.tokenId ? result : attempt(learned);
   }
 
-  private replicate(call: RequestContext, client: Client | null, proposal: Admitted): Promise<CommandResult> {
-    const validated = (): Promise<CommandResult> => this.sendValidated(call, client, proposal);
+  private replicate(context: RequestContext, client: Client | null, proposal: Admitted): Promise<CommandResult> {
+    const validated = (): Promise<CommandResult> => this.sendValidated(context, client, proposal);
     const replicate = (): Promise<CommandResult> =>
       needsCheck(this.store.peek().schemas.table, proposal.command)
         ? validated()
-        : this.send(call, envelopeFor(client, proposal)).then((result) =>
+        : this.send(context, envelopeFor(client, proposal)).then((result) =>
             result.kind === 'schemaOutdated' ? validated() : result,
           );
     const described = this.audit.isOn ? describeCommand(proposal.command) : null;
-    return described === null ? replicate() : this.audit.during(call, { ...described, endOf }, replicate);
+    return described === null ? replicate() : this.audit.during(context, { ...described, endOf }, replicate);
   }
 
   /**
@@ -178,14 +178,18 @@ export class Gateway {
    *
    * @throws Problem SCHEMA_VIOLATION, OVERLOADED.
    */
-  private async sendValidated(call: RequestContext, client: Client | null, proposal: Admitted): Promise<CommandResult> {
-    const deadline = checkDeadline(call, proposal.idempotency);
+  private async sendValidated(
+    context: RequestContext,
+    client: Client | null,
+    proposal: Admitted,
+  ): Promise<CommandResult> {
+    const deadline = checkDeadline(context, proposal.idempotency);
     do {
       const { table } = this.store.peek().schemas;
       const violations = await violationsOf(proposal.command, { validator: this.validator, table, deadline });
       proposal.onViolations?.(violations);
       const check = { digest: table.digest, invalid: [...violations.keys()] };
-      const result = await this.send(call, envelopeFor(client, proposal, check));
+      const result = await this.send(context, envelopeFor(client, proposal, check));
       if (result.kind === 'schemaViolation') {
         throw violationProblem(violations.get(0));
       }
@@ -197,13 +201,13 @@ export class Gateway {
     throw validationBusy;
   }
 
-  private send(call: RequestContext, envelope: CommandEnvelope): Promise<CommandResult> {
+  private send(context: RequestContext, envelope: CommandEnvelope): Promise<CommandResult> {
     const refusal = this.store.localRefusal(envelope, this.ownCapacity);
     if (refusal !== null) {
       return Promise.resolve(refusal);
     }
-    const options = optionsOf(call, envelope.command);
-    return this.raft.propose(encodeCommand(envelope), options, call.timeline) as Promise<CommandResult>;
+    const options = optionsOf(context, envelope.command);
+    return this.raft.propose(encodeCommand(envelope), options, context.timeline) as Promise<CommandResult>;
   }
 }
 

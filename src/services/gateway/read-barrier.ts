@@ -63,12 +63,12 @@ export class ReadBarrier {
   }
 
   /** As {@link wait}, followed by a read whose cost grows with the data. Such reads share the event loop in slices. */
-  async scan<T>(call: RequestContext, freshness: Freshness, featureLevel: number, read: () => T): Promise<T> {
-    await this.wait(call, freshness, featureLevel);
+  async scan<T>(context: RequestContext, freshness: Freshness, featureLevel: number, read: () => T): Promise<T> {
+    await this.wait(context, freshness, featureLevel);
     const revision = this.store.revision();
     const attempt = async (): Promise<T> => {
       const isReadable = !this.store.isBusy && this.store.revision() >= revision;
-      return isReadable ? read() : this.scan(call, freshness, featureLevel, read);
+      return isReadable ? read() : this.scan(context, freshness, featureLevel, read);
     };
     return new Promise((resolve, reject) => {
       const run = (): void => {
@@ -77,16 +77,16 @@ export class ReadBarrier {
       if (this.scheduler.tryRun(run)) {
         return;
       }
-      call.timeline?.enter('read');
+      context.timeline?.enter('read');
       const refuse = (): void => {
         this.scheduler.cancel('scan', step);
         reject(new OverloadedError('too many large reads are pending on this node'));
       };
-      const timer = setTimeout(refuse, call.deadline.timeoutMs);
+      const timer = setTimeout(refuse, context.deadline.timeoutMs);
       const step = (): void => {
         clearTimeout(timer);
-        call.timeline?.enter('handle');
-        if (call.deadline.timeoutMs <= 1 || call.isGone()) {
+        context.timeline?.enter('handle');
+        if (context.deadline.timeoutMs <= 1 || context.isGone()) {
           refuse();
         } else {
           run();

@@ -55,22 +55,22 @@ export class BatchService {
    *
    * @throws Problem UPGRADE_PENDING, EXPIRY_REJECTED, TOO_MANY_REQUESTS; ConsensusError.
    */
-  async admit(call: RequestContext, { count, writeCount, idempotency, isUncertain }: BatchSummary): Promise<void> {
+  async admit(context: RequestContext, { count, writeCount, idempotency, isUncertain }: BatchSummary): Promise<void> {
     if (this.raft.level < batchLevel) {
-      await this.barrier.catchUp(call.deadline);
+      await this.barrier.catchUp(context.deadline);
     }
     if (this.raft.level < batchLevel) {
       throw upgradePending({ current: this.raft.level, required: batchLevel });
     }
     if (writeCount > 0 && this.limits.isOn) {
-      await this.expiries.admit(call);
+      await this.expiries.admit(context);
     }
-    const tokenName = call.client?.tokenName ?? '';
+    const tokenName = context.client?.tokenName ?? '';
     const isApplied =
       writeCount > 0 &&
       idempotency !== null &&
       this.store.peek().rememberedResult(idempotency.key, tokenName) !== undefined;
-    this.limits.chargeOperations(call, isApplied ? count - writeCount + 1 : count, isUncertain && writeCount > 0);
+    this.limits.chargeOperations(context, isApplied ? count - writeCount + 1 : count, isUncertain && writeCount > 0);
   }
 
   /**
@@ -78,12 +78,12 @@ export class BatchService {
    * @throws Problem, ConsensusError if the batch fails as a whole.
    */
   async write(
-    call: RequestContext,
+    context: RequestContext,
     wanted: readonly BatchWrite[],
     idempotency: Idempotency | null,
   ): Promise<(write: BatchWrite) => WriteOutcome> {
     if (wanted.some((write) => requiredLevel(write) > this.raft.level)) {
-      await this.barrier.catchUp(call.deadline);
+      await this.barrier.catchUp(context.deadline);
     }
     // A write that needs a higher level fails alone, as it does at an older node that gets another attempt of the batch.
     const current = this.raft.level;
@@ -91,20 +91,20 @@ export class BatchService {
     let violations: Violations | undefined;
     const onViolations = (found: Violations): void => void (violations = found);
     const proposal = { command: { kind: 'batch', writes }, idempotency, onViolations } as const;
-    const applied = this.admission.admitBatch(call, writes.length, () =>
-      this.gateway.propose(call, proposal, handlers),
+    const applied = this.admission.admitBatch(context, writes.length, () =>
+      this.gateway.propose(context, proposal, handlers),
     );
     if (this.audit.isOn) {
-      await Promise.all(writes.map((write) => this.auditWrite(call, write, applied)));
+      await Promise.all(writes.map((write) => this.auditWrite(context, write, applied)));
     }
     const results = await applied;
     return (write) =>
-      outcomeOf(call, write, results.get(write.position), violations) ??
+      outcomeOf(context, write, results.get(write.position), violations) ??
       (requiredLevel(write) > current ? upgradePending({ current, required: requiredLevel(write) }) : null);
   }
 
   private auditWrite(
-    call: RequestContext,
+    context: RequestContext,
     write: BatchWrite,
     applied: Promise<ReadonlyMap<number, BatchResult>>,
   ): Promise<unknown> {
@@ -114,12 +114,12 @@ export class BatchService {
       const result = results.get(write.position);
       return result === undefined ? { outcome: 'SKIPPED' } : endOf(result);
     };
-    return this.audit.during(call, { ...described, endOf: endOfWrite }, () => applied);
+    return this.audit.during(context, { ...described, endOf: endOfWrite }, () => applied);
   }
 }
 
 function outcomeOf(
-  call: RequestContext,
+  context: RequestContext,
   write: BatchWrite,
   result: BatchResult | undefined,
   violations: Violations | undefined,
@@ -137,7 +137,7 @@ function outcomeOf(
     case 'forbidden': {
       const need = [...(requiredPermissions(write) ?? [])][result.permission];
       assert(need !== undefined, 'a result belongs to the same request');
-      return refusalProblem({ kind: 'forbidden', need }, call.client);
+      return refusalProblem({ kind: 'forbidden', need }, context.client);
     }
     default:
       return refusalProblem(result);

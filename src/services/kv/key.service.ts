@@ -95,33 +95,38 @@ export class KeyService {
     private readonly access: Access,
   ) {}
 
-  async get<T>(call: RequestContext, key: string, at: ReadAt, render: Render<StoredValue | undefined, T>): Promise<T> {
-    await this.barrier.wait(call, at.freshness, levelOf(at));
-    const view = this.view(call, { access: 'read', key }, at);
+  async get<T>(
+    context: RequestContext,
+    key: string,
+    at: ReadAt,
+    render: Render<StoredValue | undefined, T>,
+  ): Promise<T> {
+    await this.barrier.wait(context, at.freshness, levelOf(at));
+    const view = this.view(context, { access: 'read', key }, at);
     return render(this.valueAt(key, at), view);
   }
 
   /** Reads keys independently after one barrier. `render` must copy the values that it keeps. */
   getEach<T>(
-    call: RequestContext,
+    context: RequestContext,
     reads: readonly KeyRead[],
     freshness: Freshness,
     render: (outcomes: ReadOutcome[]) => T,
   ): Promise<T> {
-    return this.barrier.scan(call, { ...freshness, operations: reads.length }, 0, () => {
-      this.access.require(call, []);
-      return render(reads.map((read) => this.getOne(call, read)));
+    return this.barrier.scan(context, { ...freshness, operations: reads.length }, 0, () => {
+      this.access.require(context, []);
+      return render(reads.map((read) => this.getOne(context, read)));
     });
   }
 
   list<T>(
-    call: RequestContext,
+    context: RequestContext,
     { delimiter = '', ...range }: Omit<RangeRequest, 'bytesMax'> & { readonly delimiter?: string },
     at: ReadAt,
     render: (page: RangeResult | FolderResult, view: ListView) => T,
   ): Promise<T> {
-    return this.barrier.scan(call, at.freshness, levelOf(at), () => {
-      const view = this.view(call, { access: 'read', prefix: range.prefix }, at);
+    return this.barrier.scan(context, at.freshness, levelOf(at), () => {
+      const view = this.view(context, { access: 'read', prefix: range.prefix }, at);
       const page = { ...range, bytesMax: pageBytesMax };
       const past = this.store.read().keyspace.past.at(view.revision);
       const found = delimiter === '' ? this.keysAt(at).list(page) : past.folder({ ...page, delimiter });
@@ -129,21 +134,21 @@ export class KeyService {
     });
   }
 
-  count(call: RequestContext, prefix: string, at: ReadAt): Promise<Count> {
-    return this.barrier.scan(call, at.freshness, levelOf(at), () => {
-      const { revision } = this.view(call, { access: 'read', prefix }, at);
+  count(context: RequestContext, prefix: string, at: ReadAt): Promise<Count> {
+    return this.barrier.scan(context, at.freshness, levelOf(at), () => {
+      const { revision } = this.view(context, { access: 'read', prefix }, at);
       return { count: this.keysAt(at).count(prefix), revision };
     });
   }
 
   /** The deleted permanent keys that the history still has. */
   deletions(
-    call: RequestContext,
+    context: RequestContext,
     range: Pick<RangeRequest, 'prefix' | 'after' | 'limit'>,
     freshness: Freshness,
   ): Promise<DeletionPage> {
-    return this.barrier.scan(call, freshness, historyLevel, () => {
-      const { revision } = this.view(call, { access: 'read', prefix: range.prefix }, { revision: null });
+    return this.barrier.scan(context, freshness, historyLevel, () => {
+      const { revision } = this.view(context, { access: 'read', prefix: range.prefix }, { revision: null });
       const page = this.store.read().keyspace.past.deletions(range);
       const deletions = page.deletions.map(({ timeMs, tokenName, ...deletion }) => ({
         ...deletion,
@@ -156,37 +161,37 @@ export class KeyService {
 
   /** The changes of one key before a revision, newest first. */
   history<T>(
-    call: RequestContext,
+    context: RequestContext,
     { key, before, limit }: { readonly key: string; readonly before: number | null; readonly limit: number },
     freshness: Freshness,
     render: Render<KeyChanges, T>,
   ): Promise<T> {
-    return this.barrier.scan(call, freshness, historyLevel, () => {
-      const view = this.view(call, { access: 'read', key }, { revision: null });
+    return this.barrier.scan(context, freshness, historyLevel, () => {
+      const view = this.view(context, { access: 'read', key }, { revision: null });
       return render(this.store.read().keyspace.past.changes(key, { before, limit, bytesMax: pageBytesMax }), view);
     });
   }
 
   /** Writes all entries in one step. */
   put(
-    call: RequestContext,
+    context: RequestContext,
     { entries, lifetime, isBytes }: Omit<PutCommand, 'kind' | 'condition'>,
     options: KeyWriteOptions,
   ): Promise<WriteResult> {
     return this.write(
-      call,
+      context,
       { kind: 'put', entries, condition: options.precondition?.asCondition ?? null, lifetime, isBytes },
       options,
     );
   }
 
-  delete(call: RequestContext, key: string, options: KeyWriteOptions): Promise<WriteResult> {
-    return this.write(call, { kind: 'delete', key, condition: options.precondition?.asCondition ?? null }, options);
+  delete(context: RequestContext, key: string, options: KeyWriteOptions): Promise<WriteResult> {
+    return this.write(context, { kind: 'delete', key, condition: options.precondition?.asCondition ?? null }, options);
   }
 
   /** Deletes all keys that begin with a prefix, in one step. */
-  deletePrefix(call: RequestContext, prefix: string, options: WriteOptions): Promise<WriteResult> {
-    return this.propose(call, { kind: 'deletePrefix', prefix }, options);
+  deletePrefix(context: RequestContext, prefix: string, options: WriteOptions): Promise<WriteResult> {
+    return this.propose(context, { kind: 'deletePrefix', prefix }, options);
   }
 
   private getOne(caller: Caller, read: KeyRead): ReadOutcome {
@@ -229,14 +234,14 @@ export class KeyService {
   }
 
   private write(
-    call: RequestContext,
+    context: RequestContext,
     command: PutCommand | DeleteCommand,
     options: KeyWriteOptions,
   ): Promise<WriteResult> {
     const { precondition } = options;
     return precondition === null || command.condition !== null
-      ? this.propose(call, command, options)
-      : this.writeIfAllowed(call, command, precondition, options);
+      ? this.propose(context, command, options)
+      : this.writeIfAllowed(context, command, precondition, options);
   }
 
   /**
@@ -244,18 +249,18 @@ export class KeyService {
    * another write was faster. With an idempotency key the first result counts, since a retry gets that.
    */
   private async writeIfAllowed(
-    call: RequestContext,
+    context: RequestContext,
     command: PutCommand | DeleteCommand,
     precondition: Precondition,
     options: WriteOptions,
   ): Promise<WriteResult> {
     const key = command.kind === 'put' ? command.entries.at(0)?.key : command.key;
     assert(key !== undefined, 'a put has an entry');
-    await this.barrier.wait(call, linearizable);
+    await this.barrier.wait(context, linearizable);
     let modRevision = this.store.read().keyspace.get(key)?.modRevision ?? null;
     for (;;) {
       const result = await this.propose(
-        call,
+        context,
         { ...command, condition: precondition.conditionAt(modRevision) },
         options,
       );
@@ -271,11 +276,11 @@ export class KeyService {
   }
 
   private propose(
-    call: RequestContext,
+    context: RequestContext,
     command: WriteCommand,
     { idempotency, fence }: WriteOptions,
   ): Promise<WriteResult> {
-    return this.gateway.propose(call, { command, idempotency, fence }, handlers);
+    return this.gateway.propose(context, { command, idempotency, fence }, handlers);
   }
 }
 

@@ -22,9 +22,9 @@ export class TxnService {
   }
 
   /** @throws Problem, ConsensusError. */
-  run(call: RequestContext, transaction: Transaction, options: WriteOptions): Promise<Result<'transaction'>> {
+  run(context: RequestContext, transaction: Transaction, options: WriteOptions): Promise<Result<'transaction'>> {
     const proposal = { ...options, command: { kind: 'transaction' as const, ...transaction } };
-    return this.gateway.propose(call, proposal, {
+    return this.gateway.propose(context, proposal, {
       transaction: (result) => result,
       transactionTooLarge: refuseWith(tooLargeProblem),
     });

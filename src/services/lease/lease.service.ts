@@ -33,63 +33,63 @@ export class LeaseService {
     private readonly access: Access,
   ) {}
 
-  grant(call: RequestContext, ttlMs: number, idempotency: Idempotency | null): Promise<Lease> {
+  grant(context: RequestContext, ttlMs: number, idempotency: Idempotency | null): Promise<Lease> {
     const command = { kind: 'lease', step: 'grant', id: randomLease(), ttlMs } as const;
     return this.gateway.propose(
-      call,
+      context,
       { command, idempotency },
       { leased: (granted) => ({ lease: leaseText(granted.lease), ttlMs: granted.ttlMs }) },
     );
   }
 
-  async keepAlive(call: RequestContext, id: LeaseId): Promise<Lease> {
-    const ttlMs = await this.gateway.onBehalfOf(call, {
+  async keepAlive(context: RequestContext, id: LeaseId): Promise<Lease> {
+    const ttlMs = await this.gateway.onBehalfOf(context, {
       level: leaseLevel,
-      attempt: (client) => this.keepalivesOf(client).renew(id, call.deadline),
+      attempt: (client) => this.keepalivesOf(client).renew(id, context.deadline),
       isRefused: (renewed) => renewed === null,
     });
     if (ttlMs === null) {
-      this.access.require(call, this.store.read().auth.renewalPermissions(call.client ?? undefined, id));
+      this.access.require(context, this.store.read().auth.renewalPermissions(context.client ?? undefined, id));
       throw leaseNotFound();
     }
     return { lease: leaseText(id), ttlMs };
   }
 
-  revoke(call: RequestContext, id: LeaseId, idempotency: Idempotency | null): Promise<Deleted> {
+  revoke(context: RequestContext, id: LeaseId, idempotency: Idempotency | null): Promise<Deleted> {
     const command = { kind: 'lease', step: 'revoke', id } as const;
     return this.gateway.propose(
-      call,
+      context,
       { command, idempotency },
       { deleted: ({ revision, deleted }) => ({ revision, deleted }) },
     );
   }
 
-  async get(call: RequestContext, id: LeaseId, freshness: Freshness): Promise<LeaseDetails> {
+  async get(context: RequestContext, id: LeaseId, freshness: Freshness): Promise<LeaseDetails> {
     const read = (): LeaseDetails => {
       const { leases, keyspace } = this.store.read();
       const found = leases.find(id);
       const keys = found === undefined ? [] : [...keyspace.leasedKeys(id)];
-      this.access.require(call, [{ lease: id }, ...keys.map((key) => ({ access: 'read', key }) as const)]);
+      this.access.require(context, [{ lease: id }, ...keys.map((key) => ({ access: 'read', key }) as const)]);
       if (found === undefined) {
         throw leaseNotFound();
       }
       return { ...this.shown(found), keys };
     };
-    await this.barrier.wait(call, freshness, leaseLevel);
+    await this.barrier.wait(context, freshness, leaseLevel);
     // The client's health check reads a lease, and must not queue behind the lists of others.
     const hasFewKeys = this.store.read().keyspace.leaseKeyCount(id) <= FEW_KEYS;
-    return hasFewKeys ? read() : this.barrier.scan(call, freshness, leaseLevel, read);
+    return hasFewKeys ? read() : this.barrier.scan(context, freshness, leaseLevel, read);
   }
 
   /** @param after - The last lease of the previous page; null: the first page. */
   list(
-    call: RequestContext,
+    context: RequestContext,
     after: LeaseId | null,
     freshness: Freshness,
     limit = LEASES_PER_PAGE_MAX,
   ): Promise<LeasePage> {
-    return this.barrier.scan(call, freshness, leaseLevel, () => {
-      this.access.require(call, [{ access: 'admin' }]);
+    return this.barrier.scan(context, freshness, leaseLevel, () => {
+      this.access.require(context, [{ access: 'admin' }]);
       const { leases: table, keyspace } = this.store.read();
       const leases: ListedLease[] = [];
       let lookups = 0;

@@ -25,23 +25,23 @@ export class LockLimits {
   ) {}
 
   /** Calls `acquire` if the limits allow it. @throws Problem TOO_MANY_REQUESTS. */
-  run(call: RequestContext, request: LockRequest, acquire: Acquire): Promise<Lock> {
-    return this.limits.isOn ? this.runLimited(call, request, acquire) : acquire(request);
+  run(context: RequestContext, request: LockRequest, acquire: Acquire): Promise<Lock> {
+    return this.limits.isOn ? this.runLimited(context, request, acquire) : acquire(request);
   }
 
-  private async runLimited(call: RequestContext, request: LockRequest, acquire: Acquire): Promise<Lock> {
+  private async runLimited(context: RequestContext, request: LockRequest, acquire: Acquire): Promise<Lock> {
     if (this.store.isBusy) {
       await this.barrier.settle();
     }
-    const allowance = this.limits.allowanceOf(call);
-    const standing = this.standingOf(call, request);
+    const allowance = this.limits.allowanceOf(context);
+    const standing = this.standingOf(context, request);
     const waits = request.waitMs > 0;
     const lacksSlot = waits && !allowance.hasFreeSlot('lock-waits', { mayUseReserve: standing !== 'new' });
     if (lacksSlot && standing !== 'holder' && this.store.read().locks.holder(request.name) !== null) {
-      throw this.limits.refuse(call, 'lock-waits');
+      throw this.limits.refuse(context, 'lock-waits');
     }
     if (standing === 'new' && !takeRequest(allowance, request)) {
-      throw this.limits.refuse(call, 'requests');
+      throw this.limits.refuse(context, 'requests');
     }
     if (!lacksSlot) {
       const release = waits ? allowance.takeSlot('lock-waits') : null;
@@ -49,7 +49,7 @@ export class LockLimits {
     }
     // A free lock needs no slot. Otherwise the standbys of one election could leave another one without a leader.
     return acquire({ ...request, waitMs: 0 }).catch((error: unknown) => {
-      throw error instanceof Problem && error.code === 'LOCKED' ? this.limits.refuse(call, 'lock-waits') : error;
+      throw error instanceof Problem && error.code === 'LOCKED' ? this.limits.refuse(context, 'lock-waits') : error;
     });
   }
 

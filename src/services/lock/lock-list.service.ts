@@ -21,13 +21,13 @@ export class LockListService {
 
   /** @param render - The values are JSON texts in views, which the next write invalidates. */
   list<T>(
-    call: RequestContext,
+    context: RequestContext,
     { prefix, after, limit }: RangeRequest,
     freshness: Freshness,
     render: (page: LockPage<Uint8Array>) => T,
   ): Promise<T> {
-    return this.barrier.scan(call, freshness, leaseLevel, () => {
-      this.access.require(call, [{ access: 'read', prefix }]);
+    return this.barrier.scan(context, freshness, leaseLevel, () => {
+      this.access.require(context, [{ access: 'read', prefix }]);
       const locks: LockStatus<Uint8Array>[] = [];
       let next: string | null = null;
       let bytes = 0;

@@ -49,7 +49,7 @@ export class LockWaits implements PeriodicTask, OnModuleDestroy {
         this.requests.stopGone();
       }
       if (!store.isBusy) {
-        this.requests.look();
+        this.requests.checkAll();
       }
     });
     lag.onBehind(() => {

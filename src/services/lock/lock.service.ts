@@ -49,14 +49,14 @@ export class LockService {
     return this.waits.requests.size;
   }
 
-  acquire(call: RequestContext, request: LockRequest): Promise<Lock> {
-    return this.limits.run(call, request, (allowed) => this.acquireNow(call, allowed));
+  acquire(context: RequestContext, request: LockRequest): Promise<Lock> {
+    return this.limits.run(context, request, (allowed) => this.acquireNow(context, allowed));
   }
 
   /** The holder of a lock, with its value as JSON text in UTF-8. @throws Problem NOT_LOCKED. */
-  async holder(call: RequestContext, name: string, freshness: Freshness): Promise<Holder<Uint8Array>> {
-    await this.barrier.wait(call, freshness, leaseLevel);
-    this.access.require(call, [lockPermission(name, 'read')]);
+  async holder(context: RequestContext, name: string, freshness: Freshness): Promise<Holder<Uint8Array>> {
+    await this.barrier.wait(context, freshness, leaseLevel);
+    this.access.require(context, [lockPermission(name, 'read')]);
     const holder = this.store.read().locks.holder(name);
     if (holder === null) {
       throw new Problem('NOT_LOCKED', 'Nobody holds this lock.');
@@ -64,15 +64,15 @@ export class LockService {
     return { name, fence: holder.fence, value: new Uint8Array(holder.value) };
   }
 
-  async release(call: RequestContext, fence: Fence, idempotency: Idempotency | null): Promise<Written> {
-    const proposal = { ...(await this.releaseOf(call, fence)), idempotency };
-    return this.gateway.propose(call, proposal, {
+  async release(context: RequestContext, fence: Fence, idempotency: Idempotency | null): Promise<Written> {
+    const proposal = { ...(await this.releaseOf(context, fence)), idempotency };
+    return this.gateway.propose(context, proposal, {
       deleted: ({ revision }) => ({ revision }),
       conditionFailed: refuseWith(lockLost),
     });
   }
 
-  private async acquireNow(call: RequestContext, request: LockRequest): Promise<Lock> {
+  private async acquireNow(context: RequestContext, request: LockRequest): Promise<Lock> {
     const sinceMs = performance.now();
     const { name, lease, ttlMs, value, waitMs, isLast } = request;
     const command = {
@@ -86,30 +86,30 @@ export class LockService {
       asker: randomInt(ASKERS),
       ...(isLast && this.store.level >= lockAttemptsLevel && { isLast: true as const }),
     } as const;
-    const outcome = await this.attempt(call, command, { ...request, sinceMs });
+    const outcome = await this.attempt(context, command, { ...request, sinceMs });
     if (outcome === 'over') {
       // The refusal names the holder.
       await this.barrier.settle();
     }
-    const held = this.requireHeld(call, name, outcome);
+    const held = this.requireHeld(context, name, outcome);
     const waitedMs = Math.floor(held.sinceMs - sinceMs);
     return { name, fence: held.fence, lease: leaseText(held.lease), ttlMs: held.ttlMs, waitedMs };
   }
 
   private async attempt(
-    call: RequestContext,
+    context: RequestContext,
     asked: AcquireCommand,
     { sinceMs, waitMs, idempotency }: LockRequest & { readonly sinceMs: number },
   ): Promise<WaitingOutcome> {
     const { canWithdraw } = this.waits.requests;
     const pass = (result: Admitted): Admitted => result;
     const result: Admitted = await this.gateway.propose(
-      call,
+      context,
       { idempotency, command: asked },
       { locked: pass, lockHeld: pass },
     );
     const command = { ...asked, lease: result.lease };
-    const isGone = (): boolean => call.isGone() || this.hasLostAccess(call, command.name);
+    const isGone = (): boolean => context.isGone() || this.hasLostAccess(context, command.name);
     if (result.kind === 'locked' && canWithdraw && isGone()) {
       this.waits.requests.leave(command);
       return 'over';
@@ -120,52 +120,52 @@ export class LockService {
     if (!result.isWaiting) {
       return 'over';
     }
-    call.timeline?.enter('idle');
-    const outcome = await this.waits.wait({ command, idempotency, caller: call, sinceMs, isGone }, waitMs);
-    call.timeline?.enter('handle');
+    context.timeline?.enter('idle');
+    const outcome = await this.waits.wait({ command, idempotency, caller: context, sinceMs, isGone }, waitMs);
+    context.timeline?.enter('handle');
     if (outcome !== 'over' && 'fence' in outcome) {
       const on = { lock: command.name };
-      this.audit.note(call, { action: 'lock acquire', on, outcome: 'done', revision: outcome.fence });
+      this.audit.record(context, { action: 'lock acquire', on, outcome: 'done', revision: outcome.fence });
     }
     return outcome;
   }
 
-  private hasLostAccess(call: RequestContext, name: string): boolean {
+  private hasLostAccess(context: RequestContext, name: string): boolean {
     return (
-      this.store.peek().auth.tokens.required && this.access.refusal(call, [lockPermission(name, 'write')]) !== null
+      this.store.peek().auth.tokens.required && this.access.refusal(context, [lockPermission(name, 'write')]) !== null
     );
   }
 
   /** @throws Problem LOCKED, or the refusal that ended the wait. */
-  private requireHeld(call: RequestContext, name: string, outcome: WaitingOutcome): HeldSince {
+  private requireHeld(context: RequestContext, name: string, outcome: WaitingOutcome): HeldSince {
     if (outcome === 'over') {
-      this.access.require(call, [lockPermission(name, 'write')]);
+      this.access.require(context, [lockPermission(name, 'write')]);
       const found = this.store.read().locks.holder(name);
       const holder = found === null ? 'null' : holderJson(name, found);
       throw new Problem('LOCKED', 'Another client holds the lock.', { jsonMembers: { holder } });
     }
     if ('kind' in outcome) {
-      throw refusalProblem(outcome, call.client);
+      throw refusalProblem(outcome, context.client);
     }
     return outcome;
   }
 
   /** Below `lockReleaseLevel` a release ends its lease unchecked, so the node checks before it proposes one. */
-  private async releaseOf(call: RequestContext, fence: Fence): Promise<Release> {
+  private async releaseOf(context: RequestContext, fence: Fence): Promise<Release> {
     const release = { command: { kind: 'lock', step: 'release', name: fence.lock, fence: fence.fence } } as const;
     if (this.store.level >= lockReleaseLevel) {
       return release;
     }
-    await this.barrier.catchUp(call.deadline);
+    await this.barrier.catchUp(context.deadline);
     await this.barrier.settle();
     const holder = this.store.read().locks.holder(fence.lock);
-    if (holder?.fence !== fence.fence || this.hasLostAccess(call, fence.lock)) {
+    if (holder?.fence !== fence.fence || this.hasLostAccess(context, fence.lock)) {
       return release;
     }
-    const { refusal, isLeaseBorrowed } = this.store.read().locks.checkRelease(holder, call.client ?? undefined);
+    const { refusal, isLeaseBorrowed } = this.store.read().locks.checkRelease(holder, context.client ?? undefined);
     if (refusal !== null) {
-      this.audit.note(call, { action: 'lock release', on: { lock: fence.lock }, outcome: 'FORBIDDEN' });
-      throw accessProblem(refusal, call.client);
+      this.audit.record(context, { action: 'lock release', on: { lock: fence.lock }, outcome: 'FORBIDDEN' });
+      throw accessProblem(refusal, context.client);
     }
     return isLeaseBorrowed ? { fence, command: { kind: 'delete', key: holder.key, condition: null } } : release;
   }

@@ -55,11 +55,11 @@ test('a request that learns late of its lock has the whole time of the lease fro
   node.change(release);
   node.isConnected = false;
   node.timeMs = 4000;
-  node.requests.look();
+  node.requests.checkAll();
   expect(outcomes).toEqual([]);
   node.isConnected = true;
   node.timeMs = 4500;
-  node.requests.look();
+  node.requests.checkAll();
   expect(outcomes).toEqual([{ lease: 2, fence: 2, ttlMs: 5000, sinceMs: 4500 }]);
   node.timeMs = 9499;
   expect(node.store.read().locks.holder('job')?.lease).toBe(2);
@@ -72,7 +72,7 @@ test('a request that had no lock a moment ago need not ask again', () => {
   node.timeMs = 1400;
   node.change(release);
   node.isConnected = false;
-  node.requests.look();
+  node.requests.checkAll();
   expect(outcomes).toEqual([{ lease: 2, fence: 2, ttlMs: 5000, sinceMs: 1000 }]);
 });
 
@@ -84,7 +84,7 @@ describe.each([lockAttemptsLevel - 1, lockAttemptsLevel])('at level %d', (level)
     const { node, outcomes } = waitingNode(level);
     node.change(late);
     node.change(release);
-    node.requests.look();
+    node.requests.checkAll();
     node.change(lateLeave);
     expect(outcomes).toMatchObject([{ fence: 2 }]);
     expect(node.store.read().locks.holder('job')?.fence).toBe(2);
@@ -95,7 +95,7 @@ describe.each([lockAttemptsLevel - 1, lockAttemptsLevel])('at level %d', (level)
     node.change({ ...request, lease: 3 });
     node.change(late);
     node.change(lateLeave);
-    node.requests.look();
+    node.requests.checkAll();
     node.change(release);
     expect(node.store.read().locks.holder('job')?.lease).toBe(2);
   });
@@ -105,7 +105,7 @@ describe.each([lockAttemptsLevel - 1, lockAttemptsLevel])('at level %d', (level)
     node.change(late);
     node.change(request);
     node.change(release);
-    node.requests.look();
+    node.requests.checkAll();
     const { index } = node;
     node.requests.add({ command: late, sinceMs: 0, isGone: () => node.index > index, onEnd: () => undefined });
     expect(outcomes).toMatchObject([{ fence: 2 }]);
@@ -120,27 +120,27 @@ test('a change costs only the waiters whose place it concerns', () => {
     node.change(command);
     node.requests.add({ command, sinceMs: 0, isGone: () => false, onEnd: () => undefined });
   }
-  node.requests.look();
+  node.requests.checkAll();
   node.requests.renew();
   const lookUp = jest.spyOn(node.store.peek().locks, 'waiter');
   node.change({ kind: 'put', entries: [{ key: 'other', value: request.value }], condition: null });
-  node.requests.look();
+  node.requests.checkAll();
   expect(lookUp).not.toHaveBeenCalled();
   node.change(release);
-  node.requests.look();
+  node.requests.checkAll();
   expect([lookUp.mock.calls.length, outcomes.length]).toEqual([1, 1]);
 });
 
 test('a waiter notices a grant that arrives in a snapshot', () => {
   const [{ node, outcomes }, { node: leader }] = [waitingNode(), waitingNode()];
-  node.requests.look();
+  node.requests.checkAll();
   leader.change(release);
   const reader = node.store.startRestore();
   for (const piece of leader.store.snapshot()) {
     reader.add(piece);
   }
   reader.finish();
-  node.requests.look();
+  node.requests.checkAll();
   expect(outcomes).toMatchObject([{ fence: 2 }]);
 });
 
@@ -148,8 +148,8 @@ test('a waiter delivers its grant only when the store is no longer busy', () => 
   const { node, outcomes } = waitingNode();
   node.change(release);
   jest.spyOn(node.store, 'isBusy', 'get').mockReturnValueOnce(true);
-  node.requests.look();
+  node.requests.checkAll();
   expect(outcomes).toEqual([]);
-  node.requests.look();
+  node.requests.checkAll();
   expect(outcomes).toMatchObject([{ fence: 2 }]);
 });

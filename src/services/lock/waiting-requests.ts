@@ -136,7 +136,7 @@ export class WaitingRequests {
   }
 
   /** Costs nothing for a request whose place still waits. */
-  look(): void {
+  checkAll(): void {
     for (const waiting of this.waiting.takeDue(this.options.store.peek().locks.takeChangedWaiters())) {
       if (this.waiting.has(waiting)) {
         this.check(waiting);

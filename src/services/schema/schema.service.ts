@@ -34,39 +34,39 @@ export class SchemaService {
   ) {}
 
   /** The present values are checked afterwards, so that no invalid one can arrive unreported. */
-  async attach(call: RequestContext, given: Schema, idempotency: Idempotency | null): Promise<SchemaReport> {
-    const { schema, warnings } = await this.prepare(given, checkDeadline(call, idempotency));
+  async attach(context: RequestContext, given: Schema, idempotency: Idempotency | null): Promise<SchemaReport> {
+    const { schema, warnings } = await this.prepare(given, checkDeadline(context, idempotency));
     const command = { kind: 'schema', step: 'attach', schema } as const;
     await this.gateway.propose(
-      call,
+      context,
       { command, idempotency },
       { written: () => undefined, schemaTableFull: refuseWith(tableFull) },
     );
     // An error would say that nothing was changed. The dry run that continues the report gets it instead.
-    const found = await this.stored.run(call, schema, '').catch(() => ({ checked: 0, violations: [], next: '' }));
+    const found = await this.stored.run(context, schema, '').catch(() => ({ checked: 0, violations: [], next: '' }));
     return { ...found, warnings };
   }
 
   /** @param after - Empty: from the first key. */
-  async dryRun(call: RequestContext, given: Schema, after: string): Promise<SchemaReport> {
-    await this.barrier.wait(call, linearizable, schemaLevel);
-    const { schema, warnings } = await this.prepare(given, call.deadline);
-    return { ...(await this.stored.run(call, schema, after)), warnings };
+  async dryRun(context: RequestContext, given: Schema, after: string): Promise<SchemaReport> {
+    await this.barrier.wait(context, linearizable, schemaLevel);
+    const { schema, warnings } = await this.prepare(given, context.deadline);
+    return { ...(await this.stored.run(context, schema, after)), warnings };
   }
 
   /** @returns How many schemas were removed: 0 or 1. */
-  detach(call: RequestContext, scope: SchemaScope, idempotency: Idempotency | null): Promise<number> {
+  detach(context: RequestContext, scope: SchemaScope, idempotency: Idempotency | null): Promise<number> {
     const command = { kind: 'schema', step: 'detach', scope } as const;
-    return this.gateway.propose(call, { command, idempotency }, { deleted: ({ deleted }) => deleted });
+    return this.gateway.propose(context, { command, idempotency }, { deleted: ({ deleted }) => deleted });
   }
 
   /** Renders the schemas whose keys the caller may all read. */
-  list<T>(call: RequestContext, freshness: Freshness, render: (schemas: readonly Schema[]) => T): Promise<T> {
-    return this.barrier.scan(call, freshness, 0, () => {
-      this.access.require(call, []);
+  list<T>(context: RequestContext, freshness: Freshness, render: (schemas: readonly Schema[]) => T): Promise<T> {
+    return this.barrier.scan(context, freshness, 0, () => {
+      this.access.require(context, []);
       const { schemas, auth } = this.store.peek();
       const mayRead = ({ scope }: Schema): boolean =>
-        this.access.refusal(call, [{ access: 'read', ...scope }]) === null;
+        this.access.refusal(context, [{ access: 'read', ...scope }]) === null;
       return render(auth.tokens.required ? schemas.table.all.filter(mayRead) : schemas.table.all);
     });
   }

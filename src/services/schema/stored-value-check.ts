@@ -27,14 +27,14 @@ export class StoredValueCheck {
   ) {}
 
   /** Checks some of the keys that follow `after`. @throws Problem OVERLOADED if not even one is checked in time. */
-  async run(call: RequestContext, schema: Schema, after: string): Promise<Omit<SchemaReport, 'warnings'>> {
+  async run(context: RequestContext, schema: Schema, after: string): Promise<Omit<SchemaReport, 'warnings'>> {
     const report = { checked: 0, violations: [] as SchemaViolation[], next: after as string | null };
-    const untilMs = performance.now() + Math.min(reportMs, call.deadline.timeoutMs / 2);
+    const untilMs = performance.now() + Math.min(reportMs, context.deadline.timeoutMs / 2);
     do {
-      const { items, next, found } = await this.barrier.scan(call, local, 0, () => {
-        this.access.require(call, [{ access: 'admin' }]);
+      const { items, next, found } = await this.barrier.scan(context, local, 0, () => {
+        this.access.require(context, [{ access: 'admin' }]);
         const page = this.pageOf(schema.scope, report.next);
-        return { ...page, found: this.validator.check(schema, page.items, call.deadline) };
+        return { ...page, found: this.validator.check(schema, page.items, context.deadline) };
       });
       const violations = await found;
       for (const [index, { key }] of items.entries()) {

@@ -40,7 +40,7 @@ export class TokenService {
   ) {}
 
   async create(
-    call: RequestContext,
+    context: RequestContext,
     { name, rules, ttlMs, binding }: NewToken,
     retries: TokenRetries | null,
   ): Promise<CreatedToken> {
@@ -56,26 +56,26 @@ export class TokenService {
       binding: binding && this.checkedBinding(binding),
     };
     if (retries !== null) {
-      const created = await this.createOnce(call, token, retries);
+      const created = await this.createOnce(context, token, retries);
       return withSecret(created, retries.secretOf(created.id));
     }
-    await this.change(call, { kind: 'rights', step: 'create', token }, null);
+    await this.change(context, { kind: 'rights', step: 'create', token }, null);
     return withSecret(token, secret);
   }
 
   /** Creates a token of a backup again. Its issuer need not be configured yet. */
-  async restore(call: RequestContext, token: Token, retries: TokenRetries | null): Promise<TokenInfo> {
+  async restore(context: RequestContext, token: Token, retries: TokenRetries | null): Promise<TokenInfo> {
     if (!idForm.test(token.id)) {
       throw new Problem('INVALID_PARAMETER', 'The id of a token has 12 letters, digits, hyphens or underscores.');
     }
-    await this.change(call, { kind: 'rights', step: 'create', token }, retries);
+    await this.change(context, { kind: 'rights', step: 'create', token }, retries);
     return tokenInfo(token);
   }
 
-  async list(call: RequestContext, freshness: Freshness): Promise<TokenList> {
-    await this.barrier.wait(call, freshness);
+  async list(context: RequestContext, freshness: Freshness): Promise<TokenList> {
+    await this.barrier.wait(context, freshness);
     // The token may have ended during the wait.
-    this.access.requireTokenAdmin(call);
+    this.access.requireTokenAdmin(context);
     return { tokens: [...this.store.peek().auth.tokens.all()].map(tokenInfo) };
   }
 
@@ -92,12 +92,12 @@ export class TokenService {
 
   /** @returns The whole token, unless it was revoked meanwhile. */
   async changeRules(
-    call: RequestContext,
+    context: RequestContext,
     { id, rules }: Pick<Token, 'id' | 'rules'>,
     retries: TokenRetries | null,
   ): Promise<Pick<TokenInfo, 'id' | 'rules'>> {
-    const isRetry = await this.isRetry(call, retries);
-    await this.change(call, { kind: 'rights', step: 'change', id, rules }, retries);
+    const isRetry = await this.isRetry(context, retries);
+    await this.change(context, { kind: 'rights', step: 'change', id, rules }, retries);
     const token = this.store.peek().auth.tokens.find(id);
     if (isRetry && !isDeepStrictEqual(token?.rules, rules)) {
       throw supersededProblem();
@@ -105,14 +105,14 @@ export class TokenService {
     return token === undefined ? { id, rules } : tokenInfo(token);
   }
 
-  revoke(call: RequestContext, id: string, retries: TokenRetries | null): Promise<void> {
-    return this.change(call, { kind: 'rights', step: 'remove', id }, retries);
+  revoke(context: RequestContext, id: string, retries: TokenRetries | null): Promise<void> {
+    return this.change(context, { kind: 'rights', step: 'remove', id }, retries);
   }
 
   /** Sets whether every request needs a token. */
-  async setRequired(call: RequestContext, required: boolean, retries: TokenRetries | null): Promise<void> {
-    const isRetry = await this.isRetry(call, retries);
-    await this.change(call, { kind: 'rights', step: 'require', required }, retries);
+  async setRequired(context: RequestContext, required: boolean, retries: TokenRetries | null): Promise<void> {
+    const isRetry = await this.isRetry(context, retries);
+    await this.change(context, { kind: 'rights', step: 'require', required }, retries);
     if (isRetry && this.store.peek().auth.tokens.required !== required) {
       throw supersededProblem();
     }
@@ -141,17 +141,17 @@ export class TokenService {
   }
 
   /** @returns `token`, or the one that an earlier attempt has created. */
-  private async createOnce(call: RequestContext, token: Token, retries: TokenRetries): Promise<Token> {
+  private async createOnce(context: RequestContext, token: Token, retries: TokenRetries): Promise<Token> {
     // An attempt below `credentialsLevel` left no remembered result. A node at that level has applied all such attempts.
     if (this.store.level < credentialsLevel || retries.created(this.store.peek().auth.tokens, token.name).length > 0) {
-      await this.barrier.catchUp(call.deadline);
-      this.access.requireTokenAdmin(call);
+      await this.barrier.catchUp(context.deadline);
+      this.access.requireTokenAdmin(context);
       const [earlier] = retries.created(this.store.peek().auth.tokens, token.name);
       if (earlier !== undefined) {
         return earlier;
       }
     }
-    await this.change(call, { kind: 'rights', step: 'create', token }, retries);
+    await this.change(context, { kind: 'rights', step: 'create', token }, retries);
     const { tokens } = this.store.peek().auth;
     const [created, another] = tokens.find(token.id) === undefined ? retries.created(tokens, token.name) : [token];
     if (created === undefined || another !== undefined) {
@@ -169,15 +169,15 @@ export class TokenService {
     return this.store.peek().rememberedResult(retries.idempotency.key, client?.tokenName ?? '') !== undefined;
   }
 
-  private async change(call: RequestContext, command: AuthCommand, retries: TokenRetries | null): Promise<void> {
+  private async change(context: RequestContext, command: AuthCommand, retries: TokenRetries | null): Promise<void> {
     // A cluster below this level has no root token either, but the remedy is another.
-    await this.barrier.requireLevel(authLevel, call.deadline);
+    await this.barrier.requireLevel(authLevel, context.deadline);
     if (!this.store.peek().auth.tokens.hasRoot) {
       throw refusal('noRoot');
     }
     const idempotency = retries?.idempotency ?? null;
     await this.gateway.propose(
-      call,
+      context,
       { idempotency, command },
       {
         noted: () => undefined,

@@ -35,13 +35,13 @@ export class WatchBegin {
 
   /** Resolves once this node is not behind the place. @throws Problem, ConsensusError. */
   async find(
-    call: RequestContext,
+    context: RequestContext,
     { cursor, isInitial, isGoneAnEvent, lock, freshness }: WatchRequest,
   ): Promise<Begin> {
-    await this.barrier.wait(call, freshness, lock === null ? historyLevel : leaseLevel);
+    await this.barrier.wait(context, freshness, lock === null ? historyLevel : leaseLevel);
     if (cursor !== null && cursor > this.store.revision()) {
       // Only the leader knows whether there is such a revision.
-      await this.barrier.wait(call, linearizable);
+      await this.barrier.wait(context, linearizable);
     }
     const revision = this.store.revision();
     if (cursor === null) {

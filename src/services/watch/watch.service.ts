@@ -80,22 +80,22 @@ export class WatchService implements PeriodicTask, OnModuleDestroy {
   }
 
   /** @throws Problem, ConsensusError. */
-  async admit(call: RequestContext, request: WatchRequest): Promise<AdmittedWatch> {
-    const begin = await this.begin.find(call, request);
+  async admit(context: RequestContext, request: WatchRequest): Promise<AdmittedWatch> {
+    const begin = await this.begin.find(context, request);
     const needs = permissionsOfWatch(request);
-    this.access.require(call, needs);
-    call.timeline?.enter('idle');
+    this.access.require(context, needs);
+    context.timeline?.enter('idle');
     return {
       hub: this.hub,
       begin,
       holders: this.store,
       whenGone: () => this.begin.gone(),
       onRefused: (end) =>
-        this.open.add(call, needs, (refusal) => {
-          end(accessProblem(refusal, call.client));
+        this.open.add(context, needs, (refusal) => {
+          end(accessProblem(refusal, context.client));
         }),
       onDisconnected: (end) => {
-        this.waiting.set(end, call);
+        this.waiting.set(end, context);
         return () => this.waiting.delete(end);
       },
       onHeartbeat: (send) => {
@@ -112,8 +112,8 @@ export class WatchService implements PeriodicTask, OnModuleDestroy {
         send();
       }
     }
-    this.waiting.forEach((call, end) => {
-      if (call.isGone()) {
+    this.waiting.forEach((context, end) => {
+      if (context.isGone()) {
         end();
       }
     });

@@ -18,7 +18,7 @@ afterEach(async () => {
 test('digests leave a node only on request, with an audit entry, and never that of the root token', async () => {
   node = await TokenNode.start();
   const token = await node.createToken();
-  const audit = jest.spyOn(AuditLog.prototype, 'note');
+  const audit = jest.spyOn(AuditLog.prototype, 'record');
   expect((await node.send('GET', '/backup', bearer(node.root))).body).not.toContain(digestIn(token));
   const { body } = await node.send('GET', '/backup?tokens=true', bearer(node.root));
   expect(body).toContain(digestIn(token));

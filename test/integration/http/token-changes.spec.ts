@@ -42,7 +42,7 @@ test('a secret in place of an id reaches neither the Raft log, the audit log nor
   node = await TokenNode.start();
   const audit = node.http.app.get(AuditLog);
   jest.spyOn(audit, 'isOn', 'get').mockReturnValue(true);
-  const [noted, proposed] = [jest.spyOn(audit, 'note'), jest.spyOn(node.http.raft, 'propose')];
+  const [noted, proposed] = [jest.spyOn(audit, 'record'), jest.spyOn(node.http.raft, 'propose')];
   const { id, token } = await create();
   const secret = token.slice(id.length + 1);
   const texts: string[] = [];

@@ -99,7 +99,7 @@ export class BackupService {
     }
     const { tokens } = this.store.peek().auth;
     const all = [...tokens.all()].filter(({ id }) => id !== rootTokenId);
-    this.audit.note(request, { action: 'token backup', on: { count: all.length }, outcome: 'done' });
+    this.audit.record(request, { action: 'token backup', on: { count: all.length }, outcome: 'done' });
     return { areRequired: tokens.required, all };
   }
 

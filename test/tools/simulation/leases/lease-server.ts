@@ -44,7 +44,7 @@ export class LeaseServer {
       nowMs: () => this.nowMs(),
     });
     process.onChanged.push(() => {
-      this.requests.look();
+      this.requests.checkAll();
     });
     this.repeat(checkIntervalMs, () => {
       this.look();
