@@ -33,9 +33,11 @@ export class ClusterStartup {
   }
 
   /**
-   * Starts the node on its data and, if they are empty, joins or bootstraps. Resolves once the node takes part.
+   * Starts the node from its stored data or, if it has none, joins or bootstraps a cluster. Resolves once the node
+   * participates in the cluster.
    *
-   * @throws What `Replica.resume` and `Enrollment.bootstrap` throw; JoinRefusedError if the members refuse the node for good.
+   * @throws The errors of `Replica.resume` and `Enrollment.bootstrap`; JoinRefusedError if the members refuse the node
+   * permanently.
    */
   async enter(): Promise<void> {
     const { join, bootstrapExpect, rootTokenFile } = this.settings;
@@ -72,7 +74,7 @@ export class ClusterStartup {
     await this.enrollment.join(clusterId);
   }
 
-  /** A member that starts with other addresses than the cluster knows joins again, which updates them. Never rejects. */
+  /** If this member's addresses differ from those in the configuration, joins again to update them. Never rejects. */
   private async updateAddresses(): Promise<void> {
     const { nodeId: id, instanceId, clusterId, configuration } = this.raft.status();
     const { haddr: httpAddr, raddr: raftAddr, join } = this.settings;

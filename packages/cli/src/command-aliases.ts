@@ -1,4 +1,4 @@
-/** Words of `etcdctl`, `consul` and `kubectl`, by the words of this program. */
+/** Commands of `etcdctl`, `consul` and `kubectl`, with their `raftctl` equivalents. */
 const words: readonly (readonly [theirs: string, ours: string])[] = [
   ['kv', ''],
   ['snapshot save', 'backup'],
@@ -13,7 +13,7 @@ const words: readonly (readonly [theirs: string, ours: string])[] = [
   ['version', '--version'],
 ];
 
-/** Their flags by ours. Those of consul have one dash. */
+/** Maps the flags of those tools to `raftctl` flags. Consul writes its flags with a single dash. */
 const flags: Readonly<Record<string, string>> = {
   '-w': '--output',
   '--write-out': '--output',
@@ -28,13 +28,16 @@ const flags: Readonly<Record<string, string>> = {
   '--keys': '--keys-only',
 };
 
-/** Flags that ask for what happens anyway, by the command that has them. Elsewhere they are a mistake, or belong to a job under a lock. */
+/**
+ * Flags that request the default behavior, each with the command on which it is dropped. On other commands they are a
+ * mistake, or belong to a job that runs under a lock.
+ */
 const needless: ReadonlyMap<string, string> = new Map([
   ['--cluster', 'endpoint'],
   ['--print-value-only', 'get'],
 ]);
 
-/** @returns The arguments in the words of this program. What follows `--` stays as it is. */
+/** Translates aliases into `raftctl` commands and flags. Arguments after `--` are unchanged. */
 export function resolveAliases(args: readonly string[]): string[] {
   const end = args.includes('--') ? args.indexOf('--') : args.length;
   const renamed = args.slice(0, end).map(renameFlag);
@@ -64,7 +67,11 @@ function translateAtFile(command: string[]): void {
   }
 }
 
-/** Older nodes issued token ids that start with a dash. @returns Such an id behind `--`, where it is not taken for a flag. */
+/**
+ * Older nodes issued token ids that start with a dash. Removes such an id from `command`.
+ *
+ * @returns `--` and the id, so that it is not parsed as a flag; empty if there is none.
+ */
 function takeDashedTokenId(command: string[]): readonly string[] {
   if (command[0] !== 'token' || !command.some((arg) => ['allow', 'revoke', 'delete', 'rm'].includes(arg))) {
     return [];
@@ -82,7 +89,7 @@ function renameFlag(arg: string): string {
   return known === undefined ? arg : `${flags[known] ?? ''}${value}`;
 }
 
-/** Flags before the command have a value, in the same word or in the next one. */
+/** The index of the command. Every flag before it takes a value, in the same argument or in the next one. */
 function commandPosition(args: readonly string[]): number {
   let place = 0;
   while (args[place]?.startsWith('-') === true) {

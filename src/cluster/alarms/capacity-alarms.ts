@@ -2,7 +2,10 @@ import { logLimits } from '../../consensus/reports/raft-status.js';
 import type { RaftStatus } from '../../consensus/reports/raft-status.js';
 import { sizeText } from '../../lib/size-text.js';
 
-/** From about here on the log takes no bulk writes. The one that is refused would have filled the rest. */
+/**
+ * The fraction of `logBytesMax` that raises `LOG_FULL`. It is slightly below the limit for bulk writes: a write that
+ * would exceed that limit is refused, so the log may never reach it.
+ */
 const fullLogPart = logLimits.trickle - 1 / 32;
 
 export interface CapacityAlarm {
@@ -12,7 +15,7 @@ export interface CapacityAlarm {
   readonly detail: string;
 }
 
-/** The full disks that this node knows of, and its own log if that is full. */
+/** Alarms for the full disks that this node knows of, and for its own log if that is full. */
 export function capacityAlarms(status: RaftStatus, logBytesMax: number): CapacityAlarm[] {
   const isDiskShort = status.isStorageFull || status.hasSnapshotFailed;
   const members = [...(isDiskShort ? [status.nodeId] : []), ...status.fullMemberIds];

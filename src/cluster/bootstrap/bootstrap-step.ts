@@ -2,12 +2,12 @@ import { bootstrapClusterId } from '../../consensus/start/bootstrap.js';
 import type { InitialMember } from '../../consensus/start/bootstrap.js';
 import type { PeerReport } from '../dto/bootstrap.dto.js';
 
-/** What an empty node sees when it asks all the addresses that it was given. */
+/** What an empty node learns from one poll of all its join addresses. */
 export interface BootstrapView {
   readonly own: { readonly id: string; readonly instanceId: string };
   /** Number of nodes that bootstrap the cluster together, itself included. */
   readonly expect: number;
-  /** Number of addresses that were asked. */
+  /** Number of addresses that were polled. */
   readonly addressCount: number;
   readonly reports: readonly PeerReport[];
 }
@@ -15,7 +15,8 @@ export interface BootstrapView {
 /**
  * What an empty node does next.
  *
- * - `found`: stores the founders as the first entry of its log; if another founder has stored a list with this node, that list.
+ * - `found`: bootstrap, by storing the initial members as the first log entry. If another initial member has already
+ *   stored a list that includes this node, that list is used.
  * - `adopt`: a cluster lists this instance, and its members have changed since: the node waits for the leader.
  * - `join`: there is a cluster that does not list this instance.
  */
@@ -25,12 +26,12 @@ export type BootstrapStep =
   | { readonly kind: 'join' }
   | { readonly kind: 'found'; readonly founders: readonly InitialMember[] };
 
-/** Names a node in `sees`. */
+/** Identifies a node in `PeerReport.sees`. */
 export function nameOf({ nodeId, instanceId }: Pick<PeerReport, 'nodeId' | 'instanceId'>): string {
   return `${nodeId} ${instanceId}`;
 }
 
-/** The empty nodes among those that answered, each once, sorted by name. */
+/** The empty nodes among those that responded, deduplicated and sorted by name. */
 export function emptyNodes(reports: readonly PeerReport[]): PeerReport[] {
   const byName = new Map(reports.filter(({ clusterId }) => clusterId === null).map((each) => [nameOf(each), each]));
   return [...byName].sort(([left], [right]) => (left < right ? -1 : 1)).map(([, report]) => report);
@@ -39,9 +40,10 @@ export function emptyNodes(reports: readonly PeerReport[]): PeerReport[] {
 /**
  * Decides the next step of an empty node.
  *
- * It founds only if every address answered, the answers are of exactly the expected number of distinct nodes, all empty, and each of
- * them has seen exactly these. A node that reports this has stored nothing, and stores another set only after it has reported another
- * set: docs/internals/adr/0008-nodes-bootstrap-a-cluster-together.md says why this cannot create two clusters.
+ * It bootstraps a new cluster only if every address responded, the responses come from exactly the expected number of
+ * distinct nodes, all of them are empty, and each has seen exactly this set. A node that reports a set has stored
+ * nothing, and stores a different set only after it has reported a different one. ADR 8 explains why this cannot create
+ * two clusters.
  */
 export function nextStep(view: BootstrapView): BootstrapStep {
   const { own, reports } = view;
@@ -93,7 +95,7 @@ function countProblem(count: number, expect: number): string | null {
   return count > expect ? `${count} empty nodes respond, but ${expect} are to bootstrap the cluster` : null;
 }
 
-/** Founders must differ in their ids and addresses, and agree about how many they are. */
+/** Initial members must have distinct ids and addresses, and expect the same number of nodes. */
 function likenessProblem(founders: readonly PeerReport[], expect: number): string | null {
   const other = founders.find((founder) => founder.expect !== expect);
   if (other !== undefined) {

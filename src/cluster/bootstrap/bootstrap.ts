@@ -16,18 +16,18 @@ import { emptyNodes, nameOf, nextStep } from './bootstrap-step.js';
 import type { BootstrapStep } from './bootstrap-step.js';
 import { resolvePeers } from './resolve-peers.js';
 
-/** Longest wait for one response, and the pause between two rounds, in milliseconds. */
+/** The timeout for one response, and the mean delay between polls, in milliseconds. */
 const RESPONSE_TIMEOUT_MS = 2000;
 const PAUSE_MS = 250;
 
 /**
- * Bootstraps a cluster from several empty nodes: each asks all addresses again and again, reports which nodes it sees, and follows
- * `nextStep`.
+ * Bootstraps a cluster from several empty nodes. Each one polls all addresses repeatedly, reports which nodes it sees,
+ * and follows `nextStep`.
  */
 @Injectable()
 export class Bootstrap {
   private sees: readonly string[] = [];
-  /** Set before anything is stored: from then on this node counts as one of that cluster. */
+  /** Set before anything is stored. From then on this node reports itself as a member of that cluster. */
   private founding: { readonly clusterId: string; readonly founders: readonly InitialMember[] } | null = null;
 
   constructor(
@@ -41,7 +41,7 @@ export class Bootstrap {
   /**
    * Resolves once this empty node is a member.
    *
-   * @param signal - Ends the attempts: `run` rejects then.
+   * @param signal - Aborts the polling, which rejects the promise.
    * @returns False if there is a cluster that it must join first.
    * @throws FoundingRefusedError if a cluster that knows the id of this node contacts it.
    */

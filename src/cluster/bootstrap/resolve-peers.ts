@@ -12,18 +12,19 @@ const dns: Resolver = {
   services: (name) => resolveSrv(name),
 };
 
-/** Where a member may be. */
+/** A resolved address of a possible member. */
 export interface PeerAddress {
-  /** `host:port`, the host being an IP address. */
+  /** `host:port`, where the host is an IP address. */
   readonly address: string;
-  /** The host name that was given, which its certificate has; missing: it was given as an IP address. */
+  /** The configured host name, which the peer's certificate contains. Missing if an IP address was configured. */
   readonly name?: string;
 }
 
 /**
- * All addresses of the targets, each once: a name stands for every address that it resolves to, `_service._tcp.name` for its SRV records.
+ * Resolves the targets to distinct addresses. A host name expands to all of its addresses, and `_service._tcp.name` to
+ * its SRV records.
  *
- * @returns Null if a name does not resolve: other nodes may then be unknown.
+ * @returns Null if a name does not resolve, because the list could then be missing nodes.
  */
 export async function resolvePeers(
   targets: readonly string[],

@@ -10,26 +10,26 @@ const releases = [
   { firstLevel: 8, version: '0.6.0' },
 ];
 
-/** What a node knows of the programs of the members. */
+/** What a node knows about the levels that the members' versions support. */
 export interface MemberLevels {
   readonly status: Pick<RaftStatus, 'nodeId' | 'configuration'>;
   /** See `RaftService.readableLevel`. */
   readonly readableLevel: (id: string, instanceId: string) => number | null;
 }
 
-/** The members that keep the cluster from {@link levelMax}. */
+/** The members that prevent the cluster from reaching {@link levelMax}. */
 export function membersBelow(look: MemberLevels): string[] {
   return peerLevels(look)
     .filter(({ level }) => level < levelMax)
     .map(({ id }) => id);
 }
 
-/** The highest level that every member is known to read. */
+/** The highest level that every member is known to support. */
 export function commonLevel(look: MemberLevels): number {
   return Math.min(levelMax, ...peerLevels(look).map(({ level }) => level));
 }
 
-/** The first release of raftdb that reads a level: for people who have to upgrade. */
+/** The first release of raftdb that supports a level, for messages that ask for an upgrade. */
 export function versionOfLevel(level: number): string {
   return releases.findLast(({ firstLevel }) => firstLevel <= level)?.version ?? '0.1.0';
 }

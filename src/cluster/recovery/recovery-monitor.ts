@@ -12,7 +12,10 @@ import { RecoveryService } from './recovery.service.js';
 
 const intervalMs = 1000;
 
-/** Waits for a recovery ticket beside the members file, for nodes whose orchestrator never leaves them stopped. */
+/**
+ * Polls for a recovery ticket next to the members file. This allows recovery under an orchestrator that never leaves a
+ * node stopped.
+ */
 @Injectable()
 @Periodic({ stage: 'member' })
 export class RecoveryMonitor implements PeriodicTask {

@@ -6,7 +6,7 @@ import type { RecoveryView } from './recovery.dto.js';
  */
 export interface RecoveryTicket {
   readonly survivorId: string;
-  /** Of the last entry in the survivor's log. */
+  /** The term and index of the last entry in the survivor's log. */
   readonly lastTerm: number;
   readonly lastIndex: number;
   readonly clusterId: string;
@@ -27,7 +27,10 @@ export function parseTicket(text: string): RecoveryTicket | null {
     : { survivorId, lastTerm: Number(term), lastIndex: Number(index), clusterId };
 }
 
-/** What a node of the ticket's cluster does. The others keep their data until the survivor runs in the new epoch. */
+/**
+ * Decides the next step of a node in the ticket's cluster. Nodes other than the survivor keep their data until the
+ * survivor runs in the new epoch.
+ */
 export function nextRecoveryStep(
   { survivorId, lastTerm, lastIndex }: RecoveryTicket,
   view: Pick<

@@ -19,7 +19,7 @@ const memberSchema = z
   })
   .meta({ id: 'RecoveryMember' });
 
-/** Answer of `GET /cluster/recovery`. */
+/** Response to `GET /cluster/recovery`. */
 export const recoverySchema = z
   .object({
     clusterId: z.string().nullable().meta({ description: 'Null while the node belongs to no cluster.' }),

@@ -13,10 +13,10 @@ import { adviceOn, chooseSurvivor, reasonAgainst, stateOf } from './survivors.js
 type Member = RaftStatus['configuration']['members'][number];
 type MemberView = RecoveryView['members'][number];
 
-/** Election timeouts within which a member must answer: it may be busy loading its data. */
+/** How long to wait for a member's response, in election timeouts. The member may be busy loading its data. */
 const patienceTimeouts = 2;
 
-/** Shows which members are left, and from which of them to continue with `raftd recover`. */
+/** Reports which members survive, and on which of them to run `raftd recover`. */
 @Injectable()
 export class RecoveryService {
   constructor(

@@ -7,13 +7,17 @@ import type { RecoveryView } from './recovery.dto.js';
 
 type MemberView = RecoveryView['members'][number];
 
-/** Phases in which a node answers but cannot say where its log ends. `recovering`: its storage is unavailable. */
+/**
+ * Phases in which a node responds but cannot report its last log entry. `recovering` means that its storage is
+ * unavailable.
+ */
 const unclearPhases = ['starting', 'recovering', 'stopping'];
 
 /**
- * The state of a member by what answers at its address. A wiped disk with the same id, another node or another cluster is no survivor.
+ * Classifies a member by the response from its address. A node with the same id but a wiped disk, another node, or a
+ * node of another cluster is not a survivor.
  *
- * @param found - Null: nothing answered.
+ * @param found - Null if nothing responded.
  */
 export function stateOf(
   found: MemberStatus | null,
@@ -62,14 +66,14 @@ function byLog(a: LogEnd, b: LogEnd): number {
 export interface Findings {
   readonly status: Pick<RaftStatus, 'clusterId' | 'phase' | 'leaderId' | 'exclusion'>;
   readonly members: readonly MemberView[];
-  /** Number of voters that answer. */
+  /** Number of voters that respond. */
   readonly voters: number;
   readonly quorum: number;
-  /** Whether the nodes look for a recovery ticket. */
+  /** Whether the nodes poll for a recovery ticket. */
   readonly takesTicket: boolean;
 }
 
-/** Why no rescue is needed or possible from this node; null if one may be. */
+/** Why recovery from this node is unnecessary or impossible; null if it may be needed. */
 export function reasonAgainst({ status, members, voters, quorum }: Findings): string | null {
   if (status.phase !== 'running') {
     return status.clusterId === null
@@ -91,7 +95,11 @@ export function reasonAgainst({ status, members, voters, quorum }: Findings): st
   return null;
 }
 
-/** What to do if no majority answers. @param chosen - The survivor to continue from; null: none is known. */
+/**
+ * The advice for an operator when no majority responds.
+ *
+ * @param chosen - The survivor to recover from; null if none is known.
+ */
 export function adviceOn(
   { status, members, voters, quorum, takesTicket }: Findings,
   chosen: (MemberView & LogEnd) | null,

@@ -23,7 +23,7 @@ export class RevocationMonitor implements PeriodicTask {
   readonly intervalMs = intervalMs;
   private readonly checked = new Set<OpenRequest>();
   private readonly unchecked = new Set<OpenRequest>();
-  /** All checked requests stay permitted while the store has these tokens, until `nextExpiryMs`. */
+  /** Checked requests stay authorized until the store replaces this table or `nextExpiryMs` is reached. */
   private tokens: TokenTable;
   private nextExpiryMs = Infinity;
 
@@ -33,13 +33,17 @@ export class RevocationMonitor implements PeriodicTask {
     private readonly access: Access,
   ) {
     this.tokens = store.peek().auth.tokens;
-    // Services that inject this class subscribe later, so a request ends before they hand it the new changes.
+    // Services that inject this class subscribe later, so a request is ended before they send it the new changes.
     raft.onApplied(() => {
       this.run();
     });
   }
 
-  /** Calls `end` once if the request loses a permission that it needs. @returns What to call when it has finished. */
+  /**
+   * Calls `end` once if the request loses a required permission.
+   *
+   * @returns A function to call when the request has finished.
+   */
   add(request: Caller, needs: readonly RequiredPermission[], end: OpenRequest['end']): () => void {
     const open = { request, needs, end };
     this.unchecked.add(open);

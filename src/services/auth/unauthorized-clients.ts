@@ -1,10 +1,10 @@
 import { Injectable } from '@nestjs/common';
 import type { Visitor } from '../../api/tokens.js';
 
-/** Most clients that are remembered. The one that was seen longest ago goes first. */
+/** Maximum number of recorded clients. The least recently seen one is evicted first. */
 const visitorsMax = 200;
 
-/** Remembers who could not come in any more if tokens were required. */
+/** Records the clients that would be refused if tokens were required. */
 @Injectable()
 export class UnauthorizedClients {
   private readonly seen = new Map<string, Visitor>();

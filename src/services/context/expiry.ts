@@ -1,13 +1,15 @@
 import { unknownExpiry } from '../../api/expiry.js';
 import { Problem } from './problem.js';
 
-/** Until when, and where, a request may take effect (ADR 36). */
+/** The deadline and the scope within which a request may take effect (ADR 36). */
 export interface Expiry {
   /** In log time. */
   readonly expiresMs: number;
-  /** With its epoch. Null: the client asks for the time. */
+  /** Includes the epoch. Null if the client only asks for the log time. */
   readonly clusterId: string | null;
-  /** For a change of the cluster: the log index or term of the state that it is meant for. Otherwise 0, which is always outdated. */
+  /**
+   * For a cluster change, the log index or term of the state that it applies to. Otherwise 0, which is always outdated.
+   */
   readonly version: number;
 }
 
@@ -28,7 +30,7 @@ export function parseExpiry(text: string): Expiry {
   return { expiresMs: Number(time), clusterId, version: Number(version) };
 }
 
-/** The part of an expiry that clients copy. */
+/** Formats the scope: the part of an expiry that clients send back unchanged. */
 export function scopeText(clusterId: string, version: number | undefined): string {
   return version === undefined ? clusterId : `${clusterId}/${version}`;
 }

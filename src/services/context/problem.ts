@@ -2,32 +2,30 @@ import type { ProblemCode } from '../../api/problems.js';
 
 /** What a problem carries besides its code and its detail. */
 export interface ProblemExtras {
-  /** When a retry can succeed. Default: what is usual for the code. */
+  /** The delay after which a retry can succeed. The default depends on the code. */
   readonly retryAfterSeconds?: number;
-  /** Further members of the body. */
+  /** Additional members of the response body. */
   readonly members?: Readonly<Record<string, unknown>>;
-  /** Members that are JSON text already. A stored value goes here, because parsing it would rewrite its numbers. */
+  /** Members that are already serialized. Use it for stored values, because parsing would rewrite their numbers. */
   readonly jsonMembers?: Readonly<Record<string, string>>;
 }
 
 /**
- * An error that is the answer to a request (RFC 9457). It has no stack: the client caused it, and the code identifies it.
+ * An error that is sent as the response to a request (RFC 9457). It has no stack trace: the client caused it, and the
+ * code identifies it.
  */
 export class Problem extends Error {
   readonly retryAfterSeconds: number | null;
   readonly members: Readonly<Record<string, unknown>>;
   readonly jsonMembers: Readonly<Record<string, string>>;
 
-  /**
-   * @param code - Which error it is.
-   * @param detail - What went wrong and what to do about it. It repeats nothing from the client but a key.
-   */
+  /** @param detail - What went wrong and what to do about it. It echoes no client input except a key. */
   constructor(
     readonly code: ProblemCode,
     readonly detail: string,
     extras: ProblemExtras = {},
   ) {
-    // To record a stack costs more than the rest of an answer.
+    // Capturing a stack trace costs more than the rest of the response.
     const { stackTraceLimit } = Error;
     Error.stackTraceLimit = 0;
     super(detail);

@@ -3,9 +3,12 @@ import { retentionMarginMs } from '../../api/retries.js';
 import type { Expiry } from './expiry.js';
 import type { Timeline } from './timeline.js';
 
-/** Who makes a request, whatever protocol it came by. */
+/** The sender of a request, independent of the protocol. */
 export interface Caller {
-  /** Null: it has no token that this node knows. Read it again after a wait, since a lagging node can learn the token meanwhile. */
+  /**
+   * Null if the request has no token that this node knows. Read it again after a wait, because a lagging node can learn
+   * of the token in the meantime.
+   */
   readonly client: Client | null;
   /** The network address of the client. */
   readonly address: string;
@@ -20,13 +23,13 @@ export interface RequestContext extends Caller {
   readonly timeline?: Timeline | undefined;
   /** Undefined if the request never expires. */
   readonly expiry?: Expiry | undefined;
-  /** Passes the time of its log entry on to the client, for the expiry of later requests. */
+  /** Reports the time of the request's log entry to the client, which uses it for the expiry of later requests. */
   recordLogTime?(time: LogTime): void;
   /** Whether the client has disconnected. */
   isGone(): boolean;
 }
 
-/** The token that a request has proven to have. It may have ended since: `Access` decides whether it is valid. */
+/** The token that authenticated a request. It may have expired or been revoked since: `Access` checks that. */
 export interface Client {
   readonly tokenId: string;
   /** For a JWT, its issuer and subject. */
@@ -35,17 +38,18 @@ export interface Client {
   readonly digest: string;
   /** The token id that its commands carry. */
   readonly actorId: string;
-  /** For a JWT: the name of the token that it is bound to, and when the JWT expires, in milliseconds since 1970. */
+  /** For a JWT, the name of the token that it is bound to, and the JWT's expiry in Unix milliseconds. */
   readonly jwt?: { readonly boundName: string; readonly endsMs: number };
 }
 
 /**
- * How long a write may queue on its way into the log, in all queues together. A retry that outlasted the record of its first attempt
- * would be applied again. The last third of the margin is left for the network and for the leader's window.
+ * Maximum total time that a write may spend in queues before it reaches the log. A retry that outlasted the idempotency
+ * record of its first attempt would be applied again. The last third of the margin is left for the network and for the
+ * leader's window.
  */
 export const queueMsMax = (retentionMarginMs * 2) / 3;
 
-/** When the time of a request is over. Everything that the request waits for shares it. */
+/** The time limit of a request, shared by everything that the request waits for. */
 export class Deadline {
   private readonly startMs: number;
 
@@ -57,12 +61,12 @@ export class Deadline {
     this.startMs = performance.now() - spentMs;
   }
 
-  /** Milliseconds that are left, at least 1. */
+  /** The remaining time, at least 1 ms. */
   get timeoutMs(): number {
     return this.leftOf(this.totalMs);
   }
 
-  /** The part of them for which a write may still queue. */
+  /** The part of the remaining time that a write may still spend in queues. */
   get queueMs(): number {
     return this.leftOf(Math.min(this.totalMs, queueMsMax));
   }
@@ -72,7 +76,7 @@ export class Deadline {
   }
 }
 
-/** The same call with a new deadline, for one step of a long request. The step expires only if it is given an expiry. */
+/** Copies a context with a new deadline, for one step of a long request. The copy does not inherit the expiry. */
 export function withTimeout(context: RequestContext, timeoutMs: number, expiry?: Expiry): RequestContext {
   return {
     get client() {

@@ -1,6 +1,9 @@
 import { Problem } from './problem.js';
 
-/** Refuses credentials that are not valid at this time. It names the time, since the clock of this node may be what is wrong. */
+/**
+ * The error for credentials that are expired or not yet valid. It includes the node's time, because the node's clock
+ * may be wrong.
+ */
 export function timeRefusal(reason: string): Problem {
   const nodeTime = new Date(Date.now()).toISOString();
   const detail = `${reason} The node's clock reads ${nodeTime}. Nothing was changed.`;

@@ -7,20 +7,20 @@ import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import { historyLevel, KeyValueStore } from '../../state-machine/index.js';
 import { Gateway } from '../gateway/gateway.js';
 
-/** Smallest difference between clocks that is noted, in milliseconds. */
+/** The recorded wall-clock offset is corrected only if it is off by more than this many milliseconds. */
 const toleranceMs = 1000;
 
 /**
- * Lets the leader write into the log how much history is kept, and what time of day it is.
+ * On the leader, replicates the size limit of the history and the offset between log time and the wall clock.
  *
- * The time is written only after another write, so that an idle cluster writes nothing. It holds for all writes since the term began, or
- * since the clock was right last.
+ * A new offset is proposed only after another write, so that an idle cluster writes nothing. It applies to all writes
+ * since the start of the term or since the recorded offset was last accurate, whichever is later.
  */
 @Injectable()
 @Periodic({ stage: 'member' })
 export class HistoryMetadataTask implements PeriodicTask {
   readonly intervalMs = 1000;
-  /** The last revision at which the noted time was right. */
+  /** The last revision at which the recorded offset was accurate. */
   private rightRevision = 0;
 
   constructor(
@@ -54,7 +54,7 @@ export class HistoryMetadataTask implements PeriodicTask {
     });
   }
 
-  /** The setting of this node; its default yields to a member with less memory. */
+  /** This node's setting. Unless it was set explicitly, it is capped by the member with the least memory. */
   private bytesMax(): number {
     const { historyBytesMax, isHistorySizeGiven } = this.settings;
     const { lowest } = this.store.peek().quota.capacities;

@@ -1,34 +1,38 @@
 import type { KeyValueStore } from '../../state-machine/index.js';
 
-/** Pause between two looks, in milliseconds. */
+/** Interval between expiry checks, in milliseconds. */
 export const checkIntervalMs = 250;
 
-/** The log has a new time at least this often while something can end, in milliseconds: the next leader goes on from there. */
+/**
+ * While anything can expire, the leader advances log time at least this often, in milliseconds. The next leader resumes
+ * from the last time in the log.
+ */
 const noteMs = 1000;
 
-/** A look that is late by this long shows that the process was paused, in milliseconds. */
+/** A check that is late by more than this many milliseconds indicates that the process was paused. */
 const pauseMs = 250;
 
 /**
- * Says when the leader has to write into the log that time goes by: while there are leases, keys that expire or requests that wait.
+ * Decides when the leader must append an entry to advance log time. That is necessary only while there are leases,
+ * expiring keys or lock waiters.
  *
- * After a pause the leader waits for one look, since keepalives may be in its sockets. It never waits twice in a row, or a leader that
- * stalls again and again would expire nothing.
+ * After a process pause the leader skips one check, because unread keepalives may be waiting in its sockets. It never
+ * skips two in a row, or a leader that stalls repeatedly would expire nothing.
  */
 export class ExpirySchedule {
   private isWaiting = false;
 
-  /** @param checkedMs - When the last look ended. */
+  /** @param checkedMs - When the last check ended. */
   constructor(
     private readonly store: Pick<KeyValueStore, 'peek'>,
     private checkedMs: number,
   ) {}
 
   /**
-   * Begins a look.
+   * Begins a check.
    *
-   * @param nowMs - By the clock of this node, which only goes forward.
-   * @returns Whether anything may expire in this look.
+   * @param nowMs - By this node's monotonic clock.
+   * @returns Whether this check may expire anything.
    */
   begin(nowMs: number): boolean {
     this.isWaiting = !this.isWaiting && nowMs - this.checkedMs > checkIntervalMs + pauseMs;
@@ -40,7 +44,7 @@ export class ExpirySchedule {
     this.checkedMs = nowMs;
   }
 
-  /** @param logMs - The time of the log now; null if this node does not lead. */
+  /** @param logMs - The current log time; null if this node is not the leader. */
   isDue(logMs: number | null): boolean {
     const { nextExpiryMs, timeMs } = this.store.peek();
     return logMs !== null && nextExpiryMs !== null && (nextExpiryMs <= logMs || logMs - timeMs >= noteMs);

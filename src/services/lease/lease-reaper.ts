@@ -10,7 +10,7 @@ const proposalTimeoutMs = 2000;
 
 const expire = { command: { kind: 'lease', step: 'expire' } } as const;
 
-/** Lets the leader end leases, keys and locks whose time is over. A cluster without them writes nothing. */
+/** On the leader, proposes the expiry of leases, keys and locks. A cluster that has none writes nothing. */
 @Injectable()
 @Periodic({ stage: 'member', firstRun: 'immediate' })
 export class LeaseReaper implements PeriodicTask {
@@ -33,7 +33,7 @@ export class LeaseReaper implements PeriodicTask {
     this.time.end(performance.now());
   }
 
-  /** @returns Whether there may be more that has ended. */
+  /** @returns Whether more may be due to expire. */
   private async expire(): Promise<boolean> {
     try {
       return await this.gateway.proposeOwn(

@@ -5,7 +5,7 @@ import { WaiterIndex } from './waiter-index.js';
 
 export type AcquireCommand = Extract<LockCommand, { step: 'acquire' }>;
 
-/** A lock that a request got. The time of its lease began at `sinceMs` or later, by the clock of this node. */
+/** A granted lock. The TTL of its lease started no earlier than `sinceMs`, by this node's clock. */
 export interface HeldSince {
   readonly lease: LeaseId;
   readonly fence: number;
@@ -16,12 +16,12 @@ export interface HeldSince {
 /** Why the cluster refused to register a waiter again. */
 export type AcquireRefusal = Exclude<CommandResult, { kind: 'locked' | 'lockHeld' }>;
 
-/** How waiting ended: with the lock, by a refusal, or `over`: it was stopped, or its client is gone. */
+/** How a wait ended: with a grant, a refusal, or `over` if it was stopped or its client is gone. */
 export type WaitingOutcome = HeldSince | AcquireRefusal | 'over';
 
-/** On whose behalf a command is proposed. Missing or null: without a token, without an idempotency key. */
+/** The client on whose behalf a command is proposed. Missing or null fields mean no token and no idempotency key. */
 export interface Origin {
-  /** Its client is read for each proposal, since a JWT can move to another token while it waits. */
+  /** `client` is read again for each proposal, because a JWT can be bound to another token during the wait. */
   readonly caller?: Pick<Caller, 'client'>;
   readonly idempotency?: Idempotency | null;
 }
@@ -29,7 +29,7 @@ export interface Origin {
 /** One attempt to acquire a lock. Attempts of the same request may wait at other nodes too. */
 export interface WaitingRequest extends Origin {
   readonly command: AcquireCommand;
-  /** When the command was proposed, at the earliest. */
+  /** A lower bound on the time at which the command was proposed. */
   readonly sinceMs: number;
   /** Whether the client can no longer receive the lock: it has disconnected, or lost its permission. */
   readonly isGone: () => boolean;
@@ -39,44 +39,52 @@ export interface WaitingRequest extends Origin {
 
 interface Waiting extends WaitingRequest {
   command: AcquireCommand;
-  /** A command was proposed then after which the request still had no lock. */
+  /** A lower bound on the time of the grant: a command proposed at this time still left the request waiting. */
   lockedAfterMs: number;
   isStopped: boolean;
-  /** Whether its command is proposed once more at present. */
+  /** Whether a repeated `acquire` is in flight. */
   isAsking: boolean;
-  /** Whether the latest such proposal failed. The next renewal repeats it. */
+  /** Whether the outcome of the latest repeated `acquire` is unknown. The next renewal retries it. */
   hasFailed: boolean;
-  /** False once it may have displaced an attempt that delivered the lock, see {@link WaitingRequests.canWithdraw}. */
+  /**
+   * Whether the attempt may propose `leave`. False once it may have displaced an attempt that delivered the grant; see
+   * {@link WaitingRequests.canWithdraw}.
+   */
   mayLeave: boolean;
 }
 
-/** Most places that one entry renews. */
+/** Maximum number of queue entries that one `renew` command renews. */
 const renewedEntriesMax = 1000;
 
 /**
- * A request that can have got its lock so long ago asks once more, which begins the time of its lease anew: as a part of that time.
- * A node can learn late of a lock, and its client has to know how much time is left.
+ * If the grant may be older than this fraction of the TTL, `acquire` is proposed again to restart the lease. A node can
+ * learn of a grant late, and the client must know how much of the TTL remains.
  */
 const unknownPart = 1 / 10;
 
 export interface WaitingRequestsOptions {
-  /** Replicates a step, for a client where it asks for a lock. `onEnd` gets null if it is not known to be applied: a later renewal repeats it, or the lease ends. */
+  /**
+   * Proposes a lock command; an `acquire` is proposed on behalf of `origin`. `onEnd` receives null if the command is
+   * not known to be applied. A later renewal then retries it, or the lease expires.
+   */
   readonly propose: (command: LockCommand, onEnd: (result: CommandResult | null) => void, origin?: Origin) => void;
   readonly store: Pick<KeyValueStore, 'isBusy' | 'level' | 'read' | 'peek'>;
   readonly nowMs: () => number;
 }
 
 /**
- * The requests on this node that wait for locks. It says for them that they still wait, and notices when they have one.
+ * Tracks the requests that wait for locks on this node. It renews their queue entries and detects their grants.
  *
- * An attempt either delivers a grant or leaves, never both, and it delivers only a grant that no other attempt can withdraw (ADR 24).
+ * A client can retry a request on another node, so several attempts can share one queue entry. An attempt either
+ * delivers the grant or proposes `leave`, never both, and it delivers only a grant that no other attempt can withdraw
+ * (ADR 24).
  *
- * The caller calls `look` whenever the state has changed, and `renew` once a second: twice as often as a place needs it. There are
- * no promises here, so that the simulator can run it.
+ * Call {@link checkAll} after every state change. Call {@link renew} once a second, which is twice as often as a queue
+ * entry requires. The class uses callbacks instead of promises, so that the simulator can run it.
  */
 export class WaitingRequests {
   private readonly waiting = new WaiterIndex<Waiting>();
-  /** Requests that do not wait any more, which the cluster does not know yet, and since when. */
+  /** Attempts whose `leave` is not yet known to be applied, with the time of its first proposal. */
   private readonly leaving = new Map<AcquireCommand, number>();
 
   constructor(private readonly options: WaitingRequestsOptions) {}
@@ -93,7 +101,7 @@ export class WaitingRequests {
     return this.options.store.level >= lockAttemptsLevel;
   }
 
-  /** Adds a request that has a place. @returns How to stop. */
+  /** Tracks a request that already has a queue entry. @returns A function that stops the wait. */
   add(request: WaitingRequest): () => void {
     const flags = { isStopped: false, isAsking: false, hasFailed: false, mayLeave: true };
     const waiting = { ...request, ...flags, lockedAfterMs: request.sinceMs };
@@ -123,7 +131,10 @@ export class WaitingRequests {
     }
   }
 
-  /** Gives the place of a request back, and the lock if it got that meanwhile. */
+  /**
+   * Withdraws an attempt from its queue entry. If it was the last attempt, this also releases a lock that was granted
+   * in the meantime. While the outcome is unknown, {@link renew} retries the command.
+   */
   leave(command: AcquireCommand, onEnd: () => void = () => undefined): void {
     const { name, lease, asker } = command;
     this.leaving.set(command, this.leaving.get(command) ?? this.options.nowMs());
@@ -135,7 +146,7 @@ export class WaitingRequests {
     });
   }
 
-  /** Costs nothing for a request whose place still waits. */
+  /** Checks the requests that are due or whose queue entry has changed. The others cost nothing. */
   checkAll(): void {
     for (const waiting of this.waiting.takeDue(this.options.store.peek().locks.takeChangedWaiters())) {
       if (this.waiting.has(waiting)) {
@@ -148,7 +159,7 @@ export class WaitingRequests {
     this.stopGone();
     for (const [command, sinceMs] of this.leaving) {
       if (this.options.nowMs() - sinceMs > waiterKeptMs) {
-        // The place has gone by itself.
+        // The queue entry has expired.
         this.leaving.delete(command);
       } else {
         this.leave(command);
@@ -162,7 +173,7 @@ export class WaitingRequests {
 
   private check(waiting: Waiting): void {
     if (this.options.store.isBusy) {
-      // Reading the holder would stall the node. `look` follows when the command is complete.
+      // Reading the holder would stall the node. `checkAll` runs when the command in progress is complete.
       this.waiting.markDue(waiting);
     } else {
       this.checkQueueEntry(waiting);
@@ -186,7 +197,7 @@ export class WaitingRequests {
     } else if (isGranted || !waiting.hasFailed) {
       this.askAgain(waiting);
     } else {
-      // Without a place, no change of one would announce a grant to another attempt.
+      // The request may have no queue entry, and then no change would signal a grant to another of its attempts.
       this.waiting.markDue(waiting);
     }
   }
@@ -210,7 +221,10 @@ export class WaitingRequests {
     });
   }
 
-  /** Registers an attempt again that lost its place or was displaced, or confirms its grant and restarts the lease. */
+  /**
+   * Proposes `acquire` again. This registers an attempt that was displaced or lost its queue entry, or confirms its
+   * grant and restarts the lease.
+   */
   private askAgain(waiting: Waiting): void {
     if (waiting.isAsking || !this.waiting.has(waiting)) {
       return;
@@ -220,7 +234,7 @@ export class WaitingRequests {
     const sinceMs = this.options.nowMs();
     const onEnd = (result: CommandResult | null): void => {
       waiting.isAsking = false;
-      // Changes of its place were ignored meanwhile.
+      // Changes to the queue entry were ignored while the proposal was in flight.
       this.waiting.markDue(waiting);
       waiting.hasFailed = result === null;
       waiting.mayLeave &&= canWithdraw || (result !== null && result.kind !== 'locked');
@@ -239,7 +253,7 @@ export class WaitingRequests {
       this.stop(waiting, result);
       return;
     }
-    // After its place expired, another attempt may have given the request a new lease.
+    // If the queue entry expired, another attempt may have given the request a new lease.
     waiting.command = { ...waiting.command, lease: result.lease };
     this.waiting.set(waiting, waiting.command);
     if (waiting.isGone()) {
@@ -253,7 +267,7 @@ export class WaitingRequests {
     }
   }
 
-  /** Waits for a proposal in flight, which may still bring the lock. */
+  /** Ends a wait. If an `acquire` is in flight, this is deferred until its result, which may still be a grant. */
   private stop(waiting: Waiting, outcome: AcquireRefusal | 'over' = 'over'): void {
     waiting.isStopped = true;
     if (waiting.isAsking || !this.waiting.has(waiting)) {
@@ -266,7 +280,7 @@ export class WaitingRequests {
         waiting.onEnd(outcome);
       });
     } else if (command.waits && this.options.store.peek().locks.waiter(command)?.phase === 'waiting') {
-      // An attempt that does not wait suspends the place too, and frees no lock.
+      // An `acquire` that does not wait suspends the queue entry as `leave` does, but never releases a lock.
       waiting.command = { ...command, waits: false };
       this.askAgain(waiting);
     } else {
@@ -274,7 +288,7 @@ export class WaitingRequests {
     }
   }
 
-  /** Below `lockReleaseLevel`, withdrawing a grant ends its lease even if another lock created that. */
+  /** Below `lockReleaseLevel`, withdrawing a grant revokes its lease even if another lock created that lease. */
   private wouldEndOtherLock({ lease, ttlMs }: AcquireCommand): boolean {
     const { store } = this.options;
     return store.level < lockReleaseLevel && ttlMs === 0 && store.read().leases.find(lease)?.isForLock === true;

@@ -11,16 +11,16 @@ const batchCharactersMax = 500_000;
 const needsUpgrade =
   'bytes need feature level 6. Upgrade all nodes, run `raftctl level raise`, and import the file again';
 
-/** The client, or something that writes in its place. */
+/** The client, or a stand-in such as a dry run. */
 export interface WriteTarget {
-  /** Most keys of one `putMany`, if the target has a lower limit than the client. */
+  /** Maximum number of keys per `putMany`, if the target has a lower limit than the client. */
   readonly keysMax?: number;
   put(key: string, value: unknown, options: CallOptions): Promise<unknown>;
   putRaw(key: string, contents: Uint8Array, options: CallOptions): Promise<unknown>;
   putMany(values: readonly (readonly [string, unknown])[], options: CallOptions): Promise<unknown>;
 }
 
-/** Writes entries in order, many to a request. Of two entries with the same key, the later one wins. */
+/** Writes entries in order, in batches. Of two entries with the same key, the later one wins. */
 export class BatchWriter {
   written = 0;
   /** The entries that the cluster refused for their size, or because it cannot store bytes yet. */
@@ -82,7 +82,7 @@ export class BatchWriter {
     }
   }
 
-  /** As the body of its own request, a value needs no room for its key, for base64 or for escapes. */
+  /** Sends the value as the body of its own request, which avoids the overhead of the key, base64 and escapes. */
   private async writeAlone(entry: Entry): Promise<void> {
     const { client, signal } = this;
     const text = foreignText(entry, this.source);
@@ -100,7 +100,7 @@ export class BatchWriter {
   }
 }
 
-/** About how many characters the entry takes in a request. */
+/** The approximate length of the entry in a request, in characters. */
 export function lengthOf(entry: Entry): number {
   return entry.key.length + ('bytes' in entry ? Math.ceil(entry.bytes.length / 3) * 4 : entry.json.length);
 }

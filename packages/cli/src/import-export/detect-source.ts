@@ -23,11 +23,11 @@ const binaryDumps: readonly { readonly offset: number; readonly magic: readonly 
   },
 ];
 
-/** A JSON object that would pass for a raftdb export, with its members as keys. */
+/** A kind of JSON object that could be mistaken for a raftdb export, with its members as keys. */
 interface ObjectDump {
-  /** The members that it always has, each with a pattern of its JSON text. */
+  /** The required members, each with a pattern for its JSON source. */
   readonly always: Readonly<Record<string, RegExp>>;
-  /** It has no members but these and the former. */
+  /** The optional members. An object with any other member does not match. */
   readonly sometimes: readonly string[];
   readonly is: string;
 }

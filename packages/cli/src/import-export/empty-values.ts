@@ -5,7 +5,12 @@ import type { Entry, Skipped } from './entry.js';
 
 const concurrentReadsMax = 64;
 
-/** For an etcd export without values, which is either from `--keys-only` or of keys that are really empty. */
+/**
+ * Keeps an etcd export without values from overwriting stored values. Such an export either was made with `--keys-only`
+ * or contains keys that are really empty.
+ *
+ * @throws CommandFailure if one of the keys has a non-empty value in the cluster.
+ */
 export async function guardStoredValues(
   { client, output }: Context<unknown>,
   entries: AsyncIterable<Entry | Skipped> | Iterable<Entry>,

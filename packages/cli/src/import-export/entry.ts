@@ -4,7 +4,7 @@ import type { Source } from './detect-source.js';
 /** What entries are read from: an export, a tree, or an earlier state of a cluster. */
 export type Origin = Source | 'directory' | Format | 'history' | 'backup';
 
-/** A key with a JSON text or with bytes. */
+/** A key and its value, as serialized JSON or as bytes. */
 export type Entry = { readonly key: string; readonly json: string } | { readonly key: string; readonly bytes: Buffer };
 
 /** A key that raftdb cannot store. */
@@ -14,8 +14,8 @@ export interface Skipped {
 }
 
 /**
- * In an export it follows the key of a bytes value. No key contains NUL, so no JSON value is mistaken for bytes, and a raftctl
- * before 0.4.0 reports an invalid key instead of storing the base64 as a string.
+ * In an export, this suffix marks the key of a binary value. No key contains NUL, so no JSON value is mistaken for
+ * bytes, and a raftctl before 0.4.0 reports an invalid key instead of storing the base64 as a string.
  */
 export const bytesSuffix = '\0base64';
 
@@ -31,7 +31,7 @@ export function isExport(source: Origin): source is Source {
   return source === 'raftdb' || source === 'etcd' || source === 'consul';
 }
 
-/** What an entry counts towards the size limit of a tree. */
+/** The bytes that an entry counts towards the size limit of a tree. */
 export function bytesOf(entry: Entry): number {
   return Buffer.byteLength(entry.key) + Buffer.byteLength('json' in entry ? entry.json : entry.bytes);
 }
@@ -44,7 +44,10 @@ export function beyondDefaultLimit(entry: Entry, source: Origin): Skipped | null
     : null;
 }
 
-/** A text from etcd, Consul or a directory is a file: if only its JSON escapes exceed the value limit, it is stored as bytes. Null for other entries. */
+/**
+ * The UTF-8 bytes of a string from etcd, Consul or a directory; null for other entries. Such a string is treated as a
+ * file: if it exceeds the value limit only because of its JSON escapes, it is stored as bytes.
+ */
 export function foreignText(entry: Entry, source: Origin): Buffer | null {
   return ['etcd', 'consul', 'directory'].includes(source) && 'json' in entry && entry.json.startsWith('"')
     ? Buffer.from(JSON.parse(entry.json) as string)

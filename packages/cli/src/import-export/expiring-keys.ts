@@ -8,7 +8,7 @@ export type Lifetime = 'permanent' | 'expiring' | 'unknown';
 
 interface ScannedPage {
   readonly revision: number;
-  /** The last key that the page covers; null: it reaches the end. */
+  /** The last key that the page covers; null for the last page. */
   readonly next: string | null;
   /** Its expiring keys, separated by NUL, which no key contains. A set of a million strings would take several times the memory. */
   readonly keys: Buffer;

@@ -30,7 +30,10 @@ interface Summary {
   readonly skipped: AsyncIterable<Skipped>;
 }
 
-/** `raftctl import` without a prefix. To keep memory flat it reads the file anew for each step: to validate, to write, and to list what it skipped. */
+/**
+ * `raftctl import` without a prefix. To keep memory use constant, it reads the file again for each step: to validate,
+ * to write, and to list the skipped keys.
+ */
 export async function importKeys(context: Context<ImportFlags>, path: string): Promise<void> {
   const { options, output } = context;
   const isDryRun = options.dryRun === true;
@@ -67,7 +70,10 @@ async function* withDefaultLimit(entries: Entries, source: Source): Entries {
   }
 }
 
-/** Sends only the keys that have a schema, because a dry run enters the log. An export can also be validated without a cluster. */
+/**
+ * Sends only the keys that have a schema, because a dry run is appended to the log. An unreachable cluster causes only
+ * a warning, so that an export can be validated without one.
+ */
 async function checkSchemas(
   { client, output, interruption }: Context<ImportFlags>,
   entries: Entries,

@@ -15,7 +15,7 @@ export interface JsonMember {
 export const expectedFormats =
   'Expected the output of `raftctl export`, `etcdctl get --prefix "" -w json` or `consul kv export`. With --prefix, nested YAML or JSON is accepted too.';
 
-/** The largest value that a node can be configured to accept fits, also in base64. */
+/** Large enough for the largest value that a node can be configured to accept, even in base64. */
 const memberMebibytesMax = 32;
 
 /**
@@ -34,7 +34,10 @@ export async function* jsonMembers(file: ImportFile, expanded?: string): AsyncGe
   splitter.end();
 }
 
-/** The library checks the syntax. Members are cut from the source at its token offsets, because parsed values lose their spelling. */
+/**
+ * The library checks the syntax. Members are cut from the source at its token offsets, because parsing would lose their
+ * exact representation.
+ */
 class MemberSplitter {
   private readonly tokenizer = new Tokenizer();
   private readonly parser = new TokenParser({ paths: [], keepStack: false });

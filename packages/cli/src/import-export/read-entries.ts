@@ -126,7 +126,7 @@ function recordOf(text: string): ForeignRecord {
 
 function fromBase64(encoded: unknown, { key, field }: { readonly key: string; readonly field: string }): Buffer {
   const bytes = Buffer.from(typeof encoded === 'string' ? encoded : '', 'base64');
-  // Node skips what is not base64. `base64` wraps its lines, and some encoders omit the padding.
+  // Node.js ignores invalid characters. The `base64` tool wraps its lines, and some encoders omit the padding.
   const bare = (text: string): string => text.replace(/[\r\n]/g, '').replace(/={1,2}$/, '');
   // Plain words such as `my-value` fit the URL-safe alphabet, so it counts only if the result is text.
   const alphabets: readonly BufferEncoding[] = isUtf8(bytes) ? ['base64', 'base64url'] : ['base64'];

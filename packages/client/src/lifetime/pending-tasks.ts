@@ -1,4 +1,4 @@
-/** Work that is under way. */
+/** Tracks promises until they settle. */
 export class PendingTasks {
   private readonly works = new Set<Promise<unknown>>();
 
@@ -6,7 +6,7 @@ export class PendingTasks {
     return this.works.size === 0;
   }
 
-  /** @returns The work, which counts until it has ended. */
+  /** Tracks `work` until it settles, and passes on its result or error. */
   async add<Result>(work: Promise<Result>): Promise<Result> {
     this.works.add(work);
     try {
@@ -16,7 +16,7 @@ export class PendingTasks {
     }
   }
 
-  /** Resolves when all has ended that is under way now, also by errors. */
+  /** Resolves when all tasks that are pending at the time of the call have settled. Never rejects. */
   async ended(): Promise<void> {
     await Promise.allSettled(this.works);
   }

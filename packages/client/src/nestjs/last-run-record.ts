@@ -9,22 +9,25 @@ import type { Runtime } from '../runtime.js';
 import type { Operation, TransactionAnswer } from '../transactions.js';
 import { formatOf, fullName, lacks } from './mock-client.js';
 
-/** A run covers the calls of this part of its period: a schedule is not exact, and its next call must not be covered. */
+/**
+ * A run suppresses further calls for this fraction of its period. Schedules are imprecise, and the next scheduled call
+ * must not be suppressed.
+ */
 export const coveredPart = 0.9;
 
-/** A mark outlives its period by another one, and at least so long, for calls that were delayed. In milliseconds. */
+/** A record is retained for one more period, and at least this many milliseconds, so that delayed calls find it. */
 const retentionMsMin = 600_000;
 
-/** The store's limits of a time to live, in milliseconds. */
+/** The store's limits for a TTL, in milliseconds. */
 const ttlMsMin = 1000;
 const ttlMsMax = 365 * 24 * 3_600_000;
 
 interface Mark {
   /** Start of the period, in ISO 8601. */
   readonly since: string;
-  /** What is left of the key's time to live when the run stops covering new calls. */
+  /** The key's remaining TTL at the time when the run stops covering new calls. */
   readonly retentionMs: number;
-  /** Whether the alias was written with it. */
+  /** Whether the alias was written together with this record. */
   readonly hasAlias: boolean;
   /** Whether the run was outside the schedule. Earlier clients omit it. */
   readonly isManual?: boolean;
@@ -41,16 +44,18 @@ export interface PeriodicCall {
 }
 
 /**
- * Records the period for which a method last ran, in `LOCK/done/METHOD`, which the token rule of the lock covers.
+ * Records the period for which a method last ran. The key is `LOCK/done/METHOD`, which the token rule for the lock
+ * covers.
  *
- * A period is over as soon as the wall clock or the store's clock says so. The store's clock stops while there is no leader, and a wall
- * clock can be behind.
+ * A period is over as soon as either the wall clock or the store's clock says so. The store's clock stops while there
+ * is no leader, and a wall clock can be behind.
  *
- * Earlier clients know only the alias `LOCK.done/METHOD`, which holds a time and expires with the period. It is read and written wherever
- * the token permits, so both kinds of replica see each other's runs, and deleting it lets the method run again.
+ * Earlier clients know only the alias `LOCK.done/METHOD`, which holds a timestamp and expires with the period. It is
+ * read and written whenever the token permits, so that old and new replicas see each other's runs. Deleting it lets the
+ * method run again.
  *
- * A full store refuses both, but has a reserve for locks. The mark is then the value of a lock under `LOCK/done/METHOD/` that nobody
- * renews, until the next mark replaces this substitute.
+ * A full store refuses both keys, but reserves capacity for locks. The record is then stored as a substitute: the value
+ * of a lock under `LOCK/done/METHOD/` that is never renewed. The next record replaces the substitute.
  */
 export class LastRunRecord {
   private readonly key: string;
@@ -58,7 +63,7 @@ export class LastRunRecord {
   private readonly coveredMs: number;
   private mayUseAlias = true;
   private readRevision = 0;
-  /** The leases of the substitutes that the next mark replaces. */
+  /** The leases of the substitutes that the next record replaces. */
   private replaced: string[] = [];
   private substitute: string | null = null;
 
@@ -150,8 +155,9 @@ export class LastRunRecord {
   }
 
   /**
-   * Whether a run that a full store has not recorded could be repeated without its lock: by any replica if it has no substitute, and by an
-   * earlier client, which ignores those, during the period.
+   * Whether a run that a full store refused to record could be repeated if its lock were released. Without a
+   * substitute, any replica could repeat it. With one, an earlier client could do so during the period, because it
+   * ignores substitutes.
    */
   needsLock(startedMs: number): boolean {
     return this.substitute === null || this.call.runtime.dateMs() < startedMs + this.coveredMs;
@@ -172,7 +178,10 @@ export class LastRunRecord {
     }
   }
 
-  /** After a write without the lock. A holder that read before that write still has the lock, has replaced the mark, or fails. */
+  /**
+   * Whether no other holder repeated the run, after a write without the lock. A later holder that read the record
+   * before that write either still holds the lock, has replaced the record, or will fail.
+   */
   private async isOnlyRun({ results, revision }: TransactionAnswer): Promise<boolean> {
     const isRecorded = (results?.[0] as Partial<TransactionAnswer> | undefined)?.succeeded === true;
     return (
@@ -202,7 +211,7 @@ export class LastRunRecord {
     await this.revoke(this.replaced.splice(0));
   }
 
-  /** A substitute that stays does no harm, and expires. */
+  /** Ignores failures: a leftover substitute is harmless and expires. */
   private async revoke(leases: readonly string[]): Promise<void> {
     await Promise.allSettled(leases.map((lease) => this.client.request('DELETE', `/lease/${lease}`)));
   }
@@ -216,14 +225,15 @@ export class LastRunRecord {
     }
   }
 
-  /** False for a string that is no time: such a key counts for as long as it exists. */
+  /** False if `since` is not a timestamp: such a key covers calls for as long as it exists. */
   private isAfterPeriod(since: string): boolean {
     return this.call.dueMs >= Date.parse(since) + this.coveredMs;
   }
 
   private markFor(startedMs: number): { readonly value: Mark; readonly ttl: string; readonly leftMs: number } {
     const { dueMs, periodMs, isManual, runtime } = this.call;
-    // A run that is whole periods late counts for the one in which it starts, so calls that piled up do not all run.
+    // A run that is whole periods late counts for the period in which it starts, so that a backlog of calls does not
+    // run in full.
     const sinceMs = startedMs - (Math.max(0, startedMs - dueMs) % Math.max(1, periodMs));
     const leftMs = Math.round(sinceMs + this.coveredMs - runtime.dateMs());
     const ttlMs = validTtlMs(Math.max(0, leftMs) + Math.max(periodMs, retentionMsMin));
@@ -245,7 +255,7 @@ export class LastRunRecord {
     return this.mayUseAlias ? [mark, { op: 'put', key: this.alias, value: value.since, ttl: `${aliasMs}ms` }] : [mark];
   }
 
-  /** @throws The error, unless the token may lack the permission for the alias. */
+  /** Stops using the alias if the error may be a missing permission for it. @throws Any other error. */
   private dropAliasAfter(error: unknown): void {
     if (!this.mayUseAlias || !hasCode(error, 'FORBIDDEN')) {
       throw error;
@@ -254,7 +264,7 @@ export class LastRunRecord {
   }
 }
 
-/** How much longer a mark covers new calls, by the clock of the store. */
+/** How much longer a record covers new calls, by the store's clock. */
 function leftMsOf({ remainingMs = Infinity, value }: Item<Mark>): number {
   return remainingMs - value.retentionMs;
 }

@@ -3,18 +3,21 @@ import type { Runtime } from '../runtime.js';
 import { itemOf } from './watch.js';
 import type { WatchEvent } from './watch.js';
 
-/** Keys as the events of a watch leave them. */
+/** An in-memory copy of keys, maintained from the events of a watch. */
 export class WatchCache<Value = unknown> {
   private items = new Map<string, Item<Value>>();
   private confirmedMs = -Infinity;
   private areRevisionsComparable = true;
 
-  /** The copy is of this revision. */
+  /** The revision that the cache reflects. */
   revision = 0;
 
   constructor(private readonly runtime: Pick<Runtime, 'nowMs'>) {}
 
-  /** Milliseconds since a node last confirmed that nothing newer was known. Up to 15 seconds are usual while nothing changes. */
+  /**
+   * Milliseconds since a node last confirmed that it knew of no newer change. Up to 15 seconds is normal while nothing
+   * changes.
+   */
   get ageMs(): number {
     return this.runtime.nowMs() - this.confirmedMs;
   }
@@ -39,7 +42,7 @@ export class WatchCache<Value = unknown> {
     return this.items.keys();
   }
 
-  /** All keys with their values, in no order. */
+  /** All keys with their values, in no particular order. */
   *entries(): Generator<[key: string, value: Value], void> {
     for (const [key, { value }] of this.items) {
       yield [key, value];
@@ -51,7 +54,7 @@ export class WatchCache<Value = unknown> {
     this.areRevisionsComparable = false;
   };
 
-  /** Takes the next event of the watch. @returns The keys that it has changed. @internal */
+  /** Applies the next event of the watch. @returns The keys that it changed. @internal */
   take(event: WatchEvent<Value>): readonly string[] {
     this.confirmedMs = this.runtime.nowMs();
     this.revision = event.revision;
