@@ -1,17 +1,17 @@
-/** Values under this many of the latest numbers are in an array. Older ones move to a Map. */
+/** The values of this many most recent sequence numbers are kept in an array. Older ones move to a Map. */
 const recentMax = 1024;
 
 /**
- * Stores values under consecutive numbers that it assigns itself. Most values are taken soon after they were added.
+ * Stores values under consecutive numbers that it assigns itself. Optimized for values that are removed soon.
  *
- * A Map does the same but costs a busy node several times as much. V8 creates a new table whenever a Map grows or
- * shrinks, and each former table refers to the next one. Once one of them is in the old generation, all later tables
- * stay in memory with whole requests in them, until the next full garbage collection.
+ * A Map would work, but costs a busy node several times as much. V8 allocates a new table whenever a Map grows or
+ * shrinks, and each old table references the next. Once one of them reaches the old generation, all later tables, and
+ * the requests in them, stay in memory until the next full garbage collection.
  */
 export class SequenceMap<T extends object> {
   /** The latest values, by their number modulo the length. */
   private readonly recent = new Array<T | null>(recentMax).fill(null);
-  /** Values that stayed until their place in the array was needed. */
+  /** Values that were still present when their slot in the array was reused. */
   private readonly late = new Map<number, T>();
   private lastNumber = 0;
   private recentCount = 0;

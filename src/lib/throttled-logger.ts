@@ -3,22 +3,22 @@ import { oneLine } from './one-line.js';
 const lineCharactersMax = 900;
 const nameCharactersMax = 64;
 
-/** Least time between two lines of one kind, in milliseconds. */
+/** Minimum interval between two lines of one kind, in milliseconds. */
 const intervalMs = 60_000;
 
-/** After this time without progress the operator should look at the node, in milliseconds. */
+/** Age of the logger, in milliseconds, from which `waiting` logs warnings: the operator should check the node. */
 const patienceMs = 10_000;
 
 type Level = 'warn' | 'log' | 'debug';
 
-/** Receives the lines: a logger of Nest or anything with the same methods. */
+/** The destination: a Nest logger, or any object with the same methods. */
 export interface LineLogger {
   log(line: string): void;
   warn(line: string): void;
   debug?(line: string): void;
 }
 
-/** Logs events that repeat, without filling the log. A line may quote other nodes, so its control characters are removed. */
+/** Logs recurring events without flooding the log. A line may quote other nodes, so control characters are removed. */
 export class ThrottledLogger {
   private readonly sinceMs: number;
   private readonly kinds = new Map<string, { loggedAtMs: number; leftOut: number }>();
@@ -33,7 +33,7 @@ export class ThrottledLogger {
   }
 
   /**
-   * Writes a line of one kind at most once a minute, and says how many were left out.
+   * Writes a line of one kind at most once a minute, with the number of suppressed lines.
    *
    * @param kind - One of a small set, because every kind is remembered.
    */
@@ -63,7 +63,7 @@ export class ThrottledLogger {
     }
   }
 
-  /** Writes what a subject waits for when that changes: as a warning once this log is ten seconds old. */
+  /** Logs what a subject is waiting for whenever that changes, as a warning once this logger is ten seconds old. */
   waiting(subject: string, line: string): void {
     const level = this.clock.now() - this.sinceMs < patienceMs ? 'log' : 'warn';
     this.onChange(level, line, { subject, state: `${level} ${line}` });

@@ -1,12 +1,12 @@
-/** An output of the process that somebody else reads. */
+/** A standard output stream of the process. */
 export type OutputName = 'stdout' | 'stderr';
 
-/** What may wait in memory for the reader of an output. Node itself queues writes to a pipe without a limit. */
+/** Maximum characters buffered for the reader of a stream. Node itself queues writes to a pipe without a limit. */
 export const BACKLOG_CHARACTERS_MAX = 4 * 1024 * 1024;
 
 /**
- * Counts lines that could not be written. The reader of a pipe can stall, or end and come back (journald, `| tee`), and a disk can be full
- * for a while. Node ends a process on such an error unless somebody listens for it.
+ * Counts lines that could not be written. The reader of a pipe can stall, or exit and restart (journald, `| tee`), and
+ * a disk can be temporarily full. Node terminates the process on a write error unless the stream has an error listener.
  */
 class LostLines {
   /** Since the process started. */
@@ -29,7 +29,7 @@ class LostLines {
   /**
    * Whether lines may be written now. If not, they count as lost.
    *
-   * @param print - Says how many lines are missing, once the reader is back.
+   * @param print - Reports the number of lost lines once the stream accepts writes again.
    */
   admit(lines: number, print: (count: number) => void, backlogMax = BACKLOG_CHARACTERS_MAX): boolean {
     const stream = process[this.output];
@@ -49,7 +49,7 @@ class LostLines {
     return false;
   }
 
-  /** Lets `print` say how many lines are missing, again with each new line until one could be written. */
+  /** Calls `print` with the number of lost lines, and retries with each new line until a write succeeds. */
   private report(print: (count: number) => void): void {
     const { count } = this;
     if (count === 0 || this.isReporting) {
@@ -57,10 +57,10 @@ class LostLines {
     }
     this.isReporting = true;
     print(count);
-    // If the output fails, it says so before the next turn of the event loop.
+    // A failed write emits its error before the next turn of the event loop.
     setImmediate(() => {
       this.isReporting = false;
-      // Nobody misses the report itself.
+      // A failed report does not count as a lost line.
       this.count = this.count === count ? 0 : this.count - 1;
     });
   }
@@ -76,7 +76,7 @@ type LossListener = (output: OutputName, error: Error) => void;
 
 let listener: LossListener | null = null;
 
-/** Lets this process survive readers that end. To be called once, before it prints anything. */
+/** Keeps the process alive when the reader of stdout or stderr exits. Call once, before anything is printed. */
 export function outliveReaders(): void {
   for (const output of ['stdout', 'stderr'] as const) {
     process[output].on('error', (error: Error) => {
@@ -90,7 +90,7 @@ export function outliveReaders(): void {
 /** Makes writes to a terminal queue like those to a pipe. Otherwise Ctrl-S or a stalled SSH session would stop the node. */
 export function unblockTerminals(): void {
   for (const stream of [process.stdout, process.stderr].filter(({ isTTY }) => isTTY)) {
-    // Node has no public way to undo its own call of this.
+    // Node makes terminals blocking with this method, and has no public API to undo that.
     (stream as { readonly _handle?: { setBlocking?(isBlocking: boolean): void } })._handle?.setBlocking?.(false);
   }
 }

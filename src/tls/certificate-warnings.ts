@@ -5,13 +5,15 @@ import type { CertificateFiles, Certificates } from './certificates.js';
 import { allowsUsage, certificatesIn, tlsUsages } from './pem.js';
 import type { PemCertificate } from './pem.js';
 
-/** An operator is reminded this long before the end of a certificate, or in the last tenth of its time if that is shorter. In milliseconds. */
+/**
+ * How long before a certificate expires the warnings start, in milliseconds; at most a tenth of its validity period.
+ */
 const reminderMsMax = 14 * 24 * 3_600_000;
 
 /**
- * What others will not accept about certificates that can be used: their time, a name, the authority.
+ * Warnings about certificates that load, but that clients or members will reject: validity period, host name and CA.
  *
- * @param host - The host name that others dial.
+ * @param host - The advertised host name.
  */
 export function certificateWarnings(
   files: CertificateFiles,
@@ -28,7 +30,7 @@ export function certificateWarnings(
   ].filter((note) => note !== null);
 }
 
-/** That a certificate is not valid now, or expires soon; null: it lasts. */
+/** A warning if the certificate is not currently valid or expires soon; otherwise null. */
 export function expiryWarning(files: CertificateFiles, certificates: Certificates): string | null {
   const { validFrom, validTo } = certificates.own;
   const reminderMs = Math.min(reminderMsMax, (Date.parse(validTo) - Date.parse(validFrom)) / 10);
@@ -38,7 +40,7 @@ export function expiryWarning(files: CertificateFiles, certificates: Certificate
   );
 }
 
-/** That a certificate is not valid by the clock of this machine; null: it is. */
+/** A warning if the certificate is expired or not yet valid by this machine's clock; otherwise null. */
 export function validityWarning({ cert }: CertificateFiles, { own }: Certificates): string | null {
   if (isOver({ own })) {
     return `${cert} has expired (${own.validTo}): clients and members will reject it. Renew it, unless the clock of the node is wrong`;
@@ -48,7 +50,10 @@ export function validityWarning({ cert }: CertificateFiles, { own }: Certificate
     : null;
 }
 
-/** Names the extended key usages that a certificate lacks. Members both accept and open connections with theirs. */
+/**
+ * A warning that names the extended key usages that the certificate lacks; null if none. Members use the same
+ * certificate to accept and to open connections.
+ */
 export function usageWarning(
   { cert }: CertificateFiles,
   { own }: Certificates,
@@ -65,7 +70,7 @@ function isFor(own: X509Certificate, host: string): boolean {
   return (isIP(host) === 0 ? own.checkHost(host) : own.checkIP(host)) !== undefined;
 }
 
-/** Whether the chain leads to a valid CA of the CA file. */
+/** A warning if the chain does not lead to an unexpired CA in the CA file. Null if it does, or there is no CA file. */
 function chainWarning(files: CertificateFiles, { cert, ca, own }: Certificates): string | null {
   if (ca === null || files.ca === null) {
     return null;
@@ -74,7 +79,7 @@ function chainWarning(files: CertificateFiles, { cert, ca, own }: Certificates):
   const sent = certificatesIn(files.cert, cert);
   const trusted = certificatesIn(files.ca, ca);
   const anchors: X509Certificate[] = [];
-  // The loop also visits what it adds.
+  // Iterating a Set also visits the elements that the loop adds.
   for (const link of chain) {
     issuersOf(link, sent).forEach((issuer) => chain.add(issuer));
     anchors.push(...issuersOf(link, trusted));

@@ -3,8 +3,8 @@ import type { Setting } from '../table/settings.js';
 import { nearest } from '../values/nearest.js';
 
 /**
- * Names of other programs for what is set here, and the answer to them. A name in braces stands for the flag or the variable of
- * that setting.
+ * Option names that other programs use, each with the advice to print. A setting's name in braces is replaced by its
+ * flag or environment variable.
  */
 const otherNames: readonly (readonly [names: string, advice: string])[] = [
   [
@@ -57,7 +57,7 @@ const otherNames: readonly (readonly [names: string, advice: string])[] = [
 ];
 
 /**
- * What was probably meant by an unknown name, to follow "is not a setting". Empty if nothing is similar.
+ * A suggestion for an unknown name, to be appended to "is not a setting". Empty if no known name is similar.
  *
  * @param name - As it was given, with its dashes or with `RAFTDB_`.
  */
@@ -85,7 +85,7 @@ export function adviceForName(name: string, kind: 'flag' | 'env'): string {
   return close === null ? '' : `; did you mean ${close}?`;
 }
 
-/** The same text for `electionTimeoutMs`, `election_timeout_ms` and `Election-Timeout-Ms`. */
+/** Normalizes a name, so that `electionTimeoutMs`, `election_timeout_ms` and `Election-Timeout-Ms` compare equal. */
 function squeezed(name: string): string {
   return name.toLowerCase().replace(/[^a-z\d]/g, '');
 }

@@ -10,10 +10,10 @@ import type { TextForm } from '../values/setting-row.js';
 import { pasteErrorIn, pasteErrorInPath, unreplaced } from '../values/paste-errors.js';
 import { endsWithLineEnd, readSecretFile } from '../values/text-value.js';
 
-/** Where a node listens, beside the address that others dial. */
+/** The flag for the listen address that corresponds to each advertised address. */
 const bindFlags: Partial<Record<SettingName, string>> = { haddr: '--http-bind', raddr: '--raft-bind' };
 
-/** What to do about a text that a setting refuses, to follow the refusal. Empty if there is nothing to add. */
+/** Advice for a value that a setting rejects, to be appended to the error message. Empty if there is none. */
 export function remedyFor(setting: Setting, text: string): string {
   if (text === '') {
     return ': leave it out, or check whether the variable that it is made from is set';
@@ -84,7 +84,10 @@ function fileRemedy(text: string): string {
   return 'fault' in read && read.fault !== '' ? `; ${read.fault}` : '';
 }
 
-/** Earlier releases used the name as it was given. The data in that schema must not be left behind for an empty one. */
+/**
+ * Earlier releases used the schema name verbatim. The advice includes renaming that schema, so that the node does not
+ * abandon its data for an empty one.
+ */
 function schemaRemedy(text: string): string {
   const pasteError = pasteErrorIn(text);
   if (pasteError === null || pasteError.clean === '') {
@@ -102,7 +105,9 @@ function sqlName(name: string): string {
   return escaped === quoted ? quoted : `U&${escaped}`;
 }
 
-/** Nobody can dial an address that means all addresses of a machine. Null if the text is no such address. */
+/**
+ * Advice for a wildcard address, which cannot be dialed. Null if the value is not one, or the setting has no advice.
+ */
 function wildcardRemedy(setting: Setting, text: string): string | null {
   const port = /^\*?(:\d+)$/.exec(text)?.[1];
   const address = parseAddress(port === undefined ? text : `0.0.0.0${port}`);

@@ -2,17 +2,17 @@ import { parseAddress } from '../../lib/address.js';
 import { settingTable } from '../table/settings.js';
 import { quoteUnlessPlain } from '../values/messages.js';
 
-/** The place of a word that belongs to no flag. */
+/** The context of a positional argument on the command line. */
 export interface ArgumentPosition {
   /** Whether it is the first argument, where other programs have their commands. */
   readonly isFirst: boolean;
-  /** The flag just before it if that takes true or false. Otherwise null. */
+  /** The directly preceding flag if it is a boolean flag; otherwise null. */
   readonly behind: string | null;
   /** Whether another data directory is given as well. */
   readonly isSpare: boolean;
 }
 
-/** Questions to the program. They are never meant as a folder, wherever they are on the line. */
+/** Words that are taken for a mistaken command, never for a directory, at any position on the command line. */
 const questions: readonly (readonly [words: string, advice: string])[] = [
   ['help', 'raftd --help lists the flags'],
   ['version', 'raftd --version prints the version'],
@@ -22,7 +22,7 @@ const questions: readonly (readonly [words: string, advice: string])[] = [
   ['recover', 'recover comes first: raftd recover --keep NAME=HOST:PORT [flags] DATA_DIR'],
 ];
 
-/** Commands that other programs take as their first argument, and the answer to them. */
+/** Commands that other programs take as their first argument, each with the advice to print. */
 const commands: typeof questions = [
   ['start run serve server agent init', 'a node starts without a command'],
   ['stop restart reload', 'a node stops on SIGTERM'],
@@ -36,9 +36,9 @@ const commands: typeof questions = [
 const dashes = '\u2010-\u2015\u2212\ufe58\ufe63\uff0d';
 
 /**
- * Why a word is hardly meant as the data directory, and what to write instead. Null if it can be meant.
+ * Why a positional argument is unlikely to be the data directory, and what to write instead. Null if it is plausible.
  *
- * A folder with such a name is given with `./` before it.
+ * To use a directory with such a name, prefix it with `./`.
  */
 export function unexpectedArgument(word: string, { isFirst, behind, isSpare }: ArgumentPosition): string | null {
   const lower = word.toLowerCase();
@@ -57,7 +57,7 @@ export function unexpectedArgument(word: string, { isFirst, behind, isSpare }: A
   return adviceForValue(word) ?? known.find(([words]) => words.split(' ').includes(lower))?.[1] ?? null;
 }
 
-/** What to do with a word that is the value of a setting. Null if it is none. */
+/** Advice for an argument that looks like the value of a setting. Null for any other argument. */
 function adviceForValue(word: string): string | null {
   const [name = '', ...value] = word.split('=');
   if (value.length > 0 && settingTable.some(({ flag }) => flag === `--${name}`)) {

@@ -1,15 +1,15 @@
-/** Something that got into a text by accident, from a file, a shell or a word processor. */
+/** Characters that ended up in a value by accident, from a file, a shell or a word processor. */
 export interface PasteError {
-  /** What it is, to follow "it has". */
+  /** A description of the characters, to follow "it has" in a message. */
   readonly cause: string;
-  /** The text without it. */
+  /** The value without them. */
   readonly clean: string;
 }
 
-/** To follow "it has": the text contains the name of a variable instead of its value. */
+/** Follows "it has" in a message when a value contains the name of a variable instead of its expansion. */
 export const unreplaced = 'an unexpanded variable';
 
-/** Whether a text contains `${NAME}` of a shell or `$(NAME)` of Kubernetes. */
+/** Whether a string contains `${NAME}` of a shell or `$(NAME)` of Kubernetes. */
 export function hasVariable(text: string): boolean {
   return /\$\{\w+\}|\$\(\w+\)/.test(text);
 }
@@ -18,7 +18,7 @@ const blank = String.raw`[\s\u00ad\u200b-\u200f\u202a-\u202e\u2060\ufeff]`;
 const opening = '["\'`\u201c\u201e\u2018\u201a\u00ab]';
 const closing = '["\'`\u201d\u201c\u2019\u2018\u00bb]';
 
-/** They are removed in this order, again and again until none is left, since each can hide another. */
+/** Applied in this order, repeatedly until none matches, since one paste error can hide another. */
 const kinds: readonly (readonly [cause: string, find: RegExp, replacement: string])[] = [
   ['a trailing newline', /[\r\n]+$/, ''],
   ['a leading or trailing space or invisible character', new RegExp(`^${blank}+|${blank}+$`, 'g'), ''],
@@ -28,7 +28,7 @@ const kinds: readonly (readonly [cause: string, find: RegExp, replacement: strin
   ['a trailing ";" or ","', /[;,]+$/, ''],
 ];
 
-/** What a text has at its ends by accident. Null if there is nothing. */
+/** Detects accidental characters at the start or end of a string. Null if there are none. */
 export function pasteErrorIn(text: string): PasteError | null {
   const causes = new Set<string>();
   let clean = text;
@@ -44,7 +44,7 @@ function firstKind(text: string): (typeof kinds)[number] | undefined {
   return kinds.find(([, find, replacement]) => text.replace(find, replacement) !== text);
 }
 
-/** Like {@link pasteErrorIn}, and also for each folder of the path: scripts put paths together from several texts. */
+/** Like {@link pasteErrorIn}, but also checks each path segment, since scripts build paths from several strings. */
 export function pasteErrorInPath(path: string): PasteError | null {
   const whole = pasteErrorIn(path);
   const parts = (whole?.clean ?? path).split('/');

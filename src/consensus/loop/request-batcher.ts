@@ -1,9 +1,9 @@
-/** Longest time for which a caller waits for others, in milliseconds. */
+/** Maximum time that a batch stays open for more callers, in milliseconds. */
 const waitMsMax = 8;
 
 export interface RequestBatcherOptions {
   readonly nowMs: () => number;
-  /** Number of callers that wait for an answer, those of earlier flushes included. */
+  /** Number of callers that wait for a response, those of earlier flushes included. */
   readonly waiting: () => number;
   /** Starts the work of all callers that wait for it. */
   readonly flush: () => void;
@@ -12,11 +12,12 @@ export interface RequestBatcherOptions {
 }
 
 /**
- * Flushes the requests of concurrent callers together: they share one write, one sync and one message to each peer, which take as
- * long for one caller as for fifty.
+ * Flushes the requests of concurrent callers together. They share one write, one sync and one message to each peer,
+ * which take as long for one caller as for fifty.
  *
- * Waits for a further turn of the event loop as long as a turn brought another caller, or answered some, since those often send the
- * next request at once. So a single caller waits for the end of the turn only, and no caller for a timer.
+ * The batch stays open for another turn of the event loop whenever the last turn added a caller or completed requests,
+ * since the callers of those often send their next request immediately. So a single caller waits only for the end of
+ * the current turn, and no caller waits for a timer.
  */
 export class RequestBatcher {
   private isOpen = false;
@@ -26,7 +27,7 @@ export class RequestBatcher {
 
   constructor(private readonly parts: RequestBatcherOptions) {}
 
-  /** A caller waits for a flush. */
+  /** Adds a caller to the open batch, or opens a batch. */
   add(): void {
     if (this.isOpen) {
       this.isGrowing = true;

@@ -31,7 +31,7 @@ export class EventLog {
     this.keep(text);
   }
 
-  /** As {@link note}, for what somebody should look at. */
+  /** As {@link record}, for what somebody should look at. */
   warn(text: string): void {
     this.logger.warn(text);
     this.keep(text);

@@ -5,10 +5,10 @@ import type { SnapshotStore } from '../../ports/snapshot-store.port.js';
 /** Chunks of a snapshot between two checks of the free space. */
 const chunksPerCheck = 16;
 
-/** The part of the reserve that snapshots leave to the log. */
+/** Fraction of the storage reserve that snapshots leave free for the log. */
 const logPart = 1 / 4;
 
-/** A snapshot that uses the log's part too leaves at least this many bytes. */
+/** Bytes that must remain free even when a snapshot uses the log's share of the reserve. */
 const leftBytesMin = 2 ** 20;
 
 /** A snapshot does not fit into the disk or the memory of this node. */
@@ -17,7 +17,7 @@ export class SnapshotCapacityError extends Error implements TransientError {
   readonly isFull = true;
 }
 
-/** Keeps snapshots from taking the disk space that the log needs, even to store deletes. */
+/** Prevents snapshots from using up the disk space that the log needs, without which it cannot even store deletes. */
 export class SnapshotDiskSpace {
   constructor(
     private readonly store: Pick<SnapshotStore, 'dropPrevious'>,
@@ -25,7 +25,7 @@ export class SnapshotDiskSpace {
   ) {}
 
   /**
-   * Call it before each chunk. If space is short, the previous snapshot is given up for the new one.
+   * Call before writing each chunk. If free space is low, the previous snapshot is deleted in favor of the new one.
    *
    * @param bytesMax - An upper bound of the size of the whole snapshot.
    * @throws SnapshotCapacityError.
@@ -41,14 +41,20 @@ export class SnapshotDiskSpace {
     }
   }
 
-  /** Call it after a snapshot is complete. On a full disk the log is cut right behind it, so the previous one is of no use. */
+  /**
+   * Call after a snapshot is complete. Deletes the previous snapshot if the disk is full: the log is then compacted
+   * right up to the new snapshot, so the previous one is useless.
+   */
   async release(): Promise<void> {
     if ((await this.freeBytes()) < this.disk.reserveBytes) {
       await this.store.dropPrevious();
     }
   }
 
-  /** A snapshot that is certain to end may use the log's part, since it frees the log. It is stored twice until a checkpoint. */
+  /**
+   * A snapshot that is certain to fit completely may use the log's share of the reserve, since it lets the log be
+   * compacted. It takes twice its size on disk until the next checkpoint.
+   */
   private fits(freeBytes: number, bytesMax: number): boolean {
     return freeBytes >= Math.min(this.disk.reserveBytes * logPart, 2 * bytesMax + leftBytesMin);
   }

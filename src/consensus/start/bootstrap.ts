@@ -6,10 +6,10 @@ import type { DurableState, Entry, HardState } from '../../raft/index.js';
 /** Bytes of a cluster id, which is written in hexadecimal digits. */
 const clusterIdBytes = 16;
 
-/** The place of the founding entry; the founder's first election begins the next term. */
+/** Log position of the bootstrap entry. The first election starts the next term. */
 export const bootstrapPosition = { index: 1, term: 1 } as const;
 
-/** What is durable together with it: it is committed. */
+/** The hard state that is stored with the bootstrap entry. It marks that entry as committed. */
 export const bootstrapHardState: HardState = {
   currentTerm: bootstrapPosition.term,
   votedFor: null,
@@ -21,7 +21,7 @@ export function newClusterId(): string {
   return randomBytes(clusterIdBytes).toString('hex');
 }
 
-/** A node that founds, alone or with others. */
+/** A node that bootstraps a cluster, alone or with others. */
 export interface InitialMember {
   readonly id: string;
   readonly instanceId: string;
@@ -34,7 +34,7 @@ export function bootstrapMembers(founders: readonly InitialMember[]): Configurat
   return new Configuration(founders.map((founder) => ({ ...founder, role: 'voter', promote: true })));
 }
 
-/** The name of the cluster that these found: a hash of their ids and instances, the same on each of them. */
+/** The id of the cluster that these members bootstrap: a hash of their node and instance ids, equal on all of them. */
 export function bootstrapClusterId(founders: readonly Pick<InitialMember, 'id' | 'instanceId'>[]): string {
   const names = founders.map(({ id, instanceId }) => `${id} ${instanceId}`).sort();
   return createHash('sha256')
@@ -44,9 +44,9 @@ export function bootstrapClusterId(founders: readonly Pick<InitialMember, 'id' |
 }
 
 /**
- * What makes empty nodes a cluster: a first entry that names them as its voters, committed.
+ * The write that bootstraps a cluster from empty nodes: a committed first entry that lists them as voters.
  *
- * All later members come in by changes of this configuration, so that every log begins with the same entry.
+ * All later members are added by configuration changes, so that every log begins with the same entry.
  */
 export function bootstrapWrite(founders: readonly InitialMember[]): LogWrite {
   const data = encodeConfiguration(bootstrapMembers(founders));
@@ -58,10 +58,10 @@ export function bootstrapWrite(founders: readonly InitialMember[]): LogWrite {
 }
 
 /**
- * The first entries of restored data that has never run; none for any other data.
+ * The first entries to append to restored data on which no node has run yet; empty for any other data.
  *
- * Only a restore writes a snapshot in the founding term. That term has no leader, and no other member exists yet, so these entries
- * conflict with none.
+ * Only a restore writes a snapshot in the bootstrap term. That term has no leader, and no other member exists yet, so
+ * these entries cannot conflict with any others.
  */
 export function entriesAfterRestore(
   { hardState, snapshot, entries }: DurableState,

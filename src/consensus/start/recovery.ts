@@ -4,28 +4,29 @@ import type { Entry, Member, NodeId } from '../../raft/index.js';
 import { RescueRefusedError } from '../callers/consensus.errors.js';
 import type { LoadedState } from './load-state.js';
 
-/** A member after a rescue; its peer address stays what it was. */
+/** A member that recovery retains. Its peer address is unchanged. */
 export interface Kept {
   readonly id: NodeId;
   readonly httpAddr: string;
 }
 
-/** What makes a member whose cluster has lost its majority the only voter of a new epoch. */
+/** The plan for recovery from quorum loss: it makes one surviving member the only voter of a new epoch. */
 export interface Recovery {
   readonly write: LogWrite;
   readonly configuration: Configuration;
-  /** Entries that the log holds and that were not known to be committed: all of them are kept. */
+  /** Number of entries in the log that were not known to be committed. All of them are kept. */
   readonly uncommittedCount: number;
 }
 
 /**
- * Appends an entry with the new members, in a new term, and commands behind it. All entries of the survivor are kept, since any of them may have been acknowledged.
+ * Plans a write that appends, in a new term, an entry with the new configuration, followed by `commands`. All entries
+ * of the survivor are kept, since any of them may have been acknowledged.
  *
- * The first of `keep` is the survivor; the others are learners until a node with an empty disk joins under their id. No later change of the
- * members needs the lost majority.
+ * The first member of `keep` is the survivor; the others are learners until a node with an empty disk joins under their
+ * id. No later membership change requires the lost majority.
  *
  * @param commands - The first commands of the new epoch.
- * @throws RescueRefusedError if the data are not a member's, or `keep` has a member that they do not know.
+ * @throws RescueRefusedError if the data does not belong to a member, or if `keep` names a node that is not a member.
  */
 export function planRecovery(
   { identity, durable }: LoadedState,
@@ -33,7 +34,7 @@ export function planRecovery(
   commands: readonly Uint8Array[],
 ): Recovery {
   const { hardState, snapshot } = durable;
-  // As a start reads them: a log that lacks the position of the snapshot is dropped.
+  // Load the log as at startup: it is discarded if it does not connect to the snapshot.
   const log = new RaftLog(snapshot, durable.entries);
   const before = log.configuration;
   const [self] = keep;
@@ -83,7 +84,7 @@ function survivor(member: Member, { httpAddr }: Kept): Member {
   return { ...member, httpAddr, role: 'voter', promote: true };
 }
 
-/** Its former data belong to the previous epoch: the id stands for a new instance. */
+/** The member's old data belongs to the previous epoch, so its id is reserved for a new instance. */
 function awaited(member: Member, { httpAddr }: Kept): Member {
   const promote = member.role === 'voter' || member.promote;
   return { ...member, httpAddr, instanceId: unknownInstance, role: 'learner', promote };

@@ -3,15 +3,15 @@ import type { RaftState } from '../state/raft-state.js';
 import type { NodeId } from '../state/types.js';
 
 /**
- * Whether this leader has storage to spare, and so have enough voters for a quorum. Without it only what frees space
- * goes into the log (`CoreConfig.mayUseReserve`): the reserve is kept for that, and for changes of the members.
+ * Whether this leader and a quorum of voters have free storage above their reserve. If not, only commands that free
+ * space are appended (`CoreConfig.mayUseReserve`): the reserve is kept for them and for membership changes.
  */
 export function hasStorageCapacity(state: RaftState): boolean {
   const { voterIds } = state.configuration;
   return !state.isStorageFull && majorityValue(voterIds, (id) => Number(memberHasCapacity(state, id))) === 1;
 }
 
-/** Whether the member last reported free storage; one that has reported nothing counts as one with room. */
+/** Whether the member last reported free storage above its reserve. True if it has not reported yet. */
 export function memberHasCapacity(state: RaftState, id: NodeId): boolean {
   return id === state.config.nodeId ? !state.isStorageFull : state.progress.get(id)?.isStorageFull !== true;
 }

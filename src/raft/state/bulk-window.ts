@@ -13,16 +13,16 @@ export interface HeldProposal {
 export interface BulkEntry {
   readonly index: LogIndex;
   readonly cost: number;
-  /** When it was appended. */
+  /** Tick at which the entry was appended. */
   readonly tick: number;
 }
 
-/** The bulk proposals of a leader, from their arrival until it has applied them and its voters have stored them. */
+/** Tracks a leader's bulk proposals from their arrival until it has applied them and its voters have stored them. */
 export class BulkWindow {
   /** Oldest first. */
   readonly held = new Set<HeldProposal>();
   heldBytes = 0;
-  /** When the last one was appended. */
+  /** Tick at which the latest bulk entry was appended. */
   appendedTick = 0;
   /** The cost of the entries that are appended and not released. */
   appendedCost = 0;
@@ -46,7 +46,7 @@ export class BulkWindow {
     this.appendedCost += cost;
   }
 
-  /** Stops counting the oldest entries, up to the first that is pending. */
+  /** Releases entries from the window, oldest first, and stops at the first pending one. */
   releaseUntil(isPending: (entry: BulkEntry) => boolean): void {
     for (let entry = this.appended[0]; entry !== undefined && !isPending(entry); entry = this.appended[0]) {
       this.appended.shift();
@@ -55,7 +55,7 @@ export class BulkWindow {
     }
   }
 
-  /** Forgets everything. @returns The proposals that were held. */
+  /** Empties the window. @returns The proposals that were held. */
   clear(): HeldProposal[] {
     this.appended.length = 0;
     this.appendedCost = 0;

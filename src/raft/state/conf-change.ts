@@ -6,20 +6,22 @@ import type { Configuration, Member } from './configuration.js';
  *
  * - `join`: a node asks to be a member. The same id and instance again updates the addresses.
  * - `promote`: the leader makes a learner a voter (§4.2.1).
- * - `remove`: takes a member out.
+ * - `remove`: removes a member.
  */
 export type MembershipChange = { readonly condition?: ChangeCondition } & (
   | {
       readonly kind: 'join';
       readonly member: JoinRequest;
-      /** Takes the place of another instance under the same id; of whatever has it where the request names none. */
+      /** Replaces a different instance that has the same id, or any instance with that id if `instanceId` is null. */
       readonly replace: boolean;
     }
   | { readonly kind: 'promote'; readonly id: NodeId; readonly instanceId: InstanceId }
   | { readonly kind: 'remove'; readonly id: NodeId }
 );
 
-/** Makes the leader refuse a change that arrives late (ADR 36). Of all changes with one condition, at most one is committed. */
+/**
+ * Makes the leader refuse a delayed change (ADR 36). Of all changes with the same condition, at most one is committed.
+ */
 export interface ChangeCondition {
   /** The members must not have changed after this committed entry. */
   readonly unchangedSince: LogIndex;
@@ -27,24 +29,24 @@ export interface ChangeCondition {
   readonly expiresMs: number;
 }
 
-/** The node that is to join. `instanceId` null: the instance that has the id now (hand-made requests). */
+/** The joining node. A null `instanceId` (in manual requests) means the instance that currently has the id. */
 export interface JoinRequest {
   readonly id: NodeId;
   readonly instanceId: InstanceId | null;
   readonly httpAddr: string;
   readonly raftAddr: string;
-  /** False: stays a learner for good. */
+  /** If false, the node remains a learner permanently. */
   readonly promote: boolean;
 }
 
-/** Stands for the instance of a member that has not introduced itself; no node has it. */
+/** Placeholder for a member whose instance id is not known yet. It matches no real instance. */
 export const unknownInstance: InstanceId = '';
 
 /**
- * The configuration after the change; null where the change contradicts this one. Whether a voter may go now is another
- * question: `voterLossRefusal` answers it.
+ * The configuration after the change, or null if the change conflicts with `configuration`. Whether it is safe to lose
+ * a voter is checked separately, by `voterLossRefusal`.
  *
- * A joiner comes in as a learner, so that it counts in no quorum before it has the log (Ongaro 2014 §4.2.1).
+ * A node joins as a learner, so that it counts in no quorum until it has caught up (Ongaro 2014 §4.2.1).
  */
 export function nextConfiguration(configuration: Configuration, change: MembershipChange): Configuration | null {
   switch (change.kind) {

@@ -8,9 +8,9 @@ interface Step {
 }
 
 /**
- * The configurations of the log, from the one that is active at its start on.
+ * The configurations in the log, starting with the one in effect at the start of the log.
  *
- * The latest one counts as soon as its entry is appended; truncating the log brings back the one before it
+ * The latest takes effect as soon as its entry is appended; truncating that entry restores the previous configuration
  * (Ongaro 2014 §4.1).
  */
 export class ConfigurationHistory {
@@ -24,7 +24,7 @@ export class ConfigurationHistory {
     return at(this.steps, this.steps.length - 1).configuration;
   }
 
-  /** Index of the entry that holds the latest configuration, or of the snapshot that brought it. */
+  /** Index of the entry that holds the latest configuration, or of the snapshot that contains it. */
   get latestIndex(): LogIndex {
     return at(this.steps, this.steps.length - 1).index;
   }
@@ -34,7 +34,7 @@ export class ConfigurationHistory {
     this.steps.push({ index, configuration });
   }
 
-  /** Forgets configurations at `from` and above. */
+  /** Discards configurations at `from` and above. */
   truncate(from: LogIndex): void {
     assert(at(this.steps, 0).index < from, 'the first configuration is committed');
     this.steps = this.steps.filter((step) => step.index < from);
@@ -47,7 +47,7 @@ export class ConfigurationHistory {
     return step.configuration;
   }
 
-  /** Forgets what was superseded at or below `index`. */
+  /** Discards the configurations that were superseded at or below `index`. */
   compact(index: LogIndex): void {
     const keep = this.steps.findLastIndex((step) => step.index <= index);
     this.steps = this.steps.slice(Math.max(keep, 0));

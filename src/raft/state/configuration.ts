@@ -3,7 +3,7 @@ import { MalformedBytesError, decodeText, encodeText } from '../../lib/bytes.js'
 import { quorumSize } from './majority-quorum.js';
 import type { InstanceId, NodeId } from './types.js';
 
-/** One node of the cluster as the replicated configuration knows it. */
+/** A node of the cluster, as recorded in the replicated configuration. */
 export interface Member {
   readonly id: NodeId;
   readonly instanceId: InstanceId;
@@ -45,7 +45,7 @@ export class Configuration {
     return this.byId.get(id)?.role === 'voter';
   }
 
-  /** Whether `id` is a member and runs on the data directory that was admitted: with a wiped disk it is another instance. */
+  /** Whether `id` is a member with this instance id. A node whose data directory was wiped is a different instance. */
   knows(id: NodeId, instanceId: InstanceId): boolean {
     return this.byId.get(id)?.instanceId === instanceId;
   }
@@ -72,7 +72,7 @@ export function encodeConfiguration(configuration: Configuration): Uint8Array {
 /**
  * Reads what {@link encodeConfiguration} wrote.
  *
- * @throws MalformedBytesError when the bytes are something else.
+ * @throws MalformedBytesError if the bytes are not a valid configuration.
  */
 export function decodeConfiguration(bytes: Uint8Array): Configuration {
   const members = readMembers(decodeText(bytes));

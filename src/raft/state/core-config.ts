@@ -5,43 +5,48 @@ import type { InstanceId, NodeId } from './types.js';
 export interface CoreConfig {
   readonly nodeId: NodeId;
   readonly instanceId: InstanceId;
-  /** Counts the starts of this node on its data, durably: numbers that must be unique contain it. */
+  /** Durable count of this node's starts on its data directory. Part of the ids that must be unique across restarts. */
   readonly bootNumber: number;
-  /** Length of a tick in milliseconds: the step in which the time of the log grows. */
+  /** Length of a tick in milliseconds, which is also the step by which log time advances. */
   readonly tickMs: number;
-  /** T: a follower starts an election after a time without a leader that is drawn from [T, 2T). */
+  /** T: a follower starts an election after a random time in [T, 2T) without contact with a leader. */
   readonly electionTimeoutTicks: number;
-  /** Below half of T. */
+  /** Less than T / 2. */
   readonly heartbeatIntervalTicks: number;
   /** Ask whether an election can be won before the term is raised (Ongaro 2014 §9.6). */
   readonly preVote: boolean;
-  /** A leader without contact with a quorum for T steps down, and a follower that has contact with a leader gives no vote (§4.2.3, §6.2). */
+  /**
+   * A leader steps down after T without contact with a quorum, and a follower that is in contact with a leader grants
+   * no vote (§4.2.3, §6.2).
+   */
   readonly checkQuorum: boolean;
-  /** Bytes of entries in one AppendEntries; a larger entry travels alone. */
+  /** Maximum bytes of entries in one AppendEntries; a larger entry is sent alone. */
   readonly appendBytesMax: number;
-  /** Unanswered AppendEntries to one follower. */
+  /** Maximum number of unacknowledged AppendEntries per follower. */
   readonly inflightBatchesMax: number;
-  /** Bytes of committed entries that are handed out for applying at a time; at least one entry. */
+  /** Maximum bytes of committed entries in one `Ready`; a larger entry is delivered alone. */
   readonly applyBytesMax: number;
-  /** Bytes of the log in memory; above it proposals are refused. */
+  /** Size of the in-memory log, in bytes, above which ordinary proposals are refused (see `logLimits`). */
   readonly logBytesMax: number;
-  /** Whether a command frees space: it may be appended when little storage is free. Pure. */
+  /** Whether a command frees space, and so may be appended when storage is low. Pure. */
   readonly mayUseReserve: (command: Uint8Array) => boolean;
-  /** Whether a command may be appended to a full log, within a sixteenth of its size. Pure. */
+  /** Whether a command may be appended to a full log, exceeding `logBytesMax` by up to a sixteenth. Pure. */
   readonly isUrgent: (command: Uint8Array) => boolean;
-  /** Whether a command has room in a log that urgent commands have filled, and as what (`logLimits`). Pure. */
+  /** Which of the `logLimits` above `urgent` applies to a command; null if none does. Pure. */
   readonly remedyOf: (command: Uint8Array) => 'purge' | 'revocation' | null;
   /** The cost of a bulk write; 0 for a command that is never held back. Pure. */
   readonly bulkCostOf: (command: Uint8Array) => number;
-  /** A leader holds bulk writes back while those that it has not applied, or a voter not stored, cost this much. */
+  /** A leader holds back bulk writes while this much cost is in flight: not yet applied by it or stored by a voter. */
   readonly unappliedCostMax: number;
   /** A learner is promoted when it lags by at most this many entries. */
   readonly promoteLagEntriesMax: number;
-  /** A changed commit index is stored after this time, with entries after half of it. */
+  /** A changed commit index is persisted after this delay, or after half of it if entries are being written anyway. */
   readonly commitPersistTicks: number;
 }
 
-/** @throws InvariantViolation when the numbers contradict each other; the settings were checked before. */
+/**
+ * @throws InvariantViolation if the values are inconsistent, which validation of the settings has already ruled out.
+ */
 export function validateCoreConfig(config: CoreConfig): void {
   assert(config.nodeId !== '' && config.instanceId !== '', 'a node has an id and an instance id');
   assert(config.heartbeatIntervalTicks >= 1, 'a heartbeat takes at least one tick');
@@ -49,7 +54,7 @@ export function validateCoreConfig(config: CoreConfig): void {
   assert(config.inflightBatchesMax >= 1 && config.appendBytesMax >= 1, 'at least one batch of one byte travels');
 }
 
-/** Names this process in the ids of its proposals, apart from every other node and start. */
+/** The `origin` in the ids of this process's proposals. Unique across nodes and restarts. */
 export function proposalOrigin(config: Pick<CoreConfig, 'instanceId' | 'bootNumber'>): string {
   return `${config.instanceId}.${config.bootNumber}`;
 }

@@ -2,22 +2,22 @@ import { assert, at } from '../../lib/assert.js';
 import { ByteReader, ByteWriter, MalformedBytesError, textBytes } from '../../lib/bytes.js';
 import type { Entry, EntryKind } from './types.js';
 
-/** Version of the form below; a reader refuses a newer one. */
+/** Version of the encoding below; a reader rejects any other. */
 export const entryFormatVersion = 1;
 
 const kinds: readonly EntryKind[] = ['command', 'configuration', 'noop'];
 
-/** Bytes that an entry takes besides its data and the name of its proposer: kind, term, time, sequence and two lengths. */
+/** Encoded bytes of an entry, excluding its data and origin: kind, term, time, sequence and two length prefixes. */
 export const entryOverheadBytes = 1 + 8 + 8 + 8 + 4 + 4;
 
-/** Before the entries: version, count, first index. */
+/** Size of the header: version, count, first index. */
 const headBytes = 1 + 4 + 8;
 
 /**
- * A run of entries with consecutive indexes as bytes, in memory of their own: the same form in a row of the log and in a message.
+ * Encodes entries with consecutive indexes into a new buffer. Rows of the log and messages use the same encoding.
  *
- * version u8, count u32, first index u53, then per entry: kind u8, term u53, time u53, origin text (empty: nobody
- * waits), sequence u53, data block.
+ * Layout: version u8, count u32, first index u53, then per entry: kind u8, term u53, time u53, origin text (empty if
+ * the entry has no proposal), sequence u53, data block.
  */
 export function encodeEntries(entries: readonly Entry[]): Uint8Array {
   const writer = new ByteWriter(encodedBytes(entries));
@@ -25,7 +25,7 @@ export function encodeEntries(entries: readonly Entry[]): Uint8Array {
   return writer.take();
 }
 
-/** Writes a block of what {@link encodeEntries} would make of `entries`, without making it first. */
+/** Writes the encoding of {@link encodeEntries} as a length-prefixed block, without an intermediate buffer. */
 export function writeEntriesBlock(writer: ByteWriter, entries: readonly Entry[]): void {
   const bytes = encodedBytes(entries);
   const end = writer.u32(bytes).size + bytes;
@@ -43,7 +43,7 @@ function writeEntries(writer: ByteWriter, entries: readonly Entry[]): void {
   }
 }
 
-/** Length of the encoded form in bytes. */
+/** Length of the encoding in bytes. */
 function encodedBytes(entries: readonly Entry[]): number {
   return entries.reduce(
     (sum, { proposal, data }) => sum + entryOverheadBytes + textBytes(proposal?.origin ?? '') + data.length,
@@ -54,7 +54,7 @@ function encodedBytes(entries: readonly Entry[]): number {
 /**
  * Reads what {@link encodeEntries} wrote. The data of the entries are views of `bytes`.
  *
- * @throws MalformedBytesError when the bytes are something else, or the terms or times go down.
+ * @throws MalformedBytesError if the bytes are not valid entries, or if terms or times decrease.
  */
 export function decodeEntries(bytes: Uint8Array): Entry[] {
   const reader = new ByteReader(bytes);
@@ -78,7 +78,7 @@ export function entryBytes(entry: Entry): number {
   return entryOverheadBytes + (entry.proposal?.origin.length ?? 0) + entry.data.length;
 }
 
-/** @param before - Of the entry before this one: most have the same proposer, whose name then stands in memory once. */
+/** @param before - The previous entry's proposal. Most entries have the same origin, and then share one string. */
 function decodeEntry(reader: ByteReader, index: number, before: Entry['proposal']): Entry {
   const kind = kinds[reader.u8()];
   if (kind === undefined) {

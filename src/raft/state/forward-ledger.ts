@@ -2,32 +2,32 @@ import type { Term } from './types.js';
 
 /**
  * - `fresh`: seen for the first time.
- * - `seen`: a duplicate, or overtaken by a later one; nothing may be said about it.
+ * - `seen`: a duplicate, or overtaken by a later proposal; no outcome may be reported for it.
  */
 export type ForwardVerdict = 'fresh' | 'seen';
 
 /**
- * Which forwarded proposals a leader has decided on in the term that it last led.
+ * Records which forwarded proposals this node has decided on in the last term that it led.
  *
- * A forwarded proposal is appended in its term once or never, whatever the network repeats. A refusal is final, so
- * only a node that knows what it did in that term may give one: this memory does not survive a restart.
+ * A forwarded proposal is appended at most once, and only in its own term, even if the network duplicates it. A refusal
+ * is final, so only a node that knows what it appended in that term may refuse. The ledger is lost on restart.
  */
 export class ForwardLedger {
   private ledTerm: Term = 0;
   private readonly highestByOrigin = new Map<string, number>();
 
-  /** This node leads `term` from now on. */
+  /** Starts an empty ledger when this node becomes leader of `term`. */
   open(term: Term): void {
     this.ledTerm = term;
     this.highestByOrigin.clear();
   }
 
-  /** Whether this process can answer for what happened to proposals of `term`. */
+  /** Whether the ledger covers `term`, so that this process may report the outcome of that term's proposals. */
   answersFor(term: Term): boolean {
     return term === this.ledTerm;
   }
 
-  /** Decides on `sequence`: from now on it is `seen`. */
+  /** Records `sequence` as decided. Later calls return `seen` for it and for all lower sequences of `origin`. */
   record(origin: string, sequence: number): ForwardVerdict {
     if (sequence <= (this.highestByOrigin.get(origin) ?? 0)) {
       return 'seen';

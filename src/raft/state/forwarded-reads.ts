@@ -2,17 +2,20 @@ import { textHash } from '../../lib/text-hash.js';
 import type { CoreConfig } from './core-config.js';
 import type { ReadConfirmation } from './messages.js';
 
-/** Requests without a response. With default settings they take at least 25 seconds to collect. */
+/** Maximum number of outstanding requests. With default settings it takes at least 25 seconds to reach. */
 const sentBatchesMax = 256;
 
 interface ForwardedBatch {
   readonly batch: number;
-  /** The reads that have arrived since the batch before. */
+  /** The reads that arrived since the previous batch. */
   readonly ids: readonly number[];
   readonly sentTick: number;
 }
 
-/** Reads that a follower forwards to the leader. A response serves all reads of its kind that arrived before its request left. */
+/**
+ * Reads that a follower forwards to the leader. A response serves all reads with the same `ReadConfirmation` that
+ * arrived before its request was sent.
+ */
 export class ForwardedReads {
   private unsent: Record<ReadConfirmation, number[]> = { quorum: [], contact: [] };
   /** Oldest first. */
@@ -40,9 +43,10 @@ export class ForwardedReads {
   }
 
   /**
-   * Takes the batch to send now. Null if no read waits, or if the latest batch is not overdue yet.
+   * Returns the number of the batch to send, or null if no read is waiting or the latest batch is not overdue yet.
    *
-   * @param now - A batch sent at or before `overdueTick` may be lost, so another follows. It stays open, because the link may only be slow.
+   * @param now - A batch sent at or before `overdueTick` may have been lost, so another is sent. The earlier batch
+   *   remains outstanding, because the link may only be slow.
    */
   takeBatch(
     confirmation: ReadConfirmation,
@@ -73,7 +77,7 @@ export class ForwardedReads {
     return [];
   }
 
-  /** The leader is lost: takes everything that waits. */
+  /** Removes and returns all pending reads. Called when the leader is lost. */
   takeAll(): number[] {
     const forwarded = [...this.sent.quorum, ...this.sent.contact].flatMap(({ ids }) => ids);
     const all = [...forwarded, ...this.unsent.quorum, ...this.unsent.contact];

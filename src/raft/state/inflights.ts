@@ -1,10 +1,10 @@
 import type { LogIndex } from './types.js';
 
-/** The window of AppendEntries to one follower that it has not answered yet. */
+/** The window of unacknowledged AppendEntries to one follower. */
 export class Inflights {
   private lastIndexes: LogIndex[] = [];
 
-  /** @param max - Batches that may be unanswered at a time. */
+  /** @param max - Maximum number of unacknowledged batches. */
   constructor(private readonly max: number) {}
 
   get isFull(): boolean {
@@ -24,12 +24,12 @@ export class Inflights {
     this.lastIndexes.push(lastIndex);
   }
 
-  /** Everything up to `index` was answered. */
+  /** Releases the batches that an acknowledgement of `index` covers. */
   free(index: LogIndex): void {
     this.lastIndexes = this.lastIndexes.filter((lastIndex) => lastIndex > index);
   }
 
-  /** The oldest batch is given up for lost, so that the window cannot stay full for ever. */
+  /** Treats the oldest batch as lost, so that the window cannot stay full forever. */
   freeFirst(): void {
     this.lastIndexes.shift();
   }

@@ -21,7 +21,7 @@ export function majorityValue(voterIds: readonly NodeId[], valueOf: (id: NodeId)
 
 export type VoteResult = 'won' | 'lost' | 'pending';
 
-/** The result of the votes so far; a missing answer counts for neither side. */
+/** The result of the votes so far; a missing response counts for neither side. */
 export function voteResult(voterIds: readonly NodeId[], votes: ReadonlyMap<NodeId, boolean>): VoteResult {
   const quorum = quorumSize(voterIds.length);
   const granted = voterIds.filter((id) => votes.get(id) === true).length;

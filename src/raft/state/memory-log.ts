@@ -5,9 +5,9 @@ import { entryBytes } from './entry-codec.js';
 /** The entries after some base position, in memory, without gaps. */
 export class MemoryLog {
   private entries: Entry[] = [];
-  /** For each entry held: its bytes and those of all before it, removed ones too, so that compaction need not add them up. */
+  /** Cumulative bytes up to and including each entry, compacted ones too, so that compaction need not add up sizes. */
   private totals: number[] = [];
-  /** Bytes of the entries that were forgotten. */
+  /** Bytes of the entries that compaction has removed. */
   private forgottenBytes = 0;
 
   /** @param base - The position before the first entry; its term is known, its entry is not held. */
@@ -40,7 +40,7 @@ export class MemoryLog {
     return index === this.base.index ? this.base.term : this.entry(index)?.term;
   }
 
-  /** Entries from `from` to the end, at most `bytesMax` of them but at least one. */
+  /** The entries from `from` through `last`, limited to `bytesMax` bytes. The first one is returned even if larger. */
   slice(from: LogIndex, limits: { readonly last: LogIndex; readonly bytesMax: number }): Entry[] {
     assert(from > this.base.index, 'only held entries are read');
     const result: Entry[] = [];
@@ -71,7 +71,7 @@ export class MemoryLog {
     this.totals.length = kept;
   }
 
-  /** Makes `index` the base: forgets the entries up to and including it. */
+  /** Makes `index` the base: discards the entries up to and including it. */
   compact(index: LogIndex): void {
     const term = this.termAt(index);
     assert(term !== undefined, 'the log is compacted to a position that it holds');

@@ -5,11 +5,11 @@ import type { Entry, InstanceId, LogIndex, NodeId, ProposalId, Term } from './ty
 /**
  * What every message between nodes carries.
  *
- * Messages are one-way: an answer is another message. They may be lost, duplicated and reordered.
+ * Messages are one-way: a response is a separate message. They may be lost, duplicated and reordered.
  */
 export interface Envelope {
   readonly from: NodeId;
-  /** Data directory of the sender; its votes and confirmations count only where the configuration knows it. */
+  /** The sender's instance id. Its votes and confirmations count only if the configuration lists this instance. */
   readonly fromInstance: InstanceId;
   readonly to: NodeId;
   /** The sender's `currentTerm`; for a pre-vote request and its grant the term that would be campaigned for. */
@@ -22,7 +22,7 @@ export interface RequestVote extends Envelope {
   readonly preVote: boolean;
   readonly lastLogIndex: LogIndex;
   readonly lastLogTerm: Term;
-  /** The leader asked for this election: voters answer although they have contact with a leader (§4.2.3, §3.10). */
+  /** The leader requested this election, so voters may vote even while in contact with a leader (§4.2.3, §3.10). */
   readonly leadershipTransfer: boolean;
 }
 
@@ -47,14 +47,17 @@ export interface AppendEntriesResponse extends Envelope {
   readonly success: boolean;
   /** The `prevLogIndex` of the request: distinguishes a stale refusal from a current one. */
   readonly prevLogIndex: LogIndex;
-  /** With success: the log agrees with the leader's up to here, and is durable. */
+  /** On success: the sender's log matches the leader's up to this index, and is durable. */
   readonly matchIndex: LogIndex;
-  /** Without: the highest index at which the two logs can still agree, and its term here (§3.5, fast back-up). */
+  /**
+   * On failure: the highest index at which the logs can still match, and the sender's term at that index (§3.5, fast
+   * backtracking).
+   */
   readonly hintIndex: LogIndex;
   readonly hintTerm: Term;
 }
 
-/** Keeps followers, announces the commit index, and carries a round of read confirmation (§6.4). */
+/** Maintains leadership, announces the commit index, and carries a round of read confirmation (§6.4). */
 export interface Heartbeat extends Envelope {
   readonly type: 'heartbeat';
   /** Never above what the receiver is known to store. */
@@ -65,9 +68,12 @@ export interface Heartbeat extends Envelope {
 
 export interface HeartbeatResponse extends Envelope {
   readonly type: 'heartbeatResponse';
-  /** 0: asks for a pause (`needsPause`), before the response to the round. Leaders before 0.4.0 take it for an old response. */
+  /**
+   * 0 requests a pause (`needsPause`), and is sent before the response to the actual round. Leaders older than 0.4.0
+   * treat it as a stale response.
+   */
   readonly round: number;
-  /** Less than its reserve of storage is free on the sender. */
+  /** The sender's free storage is below its reserve. */
   readonly storageFull: boolean;
   /** Last index that is durable on the sender: a voter that reports less than it acknowledged was wiped. */
   readonly durableIndex: LogIndex;
@@ -91,10 +97,10 @@ export interface InstallSnapshotResponse extends Envelope {
   readonly installed: boolean;
 }
 
-/** Asks the leader from which index on a read may be answered (§6.4). */
+/** Asks the leader for the index that must be applied before a read may be served (§6.4). */
 export interface ReadIndexRequest extends Envelope {
   readonly type: 'readIndexRequest';
-  /** Names the batch of waiting reads on the sender; never used twice by a process. */
+  /** Identifies the batch of waiting reads on the sender; never used twice by a process. */
   readonly batch: number;
   readonly confirmation: ReadConfirmation;
 }
@@ -102,18 +108,20 @@ export interface ReadIndexRequest extends Envelope {
 export interface ReadIndexResponse extends Envelope {
   readonly type: 'readIndexResponse';
   readonly batch: number;
-  /** Null: the receiver does not lead. */
+  /** Null if the node that was asked is not the leader. */
   readonly readIndex: LogIndex | null;
 }
 
 /**
- * - `quorum`: a round of heartbeats after the read arrived proves the leadership (`consistent`), or the question of a voter that
- *   is a majority with the leader.
- * - `contact`: the leader had contact with a quorum within the last election timeout (`default`); otherwise as `quorum`.
+ * How the leader confirms its leadership for a read.
+ *
+ * - `quorum` (`consistent` reads): by a heartbeat round that starts after the read arrived, or by the request itself if
+ *   it comes from a voter that forms a majority with the leader.
+ * - `contact` (`default` reads): by contact with a quorum within the last election timeout; otherwise as `quorum`.
  */
 export type ReadConfirmation = 'quorum' | 'contact';
 
-/** One command on its way into the log. */
+/** A command proposed for the log. */
 export interface Proposal {
   readonly id: ProposalId;
   readonly data: Uint8Array;
@@ -125,7 +133,7 @@ export interface Propose extends Envelope {
   readonly proposals: readonly Proposal[];
 }
 
-/** What became of forwarded proposals. Sequences in neither list are unknown and stay so. */
+/** The outcomes of forwarded proposals. The outcome of a sequence that is in neither list remains unknown. */
 export interface ProposeResponse extends Envelope {
   readonly type: 'proposeResponse';
   /** The term in which the proposals were to be appended. */
@@ -148,15 +156,15 @@ export type ProposalRefusal =
   | RemovalRefusal;
 
 /**
- * Why a member does not go, be it removed or replaced.
+ * Why a member cannot be removed or replaced.
  *
- * - `unknownMember`: there is none of that id.
+ * - `unknownMember`: no member has that id.
  * - `lastVoter`: no voter would be left.
  * - `quorumAtRisk`: the leader has no contact with a majority of the remaining voters.
  */
 export type RemovalRefusal = 'unknownMember' | 'lastVoter' | 'quorumAtRisk';
 
-/** Forwards a change of the configuration; answered by a `proposeResponse`. */
+/** Forwards a change of the configuration. The response is a `proposeResponse`. */
 export interface ChangeMembership extends Envelope {
   readonly type: 'changeMembership';
   readonly id: ProposalId;
@@ -169,8 +177,8 @@ export interface TimeoutNow extends Envelope {
 }
 
 /**
- * Asks the leader to announce each commit at once, for an election timeout: clients follow the changes on the sender. It is
- * sent again with each answer to a heartbeat.
+ * Asks the leader to announce each commit immediately for one election timeout, because clients are watching changes on
+ * the sender. Sent again with each heartbeat response.
  */
 export interface WatchCommits extends Envelope {
   readonly type: 'watchCommits';

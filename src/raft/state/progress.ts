@@ -24,7 +24,7 @@ export type ProgressState = 'probe' | 'replicate' | 'snapshot';
 export interface SnapshotTransfer {
   metadata: SnapshotMetadata;
   nextChunk: number;
-  /** Tick at which the chunk was last asked for; it is asked for again when no answer comes. */
+  /** Tick at which the chunk was last requested for sending. It is requested again if no acknowledgement arrives. */
   sentTick: number;
   /** Size of the chunk that was sent last. */
   sentBytes: number;
@@ -34,7 +34,7 @@ export interface SnapshotTransfer {
   advancedTick: number;
 }
 
-/** The start of a member's progress, before the leader knows what the member stores. */
+/** Initial values of a `Progress`, before the leader knows what the member stores. */
 interface ProgressStart {
   readonly instanceId: InstanceId;
   /** Last index of the leader's log. */
@@ -45,14 +45,14 @@ interface ProgressStart {
 
 /** What the leader knows of one member (Figure 2, volatile state on leaders). */
 export class Progress {
-  /** The data directory that this progress describes: another one under the same id gets its own progress. */
+  /** The instance that this progress describes. A different instance with the same node id gets its own progress. */
   readonly instanceId: InstanceId;
   state: ProgressState = 'probe';
   /** Highest index known to be durable on the member. */
   matchIndex: LogIndex = 0;
   /** Index of the next entry to send. Always above `matchIndex`. */
   nextIndex: LogIndex;
-  /** In `probe`: a batch was sent and not answered. */
+  /** In `probe`: a batch was sent and has no response yet. */
   probeSent = false;
   readonly inflights: Inflights;
   snapshot: SnapshotTransfer | null = null;
@@ -60,35 +60,40 @@ export class Progress {
   announcedCommit: LogIndex = 0;
   /** Callers on the member wait until it has applied this index. */
   awaitedIndex: LogIndex;
-  /** Until this tick the member learns of each commit at once: clients follow the changes there. */
+  /**
+   * Until this tick, each commit is announced to the member immediately, because clients are watching changes on it.
+   */
   watchedUntilTick = 0;
   /** A message arrived from the member since the last check of the quorum. */
   isActiveSinceCheck = false;
   /** Tick of the last message from it; null: none in this term. */
   lastHeardTick: number | null = null;
-  /** Highest heartbeat round that it answered in this term. */
+  /** Highest heartbeat round that it acknowledged in this term. */
   ackedRound = 0;
-  /** Tick at which the heartbeat was sent that it answered last. */
+  /** Tick at which the latest heartbeat that it acknowledged was sent. */
   contactTick: number | null = null;
   /** Heartbeat round that was current when `matchIndex` last moved. */
   matchRound = 0;
-  /** It lost what it had acknowledged: its disk was wiped or rolled back. It counts nowhere until it is replaced. */
+  /**
+   * The member lost entries that it had acknowledged: its disk was wiped or rolled back. It counts in no quorum until
+   * it is replaced.
+   */
   isWiped = false;
-  /** It said so with its last answer to a heartbeat: little storage is free there. */
+  /** Its latest heartbeat response reported free storage below the reserve. */
   isStorageFull = false;
-  /** Since when each of its responses to a heartbeat has asked for a pause in bulk writes; null: the last one did not. */
+  /** Tick since which every heartbeat response has requested a pause in bulk writes; null if the latest did not. */
   busySinceTick: number | null = null;
   /** It has asked for a pause since its last response to a round. */
   hasAskedForPause = false;
-  /** Where the current round of catching up ends, and when it began (Ongaro 2014 §4.2.1). */
+  /** Target index and start tick of the current catch-up round (Ongaro 2014 §4.2.1). */
   catchUp: { readonly target: LogIndex; readonly sinceTick: number };
-  /** The last finished round of catching up was shorter than an election timeout. */
+  /** The last completed catch-up round took less than an election timeout. */
   hasCaughtUp = false;
 
   constructor(start: ProgressStart) {
     this.instanceId = start.instanceId;
     this.nextIndex = start.lastIndex + 1;
-    // With the first entry that is added now the member learns what became of entries of its callers before.
+    // The commit of the next entry tells the member the outcome of its callers' earlier proposals.
     this.awaitedIndex = start.lastIndex + 1;
     this.inflights = new Inflights(start.inflightBatchesMax);
     this.catchUp = { target: start.lastIndex, sinceTick: start.tick };
@@ -105,7 +110,7 @@ export class Progress {
     }
   }
 
-  /** The member stores everything up to `index`. @returns Whether that is news. */
+  /** Records that the member stores all entries up to `index`. @returns Whether `matchIndex` advanced. */
   maybeAdvance(index: LogIndex, round: number): boolean {
     this.nextIndex = Math.max(this.nextIndex, index + 1);
     if (index <= this.matchIndex) {
@@ -117,7 +122,7 @@ export class Progress {
     return true;
   }
 
-  /** A batch up to `lastIndex` went out. */
+  /** Records that a batch ending at `lastIndex` was sent. */
   recordSent(lastIndex: LogIndex): void {
     if (this.state === 'probe') {
       this.probeSent = true;
@@ -131,9 +136,9 @@ export class Progress {
   }
 
   /**
-   * The member refused the batch after `refused`; the logs agree at `possibleMatch` at best.
+   * Handles the rejection of the batch whose `prevLogIndex` is `refused`. The logs match at most up to `possibleMatch`.
    *
-   * @returns False for an answer to something that was settled since.
+   * @returns False if the response is stale and was ignored.
    */
   maybeStepBack(refused: LogIndex, possibleMatch: LogIndex): boolean {
     const isStale = this.state === 'replicate' ? refused <= this.matchIndex : refused !== this.nextIndex - 1;

@@ -7,21 +7,22 @@ import { MemoryLog } from './memory-log.js';
 import { WriteTracker } from './write-tracker.js';
 
 /**
- * The whole log as the algorithm sees it: a snapshot, the entries in memory, what of them is durable, and the
- * configurations that they hold.
+ * The log as the algorithm sees it: the snapshot, the entries in memory, which of them are durable, and the
+ * configurations that they contain.
  */
 export class RaftLog {
   readonly writes: WriteTracker;
   private memory: MemoryLog;
   private history: ConfigurationHistory;
   private latestSnapshot: SnapshotMetadata | null;
-  /** Set until the next write: the stored log is to be replaced by this position. */
+  /** If set, the next write discards the stored log and restarts it after this position. */
   private resetTo: { readonly index: LogIndex; readonly term: Term } | null = null;
 
   /**
-   * @param snapshot - The newest snapshot, null where there is none.
-   * @param stored - The entries that were read back. They may begin before the snapshot's end. Where they lack its
-   *   position they are discarded: the snapshot was made durable and the crash came before the log followed.
+   * @param snapshot - The newest snapshot, or null if there is none.
+   * @param stored - The entries loaded from storage. They may begin before the snapshot's last index. If they neither
+   *   contain nor directly follow its last entry, they are discarded: the node crashed after the snapshot became
+   *   durable and before the log was reset.
    */
   constructor(snapshot: SnapshotMetadata | null, stored: readonly Entry[]) {
     this.latestSnapshot = snapshot;
@@ -34,7 +35,7 @@ export class RaftLog {
       this.recordConfiguration(entry, anchor.index);
     }
     this.writes = new WriteTracker(this.lastIndex);
-    // Also where nothing is stored: the process may have crashed before it stored where the snapshot ends.
+    // An empty log is reset too: the process may have crashed before it stored the snapshot's last position.
     this.resetTo = usable.length < stored.length || (stored.length === 0 && anchor.index > 0) ? anchor : null;
   }
 
@@ -96,7 +97,7 @@ export class RaftLog {
 
   /**
    * The highest index at or below `position.index` whose term is not above `position.term`: below a conflict, the
-   * highest place at which two logs can still agree (Raft paper §5.3).
+   * highest index at which two logs can still match (Raft paper §5.3).
    */
   lastPossibleMatch(position: { readonly index: LogIndex; readonly term: Term }): LogIndex {
     let index = Math.min(position.index, this.lastIndex);
@@ -115,20 +116,20 @@ export class RaftLog {
     this.recordConfiguration(entry, this.history.latestIndex);
   }
 
-  /** Removes the entries at `from` and above, with the configurations that they brought. */
+  /** Removes the entries at `from` and above, with the configurations that they contain. */
   truncate(from: LogIndex): void {
     this.memory.truncate(from);
     this.writes.truncate(from);
     this.history.truncate(from);
   }
 
-  /** A snapshot of this node's own state is durable. */
+  /** Records that a snapshot taken by this node is durable. */
   recordSnapshot(metadata: SnapshotMetadata): void {
     assert(metadata.lastIncludedIndex >= this.snapshotIndex, 'snapshots do not go back');
     this.latestSnapshot = metadata;
   }
 
-  /** Forgets entries up to `index`, at most up to the snapshot. @returns Whether something was forgotten. */
+  /** Discards entries up to `index`, but none beyond the snapshot or the durable index. @returns Whether any were. */
   compact(index: LogIndex): boolean {
     const last = Math.min(index, this.snapshotIndex, this.writes.durableIndex);
     if (last <= this.memory.baseIndex) {
@@ -140,8 +141,8 @@ export class RaftLog {
   }
 
   /**
-   * A received snapshot is durable and installed. Entries after it stay where the log holds its position; otherwise
-   * the log is replaced by it (Raft paper §7).
+   * Records that a received snapshot is durable and installed. If the log contains the snapshot's last entry, the
+   * entries after it are retained; otherwise the whole log is discarded (Raft paper §7).
    */
   installSnapshot(metadata: SnapshotMetadata): void {
     const position = { index: metadata.lastIncludedIndex, term: metadata.lastIncludedTerm };
@@ -155,7 +156,7 @@ export class RaftLog {
     this.resetTo = position;
   }
 
-  /** Takes what the next write must contain; empty where everything was handed out. */
+  /** Takes the pending reset and the entries that are not part of any write yet. */
   takeUnwritten(): { readonly reset: CoreReset; readonly entries: Entry[] } {
     const from = this.writes.handedIndex + 1;
     const entries = from > this.lastIndex ? [] : this.slice(from, { last: this.lastIndex, bytesMax: Infinity });
@@ -182,7 +183,10 @@ function reachesAnchor(stored: readonly Entry[], anchor: { readonly index: LogIn
   return stored[anchor.index - first.index]?.term === anchor.term;
 }
 
-/** Entries that begin before the snapshot's end give their first one as the base: the term before it is not known. */
+/**
+ * If the entries begin within the snapshot, the first one becomes the base, because the term before it is unknown.
+ * Index 1 is the exception: the position before it has term 0.
+ */
 function baseOf(
   stored: readonly Entry[],
   anchor: { readonly index: LogIndex; readonly term: Term },

@@ -12,14 +12,14 @@ import type { Progress } from './progress.js';
 import type { SnapshotMetadata } from './snapshot-metadata.js';
 import type { Entry, HardState, LogIndex, NodeId, Role, RoleReason, Term } from './types.js';
 
-/** The stored data at the start. */
+/** The state loaded from storage at startup. */
 export interface DurableState {
   readonly hardState: HardState;
   readonly snapshot: SnapshotMetadata | null;
   readonly entries: readonly Entry[];
 }
 
-/** A message without what every message of this node carries. */
+/** A message without the envelope fields that {@link RaftState} fills in. */
 export type OutgoingMessage = Message extends infer Each
   ? Each extends Message
     ? Omit<Each, 'from' | 'fromInstance' | 'term'> & { readonly term?: Term }
@@ -53,7 +53,7 @@ interface EarlyCampaign {
   readonly untilTick: number;
 }
 
-/** Every variable of Figure 2, and the outbox. The functions of this folder are its methods. */
+/** All variables of Figure 2, and the outbox. The functions in the other folders of `raft/` operate on it. */
 export class RaftState {
   // Persistent on all servers.
   currentTerm: Term;
@@ -69,7 +69,7 @@ export class RaftState {
   heardCommitIndex: LogIndex = 0;
   /** Highest index whose effect is in the state machine. */
   lastApplied: LogIndex;
-  /** Highest index that was handed out for applying. */
+  /** Highest index that was passed to the driver to be applied. */
   applyingIndex: LogIndex;
 
   // Time, in ticks since the process began.
@@ -81,18 +81,20 @@ export class RaftState {
   leaderHeardTick: number | null = null;
   heartbeatTick = 0;
   quorumCheckTick = 0;
-  /** When the commit index was last the one that was handed out to be stored. */
+  /**
+   * Last tick at which `commitIndex` equaled the one in `handedHardState`. The delay of persisting it counts from here.
+   */
   commitHandedTick = 0;
   /** When this node, as leader, last moved its commit index. */
   commitTick = 0;
-  /** Less than the reserve of storage is free on this node, or too little for the snapshot that its log needs. */
+  /** Free storage on this node is below the reserve, or too low for the snapshot that is needed to compact its log. */
   isStorageFull = false;
   /** When this node last transferred leadership because its storage stalled or was full; null: never. */
   storageTransferTick: number | null = null;
 
   // Candidates.
   readonly votes = new Map<NodeId, boolean>();
-  /** The own vote counts once this write is durable. */
+  /** Sequence of the write that stores this node's vote for itself. The vote counts once that write is durable. */
   ownVoteWrite: number | null = null;
   earlyCampaign: EarlyCampaign | null = null;
 
@@ -103,19 +105,22 @@ export class RaftState {
   round = 0;
   readonly roundTicks = new Map<number, number>();
   leadershipTransfer: LeadershipTransfer | null = null;
-  /** Tick at which this node became leader, and time of the log then, less what does not count since. */
+  /**
+   * The tick at which this node became leader, and the log time at that tick. `timeMs` is reduced by the periods that
+   * do not count as log time (`skipSilence`).
+   */
   leaderClock = { tick: 0, timeMs: 0 };
   readonly forwardLedger = new ForwardLedger();
   readonly bulk = new BulkWindow();
 
   // Followers.
-  /** Clients follow the changes on this node. */
+  /** Clients are watching changes on this node. */
   isWatched = false;
   readonly forwardedReads: ForwardedReads;
   receiving: ReceivingSnapshot | null = null;
-  /** A commit index, and the tick at which it was known. It is replaced once it is applied. */
+  /** A sample of the commit index and its tick, to measure apply lag (`needsPause`). Resampled once it is applied. */
   applyMark = { index: 0, tick: 0 };
-  /** Time of the last entry of the log, kept over compaction. */
+  /** `timeMs` of the last entry of the log. Survives compaction. */
   lastEntryTimeMs: number;
 
   // Outbox: taken by the next Ready.
@@ -133,7 +138,7 @@ export class RaftState {
   ) {
     this.forwardedReads = new ForwardedReads(config);
     this.log = new RaftLog(durable.snapshot, durable.entries);
-    // A snapshot can be durable before the term of its last entry is: no vote was given in that term then.
+    // A snapshot can become durable before the term of its last entry does. In that case no vote was cast in that term.
     this.currentTerm = Math.max(durable.hardState.currentTerm, durable.snapshot?.lastIncludedTerm ?? 0);
     this.votedFor = this.currentTerm > durable.hardState.currentTerm ? null : durable.hardState.votedFor;
     const snapshotIndex = this.log.snapshotIndex;
@@ -160,8 +165,9 @@ export class RaftState {
   }
 
   /**
-   * Whether this node may campaign: a voter, or one that a change leaves out which is not known to be committed. The
-   * others may need it as a leader to commit that change; it then counts in no quorum (Ongaro 2014 §4.2.2).
+   * Whether this node may campaign: it is a voter, or the change that removes it as a voter is not known to be
+   * committed. The cluster may need it as leader to commit that change; it then counts in no quorum
+   * (Ongaro 2014 §4.2.2).
    */
   get mayCampaign(): boolean {
     const { log, commitIndex, config } = this;
@@ -200,12 +206,12 @@ export class RaftState {
     return this.storageDelayTicks >= this.config.electionTimeoutTicks;
   }
 
-  /** Entries known to be committed that this node has not handed out for applying yet. */
+  /** Number of entries known to be committed that have not been passed to the driver to be applied yet. */
   get lagEntries(): number {
     return Math.max(this.heardCommitIndex, this.commitIndex) - this.applyingIndex;
   }
 
-  /** Whether less than an election timeout has passed since `tick`; null: it never came. */
+  /** Whether less than an election timeout has passed since `tick`; false for null. */
   isRecent(tick: number | null, now = this.now): boolean {
     return tick !== null && now - tick < this.config.electionTimeoutTicks;
   }
@@ -215,7 +221,7 @@ export class RaftState {
     return id === this.config.nodeId || this.isRecent(this.progress.get(id)?.lastHeardTick ?? null, now);
   }
 
-  /** Whether this leader can count on the member: it has contact, and the member still has what it acknowledged. */
+  /** Whether the member was recently active and has not lost entries that it acknowledged. */
   isHealthy(id: NodeId): boolean {
     return this.isRecentlyActive(id) && this.progress.get(id)?.isWiped !== true;
   }
@@ -224,17 +230,17 @@ export class RaftState {
     return this.configuration.members.map((member) => member.id).filter((id) => id !== this.config.nodeId);
   }
 
-  /** Hands a message out; it may leave before anything that this input changed is durable. */
+  /** Queues a message that may be sent before the changes of the current input are durable. */
   send(message: OutgoingMessage): void {
     this.messages.push(this.complete(message));
   }
 
-  /** Hands a message out that leaves once everything up to now is durable. */
+  /** Queues a message that is sent only once all changes so far are durable. */
   sendAfterWrite(message: OutgoingMessage): void {
     this.messagesAfterWrite.push(this.complete(message));
   }
 
-  /** Starts the election timer anew, with a timeout drawn from [T, 2T). */
+  /** Restarts the election timer with a timeout drawn from [T, 2T). */
   resetElectionTimer(): void {
     const { electionTimeoutTicks } = this.config;
     this.electionTimerTick = this.now;

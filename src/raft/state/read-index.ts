@@ -9,7 +9,7 @@ export type ReadOrigin =
 interface LeaderRead {
   readonly origin: ReadOrigin;
   readonly readIndex: LogIndex;
-  /** The read is confirmed by an answer to this round or a later one. */
+  /** The read is confirmed by a quorum's responses to this round or a later one. */
   readonly round: number;
 }
 
@@ -20,7 +20,7 @@ interface LeaderRead {
  * in progress at a time and confirms all reads that wait for it; the next periodic heartbeat replaces a lost one.
  */
 export class LeaderReads {
-  /** Arrived before this leader committed an entry of its own term: the commit index may still be too low. */
+  /** Reads that arrived before this leader committed an entry of its own term, when its commit index may be too low. */
   private early: ReadOrigin[] = [];
   private waiting: LeaderRead[] = [];
 
@@ -38,7 +38,7 @@ export class LeaderReads {
     return taken;
   }
 
-  /** @param lastRound - The latest round that was sent: it may have been answered before the read arrived. */
+  /** @param lastRound - The latest round that was sent: it may have been acknowledged before the read arrived. */
   add(origin: ReadOrigin, position: { readonly readIndex: LogIndex; readonly lastRound: number }): void {
     this.waiting.push({ origin, readIndex: position.readIndex, round: position.lastRound + 1 });
   }
@@ -48,14 +48,14 @@ export class LeaderReads {
     return rounds.confirmed >= rounds.last && this.waiting.some((read) => read.round > rounds.last);
   }
 
-  /** Takes the reads that a quorum's answer to `round` confirms. */
+  /** Takes the reads that are confirmed once a quorum has acknowledged `round`. */
   takeConfirmed(round: number): LeaderRead[] {
     const confirmed = this.waiting.filter((read) => read.round <= round);
     this.waiting = this.waiting.filter((read) => read.round > round);
     return confirmed;
   }
 
-  /** Leadership is lost: takes everything that waits. */
+  /** Removes and returns all pending reads. Called when leadership is lost. */
   takeAll(): ReadOrigin[] {
     const all = [...this.takeEarly(), ...this.waiting.map((read) => read.origin)];
     this.waiting = [];

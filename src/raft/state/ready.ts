@@ -4,16 +4,16 @@ import type { SnapshotMetadata } from './snapshot-metadata.js';
 import type { Entry, HardState, LogIndex, NodeId, Role, RoleReason, Term } from './types.js';
 
 /**
- * What the core wants done after an input. The driver handles the fields in this order:
+ * The work that the driver must do after an input, in this order:
  *
- * 1. `write` goes to the log store, behind the writes that were handed out before it. When it is durable, its
- *    `messagesAfter` are sent and its number comes back as `RaftCore.persisted`.
- * 2. `messages` go out at once. A leader's AppendEntries are among them: it writes its own disk in parallel with its
- *    followers (Ongaro 2014 §10.2.1).
- * 3. `committed` is applied in order; then its last index comes back as `RaftCore.applied`. Nothing more is handed out
- *    before that.
- * 4. `proposals` and `reads` are answers to callers on this node.
- * 5. `snapshotTasks` are done in order; each ends with its own input.
+ * 1. `write` goes to the log store, after all earlier writes. Once it is durable, the driver sends its `messagesAfter`
+ *    and passes its sequence number to `RaftCore.persisted`.
+ * 2. `messages` are sent immediately. They include a leader's AppendEntries: it writes to its own disk in parallel with
+ *    its followers (Ongaro 2014 §10.2.1).
+ * 3. `committed` is applied in order, and its last index is passed to `RaftCore.applied`. Until then no further
+ *    committed entries are delivered.
+ * 4. `proposals` and `reads` are reported to callers on this node.
+ * 5. `snapshotTasks` run in order; each reports its completion as a separate input.
  */
 export interface Ready {
   readonly write: CoreWrite | null;
@@ -26,7 +26,7 @@ export interface Ready {
   readonly change: StatusChange | null;
 }
 
-/** One durable step; empty but for `messagesAfter` where these only have to wait for earlier steps. */
+/** One write to the log store. It holds only `messagesAfter` if those merely have to wait for earlier writes. */
 export interface CoreWrite {
   /** Counts the writes from 1. */
   readonly sequence: number;
@@ -48,14 +48,14 @@ export type ProposalOutcome =
   | { readonly kind: 'forwarded'; readonly sequence: number; readonly term: Term }
   | { readonly kind: 'refused'; readonly sequence: number; readonly reason: ProposalRefusal };
 
-/** `readIndex` null: the leader was lost before it confirmed; the read may be asked again. */
+/** `readIndex` null: the leader was lost before it confirmed; the read may be retried. */
 export interface ReadOutcome {
   readonly ids: readonly number[];
   readonly readIndex: LogIndex | null;
 }
 
 /**
- * - `readChunk`: read a chunk of an own snapshot for a follower; ends with `RaftCore.chunkRead`.
+ * - `readChunk`: read a chunk of a local snapshot for a follower; ends with `RaftCore.chunkRead`.
  * - `storeChunk`: add a received chunk to the draft, chunk 0 starting a new one; ends with `RaftCore.chunkStored`.
  * - `install`: make the draft durable and restore the state from it; ends with `RaftCore.snapshotInstalled`.
  */

@@ -1,7 +1,7 @@
 /** Name of a node, chosen by the operator and unique in its cluster. */
 export type NodeId = string;
 
-/** Created once with each data directory: distinguishes a node with a wiped disk from the one that had the id before. */
+/** Generated once per data directory. Distinguishes a node with a wiped disk from the previous holder of its id. */
 export type InstanceId = string;
 
 /** Logical time of the cluster; counts elections from 1, 0 before the first (Raft paper §5.1). */
@@ -24,7 +24,7 @@ export type Role = 'follower' | 'preCandidate' | 'candidate' | 'leader';
  * - `termRaised`: another node is in a higher term.
  * - `notElected`: a majority did not vote for it.
  * - `quorumMissed`: it led, and had no contact with a quorum for an election timeout.
- * - `storageStalled`: it led, and its storage did not come back in time.
+ * - `storageStalled`: it led, and a write to its storage did not complete in time.
  * - `removed`: it led, and the cluster removed it.
  */
 export type RoleReason =
@@ -40,10 +40,10 @@ export type RoleReason =
   | 'removed';
 
 /**
- * Names one proposal for good.
+ * Identifies a proposal uniquely, across nodes and restarts.
  *
- * `origin` is the instance id and the durable boot number of the proposing process, `sequence` counts its proposals
- * from 1. So a reply is settled only in the process that asked for it.
+ * `origin` consists of the instance id and the durable boot number of the proposing process; `sequence` counts its
+ * proposals from 1. So an outcome is delivered only to the process that made the proposal.
  */
 export interface ProposalId {
   readonly origin: string;
@@ -63,8 +63,8 @@ export interface Entry {
   readonly term: Term;
   readonly kind: EntryKind;
   /**
-   * Time of the log in milliseconds, stamped by the leader that appended the entry. It grows only while there is a
-   * leader, never goes back from one entry to the next and has nothing to do with the calendar.
+   * Log time in milliseconds, set by the leader that appended the entry. It advances only while there is a leader,
+   * never decreases from one entry to the next, and is unrelated to wall-clock time.
    */
   readonly timeMs: number;
   /** The proposal whose caller waits for the outcome; null where there is none. */

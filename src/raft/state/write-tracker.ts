@@ -3,17 +3,17 @@ import type { LogIndex } from './types.js';
 
 interface OutstandingWrite {
   readonly sequence: number;
-  /** When it was handed out. */
+  /** Tick at which the write was issued. */
   readonly tick: number;
   /** The highest index that is durable once this write and all before it are; lowered by truncation. */
   lastIndex: LogIndex;
 }
 
 /**
- * Follows entries from memory to the disk: handed out for writing, then durable.
+ * Tracks which entries have been handed to the driver for writing, and which are durable.
  *
- * Truncation lowers what writes in progress can still prove: an index that is cut and appended anew is durable only
- * with the later write, although the earlier one reached the same index.
+ * Truncation lowers the `lastIndex` of outstanding writes: an index that is truncated and appended again is durable
+ * only once the later write completes, even though the earlier write covered the same index.
  */
 export class WriteTracker {
   private readonly outstanding: OutstandingWrite[] = [];
@@ -21,13 +21,13 @@ export class WriteTracker {
   private handed: LogIndex;
   private durable: LogIndex;
 
-  /** @param lastIndex - Last index of the log that was read back: all of it is durable. */
+  /** @param lastIndex - Last index of the log loaded from storage: all of it is durable. */
   constructor(lastIndex: LogIndex) {
     this.handed = lastIndex;
     this.durable = lastIndex;
   }
 
-  /** Highest index that was handed out for writing. */
+  /** Highest index that was handed to the driver for writing. */
   get handedIndex(): LogIndex {
     return this.handed;
   }
@@ -47,12 +47,12 @@ export class WriteTracker {
     return this.outstanding.length;
   }
 
-  /** When the oldest write that is not durable yet was handed out; null where all are durable. */
+  /** Tick at which the oldest outstanding write was issued; null if all writes are durable. */
   get oldestTick(): number | null {
     return this.outstanding[0]?.tick ?? null;
   }
 
-  /** A write that makes everything up to `lastIndex` durable is handed out at `tick`. */
+  /** Records a write, issued at `tick`, that makes all entries up to `lastIndex` durable. @returns Its sequence. */
   begin(lastIndex: LogIndex, tick: number): number {
     this.lastSequence += 1;
     this.handed = lastIndex;

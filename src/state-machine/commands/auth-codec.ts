@@ -14,7 +14,7 @@ const tokenId = new RegExp(`^[A-Za-z0-9_-]{1,${tokenIdLengthMax}}$`);
 const digestForm = /^[0-9a-f]{64}$/;
 
 /**
- * Encodes its step u8, then
+ * Encodes the command's step as u8, followed by:
  *
  * - root: digest text, replaces u8;
  * - create: a token as {@link writeToken} encodes it;
@@ -68,8 +68,9 @@ export function readAuthCommand(reader: ByteReader): AuthCommand {
 }
 
 /**
- * Encodes id text, name text, digest text, end u53 (0: none), then its rules: a count u32, and for each access u8 and its scope. A
- * binding comes before all that: an empty text, issuer text, u8 0 and a subject text or 1 and a group text.
+ * Layout: id text, name text, digest text, expiry u53 (0: none), rule count u32, then per rule its access u8 and scope.
+ *
+ * A binding precedes all of these: an empty string, issuer text, then u8 0 and subject text, or u8 1 and group text.
  */
 export function writeToken(writer: ByteWriter, { id, name, digest, endsMs, rules, binding }: Token): void {
   if (binding !== undefined) {

@@ -10,30 +10,30 @@ export type KeyScope = { readonly key: string } | { readonly prefix: string };
 export type Rule = { readonly access: 'admin' } | ({ readonly access: Access } & KeyScope);
 
 /**
- * What a request takes.
+ * A permission that a request requires.
  *
  * - Access to one key, or to every key with a prefix.
  * - `admin`.
- * - `lease`: to be the owner of this lease.
+ * - `lease`: ownership of this lease.
  */
 export type RequiredPermission = Rule | { readonly lease: LeaseId };
 
-/** Whose JWTs get the rules of a token. `issuer` is a name in the settings of the nodes. */
+/** The subject or group whose JWTs get the rules of a token. `issuer` is the name of an issuer in the node settings. */
 export type Binding = { readonly issuer: string } & ({ readonly subject: string } | { readonly group: string });
 
-/** What authenticates a client. */
+/** A client's credential and the permissions that it grants. */
 export interface Token {
   /** 1 to {@link tokenIdLengthMax} letters, digits, hyphens and underscores. */
   readonly id: string;
-  /** Chosen by an operator. Several tokens may share a name: their clients are one to leases and idempotency keys. */
+  /** Chosen by an operator. Tokens that share a name count as one client for leases and idempotency keys. */
   readonly name: string;
   /** SHA-256 of the secret, in 64 hexadecimal digits. */
   readonly digest: string;
   /** At least one. */
   readonly rules: readonly Rule[];
-  /** Time of day at which it ends, in milliseconds since 1970; null: never. */
+  /** Wall-clock time of expiry, in milliseconds since the Unix epoch; null if the token never expires. */
   readonly endsMs: number | null;
-  /** In place of a secret: `digest` is then only the key of session cookies. Needs `bindingLevel`. */
+  /** Replaces the secret: `digest` then serves only as the key for session cookies. Requires `bindingLevel`. */
   readonly binding?: Binding;
 }
 
@@ -45,26 +45,27 @@ export const rulesPerTokenMax = 100;
 export const rootTokenId = 'root';
 
 /**
- * Identifies one particular root token as the actor of a command. Its plain id survives a reset, so a lagging node could
- * otherwise write for the former one. No token id contains a dot.
+ * Identifies one particular root token as the actor of a command. The plain id is the same after a reset, so a lagging
+ * node could otherwise write on behalf of the previous root token. No token id contains a dot.
  */
 export function rootActorId(digest: string): string {
   return `${rootTokenId}.${digest.slice(0, 16)}`;
 }
 
-/** A token stays for this long after its end, so that the wrong clock of one leader removes none. In milliseconds. */
+/** How long an expired token is retained, in milliseconds, so that one leader with a wrong clock deletes none. */
 export const endedTokenKeptMs = 24 * 3_600_000;
 
 /**
- * A change of tokens and rights. Needs `authLevel`.
+ * A change to tokens or permissions. Requires `authLevel`.
  *
- * - `root`: sets the root token if there is none, or if it `replaces` the present one. In a store that was never written, tokens are
- *   required from then on. Nodes propose it themselves.
- * - `create`: adds a token. Its id is not in use.
- * - `change`: gives a token other rules.
+ * - `root`: sets the root token if there is none, or if it `replaces` the current one. In a store that was never
+ *   written to, it also enables authentication. Proposed internally by nodes.
+ * - `create`: adds a token. Its id must be unused.
+ * - `change`: replaces the rules of a token.
  * - `remove`: deletes a token.
- * - `require`: says whether every request needs a token.
- * - `expire`: deletes tokens that ended {@link endedTokenKeptMs} before this time of day. Leaders propose it themselves.
+ * - `require`: sets whether every request requires a token.
+ * - `expire`: deletes tokens that expired {@link endedTokenKeptMs} before the wall-clock time `nowMs`. Proposed
+ *   internally by leaders.
  */
 export type AuthCommand = { readonly kind: 'rights' } & (
   | { readonly step: 'root'; readonly digest: string; readonly replaces: boolean }
@@ -82,6 +83,6 @@ export type AuthCommand = { readonly kind: 'rights' } & (
  * - `taken`: the id is in use.
  * - `full`: there are {@link tokensMax} tokens.
  * - `root`: the root token cannot be changed or removed, only replaced by a file.
- * - `noRoot`: without a root token nobody could come in any more.
+ * - `noRoot`: requiring tokens without a root token would lock everyone out.
  */
 export type AuthRefusal = 'unknown' | 'taken' | 'full' | 'root' | 'noRoot';

@@ -6,7 +6,9 @@ import type { Operation, Transaction, TransactionCondition } from './transaction
 
 const admin: readonly RequiredPermission[] = [{ access: 'admin' }];
 
-/** What a command takes that clients ask for: a token, and what that allows. Null: nodes propose it themselves, for nobody. Iterate it once. */
+/**
+ * The permissions that a client's command requires. Null for internal commands. The result can be iterated only once.
+ */
 export function requiredPermissions({
   command,
   fence,
@@ -15,7 +17,7 @@ export function requiredPermissions({
   return needs === null || fence === undefined ? needs : joinPermissions(needs, fencePermissions(fence));
 }
 
-/** Creates no list, since a put can have hundreds of thousands of keys. */
+/** Concatenates lazily, since a put can have hundreds of thousands of keys. */
 export function* joinPermissions(
   first: Iterable<RequiredPermission>,
   second: Iterable<RequiredPermission>,
@@ -24,7 +26,7 @@ export function* joinPermissions(
   yield* second;
 }
 
-/** The holder of a lock is a key below its name. */
+/** The holder of a lock is stored as a key under the prefix `name/`. */
 export function lockPermission(name: string, access: 'read' | 'write'): RequiredPermission {
   return { access, prefix: `${name}/` };
 }
@@ -90,7 +92,7 @@ function operationPermissions(operation: Operation): readonly RequiredPermission
   }
 }
 
-/** Whoever knows the id of a lease may ask for it; its owner is compared for each one that is renewed, see `Leases.keepAlive`. */
+/** `keepAlive` requires no permission here: each lease that it renews is checked separately, by `Auth.mayRenew`. */
 function leasePermissions(command: LeaseCommand): readonly RequiredPermission[] | null {
   switch (command.step) {
     case 'grant':
@@ -119,7 +121,7 @@ function authPermissions({ step }: AuthCommand): readonly RequiredPermission[] |
   return step === 'root' || step === 'expire' ? null : admin;
 }
 
-/** Keeping a lease needs no permission for it: the writer could also delete the key. */
+/** Keeping a key's current lease requires no permission for that lease: the writer could delete the key anyway. */
 function lifetimePermissions(given: PutLifetime | undefined): readonly RequiredPermission[] {
   const lifetime = isKept(given) ? given.ifCreated : given;
   return lifetime !== undefined && 'lease' in lifetime ? [{ lease: lifetime.lease }] : [];

@@ -17,7 +17,7 @@ interface KeyDeletion extends Pick<KeyChange, 'revision' | 'timeMs' | 'tokenName
   readonly key: string;
 }
 
-/** A change for those who follow all changes. Values are views, valid until the next change. */
+/** A change as delivered to watchers. Values are views of the store's memory, valid until the next change. */
 export class FollowedChange {
   readonly revision: number;
   readonly key: string;
@@ -30,7 +30,7 @@ export class FollowedChange {
     this.key = keyAt(place, place.offset);
   }
 
-  /** What the key has since; null if it was deleted. */
+  /** The value after the change; null if the key was deleted. */
   get stored(): StoredValue | null {
     return isDeletion(kindAt(this.place.bytes, this.place.offset))
       ? null
@@ -42,13 +42,13 @@ export class FollowedChange {
     return deletionReasonOf(kindAt(this.place.bytes, this.place.offset));
   }
 
-  /** What the key had before; null if it was new. */
+  /** The value before the change; null if the key was created. */
   get former(): StoredValue | null {
     return storedOf(readChange(this.place, this.place.offset, { revision: Infinity, level: Infinity }));
   }
 }
 
-/** What the keys had at earlier revisions. All revisions must be at least `History.oldest`. */
+/** Reads keys at earlier revisions. All revisions must be at least `History.oldest`. */
 export class HistoryReader {
   constructor(
     private readonly keys: VersionedMap,
@@ -69,7 +69,11 @@ export class HistoryReader {
     return change?.revision === revision ? change : null;
   }
 
-  /** The changes of a key with its lasting versions, newest first. @param page - Only changes before this revision; null: all. */
+  /**
+   * The changes of a key, including its lasting versions, newest first.
+   *
+   * @param page - `before` selects only changes before that revision; null selects all.
+   */
   changes(
     key: string,
     page: { readonly before: number | null; readonly limit: number; readonly bytesMax: number },
@@ -86,7 +90,10 @@ export class HistoryReader {
     return { changes, next: null };
   }
 
-  /** A page of the permanent keys that were deleted and not created again. Expiring keys count towards the limit, which bounds the work. */
+  /**
+   * A page of the permanent keys that were deleted and not created again. Expiring keys count towards the limit, which
+   * bounds the work.
+   */
   deletions(page: Pick<RangeRequest, 'prefix' | 'after' | 'limit'>): { deletions: KeyDeletion[]; next: string | null } {
     const { history } = this;
     const deletions: KeyDeletion[] = [];
@@ -104,10 +111,7 @@ export class HistoryReader {
     return { deletions, next: null };
   }
 
-  /**
-   * The changes after a revision, oldest first, without the first `skipped` ones. They are read only until the store
-   * changes.
-   */
+  /** The changes after a revision, oldest first, omitting the first `skipped`. Valid only until the store changes. */
   *changesAfter(revision: number, skipped: number): Generator<FollowedChange, void> {
     for (const place of this.history.changesAfter(revision, skipped)) {
       yield new FollowedChange(this, place);
@@ -149,7 +153,7 @@ export class HistoryReader {
       address = history.previousOf(address);
     }
     if (stored !== null && (before === null || stored.modRevision < before)) {
-      // The change itself was dropped, but not what it wrote.
+      // The history has dropped the change itself, but still has the value that it wrote.
       yield { revision: stored.modRevision, stored, reason: null, timeMs: null, tokenName: '' };
     }
   }

@@ -2,24 +2,24 @@ import { open, rm } from 'node:fs/promises';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 
-/** System codes for a full volume, and for a full quota of a user or folder. Node has no name for the second one. */
+/** Error codes for a full volume, and for an exceeded user or directory quota. Node has no name for the latter. */
 export const noSpaceCodes: readonly string[] = ['ENOSPC', 'EDQUOT', `Unknown system error ${-constants.errno.EDQUOT}`];
 
-/** Size of a trial write. It is more than a write that has just found no room leaves free. */
+/** Size of the probe write. Larger than the free space that remains after a write has failed for lack of space. */
 const triedBytes = 1024 * 1024;
 
 /**
- * Tries whether this process can store another MiB in a directory. A full quota cannot be found in another way: the
- * volume has free space then, and SQLite reports a disk error. Leaves no file behind.
+ * Checks whether this process can write another MiB to a directory. There is no other way to detect an exceeded quota:
+ * the volume still has free space, and SQLite reports a disk error. Leaves no file behind.
  *
- * @returns True also if the trial fails for another reason than a lack of space.
+ * @returns False only if the probe fails for lack of space; true after any other failure.
  */
 export async function hasDiskSpace(directory: string): Promise<boolean> {
   const path = join(directory, `.room-${process.pid}-${performance.now()}`);
   try {
     const file = await open(path, 'wx', 0o600);
     try {
-      // The name is removed before the file grows, so a process that is killed here leaves no file.
+      // Unlink the file before writing to it, so that a process that is killed here leaves no file behind.
       await rm(path);
       await file.writeFile(new Uint8Array(triedBytes));
     } finally {

@@ -10,26 +10,26 @@ const markAt = 60;
 /** Offset of the page size in that header. It has two bytes. */
 const pageSizeAt = 16;
 
-/** The format of SQLite's write-ahead log: a header that starts with a magic number, then frames of a header and a page each. */
+/** SQLite's WAL format: a header that starts with a magic number, then frames, each a frame header and one page. */
 const walFormat = { magics: [0x377f0682, 0x377f0683], headerBytes: 32, frameHeaderBytes: 24 };
 
 /**
- * Copies the write-ahead log into the database file, and leaves the file marked as one whose latest writes are in the
- * write-ahead log beside it.
+ * Checkpoints the write-ahead log (WAL), and leaves a mark in the database file to show that the latest writes are in
+ * the WAL.
  *
- * Only the file has the mark: the commit right after the checkpoint clears it, but that commit is in the write-ahead
- * log. Everything that applies the log therefore clears the mark too: a clean stop, an earlier release, any tool of
- * SQLite. So a marked file without a write-ahead log has lost it.
+ * Only the database file has the mark: the commit right after the checkpoint clears it, but that commit is in the WAL.
+ * Anything that checkpoints the WAL therefore clears the mark too: a clean shutdown, an earlier release, any SQLite
+ * tool. So a marked database file without a WAL has lost its WAL.
  *
- * During this call the commits of the connection must not be synced: the next durable commit makes them durable.
+ * The connection must not sync its commits during this call: the next durable commit makes them durable.
  *
- * @param mark - Number of the start, above 0.
+ * @param mark - The boot number, above 0.
  */
 export function checkpointMarked(connection: SqliteConnection, mark: number, checkpoint: () => void): void {
   try {
     connection.pragma(`user_version = ${mark}`);
   } catch {
-    // There may be no room for this write. The checkpoint makes some, and reports any other failure.
+    // The disk may be too full for this write. The checkpoint frees space, and reports any other failure.
   }
   try {
     checkpoint();
@@ -58,10 +58,12 @@ export function markWithoutWal(path: string): number | null {
 }
 
 /**
- * Whether a file is a write-ahead log with room for a frame. SQLite silently treats any other file as an empty log.
+ * Whether a file has a WAL magic number and is long enough for one frame. SQLite silently treats any other file as an
+ * empty WAL.
  *
- * No crash leaves less beside a marked database: the frame with the mark was synced before the checkpoint, and the log never shrinks
- * while it is open. The frame need not be valid, because a crash may interrupt the restart of the log.
+ * A crash cannot leave a shorter WAL beside a marked database: the frame with the mark was synced before the
+ * checkpoint, and the WAL never shrinks while it is open. The frame need not be valid, because a crash may interrupt a
+ * WAL restart.
  */
 function hasFirstFrame(walPath: string, pageBytes: number): boolean {
   const start = readHeader(walPath, walFormat.headerBytes + walFormat.frameHeaderBytes + pageBytes);
@@ -69,8 +71,8 @@ function hasFirstFrame(walPath: string, pageBytes: number): boolean {
 }
 
 /**
- * Renames a write-ahead log that has frames but a wrong magic number, which SQLite would overwrite. It is for a database without a
- * mark, whose loss shows only later in the start. The caller must hold the lock of the directory.
+ * Renames a WAL that has frames but a wrong magic number, which SQLite would overwrite. Meant for a database without a
+ * mark, where the loss is detected only later during startup. The caller must hold the lock on the data directory.
  */
 export function setDamagedWalAside(path: string, warn: (message: string) => void): void {
   const walPath = `${path}-wal`;
@@ -83,10 +85,10 @@ export function setDamagedWalAside(path: string, warn: (message: string) => void
 }
 
 /**
- * Refuses a database whose write-ahead log is lost. A mark that is older than the last start was left by an earlier
- * release, which counts its starts too and does not clear marks.
+ * Rejects a database whose WAL is lost. A mark below the stored boot number is accepted: it was left over by an earlier
+ * release, which increments the boot number too but does not clear marks.
  *
- * @throws StorageError CORRUPT if no start followed the one of the mark.
+ * @throws StorageError CORRUPT unless the stored boot number is above the mark.
  */
 export function requireLaterStart(connection: SqliteConnection, mark: number, path: string): void {
   const starts = Number(readValue(connection, 'SELECT boot_number FROM node_identity WHERE id = 1'));

@@ -1,17 +1,17 @@
 import type { EntryHasher } from '../../tables/state-checksum.js';
 
-/** Most times that are remembered: leaders that follow each other quickly must not fill the memory. */
+/** Maximum number of segments, so that frequent leader changes cannot fill the memory. */
 const segmentsMax = 1000;
 
-/** What a leader said about the time of day. */
+/** The offset between log time and wall-clock time, as reported by a leader. */
 export interface ClockSegment {
-  /** It holds for the revisions above this one, up to the next segment. */
+  /** The segment applies to the revisions above this one, up to the next segment. */
   readonly sinceRevision: number;
-  /** Milliseconds from 1970 to the begin of the log's time. */
+  /** Wall-clock time at log time 0, in milliseconds since the Unix epoch. */
   readonly epochMs: number;
 }
 
-/** Translates the time of the log into time of day, by the clocks of the leaders. Only people read it. */
+/** Converts log time to wall-clock time, according to the leaders' clocks. The result is for display only. */
 export class WallClockOffsets {
   private list: readonly ClockSegment[] = [];
 
@@ -24,7 +24,7 @@ export class WallClockOffsets {
     this.list = [...earlier, segment].slice(-segmentsMax);
   }
 
-  /** Forgets what concerns only revisions up to `oldest`. */
+  /** Discards the segments that apply only to revisions up to `oldest`. */
   forgetBefore(oldest: number): void {
     const second = this.list[1];
     if (second !== undefined && second.sinceRevision <= oldest) {
@@ -32,7 +32,7 @@ export class WallClockOffsets {
     }
   }
 
-  /** Milliseconds since 1970; null if no leader has said it yet. */
+  /** Milliseconds since the Unix epoch; null if no leader has reported an offset for the revision yet. */
   timeOfDay({ revision, timeMs }: { readonly revision: number; readonly timeMs: number }): number | null {
     const epochMs = this.epochOf(revision);
     return epochMs === null ? null : epochMs + timeMs;
@@ -43,7 +43,7 @@ export class WallClockOffsets {
     return this.list.findLast(({ sinceRevision }) => sinceRevision < revision)?.epochMs ?? null;
   }
 
-  /** Adds all that it knows to a hash. */
+  /** Adds all segments to a hash. */
   addTo(hasher: EntryHasher): EntryHasher {
     this.list.forEach(({ sinceRevision, epochMs }) => hasher.number(sinceRevision).number(epochMs));
     return hasher;
