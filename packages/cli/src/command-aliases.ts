@@ -41,9 +41,9 @@ const needless: ReadonlyMap<string, string> = new Map([
 export function resolveAliases(args: readonly string[]): string[] {
   const end = args.includes('--') ? args.indexOf('--') : args.length;
   const renamed = args.slice(0, end).map(renameFlag);
-  const place = commandPosition(renamed);
-  const command = renamed.slice(place).filter((arg) => {
-    return needless.get(arg.replace(/=true$/, '')) !== (renamed[place] ?? '');
+  const position = commandPosition(renamed);
+  const command = renamed.slice(position).filter((arg) => {
+    return needless.get(arg.replace(/=true$/, '')) !== (renamed[position] ?? '');
   });
   if (command[0] === 'kv') {
     translateAtFile(command);
@@ -54,7 +54,7 @@ export function resolveAliases(args: readonly string[]): string[] {
     command.splice(0, theirs.split(' ').length, ...ours.split(' ').filter((word) => word !== ''));
   }
   const ids = end === args.length ? takeDashedTokenId(command) : [];
-  return [...renamed.slice(0, place), ...command, ...ids, ...args.slice(end)];
+  return [...renamed.slice(0, position), ...command, ...ids, ...args.slice(end)];
 }
 
 /** For Consul, `@FILE` is the content of a file. Without `kv` it stays a plain string. */
@@ -76,8 +76,8 @@ function takeDashedTokenId(command: string[]): readonly string[] {
   if (command[0] !== 'token' || !command.some((arg) => ['allow', 'revoke', 'delete', 'rm'].includes(arg))) {
     return [];
   }
-  const index = command.findIndex((arg, place) => {
-    const isFlagValue = /^--(?!admin$)[a-z-]+$/.test(command[place - 1] ?? '');
+  const index = command.findIndex((arg, position) => {
+    const isFlagValue = /^--(?!admin$)[a-z-]+$/.test(command[position - 1] ?? '');
     return /^-[\w-]{11}(\.|$)/.test(arg) && arg !== '--token-file' && !isFlagValue;
   });
   return index === -1 ? [] : ['--', ...command.splice(index, 1)];
@@ -91,9 +91,9 @@ function renameFlag(arg: string): string {
 
 /** The index of the command. Every flag before it takes a value, in the same argument or in the next one. */
 function commandPosition(args: readonly string[]): number {
-  let place = 0;
-  while (args[place]?.startsWith('-') === true) {
-    place += /^(--[a-z-]+|-o)$/.test(args[place] ?? '') ? 2 : 1;
+  let position = 0;
+  while (args[position]?.startsWith('-') === true) {
+    position += /^(--[a-z-]+|-o)$/.test(args[position] ?? '') ? 2 : 1;
   }
-  return place;
+  return position;
 }

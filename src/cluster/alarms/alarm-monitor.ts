@@ -91,9 +91,9 @@ export class AlarmMonitor implements PeriodicTask {
     this.report(missingAlarm(status.configuration.voterIds.length, missing), status);
   }
 
-  private missing(look: ProgressCheck & { readonly status: RaftStatus }): SilentMember[] {
-    const { configuration, level } = look.status;
-    return this.members.find(look).map((member) => {
+  private missing(check: ProgressCheck & { readonly status: RaftStatus }): SilentMember[] {
+    const { configuration, level } = check.status;
+    return this.members.find(check).map((member) => {
       const instanceId = configuration.member(member.id)?.instanceId ?? '';
       const readable = this.raft.readableLevel(member.id, instanceId);
       return readable !== null && readable < level ? { ...member, unreadableLevel: level } : member;

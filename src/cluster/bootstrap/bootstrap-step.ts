@@ -58,33 +58,33 @@ export function nextStep(view: BootstrapView): BootstrapStep {
   const listing = reports.filter(({ members }) =>
     members.some(({ id, instanceId }) => id === own.id && instanceId === own.instanceId),
   );
-  const founders = listing.find(({ isFounding }) => isFounding)?.members;
-  if (founders !== undefined && bootstrapClusterId(founders) === clusterId) {
-    return { kind: 'found', founders };
+  const initialMembers = listing.find(({ isFounding }) => isFounding)?.members;
+  if (initialMembers !== undefined && bootstrapClusterId(initialMembers) === clusterId) {
+    return { kind: 'found', founders: initialMembers };
   }
   return listing.length > 0 ? { kind: 'adopt', clusterId } : { kind: 'join' };
 }
 
 function stepOfEmpty({ own, expect, addressCount, reports }: BootstrapView): BootstrapStep {
-  const founders = emptyNodes(reports);
-  const names = founders.map(nameOf);
+  const initialMembers = emptyNodes(reports);
+  const names = initialMembers.map(nameOf);
   const problem =
-    countProblem(founders.length, expect) ??
+    countProblem(initialMembers.length, expect) ??
     (reports.length < addressCount ? `${reports.length} of ${addressCount} addresses respond` : null) ??
-    likenessProblem(founders, expect) ??
+    likenessProblem(initialMembers, expect) ??
     (names.includes(nameOf({ nodeId: own.id, instanceId: own.instanceId }))
       ? null
       : 'none of the addresses leads to this node itself');
   if (problem !== null) {
     return { kind: 'wait', reason: problem };
   }
-  const blind = founders.filter(({ sees }) => sees.join('\n') !== names.join('\n')).map(({ nodeId }) => nodeId);
+  const blind = initialMembers.filter(({ sees }) => sees.join('\n') !== names.join('\n')).map(({ nodeId }) => nodeId);
   return blind.length === 0
-    ? { kind: 'found', founders: founders.map(asFounder) }
+    ? { kind: 'found', founders: initialMembers.map(asInitialMember) }
     : { kind: 'wait', reason: `${blind.join(', ')} must first see the others` };
 }
 
-function asFounder({ nodeId: id, instanceId, httpAddr, raftAddr }: PeerReport): InitialMember {
+function asInitialMember({ nodeId: id, instanceId, httpAddr, raftAddr }: PeerReport): InitialMember {
   return { id, instanceId, httpAddr, raftAddr };
 }
 
@@ -96,13 +96,13 @@ function countProblem(count: number, expect: number): string | null {
 }
 
 /** Initial members must have distinct ids and addresses, and expect the same number of nodes. */
-function likenessProblem(founders: readonly PeerReport[], expect: number): string | null {
-  const other = founders.find((founder) => founder.expect !== expect);
+function likenessProblem(initialMembers: readonly PeerReport[], expect: number): string | null {
+  const other = initialMembers.find((member) => member.expect !== expect);
   if (other !== undefined) {
     return `${other.nodeId} expects ${other.expect} nodes and this one ${expect}`;
   }
   for (const [what, read] of distinctFields) {
-    if (new Set(founders.map(read)).size < founders.length) {
+    if (new Set(initialMembers.map(read)).size < initialMembers.length) {
       return `two nodes have the same ${what}`;
     }
   }

@@ -28,7 +28,7 @@ const PAUSE_MS = 250;
 export class Bootstrap {
   private sees: readonly string[] = [];
   /** Set before anything is stored. From then on this node reports itself as a member of that cluster. */
-  private founding: { readonly clusterId: string; readonly founders: readonly InitialMember[] } | null = null;
+  private initialCluster: { readonly clusterId: string; readonly members: readonly InitialMember[] } | null = null;
 
   constructor(
     @Inject(SETTINGS) private readonly settings: Settings,
@@ -56,7 +56,7 @@ export class Bootstrap {
           await this.enrollment.join(step.clusterId);
           return true;
         case 'found':
-          await this.found(step.founders);
+          await this.bootstrap(step.founders);
           return true;
         case 'wait':
           log.waiting('', `waiting to bootstrap the cluster: ${step.reason}`);
@@ -74,12 +74,12 @@ export class Bootstrap {
     const { nodeId, instanceId } = identity;
     const { haddr: httpAddr, raddr: raftAddr, bootstrapExpect } = this.settings;
     const { clusterId, configuration, configurationIndex } = this.raft.status();
-    const known = configuration.members.map(founderOf);
+    const known = configuration.members.map(initialMemberOf);
     return {
       ...{ nodeId, instanceId, httpAddr, raftAddr, expect: bootstrapExpect },
-      clusterId: clusterId ?? this.founding?.clusterId ?? null,
-      members: known.length > 0 ? known : (this.founding?.founders.map(founderOf) ?? []),
-      isFounding: known.length > 0 ? configurationIndex === bootstrapPosition.index : this.founding !== null,
+      clusterId: clusterId ?? this.initialCluster?.clusterId ?? null,
+      members: known.length > 0 ? known : (this.initialCluster?.members.map(initialMemberOf) ?? []),
+      isFounding: known.length > 0 ? configurationIndex === bootstrapPosition.index : this.initialCluster !== null,
       sees: [...this.sees],
     };
   }
@@ -87,12 +87,12 @@ export class Bootstrap {
   private async poll(signal: AbortSignal): Promise<BootstrapStep> {
     const { identity } = this.replica;
     assert(identity !== null, 'the node knows who it is');
-    const places = await resolvePeers(this.settings.join);
-    if (places === null) {
+    const peers = await resolvePeers(this.settings.join);
+    if (peers === null) {
       return { kind: 'wait', reason: 'a name of --join does not resolve' };
     }
     const responses = await Promise.all(
-      places.map(({ address, name }) =>
+      peers.map(({ address, name }) =>
         this.client.bootstrapReport(address, { name, timeoutMs: RESPONSE_TIMEOUT_MS, signal }),
       ),
     );
@@ -102,16 +102,16 @@ export class Bootstrap {
     this.sees = emptyNodes(reports).map(nameOf);
     const { nodeId: id, instanceId } = identity;
     const { bootstrapExpect: expect } = this.settings;
-    const step = nextStep({ own: { id, instanceId }, expect, addressCount: places.length, reports });
+    const step = nextStep({ own: { id, instanceId }, expect, addressCount: peers.length, reports });
     return step.kind === 'wait' ? { ...step, reason: [step.reason, ...refusals].join('; ') } : step;
   }
 
-  private async found(founders: readonly InitialMember[]): Promise<void> {
-    this.founding = { clusterId: bootstrapClusterId(founders), founders };
-    await this.enrollment.bootstrap(founders);
+  private async bootstrap(members: readonly InitialMember[]): Promise<void> {
+    this.initialCluster = { clusterId: bootstrapClusterId(members), members };
+    await this.enrollment.bootstrap(members);
   }
 }
 
-function founderOf({ id, instanceId, httpAddr, raftAddr }: InitialMember): InitialMember {
+function initialMemberOf({ id, instanceId, httpAddr, raftAddr }: InitialMember): InitialMember {
   return { id, instanceId, httpAddr, raftAddr };
 }

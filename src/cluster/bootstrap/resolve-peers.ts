@@ -32,8 +32,8 @@ export async function resolvePeers(
 ): Promise<PeerAddress[] | null> {
   try {
     const services = await servicesOf(targets, resolver);
-    const places = (await Promise.all(services.map((each) => allOf(each, resolver)))).flat();
-    return places.filter(({ address }, index) => places.findIndex((each) => each.address === address) === index);
+    const peers = (await Promise.all(services.map((each) => allOf(each, resolver)))).flat();
+    return peers.filter(({ address }, index) => peers.findIndex((each) => each.address === address) === index);
   } catch {
     return null;
   }

@@ -42,8 +42,8 @@ export async function joinCluster(options: JoinOptions): Promise<{ clusterId: st
   const { backoff = new Backoff({ firstMs: 200, maxMs: 5000 }, Math) } = options;
   for (;;) {
     // A name may stand for several members. One that does not resolve is tried as it is, which gives the reason.
-    const places = (await resolvePeers(targets)) ?? targets.map((address): PeerAddress => ({ address }));
-    for (const { address: target, name } of places) {
+    const peers = (await resolvePeers(targets)) ?? targets.map((address): PeerAddress => ({ address }));
+    for (const { address: target, name } of peers) {
       const outcome = await client.join(target, self, { name, viaLeader, timeoutMs: ATTEMPT_TIMEOUT_MS, signal });
       if (outcome.kind === 'joined') {
         return { clusterId: outcome.clusterId };

@@ -46,12 +46,12 @@ export class LevelMonitor implements PeriodicTask {
 
   /** The members that keep the cluster from the highest level, as far as this node knows; empty if nobody does. */
   heldBackBy(): string[] {
-    return this.raft.status().level >= levelMax ? [] : membersBelow(this.programs());
+    return this.raft.status().level >= levelMax ? [] : membersBelow(this.memberLevels());
   }
 
   /** The highest level that all members can read; null if the cluster has it already. */
   nextLevel(): number | null {
-    const level = commonLevel(this.programs());
+    const level = commonLevel(this.memberLevels());
     return level > this.raft.status().level ? level : null;
   }
 
@@ -110,7 +110,7 @@ export class LevelMonitor implements PeriodicTask {
     return phase === 'running' && leaderId === nodeId && configurationIndex <= commitIndex;
   }
 
-  private programs(): MemberLevels {
+  private memberLevels(): MemberLevels {
     return { status: this.raft.status(), readableLevel: (id, instanceId) => this.raft.readableLevel(id, instanceId) };
   }
 }

@@ -18,15 +18,15 @@ export interface MemberLevels {
 }
 
 /** The members that prevent the cluster from reaching {@link levelMax}. */
-export function membersBelow(look: MemberLevels): string[] {
-  return peerLevels(look)
+export function membersBelow(levels: MemberLevels): string[] {
+  return peerLevels(levels)
     .filter(({ level }) => level < levelMax)
     .map(({ id }) => id);
 }
 
 /** The highest level that every member is known to support. */
-export function commonLevel(look: MemberLevels): number {
-  return Math.min(levelMax, ...peerLevels(look).map(({ level }) => level));
+export function commonLevel(levels: MemberLevels): number {
+  return Math.min(levelMax, ...peerLevels(levels).map(({ level }) => level));
 }
 
 /** The first release of raftdb that supports a level, for messages that ask for an upgrade. */

@@ -13,7 +13,7 @@ import { UnauthorizedClients } from './unauthorized-clients.js';
 export class Access {
   constructor(
     private readonly store: KeyValueStore,
-    private readonly visitors: UnauthorizedClients,
+    private readonly unauthorizedClients: UnauthorizedClients,
   ) {}
 
   /** Whether there are tokens, but none is required yet: who would be refused is noted. */
@@ -54,7 +54,7 @@ export class Access {
     }
     const refusal = this.strictRefusal(caller, needs);
     if (refusal !== null && !tokens.required) {
-      this.visitors.record({
+      this.unauthorizedClients.record({
         from: caller.address,
         request: caller.operation,
         token: caller.client?.tokenName ?? null,

@@ -12,7 +12,7 @@ const intervalMs = 250;
 
 interface OpenRequest {
   readonly request: Caller;
-  readonly needs: readonly RequiredPermission[];
+  readonly permissions: readonly RequiredPermission[];
   readonly end: (refusal: AccessRefusal) => void;
 }
 
@@ -44,8 +44,8 @@ export class RevocationMonitor implements PeriodicTask {
    *
    * @returns A function to call when the request has finished.
    */
-  add(request: Caller, needs: readonly RequiredPermission[], end: OpenRequest['end']): () => void {
-    const open = { request, needs, end };
+  add(request: Caller, permissions: readonly RequiredPermission[], end: OpenRequest['end']): () => void {
+    const open = { request, permissions, end };
     this.unchecked.add(open);
     return () => {
       this.unchecked.delete(open);
@@ -54,9 +54,9 @@ export class RevocationMonitor implements PeriodicTask {
   }
 
   /** Waits for `work` while the request is permitted. @throws Problem UNAUTHENTICATED, FORBIDDEN. */
-  during<T>(request: Caller, needs: readonly RequiredPermission[], work: Promise<T>): Promise<T> {
+  during<T>(request: Caller, permissions: readonly RequiredPermission[], work: Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
-      const remove = this.add(request, needs, (refusal) => {
+      const remove = this.add(request, permissions, (refusal) => {
         reject(accessProblem(refusal, request.client));
       });
       void work.finally(remove).then(resolve, reject);
@@ -81,7 +81,7 @@ export class RevocationMonitor implements PeriodicTask {
   }
 
   private checkOne(open: OpenRequest): void {
-    const refusal = this.access.refusal(open.request, open.needs);
+    const refusal = this.access.refusal(open.request, open.permissions);
     if (refusal !== null) {
       open.end(refusal);
       return;

@@ -2,7 +2,7 @@ import { Injectable } from '@nestjs/common';
 import type { Visitor } from '../../api/tokens.js';
 
 /** Maximum number of recorded clients. The least recently seen one is evicted first. */
-const visitorsMax = 200;
+const clientsMax = 200;
 
 /** Records the clients that would be refused if tokens were required. */
 @Injectable()
@@ -13,14 +13,14 @@ export class UnauthorizedClients {
     return [...this.seen.values()];
   }
 
-  record(visitor: Pick<Visitor, 'from' | 'request' | 'token'>): void {
-    const key = JSON.stringify([visitor.from, visitor.token]);
+  record(client: Pick<Visitor, 'from' | 'request' | 'token'>): void {
+    const key = JSON.stringify([client.from, client.token]);
     const count = (this.seen.get(key)?.count ?? 0) + 1;
     // The entry moves to the end, so that the first one is the oldest.
     this.seen.delete(key);
-    this.seen.set(key, { ...visitor, count, last: new Date().toISOString() });
+    this.seen.set(key, { ...client, count, last: new Date().toISOString() });
     const [oldest] = this.seen.keys();
-    if (this.seen.size > visitorsMax && oldest !== undefined) {
+    if (this.seen.size > clientsMax && oldest !== undefined) {
       this.seen.delete(oldest);
     }
   }

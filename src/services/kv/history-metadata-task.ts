@@ -21,7 +21,7 @@ const toleranceMs = 1000;
 export class HistoryMetadataTask implements PeriodicTask {
   readonly intervalMs = 1000;
   /** The last revision at which the recorded offset was accurate. */
-  private rightRevision = 0;
+  private accurateRevision = 0;
 
   constructor(
     private readonly raft: RaftService,
@@ -36,15 +36,15 @@ export class HistoryMetadataTask implements PeriodicTask {
       return;
     }
     const bytesMax = this.bytesMax();
-    const noted = this.store.peek().keyspace.history;
+    const recorded = this.store.peek().keyspace.history;
     const epochMs = Math.max(0, Math.round(Date.now() - time.logMs));
     const revision = this.store.revision();
-    const isRight = noted.epochMs !== null && Math.abs(noted.epochMs - epochMs) <= toleranceMs;
-    const sinceRevision = Math.max(time.sinceRevision, this.rightRevision);
-    if (isRight) {
-      this.rightRevision = revision;
+    const isAccurate = recorded.epochMs !== null && Math.abs(recorded.epochMs - epochMs) <= toleranceMs;
+    const sinceRevision = Math.max(time.sinceRevision, this.accurateRevision);
+    if (isAccurate) {
+      this.accurateRevision = revision;
     }
-    if (noted.bytesMax === bytesMax && (isRight || revision === sinceRevision)) {
+    if (recorded.bytesMax === bytesMax && (isAccurate || revision === sinceRevision)) {
       return;
     }
     const command = { kind: 'history', bytesMax, sinceRevision, epochMs } as const;

@@ -15,22 +15,22 @@ const expire = { command: { kind: 'lease', step: 'expire' } } as const;
 @Periodic({ stage: 'member', firstRun: 'immediate' })
 export class LeaseReaper implements PeriodicTask {
   readonly intervalMs = checkIntervalMs;
-  private readonly time: ExpirySchedule;
+  private readonly schedule: ExpirySchedule;
 
   constructor(
     private readonly raft: RaftService,
     private readonly gateway: Gateway,
     store: KeyValueStore,
   ) {
-    this.time = new ExpirySchedule(store, performance.now());
+    this.schedule = new ExpirySchedule(store, performance.now());
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const isAwake = this.time.begin(performance.now());
-    while (isAwake && this.time.isDue(this.raft.leaderTime?.logMs ?? null) && (await this.expire())) {
+    const mayExpire = this.schedule.begin(performance.now());
+    while (mayExpire && this.schedule.isDue(this.raft.leaderTime?.logMs ?? null) && (await this.expire())) {
       signal.throwIfAborted();
     }
-    this.time.end(performance.now());
+    this.schedule.end(performance.now());
   }
 
   /** @returns Whether more may be due to expire. */

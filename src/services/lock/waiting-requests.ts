@@ -43,7 +43,7 @@ interface Waiting extends WaitingRequest {
   lockedAfterMs: number;
   isStopped: boolean;
   /** Whether a repeated `acquire` is in flight. */
-  isAsking: boolean;
+  isAcquiring: boolean;
   /** Whether the outcome of the latest repeated `acquire` is unknown. The next renewal retries it. */
   hasFailed: boolean;
   /**
@@ -103,13 +103,13 @@ export class WaitingRequests {
 
   /** Tracks a request that already has a queue entry. @returns A function that stops the wait. */
   add(request: WaitingRequest): () => void {
-    const flags = { isStopped: false, isAsking: false, hasFailed: false, mayLeave: true };
+    const flags = { isStopped: false, isAcquiring: false, hasFailed: false, mayLeave: true };
     const waiting = { ...request, ...flags, lockedAfterMs: request.sinceMs };
     this.waiting.set(waiting, request.command);
     if (request.isGone()) {
       this.stop(waiting);
     } else {
-      this.check(waiting);
+      this.checkOrDefer(waiting);
     }
     return () => {
       this.stop(waiting);
@@ -150,7 +150,7 @@ export class WaitingRequests {
   checkAll(): void {
     for (const waiting of this.waiting.takeDue(this.options.store.peek().locks.takeChangedWaiters())) {
       if (this.waiting.has(waiting)) {
-        this.check(waiting);
+        this.checkOrDefer(waiting);
       }
     }
   }
@@ -171,7 +171,7 @@ export class WaitingRequests {
     }
   }
 
-  private check(waiting: Waiting): void {
+  private checkOrDefer(waiting: Waiting): void {
     if (this.options.store.isBusy) {
       // Reading the holder would stall the node. `checkAll` runs when the command in progress is complete.
       this.waiting.markDue(waiting);
@@ -184,7 +184,7 @@ export class WaitingRequests {
     const { store, nowMs } = this.options;
     const { lockedAfterMs: sinceMs, command } = waiting;
     const place = store.peek().locks.waiter(command);
-    if (place?.phase === 'waiting' || waiting.isAsking) {
+    if (place?.phase === 'waiting' || waiting.isAcquiring) {
       return;
     }
     const { name, lease, ttlMs, asker } = command;
@@ -195,7 +195,7 @@ export class WaitingRequests {
     } else if (isGranted && place?.attemptId === asker && nowMs() - sinceMs <= ttlMs * unknownPart) {
       this.end(waiting, { lease, fence: holder.fence, ttlMs, sinceMs });
     } else if (isGranted || !waiting.hasFailed) {
-      this.askAgain(waiting);
+      this.repeatAcquire(waiting);
     } else {
       // The request may have no queue entry, and then no change would signal a grant to another of its attempts.
       this.waiting.markDue(waiting);
@@ -205,17 +205,17 @@ export class WaitingRequests {
   private renewQueueEntries(renewed: readonly Waiting[]): void {
     const { store, nowMs, propose } = this.options;
     const sinceMs = nowMs();
-    const places = renewed.map(({ command: { name, lease } }) => ({ name, lease }));
-    propose({ kind: 'lock', step: 'renew', places }, (result) => {
+    const queueEntries = renewed.map(({ command: { name, lease } }) => ({ name, lease }));
+    propose({ kind: 'lock', step: 'renew', places: queueEntries }, (result) => {
       if (result?.kind !== 'renewed') {
         return;
       }
       for (const waiting of renewed) {
-        const place = store.peek().locks.waiter(waiting.command);
-        if (place?.phase === 'waiting' && place.attemptId === waiting.command.asker) {
+        const entry = store.peek().locks.waiter(waiting.command);
+        if (entry?.phase === 'waiting' && entry.attemptId === waiting.command.asker) {
           waiting.lockedAfterMs = Math.max(waiting.lockedAfterMs, sinceMs);
         } else {
-          this.askAgain(waiting);
+          this.repeatAcquire(waiting);
         }
       }
     });
@@ -225,15 +225,15 @@ export class WaitingRequests {
    * Proposes `acquire` again. This registers an attempt that was displaced or lost its queue entry, or confirms its
    * grant and restarts the lease.
    */
-  private askAgain(waiting: Waiting): void {
-    if (waiting.isAsking || !this.waiting.has(waiting)) {
+  private repeatAcquire(waiting: Waiting): void {
+    if (waiting.isAcquiring || !this.waiting.has(waiting)) {
       return;
     }
-    waiting.isAsking = true;
+    waiting.isAcquiring = true;
     const { canWithdraw } = this;
     const sinceMs = this.options.nowMs();
     const onEnd = (result: CommandResult | null): void => {
-      waiting.isAsking = false;
+      waiting.isAcquiring = false;
       // Changes to the queue entry were ignored while the proposal was in flight.
       this.waiting.markDue(waiting);
       waiting.hasFailed = result === null;
@@ -263,14 +263,14 @@ export class WaitingRequests {
       this.end(waiting, { lease, fence, ttlMs, sinceMs });
     } else if (!waiting.isStopped) {
       // Later entries may have been applied before this result arrived.
-      this.check(waiting);
+      this.checkOrDefer(waiting);
     }
   }
 
   /** Ends a wait. If an `acquire` is in flight, this is deferred until its result, which may still be a grant. */
   private stop(waiting: Waiting, outcome: AcquireRefusal | 'over' = 'over'): void {
     waiting.isStopped = true;
-    if (waiting.isAsking || !this.waiting.has(waiting)) {
+    if (waiting.isAcquiring || !this.waiting.has(waiting)) {
       return;
     }
     const { command } = waiting;
@@ -282,7 +282,7 @@ export class WaitingRequests {
     } else if (command.waits && this.options.store.peek().locks.waiter(command)?.phase === 'waiting') {
       // An `acquire` that does not wait suspends the queue entry as `leave` does, but never releases a lock.
       waiting.command = { ...command, waits: false };
-      this.askAgain(waiting);
+      this.repeatAcquire(waiting);
     } else {
       this.end(waiting, outcome);
     }

@@ -50,7 +50,7 @@ export class WatchService implements PeriodicTask, OnModuleDestroy {
     private readonly store: KeyValueStore,
     private readonly begin: WatchBegin,
     private readonly access: Access,
-    private readonly open: RevocationMonitor,
+    private readonly revocationMonitor: RevocationMonitor,
     scheduler: Scheduler,
     private readonly lag: LagMonitor,
   ) {
@@ -91,7 +91,7 @@ export class WatchService implements PeriodicTask, OnModuleDestroy {
       holders: this.store,
       whenGone: () => this.begin.gone(),
       onRefused: (end) =>
-        this.open.add(context, needs, (refusal) => {
+        this.revocationMonitor.add(context, needs, (refusal) => {
           end(accessProblem(refusal, context.client));
         }),
       onDisconnected: (end) => {

@@ -16,7 +16,7 @@ export class Lifecycle {
   readonly requests: Scope;
   /** The background work that has a status. */
   readonly loops = new Set<BackgroundLoop>();
-  private readonly running = new PendingTasks();
+  private readonly pendingTasks = new PendingTasks();
   private lastReleaseMs = -Infinity;
 
   /** @param hasChangingToken - See {@link BackgroundOptions}. */
@@ -31,7 +31,7 @@ export class Lifecycle {
 
   /** Runs `work` in a scope that ends with the signal or the client. {@link close} waits for it. */
   run<Result>(signal: AbortSignal | undefined, work: (scope: Scope) => Promise<Result>): Promise<Result> {
-    return this.running.add(this.work.child(signal).run(work));
+    return this.pendingTasks.add(this.work.child(signal).run(work));
   }
 
   /** A loop that is listed in {@link loops} until its scope ends. */
@@ -60,7 +60,7 @@ export class Lifecycle {
       scope.end(new RaftdbError(message, { code: 'SHUTTING_DOWN', status: null }));
     };
     scope.own(owner.onEnd(() => scope.setTimer(giveUp, cleanUpMsMax)));
-    return this.running.add(
+    return this.pendingTasks.add(
       scope.run(async () => {
         const result = await requests(scope);
         this.lastReleaseMs = this.runtime.nowMs();
@@ -73,8 +73,8 @@ export class Lifecycle {
   async close(): Promise<void> {
     const reason = new RaftdbError('The client was closed.', { code: 'SHUTTING_DOWN', status: null });
     this.work.end(reason);
-    while (!this.running.isIdle) {
-      await this.running.ended();
+    while (!this.pendingTasks.isIdle) {
+      await this.pendingTasks.ended();
     }
     this.requests.end(reason);
   }

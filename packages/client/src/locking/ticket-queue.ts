@@ -69,13 +69,13 @@ export class TicketQueue {
 
   private async watch(client: ClientParts, folder: string, loop: BackgroundLoop): Promise<void> {
     const { scope } = this;
-    const copy = new WatchCache(scope.runtime);
+    const cache = new WatchCache(scope.runtime);
     const options = { prefixes: folder, initial: true, keysOnly: true };
     for await (const event of watchEvents({ ...client, scope, loop }, options)) {
-      copy.take(event);
+      cache.take(event);
       this.update(
         ticketsOf(
-          [...copy.keys()].flatMap((key) => copy.getItem(key) ?? []),
+          [...cache.keys()].flatMap((key) => cache.getItem(key) ?? []),
           folder,
         ),
       );

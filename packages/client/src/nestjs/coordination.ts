@@ -60,7 +60,7 @@ export class Coordination implements BeforeApplicationShutdown, OnApplicationShu
   private readonly draining: Scope;
   private cancelGrace: Cancel | undefined;
   private readonly leaderships = new Map<string, Leadership>();
-  private readonly running = new PendingTasks();
+  private readonly pendingTasks = new PendingTasks();
   private readonly outage: Outage;
   readonly scheduled = new ScheduledCalls();
   readonly locks: LockedCalls;
@@ -82,7 +82,7 @@ export class Coordination implements BeforeApplicationShutdown, OnApplicationShu
     this.cancelGrace ??= this.draining.setTimer(() => {
       this.draining.end(this.serving.reason);
     }, graceMs);
-    await Promise.all([this.running.ended(), this.locks.ended(), this.jobs.ended()]);
+    await Promise.all([this.pendingTasks.ended(), this.locks.ended(), this.jobs.ended()]);
   }
 
   onApplicationShutdown(): void {
@@ -134,7 +134,7 @@ export class Coordination implements BeforeApplicationShutdown, OnApplicationShu
     }
     const leadership = new Leadership(this.client, this.serving.child(), candidacy);
     this.leaderships.set(name, leadership);
-    void this.running.add(leadership.stand(this.outage.logElectionError.bind(this.outage, name)));
+    void this.pendingTasks.add(leadership.stand(this.outage.logElectionError.bind(this.outage, name)));
     return leadership;
   }
 
@@ -152,16 +152,16 @@ export class Coordination implements BeforeApplicationShutdown, OnApplicationShu
     }
     let isTold = options.initial === true;
     const scope = this.serving.child();
-    const copy = new WatchCache(this.runtime);
+    const cache = new WatchCache(this.runtime);
     const tellEach = async (keys: readonly string[]): Promise<void> => {
       for (const key of keys) {
         if (scope.isEnded) {
           return;
         }
         try {
-          const { value, modRevision: revision } = copy.getItem(key) ?? {
+          const { value, modRevision: revision } = cache.getItem(key) ?? {
             value: undefined,
-            modRevision: copy.revision,
+            modRevision: cache.revision,
           };
           await tell({ key, value, revision });
         } catch (error) {
@@ -185,12 +185,12 @@ export class Coordination implements BeforeApplicationShutdown, OnApplicationShu
       });
       const onEvent = async (changed: readonly string[]): Promise<void> => {
         if (isTold) {
-          await this.running.add(tellEach(changed));
+          await this.pendingTasks.add(tellEach(changed));
         }
         isTold = true;
         resolve();
       };
-      void followKeys(this.client, copy, { selected: { prefixes: prefix }, scope, loop, onEvent }).then(resolve);
+      void followKeys(this.client, cache, { selected: { prefixes: prefix }, scope, loop, onEvent }).then(resolve);
     });
   }
 }

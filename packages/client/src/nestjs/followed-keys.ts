@@ -21,7 +21,7 @@ interface Following {
 /** Lets a copy follow the selected keys, until the scope ends or the client is closed. Never rejects. */
 export async function followKeys(
   client: RaftdbClient,
-  copy: WatchCache,
+  cache: WatchCache,
   { selected, scope, loop, onEvent }: Following,
 ): Promise<void> {
   const { signal } = scope;
@@ -31,11 +31,11 @@ export async function followKeys(
     progress: true,
     signal,
     loop,
-    onOtherCluster: copy.forgetRevisions,
+    onOtherCluster: cache.forgetRevisions,
   };
   try {
     for await (const event of client.watch(options)) {
-      await onEvent(copy.take(event), event);
+      await onEvent(cache.take(event), event);
     }
   } catch (error) {
     // The loop outlasts every error of the store, so this is an invalid selection or the end of the scope.

@@ -15,7 +15,7 @@ import { shutdownError } from './shutdown-order.js';
 /** Schedules the methods with `@Job`. */
 export class JobRunner {
   private readonly logger = new Logger('Raftdb');
-  private readonly running = new PendingTasks();
+  private readonly pendingTasks = new PendingTasks();
 
   constructor(
     private readonly client: RaftdbClient,
@@ -43,7 +43,7 @@ export class JobRunner {
   }
 
   ended(): Promise<void> {
-    return this.running.ended();
+    return this.pendingTasks.ended();
   }
 
   private schedule(job: JobMethod): void {
@@ -53,7 +53,7 @@ export class JobRunner {
     const loop = lifecycleOf(client).startLoop(scope, { kind: 'election', name, isPersistent: true, onError });
     // The errors of the store go to the loop, and `attempt` logs those of the method.
     const options = { ...job.options, signal: scope.signal, loop, onError: () => undefined };
-    void this.running.add(client.schedule(name, options, this.attempt.bind(this, job)));
+    void this.pendingTasks.add(client.schedule(name, options, this.attempt.bind(this, job)));
   }
 
   private async attempt({ name, who, work }: JobMethod, given: HeldLock, run: JobRun): Promise<void> {

@@ -22,7 +22,7 @@ const retentionMsMin = 600_000;
 const ttlMsMin = 1000;
 const ttlMsMax = 365 * 24 * 3_600_000;
 
-interface Mark {
+interface RunRecord {
   /** Start of the period, in ISO 8601. */
   readonly since: string;
   /** The key's remaining TTL at the time when the run stops covering new calls. */
@@ -79,17 +79,17 @@ export class LastRunRecord {
 
   /** Whether the method has run for the period in which it was called. */
   async isDone(): Promise<boolean> {
-    return (await this.isMarked()) || this.hasSubstitute();
+    return (await this.hasRecord()) || this.hasSubstitute();
   }
 
   /** The time of the run that covers this call, in ISO 8601, if that run was manual. */
   async manualRun(): Promise<string | undefined> {
     const found = await this.client.getItem(this.key, { level: 'consistent' });
-    const mark = found === undefined ? undefined : this.plain<Mark>(found);
-    return mark?.value.isManual === true && this.covers(mark) ? mark.value.since : undefined;
+    const record = found === undefined ? undefined : this.plain<RunRecord>(found);
+    return record?.value.isManual === true && this.covers(record) ? record.value.since : undefined;
   }
 
-  private async isMarked(): Promise<boolean> {
+  private async hasRecord(): Promise<boolean> {
     const alias = await this.readAlias();
     if (alias !== undefined && !this.isAfterPeriod(String(this.plain(alias).value))) {
       return true;
@@ -98,10 +98,10 @@ export class LastRunRecord {
     if (found === undefined) {
       return false;
     }
-    const mark = this.plain<Mark>(found);
-    this.readRevision = mark.modRevision;
-    const isAliasDeleted = mark.value.hasAlias && this.mayUseAlias && alias === undefined && leftMsOf(mark) > 0;
-    return !isAliasDeleted && this.covers(mark);
+    const record = this.plain<RunRecord>(found);
+    this.readRevision = record.modRevision;
+    const isAliasDeleted = record.value.hasAlias && this.mayUseAlias && alias === undefined && leftMsOf(record) > 0;
+    return !isAliasDeleted && this.covers(record);
   }
 
   private async hasSubstitute(): Promise<boolean> {
@@ -109,8 +109,8 @@ export class LastRunRecord {
       return false;
     }
     for await (const found of this.client.list(`${this.key}/`, { level: 'consistent' })) {
-      const item = this.plain<Mark>(found);
-      if (item.lease !== undefined && typeof (item.value as Partial<Mark> | null)?.since === 'string') {
+      const item = this.plain<RunRecord>(found);
+      if (item.lease !== undefined && typeof (item.value as Partial<RunRecord> | null)?.since === 'string') {
         if (this.covers(item)) {
           return true;
         }
@@ -125,9 +125,9 @@ export class LastRunRecord {
     return { ...item, value: JSON.parse(formatOf(this.client).stringify(item.value) ?? 'null') as Value };
   }
 
-  private covers(mark: Item<Mark>): boolean {
+  private covers(record: Item<RunRecord>): boolean {
     const delayMs = Math.max(0, this.call.runtime.dateMs() - this.call.dueMs);
-    return leftMsOf(mark) + delayMs > 0 && !this.isAfterPeriod(mark.value.since);
+    return leftMsOf(record) + delayMs > 0 && !this.isAfterPeriod(record.value.since);
   }
 
   /**
@@ -204,7 +204,7 @@ export class LastRunRecord {
   }
 
   private async writeSubstitute(startedMs: number): Promise<void> {
-    const { value, ttl } = this.markFor(startedMs);
+    const { value, ttl } = this.recordFor(startedMs);
     const path = lockPath(fullName(this.client, `${this.key}/${this.held.fence}`));
     const lock = await this.client.request<Lock>('POST', path, { body: { ttl, value } });
     this.substitute = lock.lease;
@@ -230,7 +230,7 @@ export class LastRunRecord {
     return this.call.dueMs >= Date.parse(since) + this.coveredMs;
   }
 
-  private markFor(startedMs: number): { readonly value: Mark; readonly ttl: string; readonly leftMs: number } {
+  private recordFor(startedMs: number): { readonly value: RunRecord; readonly ttl: string; readonly leftMs: number } {
     const { dueMs, periodMs, isManual, runtime } = this.call;
     // A run that is whole periods late counts for the period in which it starts, so that a backlog of calls does not
     // run in full.
@@ -248,11 +248,13 @@ export class LastRunRecord {
 
   private putsFor(startedMs: number): readonly Operation[] {
     const { periodMs, runtime } = this.call;
-    const { value, ttl, leftMs } = this.markFor(startedMs);
-    const mark: Operation = { op: 'put', key: this.key, value, ttl };
+    const { value, ttl, leftMs } = this.recordFor(startedMs);
+    const record: Operation = { op: 'put', key: this.key, value, ttl };
     // After a late run, earlier clients that were delayed as well must still find the alias.
     const aliasMs = validTtlMs(Math.max(leftMs, startedMs + periodMs - this.coveredMs - runtime.dateMs()));
-    return this.mayUseAlias ? [mark, { op: 'put', key: this.alias, value: value.since, ttl: `${aliasMs}ms` }] : [mark];
+    return this.mayUseAlias
+      ? [record, { op: 'put', key: this.alias, value: value.since, ttl: `${aliasMs}ms` }]
+      : [record];
   }
 
   /** Stops using the alias if the error may be a missing permission for it. @throws Any other error. */
@@ -265,7 +267,7 @@ export class LastRunRecord {
 }
 
 /** How much longer a record covers new calls, by the store's clock. */
-function leftMsOf({ remainingMs = Infinity, value }: Item<Mark>): number {
+function leftMsOf({ remainingMs = Infinity, value }: Item<RunRecord>): number {
   return remainingMs - value.retentionMs;
 }
 

@@ -17,7 +17,7 @@ export interface Candidacy {
 /** Takes part in one election for as long as the application runs. */
 export class Leadership {
   private held: HeldLock | null = null;
-  private readonly running = new PendingTasks();
+  private readonly pendingTasks = new PendingTasks();
   private readonly nested: CallQueue;
   private readonly undecided: Scope;
   /** Resolves when the first attempt has won, lost or failed. */
@@ -67,7 +67,7 @@ export class Leadership {
     if (held === null || held.signal.aborted) {
       return undefined;
     }
-    return this.running.add(runHolding({ held, client, nested, isExclusive: false }, work));
+    return this.pendingTasks.add(runHolding({ held, client, nested, isExclusive: false }, work));
   }
 
   /** Leads until the lock is lost or the application ends. Nobody else leads before the work has ended. */
@@ -76,7 +76,7 @@ export class Leadership {
     this.undecided.end();
     await untilAborted(held.signal);
     this.held = null;
-    await this.running.ended();
+    await this.pendingTasks.ended();
     await this.nested.drained();
   }
 }

@@ -44,7 +44,7 @@ export class LockedCalls {
   /** The value of each lock, by which an operator finds the replica that holds it. */
   private readonly holder = `${hostname()} (pid ${process.pid})`;
   private readonly sharedPeriods = new SharedPeriods(this.logger);
-  private readonly running = new PendingTasks();
+  private readonly pendingTasks = new PendingTasks();
   /** Jobs whose time came while the store was away, and when it last did, by the wall clock. */
   private readonly owed = new Map<string, number>();
 
@@ -61,7 +61,7 @@ export class LockedCalls {
 
   /** Resolves when all calls have ended. */
   ended(): Promise<void> {
-    return this.running.ended();
+    return this.pendingTasks.ended();
   }
 
   /** See `WithLock`. */
@@ -72,7 +72,7 @@ export class LockedCalls {
     if (options.oncePer !== undefined) {
       this.sharedPeriods.observe(name, durationMs('oncePer', options.oncePer), call);
     }
-    return this.running.add(this.runOrSkip(name, options, call));
+    return this.pendingTasks.add(this.runOrSkip(name, options, call));
   }
 
   private async runOrSkip(name: string, options: WithLockOptions, call: Call): Promise<unknown> {
@@ -140,7 +140,7 @@ export class LockedCalls {
         caller === undefined
           ? client.lock(name, { value: this.holder, ...options }, (held) => hold(completeLock(client, name, held)))
           : caller.nested.run(() => hold(caller.held), options.waitMs, this.endOfNestedWait(caller));
-      this.running.add(released).then(resolve, reject);
+      this.pendingTasks.add(released).then(resolve, reject);
     });
   }
 
@@ -175,15 +175,15 @@ export class LockedCalls {
   private async runOnce({ held, nested }: LockScope, oncePer: string, call: Call): Promise<unknown> {
     const { method, work, dueMs, isManual } = call;
     const { runtime } = this.serving;
-    const mark = new LastRunRecord(this.client, held, {
+    const lastRun = new LastRunRecord(this.client, held, {
       method,
       dueMs,
       isManual,
       periodMs: durationMs('oncePer', oncePer),
       runtime,
     });
-    if (await mark.isDone()) {
-      await this.logSkip(mark, call);
+    if (await lastRun.isDone()) {
+      await this.logSkip(lastRun, call);
       return undefined;
     }
     held.throwIfLost();
@@ -191,7 +191,7 @@ export class LockedCalls {
     const result = await work();
     // Work that lost its lock may have returned early.
     held.throwIfLost();
-    const write = (): Promise<void> => mark.write(startedMs);
+    const write = (): Promise<void> => lastRun.write(startedMs);
     try {
       await write();
     } catch (error) {
@@ -201,9 +201,9 @@ export class LockedCalls {
       void this.untilRetry(error);
       if (!(await this.retryWhile(isInterruption, write, held.signal))) {
         // Released before the run is recorded, the lock would let the next holder repeat it. A store can stay full, so with a
-        // substitute for the mark that wait ends with the period.
+        // substitute for the record that wait ends with the period.
         const mayPass = (next: unknown): boolean =>
-          isInterruption(next) || (isStoreFull(next) && mark.needsLock(startedMs));
+          isInterruption(next) || (isStoreFull(next) && lastRun.needsLock(startedMs));
         void nested.run(() => this.retryWhile(mayPass, write, this.serving.signal));
         // If only this replica is cut off, another one repeats the run, and only one call of a period may succeed.
         throw error;
@@ -213,9 +213,9 @@ export class LockedCalls {
   }
 
   /** Warns once if a manual run replaces a scheduled one. Skips after another replica's scheduled run are routine. */
-  private async logSkip(mark: LastRunRecord, { method, isManual }: Call): Promise<void> {
+  private async logSkip(lastRun: LastRunRecord, { method, isManual }: Call): Promise<void> {
     // The call has its outcome, which a read for the log must not change.
-    const since = isManual ? undefined : await mark.manualRun().catch(() => undefined);
+    const since = isManual ? undefined : await lastRun.manualRun().catch(() => undefined);
     if (since !== undefined && this.loggedRuns.get(method) !== since) {
       this.loggedRuns.set(method, since);
       this.logger.warn(

@@ -26,8 +26,8 @@ export class OutageGrace<Value> implements EventFilter<Value> {
     if (event.type !== 'present') {
       return event;
     }
-    const { copy } = this.context;
-    const absent = new Set(copy.keys());
+    const { cache } = this.context;
+    const absent = new Set(cache.keys());
     for (const { key } of event.items) {
       absent.delete(key);
       this.forget(key);
@@ -35,7 +35,7 @@ export class OutageGrace<Value> implements EventFilter<Value> {
     for (const key of absent) {
       this.keep(key, graceMs);
     }
-    return { ...event, items: [...event.items, ...[...absent].flatMap((key) => copy.getItem(key) ?? [])] };
+    return { ...event, items: [...event.items, ...[...absent].flatMap((key) => cache.getItem(key) ?? [])] };
   }
 
   /** Of the grace that follows the latest outage. */
@@ -67,14 +67,14 @@ export class OutageGrace<Value> implements EventFilter<Value> {
 
   /** During another outage the list stays as it is. */
   private endGrace(key: string, restarts: number): void {
-    const { loop, copy, apply } = this.context;
+    const { loop, cache, apply } = this.context;
     this.forget(key);
     if (loop.status.state !== 'active') {
       this.keep(key, graceMs, restarts);
     } else if (this.leftMs > 0 && restarts < restartsMax) {
       this.keep(key, this.leftMs, restarts + 1);
     } else {
-      apply({ type: 'change', revision: copy.revision, changes: [{ type: 'delete', key, reason: 'expired' }] });
+      apply({ type: 'change', revision: cache.revision, changes: [{ type: 'delete', key, reason: 'expired' }] });
     }
   }
 }

@@ -18,7 +18,7 @@ export interface EventFilter<Value> {
 }
 
 export interface FilterContext<Value> {
-  readonly copy: WatchCache<Value>;
+  readonly cache: WatchCache<Value>;
   readonly scope: Scope;
   readonly loop: BackgroundLoop;
   /** Gives the copy an event that was held back. */
@@ -50,7 +50,7 @@ export class CachedKeys<Value = unknown> extends WatchCache<Value> {
   ): Promise<CachedKeys<Value>> {
     const { lifecycle } = client.requester;
     const scope = lifecycle.work.child(signal);
-    const copy = new CachedKeys<Value>(scope, lifecycle.startLoop(scope, { kind: 'copy', name: prefix, onError }));
+    const cache = new CachedKeys<Value>(scope, lifecycle.startLoop(scope, { kind: 'copy', name: prefix, onError }));
     let cancelTimeout: Cancel | undefined;
     try {
       await new Promise<void>((resolve, reject) => {
@@ -58,16 +58,16 @@ export class CachedKeys<Value = unknown> extends WatchCache<Value> {
           if (mayStartEmpty === true) {
             resolve();
           } else {
-            scope.end(timeoutError(copy.status.error));
+            scope.end(timeoutError(cache.status.error));
           }
         }, timeoutMs);
         // Whoever waits hears of the error; later ones are shown by `error` and `status`.
-        copy.follow(client, prefix, resolve).catch(reject);
+        cache.follow(client, prefix, resolve).catch(reject);
       });
       if (lifecycle.hasChangingToken) {
-        copy.loop.persist();
+        cache.loop.persist();
       }
-      return copy;
+      return cache;
     } catch (error) {
       scope.end(error);
       throw error;
@@ -106,7 +106,7 @@ export class CachedKeys<Value = unknown> extends WatchCache<Value> {
   persistWith(filterOf: (context: FilterContext<Value>) => EventFilter<Value>): void {
     const { scope, loop } = this;
     loop.persist();
-    this.events = filterOf({ copy: this, scope, loop, apply: this.apply.bind(this) });
+    this.events = filterOf({ cache: this, scope, loop, apply: this.apply.bind(this) });
   }
 
   private async follow(client: WatchClient, prefix: string, onComplete: () => void): Promise<void> {

@@ -77,8 +77,8 @@ export const serverDefects: readonly Defect[] = [
     edits: [
       {
         file: 'src/cluster/level/level-monitor.ts',
-        before: 'commonLevel(this.programs())',
-        after: 'commonLevel(this.programs()) - 1',
+        before: 'commonLevel(this.memberLevels())',
+        after: 'commonLevel(this.memberLevels()) - 1',
       },
     ],
     check: 'level',

@@ -10,7 +10,7 @@ import type { Choice, Version } from './document-versions.js';
 
 interface Context {
   readonly client: RaftdbClient;
-  readonly copy: WatchCache;
+  readonly cache: WatchCache;
   readonly signal: AbortSignal;
 }
 
@@ -35,7 +35,7 @@ export class DocumentSource<Values> implements ConfigSource<Values> {
     if (changed.length === 0 && !this.hasGap) {
       return false;
     }
-    const value = this.context.copy.get(this.options.key);
+    const value = this.context.cache.get(this.options.key);
     this.queued = [{ revision, value }, ...this.queued.slice(0, versionsMax - 1)];
     return true;
   }

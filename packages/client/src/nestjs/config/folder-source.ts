@@ -27,7 +27,7 @@ export class FolderSource<Values> implements ConfigSource<Values> {
   private start: StartValues<Values> | null;
 
   constructor(
-    private readonly context: { readonly copy: WatchCache; readonly signal: AbortSignal },
+    private readonly context: { readonly cache: WatchCache; readonly signal: AbortSignal },
     private readonly options: StoredConfigOptions<Values>,
     start: StartValues<Values>,
   ) {
@@ -41,17 +41,17 @@ export class FolderSource<Values> implements ConfigSource<Values> {
   }
 
   add(changed: readonly string[], event: WatchEvent): boolean {
-    const { copy } = this.context;
+    const { cache } = this.context;
     const keys = [...changed, ...this.takeStartKeys()];
     if (keys.length === 0) {
       return false;
     }
-    const writes = event.type === 'change' ? [keys] : writesOf(keys, (key) => copy.getItem(key)?.modRevision);
+    const writes = event.type === 'change' ? [keys] : writesOf(keys, (key) => cache.getItem(key)?.modRevision);
     const batch = this.batchFor(keys);
     for (const write of writes) {
       batch.writes.add(write);
     }
-    keys.forEach((key) => batch.values.set(key, copy.get(key)));
+    keys.forEach((key) => batch.values.set(key, cache.get(key)));
     return true;
   }
 
@@ -73,7 +73,7 @@ export class FolderSource<Values> implements ConfigSource<Values> {
       return [];
     }
     this.start = null;
-    keys.taken = start.taken ?? entriesBelow(this.options.prefix, start.stored, this.context.copy.keys());
+    keys.taken = start.taken ?? entriesBelow(this.options.prefix, start.stored, this.context.cache.keys());
     return keys.taken.keys();
   }
 

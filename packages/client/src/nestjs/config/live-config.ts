@@ -40,7 +40,7 @@ export class LiveConfig<Values extends object> {
   readonly #options: LiveOptions<Values>;
   readonly #logger = new Logger(this.constructor.name);
   readonly #listeners = new Set<(values: Values) => unknown>();
-  readonly #copy: WatchCache;
+  readonly #cache: WatchCache;
   readonly #scope: Scope;
   readonly #loop: BackgroundLoop;
   readonly #source: ConfigSource<Values>;
@@ -55,11 +55,11 @@ export class LiveConfig<Values extends object> {
     const name = nameOf(options);
     const lifecycle = lifecycleOf(client);
     const scope = lifecycle.work.child();
-    const copy = new WatchCache(lifecycle.runtime);
-    const context = { client, copy, signal: scope.signal };
+    const cache = new WatchCache(lifecycle.runtime);
+    const context = { client, cache, signal: scope.signal };
     this.#client = client;
     this.#options = options;
-    this.#copy = copy;
+    this.#cache = cache;
     this.#scope = scope;
     this.#source = isDocument(options)
       ? new DocumentSource(context, options, start)
@@ -77,7 +77,7 @@ export class LiveConfig<Values extends object> {
     this.#loop.setProblem(this.#state.error, this.#state.withheldKeys);
     if (!lacks(client, 'watch')) {
       const selected = isDocument(options) ? { keys: name } : { prefixes: name };
-      void followKeys(client, copy, { selected, scope, loop: this.#loop, onEvent: this.#queue.bind(this) });
+      void followKeys(client, cache, { selected, scope, loop: this.#loop, onEvent: this.#queue.bind(this) });
     }
   }
 
@@ -135,7 +135,7 @@ export class LiveConfig<Values extends object> {
 
   async #apply(): Promise<void> {
     const before = this.#source.state;
-    const confirmedMs = this.#scope.runtime.nowMs() - this.#copy.ageMs;
+    const confirmedMs = this.#scope.runtime.nowMs() - this.#cache.ageMs;
     this.#queuedMs = null;
     await this.#source.apply();
     if (this.#scope.isEnded) {
