@@ -88,13 +88,13 @@ export class RaftNode implements LoopEffects {
     this.raftCore = new RaftCore(config, new Random(randomInt(2 ** 32)), durable);
     this.overfullLog = new OverfullLog(this.raftCore, followerLogBytes(settings));
     const { submit, fail } = this;
-    const room = {
+    const resources = {
       scheduler,
       freeSpace,
       reserveBytes: settings.storageReserveBytes,
       memoryBytes: settings.memoryBytes,
     };
-    this.snapshots = new SnapshotWorker(stores.snapshots, stateMachine, { submit, fail, metrics }, room);
+    this.snapshots = new SnapshotWorker(stores.snapshots, stateMachine, { submit, fail, metrics }, resources);
     this.loop = new RaftLoop({
       core: this.raftCore,
       stateMachine,

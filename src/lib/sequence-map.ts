@@ -23,14 +23,14 @@ export class SequenceMap<T extends object> {
   /** @returns The number of the value. The first one is 1. */
   add(value: T): number {
     this.lastNumber += 1;
-    const place = this.lastNumber % recentMax;
-    const former = this.recent[place] ?? null;
+    const slot = this.lastNumber % recentMax;
+    const former = this.recent[slot] ?? null;
     if (former === null) {
       this.recentCount += 1;
     } else {
       this.late.set(this.lastNumber - recentMax, former);
     }
-    this.recent[place] = value;
+    this.recent[slot] = value;
     return this.lastNumber;
   }
 

@@ -27,7 +27,7 @@ export function certificateWarnings(
       ? null
       : `${files.cert} is for ${own.subjectAltName ?? 'no name'}, but this node advertises ${host}: issue a certificate with that name`,
     chainWarning(files, certificates),
-  ].filter((note) => note !== null);
+  ].filter((warning) => warning !== null);
 }
 
 /** A warning if the certificate is not currently valid or expires soon; otherwise null. */

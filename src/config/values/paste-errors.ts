@@ -48,11 +48,12 @@ function firstKind(text: string): (typeof kinds)[number] | undefined {
 export function pasteErrorInPath(path: string): PasteError | null {
   const whole = pasteErrorIn(path);
   const parts = (whole?.clean ?? path).split('/');
-  const slips = parts.map((part) => (/^["'].*["']$|\p{Cc}/u.test(part) ? pasteErrorIn(part) : null));
-  const clean = parts.map((part, place) => (slips[place]?.clean ?? part).replace(/\p{Cc}/gu, '')).join('/');
+  const partErrors = parts.map((part) => (/^["'].*["']$|\p{Cc}/u.test(part) ? pasteErrorIn(part) : null));
+  const clean = parts.map((part, index) => (partErrors[index]?.clean ?? part).replace(/\p{Cc}/gu, '')).join('/');
   if (clean === path) {
     return null;
   }
-  const cause = whole?.cause ?? slips.find((pasteError) => pasteError !== null)?.cause ?? 'a control character in it';
+  const cause =
+    whole?.cause ?? partErrors.find((pasteError) => pasteError !== null)?.cause ?? 'a control character in it';
   return { cause, clean };
 }

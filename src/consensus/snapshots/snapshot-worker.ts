@@ -28,13 +28,13 @@ export class SnapshotWorker {
   /** Resolves when no local snapshot is being written. */
   private writing: Promise<void> = Promise.resolve();
   private isReloading = false;
-  private readonly disk: SnapshotDiskSpace;
+  private readonly diskSpace: SnapshotDiskSpace;
   private readonly logger = new Logger('Snapshots');
 
   /**
    * @param submit - Takes the input that ends a task.
    * @param fail - Called once the store fails: the node cannot go on.
-   * @param room - The free space, how much of it is reserved, and the memory and the time of the node.
+   * @param resources - The free space, how much of it is reserved, and the memory and the time of the node.
    */
   constructor(
     private readonly store: SnapshotStore,
@@ -44,14 +44,14 @@ export class SnapshotWorker {
       readonly fail: (error: unknown) => void;
       readonly metrics: Metrics;
     },
-    private readonly room: {
+    private readonly resources: {
       readonly freeSpace: FreeSpace;
       readonly reserveBytes: number;
       readonly memoryBytes: number;
       readonly scheduler: Scheduler;
     },
   ) {
-    this.disk = new SnapshotDiskSpace(store, room);
+    this.diskSpace = new SnapshotDiskSpace(store, resources);
   }
 
   run(task: SnapshotTask): void {
@@ -93,10 +93,10 @@ export class SnapshotWorker {
   }
 
   private async storeChunk(task: Extract<SnapshotTask, { kind: 'storeChunk' }>): Promise<void> {
-    await this.disk.require(task.chunk, task.metadata.byteCount);
+    await this.diskSpace.require(task.chunk, task.metadata.byteCount);
     this.requireMemory(task.metadata.byteCount);
     if (task.chunk === 0) {
-      const sizes = { snapshotBytes: task.metadata.byteCount, memoryBytes: this.room.memoryBytes };
+      const sizes = { snapshotBytes: task.metadata.byteCount, memoryBytes: this.resources.memoryBytes };
       this.restore = fitsBeside(this.stateMachine.size(), sizes) ? this.stateMachine.startRestore() : null;
       this.receiver = this.restore ?? this.stateMachine.startVerification();
       await this.store.begin('received');
@@ -117,7 +117,7 @@ export class SnapshotWorker {
     this.receiver = this.restore = null;
     receiver.verify();
     await this.store.commit('received', metadata);
-    await unlessFull(this.disk.release());
+    await unlessFull(this.diskSpace.release());
     if (restore === null) {
       // Opening the storage again drops all drafts, so none may be in use.
       this.isReloading = true;
@@ -128,7 +128,7 @@ export class SnapshotWorker {
   }
 
   private requireMemory(snapshotBytes: number): void {
-    const { memoryBytes } = this.room;
+    const { memoryBytes } = this.resources;
     if (!fitsAlone({ snapshotBytes, memoryBytes })) {
       throw new SnapshotCapacityError(
         `its data take at least ${sizeText(snapshotBytes)}; give this node more than ${sizeText(memoryBytes)} of memory`,
@@ -154,10 +154,10 @@ export class SnapshotWorker {
   private async write(plan: SnapshotPlan): Promise<SnapshotMetadata | null> {
     try {
       const { bytesMax = Infinity } = plan;
-      const metadata = await writeSnapshot(this.store, plan, this.room.scheduler, (chunk) =>
-        this.disk.require(chunk, bytesMax),
+      const metadata = await writeSnapshot(this.store, plan, this.resources.scheduler, (chunk) =>
+        this.diskSpace.require(chunk, bytesMax),
       );
-      await unlessFull(this.disk.release());
+      await unlessFull(this.diskSpace.release());
       return metadata;
     } catch (error) {
       if (!isFull(error)) {

@@ -30,13 +30,13 @@ export interface InitialMember {
 }
 
 /** The members of a new cluster: all of them voters. */
-export function bootstrapMembers(founders: readonly InitialMember[]): Configuration {
-  return new Configuration(founders.map((founder) => ({ ...founder, role: 'voter', promote: true })));
+export function bootstrapMembers(members: readonly InitialMember[]): Configuration {
+  return new Configuration(members.map((member) => ({ ...member, role: 'voter', promote: true })));
 }
 
 /** The id of the cluster that these members bootstrap: a hash of their node and instance ids, equal on all of them. */
-export function bootstrapClusterId(founders: readonly Pick<InitialMember, 'id' | 'instanceId'>[]): string {
-  const names = founders.map(({ id, instanceId }) => `${id} ${instanceId}`).sort();
+export function bootstrapClusterId(members: readonly Pick<InitialMember, 'id' | 'instanceId'>[]): string {
+  const names = members.map(({ id, instanceId }) => `${id} ${instanceId}`).sort();
   return createHash('sha256')
     .update(names.join('\n'))
     .digest('hex')
@@ -48,8 +48,8 @@ export function bootstrapClusterId(founders: readonly Pick<InitialMember, 'id' |
  *
  * All later members are added by configuration changes, so that every log begins with the same entry.
  */
-export function bootstrapWrite(founders: readonly InitialMember[]): LogWrite {
-  const data = encodeConfiguration(bootstrapMembers(founders));
+export function bootstrapWrite(members: readonly InitialMember[]): LogWrite {
+  const data = encodeConfiguration(bootstrapMembers(members));
   return {
     reset: null,
     entries: [{ ...bootstrapPosition, kind: 'configuration', timeMs: 0, proposal: null, data }],

@@ -13,8 +13,10 @@ export function requiredPermissions({
   command,
   fence,
 }: Pick<CommandEnvelope, 'command' | 'fence'>): Iterable<RequiredPermission> | null {
-  const needs = permissionsOfCommand(command);
-  return needs === null || fence === undefined ? needs : joinPermissions(needs, fencePermissions(fence));
+  const permissions = permissionsOfCommand(command);
+  return permissions === null || fence === undefined
+    ? permissions
+    : joinPermissions(permissions, fencePermissions(fence));
 }
 
 /** Concatenates lazily, since a put can have hundreds of thousands of keys. */

@@ -23,28 +23,28 @@ export class FollowedChange {
   readonly key: string;
 
   constructor(
-    private readonly past: HistoryReader,
-    private readonly place: Place,
+    private readonly historyReader: HistoryReader,
+    private readonly position: Place,
   ) {
-    this.revision = revisionAt(place.view, place.offset);
-    this.key = keyAt(place, place.offset);
+    this.revision = revisionAt(position.view, position.offset);
+    this.key = keyAt(position, position.offset);
   }
 
   /** The value after the change; null if the key was deleted. */
   get stored(): StoredValue | null {
-    return isDeletion(kindAt(this.place.bytes, this.place.offset))
+    return isDeletion(kindAt(this.position.bytes, this.position.offset))
       ? null
-      : (this.past.at(this.revision).get(this.key) ?? null);
+      : (this.historyReader.at(this.revision).get(this.key) ?? null);
   }
 
   /** Why the key was deleted; null if it was not. */
   get reason(): DeletionReason | null {
-    return deletionReasonOf(kindAt(this.place.bytes, this.place.offset));
+    return deletionReasonOf(kindAt(this.position.bytes, this.position.offset));
   }
 
   /** The value before the change; null if the key was created. */
   get former(): StoredValue | null {
-    return storedOf(readChange(this.place, this.place.offset, { revision: Infinity, level: Infinity }));
+    return storedOf(readChange(this.position, this.position.offset, { revision: Infinity, level: Infinity }));
   }
 }
 
@@ -101,7 +101,7 @@ export class HistoryReader {
     for (const [, address] of history.deletionsIn(rangeOf(page))) {
       const { key, former, revision, timeMs, tokenName } = history.read(address);
       if (isForGood(former?.extra ?? null)) {
-        deletions.push({ key, revision, timeMs: history.clock.timeOfDay({ revision, timeMs }), tokenName });
+        deletions.push({ key, revision, timeMs: history.wallClockOffsets.timeOfDay({ revision, timeMs }), tokenName });
       }
       visited += 1;
       if (visited === page.limit) {
@@ -113,8 +113,8 @@ export class HistoryReader {
 
   /** The changes after a revision, oldest first, omitting the first `skipped`. Valid only until the store changes. */
   *changesAfter(revision: number, skipped: number): Generator<FollowedChange, void> {
-    for (const place of this.history.changesAfter(revision, skipped)) {
-      yield new FollowedChange(this, place);
+    for (const position of this.history.changesAfter(revision, skipped)) {
+      yield new FollowedChange(this, position);
     }
   }
 
@@ -146,7 +146,7 @@ export class HistoryReader {
         revision,
         stored,
         reason: deletionReasonOf(change.kind),
-        timeMs: history.clock.timeOfDay({ revision, timeMs }),
+        timeMs: history.wallClockOffsets.timeOfDay({ revision, timeMs }),
         tokenName,
       };
       stored = storedOf(change);

@@ -90,7 +90,7 @@ export class KeyspaceLoader {
     requireIntact(history.oldest <= this.header.revision, 'the history is of the future');
     this.progress = { count: page.u53(), revision: history.oldest };
     for (let clocks = page.u32(); clocks > 0; clocks -= 1) {
-      history.clock.set({ sinceRevision: page.u53(), epochMs: page.u53() });
+      history.wallClockOffsets.set({ sinceRevision: page.u53(), epochMs: page.u53() });
     }
   }
 

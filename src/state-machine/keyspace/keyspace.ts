@@ -213,7 +213,7 @@ export class Keyspace {
   configureHistory({ bytesMax, sinceRevision, epochMs }: HistoryCommand): void {
     const { history, versions } = this.parts;
     history.setBytesMax(bytesMax);
-    history.clock.set({ sinceRevision, epochMs });
+    history.wallClockOffsets.set({ sinceRevision, epochMs });
     versions.trim();
     versions.correctClock({ sinceRevision, epochMs });
   }
@@ -287,7 +287,14 @@ export class Keyspace {
     }
     const revision = content.modRevision;
     const { tokenName = '', timeMs = null } = this.past.originOf(key, revision) ?? {};
-    return { key, revision, content, tokenName, timeMs, epochMs: this.parts.history.clock.epochOf(revision) };
+    return {
+      key,
+      revision,
+      content,
+      tokenName,
+      timeMs,
+      epochMs: this.parts.history.wallClockOffsets.epochOf(revision),
+    };
   }
 
   private get hasHistory(): boolean {

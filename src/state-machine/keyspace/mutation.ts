@@ -201,7 +201,7 @@ export class Mutation implements CommandOrigin {
   private addVersion(key: string, content: Version['content']): void {
     const { versions, history } = this.parts;
     const { revision, tokenName, timeMs } = this.context;
-    versions.add({ key, revision, content, tokenName, timeMs, epochMs: history.clock.epochOf(revision) });
+    versions.add({ key, revision, content, tokenName, timeMs, epochMs: history.wallClockOffsets.epochOf(revision) });
   }
 
   private extraOf(write: Pick<KeyWrite, 'lifetime' | 'isBytes'>): RecordExtra | null {

@@ -58,7 +58,7 @@ export class History implements ChangeObserver {
   /** The oldest revision that can be read: every later change is known. */
   oldest = 0;
   bytesMax = historyBytesDefault;
-  readonly clock = new WallClockOffsets();
+  readonly wallClockOffsets = new WallClockOffsets();
   private readonly memory = new ChangeMemory();
   private head: ChangeContext = { revision: 0, timeMs: 0, tokenName: '', deletionKind: changeKinds.deleted };
   /** The newest change of each key, also after it was dropped. */
@@ -79,12 +79,12 @@ export class History implements ChangeObserver {
   get checksum(): Hash64 {
     const { high, low } = this.memory.checksum;
     const hasher = new EntryHasher(historyDomain).number(this.oldest).number(this.bytesMax).number(this.count);
-    return this.clock.addTo(hasher.number(high >>> 0).number(low >>> 0)).finish();
+    return this.wallClockOffsets.addTo(hasher.number(high >>> 0).number(low >>> 0)).finish();
   }
 
   /** The `epochMs` of the latest clock; null if no leader has sent one. */
   get epochMs(): number | null {
-    return this.clock.segments.at(-1)?.epochMs ?? null;
+    return this.wallClockOffsets.segments.at(-1)?.epochMs ?? null;
   }
 
   /** The next changes belong to this command. */
@@ -153,12 +153,12 @@ export class History implements ChangeObserver {
     this.newest = new SlotLinks();
     this.deletions = this.newDeletions();
     this.oldest = revision;
-    this.clock.forgetBefore(revision);
+    this.wallClockOffsets.forgetBefore(revision);
   }
 
   freeze(): FrozenHistory {
-    const { oldest, bytesMax, count, clock } = this;
-    return { oldest, bytesMax, count, clock: clock.segments, changes: this.memory.freeze() };
+    const { oldest, bytesMax, count, wallClockOffsets } = this;
+    return { oldest, bytesMax, count, clock: wallClockOffsets.segments, changes: this.memory.freeze() };
   }
 
   /** The newest change of an existing key. @returns 0 if it was dropped. */
@@ -271,7 +271,7 @@ export class History implements ChangeObserver {
   private trim(): void {
     while (this.memory.bytes > this.bytesMax) {
       this.oldest = this.memory.dropOldestRevision();
-      this.clock.forgetBefore(this.oldest);
+      this.wallClockOffsets.forgetBefore(this.oldest);
       this.memory.limitSpareSlabs(this.bytesMax);
     }
     this.deletions.tidy();

@@ -28,7 +28,7 @@ export class WallClockOffsets {
   forgetBefore(oldest: number): void {
     const second = this.list[1];
     if (second !== undefined && second.sinceRevision <= oldest) {
-      this.list = this.list.filter((_, place) => (this.list[place + 1]?.sinceRevision ?? Infinity) > oldest);
+      this.list = this.list.filter((_, index) => (this.list[index + 1]?.sinceRevision ?? Infinity) > oldest);
     }
   }
 
