@@ -71,7 +71,7 @@ const rooms = {
     'joining',
   ],
   config: ['values', 'table', 'suggestions', 'reading'],
-  http: ['connections', 'responses', 'requests', 'server', 'openapi'],
+  http: ['connections', 'responses', 'requests', 'server', 'hooks', 'guards', 'openapi'],
   services: [
     ...['context', 'jwt', 'auth', 'limits', 'validation', 'gateway', 'health'],
     ...['kv', 'schema', 'lease', 'lock', 'watch', 'token', 'backup', 'quota'],
@@ -226,14 +226,17 @@ export default {
       from: {
         path: '^src/',
         pathNot: [
-          '^src/(transport/|tls/|dns/|http/server/secure-port\\.ts$|commands/node-supervisor\\.ts$)',
+          '^src/(transport/|tls/|dns/|http/hooks/client-certificate\\.ts$|commands/node-supervisor\\.ts$)',
           // This only makes the TLS options of the driver.
           '^src/storage/postgres/load-tls-files\\.ts$',
           // These only parse addresses.
           '^src/(config/values/networks|http/requests/trusted-proxies)\\.ts$',
         ],
       },
-      to: { path: '(node_modules/@nestjs/microservices/|^(node:)?net$|^(node:)?tls$)' },
+      to: {
+        path: '(node_modules/@nestjs/microservices/|^(node:)?net$|^(node:)?tls$)',
+        dependencyTypesNot: ['type-only'],
+      },
     },
     {
       name: 'client-stands-alone',

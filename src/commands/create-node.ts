@@ -5,9 +5,9 @@ import type { NestFastifyApplication } from '@nestjs/platform-fastify';
 import { AppModule } from '../app.module.js';
 import type { NodeOverrides } from '../app.module.js';
 import type { Settings } from '../config/table/settings.js';
-import { createHttpAdapter } from '../http/http-adapter.js';
-import { HttpHooks } from '../http/http-hooks.js';
-import type { TelemetryFactory } from '../http/http-hooks.js';
+import { HttpAdapter } from '../http/http-adapter.js';
+import { RequestPipeline } from '../http/request-pipeline.js';
+import type { TelemetryFactory } from '../http/request-pipeline.js';
 import type { NodeTls } from '../tls/node-tls.js';
 
 export interface NodeSurroundings {
@@ -25,9 +25,9 @@ export async function createNode(
 ): Promise<NestFastifyApplication> {
   const options = { abortOnError: false, logger };
   const root = AppModule.register(settings, tls, overrides);
-  const adapter = createHttpAdapter(settings, tls);
+  const adapter = new HttpAdapter(settings, tls);
   // eslint-disable-next-line @typescript-eslint/no-unsafe-class-instance-assignment -- Nest reads a plain object
   const app = await NestFactory.create<NestFastifyApplication>(root, adapter, options);
-  await app.get(HttpHooks).install(telemetry);
+  await app.get(RequestPipeline).install(telemetry);
   return app;
 }

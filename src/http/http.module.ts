@@ -3,9 +3,8 @@ import { APP_FILTER, APP_GUARD } from '@nestjs/core';
 import { ClusterModule } from '../cluster/cluster.module.js';
 import { ServicesModule } from '../services/services.module.js';
 import { ProblemFilter } from './responses/problem.filter.js';
-import { HttpHooks } from './http-hooks.js';
 import { FrontPageController } from './openapi/front-page.controller.js';
-import { RequestChecks } from './request-checks.js';
+import { RequestPipeline } from './request-pipeline.js';
 import { RequestObserver } from './hooks/telemetry.js';
 import { LeaderRouting } from './requests/leader-routing.js';
 import { BackupController } from './routes/backup/backup.controller.js';
@@ -57,9 +56,8 @@ import { WatchController } from './routes/watch/watch.controller.js';
     HealthController,
   ],
   providers: [
-    HttpHooks,
+    RequestPipeline,
     RequestObserver,
-    RequestChecks,
     RateLimit,
     BackupService,
     ChangeResponder,

@@ -9,21 +9,22 @@ const handshakeRecord = 0x16;
 
 export interface MixedPortOptions {
   readonly certificates: RenewedCertificates;
-  /** What holds for the port besides its certificates. */
+  /** The TLS options other than the certificates. */
   readonly tls: TlsOptions;
   /** How long a client may take until the connection is secure, in milliseconds. */
   readonly handshakeTimeoutMs: number;
-  readonly onSecure: (socket: TLSSocket) => void;
-  /** A connection without TLS: nothing of it was read. */
+  /** Gets the TLS socket, and the TCP socket below it that was passed to `take`. */
+  readonly onSecure: (socket: TLSSocket, tcp: Socket) => void;
+  /** Gets a connection without TLS, with all of its bytes still unread. */
   readonly onPlain: (socket: Socket) => void;
   /** Called for each handshake that failed, with the reason and the address of the other side. */
   readonly onFailure: (reason: string, from: string) => void;
 }
 
-/** Tells connections with TLS from those without by their first byte, so that one port can take both and answer both. */
+/** Detects TLS by the first byte of a connection, so that one port can serve or refuse both kinds. */
 export class MixedPort {
   private readonly server: Server;
-  /** Where connections come from: a socket does not know it any more after its end. */
+  /** The remote address of each TCP socket, which a closed socket no longer reports. */
   private readonly addresses = new WeakMap<Socket, string>();
 
   constructor(private readonly options: MixedPortOptions) {
@@ -32,14 +33,14 @@ export class MixedPort {
         // Node takes every resumed session without a certificate for an authorized one.
         Object.assign(socket, { authorized: false });
       }
-      options.onSecure(socket);
+      options.onSecure(socket, tcpSocketOf(socket));
     });
     this.server.on('tlsClientError', (error: NodeJS.ErrnoException, socket) => {
-      options.onFailure(reasonOf(error, socket), this.addressOf(socket));
+      options.onFailure(reasonOf(error, socket), this.addresses.get(tcpSocketOf(socket)) ?? 'unknown');
       socket.destroy();
     });
     options.certificates.onRenewed(() => {
-      // It replaces all options of the context, those that stay included.
+      // This replaces all options of the context, so the unchanged ones are passed again.
       this.server.setSecureContext(this.secureOptions());
     });
   }
@@ -66,7 +67,7 @@ export class MixedPort {
       socket.pause();
       socket.unshift(chunk);
       if (chunk[0] === handshakeRecord) {
-        // A server of HTTP leaves connections half open, which Node would not close with TLS.
+        // An HTTP server allows half-open connections, which Node would never close with TLS.
         Object.assign(socket, { allowHalfOpen: false });
         this.server.emit('connection', socket);
       } else {
@@ -76,12 +77,6 @@ export class MixedPort {
     });
   }
 
-  /** A secure socket keeps the one that it was made from, in a field that Node does not document. */
-  private addressOf(socket: TLSSocket): string {
-    const { _parent: below } = socket as { readonly _parent?: Socket };
-    return (below && this.addresses.get(below)) ?? socket.remoteAddress ?? 'unknown';
-  }
-
   private secureOptions(): TlsOptions {
     const { certificates, tls, handshakeTimeoutMs } = this.options;
     const { cert, key, ca } = certificates.current;
@@ -89,8 +84,13 @@ export class MixedPort {
   }
 }
 
-/** The reason of a failed handshake without what the other side sent. */
+/** Node has no documented way from a TLS socket to the one that it wraps. Without this field, no HTTPS request succeeds. */
+function tcpSocketOf(socket: TLSSocket): Socket {
+  return (socket as TLSSocket & { readonly _parent: Socket })._parent;
+}
+
+/** Why a handshake failed. It contains nothing that the other side sent. */
 function reasonOf({ code, message }: NodeJS.ErrnoException, { authorizationError }: TLSSocket): string {
-  // Node closes a connection whose certificate does not count, and reports only that it was closed.
+  // Node closes a connection whose certificate it rejects, and reports only that it was closed.
   return certificateFault(String(authorizationError)) ?? code ?? message.slice(0, 100);
 }

@@ -1,9 +1,7 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
-import type { IncomingMessage } from 'node:http';
+import type { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { acceptedBytesOf, descriptorOf, tcpSocketOf } from './node-internals.js';
-
-export type Socket = IncomingMessage['socket'];
+import { acceptedBytesOf, descriptorOf, isWriteBlocked } from './node-internals.js';
 
 /** The kernel returns a page of about 25 sockets for each read. */
 const READS_PER_TURN = 32;
@@ -15,24 +13,25 @@ const page = Buffer.alloc(8192);
 
 /** The TCP side of a connection, with or without TLS. */
 export class KernelSocket {
-  private readonly tcp: Socket;
   private knownInode: number | null = null;
 
-  constructor(private readonly socket: Socket) {
-    this.tcp = tcpSocketOf(socket);
-  }
+  constructor(private readonly tcp: Socket) {}
 
   /** False once it is closed, and for a connection within this process. */
   get isOpen(): boolean {
     return descriptorOf(this.tcp) !== null;
   }
 
-  /** Bytes that the kernel has taken so far, also of a write that is not complete. */
+  /** Bytes that the kernel has accepted so far, including those of an incomplete write. */
   get acceptedBytes(): number {
     return acceptedBytesOf(this.tcp);
   }
 
-  /** The table of the kernel that lists it. */
+  get isWriteBlocked(): boolean {
+    return isWriteBlocked(this.tcp);
+  }
+
+  /** The file in which the kernel lists it. */
   get table(): string {
     return this.tcp.localFamily === 'IPv6' ? '/proc/self/net/tcp6' : '/proc/self/net/tcp';
   }
@@ -47,15 +46,19 @@ export class KernelSocket {
     return queues.get(this.knownInode) ?? 0;
   }
 
-  /** After an ordinary close the kernel would keep the unread bytes for minutes. */
-  reset(): void {
-    const { writableEnded, writableFinished, writableLength } = this.socket;
+  /**
+   * Closes the connection with a TCP reset. After an ordinary close, the kernel would keep the unread bytes for minutes.
+   *
+   * @param socket - The socket that is written to, which is the TLS socket if there is one.
+   */
+  reset(socket: Socket): void {
+    const { writableEnded, writableFinished, writableLength } = socket;
     // libuv refuses a reset while its shutdown is in progress.
     const isShuttingDown = writableEnded && !writableFinished && writableLength === 0;
     if (this.isOpen && !isShuttingDown) {
       this.tcp.resetAndDestroy();
     }
-    this.socket.destroy();
+    socket.destroy();
   }
 }
 

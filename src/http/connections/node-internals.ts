@@ -2,34 +2,21 @@
  * All uses of the undocumented fields of Node's sockets and HTTP parser. Most would fail silently if a Node version changed them, so
  * test/integration/http/node-internals.spec.ts checks each against real connections.
  */
-import type { IncomingMessage, Server, ServerResponse } from 'node:http';
-
-type Socket = IncomingMessage['socket'];
+import type { ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
 
 interface InternalSocket extends Socket {
-  readonly server?: Server | null;
   readonly parser?: { onIncoming: () => number } | null;
   readonly _httpMessage?: ServerResponse | null;
-  readonly _parent?: Socket | null;
   readonly _handle?: { readonly fd?: number; readonly bytesWritten: number; readonly writeQueueSize: number } | null;
 }
 
 /** llhttp stops when the callback for complete headers returns this. */
 const STOP_PARSING = 2;
 
-/** The server that accepted the connection. */
-export function serverOf(socket: InternalSocket): Server | null {
-  return socket.server ?? null;
-}
-
 /** The oldest unfinished response of the connection. */
 export function pendingResponseOf(socket: InternalSocket): ServerResponse | null {
   return socket._httpMessage ?? null;
-}
-
-/** The TCP socket below a TLS socket; any other socket is returned as it is. */
-export function tcpSocketOf(socket: InternalSocket): Socket {
-  return socket._parent ?? socket;
 }
 
 /** The file descriptor, which is negative on Windows. Null once the socket is closed, and for a connection within this process. */
@@ -42,7 +29,7 @@ export function acceptedBytesOf({ _handle: handle }: InternalSocket): number {
   return (handle?.bytesWritten ?? 0) - (handle?.writeQueueSize ?? 0);
 }
 
-/** Whether a write waits for room in the kernel. */
+/** Whether a write waits for free space in the kernel's send buffer. */
 export function isWriteBlocked({ _handle: handle }: InternalSocket): boolean {
   return (handle?.writeQueueSize ?? 0) > 0;
 }

@@ -1,12 +1,10 @@
+import type { Socket } from 'node:net';
 import { PROVEN_BYTES, ranks, SMALL_BODY_BYTES } from './byte-budget.js';
 import type { ByteBudget, Transfer, Waiter } from './byte-budget.js';
-import { KernelSocket } from './kernel-sockets.js';
-import type { Socket } from './kernel-sockets.js';
+import type { KernelSocket } from './kernel-sockets.js';
 
 /** While there is no room, a connection gets this much in small writes before it is known whether its client reads, in bytes. */
 const UNMEASURED_BYTES_MAX = 64 * 1024;
-
-const buffers = new WeakMap<Socket, ResponseBuffer>();
 
 /** What the connections of a server share. */
 export interface ResponseBufferOwner {
@@ -18,7 +16,8 @@ export interface ResponseBufferOwner {
 
 /** The response bytes that one connection holds: reserved, queued in this process, or queued in the kernel. */
 export class ResponseBuffer implements Transfer, Waiter {
-  readonly kernel: KernelSocket;
+  /** False once the connection is closed or cut off. */
+  isOpen = true;
   /** Not delivered at the last measurement. */
   blockedBytes = 0;
   movedBytes = 0;
@@ -34,14 +33,10 @@ export class ResponseBuffer implements Transfer, Waiter {
 
   constructor(
     private readonly socket: Socket,
+    readonly kernel: KernelSocket,
     private readonly owner: ResponseBufferOwner,
   ) {
-    this.kernel = new KernelSocket(socket);
-  }
-
-  /** Undefined for a connection that is closed, or within this process. */
-  static of(socket: Socket): ResponseBuffer | undefined {
-    return buffers.get(socket);
+    owner.budget.transfers.add(this);
   }
 
   get rank(): number {
@@ -62,13 +57,8 @@ export class ResponseBuffer implements Transfer, Waiter {
     return this.owner.budget.isFull && (this.isLagging || this.heldBytes > UNMEASURED_BYTES_MAX);
   }
 
-  open(): void {
-    buffers.set(this.socket, this);
-    this.owner.budget.transfers.add(this);
-  }
-
   close(): void {
-    buffers.delete(this.socket);
+    this.isOpen = false;
     this.owner.budget.transfers.delete(this);
     this.stopWaiting();
     this.hold(0, 0);
@@ -156,7 +146,7 @@ export class ResponseBuffer implements Transfer, Waiter {
   }
 
   cutOff(): void {
-    this.kernel.reset();
+    this.kernel.reset(this.socket);
     this.close();
   }
 

@@ -5,7 +5,7 @@ import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { RaftService } from '../../consensus/raft.service.js';
 import { bindAddress, parseBind } from '../../lib/address.js';
-import { Problem } from '../index.js';
+import { Problem } from '../../services/context/problem.js';
 
 /** Most host names that are remembered as known. */
 const knownMax = 1000;

@@ -5,7 +5,7 @@ import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { Authenticator } from '../../services/auth/authenticator.js';
 import type { Credentials } from '../../services/auth/credentials.js';
-import { HttpCaller, isWrite } from '../index.js';
+import { HttpCaller, isWrite } from '../requests/api-request.js';
 import { AllowedHosts } from './allowed-hosts.js';
 import { credentialsOf } from '../requests/credentials.js';
 

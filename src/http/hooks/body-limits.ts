@@ -1,38 +1,45 @@
 import type { IncomingMessage } from 'node:http';
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { FastifyInstance, FastifyRequest, RouteOptions } from 'fastify';
+import type { Settings } from '../../config/table/settings.js';
 import { queueMsMax } from '../../services/context/request-context.js';
 import { Problem } from '../../services/context/problem.js';
 import { SMALL_BODY_BYTES } from '../connections/byte-budget.js';
-import { problemResponse } from '../responses/problem-response.js';
 import type { ResponseSender } from '../responses/response-sender.js';
 import { timeoutMsOf } from '../requests/api-request.js';
 import { isContinueExpected } from './request-headers.js';
 import { ArrivingBody } from './arriving-body.js';
 import type { BodyLimits } from './arriving-body.js';
+import { takeAsArrived, takeAsStream } from './content-types.js';
 
 /** Fastify reads no body for these. */
 const METHODS_WITHOUT_BODY = ['GET', 'HEAD', 'TRACE', 'OPTIONS'];
 
-/** Replaces the content type of a small body that is buffered completely, so that it is taken without listeners or a copy. */
-const ARRIVED_TYPE = 'application/x-arrived';
+/** White space that may surround a value in the body of a PUT, in bytes. */
+const SPACE_AROUND_VALUE_BYTES_MAX = 1024;
 
-/** Refuses a body that is too long before it is requested or read, and one that takes too long. Large bodies share the budget. */
-export function guardBodies(
+interface BodyLimitOptions extends Pick<BodyLimits, 'budget' | 'scheduler'> {
+  readonly settings: Settings;
+}
+
+/**
+ * Limits the size of each body, and the time that it takes to arrive. A body that is declared too long is refused before it is
+ * requested or read. Large bodies share the request budget.
+ */
+export function limitBodies(
   instance: FastifyInstance,
   sender: ResponseSender,
-  { budget, scheduler, timeoutMs }: Pick<BodyLimits, 'budget' | 'scheduler' | 'timeoutMs'>,
+  { budget, scheduler, settings }: BodyLimitOptions,
 ): void {
+  const timeoutMs = settings.httpRequestTimeoutMs;
   const lateProblem = new Problem('REQUEST_TIMEOUT', `Send the whole body within ${timeoutMs} ms.`);
   const limits: BodyLimits = { budget, timeoutMs, lateProblem, waiting: new Set(), scheduler };
-  instance.addContentTypeParser(ARRIVED_TYPE, (_request, payload, done) => {
-    done(null, payload.read(payload.readableLength));
-  });
   instance.addHook('onRoute', (route) => {
     if ([route.method].flat().every((method) => METHODS_WITHOUT_BODY.includes(method))) {
       return;
     }
+    setBodyLimit(route, settings);
     const isStream = route.config?.body === 'stream';
-    const limit = route.bodyLimit ?? instance.initialConfig.bodyLimit ?? Infinity;
+    const limit = route.bodyLimit ?? settings.bodyBytesMax;
     route.preParsing = (request, reply, payload, done) => {
       const { 'content-length': length = '0', 'transfer-encoding': encoding, expect } = request.headers;
       const bytesMax = encoding === undefined ? Number(length) : limit;
@@ -43,6 +50,7 @@ export function guardBodies(
         reply.raw.writeContinue();
       }
       if (isStream) {
+        takeAsStream(request.raw);
         done(null, payload);
         return;
       }
@@ -56,17 +64,17 @@ export function guardBodies(
             done(null, whole);
           },
           onRefused: (problem) => {
-            sender.send(reply.header('connection', 'close'), problemResponse(problem, request.id));
+            sender.refuse(reply.header('connection', 'close'), problem);
           },
         });
         reply.raw.once('close', body.release.bind(body));
         return;
       }
       if (hasArrived(request.raw, bytesMax)) {
-        request.raw.headers['content-type'] = ARRIVED_TYPE;
+        takeAsArrived(request.raw);
       } else if (!request.raw.complete) {
         awaitBody(request.raw, timeoutMs, () => {
-          sender.send(reply, problemResponse(lateProblem, request.id));
+          sender.refuse(reply, lateProblem);
         });
       }
       done(null, payload);
@@ -82,6 +90,19 @@ export function tooLargeProblem({ routeOptions: { bodyLimit, config } }: Fastify
         'VALUE_TOO_LARGE',
         `A value must be at most ${config.valueBytesMax} bytes. Split it over several keys.`,
       );
+}
+
+function setBodyLimit(route: RouteOptions, { valueBytesMax, bodyBytesMax }: Settings): void {
+  switch (route.config?.body) {
+    case 'stream':
+      route.bodyLimit = Number.MAX_SAFE_INTEGER;
+      break;
+    case 'value':
+      route.bodyLimit = Math.min(valueBytesMax + SPACE_AROUND_VALUE_BYTES_MAX, bodyBytesMax);
+      route.config = { ...route.config, valueBytesMax: Math.min(valueBytesMax, bodyBytesMax) };
+      break;
+    case undefined:
+  }
 }
 
 function hasArrived({ complete, destroyed, readableLength }: IncomingMessage, bytes: number): boolean {

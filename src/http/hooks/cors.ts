@@ -1,10 +1,11 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { EVERY_SITE } from '../../config/values/origins.js';
+import { isWrite } from '../requests/api-request.js';
 import { HttpResponse } from '../responses/http-response.js';
 import type { HeaderList } from '../responses/http-response.js';
 import type { ResponseSender } from '../responses/response-sender.js';
-import { isWrite, refuseCrossSiteWrite } from './request-headers.js';
-import type { RequestHook } from './request-headers.js';
+import { refuseCrossSiteWrite } from './csrf.js';
+import type { RequestHook } from './request-hook.js';
 
 const READS = ['GET', 'HEAD'];
 
@@ -35,7 +36,7 @@ export class Cors {
   }
 
   /** It must be the first check, so that pages can read the errors of the others. */
-  check(sender: ResponseSender): RequestHook {
+  hook(sender: ResponseSender): RequestHook {
     return (request, reply, done) => {
       this.refuseWrite(request);
       this.allowReading(request, reply);

@@ -1,5 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { parseUrl } from '../../lib/url.js';
+import { Problem } from '../../services/context/problem.js';
+import { isWrite } from '../requests/api-request.js';
 
 /** An allow-list, because browsers send more types without a preflight than those of forms, such as `text/ping`. */
 const PREFLIGHTED_TYPE = /^application\/(?:json|octet-stream)\s*(?:;[^,]*)?$/i;
@@ -10,6 +12,21 @@ export interface RequestHead {
   readonly method: string;
   readonly url: string;
   readonly headers: IncomingHttpHeaders;
+}
+
+/**
+ * Refuses a write that a page of another origin makes through the user's browser, which can reach the node although the page's
+ * author cannot.
+ *
+ * @throws Problem CROSS_SITE.
+ */
+export function refuseCrossSiteWrite(request: RequestHead): void {
+  if (isWrite(request.method) && isCrossOrigin(request)) {
+    throw new Problem(
+      'CROSS_SITE',
+      'This write came from a page of another origin. If the page and the node are behind one proxy, have the proxy send X-Forwarded-Host with the port.',
+    );
+  }
 }
 
 /**

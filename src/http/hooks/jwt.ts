@@ -1,6 +1,6 @@
 import { Problem } from '../../services/context/problem.js';
 import type { JwtVerifier } from '../../services/jwt/jwt-verifier.js';
-import type { RequestHook } from '../index.js';
+import type { RequestHook } from './request-hook.js';
 
 /** The header of a JWT is longer than the id of any token. */
 const jwtStart = /^bearer +(?=[\w-]{20})/i;

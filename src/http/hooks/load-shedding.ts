@@ -1,9 +1,9 @@
-import type { FastifyRequest } from 'fastify';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { Problem } from '../../services/context/problem.js';
-import { consensusDetails, problemResponse } from '../responses/problem-response.js';
+import { consensusDetails } from '../responses/problem-response.js';
 import type { ResponseSender } from '../responses/response-sender.js';
 import { timeoutMsOf } from '../requests/api-request.js';
-import type { RequestHook } from './request-headers.js';
+import type { RequestHook } from './request-hook.js';
 
 /** Decides whether writes are accepted, and counts the refused ones. */
 export interface WriteGate {
@@ -29,7 +29,16 @@ const SECOND_MS = 1000;
  * A refusal costs half as much as a write, so clients that ignore `Retry-After` could still take most of the node's time. Delaying their
  * refusals makes them back off.
  */
-export function refuseWritesWhileFull(sender: ResponseSender, gate: WriteGate): RequestHook {
+export function shedWrites(instance: FastifyInstance, sender: ResponseSender, gate: WriteGate): void {
+  const hook = refuseWhileFull(sender, gate);
+  instance.addHook('onRoute', (route) => {
+    if (route.config?.isWrite === true) {
+      route.onRequest = [route.onRequest ?? [], hook].flat();
+    }
+  });
+}
+
+function refuseWhileFull(sender: ResponseSender, gate: WriteGate): RequestHook {
   const pace = new RefusalPace();
   return (request, reply, done) => {
     if (!gate.isFull) {
@@ -46,7 +55,7 @@ export function refuseWritesWhileFull(sender: ResponseSender, gate: WriteGate): 
       // Drops the body.
       request.raw.resume();
       pace.schedule(request, () => {
-        sender.send(reply, problemResponse(overload, request.id));
+        sender.refuse(reply, overload);
       });
     });
   };

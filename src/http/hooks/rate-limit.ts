@@ -1,28 +1,15 @@
 import { Injectable } from '@nestjs/common';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import type { Settings } from '../../config/table/settings.js';
 import { Authenticator } from '../../services/auth/authenticator.js';
+import type { Problem } from '../../services/context/problem.js';
 import { ClientLimits } from '../../services/limits/client-limits.js';
 import { KeyValueStore } from '../../state-machine/index.js';
-import { clientLimitOf, HttpCaller, isWrite, problemResponse, TrustedProxies } from '../index.js';
-import type { HttpAdapter, Problem, RequestHook, RouteLimit } from '../index.js';
+import { HttpCaller, isWrite } from '../requests/api-request.js';
 import { credentialsOf } from '../requests/credentials.js';
-
-/** Takes the client's address from `X-Forwarded-For`. Null if no proxy is trusted. */
-export function resolveAddresses({ trustedProxies }: Settings): RequestHook | null {
-  if (trustedProxies.length === 0) {
-    return null;
-  }
-  const proxies = new TrustedProxies(trustedProxies);
-  return (request, _reply, done) => {
-    const forwardedFor = request.headers['x-forwarded-for'];
-    if (typeof forwardedFor === 'string') {
-      const value = proxies.clientAddress(request.raw.socket.remoteAddress ?? '', forwardedFor);
-      Object.defineProperty(request, 'ip', { value });
-    }
-    done();
-  };
-}
+import { clientLimitOf } from '../requests/route-policy.decorator.js';
+import type { RouteLimit } from '../requests/route-policy.decorator.js';
+import type { ResponseSender } from '../responses/response-sender.js';
+import type { RequestHook } from './request-hook.js';
 
 /** Applies the per-client limits. A Nest guard would run after the body is read. */
 @Injectable()
@@ -34,7 +21,7 @@ export class RateLimit {
   ) {}
 
   /** Null if there are no limits. */
-  check(sender: HttpAdapter['sender']): RequestHook | null {
+  hook(sender: ResponseSender): RequestHook | null {
     if (!this.limits.isOn) {
       return null;
     }
@@ -46,7 +33,7 @@ export class RateLimit {
       }
       // By the next turn a small body has arrived, so the connection stays usable. Immediate retries cannot prolong this turn.
       setImmediate(() => {
-        sender.send(reply, problemResponse(problem, request.id));
+        sender.refuse(reply, problem);
       });
     };
   }

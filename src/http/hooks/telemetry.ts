@@ -1,7 +1,8 @@
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Inject, Injectable } from '@nestjs/common';
-import type { FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { SETTINGS } from '../../config/config.module.js';
 import type { Settings } from '../../config/table/settings.js';
 import { unmapped } from '../../config/values/networks.js';
@@ -13,8 +14,8 @@ import type { Telemetry } from '../../telemetry/telemetry.js';
 import type { HttpResponse } from '../responses/http-response.js';
 import { PROBLEM_CONTENT_TYPE } from '../responses/problem-response.js';
 import { problemKinds } from '../responses/problem.js';
-import type { HttpAdapter } from '../http-adapter.js';
-import { REFUSED } from '../server/client-errors.js';
+import type { ResponseSender } from '../responses/response-sender.js';
+import type { RestServer } from '../server/rest-server.js';
 import { pendingResponseOf } from '../connections/node-internals.js';
 import { TrustedProxies } from '../requests/trusted-proxies.js';
 import { credentialsOf } from '../requests/credentials.js';
@@ -25,8 +26,6 @@ declare module 'fastify' {
     record?: RequestRecord | null;
   }
 }
-
-type Socket = IncomingMessage['socket'];
 
 type Refusal = Pick<RequestOutcome, 'id' | 'status' | 'code'>;
 
@@ -42,8 +41,11 @@ export class RequestObserver {
   ) {}
 
   /** Reports every request to `telemetry`, and closes that with the server. */
-  install(adapter: HttpAdapter, telemetry: Telemetry): void {
-    const instance = adapter.getInstance();
+  install(
+    instance: FastifyInstance,
+    { server, sender }: { readonly server: RestServer; readonly sender: ResponseSender },
+    telemetry: Telemetry,
+  ): void {
     const { trustedProxies } = this.settings;
     const proxies = trustedProxies.length === 0 ? null : new TrustedProxies(trustedProxies);
     const recorder = new RequestRecorder(telemetry, this.authenticator, proxies);
@@ -60,8 +62,8 @@ export class RequestObserver {
       request.record?.enter('handle');
       done();
     });
-    adapter.sender.onResponse = recorder.recordResponse.bind(recorder);
-    instance.server.on(REFUSED, recorder.recordRefusedBytes.bind(recorder));
+    sender.onResponse = recorder.recordResponse.bind(recorder);
+    server.onRefused = recorder.recordRefusedBytes.bind(recorder);
     instance.addHook('onClose', async () => {
       // A server closes before its last sockets do, which is at the end of this turn.
       await nextTurn();

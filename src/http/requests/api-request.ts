@@ -170,6 +170,13 @@ export const ParsedRequest = createParamDecorator((_data: unknown, context: Exec
   return new ApiRequest(request, queryParserOf(context.getHandler()).parse(request.url), context.getArgByIndex(1));
 });
 
+/** Whether a request with this method can change data. */
+export function isWrite(method: string): boolean {
+  return !SAFE_METHODS.includes(method);
+}
+
+const SAFE_METHODS = ['GET', 'HEAD', 'OPTIONS'];
+
 const noBody = new Uint8Array(0);
 
 /** Editors on Windows put a byte order mark before a text in UTF-8. */

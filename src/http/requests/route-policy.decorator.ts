@@ -34,7 +34,7 @@ export interface RoutePolicyOptions {
 
 declare module 'fastify' {
   interface FastifyContextConfig extends RoutePolicyOptions {
-    /** The limit of a body that is one value. The adapter sets it. */
+    /** The limit of a body that is one value. `limitBodies` sets it. */
     readonly valueBytesMax?: number;
   }
 }

@@ -1,14 +1,14 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify';
-import type { Problem } from '../../services/context/problem.js';
 import { HttpProblem } from '../responses/problem.js';
+import type { ResponseSender } from '../responses/response-sender.js';
 
-/** Answers 405 with `Allow` to methods that a path does not support. */
+/** Responds with 405 with `Allow` to methods that a path does not support. */
 export class WrongMethods {
   private readonly methodsOf = new Map<string, Set<string>>();
 
   constructor(
     private readonly instance: FastifyInstance,
-    private readonly refuse: (reply: FastifyReply, problem: Problem) => void,
+    private readonly sender: ResponseSender,
   ) {
     instance.addHook('onRoute', (route) => {
       this.record(route);
@@ -22,7 +22,7 @@ export class WrongMethods {
       const problem = new HttpProblem('METHOD_NOT_ALLOWED', `Allowed methods: ${allow}.`, ['allow', allow]);
       const method = this.instance.supportedMethods.filter((name) => !taken.has(name));
       const refuse = (_request: FastifyRequest, reply: FastifyReply): void => {
-        this.refuse(reply, problem);
+        this.sender.refuse(reply, problem);
       };
       // The hook runs before the body is read.
       this.instance.route({ method, url, onRequest: refuse, handler: refuse });

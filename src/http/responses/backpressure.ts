@@ -1,11 +1,11 @@
 import type { ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
 import type { Deadline } from '../../services/context/request-context.js';
 import { Problem } from '../../services/context/problem.js';
 import { joinBody, lengthOf, Postponed } from './http-response.js';
 import type { BodyText } from './http-response.js';
 import { SMALL_BODY_BYTES } from '../connections/byte-budget.js';
-import type { Socket } from '../connections/kernel-sockets.js';
-import { ResponseBuffer } from '../connections/response-buffer.js';
+import { Connection } from '../connections/connection.js';
 
 /** Only for requests that have had no effect. */
 export const noCapacityProblem = new Problem(
@@ -15,7 +15,7 @@ export const noCapacityProblem = new Problem(
 
 /** Reserves room for the next response on a connection. @returns Whether it may be sent now. */
 export function reserveCapacity(socket: Socket, bytes: number): boolean {
-  return bytes <= SMALL_BODY_BYTES || ResponseBuffer.of(socket)?.tryReserve(bytes) !== false;
+  return bytes <= SMALL_BODY_BYTES || Connection.of(socket)?.responseBuffer?.tryReserve(bytes) !== false;
 }
 
 /**
@@ -42,7 +42,7 @@ export async function withCapacity<Result>(
   bytes: number,
   write: () => Promise<Result>,
 ): Promise<Result> {
-  const buffer = ResponseBuffer.of(socket);
+  const buffer = Connection.of(socket)?.responseBuffer;
   // Half of the time is kept for the write, whose outcome would otherwise be unknown.
   if (!reserveCapacity(socket, bytes) && (await buffer?.waitAtMost(bytes, deadline.queueMs / 2)) === false) {
     throw noCapacityProblem;
@@ -56,7 +56,7 @@ export async function withCapacity<Result>(
 
 /** Calls `send` once there is room for a file, or its client has gone: the file has to be closed in both cases. */
 export function whenCapacity(response: ServerResponse, bytes: number, send: () => void): void {
-  const buffer = bytes > SMALL_BODY_BYTES ? ResponseBuffer.of(response.req.socket) : undefined;
+  const buffer = bytes > SMALL_BODY_BYTES ? Connection.of(response.req.socket)?.responseBuffer : undefined;
   if (buffer === undefined) {
     send();
     return;

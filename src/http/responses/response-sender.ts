@@ -1,13 +1,14 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Readable } from 'node:stream';
 import type { FastifyReply, FastifyRequest } from 'fastify';
+import type { Problem } from '../../services/context/problem.js';
 import { isBodyText, Postponed, ResumableResponse } from './http-response.js';
 import type { HttpResponse, BodyText, BodyWriter, HeaderList } from './http-response.js';
 import { endResponse } from './end-response.js';
 import { eventSourceResponse } from './event-source-response.js';
 import { SMALL_BODY_BYTES } from '../connections/byte-budget.js';
-import { ResponseBuffer } from '../connections/response-buffer.js';
-import { noCapacityProblem, reserveCapacity } from './backpressure.js';
+import { Connection } from '../connections/connection.js';
+import { noCapacityProblem, reserveCapacity, whenCapacity } from './backpressure.js';
 import { problemResponse } from './problem-response.js';
 import { prettyResponse } from './pretty-json.js';
 
@@ -21,16 +22,12 @@ const LINGER_MS = 5000;
 export class ResponseSender {
   /** Sees each answer before it is sent. */
   onResponse: ((reply: FastifyReply, answer: HttpResponse) => void) | null = null;
+  /** A response closes its connection if this holds for its status. */
+  closeWhile: (status: number) => boolean = () => false;
   private isDraining = false;
-  private readonly closeConditions: ((status: number) => boolean)[] = [];
 
   /** @param capacityTimeoutMsOf - How long a read waits for room for its response. */
   constructor(private readonly capacityTimeoutMsOf: (request: FastifyRequest) => number) {}
-
-  /** Makes a response close its connection whenever `condition` holds for its status, so that clients move to other nodes. */
-  closeWhile(condition: (status: number) => boolean): void {
-    this.closeConditions.push(condition);
-  }
 
   /** Makes each answer close its connection from now on, so that the server can close after the last one. */
   drain(): void {
@@ -63,8 +60,17 @@ export class ResponseSender {
     }
   }
 
-  /** Completes the headers of an answer that the framework sends. */
-  complete(reply: FastifyReply): void {
+  /** Sends the error response for a problem. */
+  refuse(reply: FastifyReply, problem: Problem): void {
+    this.send(reply, problemResponse(problem, reply.request.id));
+  }
+
+  /**
+   * Completes a response that Fastify sends itself, which is a stream or a file of the explorer.
+   *
+   * @param proceed - Called when the response budget has capacity for it.
+   */
+  complete(reply: FastifyReply, payload: unknown, proceed: () => void): void {
     reply.header('x-request-id', reply.request.id);
     if (!reply.hasHeader('cache-control')) {
       reply.header('cache-control', 'no-store');
@@ -72,6 +78,8 @@ export class ResponseSender {
     if (this.closesAfter(reply.statusCode)) {
       reply.header('connection', 'close');
     }
+    const bytes = isBodyText(payload) ? payload.length : Number(reply.getHeader('content-length') ?? 0);
+    whenCapacity(reply.raw, bytes, proceed);
   }
 
   /** Runs a read again, guards included. To keep its body until there is room would take the memory that is lacking. */
@@ -81,9 +89,9 @@ export class ResponseSender {
     if (made instanceof ResumableResponse) {
       request.headers['last-event-id'] = String(made.lastEventId);
     }
-    const buffer = ResponseBuffer.of(request.raw.socket);
+    const buffer = Connection.of(request.raw.socket)?.responseBuffer;
     if (buffer === undefined || !(await buffer.waitAtMost(bytes, this.capacityTimeoutMsOf(request)))) {
-      this.send(reply, problemResponse(noCapacityProblem, request.id));
+      this.refuse(reply, noCapacityProblem);
       return;
     }
     reply.raw.once('close', buffer.settle.bind(buffer));
@@ -113,12 +121,7 @@ export class ResponseSender {
   }
 
   private closesAfter(status: number): boolean {
-    for (const condition of this.closeConditions) {
-      if (condition(status)) {
-        return true;
-      }
-    }
-    return this.isDraining;
+    return this.isDraining || this.closeWhile(status);
   }
 
   /** @param sent - `body`: undefined if its length is not known; `isLast`: whether the connection closes after it. */
@@ -173,7 +176,7 @@ function mustWait(request: FastifyRequest, status: number, { length }: BodyText)
 /** Room may have been reserved for either form of the answer. */
 function countIfLarge(request: FastifyRequest, made: HttpResponse, sent: HttpResponse): void {
   if (isLarge(made) || isLarge(sent)) {
-    ResponseBuffer.of(request.raw.socket)?.settle();
+    Connection.of(request.raw.socket)?.responseBuffer?.settle();
   }
 }
 

@@ -1,4 +1,4 @@
-import type { RequestHandler } from './pipelining.js';
+import type { RequestListener } from 'node:http';
 
 /** Bounds the unread bodies that a batch holds, and the time that it takes. */
 export const BATCH_REQUESTS_MAX = 64;
@@ -7,8 +7,8 @@ export const BATCH_REQUESTS_MAX = 64;
  * Starts the requests of one turn of the event loop together. They then pass each step of the framework in a row, while its code is in
  * the processor's caches. The first request of a turn starts at once, since it is often the only one.
  */
-export function inBatches(proceed: RequestHandler): RequestHandler {
-  const batch: Parameters<RequestHandler>[] = [];
+export function inBatches(proceed: RequestListener): RequestListener {
+  const batch: Parameters<RequestListener>[] = [];
   let isCollecting = false;
   const startBatch = (): void => {
     for (const [request, response] of batch.splice(0)) {

@@ -1,85 +1,53 @@
-import type { IncomingMessage, Server } from 'node:http';
 import { Logger } from '@nestjs/common';
 import { ThrottledLogger } from '../../lib/throttled-logger.js';
-import type { Metrics } from '../../metrics/metrics.js';
 import { Problem } from '../../services/context/problem.js';
+import { connectionsAllowed, readLimits } from './open-files.js';
 
-type Socket = IncomingMessage['socket'];
-
-/** Connections above the limit, on which probes are answered and other requests are refused. */
+/** Connections above the limit, on which probes are served and other requests are refused. */
 const RESERVE = 64;
 
 /**
- * Limits the number of connections. Refused clients get an answer: if their connections were just closed, they and the probes of Kubernetes
- * would take the node for dead.
+ * The limit on connections, which counts TCP sockets, including those in a TLS handshake. Refused clients get a response: if
+ * their connections were only closed, they and the probes of Kubernetes would take the node for dead.
  */
 export class ConnectionLimit {
+  /** Called for each request that is refused. */
+  onRefused: () => void = () => undefined;
   private readonly log = new ThrottledLogger(new Logger('Http'), performance);
-  /** By their addresses: with TLS a request has another socket than its connection. */
-  private readonly beyond = new Set<string>();
-  private open = 0;
-
-  /** Connections on which all requests are answered. */
+  /** Connections on which all requests are served. */
   private readonly connectionsMax: number;
-  /** What has to be raised for more. */
+  /** What an operator must raise to allow more. */
   private readonly bound: string;
 
-  /**
-   * @param connectionsMax - The setting.
-   * @param allowed - As many connections does the system allow. Beyond that it would close them without an answer.
-   */
-  constructor(
-    server: Server,
-    { connectionsMax, allowed }: { readonly connectionsMax: number; readonly allowed: number },
-    private readonly metrics: Pick<Metrics, 'httpConnections' | 'httpConnectionsRefused'>,
-  ) {
-    const isAllowed = connectionsMax + RESERVE <= allowed;
-    this.connectionsMax = isAllowed ? connectionsMax : Math.max(1, allowed - RESERVE);
+  /** @param configuredMax - Lowered to fit the limit of open files, beyond which the system would drop connections. */
+  constructor(configuredMax: number) {
+    const allowed = connectionsAllowed(readLimits());
+    const isAllowed = configuredMax + RESERVE <= allowed;
+    this.connectionsMax = isAllowed ? configuredMax : Math.max(1, allowed - RESERVE);
     this.bound = isAllowed ? 'http-connections-max' : 'the limit of open files (ulimit -n)';
-    server.maxConnections = this.connectionsMax + RESERVE;
-    server.on('connection', (socket: Socket) => {
-      this.take(socket);
-    });
-    // Closed by Node without an answer.
-    server.on('drop', () => {
-      metrics.httpConnectionsRefused.inc();
-    });
   }
 
-  /** Whether there were too many connections when this one opened. */
-  isBeyond(socket: Socket): boolean {
-    return this.beyond.size > 0 && this.beyond.has(nameOf(socket));
+  /** Beyond this many sockets, the server accepts none. */
+  get socketsMax(): number {
+    return this.connectionsMax + RESERVE;
   }
 
-  /** Counts a refused request. @returns The answer to it. */
+  /** Whether a new connection is within the limit. Warns if it is not. @param openCount - Includes the new one. */
+  admits(openCount: number): boolean {
+    if (openCount <= this.connectionsMax) {
+      return true;
+    }
+    const line = `${this.connectionsMax} HTTP connections are open: further ones are refused, except for probes, until some close; raise ${this.bound} for more`;
+    this.log.sometimes('warn', 'limit', line);
+    return false;
+  }
+
+  /** Counts a refused request. @returns The problem to respond with. */
   refuse(): Problem {
-    this.metrics.httpConnectionsRefused.inc();
+    this.onRefused();
     return new Problem(
       'OVERLOADED',
       `This node has reached its limit of ${this.connectionsMax} connections, set by ${this.bound}; nothing was changed. Retry later or on another node, and reuse connections.`,
     );
   }
-
-  private take(socket: Socket): void {
-    this.open += 1;
-    this.metrics.httpConnections.set(this.open);
-    if (this.open > this.connectionsMax) {
-      const name = nameOf(socket);
-      this.beyond.add(name);
-      socket.once('close', () => this.beyond.delete(name));
-      this.log.sometimes(
-        'warn',
-        'limit',
-        `${this.connectionsMax} HTTP connections are open: further ones are refused, except for probes, until some close; raise ${this.bound} for more`,
-      );
-    }
-    socket.once('close', () => {
-      this.open -= 1;
-      this.metrics.httpConnections.set(this.open);
-    });
-  }
-}
-
-function nameOf({ remoteAddress = '', remotePort = 0, localAddress = '' }: Socket): string {
-  return `${remoteAddress} ${remotePort} ${localAddress}`;
 }

@@ -13,8 +13,6 @@ import {
   descriptorOf,
   isWriteBlocked,
   pendingResponseOf,
-  serverOf,
-  tcpSocketOf,
 } from '../../../src/http/connections/node-internals.js';
 import { issueCertificate, makeAuthority } from '../../../src/tls/issue-certificates.js';
 
@@ -52,13 +50,6 @@ describe.each(['TCP', 'TLS'])("Node's internals on a %s connection", (protocol) 
     const [{ socket }, response] = (await once(server, 'request')) as [IncomingMessage, ServerResponse];
     return { socket, response };
   }
-
-  it('a socket names its server and its TCP socket', async () => {
-    const { socket } = await send();
-    expectSame(serverOf(tcp), server);
-    expectSame(serverOf(socket), server);
-    expectSame(tcpSocketOf(socket), tcp);
-  });
 
   it('a socket has a file descriptor until it closes', async () => {
     const { socket } = await send();
@@ -114,7 +105,7 @@ describe.each(['TCP', 'TLS'])("Node's internals on a %s connection", (protocol) 
     expect(refuse).not.toHaveBeenCalled();
   });
 
-  it('the keep-alive timeout goes through setTimeout, which expireIdleConnections replaces', async () => {
+  it('the keep-alive timeout goes through setTimeout, which Connection replaces', async () => {
     const { socket, response } = await send();
     const setTimeout = jest.spyOn(socket, 'setTimeout').mockReturnValue(socket);
     await once(response.end(), 'close');
@@ -123,7 +114,7 @@ describe.each(['TCP', 'TLS'])("Node's internals on a %s connection", (protocol) 
     expect(setTimeout).toHaveBeenLastCalledWith(0);
   });
 
-  it('the last response ends with destroySoon, which UnreadResponses replaces', async () => {
+  it('the last response ends with destroySoon, which Connection replaces', async () => {
     const { socket, response } = await send();
     const destroySoon = jest.spyOn(socket, 'destroySoon').mockReturnValue();
     await once(response.setHeader('connection', 'close').end(), 'close');

@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream';
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { ResponseBuffer } from '../../../src/http/connections/response-buffer.js';
-import type { HttpAdapter } from '../../../src/http/http-adapter.js';
+import type { RestServer } from '../../../src/http/server/rest-server.js';
 import { Scheduler } from '../../../src/ports/scheduler.port.js';
 import { startHttp } from '../../support/http/http-harness.js';
 import type { HttpHarness } from '../../support/http/http-harness.js';
@@ -9,11 +9,11 @@ import { listenOnLoopback } from '../../support/http/raw-http.js';
 
 const body = JSON.stringify('x'.repeat(40_000));
 let http: HttpHarness;
-let budgets: HttpAdapter['budgets'];
+let budgets: RestServer['budgets'];
 
 beforeEach(async () => {
   http = await startHttp();
-  ({ budgets } = http.app.getHttpAdapter() as unknown as HttpAdapter);
+  ({ budgets } = http.app.getHttpServer() as RestServer);
 });
 
 afterEach(async () => {

@@ -9,7 +9,7 @@ import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { eventually } from '../../support/eventually.js';
 import type { Settings } from '../../../src/config/table/settings.js';
 import type { ByteBudget } from '../../../src/http/connections/byte-budget.js';
-import type { HttpAdapter } from '../../../src/http/http-adapter.js';
+import type { RestServer } from '../../../src/http/server/rest-server.js';
 import { Deferred } from '../../../src/lib/deferred.js';
 import { issueCertificate, makeAuthority } from '../../../src/tls/issue-certificates.js';
 import { NodeTls } from '../../../src/tls/node-tls.js';
@@ -29,7 +29,7 @@ const readingTransaction = JSON.stringify({
 
 let http: HttpHarness;
 let port: number;
-let budgets: HttpAdapter['budgets'];
+let budgets: RestServer['budgets'];
 const sockets: Socket[] = [];
 
 async function start(settings: Partial<Settings> = {}, tls = NodeTls.none): Promise<void> {
@@ -37,7 +37,7 @@ async function start(settings: Partial<Settings> = {}, tls = NodeTls.none): Prom
   http = await startHttp({ ...limits, ...settings }, { tls });
   raiseLevel(http.store);
   port = await listenOnLoopback(http.app);
-  ({ budgets } = http.app.getHttpAdapter() as unknown as HttpAdapter);
+  ({ budgets } = http.app.getHttpServer() as RestServer);
   for (let key = 0; key < 6; key += 1) {
     await http.app.inject({ method: 'PUT', url: `/key/large/${key}`, payload: large });
   }

@@ -16,7 +16,7 @@ import { KeyValueStore, rootTokenId, tokenBackupLevel } from '../../../state-mac
 import { HttpResponse, LeaderRouting, Problem } from '../../index.js';
 import type { ApiRequest } from '../../index.js';
 import { freshnessOf } from '../shared/read-options.js';
-import { credentialsOf } from '../../requests/credentials.js';
+import { credentialsOf } from '../../index.js';
 
 /** Each backup keeps the state of its revision in memory. */
 const backupsMax = 2;

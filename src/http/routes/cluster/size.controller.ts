@@ -1,10 +1,7 @@
 import { Controller, Put } from '@nestjs/common';
-import type { OnModuleInit } from '@nestjs/common';
-import { HttpAdapterHost } from '@nestjs/core';
 import { ApiBody, ApiOperation, ApiTags } from '@nestjs/swagger';
 import { z } from 'zod';
 import { ClusterAdminService } from '../../../cluster/membership/cluster-admin.service.js';
-import { MembersFile } from '../../../cluster/removal/members-file.js';
 import { MEMBER_COUNT_MAX } from '../../../cluster/removal/surplus-members.js';
 import {
   ApiExpiry,
@@ -19,7 +16,7 @@ import {
   schemaRef,
   waitingProblems,
 } from '../../index.js';
-import type { HttpResponse, ApiRequest, HttpAdapter } from '../../index.js';
+import type { HttpResponse, ApiRequest } from '../../index.js';
 
 const sizeSchema = z
   .strictObject({
@@ -34,18 +31,8 @@ const sizeSchema = z
 @ApiTags('cluster')
 @ApiRequestId()
 @Controller()
-export class SizeController implements OnModuleInit {
-  constructor(
-    private readonly admin: ClusterAdminService,
-    private readonly membersFile: MembersFile,
-    private readonly host: HttpAdapterHost<HttpAdapter>,
-  ) {}
-
-  onModuleInit(): void {
-    if (this.membersFile.isGiven) {
-      this.host.httpAdapter.sender.closeWhile(() => this.membersFile.isLeaving);
-    }
-  }
+export class SizeController {
+  constructor(private readonly admin: ClusterAdminService) {}
 
   @ApiOperation({
     summary: 'Announce the number of members',

@@ -1,7 +1,8 @@
+import type { Socket } from 'node:net';
 import { encodingMember, revisionsJson, valueJson } from '../../../state-machine/index.js';
 import type { KeyChange, KeyChanges } from '../../../state-machine/index.js';
 import { HttpResponse, joinIfCapacity } from '../../index.js';
-import type { BodyText, HeaderList, Socket } from '../../index.js';
+import type { BodyText, HeaderList } from '../../index.js';
 import { contentHeaders } from '../shared/content-headers.js';
 
 /** 200 with the changes of one key, newest first. */

@@ -1,9 +1,10 @@
+import type { Socket } from 'node:net';
 import type { Count, Deleted, DeletionPage } from '../../../api/answers.js';
 import type { WriteResult } from '../../../services/kv/key.service.js';
 import { itemJson, leaseText, valueJson } from '../../../state-machine/index.js';
 import type { FolderResult, Lifetime, RangeResult, StoredValue } from '../../../state-machine/index.js';
 import { HttpResponse, joinIfCapacity, jsonResponse } from '../../index.js';
-import type { BodyText, HeaderList, Socket } from '../../index.js';
+import type { BodyText, HeaderList } from '../../index.js';
 import { contentHeaders } from '../shared/content-headers.js';
 import type { KeyForm } from '../shared/read-options.js';
 import { entityTag } from './conditions.js';

@@ -1,8 +1,9 @@
+import type { Socket } from 'node:net';
 import { isUtf8 } from 'node:buffer';
 import { decodeText, encodeText } from '../../../lib/bytes.js';
 import type { Value } from '../../../state-machine/index.js';
 import { copyIfCapacity, joinIfCapacity } from '../../index.js';
-import type { HttpResponse, ApiRequest, HeaderList, Socket } from '../../index.js';
+import type { HttpResponse, ApiRequest, HeaderList } from '../../index.js';
 import { contentHeaders, noSniff, textHeaders } from '../shared/content-headers.js';
 import type { RawBody } from '../shared/idempotency.js';
 import { fitsLimit, requireSize } from '../shared/key-body.js';

@@ -1,8 +1,8 @@
 import { digestOf } from '../../../services/auth/credentials.js';
 import { TokenRetries } from '../../../services/token/token-retries.js';
+import { credentialsOf } from '../../index.js';
 import type { ApiRequest } from '../../index.js';
 import { idempotencyOf } from '../shared/idempotency.js';
-import { credentialsOf } from '../../requests/credentials.js';
 
 /**
  * Null if the request has no Idempotency-Key. Any key is accepted, and different requests may share one: older nodes ignore the

@@ -8,11 +8,19 @@ import { jwtSessionSecret } from '../../../services/auth/identify-client.js';
 import { TokenRetries } from '../../../services/token/token-retries.js';
 import { TokenService } from '../../../services/token/token.service.js';
 import { retriesOf } from './retries.js';
-import { HttpResponse, ApiRequestId, jsonResponse, ParsedRequest, readJsonBody, RoutePolicy } from '../../index.js';
+import {
+  HttpResponse,
+  ApiRequestId,
+  jsonResponse,
+  ParsedRequest,
+  readJsonBody,
+  RoutePolicy,
+  credentialsOf,
+  sessionCookie,
+} from '../../index.js';
 import type { ApiRequest } from '../../index.js';
 import { parseTtl } from '../shared/lifetime.js';
 import { freshnessOf } from '../shared/read-options.js';
-import { credentialsOf, sessionCookie } from '../../requests/credentials.js';
 import { RightsService } from './rights.service.js';
 import { ApiAuthChange, ApiAuthView, ApiSession, ApiTokenId } from './token.api-docs.js';
 import {

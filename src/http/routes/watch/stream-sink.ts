@@ -2,7 +2,8 @@ import type { ServerResponse } from 'node:http';
 import type { Begin, WatchHub } from '../../../services/watch/hub/hub.js';
 import type { EventSink, Reader } from '../../../services/watch/hub/reader.js';
 import type { Subscription } from '../../../services/watch/hub/subscription.js';
-import { ResponseBuffer, reserveCapacity } from '../../index.js';
+import { Connection, reserveCapacity } from '../../index.js';
+import type { ResponseBuffer } from '../../index.js';
 
 /** A client that leaves more than this unread gets no more, in bytes. With the batch above it this is what it costs. */
 const unreadBytesMax = 128 * 1024;
@@ -29,7 +30,7 @@ export class StreamSink implements EventSink {
   private reservation: NodeJS.Timeout | undefined;
 
   constructor(private readonly response: ServerResponse) {
-    this.buffer = ResponseBuffer.of(response.req.socket);
+    this.buffer = Connection.of(response.req.socket)?.responseBuffer;
   }
 
   /** Follows the changes for as long as the answer is open. @param outlet - Gets the events, and writes them here. */
