@@ -69,12 +69,13 @@ const rooms = {
     'removal',
     'membership',
     'joining',
+    'status',
   ],
   config: ['values', 'table', 'suggestions', 'reading'],
   http: ['connections', 'responses', 'requests', 'server', 'hooks', 'guards', 'openapi'],
   services: [
     ...['context', 'jwt', 'auth', 'limits', 'validation', 'gateway', 'health'],
-    ...['kv', 'schema', 'lease', 'lock', 'watch', 'token', 'backup', 'quota'],
+    ...['kv', 'schema', 'lease', 'lock', 'watch', 'token', 'quota', 'backup'],
   ],
   'services/watch': ['hub'],
 };

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Injectable } from '@nestjs/common';
 import { ClusterStartup } from './cluster/cluster-startup.js';
-import { Readiness } from './http/routes/health/readiness.js';
+import { Readiness } from './cluster/status/readiness.js';
 import { NodeLifecycle } from './lifecycle/node-lifecycle.js';
 import { TaskRunner } from './lifecycle/task-runner.js';
 

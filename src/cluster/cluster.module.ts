@@ -14,10 +14,13 @@ import { MembersFile } from './removal/members-file.js';
 import { MembershipMonitor } from './removal/membership-monitor.js';
 import { RecoveryMonitor } from './recovery/recovery-monitor.js';
 import { RecoveryService } from './recovery/recovery.service.js';
+import { AuthStatusService } from './status/auth-status.service.js';
+import { Readiness } from './status/readiness.js';
 import { ExpiredTokenSweeper } from './warnings/expired-token-sweeper.js';
 import { WarningService } from './warnings/warning.service.js';
 
 const exported = [
+  AuthStatusService,
   ClusterStartup,
   Bootstrap,
   ClusterAdminService,
@@ -25,11 +28,12 @@ const exported = [
   MemberClient,
   MembersFile,
   MembershipService,
+  Readiness,
   RecoveryService,
   WarningService,
 ];
 
-/** Membership, bootstrap, feature level, alarms and recovery. The application provides SETTINGS and RaftService globally. */
+/** Membership, bootstrap, feature level, alarms, readiness and recovery. The application provides SETTINGS and RaftService globally. */
 @Module({
   imports: [ServicesModule],
   providers: [

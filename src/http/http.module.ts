@@ -8,8 +8,6 @@ import { RequestPipeline } from './request-pipeline.js';
 import { RequestObserver } from './hooks/telemetry.js';
 import { LeaderRouting } from './requests/leader-routing.js';
 import { BackupController } from './routes/backup/backup.controller.js';
-import { BackupService } from './routes/backup/backup.service.js';
-import { RestoreService } from './routes/backup/restore.service.js';
 import { ChangeResponder } from './routes/cluster/change-responder.js';
 import { ClusterController } from './routes/cluster/cluster.controller.js';
 import { SizeController } from './routes/cluster/size.controller.js';
@@ -17,7 +15,6 @@ import { ConsoleFiles } from './routes/console/console-files.js';
 import { ConsoleController } from './routes/console/console.controller.js';
 import { DiscoveryController } from './routes/discovery/discovery.controller.js';
 import { HealthController } from './routes/health/health.controller.js';
-import { Readiness } from './routes/health/readiness.js';
 import { BatchController } from './routes/kv/batch.controller.js';
 import { KeyController } from './routes/kv/key.controller.js';
 import { ReadHeaders } from './routes/kv/read-headers.js';
@@ -30,7 +27,6 @@ import { SchemaController } from './routes/schema/schema.controller.js';
 import { AllowedHosts } from './guards/allowed-hosts.js';
 import { RateLimit } from './hooks/rate-limit.js';
 import { TokenGuard } from './guards/token.guard.js';
-import { RightsService } from './routes/token/rights.service.js';
 import { TokenController } from './routes/token/token.controller.js';
 import { WatchController } from './routes/watch/watch.controller.js';
 
@@ -59,19 +55,14 @@ import { WatchController } from './routes/watch/watch.controller.js';
     RequestPipeline,
     RequestObserver,
     RateLimit,
-    BackupService,
     ChangeResponder,
     ConsoleFiles,
     AllowedHosts,
     LeaderRouting,
     ReadHeaders,
     ClusterIdentity,
-    Readiness,
-    RestoreService,
-    RightsService,
     { provide: APP_GUARD, useClass: TokenGuard },
     { provide: APP_FILTER, useClass: ProblemFilter },
   ],
-  exports: [Readiness],
 })
 export class HttpModule {}

@@ -7,6 +7,8 @@ import { Authenticator } from './auth/authenticator.js';
 import { NodeSecrets } from './auth/node-secrets.js';
 import { RevocationMonitor } from './auth/revocation-monitor.js';
 import { UnauthorizedClients } from './auth/unauthorized-clients.js';
+import { BackupService } from './backup/backup.service.js';
+import { RestoreService } from './backup/restore.service.js';
 import { Admission } from './gateway/admission.js';
 import { Expiries } from './gateway/expiries.js';
 import { Gateway } from './gateway/gateway.js';
@@ -40,6 +42,7 @@ const exported = [
   Admission,
   AuditLog,
   Authenticator,
+  BackupService,
   ClientLimits,
   Expiries,
   Gateway,
@@ -55,6 +58,7 @@ const exported = [
   ProbeService,
   QuotaService,
   ReadBarrier,
+  RestoreService,
   SchemaService,
   TokenService,
   TxnService,

@@ -1,12 +1,25 @@
 import { Readable } from 'node:stream';
-import { Controller, Get, Post, Req } from '@nestjs/common';
+import { Controller, Get, Inject, Post, Req } from '@nestjs/common';
 import { ApiTags } from '@nestjs/swagger';
 import type { FastifyRequest } from 'fastify';
-import { ApiRequestId, ParsedRequest, RoutePolicy } from '../../index.js';
-import type { HttpResponse, ApiRequest } from '../../index.js';
+import { SETTINGS } from '../../../config/config.module.js';
+import type { Settings } from '../../../config/table/settings.js';
+import { revisionBump, revisionBumpMax } from '../../../lib/revision-bump.js';
+import { BackupService } from '../../../services/backup/backup.service.js';
+import { RestoreService } from '../../../services/backup/restore.service.js';
+import {
+  ApiRequestId,
+  credentialsOf,
+  HttpResponse,
+  jsonResponse,
+  LeaderRouting,
+  ParsedRequest,
+  RoutePolicy,
+} from '../../index.js';
+import type { ApiRequest } from '../../index.js';
+import { idempotencyOf } from '../shared/idempotency.js';
+import { freshnessOf } from '../shared/read-options.js';
 import { ApiBackup, ApiRestore } from './backup.api-docs.js';
-import { BackupService } from './backup.service.js';
-import { RestoreService } from './restore.service.js';
 
 /** Backup and restore of all keys over HTTP. */
 @ApiTags('cluster')
@@ -16,18 +29,45 @@ export class BackupController {
   constructor(
     private readonly backups: BackupService,
     private readonly restores: RestoreService,
+    private readonly routing: LeaderRouting,
+    @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
   @ApiBackup()
   @Get('backup')
   backup(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
-    return this.backups.backup(request);
+    const freshness = freshnessOf(request.query, 'consistent');
+    return this.routing.serveRead(request, freshness, async () => {
+      const { revision, clusterId, body } = await this.backups.backup(request, {
+        freshness,
+        hasTokens: request.query.flag('tokens'),
+        isSession: credentialsOf(request)?.isCookie === true,
+        isMetadataOnly: request.method === 'HEAD',
+      });
+      const headers = {
+        'content-type': 'application/octet-stream',
+        'content-disposition': `attachment; filename="raftdb-${revision}.backup"`,
+        'raftdb-consistency': freshness.consistency,
+        'raftdb-revision': String(revision),
+        'raftdb-served-by': this.settings.id,
+        'raftdb-cluster-id': clusterId,
+      };
+      return new HttpResponse(200, Object.entries(headers).flat(), body);
+    });
   }
 
   @ApiRestore()
   @Post('restore')
   @RoutePolicy({ body: 'stream' })
-  restore(@ParsedRequest() request: ApiRequest, @Req() { body }: FastifyRequest): Promise<HttpResponse> {
-    return this.restores.restore(request, body instanceof Readable ? body : Readable.from([]));
+  async restore(@ParsedRequest() request: ApiRequest, @Req() { body }: FastifyRequest): Promise<HttpResponse> {
+    const { method, query, headers } = request;
+    const write = { resource: '/restore', retentionMs: this.settings.idempotencyRetentionMs };
+    const restored = await this.restores.restore(request, {
+      body: body instanceof Readable ? body : Readable.from([]),
+      bump: query.integer('bump-revision', { min: 1, max: revisionBumpMax }) ?? revisionBump,
+      idempotencyOf: (digest) =>
+        idempotencyOf({ method, query, headers, elapsedMs: request.elapsedMs, body: digest }, write),
+    });
+    return jsonResponse(restored);
   }
 }

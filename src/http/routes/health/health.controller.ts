@@ -18,7 +18,7 @@ import {
 import type { ApiRequest } from '../../index.js';
 import { Metrics } from '../../../metrics/metrics.js';
 import { ProbeService } from '../../../services/health/probe.service.js';
-import { healthCheckSchema, Readiness } from './readiness.js';
+import { healthCheckSchema, Readiness } from '../../../cluster/status/readiness.js';
 
 const livenessSchema = z.object({ status: z.literal('alive') }).meta({ id: 'Liveness' });
 const readinessSchema = z

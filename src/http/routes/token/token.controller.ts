@@ -3,6 +3,7 @@ import { ApiTags } from '@nestjs/swagger';
 import { SETTINGS } from '../../../config/config.module.js';
 import type { Settings } from '../../../config/table/settings.js';
 import { unauthorizedClientsSchema } from '../../../cluster/dto/unauthorized-clients.dto.js';
+import { AuthStatusService } from '../../../cluster/status/auth-status.service.js';
 import { digestOf, sessionSecretOf } from '../../../services/auth/credentials.js';
 import { jwtSessionSecret } from '../../../services/auth/identify-client.js';
 import { TokenRetries } from '../../../services/token/token-retries.js';
@@ -21,7 +22,6 @@ import {
 import type { ApiRequest } from '../../index.js';
 import { parseTtl } from '../shared/lifetime.js';
 import { freshnessOf } from '../shared/read-options.js';
-import { RightsService } from './rights.service.js';
 import { ApiAuthChange, ApiAuthView, ApiSession, ApiTokenId } from './token.api-docs.js';
 import {
   changedTokenSchema,
@@ -35,14 +35,14 @@ import {
   tokensSchema,
 } from './token.dto.js';
 
-/** Tokens and rights over HTTP. */
+/** Tokens and their permissions. */
 @ApiTags('tokens')
 @ApiRequestId()
 @Controller()
 export class TokenController {
   constructor(
     private readonly tokens: TokenService,
-    private readonly rights: RightsService,
+    private readonly authStatus: AuthStatusService,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}
 
@@ -131,8 +131,8 @@ export class TokenController {
   })
   @Get('rights')
   @RoutePolicy({ access: 'rights' })
-  showRights(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
-    return this.rights.show(request);
+  async showRights(@ParsedRequest() { headers }: ApiRequest): Promise<HttpResponse> {
+    return jsonResponse(await this.authStatus.status(headers.authorization));
   }
 
   @ApiAuthChange({ summary: 'Enable or disable authentication', answer: requiredSchema }, requiredSchema)
@@ -148,7 +148,7 @@ export class TokenController {
   @Get('rights/visitors')
   @RoutePolicy({ access: 'rights' })
   showVisitors(@ParsedRequest() _request: ApiRequest): HttpResponse {
-    return this.rights.showVisitors();
+    return jsonResponse(this.authStatus.localClients());
   }
 
   @ApiSession(

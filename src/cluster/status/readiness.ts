@@ -1,15 +1,15 @@
 import { Inject, Injectable } from '@nestjs/common';
 import { z } from 'zod';
-import { SETTINGS } from '../../../config/config.module.js';
-import type { Settings } from '../../../config/table/settings.js';
-import { MembersFile } from '../../../cluster/removal/members-file.js';
-import { RaftService } from '../../../consensus/raft.service.js';
-import { exclusionWords, shownPhase } from '../../../consensus/reports/raft-status.js';
-import type { RaftStatus } from '../../../consensus/reports/raft-status.js';
-import { NodeSecrets } from '../../../services/auth/node-secrets.js';
-import { LagMonitor } from '../../../services/health/lag-monitor.js';
-import { JwtVerifier } from '../../../services/jwt/jwt-verifier.js';
-import { KeyValueStore } from '../../../state-machine/index.js';
+import { SETTINGS } from '../../config/config.module.js';
+import type { Settings } from '../../config/table/settings.js';
+import { MembersFile } from '../removal/members-file.js';
+import { RaftService } from '../../consensus/raft.service.js';
+import { exclusionWords, shownPhase } from '../../consensus/reports/raft-status.js';
+import type { RaftStatus } from '../../consensus/reports/raft-status.js';
+import { NodeSecrets } from '../../services/auth/node-secrets.js';
+import { LagMonitor } from '../../services/health/lag-monitor.js';
+import { JwtVerifier } from '../../services/jwt/jwt-verifier.js';
+import { KeyValueStore } from '../../state-machine/index.js';
 import { PeerReach } from './peer-reach.js';
 
 export const healthCheckSchema = z.object({ name: z.string(), ok: z.boolean(), detail: z.string() });
@@ -34,7 +34,7 @@ export class Readiness {
     this.peers = new PeerReach(raft);
   }
 
-  /** All checks, whether they hold or not. Their texts name no node and no address. */
+  /** All checks, passed or not. The route is public, so their details name no node and no address. */
   async checks(): Promise<HealthCheck[]> {
     const [{ usedBytes }, hasCaughtUp, unreached] = await Promise.all([
       this.raft.storageSizes(),
@@ -87,14 +87,14 @@ export class Readiness {
 
 /**
  * Slow storage fails this check only if the other voters commit without it, or if there are none. When all disks are slow, the cluster
- * still serves requests, and a load balancer must keep its nodes. At a start the storage is not open yet.
+ * still serves requests, and a load balancer must keep its nodes. While the node starts, its storage is not open yet, so it need not respond.
  */
-export function storageCheck(status: RaftStatus, doesAnswer: boolean): HealthCheck {
+export function storageCheck(status: RaftStatus, isResponding: boolean): HealthCheck {
   const { failure, phase, isStorageStalled, configuration, commitIndex, durableIndex } = status;
   if (failure !== null || phase === 'failed') {
     return check('storage', false, { ok: '', failed: 'failed' });
   }
-  if (!isStorageStalled && (doesAnswer || phase === 'starting')) {
+  if (!isStorageStalled && (isResponding || phase === 'starting')) {
     return check('storage', true, { ok: 'works', failed: '' });
   }
   const keepsUp = phase === 'running' && configuration.voterIds.length > 1 && commitIndex <= durableIndex;
@@ -104,7 +104,7 @@ export function storageCheck(status: RaftStatus, doesAnswer: boolean): HealthChe
 /** A node that does not know of any committed entry does not know how far it lags. */
 function lagCheck(status: RaftStatus, hasCaughtUp: boolean, lagEntriesMax: number): HealthCheck {
   const { commitIndex, lagEntries, phase, leaderId } = status;
-  // Other checks report why no read could tell.
+  // If it is not running or has no leader, another check reports the cause.
   const isLate = !hasCaughtUp && phase === 'running' && leaderId !== null;
   const lag = lagEntries > 0 ? `${lagEntries} entries are not applied yet` : 'catching up';
   return check('lag', commitIndex > 0 && lagEntries <= lagEntriesMax && !isLate, {

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import type { RaftStatus } from '../../../consensus/reports/raft-status.js';
+import type { RaftStatus } from '../../consensus/reports/raft-status.js';
 import { storageCheck } from './readiness.js';
 
 const voter = {

@@ -2,52 +2,62 @@ import { randomUUID } from 'node:crypto';
 import type { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Inject, Injectable, Logger } from '@nestjs/common';
-import type { Restored } from '../../../api/answers.js';
-import { SETTINGS } from '../../../config/config.module.js';
-import type { Settings } from '../../../config/table/settings.js';
-import { ConsensusError, OutcomeUnknownError } from '../../../consensus/callers/consensus.errors.js';
-import { withinTime } from '../../../consensus/callers/within-time.js';
-import { RaftService } from '../../../consensus/raft.service.js';
-import { MalformedBytesError } from '../../../lib/bytes.js';
-import { revisionBump, revisionBumpMax } from '../../../lib/revision-bump.js';
-import { sizeText } from '../../../lib/size-text.js';
-import { AuditLog } from '../../../services/auth/audit-log.js';
-import { RevocationMonitor } from '../../../services/auth/revocation-monitor.js';
-import { leftOutText, refusalTexts, RestoreSteps } from '../../../services/backup/restore-steps.js';
-import type { StagingStep } from '../../../services/backup/restore-steps.js';
-import { withTimeout } from '../../../services/context/request-context.js';
-import { Expiries } from '../../../services/gateway/expiries.js';
-import { encodeFor, Gateway } from '../../../services/gateway/gateway.js';
-import type { Handlers, Proposal } from '../../../services/gateway/gateway.js';
-import { refuseWith } from '../../../services/gateway/refusals.js';
-import { QuotaService } from '../../../services/quota/quota.service.js';
-import type { Idempotency, RestoreCommand, Result } from '../../../state-machine/index.js';
-import { jsonResponse, Problem } from '../../index.js';
-import type { HttpResponse, ApiRequest } from '../../index.js';
-import { idempotencyOf } from '../shared/idempotency.js';
+import type { Restored } from '../../api/answers.js';
+import { SETTINGS } from '../../config/config.module.js';
+import type { Settings } from '../../config/table/settings.js';
+import { ConsensusError, OutcomeUnknownError } from '../../consensus/callers/consensus.errors.js';
+import { withinTime } from '../../consensus/callers/within-time.js';
+import { RaftService } from '../../consensus/raft.service.js';
+import { MalformedBytesError } from '../../lib/bytes.js';
+import { sizeText } from '../../lib/size-text.js';
+import { AuditLog } from '../auth/audit-log.js';
+import { RevocationMonitor } from '../auth/revocation-monitor.js';
+import { leftOutText, refusalTexts, RestoreSteps } from './restore-steps.js';
+import type { StagingStep } from './restore-steps.js';
+import { Problem } from '../context/problem.js';
+import type { RequestContext } from '../context/request-context.js';
+import { withTimeout } from '../context/request-context.js';
+import { Expiries } from '../gateway/expiries.js';
+import { encodeFor, Gateway } from '../gateway/gateway.js';
+import type { Handlers, Proposal } from '../gateway/gateway.js';
+import { refuseWith } from '../gateway/refusals.js';
+import { QuotaService } from '../quota/quota.service.js';
+import type { Idempotency, RestoreCommand, Result } from '../../state-machine/index.js';
 
-/** A step is tried again while the cluster has no leader, for so long, in milliseconds. */
+/** How long a step is retried while the cluster has no leader, in milliseconds. */
 const leaderlessMsMax = 30_000;
-/** A restore fills the log, and then waits for a snapshot of both the old and the staged keys. */
+/** How long a step is retried otherwise. A restore can fill the log, and then waits for a snapshot of the old and the staged keys. */
 const overloadedMsMax = 5 * 60_000;
 const pauseMs = 200;
 
 /** Interval at which a restore logs its progress, in milliseconds. */
 const progressMs = 5000;
 
-/** Errors of consensus after which the same step is sent again: none of them takes effect twice. */
+/** After these consensus errors, the same step is proposed again. No step takes effect twice. */
 const transientCodes = ['NO_LEADER', 'OVERLOADED', 'OUTCOME_UNKNOWN', 'STARTING'];
 
 /** Stands for the digest of a backup that has not been read yet. No record has its fingerprint. */
 const placeholderDigest = new Uint8Array(1);
 
-interface Upload {
+export interface RestoreOptions {
+  /** The backup. */
   readonly body: Readable;
+  /** Added to the revision. */
+  readonly bump: number;
+  /**
+   * Identifies retries of this restore by the digest of its backup; null if the client has sent no idempotency key.
+   *
+   * @throws Problem INVALID_PARAMETER, OUTCOME_UNKNOWN.
+   */
+  readonly idempotencyOf: (digest: Uint8Array) => Idempotency | null;
+}
+
+interface Upload extends RestoreOptions {
   /** With it, `begin` looks for the record of an earlier `commit`. Null if the request does not expire. */
   readonly lookup: Idempotency | null;
 }
 
-/** Why nothing more is staged: the quota has no room, or the idempotency key has a record already. */
+/** Why nothing more is staged: the quota is exhausted, or the idempotency key has a record already. */
 type StagingEnd = 'STORAGE_FULL' | 'IDEMPOTENCY_KEY_REUSED';
 
 /** Replaces all keys of the running cluster by those of a backup. */
@@ -61,7 +71,7 @@ export class RestoreService {
     private readonly raft: RaftService,
     private readonly gateway: Gateway,
     private readonly audit: AuditLog,
-    private readonly open: RevocationMonitor,
+    private readonly revocations: RevocationMonitor,
     private readonly quota: QuotaService,
     private readonly expiries: Expiries,
     @Inject(SETTINGS) private readonly settings: Settings,
@@ -73,26 +83,25 @@ export class RestoreService {
    *
    * @throws Problem, ConsensusError.
    */
-  async restore(request: ApiRequest, body: Readable): Promise<HttpResponse> {
-    const bump = request.query.integer('bump-revision', { min: 1, max: revisionBumpMax }) ?? revisionBump;
-    const expiry = await this.expiries.admit(request);
+  async restore(context: RequestContext, options: RestoreOptions): Promise<Restored> {
+    const expiry = await this.expiries.admit(context);
     if (this.isBusy) {
       throw new Problem('OVERLOADED', 'A restore is in progress on this node. Retry later.');
     }
     const id = randomUUID();
-    // Checks the headers before the body is read.
-    const idempotency = this.idempotency(request, id, placeholderDigest);
-    const upload = { body, lookup: expiry === undefined ? null : idempotency };
-    const steps = new RestoreSteps(id, { bump, storeRevision: this.raft.status().revision });
+    // An invalid idempotency key is refused before the body is read.
+    const idempotency = this.idempotency(options, id, placeholderDigest);
+    const upload = { ...options, lookup: expiry === undefined ? null : idempotency };
+    const steps = new RestoreSteps(id, { bump: options.bump, storeRevision: this.raft.status().revision });
     this.isBusy = true;
     try {
       const did = { action: 'restore', on: {} };
-      const revision = await this.audit.during(request, did, () => this.run(request, steps, upload));
+      const revision = await this.audit.during(context, did, () => this.run(context, steps, upload));
       this.logger.log(`${steps.keyCount} keys were restored, the revision is ${revision}${leftOutText(steps.leftOut)}`);
-      return jsonResponse({ revision, keys: steps.keyCount, leftOut: steps.leftOut } satisfies Restored);
+      return { revision, keys: steps.keyCount, leftOut: steps.leftOut };
     } catch (error) {
       if (steps.hasBegun) {
-        await this.giveUp(request, id);
+        await this.giveUp(context, id);
       }
       throw error instanceof MalformedBytesError ? new Problem('INVALID_BACKUP', sentence(error.message)) : error;
     } finally {
@@ -112,17 +121,19 @@ export class RestoreService {
   }
 
   /**
-   * A backup that does not fit is still read to its end. That gives its size, and a retry of a finished restore its response.
+   * A backup that does not fit is still read to its end. The error needs its size, and a retry of a finished restore needs its digest to
+   * get the remembered response.
    *
    * @returns The revision with the restored keys.
    */
-  private async run(request: ApiRequest, steps: RestoreSteps, { body, lookup }: Upload): Promise<number> {
+  private async run(context: RequestContext, steps: RestoreSteps, upload: Upload): Promise<number> {
+    const { body, lookup } = upload;
     let stopped: StagingEnd | null = null;
     let shownMs = performance.now();
-    for await (const piece of this.bodyPieces(request, body)) {
+    for await (const piece of this.bodyPieces(context, body)) {
       for (const step of steps.add(piece)) {
         this.requireLevel(steps);
-        stopped ??= await this.stage(request, step, lookup);
+        stopped ??= await this.stage(context, step, lookup);
       }
       if (performance.now() - shownMs > progressMs) {
         shownMs = performance.now();
@@ -132,27 +143,27 @@ export class RestoreService {
     for (const step of steps.end()) {
       this.requireLevel(steps);
       if (step.step === 'commit') {
-        const commit = { command: step, idempotency: this.idempotency(request, step.id, steps.digest) };
-        return this.send(request, commit, {
+        const commit = { command: step, idempotency: this.idempotency(upload, step.id, steps.digest) };
+        return this.send(context, commit, {
           written: ({ revision }) => revision,
           restoreRefused: refuseWith(stopped === 'STORAGE_FULL' ? () => this.tooLarge(steps) : refusal),
         });
       }
-      stopped ??= await this.stage(request, step, lookup);
+      stopped ??= await this.stage(context, step, lookup);
     }
     throw new Error('a restore ends with its commit');
   }
 
   /**
-   * The pieces of a body as they arrive. To stop early does not close the connection, so that an answer can still be sent.
+   * The pieces of a body as they arrive. Stopping early leaves the stream open, so that a response can still be sent.
    *
    * @throws Problem REQUEST_TIMEOUT, UNAUTHENTICATED, FORBIDDEN, or BAD_REQUEST if the client closed the connection.
    */
-  private async *bodyPieces(request: ApiRequest, body: Readable): AsyncGenerator<Uint8Array, void> {
+  private async *bodyPieces(context: RequestContext, body: Readable): AsyncGenerator<Uint8Array, void> {
     const pieces = body.iterator({ destroyOnReturn: false });
     for (;;) {
       const arrival = nextWithin(pieces, this.settings.httpRequestTimeoutMs);
-      const next = await this.open.during(request, [{ access: 'admin' }], arrival);
+      const next = await this.revocations.during(context, [{ access: 'admin' }], arrival);
       if (next.done === true) {
         return;
       }
@@ -170,25 +181,26 @@ export class RestoreService {
     }
   }
 
-  /** From the client's key, or one of this request: the last step may be sent more than once. */
-  private idempotency({ method, query, headers, elapsedMs }: ApiRequest, id: string, digest: Uint8Array): Idempotency {
-    const retentionMs = this.settings.idempotencyRetentionMs;
-    const wanted = { resource: '/restore', retentionMs };
-    const fingerprint = Buffer.from(digest).toString('base64url');
+  /** Without a key from the client, the restore gets one of its own, because its last step may be proposed more than once. */
+  private idempotency({ idempotencyOf }: RestoreOptions, id: string, digest: Uint8Array): Idempotency {
     return (
-      idempotencyOf({ method, query, headers, elapsedMs, body: digest }, wanted) ?? {
+      idempotencyOf(digest) ?? {
         key: `restore-${id}`,
-        fingerprint,
-        retentionMs,
+        fingerprint: Buffer.from(digest).toString('base64url'),
+        retentionMs: this.settings.idempotencyRetentionMs,
       }
     );
   }
 
   /** @returns Null if the step was applied. */
-  private async stage(request: ApiRequest, command: StagingStep, lookup: Upload['lookup']): Promise<StagingEnd | null> {
+  private async stage(
+    context: RequestContext,
+    command: StagingStep,
+    lookup: Upload['lookup'],
+  ): Promise<StagingEnd | null> {
     const step = { idempotency: command.step === 'begin' ? lookup : null, command };
     const handlers = { staged: () => null, restoreRefused: refuseWith(refusal) };
-    return this.send<StagingStep, null>(request, step, handlers).catch((error: unknown) => {
+    return this.send<StagingStep, null>(context, step, handlers).catch((error: unknown) => {
       if (error instanceof Problem && (error.code === 'STORAGE_FULL' || error.code === 'IDEMPOTENCY_KEY_REUSED')) {
         return error.code;
       }
@@ -197,28 +209,28 @@ export class RestoreService {
   }
 
   /**
-   * Proposes a step until it is taken or refused.
+   * Proposes a step until it is applied or refused.
    *
    * @throws OutcomeUnknownError if an earlier attempt at the last step may have taken effect, even if later ones failed for certain.
    */
   private async send<C extends RestoreCommand, T>(
-    request: ApiRequest,
+    context: RequestContext,
     step: Proposal<C>,
     handlers: Handlers<C, T>,
   ): Promise<T> {
-    this.requireSendable(encodeFor(request.client, step).length);
+    this.requireSendable(encodeFor(context.client, step).length);
     const sinceMs = performance.now();
     // An upload may take any time. A retry's `begin` discards what this attempt has staged, so the later steps need no expiry.
-    const expiry = step.command.step === 'begin' ? request.expiry : undefined;
+    const expiry = step.command.step === 'begin' ? context.expiry : undefined;
     let unknown: ConsensusError | null = null;
     for (;;) {
       try {
-        return await this.gateway.propose(withTimeout(request, this.settings.requestTimeoutMs, expiry), step, handlers);
+        return await this.gateway.propose(withTimeout(context, this.settings.requestTimeoutMs, expiry), step, handlers);
       } catch (error) {
         if (step.command.step === 'commit' && error instanceof OutcomeUnknownError) {
           unknown = error;
         }
-        if (performance.now() - sinceMs >= this.patienceMs(request, error)) {
+        if (performance.now() - sinceMs >= this.patienceMs(context, error)) {
           throw unknown ?? error;
         }
       }
@@ -227,11 +239,11 @@ export class RestoreService {
   }
 
   /** For how long a step is retried after this error. */
-  private patienceMs(request: ApiRequest, error: unknown): number {
+  private patienceMs(context: RequestContext, error: unknown): number {
     if (!(error instanceof ConsensusError) || !transientCodes.includes(error.code)) {
       return 0;
     }
-    return this.raft.leaderId === null || request.isGone() ? leaderlessMsMax : overloadedMsMax;
+    return this.raft.leaderId === null || context.isGone() ? leaderlessMsMax : overloadedMsMax;
   }
 
   /** A command that is too long for a message to a peer would block the log for good. */
@@ -247,9 +259,9 @@ export class RestoreService {
   }
 
   /** Drops the staged keys. If that fails, the state machine drops them after a while. */
-  private async giveUp(request: ApiRequest, id: string): Promise<void> {
+  private async giveUp(context: RequestContext, id: string): Promise<void> {
     const abort = { idempotency: null, command: { kind: 'restore', id, step: 'abort' } } as const;
-    const call = withTimeout(request, this.settings.requestTimeoutMs);
+    const call = withTimeout(context, this.settings.requestTimeoutMs);
     await this.gateway.propose(call, abort, { staged: () => undefined }).catch(() => undefined);
   }
 }
@@ -263,7 +275,7 @@ function sentence(text: string): string {
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}; nothing was changed.`;
 }
 
-/** @param pauseMs - Milliseconds that a client may send nothing. */
+/** @param pauseMs - How long the client may send nothing. */
 async function nextWithin(pieces: AsyncIterator<unknown>, pauseMs: number): Promise<IteratorResult<unknown, unknown>> {
   const next = await withinTime(pieces.next(), pauseMs).catch(() => {
     throw new Problem('BAD_REQUEST', 'The body is truncated. Send the complete body.');

@@ -1,5 +1,5 @@
-import type { RaftService } from '../../../consensus/raft.service.js';
-import type { RaftStatus } from '../../../consensus/reports/raft-status.js';
+import type { RaftService } from '../../consensus/raft.service.js';
+import type { RaftStatus } from '../../consensus/reports/raft-status.js';
 
 /**
  * Finds out whether a started voter could form a majority without the leader.
