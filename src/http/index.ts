@@ -22,7 +22,7 @@ export { problemSchema, violationSchema } from './openapi/problem.dto.js';
 export { ParsedRequest } from './requests/api-request.js';
 export type { ApiRequest } from './requests/api-request.js';
 export { credentialsOf, sessionCookie } from './requests/credentials.js';
-export { readJsonBody } from './requests/json-body.js';
+export { JsonBody, readJsonBody } from './requests/json-body.decorator.js';
 export { LeaderRouting } from './requests/leader-routing.js';
 export { QueryParameter } from './requests/query-parameter.decorator.js';
 export type { QueryParameters } from './requests/query-parameters.js';

@@ -86,15 +86,14 @@ export class ApiRequest extends HttpCaller implements RequestContext {
     return this.request.headers;
   }
 
-  /** The body as a text: without a byte order mark. */
+  /** The body without a byte order mark. */
   get body(): Uint8Array {
-    return withoutByteOrderMark(this.exactBody);
+    return textBodyOf(this.request);
   }
 
   /** Empty if the request has no body, or if it is a stream. */
   get exactBody(): Uint8Array {
-    const { body } = this.request;
-    return body instanceof Uint8Array ? body : noBody;
+    return exactBodyOf(this.request);
   }
 
   /** `Content-Type` in lower case and without parameters; empty if there is none. {@link headers} lacks it, see `hideContentType`. */
@@ -179,8 +178,13 @@ const SAFE_METHODS = ['GET', 'HEAD', 'OPTIONS'];
 
 const noBody = new Uint8Array(0);
 
-/** Editors on Windows put a byte order mark before a text in UTF-8. */
-function withoutByteOrderMark(body: Uint8Array): Uint8Array {
+function exactBodyOf({ body }: FastifyRequest): Uint8Array {
+  return body instanceof Uint8Array ? body : noBody;
+}
+
+/** The body without the byte order mark that editors on Windows put before UTF-8. */
+export function textBodyOf(request: FastifyRequest): Uint8Array {
+  const body = exactBodyOf(request);
   return body[0] === 0xef && body[1] === 0xbb && body[2] === 0xbf ? body.subarray(3) : body;
 }
 

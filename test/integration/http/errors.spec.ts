@@ -158,6 +158,12 @@ describe('writes from other sites', () => {
 });
 
 describe('bodies', () => {
+  test('an unknown parameter is reported before a malformed body', async () => {
+    const codeOf = async (url: string): Promise<unknown> =>
+      (await http.app.inject({ method: 'POST', url, payload: '{' })).json<{ code: string }>().code;
+    expect([await codeOf('/lease'), await codeOf('/lease?unknown')]).toEqual(['INVALID_JSON', 'INVALID_PARAMETER']);
+  });
+
   test.each([
     ['no body', ''],
     ['null', 'null'],

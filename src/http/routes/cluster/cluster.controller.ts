@@ -1,5 +1,6 @@
 import { Controller, Delete, Get, Param, Post } from '@nestjs/common';
 import { ApiBody, ApiOperation, ApiParam, ApiTags } from '@nestjs/swagger';
+import type { z } from 'zod';
 import type { BootstrapReport, Cluster, NodeStatus, Recovery } from '../../../api/cluster.js';
 import { levelHeader } from '../../../cluster/client/member-request.js';
 import { ClusterService } from '../../../cluster/cluster.service.js';
@@ -31,6 +32,7 @@ import {
   bodyProblems,
   jsonResponse,
   LeaderRouting,
+  JsonBody,
   ParsedRequest,
   Problem,
   readJsonBody,
@@ -105,9 +107,11 @@ export class ClusterController {
   ])
   @Post('join')
   @RoutePolicy({ access: 'member' })
-  join(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
-    const hint = 'with id, httpAddr, raftAddr and optionally instanceId, learner and replace';
-    const node = readJsonBody(request.body, { schema: joinSchema, hint });
+  join(
+    @JsonBody(joinSchema, 'with id, httpAddr, raftAddr and optionally instanceId, learner and replace')
+    node: z.infer<typeof joinSchema>,
+    @ParsedRequest() request: ApiRequest,
+  ): Promise<HttpResponse> {
     this.membership.requireCompatible(node, Number(request.headers[levelHeader] ?? 0));
     return this.routing.serve(request, async () => {
       const result = await this.membership.join(request, node);

@@ -9,10 +9,10 @@ import {
   ApiProblems,
   ApiRequestId,
   ApiTimeout,
+  JsonBody,
   ParsedRequest,
   bodyProblems,
   jsonResponse,
-  readJsonBody,
   schemaRef,
   waitingProblems,
 } from '../../index.js';
@@ -45,8 +45,10 @@ export class SizeController {
   @ApiJsonResponse('The announced size.', sizeSchema)
   @ApiProblems(['CROSS_SITE', 'CONFLICT', 'EXPIRY_REJECTED', ...waitingProblems, ...bodyProblems, 'TIMEOUT'])
   @Put('cluster/size')
-  async announceSize(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
-    const size = readJsonBody(request.body, { schema: sizeSchema, hint: 'with members and drainOnly' });
+  async announceSize(
+    @JsonBody(sizeSchema, 'with members and drainOnly') size: z.infer<typeof sizeSchema>,
+    @ParsedRequest() request: ApiRequest,
+  ): Promise<HttpResponse> {
     await this.admin.announceSize(request, size);
     return jsonResponse(size);
   }

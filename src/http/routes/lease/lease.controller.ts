@@ -1,10 +1,11 @@
 import { Controller, Delete, Get, Inject, Param, Post } from '@nestjs/common';
 import { ApiTags } from '@nestjs/swagger';
+import type { z } from 'zod';
 import { SETTINGS } from '../../../config/config.module.js';
 import type { Settings } from '../../../config/table/settings.js';
 import { LEASES_PER_PAGE_MAX, LeaseService } from '../../../services/lease/lease.service.js';
 import type { Idempotency } from '../../../state-machine/index.js';
-import { ApiRequestId, jsonResponse, ParsedRequest, readJsonBody, RoutePolicy } from '../../index.js';
+import { ApiRequestId, JsonBody, jsonResponse, ParsedRequest, readJsonBody, RoutePolicy } from '../../index.js';
 import type { HttpResponse, ApiRequest } from '../../index.js';
 import { idempotencyOf } from '../shared/idempotency.js';
 import { parseLease, parseTtl } from '../shared/lifetime.js';
@@ -25,8 +26,10 @@ export class LeaseController {
   @ApiGrantLease()
   @Post()
   @RoutePolicy({ access: 'token' })
-  async grantLease(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
-    const { ttl } = readJsonBody(request.body, { schema: leaseBodySchema, hint: 'such as {"ttl": "30s"}' });
+  async grantLease(
+    @JsonBody(leaseBodySchema, 'such as {"ttl": "30s"}') { ttl }: z.infer<typeof leaseBodySchema>,
+    @ParsedRequest() request: ApiRequest,
+  ): Promise<HttpResponse> {
     return jsonResponse(await this.leases.grant(request, parseTtl(ttl), this.idempotencyOf(request, '/lease')));
   }
 

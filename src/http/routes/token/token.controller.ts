@@ -1,5 +1,6 @@
 import { Controller, Delete, Get, HttpCode, Inject, Param, Patch, Post, Put } from '@nestjs/common';
 import { ApiTags } from '@nestjs/swagger';
+import type { z } from 'zod';
 import { SETTINGS } from '../../../config/config.module.js';
 import type { Settings } from '../../../config/table/settings.js';
 import { unauthorizedClientsSchema } from '../../../cluster/dto/unauthorized-clients.dto.js';
@@ -14,7 +15,7 @@ import {
   ApiRequestId,
   jsonResponse,
   ParsedRequest,
-  readJsonBody,
+  JsonBody,
   RoutePolicy,
   credentialsOf,
   sessionCookie,
@@ -57,9 +58,11 @@ export class TokenController {
   )
   @Post('token')
   @RoutePolicy({ access: 'rights' })
-  async createToken(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
-    const hint = 'with name, rules and optionally ttl and binding';
-    const { name, rules, ttl, binding } = readJsonBody(request.body, { schema: newTokenSchema, hint });
+  async createToken(
+    @JsonBody(newTokenSchema, 'with name, rules and optionally ttl and binding') body: z.infer<typeof newTokenSchema>,
+    @ParsedRequest() request: ApiRequest,
+  ): Promise<HttpResponse> {
+    const { name, rules, ttl, binding } = body;
     const token = { name, rules, binding, ttlMs: ttl === undefined ? null : parseTtl(ttl) };
     return jsonResponse(await this.tokens.create(request, token, this.retriesOf(request, '/token')));
   }
@@ -89,8 +92,11 @@ export class TokenController {
   @ApiTokenId()
   @Patch('token/:id')
   @RoutePolicy({ access: 'rights' })
-  async changeToken(@Param('id') given: string, @ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
-    const { rules } = readJsonBody(request.body, { schema: changedTokenSchema, hint: 'with rules' });
+  async changeToken(
+    @Param('id') given: string,
+    @JsonBody(changedTokenSchema, 'with rules') { rules }: z.infer<typeof changedTokenSchema>,
+    @ParsedRequest() request: ApiRequest,
+  ): Promise<HttpResponse> {
     const id = this.tokens.idOf(given);
     return jsonResponse(await this.tokens.changeRules(request, { id, rules }, this.retriesOf(request, `/token/${id}`)));
   }
@@ -107,9 +113,13 @@ export class TokenController {
   @ApiTokenId()
   @Put('token/:id')
   @RoutePolicy({ access: 'rights' })
-  async restoreToken(@Param('id') id: string, @ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
-    const hint = 'with name, rules, ends, digest and optionally binding';
-    const { ends, ...given } = readJsonBody(request.body, { schema: restoredTokenSchema, hint });
+  async restoreToken(
+    @Param('id') id: string,
+    @JsonBody(restoredTokenSchema, 'with name, rules, ends, digest and optionally binding')
+    body: z.infer<typeof restoredTokenSchema>,
+    @ParsedRequest() request: ApiRequest,
+  ): Promise<HttpResponse> {
+    const { ends, ...given } = body;
     const token = { ...given, id, endsMs: ends === null ? null : Date.parse(ends) };
     return jsonResponse(await this.tokens.restore(request, token, this.retriesOf(request, `/token/${id}`)));
   }
@@ -138,8 +148,10 @@ export class TokenController {
   @ApiAuthChange({ summary: 'Enable or disable authentication', answer: requiredSchema }, requiredSchema)
   @Put('rights')
   @RoutePolicy({ access: 'rights' })
-  async requireTokens(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
-    const { required } = readJsonBody(request.body, { schema: requiredSchema, hint: 'with required' });
+  async requireTokens(
+    @JsonBody(requiredSchema, 'with required') { required }: z.infer<typeof requiredSchema>,
+    @ParsedRequest() request: ApiRequest,
+  ): Promise<HttpResponse> {
     await this.tokens.setRequired(request, required, this.retriesOf(request, '/rights'));
     return jsonResponse({ required });
   }
