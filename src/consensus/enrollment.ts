@@ -74,18 +74,18 @@ export class Enrollment {
    *
    * @throws FoundingRefusedError if a cluster that knows the id of this node has contacted it; nothing was changed.
    */
-  async bootstrap(founders: readonly InitialMember[]): Promise<void> {
+  async bootstrap(members: readonly InitialMember[]): Promise<void> {
     const identity = this.requireJoining();
     // Another member of the same cluster may be running already.
-    const clusterId = bootstrapClusterId(founders);
+    const clusterId = bootstrapClusterId(members);
     const greeting = this.greetings.find((each) => each.clusterId !== clusterId);
     if (greeting !== undefined) {
       throw new FoundingRefusedError(bootstrapRefusal(this.settings.id, greeting));
     }
-    const write = bootstrapWrite(founders);
+    const write = bootstrapWrite(members);
     await this.log.setClusterId(clusterId, write);
     this.bootstrapMs = performance.now();
-    const names = founders.map(({ id }) => id).join(', ');
+    const names = members.map(({ id }) => id).join(', ');
     this.logger.log(`bootstrapped cluster ${clusterId} with ${names}: there were no data in ${this.loader.place}`);
     const durable = { hardState: write.hardState ?? emptyHardState, snapshot: null, entries: write.entries };
     this.replica.run({ identity, durable, isEmpty: false }, clusterId);

@@ -174,18 +174,18 @@ export class RaftNode implements LoopEffects {
     }
     return new Promise((resolve) => {
       const settle = (isMet: boolean): void => {
-        this.watchers.delete(look);
+        this.watchers.delete(check);
         clearTimeout(timer);
         resolve(isMet);
       };
-      const look = (): void => {
+      const check = (): void => {
         const isMet = condition();
         if (isMet || this.isStopped) {
           settle(isMet);
         }
       };
       const timer = setTimeout(settle, timeoutMs, false);
-      this.watchers.add(look);
+      this.watchers.add(check);
     });
   }
 

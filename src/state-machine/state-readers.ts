@@ -31,5 +31,5 @@ export interface SettledState extends LaggingState {
   readonly locks: LaggingState['locks'] & Pick<Locks, 'holder' | 'list' | 'checkRelease'>;
 }
 
-type KeyQuery = 'oldestRevision' | 'get' | 'lifetimeOf' | 'current' | 'past';
+type KeyQuery = 'oldestRevision' | 'get' | 'lifetimeOf' | 'current' | 'historyReader';
 type LeasedKeyQuery = 'leasedKeys' | 'leaseKeyCount' | 'leaseKeyLookups';

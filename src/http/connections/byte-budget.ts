@@ -72,9 +72,9 @@ export class ByteBudget {
   }
 
   dequeue(waiter: Waiter): void {
-    const place = this.waiters.indexOf(waiter);
-    if (place !== -1) {
-      this.waiters.splice(place, 1);
+    const index = this.waiters.indexOf(waiter);
+    if (index !== -1) {
+      this.waiters.splice(index, 1);
     }
   }
 
@@ -97,15 +97,15 @@ export class ByteBudget {
 
   /** In turns the oldest, and the newest of the highest rank: it need not wait until hundreds of stalled clients are cut off. */
   private takeNext(): Waiter | undefined {
-    let [place, highest] = [0, -1];
+    let [index, highest] = [0, -1];
     for (let at = this.waiters.length - 1; this.isNewestNext && at >= 0 && highest < ranks.proven; at -= 1) {
       const rank = this.waiters[at]?.rank ?? -1;
       if (rank > highest) {
-        [place, highest] = [at, rank];
+        [index, highest] = [at, rank];
       }
     }
     this.isNewestNext = !this.isNewestNext;
-    return this.waiters.splice(place, 1)[0];
+    return this.waiters.splice(index, 1)[0];
   }
 
   private watchTransfers(): NodeJS.Timeout {

@@ -28,11 +28,11 @@ const preflightHeaders: HeaderList = [
  * A browser sends some writes without asking first. So they are refused here, and not by the lack of a header.
  */
 export class Cors {
-  private readonly isEverySite: boolean;
+  private readonly allowsEveryOrigin: boolean;
 
   /** @param origins - As browsers send them, or `*` alone for all sites. */
   constructor(private readonly origins: readonly string[]) {
-    this.isEverySite = origins.includes(EVERY_SITE);
+    this.allowsEveryOrigin = origins.includes(EVERY_SITE);
   }
 
   /** It must be the first check, so that pages can read the errors of the others. */
@@ -54,12 +54,12 @@ export class Cors {
       return;
     }
     const { origin } = request.headers;
-    if (!this.isEverySite) {
+    if (!this.allowsEveryOrigin) {
       // A cache must not give the answer for one site to another.
       reply.header('vary', 'Origin');
     }
-    if (this.isNamed(origin)) {
-      reply.header('access-control-allow-origin', this.isEverySite ? '*' : origin);
+    if (this.isAllowed(origin)) {
+      reply.header('access-control-allow-origin', this.allowsEveryOrigin ? '*' : origin);
       reply.header('access-control-expose-headers', '*');
     }
   }
@@ -69,18 +69,18 @@ export class Cors {
     return (
       method === 'OPTIONS' &&
       READS.includes(headers['access-control-request-method'] ?? '') &&
-      this.isNamed(headers.origin)
+      this.isAllowed(headers.origin)
     );
   }
 
   /** A browser reuses the preflight of a read for a POST to the same URL, so `Authorization` does not prove the origin of these pages. */
   private refuseWrite({ method, url, headers }: FastifyRequest): void {
-    if (isWrite(method) && headers.origin !== undefined && this.isNamed(headers.origin) && !LOGIN.test(url)) {
+    if (isWrite(method) && headers.origin !== undefined && this.isAllowed(headers.origin) && !LOGIN.test(url)) {
       refuseCrossSiteWrite({ method, url, headers: { ...headers, authorization: undefined } });
     }
   }
 
-  private isNamed(origin: string | undefined): boolean {
-    return this.isEverySite || (origin !== undefined && this.origins.includes(origin));
+  private isAllowed(origin: string | undefined): boolean {
+    return this.allowsEveryOrigin || (origin !== undefined && this.origins.includes(origin));
   }
 }

@@ -78,14 +78,14 @@ const parameterLocations = ['path', 'query', 'header'];
 
 function completeOperations(path: OpenAPIObject['paths'][string]): void {
   for (const operation of [path.get, path.head, path.put, path.post, path.patch, path.delete]) {
-    operation?.parameters?.sort((left, right) => placeOf(left) - placeOf(right));
+    operation?.parameters?.sort((left, right) => locationRank(left) - locationRank(right));
     if (operation !== undefined && !(401 in operation.responses)) {
       operation.security = [];
     }
   }
 }
 
-function placeOf(parameter: object): number {
+function locationRank(parameter: object): number {
   return 'in' in parameter ? parameterLocations.indexOf(String(parameter.in)) : -1;
 }
 

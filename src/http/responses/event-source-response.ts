@@ -9,21 +9,21 @@ const transientStatuses = [429, 503, 504];
  *
  * The event has the place that the client named, since nothing has been sent from there.
  */
-export function eventSourceResponse({ headers, url }: FastifyRequest, answer: HttpResponse): HttpResponse {
-  const { status, headers: types, body } = answer;
+export function eventSourceResponse({ headers, url }: FastifyRequest, response: HttpResponse): HttpResponse {
+  const { status, headers: types, body } = response;
   if (!transientStatuses.includes(status)) {
-    return answer;
+    return response;
   }
   const isProblem = typeof body === 'string' && types.some((value) => value.startsWith('application/problem+json'));
   if (!isProblem || headers.accept?.includes('text/event-stream') !== true) {
-    return answer;
+    return response;
   }
   const { code, limit } = JSON.parse(body) as { code: string; limit?: string };
   if (status === 429 && limit === undefined) {
     // The cause is a wrong token, which reconnecting does not repair.
-    return answer;
+    return response;
   }
-  const place = headers['last-event-id'] ?? /[?&]since=(\d+)/.exec(url)?.[1] ?? 0;
-  const data = JSON.stringify({ revision: Number(place) || 0, reason: code });
+  const cursor = headers['last-event-id'] ?? /[?&]since=(\d+)/.exec(url)?.[1] ?? 0;
+  const data = JSON.stringify({ revision: Number(cursor) || 0, reason: code });
   return new HttpResponse(200, ['content-type', 'text/event-stream; charset=utf-8'], `event: end\ndata: ${data}\n\n`);
 }

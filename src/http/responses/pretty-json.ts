@@ -11,18 +11,18 @@ const JSON_TYPE = /^application\/(?:problem\+)?json/;
 const PRETTY = /[?&]pretty(?:=(?:true)?)?(?:[&#]|$)/i;
 
 /** Indents the JSON of an answer for a person: with `?pretty`, or if a browser opens the address as a page. */
-export function prettyResponse(request: FastifyRequest, answer: HttpResponse): HttpResponse {
-  const { headers, body } = answer;
+export function prettyResponse(request: FastifyRequest, response: HttpResponse): HttpResponse {
+  const { headers, body } = response;
   if (
     !isForPerson(request) ||
     !headers.some((value) => JSON_TYPE.test(value)) ||
     !isBodyText(body) ||
     body.length > READABLE_LENGTH_MAX
   ) {
-    return answer;
+    return response;
   }
   const text = typeof body === 'string' ? body : decodeText(body);
-  return new HttpResponse(answer.status, headers, `${indentJson(text).trimEnd()}\n`);
+  return new HttpResponse(response.status, headers, `${indentJson(text).trimEnd()}\n`);
 }
 
 function isForPerson({ url, headers }: FastifyRequest): boolean {

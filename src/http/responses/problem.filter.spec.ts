@@ -18,7 +18,7 @@ function responseTo(exception: unknown, state: { isGone?: boolean } = {}): HttpR
   };
   const reply = { raw: { headersSent: false, destroyed: state.isGone === true }, request };
   const http = { getRequest: () => request, getResponse: () => reply };
-  const httpAdapter = { reply: (_reply: unknown, answer: HttpResponse) => (sent = answer) };
+  const httpAdapter = { reply: (_reply: unknown, response: HttpResponse) => (sent = response) };
   const filter = new ProblemFilter({ httpAdapter } as unknown as HttpAdapterHost);
   filter.catch(exception, { switchToHttp: () => http } as unknown as ArgumentsHost);
   return sent;

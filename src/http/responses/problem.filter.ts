@@ -30,12 +30,12 @@ export class ProblemFilter implements ExceptionFilter {
       // The client has closed the connection, for instance in the middle of its body.
       return;
     }
-    const answer =
+    const response =
       exception instanceof HttpException ? frameworkResponse(exception, request) : responseTo(exception, request);
-    if (answer.status === 500) {
+    if (response.status === 500) {
       this.report(exception, request);
     }
-    this.adapterHost.httpAdapter.reply(reply, answer);
+    this.adapterHost.httpAdapter.reply(reply, response);
     if (exception instanceof InvariantViolation) {
       setImmediate(() => {
         throw exception;
@@ -45,8 +45,8 @@ export class ProblemFilter implements ExceptionFilter {
 
   private report(exception: unknown, request: FastifyRequest): void {
     const { name, message, stack } = exception instanceof Error ? exception : new Error(String(exception));
-    const places = (stack ?? '').slice((stack ?? '').indexOf(message) + message.length);
-    const what = `${name}: ${oneLine(message, LOGGED_TEXT_MAX)}${places.slice(0, LOGGED_STACK_MAX)}`;
+    const frames = (stack ?? '').slice((stack ?? '').indexOf(message) + message.length);
+    const what = `${name}: ${oneLine(message, LOGGED_TEXT_MAX)}${frames.slice(0, LOGGED_STACK_MAX)}`;
     // The pattern of the route and not the path: that holds what the client chose.
     const route = request.routeOptions.url ?? '(no route)';
     this.logger.error(`${request.method} ${route} failed (${request.id}): ${what}`);

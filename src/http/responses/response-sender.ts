@@ -21,7 +21,7 @@ const LINGER_MS = 5000;
  */
 export class ResponseSender {
   /** Sees each answer before it is sent. */
-  onResponse: ((reply: FastifyReply, answer: HttpResponse) => void) | null = null;
+  onResponse: ((reply: FastifyReply, response: HttpResponse) => void) | null = null;
   /** A response closes its connection if this holds for its status. */
   closeWhile: (status: number) => boolean = () => false;
   private isDraining = false;
@@ -35,28 +35,28 @@ export class ResponseSender {
   }
 
   /** Sends an answer, unless the request has one already or its client has gone. */
-  send(reply: FastifyReply, made: HttpResponse): void {
+  send(reply: FastifyReply, original: HttpResponse): void {
     const { raw, request } = reply;
     if (raw.headersSent || raw.destroyed) {
-      discard(made);
+      discard(original);
       return;
     }
-    this.onResponse?.(reply, made);
-    const answer = prettyResponse(request, eventSourceResponse(request, made));
-    const { body } = answer;
-    const isLast = this.closesAfter(made.status);
+    this.onResponse?.(reply, original);
+    const response = prettyResponse(request, eventSourceResponse(request, original));
+    const { body } = response;
+    const isLast = this.closesAfter(original.status);
     if (body instanceof Readable) {
-      sendStream(reply, answer, body);
+      sendStream(reply, response, body);
     } else if (typeof body === 'function') {
-      raw.writeHead(answer.status, this.headersOf(reply, answer, { body: undefined, isLast }));
+      raw.writeHead(response.status, this.headersOf(reply, response, { body: undefined, isLast }));
       beginEndless(raw, body);
     } else if (body instanceof Postponed) {
-      void this.repeatWithCapacity(reply, made, body.bytes);
-    } else if (body !== null && mustWait(request, answer.status, body)) {
-      void this.repeatWithCapacity(reply, made, body.length);
+      void this.repeatWithCapacity(reply, original, body.bytes);
+    } else if (body !== null && mustWait(request, response.status, body)) {
+      void this.repeatWithCapacity(reply, original, body.length);
     } else {
-      this.sendWhole(reply, answer, { body, isLast });
-      countIfLarge(request, made, answer);
+      this.sendWhole(reply, response, { body, isLast });
+      countIfLarge(request, original, response);
     }
   }
 
@@ -83,11 +83,11 @@ export class ResponseSender {
   }
 
   /** Runs a read again, guards included. To keep its body until there is room would take the memory that is lacking. */
-  private async repeatWithCapacity(reply: FastifyReply, made: HttpResponse, bytes: number): Promise<void> {
+  private async repeatWithCapacity(reply: FastifyReply, original: HttpResponse, bytes: number): Promise<void> {
     // Otherwise the framework would send an empty response when the handler returns.
     const { request } = reply.hijack();
-    if (made instanceof ResumableResponse) {
-      request.headers['last-event-id'] = String(made.lastEventId);
+    if (original instanceof ResumableResponse) {
+      request.headers['last-event-id'] = String(original.lastEventId);
     }
     const buffer = Connection.of(request.raw.socket)?.responseBuffer;
     if (buffer === undefined || !(await buffer.waitAtMost(bytes, this.capacityTimeoutMsOf(request)))) {
@@ -100,12 +100,12 @@ export class ResponseSender {
 
   private sendWhole(
     reply: FastifyReply,
-    answer: HttpResponse,
+    response: HttpResponse,
     { body, isLast }: { readonly body: BodyText | null; readonly isLast: boolean },
   ): void {
     const { raw, request } = reply;
     const isArriving = isBodyArriving(request.raw);
-    raw.writeHead(answer.status, this.headersOf(reply, answer, { body, isLast: isLast || isArriving }));
+    raw.writeHead(response.status, this.headersOf(reply, response, { body, isLast: isLast || isArriving }));
     // The framework must neither wait for the end of this response nor pass the rest of the body to a handler.
     reply.hijack();
     if (!isArriving) {
@@ -174,8 +174,8 @@ function mustWait(request: FastifyRequest, status: number, { length }: BodyText)
 }
 
 /** Room may have been reserved for either form of the answer. */
-function countIfLarge(request: FastifyRequest, made: HttpResponse, sent: HttpResponse): void {
-  if (isLarge(made) || isLarge(sent)) {
+function countIfLarge(request: FastifyRequest, original: HttpResponse, sent: HttpResponse): void {
+  if (isLarge(original) || isLarge(sent)) {
     Connection.of(request.raw.socket)?.responseBuffer?.settle();
   }
 }

@@ -27,8 +27,8 @@ export class Access {
    *
    * @throws Problem UNAUTHENTICATED, FORBIDDEN.
    */
-  require(caller: Caller, needs: Iterable<RequiredPermission>): void {
-    const refusal = this.refusal(caller, needs);
+  require(caller: Caller, permissions: Iterable<RequiredPermission>): void {
+    const refusal = this.refusal(caller, permissions);
     if (refusal !== null) {
       throw accessProblem(refusal, caller.client);
     }
@@ -47,12 +47,12 @@ export class Access {
   }
 
   /** Why the client may not do this now; null: he may. */
-  refusal(caller: Caller, needs: Iterable<RequiredPermission>): AccessRefusal | null {
+  refusal(caller: Caller, permissions: Iterable<RequiredPermission>): AccessRefusal | null {
     const { tokens } = this.store.peek().auth;
     if (!tokens.hasRoot) {
       return null;
     }
-    const refusal = this.strictRefusal(caller, needs);
+    const refusal = this.strictRefusal(caller, permissions);
     if (refusal !== null && !tokens.required) {
       this.unauthorizedClients.record({
         from: caller.address,
@@ -64,8 +64,8 @@ export class Access {
   }
 
   /** As {@link refusal}, for what needs a token even while tokens are not required. */
-  strictRefusal(caller: Pick<Caller, 'client'>, needs: Iterable<RequiredPermission>): AccessRefusal | null {
-    return this.store.peek().auth.refusal(this.validClient(caller) ?? undefined, needs);
+  strictRefusal(caller: Pick<Caller, 'client'>, permissions: Iterable<RequiredPermission>): AccessRefusal | null {
+    return this.store.peek().auth.refusal(this.validClient(caller) ?? undefined, permissions);
   }
 
   /**

@@ -28,10 +28,10 @@ const listedGroupsMax = 20;
  * - `token`: any token. The handler, or the state, decides which keys it reaches.
  * - `member`: an admin, or another node.
  * - `metrics`: an admin, or everybody if a setting says so.
- * - `rights`: an admin, also while other routes need no token.
+ * - `tokenAdmin`: an admin, also while other routes need no token.
  * - `self`: any token, also while other routes need none.
  */
-export type RouteAccess = 'admin' | 'token' | 'member' | 'metrics' | 'rights' | 'self';
+export type RouteAccess = 'admin' | 'token' | 'member' | 'metrics' | 'tokenAdmin' | 'self';
 
 /** A request before it reaches its handler. */
 export interface Attempt {
@@ -148,10 +148,10 @@ export class Authenticator {
   }
 
   private requireAccess(caller: Caller, { access, isWrite, credentials }: Attempt): void {
-    const needs = access === 'token' || access === 'self' ? [] : [{ access: 'admin' } as const];
+    const permissions = access === 'token' || access === 'self' ? [] : [{ access: 'admin' } as const];
     const refusal = alwaysNeedsToken(access)
-      ? this.access.strictRefusal(caller, needs)
-      : this.access.refusal(caller, needs);
+      ? this.access.strictRefusal(caller, permissions)
+      : this.access.refusal(caller, permissions);
     if (refusal === null) {
       return;
     }
@@ -210,5 +210,5 @@ function groupsText(groups: readonly string[]): string {
 }
 
 function alwaysNeedsToken(access: RouteAccess): boolean {
-  return access === 'rights' || access === 'self';
+  return access === 'tokenAdmin' || access === 'self';
 }

@@ -128,7 +128,7 @@ export class KeyService {
     return this.barrier.scan(context, at.freshness, levelOf(at), () => {
       const view = this.view(context, { access: 'read', prefix: range.prefix }, at);
       const page = { ...range, bytesMax: pageBytesMax };
-      const past = this.store.read().keyspace.past.at(view.revision);
+      const past = this.store.read().keyspace.historyReader.at(view.revision);
       const found = delimiter === '' ? this.keysAt(at).list(page) : past.folder({ ...page, delimiter });
       return render(found, { ...view, isExpiring: (key) => past.isExpiring(key) });
     });
@@ -149,7 +149,7 @@ export class KeyService {
   ): Promise<DeletionPage> {
     return this.barrier.scan(context, freshness, historyLevel, () => {
       const { revision } = this.view(context, { access: 'read', prefix: range.prefix }, { revision: null });
-      const page = this.store.read().keyspace.past.deletions(range);
+      const page = this.store.read().keyspace.historyReader.deletions(range);
       const deletions = page.deletions.map(({ timeMs, tokenName, ...deletion }) => ({
         ...deletion,
         time: timeMs === null ? null : new Date(timeMs).toISOString(),
@@ -168,7 +168,10 @@ export class KeyService {
   ): Promise<T> {
     return this.barrier.scan(context, freshness, historyLevel, () => {
       const view = this.view(context, { access: 'read', key }, { revision: null });
-      return render(this.store.read().keyspace.past.changes(key, { before, limit, bytesMax: pageBytesMax }), view);
+      return render(
+        this.store.read().keyspace.historyReader.changes(key, { before, limit, bytesMax: pageBytesMax }),
+        view,
+      );
     });
   }
 
@@ -213,8 +216,8 @@ export class KeyService {
   }
 
   /** Call it in the turn in which the store is read. @throws Problem UNAUTHENTICATED, FORBIDDEN, REVISION_GONE. */
-  private view(caller: Caller, need: RequiredPermission, { revision }: Pick<ReadAt, 'revision'>): StoreView {
-    this.access.require(caller, [need]);
+  private view(caller: Caller, permission: RequiredPermission, { revision }: Pick<ReadAt, 'revision'>): StoreView {
+    this.access.require(caller, [permission]);
     if (revision === null) {
       return { revision: this.store.revision(), lifetimeOf: this.currentLifetime };
     }
@@ -230,7 +233,7 @@ export class KeyService {
 
   private keysAt({ revision }: Pick<ReadAt, 'revision'>): CurrentView | PastView {
     const { keyspace } = this.store.read();
-    return revision === null ? keyspace.current : keyspace.past.at(revision);
+    return revision === null ? keyspace.current : keyspace.historyReader.at(revision);
   }
 
   private write(

@@ -7,7 +7,7 @@ export const checkIntervalMs = 250;
  * While anything can expire, the leader advances log time at least this often, in milliseconds. The next leader resumes
  * from the last time in the log.
  */
-const noteMs = 1000;
+const advanceIntervalMs = 1000;
 
 /** A check that is late by more than this many milliseconds indicates that the process was paused. */
 const pauseMs = 250;
@@ -47,6 +47,6 @@ export class ExpirySchedule {
   /** @param logMs - The current log time; null if this node is not the leader. */
   isDue(logMs: number | null): boolean {
     const { nextExpiryMs, timeMs } = this.store.peek();
-    return logMs !== null && nextExpiryMs !== null && (nextExpiryMs <= logMs || logMs - timeMs >= noteMs);
+    return logMs !== null && nextExpiryMs !== null && (nextExpiryMs <= logMs || logMs - timeMs >= advanceIntervalMs);
   }
 }

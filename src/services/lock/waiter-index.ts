@@ -20,8 +20,8 @@ export class WaiterIndex<Waiter> {
   }
 
   /** Adds a waiter, or moves it to another place. */
-  set(waiter: Waiter, place: QueueEntryId): void {
-    const queueEntryKey = keyOf(place);
+  set(waiter: Waiter, queueEntry: QueueEntryId): void {
+    const queueEntryKey = keyOf(queueEntry);
     this.leaveQueueEntry(waiter);
     this.arrivals += 1;
     this.entries.set(waiter, { arrival: this.arrivalOf(waiter), queueEntryKey });
@@ -44,8 +44,8 @@ export class WaiterIndex<Waiter> {
     if (this.size === 0 || (changed?.length === 0 && this.due.size === 0)) {
       return [];
     }
-    for (const place of changed ?? []) {
-      this.byQueueEntry.get(keyOf(place))?.forEach((waiter) => this.due.add(waiter));
+    for (const queueEntry of changed ?? []) {
+      this.byQueueEntry.get(keyOf(queueEntry))?.forEach((waiter) => this.due.add(waiter));
     }
     const due = [...(changed === null ? this : this.due)];
     this.due.clear();

@@ -60,7 +60,7 @@ const renewedEntriesMax = 1000;
  * If the grant may be older than this fraction of the TTL, `acquire` is proposed again to restart the lease. A node can
  * learn of a grant late, and the client must know how much of the TTL remains.
  */
-const unknownPart = 1 / 10;
+const grantAgeFractionMax = 1 / 10;
 
 export interface WaitingRequestsOptions {
   /**
@@ -183,8 +183,8 @@ export class WaitingRequests {
   private checkQueueEntry(waiting: Waiting): void {
     const { store, nowMs } = this.options;
     const { lockedAfterMs: sinceMs, command } = waiting;
-    const place = store.peek().locks.waiter(command);
-    if (place?.phase === 'waiting' || waiting.isAcquiring) {
+    const queueEntry = store.peek().locks.waiter(command);
+    if (queueEntry?.phase === 'waiting' || waiting.isAcquiring) {
       return;
     }
     const { name, lease, ttlMs, asker } = command;
@@ -192,7 +192,7 @@ export class WaitingRequests {
     const isGranted = holder?.lease === lease;
     if (waiting.isGone()) {
       this.stop(waiting);
-    } else if (isGranted && place?.attemptId === asker && nowMs() - sinceMs <= ttlMs * unknownPart) {
+    } else if (isGranted && queueEntry?.attemptId === asker && nowMs() - sinceMs <= ttlMs * grantAgeFractionMax) {
       this.end(waiting, { lease, fence: holder.fence, ttlMs, sinceMs });
     } else if (isGranted || !waiting.hasFailed) {
       this.repeatAcquire(waiting);

@@ -15,11 +15,11 @@ export function nestedWarnings(text: string): string[] {
   if (!isObject(root)) {
     return [];
   }
-  const warnings = [...possibleFolders(root)].flatMap(([schema, place]) =>
+  const warnings = [...possibleFolders(root)].flatMap(([schema, path]) =>
     rulesBetweenMembers(schema).map((rule) =>
-      place === ''
+      path === ''
         ? `"${rule}" at the top level refuses valid keys, because each key is checked alone: remove it, or store the whole document in one key`
-        : `"${rule}" at ${place} refuses valid keys below it, because each key is checked alone: remove it, unless one key holds that whole object`,
+        : `"${rule}" at ${path} refuses valid keys below it, because each key is checked alone: remove it, unless one key holds that whole object`,
     ),
   );
   return [...new Set(warnings)].slice(0, warningsMax);
@@ -28,24 +28,24 @@ export function nestedWarnings(text: string): string[] {
 /** The subschemas that can describe a folder, each with its first place in the tree. */
 function possibleFolders(root: Keywords): Map<Keywords, string> {
   const document = new SchemaDocument(root);
-  const places = new Map([[root, '']]);
-  const add = (schema: unknown, place: string): void => {
-    if (isObject(schema) && !places.has(schema)) {
-      places.set(schema, oneLine(place, pathLengthMax));
+  const paths = new Map([[root, '']]);
+  const add = (schema: unknown, path: string): void => {
+    if (isObject(schema) && !paths.has(schema)) {
+      paths.set(schema, oneLine(path, pathLengthMax));
     }
   };
-  for (const [schema, place] of places) {
-    add(document.trailOf(schema).at(-1), place);
+  for (const [schema, path] of paths) {
+    add(document.trailOf(schema).at(-1), path);
     for (const [, subschema] of sameObjectKeywords.flatMap((keyword) => subschemasOf(schema, keyword))) {
-      add(subschema, place);
+      add(subschema, path);
     }
     for (const keyword of memberKeywords) {
       for (const [name, subschema] of subschemasOf(schema, keyword)) {
-        add(subschema, `${place}/${keyword === 'properties' ? name : '*'}`);
+        add(subschema, `${path}/${keyword === 'properties' ? name : '*'}`);
       }
     }
   }
-  return places;
+  return paths;
 }
 
 function rulesBetweenMembers(schema: Keywords): string[] {

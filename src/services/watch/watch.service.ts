@@ -82,8 +82,8 @@ export class WatchService implements PeriodicTask, OnModuleDestroy {
   /** @throws Problem, ConsensusError. */
   async admit(context: RequestContext, request: WatchRequest): Promise<AdmittedWatch> {
     const begin = await this.begin.find(context, request);
-    const needs = permissionsOfWatch(request);
-    this.access.require(context, needs);
+    const permissions = permissionsOfWatch(request);
+    this.access.require(context, permissions);
     context.timeline?.enter('idle');
     return {
       hub: this.hub,
@@ -91,7 +91,7 @@ export class WatchService implements PeriodicTask, OnModuleDestroy {
       holders: this.store,
       whenGone: () => this.begin.gone(),
       onRefused: (end) =>
-        this.revocationMonitor.add(context, needs, (refusal) => {
+        this.revocationMonitor.add(context, permissions, (refusal) => {
           end(accessProblem(refusal, context.client));
         }),
       onDisconnected: (end) => {

@@ -25,7 +25,7 @@ export function applyBatch(state: State, origin: Mutation, { writes, invalid }: 
   for (const write of writes) {
     const mutation = keyspace.begin(origin);
     const permission =
-      allows === null ? -1 : [...(requiredPermissions(write) ?? [])].findIndex((need) => !allows(need));
+      allows === null ? -1 : [...(requiredPermissions(write) ?? [])].findIndex((each) => !allows(each));
     writeBatchResult(
       results,
       write.position,

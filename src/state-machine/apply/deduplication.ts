@@ -122,16 +122,20 @@ function capacityRefusal(
     return table.hasCapacityFor(entry, resultBytes) ? null : { kind: 'idempotencyTableFull' };
   }
   const needed = entryMemoryBytes(entry, resultBytes);
-  const room = capacityForResults(state, limits);
-  if (needed <= room && table.hasCapacityFor(entry, resultBytes)) {
+  const capacity = capacityForResults(state, limits);
+  if (needed <= capacity && table.hasCapacityFor(entry, resultBytes)) {
     return null;
   }
   const growth = growthOf(state, command, mutation);
-  if (growth + needed <= 0 || needed <= room + overdraft(command, growth, limits) || isAlwaysAdmitted(state, command)) {
+  if (
+    growth + needed <= 0 ||
+    needed <= capacity + overdraft(command, growth, limits) ||
+    isAlwaysAdmitted(state, command)
+  ) {
     return null;
   }
   // The puts of a batch may fit as single requests, and 507 tells a client to try that.
-  return (growth > 0 || (command.kind === 'batch' && hasPut(command))) && needed > room
+  return (growth > 0 || (command.kind === 'batch' && hasPut(command))) && needed > capacity
     ? { kind: 'quotaExceeded', usedBytes: quota.usedBytes(limits), limitBytes: limits.storeBytes }
     : { kind: 'idempotencyTableFull' };
 }

@@ -35,15 +35,15 @@ export class RuleIndex {
   }
 
   /** A lease needs an owner, which rules other than `admin` do not name. */
-  allows(need: RequiredPermission): boolean {
-    if (this.isAdmin || 'lease' in need || need.access === 'admin') {
+  allows(permission: RequiredPermission): boolean {
+    if (this.isAdmin || 'lease' in permission || permission.access === 'admin') {
       return this.isAdmin;
     }
-    const { keys, prefixes } = this.scopes[need.access];
-    if ('key' in need) {
-      return coveringPrefix(prefixes, need.key) !== undefined || keys.has(need.key);
+    const { keys, prefixes } = this.scopes[permission.access];
+    if ('key' in permission) {
+      return coveringPrefix(prefixes, permission.key) !== undefined || keys.has(permission.key);
     }
-    return coveringPrefix(prefixes, need.prefix) !== undefined;
+    return coveringPrefix(prefixes, permission.prefix) !== undefined;
   }
 }
 

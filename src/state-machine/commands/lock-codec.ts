@@ -46,10 +46,10 @@ export function readLockCommand(reader: ByteReader): LockCommand {
   switch (step) {
     case lockStepBytes.acquire:
     case lockStepBytes.lastAcquire: {
-      const place = readQueueEntryId(reader);
+      const queueEntry = readQueueEntryId(reader);
       const ttlMs = readTtlOrNone(reader);
       const [value, waits, asker] = [readValue(reader), reader.flag(), reader.u53()];
-      const command = { kind: 'lock', step: 'acquire', ...place, ttlMs, value, waits, asker } as const;
+      const command = { kind: 'lock', step: 'acquire', ...queueEntry, ttlMs, value, waits, asker } as const;
       return step === lockStepBytes.acquire ? command : { ...command, isLast: true };
     }
     case lockStepBytes.renew: {

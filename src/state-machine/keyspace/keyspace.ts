@@ -142,7 +142,7 @@ export class Keyspace {
   }
 
   /** Reads revisions from {@link oldestRevision} on. */
-  get past(): HistoryReader {
+  get historyReader(): HistoryReader {
     return new HistoryReader(this.parts.records, this.parts.history, this.parts.versions);
   }
 
@@ -286,7 +286,7 @@ export class Keyspace {
       return null;
     }
     const revision = content.modRevision;
-    const { tokenName = '', timeMs = null } = this.past.originOf(key, revision) ?? {};
+    const { tokenName = '', timeMs = null } = this.historyReader.originOf(key, revision) ?? {};
     return {
       key,
       revision,

@@ -48,7 +48,7 @@ export function* listLocks(
     const { key, fence } = holder;
     const [lease, stored] = [leases.find(holder.lease), keyspace.get(key)];
     assert(lease !== undefined && stored !== undefined, 'a holder has a lease and a key');
-    const grantedMs = keyspace.holders.grantedMs(name) ?? keyspace.past.originOf(key, fence)?.timeMs ?? null;
+    const grantedMs = keyspace.holders.grantedMs(name) ?? keyspace.historyReader.originOf(key, fence)?.timeMs ?? null;
     yield { name, fence, value: stored.value, lease, grantedMs, waiters: waitingCount(name) };
   }
 }

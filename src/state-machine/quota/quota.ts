@@ -75,8 +75,8 @@ export class Quota {
       return null;
     }
     const usedBytes = this.usedBytes(limits);
-    const room = Math.max(0, limits.storeBytes - usedBytes);
-    return addedBytes <= room || addedBytes - freedBytes() <= room
+    const freeBytes = Math.max(0, limits.storeBytes - usedBytes);
+    return addedBytes <= freeBytes || addedBytes - freedBytes() <= freeBytes
       ? null
       : { kind: 'quotaExceeded', usedBytes, limitBytes: limits.storeBytes };
   }

@@ -100,7 +100,7 @@ describe.each<[string, Command]>([
       'range',
       (store) => store.read().keyspace.current.list({ prefix: 'k/599', after: null, limit: 1 }).items[0]?.version,
     ],
-    ['past', (store) => store.read().keyspace.past.at(store.revision()).count('k/')],
+    ['past', (store) => store.read().keyspace.historyReader.at(store.revision()).count('k/')],
     ['lockHolder', (store) => store.read().locks.holder('k/z')?.lease],
     ['checksum', (store) => store.checksum()],
     ['backup', (store) => store.backup().keyCount],

@@ -219,7 +219,9 @@ describe('the data of version 0.5.0 hold kept lifetimes and lasting versions in 
   }
 
   function changesOf(store: KeyValueStore, key: string): unknown[] {
-    const { changes } = store.read().keyspace.past.changes(key, { before: null, limit: 100, bytesMax: Infinity });
+    const { changes } = store
+      .read()
+      .keyspace.historyReader.changes(key, { before: null, limit: 100, bytesMax: Infinity });
     return changes.map(({ stored, reason }) =>
       stored === null ? reason : Buffer.from(stored.value).toString(stored.isBytes === true ? 'base64' : 'utf8'),
     );

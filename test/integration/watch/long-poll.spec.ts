@@ -60,7 +60,7 @@ async function answerAfter(turns: number, { withPresent }: { readonly withPresen
   while (tasks.length > 0) {
     tasks.shift()?.();
   }
-  const { body } = await answer.answer;
+  const { body } = await answer.response;
   return JSON.parse(typeof body === 'string' ? body : 'null');
 }
 

@@ -12,15 +12,15 @@ test('a stream that stops within a revision keeps none of the history alive', as
   watched.put(...Array.from({ length: 200 }, (_, place) => [`k${place}`, '1'] as const));
   const { store } = watched;
   const { keyspace } = store.read();
-  const { past } = keyspace;
-  const changesAfter = past.changesAfter.bind(past);
+  const { historyReader } = keyspace;
+  const changesAfter = historyReader.changesAfter.bind(historyReader);
   let changes: WeakRef<object> | undefined;
-  past.changesAfter = (...from) => {
+  historyReader.changesAfter = (...from) => {
     const created = changesAfter(...from);
     changes = new WeakRef(created);
     return created;
   };
-  jest.spyOn(keyspace, 'past', 'get').mockReturnValue(past);
+  jest.spyOn(keyspace, 'historyReader', 'get').mockReturnValue(historyReader);
   const subscription = { keys: [], prefixes: [''], hasPrevious: true, keysOnly: false, format: eventFormat('sse') };
   const stream = new Stream(subscription, '', new Position(0), { batch: 65_536, part: 65_536 });
   expect([stream.read(store, () => true), changes?.deref()]).toEqual([false, expect.anything()]);

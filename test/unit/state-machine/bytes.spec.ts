@@ -32,7 +32,7 @@ describe.each(Object.entries(writes))('bytes written by %s', (_, write) => {
       const reloaded = node.reloaded();
       const { keyspace } = reloaded.read();
       expect(keyspace.get('k')).toMatchObject({ value: new Uint8Array(0), isBytes: true, version: 2 });
-      expect(keyspace.past.at(1).get('k')).toMatchObject({ value: binary, isBytes: true });
+      expect(keyspace.historyReader.at(1).get('k')).toMatchObject({ value: binary, isBytes: true });
       expect(keyspace.lifetimeOf('k')).toEqual(lifetime ?? null);
       expect(reloaded.checksum()).toBe(node.store.checksum());
     },

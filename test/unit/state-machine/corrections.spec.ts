@@ -114,7 +114,9 @@ test.each([
   node.timeMs += 1000;
   node.apply(make.renew(['a', 3], ['b', 4]), { actor: make.actor('renewer') });
   const latest = (name: string, lease: number) =>
-    node.store.read().keyspace.past.changes(make.holderKey(name, lease), { before: null, limit: 1, bytesMax: 100 })
+    node.store
+      .read()
+      .keyspace.historyReader.changes(make.holderKey(name, lease), { before: null, limit: 1, bytesMax: 100 })
       .changes[0];
   expect([latest('a', 1), latest('b', 2)]).toMatchObject(
     authors.map((tokenName) => ({ reason: 'expired', tokenName })),

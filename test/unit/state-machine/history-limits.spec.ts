@@ -28,9 +28,9 @@ test('64 MiB hold at least 150,000 changes of 256 bytes', () => {
   }
   expect(store.size().historyBytes).toBeLessThanOrEqual(64 * 1024 * 1024);
   expect(store.revision() - store.read().keyspace.oldestRevision).toBeGreaterThan(150_000);
-  expect(store.read().keyspace.past.at(store.read().keyspace.oldestRevision).get('app/service/0')?.value.length).toBe(
-    256,
-  );
+  expect(
+    store.read().keyspace.historyReader.at(store.read().keyspace.oldestRevision).get('app/service/0')?.value.length,
+  ).toBe(256);
 });
 
 test('a revision that is larger than the history ends it, and the next ones are known again', () => {
@@ -42,11 +42,11 @@ test('a revision that is larger than the history ends it, and the next ones are 
   apply(store, { kind: 'deletePrefix', prefix: 'k' });
   expect([
     store.read().keyspace.oldestRevision,
-    store.read().keyspace.past.at(3).count(''),
-    store.read().keyspace.past.changes('k1', all).changes,
+    store.read().keyspace.historyReader.at(3).count(''),
+    store.read().keyspace.historyReader.changes('k1', all).changes,
   ]).toEqual([3, 1, []]);
   put(store, ['a', '2']);
-  expect(store.read().keyspace.past.at(3).get('a')?.modRevision).toBe(1);
+  expect(store.read().keyspace.historyReader.at(3).get('a')?.modRevision).toBe(1);
 });
 
 test('a smaller limit drops the oldest changes, and a larger one brings none back', () => {
@@ -72,13 +72,13 @@ test('a restore and a rescue begin a new history', () => {
   expect(
     store
       .read()
-      .keyspace.past.changes('b', all)
+      .keyspace.historyReader.changes('b', all)
       .changes.map(({ revision }) => revision),
   ).toEqual([13, 12]);
   apply(store, { kind: 'level', level: historyLevel, revisionBump: 1000 });
   expect([store.revision(), store.read().keyspace.oldestRevision]).toEqual([1013, 1013]);
   put(store, ['c', '1']);
-  expect(store.read().keyspace.past.at(1013).get('c')).toBeUndefined();
+  expect(store.read().keyspace.historyReader.at(1013).get('c')).toBeUndefined();
 });
 
 test('the leaders before and after an election say what time of day it was', () => {
@@ -91,7 +91,7 @@ test('the leaders before and after an election say what time of day it was', () 
   expect(
     store
       .read()
-      .keyspace.past.changes('a', all)
+      .keyspace.historyReader.changes('a', all)
       .changes.map(({ timeMs }) => timeMs),
   ).toEqual(epochs.toReversed());
 });

@@ -72,28 +72,31 @@ function expectEqualPast(random: Random, { store, model }: Pair): void {
   const revision = known[random.between({ from: 0, until: known.length })] ?? NaN;
   const keys = model.past.get(revision) ?? new Map<string, never>();
   const key = randomKey(random, { keys: 100, idempotencyKeys: 0 });
-  expect(kept(store.read().keyspace.past.at(revision).get(key))).toEqual(keys.get(key));
+  expect(kept(store.read().keyspace.historyReader.at(revision).get(key))).toEqual(keys.get(key));
   const prefix = randomPrefix(random);
   const items = model.sorted(prefix, keys);
-  const { items: found } = store.read().keyspace.past.at(revision).list({ prefix, after: null, limit: Infinity });
+  const { items: found } = store
+    .read()
+    .keyspace.historyReader.at(revision)
+    .list({ prefix, after: null, limit: Infinity });
   expect(found.map((item) => kept(item))).toEqual(items);
   const [after, limit] = [items[random.between({ from: 0, until: items.length + 1 })]?.key ?? null, 3];
   const rest = items.slice(after === null ? 0 : items.findIndex((item) => item.key === after) + 1);
-  const page = store.read().keyspace.past.at(revision).list({ prefix, after, limit });
+  const page = store.read().keyspace.historyReader.at(revision).list({ prefix, after, limit });
   expect(page.items.map((item) => item.key)).toEqual(rest.slice(0, limit).map((item) => item.key));
   expect(page.next).toBe(rest.length > limit ? rest[limit - 1]?.key : null);
-  expect(store.read().keyspace.past.at(revision).count(prefix)).toBe(items.length);
+  expect(store.read().keyspace.historyReader.at(revision).count(prefix)).toBe(items.length);
   expectEqualChanges(random, { store, model }, key);
 }
 
 /** Compares the changes of a key with those that the model went through. */
 function expectEqualChanges(random: Random, { store, model }: Pick<Pair, 'store' | 'model'>, key: string): void {
-  const found = store.read().keyspace.past.changes(key, all).changes;
+  const found = store.read().keyspace.historyReader.changes(key, all).changes;
   const words = found.map(({ revision, stored }) => [revision, kept(stored ?? undefined)?.value]);
   expect(words).toEqual(changesOf(model, key, store.read().keyspace.oldestRevision).reverse());
   const place = random.between({ from: 0, until: found.length + 1 });
   const before = found[place]?.revision ?? null;
-  const page = store.read().keyspace.past.changes(key, { ...all, before, limit: 2 });
+  const page = store.read().keyspace.historyReader.changes(key, { ...all, before, limit: 2 });
   const rest = revisionsOf(before === null ? found : found.slice(place + 1));
   expect(revisionsOf(page.changes)).toEqual(rest.slice(0, 2));
   expect(page.next).toBe(rest.length > 2 ? rest[1] : null);

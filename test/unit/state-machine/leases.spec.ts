@@ -72,7 +72,7 @@ describe('a lease', () => {
       revision + 1,
       null,
     ]);
-    const changes = [...node.store.read().keyspace.past.changesAfter(revision, 0)];
+    const changes = [...node.store.read().keyspace.historyReader.changesAfter(revision, 0)];
     expect(changes.map(({ key, reason }) => [key, reason])).toEqual([
       ['a', 'expired'],
       ['b', 'expired'],
@@ -90,7 +90,9 @@ describe('a lease', () => {
     const sorted = ['a', 'b', '\uffff', '\u{10000}'];
     expect([...node.store.read().keyspace.leasedKeys(lease)]).toEqual(sorted);
     node.apply({ kind: 'lease', step: 'revoke', id: lease });
-    expect([...node.store.read().keyspace.past.changesAfter(written.length, 0)].map(({ key }) => key)).toEqual(sorted);
+    expect([...node.store.read().keyspace.historyReader.changesAfter(written.length, 0)].map(({ key }) => key)).toEqual(
+      sorted,
+    );
   });
 
   test('has ended when its time is over, before its keys are gone', () => {
@@ -131,7 +133,7 @@ describe('a lease', () => {
       revision: 2,
       deleted: 1,
     });
-    expect([...node.store.read().keyspace.past.changesAfter(1, 0)][0]?.reason).toBe('revoked');
+    expect([...node.store.read().keyspace.historyReader.changesAfter(1, 0)][0]?.reason).toBe('revoked');
   });
 
   test('is the same one for a repeated request, for as long as it lasts', () => {

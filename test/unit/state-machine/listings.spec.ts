@@ -61,7 +61,7 @@ describe('a folder listing', () => {
       }
       for (const [revision, values] of models) {
         for (const request of requests) {
-          const pages = pagesOf(request, (page) => store.read().keyspace.past.at(revision).folder(page));
+          const pages = pagesOf(request, (page) => store.read().keyspace.historyReader.at(revision).folder(page));
           const expected = modelListing(values.keys(), request);
           expect(pages.flatMap(namesOf)).toEqual(expected);
           expect(pages).toHaveLength(Math.max(1, Math.ceil(expected.length / request.limit)));
@@ -105,7 +105,7 @@ describe('a folder listing', () => {
     apply(store, { kind: 'delete', key: 'z/1', condition: null });
     const get = jest.spyOn(PastView.prototype, 'get');
     const at = (revision: number): string[][] =>
-      pagesOf(top, (page) => store.read().keyspace.past.at(revision).folder(page)).map(namesOf);
+      pagesOf(top, (page) => store.read().keyspace.historyReader.at(revision).folder(page)).map(namesOf);
     expect(at(5)).toEqual([['kept/', 'key']]);
     expect(at(4)).toEqual([['kept/', 'key', 'z/']]);
     expect(at(3)).toEqual([['gone/', 'kept/', 'key', 'z/']]);
@@ -118,7 +118,9 @@ describe('a folder listing', () => {
     const store = newStore();
     put(store, ['a/1', 'b/1', 'c', 'd'], '1234567890');
     const list = (keysOnly: boolean): string[][] =>
-      pagesOf({ ...top, bytesMax: 8, keysOnly }, (page) => store.read().keyspace.past.at(1).folder(page)).map(namesOf);
+      pagesOf({ ...top, bytesMax: 8, keysOnly }, (page) => store.read().keyspace.historyReader.at(1).folder(page)).map(
+        namesOf,
+      );
     expect(list(false)).toEqual([['a/', 'b/'], ['c'], ['d']]);
     expect(list(true)).toEqual([['a/', 'b/', 'c', 'd']]);
   });
@@ -140,23 +142,24 @@ describe('among keys of 1,000 bytes', () => {
 
   test('a page has at most 500 folders', () => {
     const store = filled();
-    const pages = pagesOf(whole, (request) => store.read().keyspace.past.at(2).folder(request));
+    const pages = pagesOf(whole, (request) => store.read().keyspace.historyReader.at(2).folder(request));
     expect(pages.map(({ prefixes }) => prefixes.length)).toEqual([500, 500, 200]);
     expect(pages.flatMap(namesOf)).toEqual([...folders, 'z']);
   });
 
   test('a folder listing skips at most 500 that did not exist', () => {
     const store = filled();
-    expect(pagesOf(whole, (request) => store.read().keyspace.past.at(1).folder(request)).map(namesOf)).toEqual([
-      [],
-      [],
-      ['z'],
-    ]);
+    expect(pagesOf(whole, (request) => store.read().keyspace.historyReader.at(1).folder(request)).map(namesOf)).toEqual(
+      [[], [], ['z']],
+    );
   });
 
   test('a page skips at most 1,000 that did not exist', () => {
     const store = filled();
-    const pages = pagesOf(whole, (request) => ({ ...store.read().keyspace.past.at(1).list(request), prefixes: [] }));
+    const pages = pagesOf(whole, (request) => ({
+      ...store.read().keyspace.historyReader.at(1).list(request),
+      prefixes: [],
+    }));
     expect(pages.map(namesOf)).toEqual([[], ['z']]);
   });
 });

@@ -73,7 +73,9 @@ test.each([
   }
   freeze()();
   const changesIn = ({ keyspace }: State) =>
-    keys.slice(500, 505).map((key) => keyspace.past.changes(key, { before: null, limit: 20, bytesMax: Infinity }));
+    keys
+      .slice(500, 505)
+      .map((key) => keyspace.historyReader.changes(key, { before: null, limit: 20, bytesMax: Infinity }));
   expect(changesIn(packed)).toEqual(changesIn(plain));
 });
 

@@ -242,7 +242,7 @@ describe('commands', () => {
     expect(node.store.read().leases.find(holder?.lease ?? 0)).toMatchObject({ id: 2, owner: 'other' });
     const { changes } = node.store
       .read()
-      .keyspace.past.changes(holder?.key ?? '', { limit: 9, before: null, bytesMax: 1000 });
+      .keyspace.historyReader.changes(holder?.key ?? '', { limit: 9, before: null, bytesMax: 1000 });
     expect(changes.map(({ tokenName }) => tokenName)).toEqual(['other']);
   });
 });

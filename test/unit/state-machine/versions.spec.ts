@@ -27,7 +27,7 @@ const versionBytes = () => driver.store.peek().keyspace.versionBytes;
 
 /** Reads pages of two changes. */
 function changesOf(key: string, store: KeyValueStore = driver.store, before: number | null = null): KeyChange[] {
-  const { changes, next } = store.read().keyspace.past.changes(key, { before, limit: 2, bytesMax: Infinity });
+  const { changes, next } = store.read().keyspace.historyReader.changes(key, { before, limit: 2, bytesMax: Infinity });
   return [...changes, ...(next === null ? [] : changesOf(key, store, next))];
 }
 

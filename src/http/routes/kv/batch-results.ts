@@ -55,7 +55,7 @@ export class BatchResults {
     }
   }
 
-  answer(): HttpResponse {
+  response(): HttpResponse {
     const parts: BodyText[] = ['{"results":['];
     for (const [position, result] of this.results.entries()) {
       parts.push(position === 0 ? '' : ',', ...result);

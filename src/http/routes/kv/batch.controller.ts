@@ -69,7 +69,7 @@ export class BatchController {
       results.addWrites(await this.batches.write(request, writes, idempotency));
     }
     if (reads.length === 0) {
-      return results.answer();
+      return results.response();
     }
     try {
       return await this.read(request, { reads, freshness, results });
@@ -80,22 +80,22 @@ export class BatchController {
         throw error;
       }
       results.addReads(reads.map(() => problem));
-      return results.answer();
+      return results.response();
     }
   }
 
   /** Copies no value while there is no room for the response, and reads again once there is. */
   private async read(request: ApiRequest, { reads, freshness, results }: Reading): Promise<HttpResponse> {
-    const answer = await this.keys.getEach(request, reads, freshness, (outcomes) => {
+    const response = await this.keys.getEach(request, reads, freshness, (outcomes) => {
       results.addReads(outcomes);
-      return reserveCapacity(request.socket, results.length) ? results.answer() : null;
+      return reserveCapacity(request.socket, results.length) ? results.response() : null;
     });
     return (
-      answer ??
+      response ??
       withCapacity(request, results.length, () =>
         this.keys.getEach(request, reads, freshness, (outcomes) => {
           results.addReads(outcomes);
-          return results.answer();
+          return results.response();
         }),
       )
     );

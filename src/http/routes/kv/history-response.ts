@@ -14,8 +14,8 @@ export function historyResponse(read: {
   readonly socket: Socket;
 }): HttpResponse {
   const parts: BodyText[] = [`{"key":${JSON.stringify(read.key)},"changes":[`];
-  for (const [place, change] of read.changes.changes.entries()) {
-    parts.push(place === 0 ? '' : ',', ...changeParts(change));
+  for (const [index, change] of read.changes.changes.entries()) {
+    parts.push(index === 0 ? '' : ',', ...changeParts(change));
   }
   parts.push(`],"next":${JSON.stringify(read.changes.next)},"revision":${read.revision}}\n`);
   return new HttpResponse(200, [...contentHeaders, ...read.headers], joinIfCapacity(read.socket, parts));

@@ -73,9 +73,9 @@ export function rangeResponse(page: {
   socket: Socket;
 }): HttpResponse {
   const parts: BodyText[] = ['{"items":['];
-  for (const [place, item] of page.range.items.entries()) {
+  for (const [index, item] of page.range.items.entries()) {
     const mark = page.markExpiring && page.isExpiring(item.key) ? ',"expiring":true' : '';
-    parts.push(place === 0 ? '' : ',', ...itemJson(item, page.keysOnly, leftJson(page.lifetimeOf(item.key)) + mark));
+    parts.push(index === 0 ? '' : ',', ...itemJson(item, page.keysOnly, leftJson(page.lifetimeOf(item.key)) + mark));
   }
   const folders = 'prefixes' in page.range ? `,"prefixes":${JSON.stringify(page.range.prefixes)}` : '';
   parts.push(`]${folders},"next":${JSON.stringify(page.range.next)},"revision":${page.revision}}\n`);

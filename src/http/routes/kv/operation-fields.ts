@@ -24,15 +24,15 @@ export const revisionOf = wholeNumber({ min: 0, max: Number.MAX_SAFE_INTEGER });
 
 export function keyOf(part: Part): string {
   const key = textOf(part);
-  return checkedAt(part.place, () => checkedKey(key));
+  return checkedAt(part.path, () => checkedKey(key));
 }
 
 export function lockNameOf(part: Part): string {
-  return checkedAt(part.place, () => checkedLockName(textOf(part)));
+  return checkedAt(part.path, () => checkedLockName(textOf(part)));
 }
 
 export function leaseIdOf(part: Part): LeaseId {
-  return checkedAt(part.place, () => parseLease(textOf(part)));
+  return checkedAt(part.path, () => parseLease(textOf(part)));
 }
 
 /** Reads `value` and `encoding`. A JSON value is a view of the body. */
@@ -40,7 +40,7 @@ export function valueIn(fields: Fields, valueBytesMax: number): Value {
   const isBytes = fields.optional('encoding', encodingOf, null) !== null;
   return fields.required('value', (part) => {
     const value = isBytes ? base64Of(part) : valueOf(part);
-    checkedAt(part.place, () => {
+    checkedAt(part.path, () => {
       requireSize(value, valueBytesMax);
     });
     return isBytes ? { value, isBytes } : { value };
@@ -55,10 +55,10 @@ export function lifetimeIn(fields: Fields): PutLifetime | undefined {
 
 function newLifetimeIn(fields: Fields): Lifetime | undefined {
   if (fields.has('ttl') && fields.has('lease')) {
-    throw problemAt(fields.place, 'Specify either ttl or lease, not both.');
+    throw problemAt(fields.path, 'Specify either ttl or lease, not both.');
   }
   if (fields.has('ttl')) {
-    return { ttlMs: fields.required('ttl', (part) => checkedAt(part.place, () => parseTtl(textOrEmpty(part)))) };
+    return { ttlMs: fields.required('ttl', (part) => checkedAt(part.path, () => parseTtl(textOrEmpty(part)))) };
   }
   return fields.has('lease') ? { lease: fields.required('lease', leaseIdOf) } : undefined;
 }

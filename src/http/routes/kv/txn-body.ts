@@ -91,7 +91,7 @@ class TransactionReader {
 
   read(fields: Fields, depth: number): Transaction {
     if (depth > transactionDepthMax) {
-      throw problemAt(fields.place, `Transactions can be nested at most ${transactionDepthMax} deep. Flatten them.`);
+      throw problemAt(fields.path, `Transactions can be nested at most ${transactionDepthMax} deep. Flatten them.`);
     }
     const operations = (part: Part): readonly Operation[] =>
       elementsOf(part).map((element) => this.operation(element, depth));
@@ -105,7 +105,7 @@ class TransactionReader {
   private condition(part: Part): TransactionCondition {
     this.conditionCount += 1;
     if (this.conditionCount > transactionConditionsMax) {
-      throw problemAt(part.place, `A transaction can have at most ${transactionConditionsMax} conditions.`);
+      throw problemAt(part.path, `A transaction can have at most ${transactionConditionsMax} conditions.`);
     }
     const fields = Fields.of(part);
     if (fields.has('lock')) {
@@ -115,7 +115,7 @@ class TransactionReader {
     const key = fields.required('key', keyOf);
     const [field, ...others] = subjects.filter((name) => fields.has(name));
     if (field === undefined || others.length > 0) {
-      throw problemAt(part.place, `A condition must have exactly one of ${subjects.join(', ')}.`);
+      throw problemAt(part.path, `A condition must have exactly one of ${subjects.join(', ')}.`);
     }
     const is = fields.optional('is', comparisonOf, '=');
     return field === 'exists' || field === 'value' || field === 'lease'
@@ -126,7 +126,7 @@ class TransactionReader {
   /** A condition on what has no size. */
   private equality(part: Part, { fields, key, field, is }: Equality): TransactionCondition {
     if (is === '<' || is === '>') {
-      throw problemAt(`${part.place}.is`, 'Only revisions and versions support "<" and ">". Use "=" or "!=".');
+      throw problemAt(`${part.path}.is`, 'Only revisions and versions support "<" and ">". Use "=" or "!=".');
     }
     if (field === 'value') {
       return { key, field, is, ...valueIn(fields, this.valueBytesMax) };
@@ -143,7 +143,7 @@ class TransactionReader {
     this.operationCount += 1;
     if (this.operationCount > transactionOperationsMax) {
       const detail = `A transaction can have at most ${transactionOperationsMax} operations, including nested ones.`;
-      throw problemAt(part.place, detail);
+      throw problemAt(part.path, detail);
     }
     const fields = Fields.of(part);
     const op = fields.required('op', kindOf);
@@ -187,13 +187,13 @@ function leaseOf(part: Part): LeaseId {
 
 function prefixOf(part: Part): string {
   const prefix = textOf(part);
-  return checkedAt(part.place, () => checkedPrefix(prefix));
+  return checkedAt(part.path, () => checkedPrefix(prefix));
 }
 
 function deletedPrefixOf(part: Part): string {
   const prefix = prefixOf(part);
   if (prefix === '') {
-    throw problemAt(part.place, 'A non-empty prefix is required.');
+    throw problemAt(part.path, 'A non-empty prefix is required.');
   }
   return prefix;
 }

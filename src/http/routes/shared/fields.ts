@@ -18,7 +18,7 @@ const noText = new Uint8Array(0);
 /** A part of a body, and where it is. */
 export interface Part {
   /** As JavaScript writes it: `then[2].key`. Empty: the body itself. */
-  readonly place: string;
+  readonly path: string;
   readonly part: JsonPart;
 }
 
@@ -27,11 +27,11 @@ export function rootOf(body: Uint8Array, options: JsonOutlineOptions): Part {
   const scanned = scanOutline(body, options);
   switch (scanned.kind) {
     case 'outline':
-      return { place: '', part: scanned.root };
+      return { path: '', part: scanned.root };
     case 'duplicateKey':
-      throw problemAt(placeOf(scanned.path), 'This field occurs twice. Send it once.', 'INVALID_JSON');
+      throw problemAt(pathText(scanned.path), 'This field occurs twice. Send it once.', 'INVALID_JSON');
     case 'tooDeep':
-      throw problemAt(placeOf(scanned.path), faultText(body, scanned), 'INVALID_JSON');
+      throw problemAt(pathText(scanned.path), faultText(body, scanned), 'INVALID_JSON');
     case 'notJson':
       throw new Problem('INVALID_JSON', faultText(body, scanned));
   }
@@ -40,16 +40,16 @@ export function rootOf(body: Uint8Array, options: JsonOutlineOptions): Part {
 /** The members of an object. Whatever is wrong with one is a problem that names its place. */
 export class Fields {
   private constructor(
-    readonly place: string,
+    readonly path: string,
     private readonly members: ReadonlyMap<string, JsonPart>,
   ) {}
 
   /** @throws Problem INVALID_JSON if the part is no object. */
-  static of({ place, part }: Part): Fields {
+  static of({ path, part }: Part): Fields {
     if (part.kind !== 'object') {
-      throw problemAt(place, 'Send an object: {...}.', 'INVALID_JSON');
+      throw problemAt(path, 'Send an object: {...}.', 'INVALID_JSON');
     }
-    return new Fields(place, part.members);
+    return new Fields(path, part.members);
   }
 
   has(name: string): boolean {
@@ -60,7 +60,7 @@ export class Fields {
   requireOnly(names: readonly string[]): void {
     for (const name of this.members.keys()) {
       if (!names.includes(name)) {
-        throw problemAt(pathIn(this.place, name), `Unknown field. Valid fields: ${names.join(', ')}.`);
+        throw problemAt(pathIn(this.path, name), `Unknown field. Valid fields: ${names.join(', ')}.`);
       }
     }
   }
@@ -69,9 +69,9 @@ export class Fields {
   required<Value>(name: string, read: (part: Part) => Value): Value {
     const part = this.members.get(name);
     if (part === undefined) {
-      throw problemAt(pathIn(this.place, name), 'This required field is missing.');
+      throw problemAt(pathIn(this.path, name), 'This required field is missing.');
     }
-    return read({ place: memberPath(this.place, name), part });
+    return read({ path: memberPath(this.path, name), part });
   }
 
   /** @returns `absent` if there is no such member. */
@@ -81,11 +81,11 @@ export class Fields {
 }
 
 /** The elements of an array. @throws Problem INVALID_PARAMETER. */
-export function elementsOf({ place, part }: Part): readonly Part[] {
+export function elementsOf({ path, part }: Part): readonly Part[] {
   if (part.kind !== 'list') {
-    throw problemAt(place, 'Send an array: [...].');
+    throw problemAt(path, 'Send an array: [...].');
   }
-  return part.elements.map((element, index) => ({ place: pathIn(place, index), part: element }));
+  return part.elements.map((element, index) => ({ path: pathIn(path, index), part: element }));
 }
 
 /** A value of any kind, exactly as it was given. Empty if the part was looked into: then it stands for no value. */
@@ -106,7 +106,7 @@ export function textOrEmpty(part: Part): string {
 export function textOf(part: Part): string {
   const value = valueOf(part);
   if (value[0] !== quote) {
-    throw problemAt(part.place, 'Send a string in quotes.');
+    throw problemAt(part.path, 'Send a string in quotes.');
   }
   return decodeString(value);
 }
@@ -118,7 +118,7 @@ export function base64Of(part: Part): Uint8Array {
     .replace(/={1,2}$/, '');
   // Node would skip what it cannot decode.
   if (/[^\w+/-]/.test(digits) || digits.length % 4 === 1) {
-    throw problemAt(part.place, 'This is not base64. Encode the bytes, or leave out "encoding" to send a string.');
+    throw problemAt(part.path, 'This is not base64. Encode the bytes, or leave out "encoding" to send a string.');
   }
   return new Uint8Array(Buffer.from(digits, 'base64'));
 }
@@ -127,7 +127,7 @@ export function base64Of(part: Part): Uint8Array {
 export function flagOf(part: Part): boolean {
   const text = scalarOf(part);
   if (text !== 'true' && text !== 'false') {
-    throw problemAt(part.place, 'Send true or false.');
+    throw problemAt(part.path, 'Send true or false.');
   }
   return text === 'true';
 }
@@ -138,7 +138,7 @@ export function wholeNumber({ min, max }: { readonly min: number; readonly max: 
     const text = scalarOf(part);
     const number = /^\d+$/.test(text) ? Number(text) : NaN;
     if (!(number >= min && number <= max)) {
-      throw problemAt(part.place, `Send an integer from ${min} to ${max}, without a decimal point or an exponent.`);
+      throw problemAt(part.path, `Send an integer from ${min} to ${max}, without a decimal point or an exponent.`);
     }
     return number;
   };
@@ -150,38 +150,38 @@ export function oneOf<Text extends string>(texts: readonly Text[]): (part: Part)
     const given = valueOf(part)[0] === quote ? textOf(part) : null;
     const known = texts.find((text) => text === given);
     if (known === undefined) {
-      throw problemAt(part.place, `Send one of ${texts.map((text) => `"${text}"`).join(', ')}.`);
+      throw problemAt(part.path, `Send one of ${texts.map((text) => `"${text}"`).join(', ')}.`);
     }
     return known;
   };
 }
 
 /** A problem that names its place, since a body has many. */
-export function problemAt(place: string, detail: string, code: ProblemCode = 'INVALID_PARAMETER'): Problem {
-  return new Problem(code, `${place === '' ? 'The body' : place}: ${detail}`);
+export function problemAt(path: string, detail: string, code: ProblemCode = 'INVALID_PARAMETER'): Problem {
+  return new Problem(code, `${path === '' ? 'The body' : path}: ${detail}`);
 }
 
 /** Adds the place to the problem of a check that knows none. */
-export function checkedAt<Value>(place: string, check: () => Value): Value {
+export function checkedAt<Value>(path: string, check: () => Value): Value {
   try {
     return check();
   } catch (error) {
-    throw error instanceof Problem ? problemAt(place, error.detail, error.code) : error;
+    throw error instanceof Problem ? problemAt(path, error.detail, error.code) : error;
   }
 }
 
 /** A path as JavaScript writes it. */
-function placeOf(path: JsonPath): string {
+function pathText(path: JsonPath): string {
   return path.reduce<string>(pathIn, '');
 }
 
-function pathIn(place: string, step: string | number): string {
-  return typeof step === 'number' ? `${place}[${step}]` : memberPath(place, oneLine(step, SHOWN_NAME_MAX));
+function pathIn(path: string, step: string | number): string {
+  return typeof step === 'number' ? `${path}[${step}]` : memberPath(path, oneLine(step, SHOWN_NAME_MAX));
 }
 
 /** @param name - Must be safe to show. */
-function memberPath(place: string, name: string): string {
-  return place === '' ? name : `${place}.${name}`;
+function memberPath(path: string, name: string): string {
+  return path === '' ? name : `${path}.${name}`;
 }
 
 /** The text of a number or a flag; empty if it is too long for one. */

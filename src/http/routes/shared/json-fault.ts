@@ -33,19 +33,19 @@ export function describeFault(body: Uint8Array, offset: number): string {
     return 'The body is percent-encoded. Send it as it is: curl takes -d or --data-binary, not --data-urlencode.';
   }
   const before = decodeText(body.subarray(0, startOfCharacter(body, offset)));
-  const place = positionAfter(before);
+  const position = positionAfter(before);
   if (offset >= body.length) {
-    return `The body ends too early, ${place}: a closing quote or bracket is missing.`;
+    return `The body ends too early, ${position}: a closing quote or bracket is missing.`;
   }
   const escape = /\\u[dD][89a-fA-F][0-9a-fA-F]{2}$/.exec(before.slice(-6));
   if (escape !== null) {
-    return `The body has an incomplete character ${place}: ${escape[0]} is an unpaired surrogate. The string was cut within a character.`;
+    return `The body has an incomplete character ${position}: ${escape[0]} is an unpaired surrogate. The string was cut within a character.`;
   }
   const rest = decodeText(body.subarray(startOfCharacter(body, offset))).slice(0, 16);
   const cause = causes.find(([begins]) => begins.test(rest))?.[1];
   return cause === undefined
-    ? `The body is not valid JSON ${place}. Send one JSON text.`
-    : `The body is not valid JSON ${place}: there is ${cause}.`;
+    ? `The body is not valid JSON ${position}. Send one JSON text.`
+    : `The body is not valid JSON ${position}: there is ${cause}.`;
 }
 
 function isSpace(byte: number): boolean {

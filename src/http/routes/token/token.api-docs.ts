@@ -30,12 +30,12 @@ interface RouteText {
   readonly summary: string;
   readonly description?: string;
   /** What a 200 has in its body. */
-  readonly answer: z.ZodType;
+  readonly response: z.ZodType;
 }
 
 /** A request that changes tokens or rights. @param body - Missing: it has none. */
 export function ApiAuthChange(
-  { answer, problems = [], ...text }: RouteText & { readonly problems?: readonly ProblemCode[] },
+  { response, problems = [], ...text }: RouteText & { readonly problems?: readonly ProblemCode[] },
   body?: z.ZodType,
 ): MethodDecorator {
   const ofBody = body === undefined ? [] : [ApiBody({ required: true, schema: schemaRef(body) })];
@@ -44,17 +44,17 @@ export function ApiAuthChange(
     ...ofBody,
     ApiTimeout(),
     ApiIdempotency('A retry with the same key is applied once and gets the same response. Use a random key.'),
-    ApiJsonResponse('Done.', answer),
+    ApiJsonResponse('Done.', response),
     ApiProblems([...changeProblems, 'NOT_FOUND', ...problems, ...(body === undefined ? [] : bodyProblems)]),
   );
 }
 
 /** A request that shows tokens or rights. */
-export function ApiAuthView({ answer, ...text }: RouteText, hasLevel = false): MethodDecorator {
+export function ApiAuthView({ response, ...text }: RouteText, hasLevel = false): MethodDecorator {
   return applyDecorators(
     ApiOperation(text),
     ...(hasLevel ? [ApiReadLevel()] : []),
-    ApiJsonResponse('The current state.', answer),
+    ApiJsonResponse('The current state.', response),
     ApiProblems(hasLevel ? [...waitingProblems, 'INVALID_LEVEL', 'TIMEOUT'] : []),
   );
 }

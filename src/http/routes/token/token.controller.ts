@@ -52,12 +52,12 @@ export class TokenController {
       summary: 'Create a token',
       description:
         'The response contains its secret, which is not stored. A token with a `binding` has none. Without an Idempotency-Key a repeated request creates another token.',
-      answer: createdTokenSchema,
+      response: createdTokenSchema,
     },
     newTokenSchema,
   )
   @Post('token')
-  @RoutePolicy({ access: 'rights' })
+  @RoutePolicy({ access: 'tokenAdmin' })
   async createToken(
     @JsonBody(newTokenSchema, 'with name, rules and optionally ttl and binding') body: z.infer<typeof newTokenSchema>,
     @ParsedRequest() request: ApiRequest,
@@ -67,14 +67,14 @@ export class TokenController {
     return jsonResponse(await this.tokens.create(request, token, this.retriesOf(request, '/token')));
   }
 
-  @ApiAuthView({ summary: 'List tokens', answer: tokensSchema }, true)
+  @ApiAuthView({ summary: 'List tokens', response: tokensSchema }, true)
   @Get('token')
-  @RoutePolicy({ access: 'rights' })
+  @RoutePolicy({ access: 'tokenAdmin' })
   async listTokens(@ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     return jsonResponse(await this.tokens.list(request, freshnessOf(request.query)));
   }
 
-  @ApiAuthView({ summary: 'Show the token of this request', answer: tokenSchema })
+  @ApiAuthView({ summary: 'Show the token of this request', response: tokenSchema })
   @Get('token/self')
   @RoutePolicy({ access: 'self' })
   showOwnToken(@ParsedRequest() request: ApiRequest): HttpResponse {
@@ -85,13 +85,13 @@ export class TokenController {
     {
       summary: 'Change the permissions of a token',
       description: 'Closes the watches that the token no longer permits.',
-      answer: tokenSchema,
+      response: tokenSchema,
     },
     changedTokenSchema,
   )
   @ApiTokenId()
   @Patch('token/:id')
-  @RoutePolicy({ access: 'rights' })
+  @RoutePolicy({ access: 'tokenAdmin' })
   async changeToken(
     @Param('id') given: string,
     @JsonBody(changedTokenSchema, 'with rules') { rules }: z.infer<typeof changedTokenSchema>,
@@ -105,14 +105,14 @@ export class TokenController {
     {
       summary: 'Restore a token',
       description: 'Creates a token of a backup again, so that its secret works. It never replaces a token.',
-      answer: tokenSchema,
+      response: tokenSchema,
       problems: ['CONFLICT'],
     },
     restoredTokenSchema,
   )
   @ApiTokenId()
   @Put('token/:id')
-  @RoutePolicy({ access: 'rights' })
+  @RoutePolicy({ access: 'tokenAdmin' })
   async restoreToken(
     @Param('id') id: string,
     @JsonBody(restoredTokenSchema, 'with name, rules, ends, digest and optionally binding')
@@ -124,10 +124,10 @@ export class TokenController {
     return jsonResponse(await this.tokens.restore(request, token, this.retriesOf(request, `/token/${id}`)));
   }
 
-  @ApiAuthChange({ summary: 'Revoke a token', answer: revokedTokenSchema })
+  @ApiAuthChange({ summary: 'Revoke a token', response: revokedTokenSchema })
   @ApiTokenId()
   @Delete('token/:id')
-  @RoutePolicy({ access: 'rights' })
+  @RoutePolicy({ access: 'tokenAdmin' })
   async revokeToken(@Param('id') given: string, @ParsedRequest() request: ApiRequest): Promise<HttpResponse> {
     const id = this.tokens.idOf(given);
     await this.tokens.revoke(request, id, this.retriesOf(request, `/token/${id}`));
@@ -137,17 +137,17 @@ export class TokenController {
   @ApiAuthView({
     summary: 'Show whether tokens are required',
     description: 'Also lists, for each node, the clients that would be rejected if they were.',
-    answer: authStatusSchema,
+    response: authStatusSchema,
   })
   @Get('rights')
-  @RoutePolicy({ access: 'rights' })
+  @RoutePolicy({ access: 'tokenAdmin' })
   async showRights(@ParsedRequest() { headers }: ApiRequest): Promise<HttpResponse> {
     return jsonResponse(await this.authStatus.status(headers.authorization));
   }
 
-  @ApiAuthChange({ summary: 'Enable or disable authentication', answer: requiredSchema }, requiredSchema)
+  @ApiAuthChange({ summary: 'Enable or disable authentication', response: requiredSchema }, requiredSchema)
   @Put('rights')
-  @RoutePolicy({ access: 'rights' })
+  @RoutePolicy({ access: 'tokenAdmin' })
   async requireTokens(
     @JsonBody(requiredSchema, 'with required') { required }: z.infer<typeof requiredSchema>,
     @ParsedRequest() request: ApiRequest,
@@ -156,9 +156,9 @@ export class TokenController {
     return jsonResponse({ required });
   }
 
-  @ApiAuthView({ summary: 'List the unauthorized clients of this node', answer: unauthorizedClientsSchema })
+  @ApiAuthView({ summary: 'List the unauthorized clients of this node', response: unauthorizedClientsSchema })
   @Get('rights/visitors')
-  @RoutePolicy({ access: 'rights' })
+  @RoutePolicy({ access: 'tokenAdmin' })
   showVisitors(@ParsedRequest() _request: ApiRequest): HttpResponse {
     return jsonResponse(this.authStatus.localClients());
   }

@@ -141,9 +141,9 @@ class EventWriter implements EventEncoder {
       this.events = new ByteWriter(Math.max(256, bytes));
     }
     this.events.raw(head);
-    for (const [place, part] of data.entries()) {
+    for (const [index, part] of data.entries()) {
       // A line begins with the name instead of the brace of the data.
-      this.events.raw(place === 0 && form === 'lines' ? part.subarray(1) : part);
+      this.events.raw(index === 0 && form === 'lines' ? part.subarray(1) : part);
     }
     this.events.raw(end);
   }

@@ -24,7 +24,7 @@ export interface LongPollOptions {
 
 /** One JSON answer for a client that wants no stream: `{"revision": CURSOR, "events": [...]}`, as soon as there is a change. */
 export class LongPoll implements EventSink {
-  private readonly answered = new Deferred<HttpResponse>();
+  private readonly result = new Deferred<HttpResponse>();
   private readonly reader: Reader;
   /** Null if the present keys come first: they are there at once. */
   private readonly timer: NodeJS.Timeout | null;
@@ -42,8 +42,8 @@ export class LongPoll implements EventSink {
   }
 
   /** @throws Problem REVISION_GONE. */
-  get answer(): Promise<HttpResponse> {
-    return this.answered.promise;
+  get response(): Promise<HttpResponse> {
+    return this.result.promise;
   }
 
   write(bytes: Uint8Array, { kind, lastId }: EventsInfo): boolean {
@@ -51,7 +51,7 @@ export class LongPoll implements EventSink {
       return true;
     }
     if (kind === 'gone') {
-      this.answered.reject(this.options.whenGone());
+      this.result.reject(this.options.whenGone());
     } else if (lastId === null) {
       // More than one batch: it is read again and sent as the client reads, so that memory stays bounded.
       this.resolve((response) => {
@@ -69,7 +69,7 @@ export class LongPoll implements EventSink {
   end(): void {
     const { revision, withPresent } = this.options.begin;
     if (withPresent) {
-      this.answered.reject(new Problem('NO_LEADER', 'The node closed the watch. Retry on any node.'));
+      this.result.reject(new Problem('NO_LEADER', 'The node closed the watch. Retry on any node.'));
     } else {
       this.resolve(`{"revision":${this.hub.reachedBy(this.reader) ?? revision},"events":[]}\n`);
     }
@@ -78,7 +78,7 @@ export class LongPoll implements EventSink {
 
   /** The client may not read this any more. */
   refuse(problem: Problem): void {
-    this.answered.reject(problem);
+    this.result.reject(problem);
     this.close();
   }
 
@@ -88,7 +88,7 @@ export class LongPoll implements EventSink {
   }
 
   private resolve(body: HttpResponse['body']): void {
-    this.answered.resolve(new HttpResponse(200, ['content-type', JSON_CONTENT_TYPE, ...this.options.headers], body));
+    this.result.resolve(new HttpResponse(200, ['content-type', JSON_CONTENT_TYPE, ...this.options.headers], body));
   }
 }
 

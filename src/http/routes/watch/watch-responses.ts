@@ -37,7 +37,7 @@ export async function pollResponse(
   options: WatchOptions,
   { waitMs, headers }: { readonly waitMs: number; readonly headers: HeaderList },
 ): Promise<HttpResponse> {
-  const one = new LongPoll(watch.hub, {
+  const poll = new LongPoll(watch.hub, {
     subscription: options.subscription,
     begin: watch.begin,
     waitMs,
@@ -52,18 +52,18 @@ export async function pollResponse(
     },
   });
   const offDisconnected = watch.onDisconnected(() => {
-    one.end();
+    poll.end();
   });
   const offRefused = watch.onRefused((problem) => {
-    one.refuse(problem);
+    poll.refuse(problem);
   });
-  const answer = await one.answer.finally(() => {
+  const response = await poll.response.finally(() => {
     offDisconnected();
     offRefused();
   });
   return options.lock === null && !watch.begin.withPresent
-    ? new ResumableResponse(answer, watch.begin.revision)
-    : answer;
+    ? new ResumableResponse(response, watch.begin.revision)
+    : response;
 }
 
 /** A client that watches a lock gets its holders instead of keys. */

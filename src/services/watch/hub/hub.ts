@@ -255,7 +255,7 @@ export class WatchHub {
     }
     let count = 0;
     let steps = 0;
-    for (const change of store.read().keyspace.past.changesAfter(front.revision, front.skipped)) {
+    for (const change of store.read().keyspace.historyReader.changesAfter(front.revision, front.skipped)) {
       front.reach(change.revision);
       front.take(change.revision);
       steps += this.upToDate.wanting(change.key, (stream) => {

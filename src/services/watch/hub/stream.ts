@@ -195,7 +195,7 @@ export class Stream {
     return kept?.revision === revision && kept.written === written
       ? kept
       : {
-          changes: store.read().keyspace.past.changesAfter(this.position.revision, this.position.skipped),
+          changes: store.read().keyspace.historyReader.changesAfter(this.position.revision, this.position.skipped),
           revision,
           written,
         };
@@ -213,13 +213,13 @@ export class Stream {
       return this.position.revision === until;
     }
     if (part.isKey) {
-      const stored = store.read().keyspace.past.at(revision).get(part.prefix);
+      const stored = store.read().keyspace.historyReader.at(revision).get(part.prefix);
       this.writer.present(revision, stored === undefined ? [] : [{ key: part.prefix, ...stored }]);
       parts.shift();
       return false;
     }
     const page = { prefix: part.prefix, after, limit: keysPerPage, bytesMax: this.sizes.batch };
-    const { items, next } = store.read().keyspace.past.at(revision).list(page);
+    const { items, next } = store.read().keyspace.historyReader.at(revision).list(page);
     this.writer.present(revision, items);
     present.after = next;
     if (next === null) {

@@ -86,10 +86,10 @@ export class VersionTable {
 
   /** Adds the first versions of several keys, the smallest first. It skips what exceeds the budget, which bounds the work. */
   addFirst(versions: readonly Version[]): void {
-    let room = this.bytesMax;
+    let capacity = this.bytesMax;
     for (const version of versions.toSorted((left, right) => versionBytes(left) - versionBytes(right))) {
-      room -= versionBytes(version);
-      if (room >= 0) {
+      capacity -= versionBytes(version);
+      if (capacity >= 0) {
         this.add(version);
       }
     }

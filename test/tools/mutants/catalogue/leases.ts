@@ -122,7 +122,7 @@ export const leaseMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'src/services/lease/expiry-schedule.ts',
-        before: '(nextExpiryMs <= logMs || logMs - timeMs >= noteMs)',
+        before: '(nextExpiryMs <= logMs || logMs - timeMs >= advanceIntervalMs)',
         after: 'nextExpiryMs <= logMs',
       },
     ],
@@ -134,7 +134,7 @@ export const leaseMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'src/services/lock/waiting-requests.ts',
-        before: 'isGranted && place?.attemptId === asker && nowMs() - sinceMs <= ttlMs * unknownPart',
+        before: 'isGranted && queueEntry?.attemptId === asker && nowMs() - sinceMs <= ttlMs * grantAgeFractionMax',
         after: 'isGranted && nowMs() >= sinceMs',
       },
     ],

@@ -35,8 +35,9 @@ export const rightsMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'src/state-machine/auth/rule-index.ts',
-        before: 'return coveringPrefix(prefixes, need.prefix) !== undefined;',
-        after: 'return prefixes.some((prefix) => need.prefix.startsWith(prefix) || prefix.startsWith(need.prefix));',
+        before: 'return coveringPrefix(prefixes, permission.prefix) !== undefined;',
+        after:
+          'return prefixes.some((prefix) => permission.prefix.startsWith(prefix) || prefix.startsWith(permission.prefix));',
       },
     ],
     killers: [byTest(spec, '{"access":"read","prefix":"a"}: false')],

@@ -29,13 +29,14 @@ export const watchMutants: readonly Mutant[] = [
         file: stream,
         before: '  batch: Batch | null = null;\n',
         after:
-          "  batch: Batch | null = null;\n  private past: ReturnType<FollowedStore['read']>['keyspace']['past'] | null = null;\n",
+          "  batch: Batch | null = null;\n  private past: ReturnType<FollowedStore['read']>['keyspace']['historyReader'] | null = null;\n",
       },
       {
         file: stream,
-        before: 'changes: store.read().keyspace.past.changesAfter(this.position.revision, this.position.skipped)',
+        before:
+          'changes: store.read().keyspace.historyReader.changesAfter(this.position.revision, this.position.skipped)',
         after:
-          'changes: (this.past ??= store.read().keyspace.past).changesAfter(this.position.revision, this.position.skipped)',
+          'changes: (this.past ??= store.read().keyspace.historyReader).changesAfter(this.position.revision, this.position.skipped)',
       },
     ],
     killers: bySimulator,

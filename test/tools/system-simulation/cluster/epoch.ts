@@ -86,7 +86,7 @@ export class Epoch {
     if (keyspace.oldestRevision > before) {
       throw new Error('The changes of one entry exceed the history.');
     }
-    for (const { revision, key, stored, reason } of keyspace.past.changesAfter(before, 0)) {
+    for (const { revision, key, stored, reason } of keyspace.historyReader.changesAfter(before, 0)) {
       const change: Change =
         stored === null ? { type: 'delete', key, reason: reason ?? 'deleted' } : putOf(key, stored);
       found.set(revision, [...(found.get(revision) ?? []), change]);
