@@ -14,7 +14,9 @@ import { RestServer } from './server/rest-server.js';
 
 type ErrorHandler = Parameters<FastifyAdapter['setErrorHandler']>[0];
 
-/** Fastify on a {@link RestServer}, with routes that return an {@link HttpResponse}. `RequestPipeline` adds the hooks. */
+/**
+ * Fastify on a {@link RestServer}, with routes that return an {@link HttpResponse}. `RequestPipeline` adds the hooks.
+ */
 export class HttpAdapter extends FastifyAdapter {
   readonly sender: ResponseSender;
   /** Null unless pages of other origins may read. */

@@ -24,8 +24,8 @@ import { RequestObserver } from './hooks/telemetry.js';
 import { HttpAdapter } from './http-adapter.js';
 
 /**
- * Starts the request log and the traces; null if neither is configured. The entry point supplies it, so that the bundle of the
- * test server contains no telemetry.
+ * Starts the request log and the traces; null if neither is configured. The entry point supplies it, so that the bundle
+ * of the test server contains no telemetry.
  */
 export type TelemetryFactory = (metrics: Metrics) => Promise<Telemetry | null>;
 
@@ -55,7 +55,10 @@ export class RequestPipeline {
     private readonly membersFile: MembersFile,
   ) {}
 
-  /** Call it once, before the application has routes. Nest registers those before `onModuleInit`, which is therefore too late. */
+  /**
+   * Call it once, before the application has routes. Nest registers those before `onModuleInit`, which is therefore too
+   * late.
+   */
   async install(startTelemetry?: TelemetryFactory): Promise<void> {
     const adapter = this.host.httpAdapter;
     assert(adapter instanceof HttpAdapter, 'the application is created with an HttpAdapter');
@@ -105,8 +108,8 @@ export class RequestPipeline {
   private addResponseHooks(adapter: HttpAdapter): void {
     const { sender } = adapter;
     const instance = adapter.getInstance();
-    // A load balancer picks a node for each connection. So clients leave a node that lags, or is about to be removed, only if
-    // their connections are closed.
+    // A load balancer picks a node for each connection. So clients leave a node that lags, or is about to be removed,
+    // only if their connections are closed.
     sender.closeWhile = (status): boolean =>
       this.membersFile.isLeaving || ((status === 503 || status === 504) && !this.lag.isCurrent);
     instance.addHook('onSend', (_request, reply, payload, done) => {

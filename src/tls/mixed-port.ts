@@ -4,7 +4,10 @@ import type { Server, TlsOptions, TLSSocket } from 'node:tls';
 import { certificateFault } from './certificate-fault.js';
 import type { RenewedCertificates } from './renewed-certificates.js';
 
-/** First byte of a TLS connection: a handshake record. HTTP begins with a letter, and a peer with the length of a short frame. */
+/**
+ * First byte of a TLS connection: a handshake record. HTTP begins with a letter, and a peer with the length of a short
+ * frame.
+ */
 const handshakeRecord = 0x16;
 
 export interface MixedPortOptions {
@@ -46,8 +49,8 @@ export class MixedPort {
   }
 
   /**
-   * Takes a new connection, of which nothing was read, and owns it until `onSecure` or `onPlain`. Its error listener stays until it is
-   * closed, so the next owner needs none.
+   * Takes a new connection, of which nothing was read, and owns it until `onSecure` or `onPlain`. Its error listener
+   * stays until it is closed, so the next owner needs none.
    */
   take(socket: Socket): void {
     const destroy = (): void => {
@@ -84,7 +87,9 @@ export class MixedPort {
   }
 }
 
-/** Node has no documented way from a TLS socket to the one that it wraps. Without this field, no HTTPS request succeeds. */
+/**
+ * Node has no documented way from a TLS socket to the one that it wraps. Without this field, no HTTPS request succeeds.
+ */
 function tcpSocketOf(socket: TLSSocket): Socket {
   return (socket as TLSSocket & { readonly _parent: Socket })._parent;
 }

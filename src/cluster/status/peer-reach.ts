@@ -4,8 +4,9 @@ import type { RaftStatus } from '../../consensus/reports/raft-status.js';
 /**
  * Finds out whether a started voter could form a majority without the leader.
  *
- * Two pods that restart one after the other can both find the other's old address in a DNS cache, and reach only the leader. A rollout
- * that stopped the leader then would leave no quorum. Once it has reached all, broken connections do not count: the node still serves requests.
+ * Two pods that restart one after the other can both find the other's old address in a DNS cache, and reach only the
+ * leader. A rollout that stopped the leader then would leave no quorum. Once it has reached all, broken connections do
+ * not count: the node still serves requests.
  */
 export class PeerReach {
   private hasReachedAll = false;

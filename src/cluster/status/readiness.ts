@@ -68,8 +68,9 @@ export class Readiness {
   }
 
   /**
-   * Halts a rolling update before it replaces the nodes that can still verify service accounts. Neither an external provider nor a new
-   * binding fails this check, since either could take all nodes from the clients that use secrets (ADR 33).
+   * Halts a rolling update before it replaces the nodes that can still verify service accounts. Neither an external
+   * provider nor a new binding fails this check, since either could take all nodes from the clients that use secrets
+   * (ADR 33).
    */
   private issuerCheck(): HealthCheck {
     const { issuers } = this.verifier;
@@ -86,8 +87,9 @@ export class Readiness {
 }
 
 /**
- * Slow storage fails this check only if the other voters commit without it, or if there are none. When all disks are slow, the cluster
- * still serves requests, and a load balancer must keep its nodes. While the node starts, its storage is not open yet, so it need not respond.
+ * Slow storage fails this check only if the other voters commit without it, or if there are none. When all disks are
+ * slow, the cluster still serves requests, and a load balancer must keep its nodes. While the node starts, its storage
+ * is not open yet, so it need not respond.
  */
 export function storageCheck(status: RaftStatus, isResponding: boolean): HealthCheck {
   const { failure, phase, isStorageStalled, configuration, commitIndex, durableIndex } = status;

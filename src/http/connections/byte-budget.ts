@@ -1,7 +1,10 @@
-/** A body of up to this many bytes never waits for room: the limit on connections bounds their sum. */
+/** A body of up to this many bytes never waits for capacity. The limit on connections bounds their sum. */
 export const SMALL_BODY_BYTES = 16 * 1024;
 
-/** Slow clients are cut off after a second without room. It is counted in ticks, so that a pause of this process is not blamed on them. */
+/**
+ * Slow clients are cut off once the budget has been full for a second. The time is counted in ticks, so that a pause of
+ * this process is not blamed on them.
+ */
 const TICK_MS = 100;
 const PATIENCE_TICKS = 10;
 
@@ -15,25 +18,25 @@ export interface Transfer {
   cutOff(): void;
 }
 
-/** A connection that has moved more than the buffers of a stalled client take is known to work, in bytes. */
+/** A connection that has transferred this many bytes is known to work: a stalled client's buffers hold less. */
 export const PROVEN_BYTES = 512 * 1024;
 
-/** Who may overtake whom. A request has a deadline, and a stream has none. */
+/** The priorities of waiters. A request ranks above a stream because it has a deadline. */
 export const ranks = { lagging: 0, stream: 1, request: 2, proven: 3 } as const;
 
 export interface Waiter {
   /** One of {@link ranks}. */
   readonly rank: number;
-  /** There is room: the waiter adds its bytes before it returns. */
+  /** Called when there is capacity. The waiter must add its bytes to the budget before it returns. */
   admit(): void;
 }
 
 /**
- * Bytes that all clients share. Any body is admitted while less than the limit is used, so the limit is exceeded by at most one body, and
- * small bodies cannot keep a large one waiting (ADR 26).
+ * A limit on bytes in flight that all clients share. Any body is admitted while less than the limit is used, so the
+ * limit is exceeded by at most one body, and small bodies cannot keep a large one waiting (ADR 26).
  */
 export class ByteBudget {
-  /** Those that may be cut off. */
+  /** The transfers that may be cut off. */
   readonly transfers = new Set<Transfer>();
   /** Reports a client that was too slow. */
   onCutOff: () => void = () => undefined;
@@ -95,7 +98,10 @@ export class ByteBudget {
     });
   }
 
-  /** In turns the oldest, and the newest of the highest rank: it need not wait until hundreds of stalled clients are cut off. */
+  /**
+   * Alternates between the oldest waiter, so that none starves, and the newest of the highest rank, so that a healthy
+   * client need not wait until hundreds of stalled ones are cut off.
+   */
   private takeNext(): Waiter | undefined {
     let [index, highest] = [0, -1];
     for (let at = this.waiters.length - 1; this.isNewestNext && at >= 0 && highest < ranks.proven; at -= 1) {
@@ -122,7 +128,10 @@ export class ByteBudget {
     }, TICK_MS).unref();
   }
 
-  /** Cuts off large transfers that stand still, and then those that would take longest until half of the budget is free. */
+  /**
+   * Cuts off the transfers that would take longest until half of the budget is free, and all large ones that have
+   * stalled. A single transfer may fill the budget while nobody waits.
+   */
   private cutOffSlowest(movedBefore: ReadonlyMap<Transfer, number>): void {
     const slowestFirst = [...movedBefore]
       .map(([transfer, before]) => ({ transfer, blocked: transfer.blockedBytes, moved: transfer.movedBytes - before }))

@@ -5,14 +5,15 @@
  *   accepted ── attach ──> unused ── first request ──> serving ── last response ──> draining ──> closed
  *                                                                                   (any state can go to closed)
  *
- * - `accepted`: it counts towards the connection limit. Without TLS, it is attached at once. With TLS, `MixedPort` reads
- *   the first byte and does the handshake, and closes the socket if either takes longer than the header timeout. Plain
- *   HTTP on a port that requires TLS is refused.
+ * - `accepted`: it counts towards the connection limit. Without TLS, it is attached at once. With TLS, `MixedPort`
+ *   reads the first byte and does the handshake, and closes the socket if either takes longer than the header timeout.
+ *   Plain HTTP on a port that requires TLS is refused.
  * - `unused`: Node's HTTP parser reads it, and refuses it if no request arrives within the header timeout.
  * - `serving`: one request is handled at a time. While pipelined requests wait behind it, the socket is paused. Between
  *   requests, the keep-alive timeout applies. A client that does not read its responses is reset by `UnreadResponses`,
  *   or by the response budget when others need the capacity.
- * - `draining`: a response with `Connection: close` is written, but much of it may be undelivered. A short one skips this.
+ * - `draining`: a response with `Connection: close` is written, but much of it may be undelivered. A short one skips
+ *   this.
  * - `closed`: its timers are stopped, and its share of the budgets is released.
  *
  * Bytes that are not HTTP get an error response, and the socket is closed shortly after it. A shutdown closes the
@@ -103,7 +104,8 @@ export class Connection {
         this.closeIfStuck();
       });
     }
-    // A request can start after its connection has closed, and a closed socket knows its peer only if it was asked before.
+    // A request can start after its connection has closed, and a closed socket knows its peer only if it was asked
+    // before.
     // eslint-disable-next-line @typescript-eslint/no-unused-expressions
     socket.remoteAddress;
     this.replaceIdleTimer();
@@ -123,8 +125,8 @@ export class Connection {
   /**
    * Pauses the socket when a request joins the queue, which bounds their memory, and resumes it when none is left.
    *
-   * Only a read reveals that a client has closed a connection whose response is a watch or a long wait. So a short queue is
-   * read again after a while. A further request pauses it again, and so does a body that fills its buffer.
+   * Only a read reveals that a client has closed a connection whose response is a watch or a long wait. So a short
+   * queue is read again after a while. A further request pauses it again, and so does a body that fills its buffer.
    */
   setWaitingRequests(count: number): void {
     const hasGrown = count > this.waitingRequests;
@@ -170,8 +172,8 @@ export class Connection {
   }
 
   /**
-   * Called at a shutdown. Node closes only connections between two requests, and would wait for those that browsers and load
-   * balancers open in advance. A handshake in progress may finish, and a refused client may read its response.
+   * Called at a shutdown. Node closes only connections between two requests, and would wait for those that browsers and
+   * load balancers open in advance. A handshake in progress may finish, and a refused client may read its response.
    */
   closeIfIdle(): void {
     const { state, socket } = this;
@@ -200,7 +202,9 @@ export class Connection {
     this.socket.off('resume', stopReading).resume();
   }
 
-  /** Node would create a timer after every response and cancel it at the next request. {@link expireIfIdle} is cheaper. */
+  /**
+   * Node would create a timer after every response and cancel it at the next request. {@link expireIfIdle} is cheaper.
+   */
   private replaceIdleTimer(): void {
     this.socket.setTimeout = (timeoutMs: number): Socket => {
       this.idleTimeoutMs = timeoutMs;
@@ -210,8 +214,8 @@ export class Connection {
   }
 
   /**
-   * Node calls `destroySoon` after a response with `Connection: close`. The kernel's queue of a closed socket can be neither
-   * measured nor dropped, so the socket stays open until its client has read most of it.
+   * Node calls `destroySoon` after a response with `Connection: close`. The kernel's queue of a closed socket can be
+   * neither measured nor dropped, so the socket stays open until its client has read most of it.
    */
   private drainBeforeClose(buffer: ResponseBuffer): void {
     const { socket } = this;
@@ -228,8 +232,8 @@ export class Connection {
   }
 
   /**
-   * Node stops writing to a connection once its client has stopped sending. TLS reports that in the same turn of the event loop
-   * as the last request, which may still wait for its batch. This makes it a turn later, as with TCP.
+   * Node stops writing to a connection once its client has stopped sending. TLS reports that in the same turn of the
+   * event loop as the last request, which may still wait for its batch. This makes it a turn later, as with TCP.
    */
   private deferEnd(): void {
     const { socket } = this;
@@ -248,9 +252,9 @@ export class Connection {
   }
 
   /**
-   * If a write of TLS itself fails, such as that of the session tickets after a reset, Node 24 reports no error and never
-   * completes another write. The connection only ends, and would wait for its response forever. One whose client still reads
-   * stays open.
+   * If a write of TLS itself fails, such as that of the session tickets after a reset, Node 24 reports no error and
+   * never completes another write. The connection only ends, and would wait for its response forever. One whose client
+   * still reads stays open.
    */
   private closeIfStuck(acceptedBefore = -1): void {
     this.stuckCheck = setTimeout(() => {

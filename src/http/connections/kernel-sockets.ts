@@ -6,7 +6,9 @@ import { acceptedBytesOf, descriptorOf, isWriteBlocked } from './node-internals.
 /** The kernel returns a page of about 25 sockets for each read. */
 const READS_PER_TURN = 32;
 
-/** A row whose `tx_queue` is not zero; the second group is its inode. See proc_net_tcp in the kernel's documentation. */
+/**
+ * A row whose `tx_queue` is not zero; the second group is its inode. See proc_net_tcp in the kernel's documentation.
+ */
 const QUEUED_ROW = /^ *\d+: \S+ \S+ \w\w (?!0{8})(\w{8}):\S+ \S+ \S+ +\d+ +-?\d+ (\d+)/gm;
 
 const page = Buffer.alloc(8192);
@@ -47,7 +49,8 @@ export class KernelSocket {
   }
 
   /**
-   * Closes the connection with a TCP reset. After an ordinary close, the kernel would keep the unread bytes for minutes.
+   * Closes the connection with a TCP reset. After an ordinary close, the kernel would keep the unread bytes for
+   * minutes.
    *
    * @param socket - The socket that is written to, which is the TLS socket if there is one.
    */
@@ -63,8 +66,8 @@ export class KernelSocket {
 }
 
 /**
- * Bytes that the kernel still holds for sending, by the inode of each socket that has any. They count against the memory of a container,
- * and Node can neither limit nor report them. Empty on systems without these tables.
+ * Bytes that the kernel still holds for sending, by the inode of each socket that has any. They count against the
+ * memory of a container, and Node can neither limit nor report them. Empty on systems without these tables.
  */
 export async function readSendQueues(tables: Iterable<string>): Promise<Map<number, number>> {
   const queues = new Map<number, number>();

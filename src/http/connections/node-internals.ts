@@ -1,6 +1,6 @@
 /*
- * All uses of the undocumented fields of Node's sockets and HTTP parser. Most would fail silently if a Node version changed them, so
- * test/integration/http/node-internals.spec.ts checks each against real connections.
+ * All uses of the undocumented fields of Node's sockets and HTTP parser. Most would fail silently if a Node version
+ * changed them, so test/integration/http/node-internals.spec.ts checks each against real connections.
  */
 import type { ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
@@ -19,7 +19,10 @@ export function pendingResponseOf(socket: InternalSocket): ServerResponse | null
   return socket._httpMessage ?? null;
 }
 
-/** The file descriptor, which is negative on Windows. Null once the socket is closed, and for a connection within this process. */
+/**
+ * The file descriptor, which is negative on Windows. Null once the socket is closed, and for a connection within this
+ * process.
+ */
 export function descriptorOf(tcp: InternalSocket): number | null {
   return tcp._handle?.fd ?? null;
 }
@@ -35,8 +38,8 @@ export function isWriteBlocked({ _handle: handle }: InternalSocket): boolean {
 }
 
 /**
- * Destroys the socket and stops its parser. Node would otherwise still create and abort every request in the bytes that it has read, which
- * takes a second for a hundred connections.
+ * Destroys the socket and stops its parser. Node would otherwise still create and abort every request in the bytes that
+ * it has read, which takes a second for a hundred connections.
  */
 export function closeUnparsed(socket: InternalSocket): void {
   if (socket.parser) {

@@ -3,7 +3,7 @@ import { PROVEN_BYTES, ranks, SMALL_BODY_BYTES } from './byte-budget.js';
 import type { ByteBudget, Transfer, Waiter } from './byte-budget.js';
 import type { KernelSocket } from './kernel-sockets.js';
 
-/** While there is no room, a connection gets this much in small writes before it is known whether its client reads, in bytes. */
+/** While the response budget is full, a connection is paused once more than this many bytes may be undelivered. */
 const UNMEASURED_BYTES_MAX = 64 * 1024;
 
 /** What the connections of a server share. */
@@ -18,12 +18,12 @@ export interface ResponseBufferOwner {
 export class ResponseBuffer implements Transfer, Waiter {
   /** False once the connection is closed or cut off. */
   isOpen = true;
-  /** Not delivered at the last measurement. */
+  /** Bytes that were undelivered at the last measurement. */
   blockedBytes = 0;
   movedBytes = 0;
-  /** When the client last read, or had next to nothing to read. */
+  /** When a measurement last found that the client had read something, or was not lagging. */
   progressMs = 0;
-  /** `blockedBytes`, and all that was written since. */
+  /** `blockedBytes` plus the bytes written since the last measurement. */
   heldBytes = 0;
   private isProven = false;
   private reservedBytes = 0;
@@ -64,7 +64,7 @@ export class ResponseBuffer implements Transfer, Waiter {
     this.hold(0, 0);
   }
 
-  /** Reserves bytes until {@link settle}, if there is room. @returns Whether there was. */
+  /** Reserves bytes until {@link settle} is called. @returns False if there is no capacity. */
   tryReserve(bytes: number): boolean {
     const { hasCapacity } = this;
     if (hasCapacity) {
@@ -73,7 +73,10 @@ export class ResponseBuffer implements Transfer, Waiter {
     return hasCapacity;
   }
 
-  /** Reserves bytes once there is room, and then calls `proceed`; never if the connection closes first. Replaces an earlier wait. */
+  /**
+   * Reserves bytes once there is capacity, and then calls `proceed`, unless the connection closes first. Replaces an
+   * earlier wait.
+   */
   wait(bytes: number, proceed: () => void, rank: number = ranks.stream): void {
     if (this.waiting === null) {
       this.owner.budget.enqueue(this);

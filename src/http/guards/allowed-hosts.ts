@@ -7,17 +7,21 @@ import { RaftService } from '../../consensus/raft.service.js';
 import { bindAddress, parseBind } from '../../lib/address.js';
 import { Problem } from '../../services/context/problem.js';
 
-/** Most host names that are remembered as known. */
+/** Bounds the cache of accepted `Host` headers. */
 const knownMax = 1000;
 
-/** Ends of names that nobody can buy, so that no foreign page has one of its own (RFC 6761, 6762, 8375, and those in use at home). */
+/**
+ * Domains that nobody can register, so no foreign page can have one (RFC 6761, 6762 and 8375, and those common in
+ * private networks).
+ */
 const privateNames = /\.(?:localhost|local|localdomain|internal|intranet|lan|home|corp|private|home\.arpa|svc|test)$/;
 
 /**
- * Refuses requests of pages that reach the node by DNS rebinding: the page is at a name of its own, which later points at the node. So
- * the browser takes both for one site, and only the name in `Host` shows the difference.
+ * Protects a node without authentication from DNS rebinding. In that attack, the host name of a web page is later made
+ * to resolve to the node. The browser then takes both for one origin, and only the `Host` header shows the difference.
  *
- * Names are refused that could belong to anybody, from browsers, and from everybody where the node listens on its own machine alone.
+ * An unknown public host name is refused if a browser sends it. A node that listens only on loopback refuses it from
+ * every client.
  */
 @Injectable()
 export class AllowedHosts {
@@ -58,7 +62,7 @@ export class AllowedHosts {
     const { httpHosts, haddr } = this.settings;
     const members = this.raft.status().configuration.members.map(({ httpAddr }) => httpAddr);
     const names = [haddr, ...members].map((address) => (parseBind(address)?.host ?? '').toLowerCase());
-    // Whoever can name a host beside a member can also name a member.
+    // Whoever controls the DNS zone of a member's name could redirect that name too, so the whole zone is trusted.
     const siblings = names.filter((each) => each.split('.').length > 2).map(parentOf);
     return (
       names.includes(name) ||
@@ -74,7 +78,7 @@ function parentOf(name: string): string {
   return name.slice(name.indexOf('.'));
 }
 
-/** A page can choose most headers of its requests, but not that they have none of these. */
+/** A page can set most headers of its requests, but it cannot remove all of these. */
 function isFromBrowser({ 'user-agent': agent, 'accept-language': language, ...headers }: IncomingHttpHeaders): boolean {
   const hasLanguage = language !== undefined && language !== '*';
   return hasLanguage || agent?.startsWith('Mozilla/') === true || headers.origin !== undefined;

@@ -9,7 +9,9 @@ import type { ByteBudget, Transfer, Waiter } from '../connections/byte-budget.js
 const PAUSED_CONNECTION_BYTES = 256 * 1024;
 const WAITING_BODIES_MIN = 64;
 
-/** So many pieces are joined: each takes hundreds of bytes, however short it is. */
+/**
+ * Pieces are concatenated in groups of this many, because each takes hundreds of bytes of memory, however short it is.
+ */
 const LOOSE_PIECES_MAX = 64;
 
 const tooSlow = new Problem(
@@ -28,7 +30,7 @@ const tooBusy = new Problem(
 /** What the bodies of a server share. */
 export interface BodyLimits {
   readonly budget: ByteBudget;
-  /** Oldest first. */
+  /** The bodies that are paused until there is capacity, oldest first. */
   readonly waiting: Set<ArrivingBody>;
   readonly scheduler: Scheduler;
   readonly timeoutMs: number;
@@ -38,17 +40,18 @@ export interface BodyLimits {
 interface BodyOrder {
   /** Its declared length, or the limit of the route if it comes in chunks. */
   readonly bytesMax: number;
-  /** How long the request may wait in all queues together, as `Deadline.queueMs`. */
+  /** How long the request may wait in all queues together; see `Deadline.queueMs`. */
   readonly queueMs: number;
   readonly tooLarge: () => Problem;
-  /** At most one of the two is called. */
+  /** At most one of `onComplete` and `onRefused` is called. */
   readonly onComplete: (body: Readable, queuedMs: number) => void;
   readonly onRefused: (problem: Problem) => void;
 }
 
 /**
- * Reads a body that may be large. Once more than a small body has arrived, it pauses until there is room for all of it. Bodies that got
- * room piece by piece could all be incomplete when none is left.
+ * Reads a body that may be large. Once more than a small body has arrived, it pauses until the request budget has
+ * capacity for all of it. If bodies took capacity piece by piece, they could exhaust the budget with none of them
+ * complete.
  */
 export class ArrivingBody implements Transfer, Waiter {
   rank: number = ranks.request;
@@ -82,7 +85,7 @@ export class ArrivingBody implements Transfer, Waiter {
     this.refuse(tooSlow);
   }
 
-  /** Frees the room. Call it when the response is over. */
+  /** Releases its share of the budget. Call it when the response has closed. */
   release(): void {
     this.stopReading();
     this.limits.scheduler.cancel('parse', this.deliver);
@@ -102,7 +105,7 @@ export class ArrivingBody implements Transfer, Waiter {
     if (this.loosePieces === 0) {
       this.pieces.push(Buffer.concat(this.pieces.splice(-LOOSE_PIECES_MAX)));
     }
-    // To wait saves nothing once the whole body is here.
+    // Pausing saves nothing once the whole body has arrived.
     if (wasSmall && this.movedBytes > SMALL_BODY_BYTES && this.movedBytes < this.order.bytesMax) {
       this.requestCapacity();
     }
@@ -114,7 +117,7 @@ export class ArrivingBody implements Transfer, Waiter {
     if (this.movedBytes <= SMALL_BODY_BYTES) {
       this.deliver();
     } else if (this.blockedBytes === 0 && budget.isFull && scheduler.queuedCount('parse') >= WAITING_BODIES_MIN) {
-      // It came in one piece, without asking for room.
+      // It arrived in one piece, so it never requested capacity.
       this.refuse(noCapacity);
     } else {
       this.hold(this.movedBytes);

@@ -22,8 +22,8 @@ interface BodyLimitOptions extends Pick<BodyLimits, 'budget' | 'scheduler'> {
 }
 
 /**
- * Limits the size of each body, and the time that it takes to arrive. A body that is declared too long is refused before it is
- * requested or read. Large bodies share the request budget.
+ * Limits the size of each body, and the time that it takes to arrive. A body that is declared too long is refused
+ * before it is requested or read. Large bodies share the request budget.
  */
 export function limitBodies(
   instance: FastifyInstance,
@@ -109,7 +109,10 @@ function hasArrived({ complete, destroyed, readableLength }: IncomingMessage, by
   return complete && !destroyed && bytes > 0 && readableLength === bytes;
 }
 
-/** Calls `onLate` if the body is not complete in time. Node's own timeout would apply to every route, streams included. */
+/**
+ * Calls `onLate` if the body is not complete in time. Node's own timeout would apply to every route, including those
+ * that stream their body.
+ */
 function awaitBody(request: IncomingMessage, timeoutMs: number, onLate: () => void): void {
   // Most bodies are complete by the next turn of the event loop and need no timer.
   setImmediate(() => {

@@ -1,6 +1,7 @@
 /*
- * Routes get a body as bytes, whatever its content type says. Fastify picks a parser by that header, and refuses a malformed or
- * empty one. So the header is hidden from Fastify, and replaced by an internal type where a body needs another parser.
+ * Routes get a body as bytes, whatever its content type says. Fastify picks a parser by that header, and refuses a
+ * malformed or empty one. So the header is hidden from Fastify, and replaced by an internal type where a body needs
+ * another parser.
  */
 import type { IncomingMessage } from 'node:http';
 import type { FastifyInstance } from 'fastify';

@@ -12,7 +12,7 @@ const READS = ['GET', 'HEAD'];
 /** A login only sets a cookie. A browser drops it for another origin, because no preflight allows credentials. */
 const LOGIN = /^\/session(?:\?|$)/;
 
-/** What a read can have besides the headers that a browser sends without asking. */
+/** The response to a preflight. It allows the headers that a read can have beyond the CORS-safelisted ones. */
 const preflightHeaders: HeaderList = [
   'access-control-allow-methods',
   READS.join(', '),
@@ -23,9 +23,10 @@ const preflightHeaders: HeaderList = [
 ];
 
 /**
- * Lets the pages of other sites read in a browser, by the headers of the CORS protocol (Fetch standard, section 3.3).
+ * Lets pages of the configured origins read, with the CORS protocol (Fetch standard, section 3.3).
  *
- * A browser sends some writes without asking first. So they are refused here, and not by the lack of a header.
+ * A browser sends some writes without a preflight, so leaving out the CORS headers would not stop them. They are
+ * refused here.
  */
 export class Cors {
   private readonly allowsEveryOrigin: boolean;
@@ -35,7 +36,7 @@ export class Cors {
     this.allowsEveryOrigin = origins.includes(EVERY_SITE);
   }
 
-  /** It must be the first check, so that pages can read the errors of the others. */
+  /** Sets the headers, and responds to preflights. */
   hook(sender: ResponseSender): RequestHook {
     return (request, reply, done) => {
       this.refuseWrite(request);
@@ -48,14 +49,14 @@ export class Cors {
     };
   }
 
-  /** Sets the headers by which the browser shows the answer to the page. */
+  /** Sets the headers that let the page see the response. */
   allowReading(request: FastifyRequest, reply: FastifyReply): void {
     if (!READS.includes(request.method) && !this.isPreflightOfRead(request)) {
       return;
     }
     const { origin } = request.headers;
     if (!this.allowsEveryOrigin) {
-      // A cache must not give the answer for one site to another.
+      // A cache must not serve the response for one origin to another.
       reply.header('vary', 'Origin');
     }
     if (this.isAllowed(origin)) {
@@ -64,7 +65,7 @@ export class Cors {
     }
   }
 
-  /** Whether a browser asks if a page may send a read. For other methods it gets the answer of every node: 405. */
+  /** A preflight for any other method gets 405, as it does without CORS. */
   private isPreflightOfRead({ method, headers }: FastifyRequest): boolean {
     return (
       method === 'OPTIONS' &&
@@ -73,7 +74,10 @@ export class Cors {
     );
   }
 
-  /** A browser reuses the preflight of a read for a POST to the same URL, so `Authorization` does not prove the origin of these pages. */
+  /**
+   * A browser reuses the preflight of a read for a POST to the same URL, so `Authorization` does not prove the origin
+   * of these pages.
+   */
   private refuseWrite({ method, url, headers }: FastifyRequest): void {
     if (isWrite(method) && headers.origin !== undefined && this.isAllowed(headers.origin) && !LOGIN.test(url)) {
       refuseCrossSiteWrite({ method, url, headers: { ...headers, authorization: undefined } });

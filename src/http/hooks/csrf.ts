@@ -15,8 +15,8 @@ export interface RequestHead {
 }
 
 /**
- * Refuses a write that a page of another origin makes through the user's browser, which can reach the node although the page's
- * author cannot.
+ * Refuses a write that a page of another origin makes through the user's browser, which can reach the node although the
+ * page's author cannot.
  *
  * @throws Problem CROSS_SITE.
  */
@@ -30,9 +30,10 @@ export function refuseCrossSiteWrite(request: RequestHead): void {
 }
 
 /**
- * Whether a write may come from a web page of another origin than the one it was sent to.
+ * Whether a write may come from a web page whose origin is not the host that it was sent to.
  *
- * Browsers send `Sec-Fetch-Site` only to HTTPS and localhost, but `Origin` with every write. Other programs send neither.
+ * Browsers send `Sec-Fetch-Site` only to HTTPS and localhost, but `Origin` with every write. Other programs send
+ * neither.
  */
 export function isCrossOrigin(request: RequestHead): boolean {
   const { origin, 'sec-fetch-site': site } = request.headers;
@@ -64,8 +65,8 @@ function forwardedHost(headers: IncomingHttpHeaders): string | undefined {
 }
 
 /**
- * A browser sends these to another origin only after a CORS preflight, which a node grants for no write. So they come from a page of the
- * same origin, even if a proxy has rewritten `Host`.
+ * A browser sends these to another origin only after a CORS preflight, which a node grants for no write. So they come
+ * from a page of the same origin, even if a proxy has rewritten `Host`.
  */
 function needsPreflight({ method, headers }: RequestHead): boolean {
   return (
@@ -78,8 +79,8 @@ function needsPreflight({ method, headers }: RequestHead): boolean {
 }
 
 /**
- * The client and the explorer renew a lease by a bare POST. Behind a proxy that hides the host or its port, refusing it would cost
- * their pages every lock. A foreign page would have to know the random id of the lease.
+ * The client and the explorer renew a lease by a bare POST. Behind a proxy that hides the host or its port, refusing it
+ * would cost their pages every lock. A foreign page would have to know the random id of the lease.
  */
 function isLeaseRenewal({ url }: RequestHead): boolean {
   return LEASE_RENEWAL.test(url);

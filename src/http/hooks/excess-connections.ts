@@ -3,7 +3,8 @@ import type { ConnectionLimit } from '../server/connection-limit.js';
 import type { RequestHook } from './request-hook.js';
 
 /**
- * A connection that opened beyond the connection limit gets one response, which is a refusal unless the request is a probe.
+ * A connection that opened beyond the connection limit gets one response, which is a refusal unless the request is a
+ * probe.
  *
  * @throws Problem OVERLOADED.
  */

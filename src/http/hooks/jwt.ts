@@ -5,7 +5,10 @@ import type { RequestHook } from './request-hook.js';
 /** The header of a JWT is longer than the id of any token. */
 const jwtStart = /^bearer +(?=[\w-]{20})/i;
 
-/** Notes on a request whom its JWT stands for, or why it is invalid. `TokenGuard` decides. Null if no issuer is configured. */
+/**
+ * Sets `request.jwt` to the JWT's identity, or to why it is invalid. `TokenGuard` acts on that. Null if no issuer is
+ * configured.
+ */
 export function verifyJwts(verifier: JwtVerifier): RequestHook | null {
   if (verifier.issuers.length === 0) {
     return null;

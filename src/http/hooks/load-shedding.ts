@@ -7,7 +7,7 @@ import type { RequestHook } from './request-hook.js';
 
 /** Decides whether writes are accepted, and counts the refused ones. */
 export interface WriteGate {
-  /** Whether too many writes wait. */
+  /** Whether too many writes are pending. */
   readonly isFull: boolean;
   /** Counts a write that was refused and has no effect. */
   recordRefusal(): void;
@@ -16,18 +16,23 @@ export interface WriteGate {
 /** Created once: a new error for each refusal would cost as much as the rest of it. */
 const overload = new Problem('OVERLOADED', consensusDetails.OVERLOADED);
 
-/** Refusals per second that are sent at once. The others are delayed by about a second, or half of the request's timeout if that is less. */
+/**
+ * Refusals per second that are sent at once. The others are delayed by about a second, or half of the request's timeout
+ * if that is less.
+ */
 export const PROMPT_REFUSALS_MAX = 500;
 const SECOND_MS = 1000;
 
 /**
- * Refuses writes while too many wait, before their bodies are parsed: the time for refusals is lost for the writes that wait.
+ * Refuses writes while too many are pending. It does so before their bodies are parsed, because time spent on refusals
+ * delays the pending writes.
  *
- * The answer is sent in the next turn of the event loop. Otherwise clients that retry at once would keep this turn from ending, and with it
- * timers, peers and the waiting writes. By then a small body has arrived, so that the connection can be used again.
+ * The response is sent in the next turn of the event loop. Otherwise clients that retry at once would keep this turn
+ * from ending, and with it timers, peers and the waiting writes. By then a small body has arrived, so that the
+ * connection can be used again.
  *
- * A refusal costs half as much as a write, so clients that ignore `Retry-After` could still take most of the node's time. Delaying their
- * refusals makes them back off.
+ * A refusal costs half as much as a write, so clients that ignore `Retry-After` could still take most of the node's
+ * time. Delaying their refusals makes them back off.
  */
 export function shedWrites(instance: FastifyInstance, sender: ResponseSender, gate: WriteGate): void {
   const hook = refuseWhileFull(sender, gate);
@@ -47,7 +52,7 @@ function refuseWhileFull(sender: ResponseSender, gate: WriteGate): RequestHook {
     }
     setImmediate(() => {
       if (!request.raw.complete) {
-        // A client that is still sending would not read the answer: the write is checked again after its body.
+        // A client that is still sending would not read the response. The write is checked again after its body.
         done();
         return;
       }

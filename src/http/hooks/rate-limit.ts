@@ -31,14 +31,15 @@ export class RateLimit {
         done();
         return;
       }
-      // By the next turn a small body has arrived, so the connection stays usable. Immediate retries cannot prolong this turn.
+      // By the next turn of the event loop, a small body has arrived, so the connection stays usable. And clients that
+      // retry at once cannot keep this turn from ending.
       setImmediate(() => {
         sender.refuse(reply, problem);
       });
     };
   }
 
-  /** Counts the request and charges its client. @returns The refusal; null if it may proceed. */
+  /** Counts the request and charges its client. @returns The problem if it is over a limit, or else null. */
   private admit(request: FastifyRequest, reply: FastifyReply): Problem | null {
     const credentials = credentialsOf(request);
     if (credentials !== null) {
@@ -52,7 +53,7 @@ export class RateLimit {
 
   private charge(caller: HttpCaller, limit: RouteLimit, { raw, request }: FastifyReply): Problem | null {
     const allowance = this.limits.allowanceOf(caller);
-    // Before the rate, which the retries of surplus watches would otherwise use up.
+    // Checked before the rate, which the retries of refused watches would otherwise use up.
     if (limit === 'watch' && !allowance.hasFreeSlot('watches')) {
       return this.limits.refuse(caller, 'watches');
     }

@@ -29,7 +29,7 @@ declare module 'fastify' {
 
 type Refusal = Pick<RequestOutcome, 'id' | 'status' | 'code'>;
 
-/** The connection closed before a response began. No client sees this status, which is that of nginx. */
+/** Logged if the connection closed before a response began, as nginx does. No client sees this status. */
 const ABORTED_STATUS = 499;
 
 /** Connects the server to the request log and the traces. */
@@ -107,7 +107,7 @@ class RequestRecorder {
         });
       };
       if (response.closed) {
-        // It has waited behind other requests of its connection.
+        // The connection closed while this pipelined request was waiting.
         end();
       } else {
         response.on('close', end);
@@ -117,7 +117,7 @@ class RequestRecorder {
   }
 
   recordResponse(reply: FastifyReply, { status, headers, body }: HttpResponse): void {
-    // The router refuses before `onRequest` of this file.
+    // No hook has run for a request that the router refuses.
     const record = reply.request.record === undefined ? this.begin(reply) : reply.request.record;
     if (record === null) {
       return;
@@ -135,7 +135,8 @@ class RequestRecorder {
       const from = { scheme: schemeOf(socket), tokenName: null, address: peerOf(socket) };
       this.telemetry.recordUnparsed({ id, method: null, route: null, status, code, ...from });
     } else if (!socket.readableEnded) {
-      // The bytes belong to a request that gets a line anyway. If its client has closed the connection, that says so.
+      // The bytes belong to a request that is logged anyway. If its client has closed the connection, it is logged as
+      // aborted.
       this.refusals.set(pending, { id, status, code });
     }
   }

@@ -17,13 +17,13 @@ import type { QueryParameters } from './query-parameters.js';
 
 declare module 'fastify' {
   interface FastifyRequest {
-    /** Says whose token it has, by what this node knows now. Set by the guard that knows the tokens. */
+    /** Looks up its token in the current state of this node. Set by `TokenGuard` and by the rate limit. */
     identify: () => Client | null;
     /** Set by `verifyJwts`. */
     jwt: Credentials['jwt'];
-    /** Whether it has shown the token of nodes. */
+    /** Whether it has authenticated as a cluster member. */
     isMember: boolean;
-    /** Its timeout unless it names one, in milliseconds. */
+    /** Its timeout unless it has a `timeout` parameter, in milliseconds. */
     readonly defaultTimeoutMs: number;
     /** How long its body has waited for parsing, in milliseconds. */
     queuedMs: number;
@@ -96,7 +96,10 @@ export class ApiRequest extends HttpCaller implements RequestContext {
     return exactBodyOf(this.request);
   }
 
-  /** `Content-Type` in lower case and without parameters; empty if there is none. {@link headers} lacks it, see `hideContentType`. */
+  /**
+   * `Content-Type` in lower case and without parameters; empty if there is none. {@link headers} lacks it, see
+   * `hideContentType`.
+   */
   get mediaType(): string {
     const { rawHeaders } = this.request.raw;
     const name = rawHeaders.findIndex((text, index) => index % 2 === 0 && text.toLowerCase() === 'content-type');
@@ -112,7 +115,7 @@ export class ApiRequest extends HttpCaller implements RequestContext {
     return 'encrypted' in this.request.raw.socket ? 'https' : 'http';
   }
 
-  /** Whether another node asks. */
+  /** Whether the client is another node. */
   get isMember(): boolean {
     return this.request.isMember;
   }
@@ -123,8 +126,8 @@ export class ApiRequest extends HttpCaller implements RequestContext {
   }
 
   /**
-   * Starts at its first use, after the body has arrived, less the time for which the body was queued. A retry that states its age
-   * waits no longer for a leader than in a queue.
+   * Starts at its first use, after the body has arrived, less the time for which the body was queued. A retry that
+   * states its age waits no longer for a leader than in a queue.
    *
    * @throws Problem INVALID_PARAMETER for a wrong `timeout`.
    */
@@ -159,7 +162,8 @@ export class ApiRequest extends HttpCaller implements RequestContext {
 }
 
 /**
- * Injects an {@link ApiRequest}. Its query may have only the parameters that the handler declares with `QueryParameter`.
+ * Injects an {@link ApiRequest}. Its query may have only the parameters that the handler declares with
+ * `QueryParameter`.
  *
  * @throws Problem INVALID_PARAMETER, INVALID_LEVEL.
  */
@@ -188,7 +192,10 @@ export function textBodyOf(request: FastifyRequest): Uint8Array {
   return body[0] === 0xef && body[1] === 0xbb && body[2] === 0xbf ? body.subarray(3) : body;
 }
 
-/** The timeout for a wait outside the controller. The query may not have been validated, so an invalid `timeout` is ignored. */
+/**
+ * The timeout for a wait outside the controller. The query may not have been validated, so an invalid `timeout` is
+ * ignored.
+ */
 export function timeoutMsOf({ query, defaultTimeoutMs }: FastifyRequest): number {
   const { timeout } = query as { readonly timeout?: unknown };
   return (typeof timeout === 'string' ? parseWaitMs(timeout) : null) ?? defaultTimeoutMs;
@@ -196,17 +203,17 @@ export function timeoutMsOf({ query, defaultTimeoutMs }: FastifyRequest): number
 
 const VISIBLE_ASCII = /^[\x21-\x7e]{1,128}$/;
 
-/** No other process has it. */
+/** Makes request ids unique across processes. */
 const processPart = randomBytes(12).toString('base64url');
 let lastNumber = 0;
 
-/** The id under which a request is answered and logged: the client's `X-Request-Id` where it is usable, else a new one. */
+/** The id of a request in its response and in logs: the client's `X-Request-Id` where it is usable, else a new one. */
 export function requestId(request: Pick<IncomingMessage, 'headers'>): string {
   const given = request.headers['x-request-id'];
   return typeof given === 'string' && VISIBLE_ASCII.test(given) ? given : newRequestId();
 }
 
-/** One that no other request has, on any node. */
+/** Unique across all nodes. */
 export function newRequestId(): string {
   lastNumber += 1;
   return `${processPart}-${lastNumber.toString(36)}`;

@@ -1,14 +1,14 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { Credentials } from '../../services/auth/credentials.js';
 
-/** Where a browser keeps its session: an `EventSource` sends no headers of its own. */
+/** A browser keeps its session in a cookie, because an `EventSource` cannot send an `Authorization` header. */
 export const sessionCookie = 'raftdb-session';
 
 const bearer = /^bearer +([^ .]+)\.([^ ]+)$/i;
 const inCookie = new RegExp(`(?:^|; *)${sessionCookie}=([^;.]+)\\.([^;]+)`);
 const readingMethods = ['GET', 'HEAD'];
 
-/** The credentials of a request; null if it shows none that can be read. The cookie counts for reads alone. */
+/** The credentials of a request; null if it has none, or malformed ones. The cookie is accepted only for reads. */
 export function credentialsOf(request: {
   readonly method: string;
   readonly headers: IncomingHttpHeaders;

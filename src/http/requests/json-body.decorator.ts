@@ -34,8 +34,8 @@ const parsedBody = createParamDecorator((form: BodyForm<unknown>, context: Execu
 );
 
 /**
- * Injects the body as {@link readJsonBody} reads it. Put it before `@ParsedRequest()`: Nest resolves parameters from last to
- * first, and an error in the query must be reported first.
+ * Injects the body as {@link readJsonBody} reads it. Put it before `@ParsedRequest()`: Nest resolves parameters from
+ * last to first, and an error in the query must be reported first.
  */
 export function JsonBody<Body>(schema: z.ZodType<Body>, hint: string): BodyDecorator<Body> {
   return parsedBody({ schema, hint }) as BodyDecorator<Body>;

@@ -7,26 +7,26 @@ import type { RouteAccess } from '../../services/auth/authenticator.js';
  *
  * - `rate`: it counts towards the requests per second.
  * - `watch`: it also counts as an open watch.
- * - `reserve`: beyond the rate it may use the reserve, because health checks of applications send it.
+ * - `reserve`: beyond the rate, it may use the client's reserve, because the health checks of applications call it.
  * - `service`: its service applies the limits, because that needs the body.
- * - `none`: it always passes, as everything must that keeps, verifies or releases a lock.
+ * - `none`: it is never limited. Every route that renews, verifies or releases a lock needs this.
  */
 export type RouteLimit = 'rate' | 'watch' | 'reserve' | 'service' | 'none';
 
 /** Properties of a route besides its method and path. */
 export interface RoutePolicyOptions {
   /**
-   * `value`: one value, with the limit of values. `stream`: a stream of any length, which the route checks. Default: bytes, with the
-   * general limits on length and time.
+   * `value`: one value, limited by `value-bytes-max`. `stream`: a stream of any length, which the route checks.
+   * Default: bytes, with the general limits on length and time.
    */
   readonly body?: 'value' | 'stream';
-  /** Whether it writes keys: it is refused while too many writes wait. */
+  /** Whether it writes keys, and is therefore subject to load shedding. */
   readonly isWrite?: boolean;
-  /** Whether it is answered even while there are too many connections. */
+  /** Whether it is served even beyond the connection limit. */
   readonly isForProbes?: boolean;
   /** Default: `admin`. */
   readonly access?: RouteAccess;
-  /** Whether no guard may refuse its requests, see {@link isPublic}. */
+  /** Whether it needs no authentication; see {@link isPublic}. */
   readonly isPublic?: boolean;
   /** Default: see {@link clientLimitOf}. */
   readonly clientLimit?: RouteLimit;
@@ -39,7 +39,7 @@ declare module 'fastify' {
   }
 }
 
-/** Sets the properties of a route. The framework provides them with each request. */
+/** Declares the policy of a route. Hooks and guards read it from `request.routeOptions.config`. */
 export function RoutePolicy(policy: RoutePolicyOptions): MethodDecorator {
   return RouteConfig(policy);
 }
@@ -49,7 +49,10 @@ export function isPublic(request: FastifyRequest): boolean {
   return request.routeOptions.config.isPublic === true;
 }
 
-/** By default only the routes of applications are limited: members and operators may share an address or a token with a busy client. */
+/**
+ * By default only the routes of applications are limited: members and operators may share an address or a token with a
+ * busy client.
+ */
 export function clientLimitOf(request: FastifyRequest): RouteLimit {
   const { clientLimit, access } = request.routeOptions.config;
   return clientLimit ?? (access === 'token' || access === 'self' ? 'rate' : 'none');

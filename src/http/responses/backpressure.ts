@@ -13,14 +13,18 @@ export const noCapacityProblem = new Problem(
   'Responses that other clients have not read yet fill http-response-bytes-max; nothing was changed. Retry, or use another node.',
 );
 
-/** Reserves room for the next response on a connection. @returns Whether it may be sent now. */
+/**
+ * Reserves capacity in the response budget for the next response on a connection.
+ *
+ * @returns Whether it may be sent now.
+ */
 export function reserveCapacity(socket: Socket, bytes: number): boolean {
   return bytes <= SMALL_BODY_BYTES || Connection.of(socket)?.responseBuffer?.tryReserve(bytes) !== false;
 }
 
 /**
- * As `joinBody`, for a read: nothing is copied while there is no room. Reads that share a read index all render before the first of them
- * is sent, so the check of the sender would come too late.
+ * As `joinBody`, for a read: nothing is copied while there is no capacity. Reads that share a read index all render
+ * before the first of them is sent, so the check of the sender would come too late.
  */
 export function joinIfCapacity(socket: Socket, parts: readonly BodyText[]): BodyText | Postponed {
   const length = lengthOf(parts);
@@ -33,7 +37,7 @@ export function copyIfCapacity(socket: Socket, bytes: Uint8Array): Uint8Array | 
 }
 
 /**
- * Runs a write once there is room for its response, which cannot be refused afterwards.
+ * Runs a write once there is capacity for its response, which cannot be refused afterwards.
  *
  * @throws Problem OVERLOADED, before the write has begun.
  */
@@ -54,7 +58,10 @@ export async function withCapacity<Result>(
   }
 }
 
-/** Calls `send` once there is room for a file, or its client has gone: the file has to be closed in both cases. */
+/**
+ * Calls `send` once there is capacity for a file. It also does so if the client disconnects, because the file must be
+ * closed.
+ */
 export function whenCapacity(response: ServerResponse, bytes: number, send: () => void): void {
   const buffer = bytes > SMALL_BODY_BYTES ? Connection.of(response.req.socket)?.responseBuffer : undefined;
   if (buffer === undefined) {

@@ -6,15 +6,16 @@ import { SMALL_BODY_BYTES } from '../connections/byte-budget.js';
 const corked: ServerResponse[] = [];
 
 /**
- * Sends the body of a response that has its headers. A short text leaves before the event loop continues, directly after those of the
- * same batch: a client that falls asleep between two responses has to be woken for each.
+ * Sends the body of a response that has its headers. Short string bodies of one batch are written back to back before
+ * the event loop continues. With gaps between them, the client's process would go to sleep and have to be woken for
+ * each.
  */
 export function endResponse(response: ServerResponse, body: BodyText | null): void {
   if (typeof body !== 'string' || body.length > SMALL_BODY_BYTES) {
     response.end(body ?? undefined);
     return;
   }
-  // `end(text)` would queue an empty write behind the text, and the two take Node's slower path for several buffers.
+  // `end(text)` would queue an empty write behind the string, and the two take Node's slower path for several buffers.
   response.cork();
   response.write(body);
   if (corked.push(response) === 1) {

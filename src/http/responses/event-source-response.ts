@@ -1,13 +1,13 @@
 import type { FastifyRequest } from 'fastify';
 import { HttpResponse } from './http-response.js';
 
-/** Errors that pass by themselves. */
 const transientStatuses = [429, 503, 504];
 
 /**
- * Makes an event of an error that passes by itself, if an `EventSource` has asked: it gives up for good at any status but 200.
+ * Turns a transient error into an `end` event if the client is an `EventSource`, which never reconnects after a status
+ * other than 200.
  *
- * The event has the place that the client named, since nothing has been sent from there.
+ * The event repeats the client's cursor, because nothing was sent after it.
  */
 export function eventSourceResponse({ headers, url }: FastifyRequest, response: HttpResponse): HttpResponse {
   const { status, headers: types, body } = response;

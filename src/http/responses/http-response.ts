@@ -3,18 +3,18 @@ import type { Readable } from 'node:stream';
 import { decodeText } from '../../lib/bytes.js';
 
 /**
- * Names and values of headers, alternating, as `writeHead` takes them. A list is many times faster here than an object. Names are in lower
- * case.
+ * Names and values of headers, alternating, as `writeHead` takes them. A list is many times faster here than an object.
+ * Names are in lower case.
  */
 export type HeaderList = readonly string[];
 
-/** A text, or its bytes in UTF-8. */
+/** A string, or its UTF-8 bytes. */
 export type BodyText = string | Uint8Array;
 
 /** Writes a body whose end is not known, for as long as the client reads it. */
 export type BodyWriter = (response: ServerResponse) => void;
 
-/** Stands for the body of a read for which there is no room. The read runs again once there is. */
+/** Stands for the body of a read while the response budget is full. The read runs again once there is capacity. */
 export class Postponed {
   constructor(readonly bytes: number) {}
 }
@@ -22,7 +22,8 @@ export class Postponed {
 /** What a route returns. Errors are thrown as `Problem`. */
 export class HttpResponse {
   /**
-   * @param body - Null: none. Bytes must not change afterwards: they may be sent later. A stream is read while it is sent.
+   * @param body - Null: none. Bytes must not change afterwards: they may be sent later. A stream is read while it is
+   * sent.
    */
   constructor(
     readonly status: number,
@@ -31,7 +32,10 @@ export class HttpResponse {
   ) {}
 }
 
-/** The answer to a read that begins at the present. If it has to run again, it gets `Last-Event-ID` to begin at the same place. */
+/**
+ * The response to a read that begins at the current revision. If the read runs again, it gets `Last-Event-ID` to begin
+ * at the same one.
+ */
 export class ResumableResponse extends HttpResponse {
   constructor(
     { status, headers, body }: HttpResponse,
@@ -49,14 +53,14 @@ export const JSON_CONTENT_TYPE = 'application/json; charset=utf-8';
 
 const jsonHeaders: HeaderList = ['content-type', JSON_CONTENT_TYPE];
 
-/** 200 with `value` as JSON. It ends with a newline, as all JSON answers do, for people at a terminal. */
+/** 200 with `value` as JSON. It ends with a newline, as all JSON responses do, for people at a terminal. */
 export function jsonResponse(value: unknown): HttpResponse {
   return new HttpResponse(200, jsonHeaders, `${JSON.stringify(value)}\n`);
 }
 
 /**
- * A longer body, in characters or bytes, is joined as bytes. A string is sent in one write with the headers, which is faster if it is
- * short; a long one is copied several times.
+ * A longer body, in characters or bytes, is joined as bytes. A string is sent in one write with the headers, which is
+ * faster if it is short; a long one is copied several times.
  */
 const STRING_LENGTH_MAX = 4096;
 
@@ -98,7 +102,9 @@ function mergeStrings(parts: readonly BodyText[]): BodyText[] {
   return merged;
 }
 
-/** Makes no buffer for each part: a page has up to 40,000, which would outlive the young generation of the heap. */
+/**
+ * Avoids a buffer for each part: a page has up to 40,000 parts, which would outlive the young generation of the heap.
+ */
 function joinBytes(parts: readonly BodyText[]): Uint8Array {
   const bytes = Buffer.allocUnsafe(parts.reduce((sum, part) => sum + Buffer.byteLength(part), 0));
   let offset = 0;

@@ -2,15 +2,15 @@ import type { FastifyRequest } from 'fastify';
 import { decodeText } from '../../lib/bytes.js';
 import { HttpResponse, isBodyText } from './http-response.js';
 
-/** Longer answers, in characters or bytes, are not indented: that would delay all other requests. */
+/** Longer bodies, in characters or bytes, are not indented: that would delay all other requests. */
 const READABLE_LENGTH_MAX = 1024 * 1024;
 
 const JSON_TYPE = /^application\/(?:problem\+)?json/;
 
-/** `pretty` in a query, unless it says no. */
+/** Matches `?pretty`, `?pretty=` and `?pretty=true`. */
 const PRETTY = /[?&]pretty(?:=(?:true)?)?(?:[&#]|$)/i;
 
-/** Indents the JSON of an answer for a person: with `?pretty`, or if a browser opens the address as a page. */
+/** Indents a JSON response for a person: with `?pretty`, or if a browser opens the address as a page. */
 export function prettyResponse(request: FastifyRequest, response: HttpResponse): HttpResponse {
   const { headers, body } = response;
   if (
@@ -30,10 +30,11 @@ function isForPerson({ url, headers }: FastifyRequest): boolean {
 }
 
 /**
- * JSON text with a line for each member and element. Everything but the white space between tokens stays as it was: a number of any
- * length keeps its digits. A text that would get too many lines, or mostly indentation, stays as it is.
+ * Puts each member and element of JSON on its own line. Only the white space between tokens changes, so a number of any
+ * length keeps its digits. JSON that would get too many lines, or mostly indentation, is returned unchanged.
  *
- * The explorer runs the text of this function in the browser, so it uses nothing from outside of itself and gives no name to a function.
+ * The explorer runs the source of this function in the browser. It must therefore use nothing from outside, and contain
+ * no named function, for which the bundler would insert a call to its own helper.
  */
 export function indentJson(text: string): string {
   const linesMax = 100_000;

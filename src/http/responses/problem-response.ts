@@ -5,7 +5,7 @@ import type { Problem } from '../../services/context/problem.js';
 import { HttpResponse } from './http-response.js';
 import { HttpProblem, problemKinds } from './problem.js';
 
-/** Details for errors of consensus. Their own messages are for the log of the node. */
+/** What clients are told about consensus errors. The errors' own messages are for the node's log. */
 export const consensusDetails = {
   STARTING:
     'The node is opening its storage, loading its data or waiting to join a cluster; nothing was changed. Retry, or use another node.',
@@ -30,14 +30,13 @@ export const awaitingStorageDetail =
 
 export const PROBLEM_CONTENT_TYPE = 'application/problem+json; charset=utf-8';
 
-/** The body of an answer that reports `problem`. */
+/** The body of the response that reports `problem`. */
 export function problemBody(problem: Problem, requestId: string): string {
   const { status, title } = problemKinds[problem.code];
   const { code, detail, members, jsonMembers } = problem;
   return bodyOf({ status, title, code, detail, requestId, ...members }, jsonMembers);
 }
 
-/** The answer that reports `problem`. */
 export function problemResponse(problem: Problem, requestId: string): HttpResponse {
   const { status, retryAfter } = problemKinds[problem.code];
   const headers = ['content-type', PROBLEM_CONTENT_TYPE, ...(problem instanceof HttpProblem ? problem.headers : [])];
@@ -55,7 +54,10 @@ export function problemResponse(problem: Problem, requestId: string): HttpRespon
   return new HttpResponse(status, headers, problemBody(problem, requestId));
 }
 
-/** The answer to a status that a guard or an interceptor throws. Its code is from the table, or else made of its name in HTTP. */
+/**
+ * The response to an `HttpException` from a guard or an interceptor. Its code is from the table, or derived from the
+ * reason phrase.
+ */
 export function statusResponse(status: number, detail: string, requestId: string): HttpResponse {
   const name = STATUS_CODES[status] ?? `Status ${status}`;
   const code = codesOfStatus[status] ?? name.toUpperCase().replace(/[^A-Z0-9]+/g, '_');

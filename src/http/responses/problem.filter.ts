@@ -13,10 +13,13 @@ import { awaitingStorageDetail, consensusDetails, problemResponse, statusRespons
 /** Characters of a message that may go to the log, since it can hold what a client sent. */
 const LOGGED_TEXT_MAX = 128;
 
-/** Characters of a stack that go to the log, behind its message. */
+/** Characters of a stack trace that go to the log, after the message. */
 const LOGGED_STACK_MAX = 600;
 
-/** Turns whatever a handler, a guard or the framework throws into an answer. A broken invariant still stops the process. */
+/**
+ * Turns whatever a handler, a guard or the framework throws into a response. A broken invariant still stops the
+ * process.
+ */
 @Catch()
 export class ProblemFilter implements ExceptionFilter {
   private readonly logger = new Logger('Http');
@@ -47,13 +50,13 @@ export class ProblemFilter implements ExceptionFilter {
     const { name, message, stack } = exception instanceof Error ? exception : new Error(String(exception));
     const frames = (stack ?? '').slice((stack ?? '').indexOf(message) + message.length);
     const what = `${name}: ${oneLine(message, LOGGED_TEXT_MAX)}${frames.slice(0, LOGGED_STACK_MAX)}`;
-    // The pattern of the route and not the path: that holds what the client chose.
+    // Logs the route's pattern, because the path contains text that the client chose.
     const route = request.routeOptions.url ?? '(no route)';
     this.logger.error(`${request.method} ${route} failed (${request.id}): ${what}`);
   }
 }
 
-/** The status and message of the exception, except for a path without a route, which has a better text here. */
+/** The status and message of the exception, except for a path without a route, which gets a more helpful message. */
 function frameworkResponse(exception: HttpException, request: FastifyRequest): HttpResponse {
   return request.is404 && exception.getStatus() === 404
     ? problemResponse(new Problem('NOT_FOUND', 'Unknown path. See /docs for all routes.'), request.id)

@@ -6,11 +6,14 @@ import type { HeaderList } from './http-response.js';
 interface ProblemKind {
   readonly status: number;
   readonly title: string;
-  /** Seconds for `Retry-After`. One is drawn for each answer, so that refused clients do not all retry at once. */
+  /**
+   * Seconds for `Retry-After`. One is drawn at random for each response, so that refused clients do not all retry at
+   * once.
+   */
   readonly retryAfter?: readonly number[];
 }
 
-/** What is said of each error. A `ConsensusError` has the same code here. */
+/** A `ConsensusError` has the same code here. */
 const kinds: Readonly<Record<ProblemCode, Omit<ProblemKind, 'status'>>> = {
   BAD_REQUEST: { title: 'Malformed request' },
   INVALID_JSON: { title: 'Invalid JSON body' },
@@ -62,7 +65,7 @@ const kinds: Readonly<Record<ProblemCode, Omit<ProblemKind, 'status'>>> = {
   STORAGE_FULL: { title: 'Storage full' },
 };
 
-/** Status, title and time to retry of each error. */
+/** The status, title and `Retry-After` of each error code. */
 export const problemKinds = Object.fromEntries(
   Object.entries(kinds).map(([code, kind]) => [code, { status: problemStatuses[code as ProblemCode], ...kind }]),
 ) as Readonly<Record<ProblemCode, ProblemKind>>;

@@ -16,25 +16,25 @@ import { prettyResponse } from './pretty-json.js';
 const LINGER_MS = 5000;
 
 /**
- * Sends answers directly through Node: the framework checks each header several times and runs hooks for each answer, which costs as much
- * as the rest of a read.
+ * Sends responses directly through Node. Fastify checks each header several times and runs hooks for each response,
+ * which costs as much as the rest of a read.
  */
 export class ResponseSender {
-  /** Sees each answer before it is sent. */
+  /** Sees each response before it is sent. */
   onResponse: ((reply: FastifyReply, response: HttpResponse) => void) | null = null;
   /** A response closes its connection if this holds for its status. */
   closeWhile: (status: number) => boolean = () => false;
   private isDraining = false;
 
-  /** @param capacityTimeoutMsOf - How long a read waits for room for its response. */
+  /** @param capacityTimeoutMsOf - How long a read waits for capacity in the response budget. */
   constructor(private readonly capacityTimeoutMsOf: (request: FastifyRequest) => number) {}
 
-  /** Makes each answer close its connection from now on, so that the server can close after the last one. */
+  /** Makes each response close its connection from now on, so that the server can close after the last one. */
   drain(): void {
     this.isDraining = true;
   }
 
-  /** Sends an answer, unless the request has one already or its client has gone. */
+  /** Sends a response, unless the request has one already or its client has disconnected. */
   send(reply: FastifyReply, original: HttpResponse): void {
     const { raw, request } = reply;
     if (raw.headersSent || raw.destroyed) {
@@ -82,7 +82,10 @@ export class ResponseSender {
     whenCapacity(reply.raw, bytes, proceed);
   }
 
-  /** Runs a read again, guards included. To keep its body until there is room would take the memory that is lacking. */
+  /**
+   * Runs a read again, guards included, once there is capacity. Keeping its body until then would take the memory that
+   * is lacking.
+   */
   private async repeatWithCapacity(reply: FastifyReply, original: HttpResponse, bytes: number): Promise<void> {
     // Otherwise the framework would send an empty response when the handler returns.
     const { request } = reply.hijack();
@@ -173,7 +176,7 @@ function mustWait(request: FastifyRequest, status: number, { length }: BodyText)
   );
 }
 
-/** Room may have been reserved for either form of the answer. */
+/** Capacity may have been reserved for either form of the response. */
 function countIfLarge(request: FastifyRequest, original: HttpResponse, sent: HttpResponse): void {
   if (isLarge(original) || isLarge(sent)) {
     Connection.of(request.raw.socket)?.responseBuffer?.settle();
@@ -211,8 +214,8 @@ function isBodyArriving({ complete, readableEnded, headers }: IncomingMessage): 
 }
 
 /**
- * Ends the answer once the rest of the body was read and dropped. If more bytes arrived after a close, the connection would be reset and the
- * client might lose the answer.
+ * Ends the response once the rest of the body was read and dropped. If more bytes arrived after a close, the connection
+ * would be reset and the client might lose the response.
  */
 function endBehindBody(request: IncomingMessage, response: ServerResponse): void {
   const timer = setTimeout(end, LINGER_MS);

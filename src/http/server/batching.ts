@@ -4,8 +4,9 @@ import type { RequestListener } from 'node:http';
 export const BATCH_REQUESTS_MAX = 64;
 
 /**
- * Starts the requests of one turn of the event loop together. They then pass each step of the framework in a row, while its code is in
- * the processor's caches. The first request of a turn starts at once, since it is often the only one.
+ * Starts the requests of one turn of the event loop together. They then pass each step of the framework back to back,
+ * while its code is in the processor's caches. The first request of a turn starts at once, since it is often the only
+ * one.
  */
 export function inBatches(proceed: RequestListener): RequestListener {
   const batch: Parameters<RequestListener>[] = [];

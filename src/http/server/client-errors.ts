@@ -56,8 +56,8 @@ export function rawResponse(problem: Problem, id: string): string {
 }
 
 /**
- * False if the client would take the error for the response to an earlier request on the connection. That may be a write that
- * takes effect, whose outcome must look unknown and not refused.
+ * False if the client would take the error for the response to an earlier request on the connection. That may be a
+ * write that takes effect, whose outcome must look unknown and not refused.
  */
 export function mayRespond(socket: Socket): boolean {
   const response = pendingResponseOf(socket);

@@ -7,8 +7,8 @@ import { connectionsAllowed, readLimits } from './open-files.js';
 const RESERVE = 64;
 
 /**
- * The limit on connections, which counts TCP sockets, including those in a TLS handshake. Refused clients get a response: if
- * their connections were only closed, they and the probes of Kubernetes would take the node for dead.
+ * The limit on connections, which counts TCP sockets, including those in a TLS handshake. Refused clients get a
+ * response: if their connections were only closed, they and the probes of Kubernetes would take the node for dead.
  */
 export class ConnectionLimit {
   /** Called for each request that is refused. */

@@ -4,7 +4,8 @@ import { readFileSync } from 'node:fs';
 const otherFiles = 64;
 
 /**
- * How many connections to clients the system allows this process. Node.js raises the limit of open files as far as it may.
+ * How many client connections fit into the limit of open files. Node.js has already raised the soft limit to the hard
+ * one.
  *
  * @param limits - `/proc/self/limits` of Linux; null where there is none.
  * @returns Infinity if that is not known.

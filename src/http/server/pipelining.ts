@@ -4,14 +4,16 @@ import { WAITING_REQUESTS_MIN } from '../connections/connection.js';
 import type { Connection } from '../connections/connection.js';
 import { closeUnparsed } from '../connections/node-internals.js';
 
-/** The memory of a parsed request that waits, in bytes. One read from a connection can contain two thousand requests. */
+/**
+ * The memory of a parsed request that waits, in bytes. One read from a connection can contain two thousand requests.
+ */
 const WAITING_REQUEST_BYTES = 2048;
 
 /**
  * Starts a pipelined request only after the previous one on its connection has its response.
  *
- * Node starts each request as soon as its headers have arrived. A write without a body would then overtake one whose body is
- * still arriving (RFC 9112 §9.3.2).
+ * Node starts each request as soon as its headers have arrived. A write without a body would then overtake one whose
+ * body is still arriving (RFC 9112 §9.3.2).
  */
 export class Pipelining {
   /** What the waiting requests of all connections are charged. */

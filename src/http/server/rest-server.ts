@@ -128,8 +128,8 @@ export class RestServer extends Server implements ConnectionOwner {
   }
 
   /**
-   * Responds to bytes that Node's parser rejects, and closes the connection. The end of the request is unknown, so nothing
-   * after it may be read as a request.
+   * Responds to bytes that Node's parser rejects, and closes the connection. The end of the request is unknown, so
+   * nothing after it may be read as a request.
    */
   private handleClientError(error: ParserError, socket: Socket): void {
     if (error.code === 'ERR_HTTP_REQUEST_TIMEOUT' && connectionOf(socket).isPaused) {
@@ -177,7 +177,8 @@ export class RestServer extends Server implements ConnectionOwner {
   private createSecurePort(certificates: RenewedCertificates): MixedPort {
     return new MixedPort({
       certificates,
-      // A hook checks the client's certificate for each request, so that the client gets a response that says what is wrong.
+      // A hook checks the client's certificate for each request, so that the client gets a response that says what is
+      // wrong.
       tls: { minVersion: 'TLSv1.2', requestCert: certificates.current.ca !== null, rejectUnauthorized: false },
       handshakeTimeoutMs: this.settings.httpHeaderTimeoutMs,
       onSecure: this.attach.bind(this),

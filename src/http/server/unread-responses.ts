@@ -10,8 +10,9 @@ const PAUSE_MS_MAX = 64;
 /**
  * Measures how many response bytes the clients have not read yet, and resets those that have stopped reading (ADR 26).
  *
- * A written byte counts towards the response budget until a measurement shows that it was delivered. A measurement reads the
- * kernel's table of sockets, which takes milliseconds, so it happens only when the budget or a stalled client requires one.
+ * A written byte counts towards the response budget until a measurement shows that it was delivered. A measurement
+ * reads the kernel's table of sockets, which takes milliseconds, so it happens only when the budget or a stalled client
+ * requires one.
  */
 export class UnreadResponses implements ResponseBufferOwner {
   /** Written since the last measurement began. */
@@ -19,7 +20,10 @@ export class UnreadResponses implements ResponseBufferOwner {
   private measuredMs = 0;
   private isMeasuring = false;
   private pauseMs = 1;
-  /** The shortest pause. It grows with the duration of a measurement, which depends on the number of sockets in the system. */
+  /**
+   * The shortest pause. It grows with the duration of a measurement, which depends on the number of sockets in the
+   * system.
+   */
   private pauseMsMin = 1;
   private timer: NodeJS.Timeout | null = null;
 

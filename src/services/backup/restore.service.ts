@@ -26,7 +26,10 @@ import type { Idempotency, RestoreCommand, Result } from '../../state-machine/in
 
 /** How long a step is retried while the cluster has no leader, in milliseconds. */
 const leaderlessMsMax = 30_000;
-/** How long a step is retried otherwise. A restore can fill the log, and then waits for a snapshot of the old and the staged keys. */
+/**
+ * How long a step is retried otherwise. A restore can fill the log, and then waits for a snapshot of the old and the
+ * staged keys.
+ */
 const overloadedMsMax = 5 * 60_000;
 const pauseMs = 200;
 
@@ -78,8 +81,8 @@ export class RestoreService {
   ) {}
 
   /**
-   * Stages the keys of the backup in `body` through the log and activates them with one command, so that no read sees a part of them. A
-   * damaged backup changes nothing.
+   * Stages the keys of the backup in `body` through the log and activates them with one command, so that no read sees a
+   * part of them. A damaged backup changes nothing.
    *
    * @throws Problem, ConsensusError.
    */
@@ -121,8 +124,8 @@ export class RestoreService {
   }
 
   /**
-   * A backup that does not fit is still read to its end. The error needs its size, and a retry of a finished restore needs its digest to
-   * get the remembered response.
+   * A backup that does not fit is still read to its end. The error needs its size, and a retry of a finished restore
+   * needs its digest to get the remembered response.
    *
    * @returns The revision with the restored keys.
    */
@@ -181,7 +184,10 @@ export class RestoreService {
     }
   }
 
-  /** Without a key from the client, the restore gets one of its own, because its last step may be proposed more than once. */
+  /**
+   * Without a key from the client, the restore gets one of its own, because its last step may be proposed more than
+   * once.
+   */
   private idempotency({ idempotencyOf }: RestoreOptions, id: string, digest: Uint8Array): Idempotency {
     return (
       idempotencyOf(digest) ?? {
@@ -211,7 +217,8 @@ export class RestoreService {
   /**
    * Proposes a step until it is applied or refused.
    *
-   * @throws OutcomeUnknownError if an earlier attempt at the last step may have taken effect, even if later ones failed for certain.
+   * @throws OutcomeUnknownError if an earlier attempt at the last step may have taken effect, even if later ones failed
+   * for certain.
    */
   private async send<C extends RestoreCommand, T>(
     context: RequestContext,
@@ -220,7 +227,8 @@ export class RestoreService {
   ): Promise<T> {
     this.requireSendable(encodeFor(context.client, step).length);
     const sinceMs = performance.now();
-    // An upload may take any time. A retry's `begin` discards what this attempt has staged, so the later steps need no expiry.
+    // An upload may take any time. A retry's `begin` discards what this attempt has staged, so the later steps need no
+    // expiry.
     const expiry = step.command.step === 'begin' ? context.expiry : undefined;
     let unknown: ConsensusError | null = null;
     for (;;) {

@@ -11,22 +11,22 @@ import { entityTag } from './conditions.js';
 import type { Preconditions } from './conditions.js';
 import { rawContent } from './raw-values.js';
 
-/** `{"KEY": VALUE}` has no place for a member that names the encoding. */
+/** `{"KEY": VALUE}` cannot have a member that names the encoding, so a header does. */
 const base64Headers: HeaderList = [...contentHeaders, 'raftdb-encoding', 'base64'];
 
-/** A cache must revalidate the entity tag before each use. Answers without one are not stored at all. */
+/** A cache must revalidate the entity tag before each use. Responses without one are not stored at all. */
 const asksFirst: HeaderList = ['cache-control', 'no-cache'];
 
 interface ReadKey {
   readonly key: string;
   readonly stored: StoredValue;
-  /** Null if it stays for good. */
+  /** Null if it never expires. */
   readonly lifetime: Lifetime | null;
   readonly form: KeyForm;
   readonly socket: Socket;
 }
 
-/** The answer to a read of one key with conditions. @throws Problem CONDITION_FAILED. */
+/** The response to a read of one key with conditions. @throws Problem CONDITION_FAILED. */
 export function conditionalResponse(
   conditions: Preconditions | null,
   read: ReadKey & { readonly headers: HeaderList },
@@ -38,7 +38,7 @@ export function conditionalResponse(
   return conditions?.knows(modRevision) === true ? notModifiedResponse(read.stored, read.headers) : keyResponse(read);
 }
 
-/** @param revision - That of the read; null: the current one. */
+/** @param revision - The revision that was read; null for the current one. */
 export function keyNotFoundText(revision: number | null): string {
   return revision === null
     ? 'Nothing is stored under this key.'
@@ -63,7 +63,7 @@ function notModifiedResponse(stored: StoredValue, headers: HeaderList): HttpResp
 /** 200 with a page of keys. */
 export function rangeResponse(page: {
   range: RangeResult | FolderResult;
-  /** Null if the key stays for good. */
+  /** Null if the key never expires. */
   lifetimeOf: (key: string) => Lifetime | null;
   isExpiring: (key: string) => boolean;
   keysOnly: boolean;
@@ -88,9 +88,9 @@ export function summaryResponse(summary: Count | DeletionPage, headers: HeaderLi
 }
 
 /**
- * The answer to a write.
+ * The response to a write.
  *
- * @param write - `isOneKey`: whether the answer names the revision of one key; `preconditions`: those that it had.
+ * @param write - `isOneKey`: whether the response gets the entity tag of a single key.
  * @throws Problem CONDITION_FAILED.
  */
 export function resultResponse(
@@ -129,7 +129,7 @@ function keyContent({ key, stored, lifetime, form, socket }: ReadKey): Pick<Http
   }
 }
 
-/** Further members of a JSON object. */
+/** The JSON members for a key's lifetime, each with a leading comma. */
 export function leftJson(lifetime: Lifetime | null): string {
   if (lifetime === null) {
     return '';

@@ -37,7 +37,7 @@ export function rootOf(body: Uint8Array, options: JsonOutlineOptions): Part {
   }
 }
 
-/** The members of an object. Whatever is wrong with one is a problem that names its place. */
+/** The members of an object. Whatever is wrong with one is a problem that names its path. */
 export class Fields {
   private constructor(
     readonly path: string,
@@ -156,12 +156,12 @@ export function oneOf<Text extends string>(texts: readonly Text[]): (part: Part)
   };
 }
 
-/** A problem that names its place, since a body has many. */
+/** A problem that names the JSON path of the field. */
 export function problemAt(path: string, detail: string, code: ProblemCode = 'INVALID_PARAMETER'): Problem {
   return new Problem(code, `${path === '' ? 'The body' : path}: ${detail}`);
 }
 
-/** Adds the place to the problem of a check that knows none. */
+/** Adds the path to the problem that `check` throws. */
 export function checkedAt<Value>(path: string, check: () => Value): Value {
   try {
     return check();

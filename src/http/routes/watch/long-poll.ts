@@ -14,19 +14,21 @@ export interface LongPollOptions {
   /** How long to wait for a change, in milliseconds. */
   readonly waitMs: number;
   readonly headers: HeaderList;
-  /** The refusal of a place that the history does not reach back to. */
+  /** Creates the error for a cursor that is older than the history. */
   readonly whenGone: () => Problem;
-  /** What the events go through first. */
+  /** Wraps the sink, for instance to turn key events into lock events. */
   readonly through: (sink: EventSink) => EventSink;
   /** Called if the response is so long that it stays open while the client reads it. */
   readonly onStreamed: (response: ServerResponse) => void;
 }
 
-/** One JSON answer for a client that wants no stream: `{"revision": CURSOR, "events": [...]}`, as soon as there is a change. */
+/**
+ * A single JSON response instead of a stream: `{"revision": CURSOR, "events": [...]}`, as soon as there is a change.
+ */
 export class LongPoll implements EventSink {
   private readonly result = new Deferred<HttpResponse>();
   private readonly reader: Reader;
-  /** Null if the present keys come first: they are there at once. */
+  /** Null if the response begins with the current keys, for which there is no wait. */
   private readonly timer: NodeJS.Timeout | null;
 
   constructor(
@@ -65,7 +67,10 @@ export class LongPoll implements EventSink {
     return false;
   }
 
-  /** Answers without a change. One that is on its way comes after the revision of the answer. */
+  /**
+   * Responds without events. A change that is still in progress has a later revision than the response names, so it is
+   * not lost.
+   */
   end(): void {
     const { revision, withPresent } = this.options.begin;
     if (withPresent) {
@@ -76,7 +81,7 @@ export class LongPoll implements EventSink {
     this.close();
   }
 
-  /** The client may not read this any more. */
+  /** Called when the client has lost its permission. */
   refuse(problem: Problem): void {
     this.result.reject(problem);
     this.close();
@@ -92,7 +97,7 @@ export class LongPoll implements EventSink {
   }
 }
 
-/** As {@link LongPoll}, sent while it is read: so the revision comes last. */
+/** The body of a long poll that spans several batches. It is streamed, so its revision comes last. */
 class ChunkedBody implements EventSink {
   private readonly sink: StreamSink;
   private separator = '';
@@ -115,7 +120,7 @@ class ChunkedBody implements EventSink {
       return false;
     }
     if (kind === 'gone') {
-      // The status is sent already. The client asks again, and is then told.
+      // The status is sent already. The client gets the error when it retries.
       this.end();
       return false;
     }
@@ -131,7 +136,7 @@ class ChunkedBody implements EventSink {
     return this.sink.mustWait(true);
   }
 
-  /** The node stops: an answer that is cut short cannot be taken for a whole one. */
+  /** Destroys an unfinished response, so that the client cannot take it for a complete one. */
   end(): void {
     if (!this.response.writableEnded) {
       this.response.destroy();
@@ -139,7 +144,7 @@ class ChunkedBody implements EventSink {
   }
 }
 
-/** Events, one a line, as the elements of a JSON array. */
+/** Turns events, one on each line, into the elements of a JSON array. */
 function elementsOf(lines: Uint8Array): string {
   return decodeText(lines).trimEnd().replaceAll('\n', ',');
 }

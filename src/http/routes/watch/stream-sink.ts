@@ -5,7 +5,10 @@ import type { Subscription } from '../../../services/watch/hub/subscription.js';
 import { Connection, reserveCapacity } from '../../index.js';
 import type { ResponseBuffer } from '../../index.js';
 
-/** A client that leaves more than this unread gets no more, in bytes. With the batch above it this is what it costs. */
+/**
+ * A client gets no further events while more than this many bytes are queued for it. So it costs at most this and one
+ * batch.
+ */
 const unreadBytesMax = 128 * 1024;
 
 /** Longer batches are written piece by piece, since a copy of them would take more memory than it saves time. */
@@ -14,10 +17,13 @@ const framedBytesMax = 128 * 1024;
 /** The last batch as a chunk of `Transfer-Encoding: chunked`: all readers of a stream get the same one. */
 let framed: { readonly bytes: Uint8Array; readonly chunk: Uint8Array } | null = null;
 
-/** Reserved for a batch that is not read from the history yet, in bytes, and for how long, in milliseconds. */
+/** The reservation for a batch that has yet to be read from the history, and whose size is therefore unknown. */
 const nextBatch = { bytes: 1024 * 1024, reservedMs: 50 };
 
-/** Batches that wait for room, each with its number of readers. With more than a few, no further ones are made. */
+/**
+ * Batches that wait for capacity, each with its number of readers. Once there are `heldBatchesMax`, no further ones are
+ * encoded.
+ */
 const heldBatches = new Map<Uint8Array, number>();
 const heldBatchesMax = 8;
 
@@ -33,7 +39,11 @@ export class StreamSink implements EventSink {
     this.buffer = Connection.of(response.req.socket)?.responseBuffer;
   }
 
-  /** Follows the changes for as long as the answer is open. @param outlet - Gets the events, and writes them here. */
+  /**
+   * Follows the changes for as long as the response is open.
+   *
+   * @param sink - Gets the events first, and passes them to this sink.
+   */
   follow(
     hub: WatchHub,
     { subscription, begin }: { readonly subscription: Subscription; readonly begin: Begin },
@@ -54,7 +64,7 @@ export class StreamSink implements EventSink {
 
   mustWait(isBehind: boolean): boolean {
     const { buffer } = this;
-    // A reader that is up to date mostly gets small batches, which need no room.
+    // A reader that is up to date mostly gets small batches, which need no reservation.
     if (buffer === undefined || buffer.hasCapacity || (!isBehind && heldBatches.size < heldBatchesMax)) {
       return false;
     }
@@ -86,12 +96,12 @@ export class StreamSink implements EventSink {
     return false;
   }
 
-  /** As {@link write}, without waiting for room. */
+  /** As {@link write}, without waiting for capacity. */
   send(bytes: Uint8Array | string): boolean {
     const { response } = this;
     const { socket } = response;
     if (socket !== null && typeof bytes !== 'string' && response.chunkedEncoding && bytes.length <= framedBytesMax) {
-      // What Node does for each response would cost more than the rest of this.
+      // Node would frame the same chunk again for each reader, which costs more than the rest of this.
       socket.write(chunkOf(bytes));
     } else {
       response.write(bytes);
