@@ -11,7 +11,7 @@ const ESCAPED = /[%+]/;
 /** Parameters that say how to handle a request and not what it is. */
 const HANDLING = ['redirect', 'timeout', 'wait', 'pretty', 'skip'];
 
-/** Parameters of every route. `pretty`: see readable-answer.ts. */
+/** Parameters of every route. `pretty`: see pretty-json.ts. */
 const EVERYWHERE = ['pretty'];
 
 /** The query of a request: parameters of its route. */

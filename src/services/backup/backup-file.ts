@@ -13,7 +13,7 @@ import type { BackupContents, Token } from '../../state-machine/index.js';
  *
  *   header     cluster id text, revision u53, number of keys u53, time of the backup u53 (milliseconds since 1970); from form 2 on the
  *              level u53; in form 3 whether tokens were required u8, and their number u32
- *   token      see rights-codec.ts
+ *   token      see auth-codec.ts
  *   schemas    see schema-codec.ts
  *   keys       in byte order, each key text, value text, createRevision u53, modRevision u53, version u53
  */

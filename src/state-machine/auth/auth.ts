@@ -127,7 +127,7 @@ export class Auth {
   }
 
   /**
-   * One summary (required u8, number of tokens u53), and the tokens by id in the format of rights-codec.ts. Neither below
+   * One summary (required u8, number of tokens u53), and the tokens by id in the format of auth-codec.ts. Neither below
    * {@link authLevel}.
    */
   freeze(): Record<'summary' | 'tokens', SnapshotRecords> {

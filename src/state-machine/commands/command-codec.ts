@@ -86,7 +86,7 @@ const conditionBytes = { none: 0, ifMatchAny: 1, ifMatchRevision: 2, ifNoneMatch
  * - putBytes, only in version 2: u8 0, or 1 and a lifetime, then like put with one entry;
  * - batch, only in version 2: count u32, for each write its position u8, then a put or a delete from its kind on, which may be fenced;
  * - lock, only in version 2: see lock-codec.ts;
- * - rights, only in version 2: see rights-codec.ts;
+ * - rights, only in version 2: see auth-codec.ts;
  * - quota, only in version 2: see quota-codec.ts;
  * - schema, only in version 2: see schema-codec.ts;
  * - expiring, only in version 2: expiresMs u53, then the command from its kind on, which may be checked and fenced;
