@@ -2,6 +2,7 @@ import type { RequestListener } from 'node:http';
 import { FastifyAdapter } from '@nestjs/platform-fastify';
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Settings } from '../config/table/settings.js';
+import { assert } from '../lib/assert.js';
 import { Problem } from '../services/context/problem.js';
 import { NodeTls } from '../tls/node-tls.js';
 import { tooLargeProblem } from './hooks/body-limits.js';
@@ -18,6 +19,7 @@ type ErrorHandler = Parameters<FastifyAdapter['setErrorHandler']>[0];
  * Fastify on a {@link RestServer}, with routes that return an {@link HttpResponse}. `RequestPipeline` adds the hooks.
  */
 export class HttpAdapter extends FastifyAdapter {
+  readonly server: RestServer;
   readonly sender: ResponseSender;
   /** Null unless pages of other origins may read. */
   readonly cors: Cors | null;
@@ -41,19 +43,17 @@ export class HttpAdapter extends FastifyAdapter {
       // There is no middleware, and the hook for it would slow down every request.
       skipMiddie: true,
     });
+    const instance = this.getInstance();
+    assert(instance.server instanceof RestServer, 'Fastify uses the server factory');
+    this.server = instance.server;
     this.sender = sender;
     this.cors = cors;
-    const instance = this.getInstance();
     instance.decorateRequest('identify', () => null);
     instance.decorateRequest('jwt', null);
     instance.decorateRequest('isMember', false);
     instance.decorateRequest('defaultTimeoutMs', settings.requestTimeoutMs);
     instance.decorateRequest('queuedMs', 0);
     this.wrongMethods = new WrongMethods(instance, sender);
-  }
-
-  get server(): RestServer {
-    return this.getInstance().server as RestServer;
   }
 
   override registerParserMiddleware(): void {

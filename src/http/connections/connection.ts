@@ -173,7 +173,7 @@ export class Connection {
 
   /**
    * Called at a shutdown. Node closes only connections between two requests, and would wait for those that browsers and
-   * load balancers open in advance. A handshake in progress may finish, and a refused client may read its response.
+   * load balancers open in advance. A handshake in progress may finish.
    */
   closeIfIdle(): void {
     const { state, socket } = this;

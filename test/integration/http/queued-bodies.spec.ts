@@ -13,7 +13,7 @@ let budgets: RestServer['budgets'];
 
 beforeEach(async () => {
   http = await startHttp();
-  ({ budgets } = http.app.getHttpServer() as RestServer);
+  ({ budgets } = http.server);
 });
 
 afterEach(async () => {

@@ -37,7 +37,7 @@ describe.each(['TCP', 'TLS'])('a reset releases all that a %s connection holds',
       await http.app.inject({ method: 'PUT', url: `/key/${name}`, payload: `"${'x'.repeat(500_000)}"` });
     }
     port = await listenOnLoopback(http.app);
-    server = http.app.getHttpServer() as RestServer;
+    server = http.server;
   });
 
   afterAll(async () => {

@@ -38,6 +38,7 @@ class TestedModule {}
 /** The HTTP side of a node over {@link SingleNodeRaft} and a store of its own. */
 export interface HttpHarness {
   readonly app: NestFastifyApplication;
+  readonly server: HttpAdapter['server'];
   readonly raft: SingleNodeRaft;
   readonly store: KeyValueStore;
   close(): Promise<void>;
@@ -76,7 +77,7 @@ export async function startHttp(
   prepare?.(app);
   await app.init();
   await app.get(TaskRunner).start('listening');
-  return { app, raft, store, close: () => app.close() };
+  return { app, server: adapter.server, raft, store, close: () => app.close() };
 }
 
 /** Raises the level of a store to the highest, as a new cluster does by itself. */

@@ -37,7 +37,7 @@ async function start(settings: Partial<Settings> = {}, tls = NodeTls.none): Prom
   http = await startHttp({ ...limits, ...settings }, { tls });
   raiseLevel(http.store);
   port = await listenOnLoopback(http.app);
-  ({ budgets } = http.app.getHttpServer() as RestServer);
+  ({ budgets } = http.server);
   for (let key = 0; key < 6; key += 1) {
     await http.app.inject({ method: 'PUT', url: `/key/large/${key}`, payload: large });
   }
