@@ -13,7 +13,7 @@ import { MemberRemoval } from './removal/member-removal.js';
 import { MembersFile } from './removal/members-file.js';
 import { MembershipMonitor } from './removal/membership-monitor.js';
 import { RecoveryMonitor } from './recovery/recovery-monitor.js';
-import { RecoveryService } from './recovery/recovery.service.js';
+import { RecoveryStatusService } from './recovery/recovery-status.service.js';
 import { AuthStatusService } from './status/auth-status.service.js';
 import { Readiness } from './status/readiness.js';
 import { ExpiredTokenSweeper } from './warnings/expired-token-sweeper.js';
@@ -29,7 +29,7 @@ const exported = [
   MembersFile,
   MembershipService,
   Readiness,
-  RecoveryService,
+  RecoveryStatusService,
   WarningService,
 ];
 

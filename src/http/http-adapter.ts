@@ -83,7 +83,7 @@ export class HttpAdapter extends FastifyAdapter {
 
   /** Makes each response close its connection from now on, so that the server can close after the last one. */
   override beforeClose(): void {
-    this.sender.drain();
+    this.sender.beginShutdown();
     super.beforeClose();
   }
 }

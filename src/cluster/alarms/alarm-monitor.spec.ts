@@ -5,7 +5,7 @@ import type { MemberProgress, RaftStatus } from '../../consensus/reports/raft-st
 import { Configuration } from '../../raft/index.js';
 import type { Member } from '../../raft/index.js';
 import type { RecoveryView } from '../recovery/recovery.dto.js';
-import type { RecoveryService } from '../recovery/recovery.service.js';
+import type { RecoveryStatusService } from '../recovery/recovery-status.service.js';
 import { AlarmMonitor } from './alarm-monitor.js';
 
 const electionTimeoutMs = 1000;
@@ -61,7 +61,7 @@ beforeEach(() => {
   };
   monitor = new AlarmMonitor(
     raft as unknown as RaftService,
-    { view: () => Promise.resolve(recovery()) } as unknown as RecoveryService,
+    { view: () => Promise.resolve(recovery()) } as unknown as RecoveryStatusService,
     { electionTimeoutMs } as unknown as Settings,
   );
 });

@@ -7,7 +7,7 @@ import { Periodic } from '../../lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import type { ClusterView } from '../dto/cluster.dto.js';
 import type { RecoveryView } from '../recovery/recovery.dto.js';
-import { RecoveryService } from '../recovery/recovery.service.js';
+import { RecoveryStatusService } from '../recovery/recovery-status.service.js';
 import { missingAlarm, MissingMembers } from './missing-members.js';
 import type { Alarm, ProgressCheck, SilentMember } from './missing-members.js';
 
@@ -30,7 +30,7 @@ export class AlarmMonitor implements PeriodicTask {
 
   constructor(
     private readonly raft: RaftService,
-    private readonly recovery: RecoveryService,
+    private readonly recovery: RecoveryStatusService,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {
     this.members = new MissingMembers(settings.electionTimeoutMs);

@@ -8,7 +8,7 @@ import { NodeLifecycle } from '../../lifecycle/node-lifecycle.js';
 import { Periodic } from '../../lifecycle/periodic-task.js';
 import type { PeriodicTask } from '../../lifecycle/periodic-task.js';
 import { nextRecoveryStep, parseTicket } from './recovery-ticket.js';
-import { RecoveryService } from './recovery.service.js';
+import { RecoveryStatusService } from './recovery-status.service.js';
 
 const intervalMs = 1000;
 
@@ -23,7 +23,7 @@ export class RecoveryMonitor implements PeriodicTask {
 
   constructor(
     private readonly raft: RaftService,
-    private readonly recovery: RecoveryService,
+    private readonly recovery: RecoveryStatusService,
     private readonly lifecycle: NodeLifecycle,
     @Inject(SETTINGS) private readonly settings: Settings,
   ) {}

@@ -26,7 +26,7 @@ import { ResponseBuffer } from './response-buffer.js';
 import type { ResponseBufferOwner } from './response-buffer.js';
 
 /** A connection may always have this many pipelined requests waiting. */
-export const WAITING_REQUESTS_MIN = 16;
+export const SHORT_QUEUE_MAX = 16;
 
 /** A paused connection is read once more after this many milliseconds, to see whether its client has closed it. */
 const CLOSE_CHECK_MS = 1000;
@@ -139,7 +139,7 @@ export class Connection {
       this.resume();
       // It counts as paused until the event loop has read from it once more.
       setImmediate(() => setImmediate(() => (this.isPaused &&= this.waitingRequests > 0)));
-    } else if (count < WAITING_REQUESTS_MIN) {
+    } else if (count < SHORT_QUEUE_MAX) {
       this.closeCheck = setTimeout(this.resume.bind(this), CLOSE_CHECK_MS).unref();
     }
   }

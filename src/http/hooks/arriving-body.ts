@@ -37,7 +37,7 @@ export interface BodyLimits {
   readonly lateProblem: Problem;
 }
 
-interface BodyOrder {
+interface ArrivingBodyOptions {
   /** Its declared length, or the limit of the route if it comes in chunks. */
   readonly bytesMax: number;
   /** How long the request may wait in all queues together; see `Deadline.queueMs`. */
@@ -66,7 +66,7 @@ export class ArrivingBody implements Transfer, Waiter {
   constructor(
     private readonly request: IncomingMessage,
     private readonly limits: BodyLimits,
-    private readonly order: BodyOrder,
+    private readonly options: ArrivingBodyOptions,
   ) {
     this.timer = setTimeout(() => {
       this.refuse(limits.waiting.has(this) ? noCapacity : limits.lateProblem);
@@ -77,7 +77,7 @@ export class ArrivingBody implements Transfer, Waiter {
   admit(): void {
     this.limits.waiting.delete(this);
     this.limits.budget.transfers.add(this);
-    this.hold(this.order.bytesMax);
+    this.hold(this.options.bytesMax);
     this.request.resume();
   }
 
@@ -96,8 +96,8 @@ export class ArrivingBody implements Transfer, Waiter {
   private readonly take = (piece: Buffer): void => {
     const wasSmall = this.movedBytes <= SMALL_BODY_BYTES;
     this.movedBytes += piece.length;
-    if (this.movedBytes > this.order.bytesMax) {
-      this.refuse(this.order.tooLarge());
+    if (this.movedBytes > this.options.bytesMax) {
+      this.refuse(this.options.tooLarge());
       return;
     }
     this.pieces.push(piece);
@@ -106,7 +106,7 @@ export class ArrivingBody implements Transfer, Waiter {
       this.pieces.push(Buffer.concat(this.pieces.splice(-LOOSE_PIECES_MAX)));
     }
     // Pausing saves nothing once the whole body has arrived.
-    if (wasSmall && this.movedBytes > SMALL_BODY_BYTES && this.movedBytes < this.order.bytesMax) {
+    if (wasSmall && this.movedBytes > SMALL_BODY_BYTES && this.movedBytes < this.options.bytesMax) {
       this.requestCapacity();
     }
   };
@@ -123,7 +123,7 @@ export class ArrivingBody implements Transfer, Waiter {
       this.hold(this.movedBytes);
       this.completedMs = performance.now();
       // Half of the time is kept for the write, whose outcome would otherwise be unknown.
-      this.parseTimer = setTimeout(this.refuse.bind(this, tooBusy), this.order.queueMs / 2).unref();
+      this.parseTimer = setTimeout(this.refuse.bind(this, tooBusy), this.options.queueMs / 2).unref();
       scheduler.enqueue('parse', this.deliver);
     }
   };
@@ -132,7 +132,7 @@ export class ArrivingBody implements Transfer, Waiter {
     clearTimeout(this.parseTimer);
     const body = new Readable();
     [...this.pieces.splice(0), null].forEach((piece) => body.push(piece));
-    this.order.onComplete(body, performance.now() - this.completedMs);
+    this.options.onComplete(body, performance.now() - this.completedMs);
   };
 
   private requestCapacity(): void {
@@ -153,7 +153,7 @@ export class ArrivingBody implements Transfer, Waiter {
   private refuse(problem: Problem): void {
     this.release();
     this.request.resume();
-    this.order.onRefused(problem);
+    this.options.onRefused(problem);
   }
 
   private stopReading(): void {

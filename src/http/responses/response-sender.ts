@@ -24,14 +24,14 @@ export class ResponseSender {
   onResponse: ((reply: FastifyReply, response: HttpResponse) => void) | null = null;
   /** A response closes its connection if this holds for its status. */
   closeWhile: (status: number) => boolean = () => false;
-  private isDraining = false;
+  private isShuttingDown = false;
 
   /** @param capacityTimeoutMsOf - How long a read waits for capacity in the response budget. */
   constructor(private readonly capacityTimeoutMsOf: (request: FastifyRequest) => number) {}
 
   /** Makes each response close its connection from now on, so that the server can close after the last one. */
-  drain(): void {
-    this.isDraining = true;
+  beginShutdown(): void {
+    this.isShuttingDown = true;
   }
 
   /** Sends a response, unless the request has one already or its client has disconnected. */
@@ -124,7 +124,7 @@ export class ResponseSender {
   }
 
   private closesAfter(status: number): boolean {
-    return this.isDraining || this.closeWhile(status);
+    return this.isShuttingDown || this.closeWhile(status);
   }
 
   /** @param sent - `body`: undefined if its length is not known; `isLast`: whether the connection closes after it. */

@@ -1,6 +1,6 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import type { ByteBudget } from '../connections/byte-budget.js';
-import { WAITING_REQUESTS_MIN } from '../connections/connection.js';
+import { SHORT_QUEUE_MAX } from '../connections/connection.js';
 import type { Connection } from '../connections/connection.js';
 import { closeUnparsed } from '../connections/node-internals.js';
 
@@ -32,7 +32,7 @@ export class Pipelining {
     } else if (response.socket !== null) {
       // Node gives a response the socket once all earlier ones have ended.
       this.proceed(request, response);
-    } else if (connection.waitingRequests >= WAITING_REQUESTS_MIN && this.waitingBytes >= this.budget.limitBytes / 2) {
+    } else if (connection.waitingRequests >= SHORT_QUEUE_MAX && this.waitingBytes >= this.budget.limitBytes / 2) {
       // An error response would be taken for the response to an earlier request, which may be a write.
       closeUnparsed(request.socket);
       this.budget.onCutOff();
@@ -80,5 +80,5 @@ export class Pipelining {
 }
 
 function chargeOf(requests: number): number {
-  return Math.max(0, requests - WAITING_REQUESTS_MIN) * WAITING_REQUEST_BYTES;
+  return Math.max(0, requests - SHORT_QUEUE_MAX) * WAITING_REQUEST_BYTES;
 }

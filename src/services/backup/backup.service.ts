@@ -47,7 +47,7 @@ export class BackupService {
     private readonly barrier: ReadBarrier,
     private readonly access: Access,
     private readonly audit: AuditLog,
-    private readonly revocations: RevocationMonitor,
+    private readonly revocationMonitor: RevocationMonitor,
     private readonly memory: MemoryGuard,
   ) {}
 
@@ -70,7 +70,7 @@ export class BackupService {
       return { revision, clusterId, body: null };
     }
     const body = this.stream(backupPieces({ clusterId, createdMs: Date.now() }, contents, tokens));
-    const close = this.revocations.add(context, [{ access: 'admin' }], (refusal) =>
+    const close = this.revocationMonitor.add(context, [{ access: 'admin' }], (refusal) =>
       body.destroy(accessProblem(refusal, context.client)),
     );
     const unsupervise = this.memory.superviseBackup(() => body.destroy(new Error('the backup takes too much memory')));

@@ -74,7 +74,7 @@ export class RestoreService {
     private readonly raft: RaftService,
     private readonly gateway: Gateway,
     private readonly audit: AuditLog,
-    private readonly revocations: RevocationMonitor,
+    private readonly revocationMonitor: RevocationMonitor,
     private readonly quota: QuotaService,
     private readonly expiries: Expiries,
     @Inject(SETTINGS) private readonly settings: Settings,
@@ -166,7 +166,7 @@ export class RestoreService {
     const pieces = body.iterator({ destroyOnReturn: false });
     for (;;) {
       const arrival = nextWithin(pieces, this.settings.httpRequestTimeoutMs);
-      const next = await this.revocations.during(context, [{ access: 'admin' }], arrival);
+      const next = await this.revocationMonitor.during(context, [{ access: 'admin' }], arrival);
       if (next.done === true) {
         return;
       }

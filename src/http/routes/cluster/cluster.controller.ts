@@ -19,7 +19,7 @@ import { Bootstrap } from '../../../cluster/bootstrap/bootstrap.js';
 import { ClusterAdminService } from '../../../cluster/membership/cluster-admin.service.js';
 import { MembershipService } from '../../../cluster/membership/membership.service.js';
 import { recoverySchema } from '../../../cluster/recovery/recovery.dto.js';
-import { RecoveryService } from '../../../cluster/recovery/recovery.service.js';
+import { RecoveryStatusService } from '../../../cluster/recovery/recovery-status.service.js';
 import { WarningService } from '../../../cluster/warnings/warning.service.js';
 import { decodeText } from '../../../lib/bytes.js';
 import {
@@ -56,7 +56,7 @@ export class ClusterController {
     private readonly membership: MembershipService,
     private readonly admin: ClusterAdminService,
     private readonly bootstrap: Bootstrap,
-    private readonly recovery: RecoveryService,
+    private readonly recovery: RecoveryStatusService,
     private readonly warnings: WarningService,
     private readonly routing: LeaderRouting,
     private readonly changes: ChangeResponder,

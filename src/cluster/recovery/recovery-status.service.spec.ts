@@ -5,7 +5,7 @@ import type { Settings } from '../../config/table/settings.js';
 import type { RaftService } from '../../consensus/raft.service.js';
 import { KeyValueStore } from '../../state-machine/index.js';
 import type { MemberClient } from '../client/member-client.js';
-import { RecoveryService } from './recovery.service.js';
+import { RecoveryStatusService } from './recovery-status.service.js';
 
 test('an aborted survey aborts its requests, and rejects instead of reporting a lost quorum', async () => {
   const raft = new SingleNodeRaft(member('n1'), new KeyValueStore());
@@ -13,7 +13,9 @@ test('an aborted survey aborts its requests, and rejects instead of reporting a 
   raft.leaderId = null;
   const status = jest.fn<MemberClient['status']>().mockResolvedValue(null);
   const settings = { electionTimeoutMs: 1000, membersFile: null } as Settings;
-  const service = new RecoveryService(raft as unknown as RaftService, settings, { status } as unknown as MemberClient);
+  const service = new RecoveryStatusService(raft as unknown as RaftService, settings, {
+    status,
+  } as unknown as MemberClient);
   const stop = new AbortController();
   expect(await service.view(stop.signal)).toMatchObject({ isQuorumLost: true });
 

@@ -18,7 +18,7 @@ const patienceTimeouts = 2;
 
 /** Reports which members survive, and on which of them to run `raftd recover`. */
 @Injectable()
-export class RecoveryService {
+export class RecoveryStatusService {
   constructor(
     private readonly raft: RaftService,
     @Inject(SETTINGS) private readonly settings: Settings,
